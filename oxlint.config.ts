@@ -44,7 +44,7 @@ const TRIAL_PARTS = ["report", "judge", "play", "simulation", "cluster"];
 
 /** An override replaces the earlier ones of its rule, so this one repeats what the whole layer may import. */
 function trialPartRule(part: string, level: number): OxlintOverride {
-  const above = [...TRIAL_PARTS.slice(0, level), "local", "cli", "demo", "monitor", "testing"];
+  const above = [...TRIAL_PARTS.slice(0, level), "suite", "local", "cli", "demo", "monitor", "testing"];
   const upwards = { regex: `^(\\.\\./)+(${above.join("|")})/`, message: "import only from lower folders" };
   const inside = { regex: `^(\\.\\./)+(runtime|formats)/${NOT_INDEX}`, message: THROUGH_INDEX };
   const patterns = [upwards, inside];

@@ -139,6 +139,6 @@ describe("--accept", () => {
   });
 
   it("knows the patterns that match nothing", () => {
-    expect(unmatchedPatterns([raceOf(...duplicate)], ["created pods/*", "deleted *"])).toEqual(["deleted *"]);
+    expect(unmatchedPatterns(duplicate, ["created pods/*", "deleted *"])).toEqual(["deleted *"]);
   });
 });

@@ -6,30 +6,33 @@ import {
   runLocalTrial,
   SecretValues,
 } from "../../race/local/index.ts";
-import { InconclusiveError, MissingFeatureError, type RaceResult } from "../../race/trial/index.ts";
-import { messageOf, oneLine } from "../../runtime/base/index.ts";
+import { DEFAULT_DELAY_MS, MissingFeatureError, type RaceResult } from "../../race/trial/index.ts";
+import { oneLine } from "../../runtime/base/index.ts";
 import type { Command, Context } from "./definition.ts";
-import { errorText, EXIT, UsageError } from "../errors.ts";
+import { UsageError } from "../errors.ts";
 import { raceFlags, type RaceSettings } from "../race/flags.ts";
 import { watchSignals } from "../race/interruption.ts";
 import { downloadedPlace, placeOf } from "../race/place.ts";
-import { endOfLog, printResult, report } from "../race/report.ts";
+import { printResult, report, reportError } from "../race/report.ts";
+import { raceSuite } from "../race/suite.ts";
 import { note } from "../terminal.ts";
 
 export const command: Command<RaceSettings> = {
   flags: raceFlags,
   argument: [
     "[PROGRAM...]",
-    `after --, the controller and its arguments. It gets its cluster in KUBECONFIG, and for ${KUBECONFIG_PLACEHOLDER}`,
+    `after --, the controller and its arguments. It gets its cluster in KUBECONFIG, and for ${KUBECONFIG_PLACEHOLDER}. With --tests, the command that runs them`,
   ],
   usage: "[flags] -- PROGRAM [ARGS]",
   examples: [
     "stalewatch race --install install.yaml --apply examples/small.yaml -- ./bin/manager",
     "stalewatch race --crd crds.yaml --scenario ./scale.sh --resource pods --delay 3s -- ./bin/manager",
+    "stalewatch race --tests -- make test",
   ],
   async run(settings, context) {
     const { terminal } = context;
     const program = programOf(settings, context);
+    if (settings.tests) return await raceSuite(settings, program, context);
     const secrets = new SecretValues();
     const remark = (message: string): void => note(terminal, secrets.mask(message));
     // Ctrl-C must still end the process while it waits for a pipe.
@@ -45,6 +48,7 @@ export const command: Command<RaceSettings> = {
       runLocalTrial({
         ...settings,
         scenario: settings.scenario,
+        delayMs: settings.delayMs ?? DEFAULT_DELAY_MS,
         program,
         goLibrary,
         types,
@@ -68,27 +72,23 @@ export const command: Command<RaceSettings> = {
       });
       return await report(result, place, started);
     } catch (error) {
-      if (interruption.signal.aborted) {
-        if (soFar) await printResult(soFar, place, started);
-        return interruption.exitCode();
-      }
-      const isInconclusive = error instanceof InconclusiveError;
-      if (!isInconclusive && secrets.mask(messageOf(error)) === messageOf(error)) throw error;
-      terminal.err(secrets.mask(errorText(error, false)) + endOfLog(isInconclusive ? error.log : []));
-      return EXIT.failure;
+      if (!interruption.signal.aborted) return reportError(error, terminal, secrets);
+      if (soFar) await printResult(soFar, place, started);
+      return interruption.exitCode();
     }
   },
 };
 
 function programOf(
-  { samplePaths, scenario, installPaths, workload, context }: RaceSettings,
+  { tests, samplePaths, scenario, installPaths, workload, context }: RaceSettings,
   { allArguments, afterDashes = [] }: Context,
 ): readonly string[] {
   if (!afterDashes[0] || allArguments.length > afterDashes.length) {
     throw new UsageError("no program, or a word before --", "put the controller and its arguments after --");
   }
+  if (tests) return afterDashes;
   if (samplePaths.length === 0 && scenario === undefined)
-    throw new UsageError("no scenario", "use --apply or --scenario");
+    throw new UsageError("no scenario", "use --apply, --scenario or --tests");
   if (installPaths.length > 0 && context !== undefined)
     throw new UsageError("--install would change the cluster of --context for all its users", "use --crd there");
   if (installPaths.length === 0 && workload !== undefined)

@@ -1,14 +1,17 @@
+import { formatDuration } from "../../runtime/base/index.ts";
+import { DEFAULT_SUITE_DELAY_MS } from "../../race/suite/index.ts";
 import { DEFAULT_DELAY_MS, type Lateness, LATENESSES } from "../../race/trial/index.ts";
-import { duration, flag, type Flag, type Flags, list, oneOf, text } from "../flags/definition.ts";
+import { duration, flag, type Flag, type Flags, list, oneOf, text, toggle } from "../flags/definition.ts";
 import { outputFlags, type OutputSettings } from "../output.ts";
 
 export interface RaceSettings extends OutputSettings {
+  readonly tests: boolean;
   readonly installPaths: readonly string[];
   readonly workload?: string;
   readonly typePaths: readonly string[];
   readonly samplePaths: readonly string[];
   readonly scenario?: string;
-  readonly delayMs: number;
+  readonly delayMs?: number;
   readonly resource?: string;
   readonly latenesses: readonly Lateness[];
   readonly settleMs?: number;
@@ -42,9 +45,13 @@ export const raceFlags: Flags<RaceSettings> = {
   typePaths: repeatable("--crd PATH", "file or folder with the CustomResourceDefinitions to install"),
   samplePaths: repeatable("--apply PATH", "file or folder with samples, which are applied in this order"),
   scenario: flag("--scenario COMMAND", "shell command that changes the cluster, with KUBECONFIG set", text, ONLY_FLAG),
+  tests: toggle("--tests", "run the project's envtest suite with late events, instead of a program with samples", {
+    ...ONLY_FLAG,
+    conflicts: ["install", "workload", "crd", "apply", "scenario", "try", "settle", "context"],
+  }),
   delayMs: flag("--delay DURATION", "how late the events or answers arrive", duration, {
     ...ONLY_FLAG,
-    default: DEFAULT_DELAY_MS,
+    defaultHelp: `${formatDuration(DEFAULT_DELAY_MS)}, or ${formatDuration(DEFAULT_SUITE_DELAY_MS)} with --tests`,
   }),
   resource: flag("--resource TYPE", "delay only this type, such as pods", text, {
     ...ONLY_FLAG,

@@ -1,10 +1,16 @@
 // Prints the result of a trial, with what only the command knows.
-import { formatDuration, isRecord } from "../../runtime/base/index.ts";
+import { formatDuration, isRecord, messageOf } from "../../runtime/base/index.ts";
 import { shellQuoted } from "../../monitor/findings/index.ts";
 import { ASSET_VARIABLES, type SecretValues, type TrialPlace } from "../../race/local/index.ts";
-import { isAccepted, type Race, type RaceResult, unmatchedPatterns } from "../../race/trial/index.ts";
+import {
+  InconclusiveError,
+  isAccepted,
+  type Race,
+  type RaceResult,
+  unmatchedPatterns,
+} from "../../race/trial/index.ts";
 import { invocation } from "../commands/installation.ts";
-import { EXIT } from "../errors.ts";
+import { errorText, EXIT } from "../errors.ts";
 import { print } from "../output.ts";
 import { renderRaces, renderTrial, section } from "../tables/race.ts";
 import { note, type Terminal } from "../terminal.ts";
@@ -28,9 +34,9 @@ export async function report(result: RaceResult, place: TrialPlace, started: Rac
   const { settings, terminal, secrets } = started;
   await printResult(result, place, started);
   const unfinished = withMaskedTexts(result.unfinished, secrets);
+  const titles = result.races.flatMap(({ differences }) => differences.map(({ title }) => title));
   // A pattern may be for a race that the trial has not reached.
-  for (const pattern of unfinished ? [] : unmatchedPatterns(result.races, settings.accept))
-    note(terminal, `--accept ${shellQuoted(pattern)} matches no race of this trial: remove it if that race is fixed`);
+  if (!unfinished) noteUnmatched(settings.accept, titles, terminal);
   if (result.races.some((race) => !isAccepted(race, settings.accept))) return EXIT.found;
   if (unfinished) terminal.err(`error: the trial has ended early: ${unfinished.reason}\n${endOfLog(unfinished.log)}`);
   return unfinished || result.provesNothing ? EXIT.failure : EXIT.success;
@@ -41,13 +47,13 @@ export async function printResult(result: RaceResult, place: TrialPlace, started
   const { settings, terminal, secrets } = started;
   const races = result.races.map((race) => ({
     ...withMaskedTexts(race, secrets),
-    command: commandToRepeat(race, started),
+    command: commandToRepeat(race, result.delaySeconds * 1_000, started),
     accepted: isAccepted(race, settings.accept),
   }));
   const answer = { ...withMaskedTexts(result, secrets), races, cluster: place.kind };
   const reports = renderRaces(
     races.filter(({ accepted }) => !accepted),
-    settings.delayMs,
+    result.delaySeconds * 1_000,
     terminal,
   );
   await print(terminal, settings, answer, () => reports + renderTrial(answer, settings.settleMs));
@@ -55,11 +61,24 @@ export async function printResult(result: RaceResult, place: TrialPlace, started
     note(terminal, `accepting a known race with ${delayed} delayed: ${differences[0]?.message}`);
 }
 
-export function endOfLog(log: readonly string[]): string {
+export function noteUnmatched(patterns: readonly string[], titles: readonly string[], terminal: Terminal): void {
+  for (const pattern of unmatchedPatterns(titles, patterns))
+    note(terminal, `--accept ${shellQuoted(pattern)} matches no race of this trial: remove it if that race is fixed`);
+}
+
+/** Prints an error that has a log or needs masking, and returns the exit code. Throws any other. */
+export function reportError(error: unknown, terminal: Terminal, secrets: SecretValues): number {
+  const isInconclusive = error instanceof InconclusiveError;
+  if (!isInconclusive && secrets.mask(messageOf(error)) === messageOf(error)) throw error;
+  terminal.err(secrets.mask(errorText(error, false)) + endOfLog(isInconclusive ? error.log : []));
+  return EXIT.failure;
+}
+
+function endOfLog(log: readonly string[]): string {
   return log.length > 0 ? `\n${section("The end of its log", log)}` : "";
 }
 
-function withMaskedTexts<T>(data: T, secrets: SecretValues): T {
+export function withMaskedTexts<T>(data: T, secrets: SecretValues): T {
   if (typeof data === "string") return secrets.mask(data) as T;
   if (Array.isArray(data)) return data.map((item: unknown) => withMaskedTexts(item, secrets)) as T;
   if (!isRecord(data)) return data;
@@ -70,7 +89,7 @@ function withMaskedTexts<T>(data: T, secrets: SecretValues): T {
   return Object.fromEntries(fields) as T;
 }
 
-function commandToRepeat(race: Race, started: RaceInvocation): string {
+function commandToRepeat(race: Race, delayMs: number, started: RaceInvocation): string {
   const { settings, program, terminal, secrets } = started;
   const { context, settleMs } = settings;
   const values = {
@@ -83,7 +102,7 @@ function commandToRepeat(race: Race, started: RaceInvocation): string {
     resource: race.delayed,
     // `--try late` would leave out the further scenarios.
     try: race.lateness === "late" ? undefined : race.lateness,
-    delay: formatDuration(settings.delayMs),
+    delay: formatDuration(delayMs),
     settle: settleMs === undefined ? undefined : formatDuration(settleMs),
   };
   const words = Object.entries(values).flatMap(([name, value]) =>

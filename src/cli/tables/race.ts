@@ -6,6 +6,8 @@ import {
   type SampleState,
   describeAttempt,
   type Exercised,
+  type Delay,
+  type SceneName,
   type Race,
   type RaceDifference,
   type RaceResult,
@@ -14,7 +16,7 @@ import { indented } from "../output.ts";
 import { styled, type Terminal } from "../terminal.ts";
 import { aligned } from "./job.ts";
 
-const MAX_LISTED = 6;
+export const MAX_LISTED = 6;
 const MAX_LISTED_AFTER_RACE = 1;
 const MAX_OTHER_DIFFERENCES = 2;
 const MAX_CRASH_LINES = 8;
@@ -38,22 +40,29 @@ export function renderRaces(
   delayMs: number,
   terminal: Pick<Terminal, "color">,
 ): string {
-  const cures = new Set(races.flatMap((race) => race.cures));
   const reports = races.map((race) => `${renderRace(race, delayMs, terminal)}\n`);
-  return cures.size > 0 ? `${reports.join("")}${indented(listed("Cures", [...cures]), "")}\n` : reports.join("");
+  return reports.join("") + renderCures(races);
+}
+
+export function renderCures(races: readonly Pick<Race, "cures">[]): string {
+  const cures = new Set(races.flatMap((race) => race.cures));
+  return cures.size > 0 ? `${indented(listed("Cures", [...cures]), "")}\n` : "";
+}
+
+export function raceTitle(delay: Delay, scene: SceneName, terminal: Pick<Terminal, "color">): string {
+  return `${styled(terminal, ["bold", "red"], "Race")} with ${oneLine(describeAttempt(delay, scene))}:\n`;
 }
 
 /** The first three lines say what went wrong, and why. */
 function renderRace(race: ReportedRace, delayMs: number, terminal: Pick<Terminal, "color">): string {
   const { harm, cause, command } = race;
-  const attempt = describeAttempt({ lateness: race.lateness, resource: race.delayed, ms: delayMs }, race.scenario);
   const others = otherDifferences(race);
   const logged = race.logged.filter((line) => !race.timeline.some(({ text }) => text.endsWith(line)));
   const moments = race.timeline.map(({ seconds, text }) => [`${seconds.toFixed(3)}s`, oneLine(text)]);
   const flags = new Set(causesOf(race).map((difference) => `--accept ${shellQuoted(difference.title)}`));
   const commands = [`Repeat it: ${command}`, `To let it pass until it is fixed: ${[...flags].join(" ")}`];
   return [
-    `${styled(terminal, ["bold", "red"], "Race")} with ${oneLine(attempt)}:\n`,
+    raceTitle({ lateness: race.lateness, resource: race.delayed, ms: delayMs }, race.scenario, terminal),
     indented([quoted(harm, MAX_HARM_LENGTH), ...(cause === "" ? [] : [`Cause: ${cause}`])], "  "),
     indented(
       firstOf(others, MAX_OTHER_DIFFERENCES).map((message) => `Also: ${message}`),
@@ -81,7 +90,7 @@ export function renderTrial(
   result: RaceResult & { readonly races: readonly ReportedRace[] },
   settleMs?: number,
 ): string {
-  const { unconfirmed, exercised, samples, lastingErrors, notTried, pauseSeconds } = result;
+  const { alsoTried, unconfirmed, exercised, samples, lastingErrors, notTried, pauseSeconds } = result;
   const races: readonly ReportedRace[] = result.races;
   const isPass = races.every((race) => race.accepted);
   const most = isPass ? MAX_LISTED : MAX_LISTED_AFTER_RACE;
@@ -89,8 +98,9 @@ export function renderTrial(
   if (isPass && settleMs === undefined) gaps.push(AFTER_PAUSE);
   const deeds = deedsOf(exercised);
   const withStatusFirst = samples.toSorted((a, b) => Math.sign(b.status.length) - Math.sign(a.status.length));
+  const further = ` Also tried: ${pluralize(alsoTried.length, "delay")} of other kinds or in further scenarios.`;
   const lines = [
-    headlineOf(result),
+    describeFound(result) + (alsoTried.length > 0 ? further : ""),
     ...(pauseSeconds === undefined
       ? []
       : [`The program continues after pauses, so a step ended after ${pauseSeconds}s without work.`]),
@@ -104,19 +114,18 @@ export function renderTrial(
   return indented(lines, "");
 }
 
-function headlineOf(result: RaceResult & { readonly races: readonly ReportedRace[] }): string {
-  const { delayed, delaySeconds, alsoTried, runs, unfinished } = result;
-  const races: readonly ReportedRace[] = result.races;
+export function describeFound(
+  result: Pick<RaceResult, "delayed" | "delaySeconds" | "runs" | "unfinished"> & {
+    readonly races: readonly Pick<ReportedRace, "delayed" | "accepted">[];
+  },
+): string {
+  const { races, delayed, delaySeconds, runs, unfinished } = result;
   const accepted = races.filter((race) => race.accepted).length;
   const none = unfinished ? "The trial is unfinished, with no race so far" : "No race found";
   const found = races.length > 0 ? `Found ${pluralize(races.length, "race")}` : none;
   const known = accepted > 0 ? `, ${accepted} accepted,` : "";
   const delays = `Delayed by ${formatDuration(delaySeconds * 1_000)}, one at a time: ${delayed.join(", ")}.`;
-  const further =
-    alsoTried.length > 0
-      ? ` Also tried: ${pluralize(alsoTried.length, "delay")} of other kinds or in further scenarios.`
-      : "";
-  return `${found}${known} in ${pluralize(runs, "run")}. ${delayed.length > 0 ? delays : "Nothing was delayed."}${further}`;
+  return `${found}${known} in ${pluralize(runs, "run")}. ${delayed.length > 0 ? delays : "Nothing was delayed."}`;
 }
 
 /** Says how much the trial is worth. */
@@ -141,7 +150,7 @@ function describeSample({ resource, name, status, message }: SampleState): strin
   return `${resource}/${name}: ${state}${message === "" ? "" : ` (${quoted(message)})`}`;
 }
 
-function quoted(text: string, most: number = MAX_QUOTE_LENGTH): string {
+export function quoted(text: string, most: number = MAX_QUOTE_LENGTH): string {
   return text.length > most ? `${text.slice(0, most)}...` : text;
 }
 
@@ -158,14 +167,14 @@ function shortened(text: string): string {
 }
 
 /** A list of at most one item is on the line of its title. */
-function listed(title: string, items: readonly string[], most: number = Infinity): readonly string[] {
+export function listed(title: string, items: readonly string[], most: number = Infinity): readonly string[] {
   if (items.length === 0) return [];
   const shown = firstOf(items, most);
   return shown.length === 1 ? [`${title}: ${shown[0]}`] : [`${title}:`, ...shown.map((item) => `- ${item}`)];
 }
 
 /** The last one says how many are left out. */
-function firstOf(items: readonly string[], most: number): readonly string[] {
+export function firstOf(items: readonly string[], most: number): readonly string[] {
   const more = items.length - most;
   return more > 0 ? [...items.slice(0, most - 1), `${items[most - 1]} (and ${more} more, which -o json has)`] : items;
 }

@@ -2,7 +2,7 @@
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileProblem, oneLine, StalewatchError } from "../../runtime/base/index.ts";
-import type { RunRecord } from "../trial/index.ts";
+import type { OutputLine, RunRecord } from "../trial/index.ts";
 import type { SecretValues } from "./secret-values.ts";
 
 const FILE_OF_RUN = /^run-\d+\.(?:log|writes\.jsonl)$/;
@@ -24,12 +24,10 @@ export function saveRun(
   secrets: SecretValues,
 ): void {
   const startAt = Math.min(run.output[0]?.at ?? Infinity, run.writes[0]?.sentAt ?? Infinity);
-  const secondsAt = (at: number): number => Math.round(at - startAt) / 1_000;
-  const log = run.output.map(({ at, text }) => `${secondsAt(at).toFixed(3).padStart(8)}s ${text}`);
   const sent = [...run.writes, ...run.conflicts].toSorted((a, b) => a.sentAt - b.sentAt);
   const writes = sent.map(({ sentAt, actor, verb, resource, name, version, fields, refusal }) =>
     JSON.stringify({
-      seconds: secondsAt(sentAt),
+      seconds: secondsBetween(startAt, sentAt),
       actor,
       verb: refusal ? "refused" : verb,
       resource,
@@ -49,14 +47,29 @@ export function saveRun(
       message: secrets.mask(message),
     }),
   );
-  const save = (ending: string, lines: readonly string[]): void => {
-    const path = join(folder, `run-${String(number).padStart(2, "0")}.${ending}`);
-    writeFileSync(path, lines.map((line) => `${line}\n`).join(""), { mode: 0o600 });
-  };
-  writeTo(folder, () => {
-    save("log", [`# run ${number}: ${description}`, ...log]);
-    save("writes.jsonl", [...writes, ...refusals]);
-  });
+  saveLog(folder, number, description, run.output, startAt);
+  saveLines(folder, number, "writes.jsonl", [...writes, ...refusals]);
+}
+
+/** Writes `run-NN.log`, with the seconds since `startAt` before each line. */
+export function saveLog(
+  folder: string,
+  number: number,
+  description: string,
+  output: readonly OutputLine[],
+  startAt: number = output[0]?.at ?? 0,
+): void {
+  const lines = output.map(({ at, text }) => `${secondsBetween(startAt, at).toFixed(3).padStart(8)}s ${text}`);
+  saveLines(folder, number, "log", [`# run ${number}: ${description}`, ...lines]);
+}
+
+function saveLines(folder: string, number: number, ending: string, lines: readonly string[]): void {
+  const path = join(folder, `run-${String(number).padStart(2, "0")}.${ending}`);
+  writeTo(folder, () => writeFileSync(path, lines.map((line) => `${line}\n`).join(""), { mode: 0o600 }));
+}
+
+function secondsBetween(from: number, to: number): number {
+  return Math.round(to - from) / 1_000;
 }
 
 function writeTo(folder: string, write: () => void): void {

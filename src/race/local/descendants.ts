@@ -20,6 +20,18 @@ export function descendantsOf(leader: number): readonly number[] {
   return [...found];
 }
 
+/** Returns the first word of the command line of each child of a process. Returns none on a system without /proc. */
+export function programsStartedBy(parent: number): readonly string[] {
+  const children = processes().filter((stat) => stat.parent === parent);
+  return children.flatMap(({ pid }) => {
+    try {
+      return readFileSync(`/proc/${pid}/cmdline`, "utf8").split("\0", 1);
+    } catch {
+      return []; // it has ended
+    }
+  });
+}
+
 function processes(): readonly ProcessStat[] {
   try {
     return readdirSync("/proc")

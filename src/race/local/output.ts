@@ -10,6 +10,8 @@ const MAX_LINE_LENGTH = 1_000;
 
 /** Keeps the end of what a process prints in memory, and returns it with credentials masked. */
 export class ProcessOutput {
+  /** Gets each whole line as it arrives, also an empty one. It is not masked. */
+  onLine: ((line: string) => void) | undefined;
   readonly #secret: string;
   readonly #mask: (text: string) => string;
   readonly #lines: OutputLine[] = [];
@@ -27,6 +29,7 @@ export class ProcessOutput {
   add(stream: unknown, chunk: string, at: number): void {
     const texts = ((this.#unfinished.get(stream)?.text ?? "") + chunk).split(/\r?\n/);
     this.#unfinished.set(stream, { at, text: (texts.pop() ?? "").slice(0, TAIL_CHARACTERS) });
+    for (const text of texts) this.onLine?.(text);
     for (const text of texts.filter(Boolean)) {
       this.#lines.push({ at, text: text.slice(0, TAIL_CHARACTERS) });
       this.#length += Math.min(text.length, TAIL_CHARACTERS) + 1;

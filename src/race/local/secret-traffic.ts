@@ -30,7 +30,7 @@ function collectingSecrets(upstream: Transport, secrets: SecretValues): Transpor
       const path = parsePath(request.path);
       if (path?.group !== "" || path.resource !== "secrets") return await upstream.exchange(request);
       const sent = recordsIn([parseJson(Buffer.from(request.body ?? "").toString())].flat());
-      for (const object of sent) addValues("op" in object ? patchedFields(object) : object, secrets);
+      for (const object of sent) addSecretValues("op" in object ? patchedFields(object) : object, secrets);
       const response = await upstream.exchange(inJson(request));
       return { ...response, body: (isWatch(path) ? readEvents : readAnswer)(response.body, secrets) };
     },
@@ -41,7 +41,7 @@ function collectingSecrets(upstream: Transport, secrets: SecretValues): Transpor
 async function* readEvents(body: AsyncIterable<Uint8Array>, secrets: SecretValues): AsyncIterable<Uint8Array> {
   const reader = new EventReader();
   for await (const chunk of body) {
-    for (const event of reader.read(chunk)) addValues(fieldsAt(event, "object"), secrets);
+    for (const event of reader.read(chunk)) addSecretValues(fieldsAt(event, "object"), secrets);
     yield chunk;
   }
 }
@@ -53,7 +53,7 @@ async function* readAnswer(body: AsyncIterable<Uint8Array>, secrets: SecretValue
     yield chunk;
   }
   const answer = jsonIn(Buffer.concat(chunks));
-  for (const object of [answer, ...recordsIn(answer["items"])]) addValues(object, secrets);
+  for (const object of [answer, ...recordsIn(answer["items"])]) addSecretValues(object, secrets);
 }
 
 /** Returns the part of a Secret that an operation of a JSON patch writes. */
@@ -62,7 +62,7 @@ function patchedFields({ path, value }: Json): Json {
   return { [field]: key === undefined ? value : { [key]: value } };
 }
 
-function addValues(secret: Json, secrets: SecretValues): void {
+export function addSecretValues(secret: Json, secrets: SecretValues): void {
   for (const value of textsAt(secret, "stringData")) secrets.add(Buffer.from(value));
   for (const value of textsAt(secret, "data")) {
     const decoded = Buffer.from(value, "base64");

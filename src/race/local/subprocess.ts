@@ -53,6 +53,11 @@ export class Subprocess implements StartedProgram {
     return this.#ending.promise;
   }
 
+  /** Calls the listener with each line of the output, which is not masked. */
+  onLine(listener: (line: string) => void): void {
+    this.#output.onLine = listener;
+  }
+
   log(): readonly string[] {
     return this.#output.tail();
   }

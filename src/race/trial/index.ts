@@ -6,7 +6,7 @@
 // from the baseline, and a race is a deviation that repeats. The mirror is the trial's own cache of the cluster, which is never delayed.
 // Start with trial.ts: play/ plays the runs that judge/ asks for, and report/ turns their records into the result. Each of these imports
 // only those before it. Below them, simulation/ stands in for the controllers of a cluster, and cluster/ talks to its API server.
-export { causesOf, isAccepted, unmatchedPatterns } from "./report/accepted.ts";
+export { causesOf, fitsGlob, isAccepted, unmatchedPatterns } from "./report/accepted.ts";
 export type {
   Exercised,
   FactKind,
@@ -29,13 +29,15 @@ export {
   type WholeObject,
 } from "./cluster/api.ts";
 export { notTriedIfAny } from "./report/coverage.ts";
+export { curesOfFramework } from "./report/cures.ts";
+export { isTypeNamed } from "./judge/type-selection.ts";
 export { describeAttempt } from "./report/race.ts";
 export { InconclusiveError, MissingFeatureError } from "./judge/inconclusive.ts";
 export { LISTEN_MS } from "./play/limits.ts";
 export { type ApiPath, type ApiType, isAmbiguous, isWatch, parsePath, pathOf, typeName } from "./cluster/paths.ts";
-export { type Lateness, LATENESSES } from "./delays.ts";
+export { type Delay, type Lateness, LATENESSES } from "./delays.ts";
 export { GENERATION_FIELD } from "./play/samples.ts";
-export { inJson } from "./play/recorder.ts";
+export { EVENT_VERBS, inJson } from "./play/recorder.ts";
 export { PROXY_NAME } from "./play/refusals.ts";
 export type { RunRecord } from "./play/run-record.ts";
 export {
@@ -51,4 +53,4 @@ export {
 } from "./setup.ts";
 export { addNode, NODE_ADDRESS, NODE_NAME } from "./simulation/index.ts";
 export { bodyOf, delayed, EventReader } from "./cluster/streams.ts";
-export { runTrial, type TrialListener } from "./trial.ts";
+export { INTERRUPTED, runTrial, type TrialListener } from "./trial.ts";

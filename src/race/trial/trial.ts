@@ -30,7 +30,7 @@ export interface TrialListener {
   readonly onInterrupt?: (soFar: RaceResult) => void;
 }
 
-const INTERRUPTED = "it was interrupted";
+export const INTERRUPTED = "it was interrupted";
 
 /** Runs the program without a delay, and with each type delayed. Rejects with `RACE_INCONCLUSIVE`, `RACE_SAMPLE` or `RACE_CLUSTER`. */
 export async function runTrial(original: TrialSetup, listener: TrialListener = {}): Promise<RaceResult> {

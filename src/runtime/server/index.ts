@@ -7,7 +7,7 @@ export { createApp, queryValues, sendError } from "./express.ts";
 export { type CheckResult, healthApp, type HealthCheck, type HealthChecks, standardChecks } from "./health-app.ts";
 export { isLoopback, Listener, type ListenerOptions, parseBindAddress } from "./listener.ts";
 export type { AppEnv } from "./api.ts";
-export { type KeyPair, selfSignedPair } from "./self-signed.ts";
+export { type KeyPair, ClientAuthority, selfSignedPair } from "./self-signed.ts";
 export { metricsApp } from "./metrics-app.ts";
 /** @internal For the same reason. */
 export { Pages } from "./response-cache.ts";

@@ -16,6 +16,34 @@ const MAX_SKEW_MS = 86_400_000;
  * that is given the certificate can verify it.
  */
 export function selfSignedPair(now: number, otherNames: readonly string[] = []): KeyPair {
+  return certify(now, NAME, subjectAltName(["localhost", ...otherNames]));
+}
+
+/** Signs certificates for the users of an API server. Only a server that is given `cert` accepts them. */
+export class ClientAuthority {
+  readonly cert: string;
+  readonly #key: string;
+  readonly #now: number;
+
+  constructor(now: number) {
+    const { cert, key } = certify(now, NAME, IS_AUTHORITY);
+    this.cert = cert;
+    this.#key = key;
+    this.#now = now;
+  }
+
+  issue(user: string, groups: readonly string[]): KeyPair {
+    const subject = der(
+      TAG.sequence,
+      ...groups.map((group) => namePart(ORGANIZATION, group)),
+      namePart(COMMON_NAME, user),
+    );
+    return certify(this.#now, subject, FOR_CLIENTS, this.#key);
+  }
+}
+
+/** Creates a key, and a certificate for it whose issuer is `NAME`. Without an `issuerKey`, it signs itself. */
+function certify(now: number, subject: Buffer, extension: Buffer, issuerKey?: string): KeyPair {
   const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   const certificate = der(
     TAG.sequence,
@@ -24,11 +52,11 @@ export function selfSignedPair(now: number, otherNames: readonly string[] = []):
     ECDSA_WITH_SHA256,
     NAME, // issuer
     der(TAG.sequence, time(now - MAX_SKEW_MS), time(now + VALIDITY_MS)),
-    NAME,
+    subject,
     publicKey.export({ type: "spki", format: "der" }),
-    der(TAG.explicit3, der(TAG.sequence, subjectAltName(["localhost", ...otherNames]))),
+    der(TAG.explicit3, der(TAG.sequence, extension)),
   );
-  const signature = der(TAG.bitString, Buffer.of(0), sign("sha256", certificate, privateKey));
+  const signature = der(TAG.bitString, Buffer.of(0), sign("sha256", certificate, issuerKey ?? privateKey));
   const base64 = der(TAG.sequence, certificate, ECDSA_WITH_SHA256, signature).toString("base64");
   const lines = base64.match(/.{1,64}/g) ?? [];
   return {
@@ -39,6 +67,7 @@ export function selfSignedPair(now: number, otherNames: readonly string[] = []):
 
 /** Tags of DER, the encoding of certificates (ITU-T X.690). */
 const TAG = {
+  boolean: 0x01,
   integer: 0x02,
   bitString: 0x03,
   octetString: 0x04,
@@ -80,8 +109,21 @@ function time(ms: number): Buffer {
 
 const ECDSA_WITH_SHA256 = der(TAG.sequence, objectId("2a8648ce3d040302"));
 
-const COMMON_NAME = der(TAG.sequence, objectId("550403"), der(TAG.utf8String, Buffer.from("stalewatch")));
-const NAME = der(TAG.sequence, der(TAG.set, COMMON_NAME));
+const COMMON_NAME = "550403";
+const ORGANIZATION = "55040a";
+const NAME = der(TAG.sequence, namePart(COMMON_NAME, "stalewatch"));
+
+/** The basic constraints of an authority, and the extended key usage of a client. */
+const IS_AUTHORITY = extensionOf("551d13", der(TAG.sequence, der(TAG.boolean, Buffer.of(0xff))));
+const FOR_CLIENTS = extensionOf("551d25", der(TAG.sequence, objectId("2b06010505070302")));
+
+function namePart(type: string, text: string): Buffer {
+  return der(TAG.set, der(TAG.sequence, objectId(type), der(TAG.utf8String, Buffer.from(text))));
+}
+
+function extensionOf(type: string, value: Buffer): Buffer {
+  return der(TAG.sequence, objectId(type), der(TAG.octetString, value));
+}
 
 function subjectAltName(hosts: readonly string[]): Buffer {
   const names = der(
@@ -90,5 +132,5 @@ function subjectAltName(hosts: readonly string[]): Buffer {
     der(TAG.ipAddress, Buffer.of(127, 0, 0, 1)),
     der(TAG.ipAddress, Buffer.alloc(16).fill(1, 15)), // ::1
   );
-  return der(TAG.sequence, objectId("551d11"), der(TAG.octetString, names));
+  return extensionOf("551d11", names);
 }

@@ -14,7 +14,7 @@ export interface TypeSelection {
 /** Groups the types that the baseline runs have watched. `wanted` is the user's choice, such as `jobs` or `jobs.batch`. */
 export function selectTypes(baseline: readonly RunRecord[], wanted: string | undefined): TypeSelection {
   const watched = [...new Set(baseline.flatMap((run) => [...run.watched.keys()]))].toSorted();
-  const isWanted = (type: string): boolean => wanted === undefined || `${type}.`.startsWith(`${wanted.toLowerCase()}.`);
+  const isWanted = (type: string): boolean => isTypeNamed(type, wanted);
   const hasChanged = (type: string): boolean => baseline.some((run) => run.watched.get(type) === true);
   const isCreated = (type: string): boolean =>
     baseline.some(({ facts }) =>
@@ -28,6 +28,11 @@ export function selectTypes(baseline: readonly RunRecord[], wanted: string | und
     unchanged: selected.filter((type) => !hasChanged(type)),
     unwanted: watched.filter((type) => !isWanted(type)),
   };
+}
+
+/** Whether a name such as `jobs` or `jobs.batch` means the type. No name means each. */
+export function isTypeNamed(type: string, name: string | undefined): boolean {
+  return name === undefined || `${type}.`.startsWith(`${name.toLowerCase()}.`);
 }
 
 export function hasProgramWritten(runs: readonly RunRecord[], type: string): boolean {

@@ -50,7 +50,7 @@ export interface RunEvent extends Pick<RunWrite, "verb" | "resource" | "name" | 
 const IGNORED: ReadonlySet<string> = new Set(["events", "events.events.k8s.io", "leases.coordination.k8s.io"]);
 /** The subresources whose writes are recorded. Others, such as `token` and `eviction`, do not respond with the object. */
 const OWN_SUBRESOURCES: ReadonlySet<string | undefined> = new Set([undefined, "status", "scale"]);
-const EVENT_VERBS: Readonly<Record<string, RunWrite["verb"]>> = {
+export const EVENT_VERBS: Readonly<Record<string, RunWrite["verb"]>> = {
   ADDED: "created",
   MODIFIED: "changed",
   DELETED: "deleted",

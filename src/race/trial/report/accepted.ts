@@ -12,13 +12,12 @@ export function isAccepted(race: Race, patterns: readonly string[]): boolean {
   return causesOf(race).every(({ title }) => patterns.some((pattern) => fitsGlob(title, pattern)));
 }
 
-export function unmatchedPatterns(races: readonly Race[], patterns: readonly string[]): readonly string[] {
-  const titles = races.flatMap(({ differences }) => differences.map(({ title }) => title));
+export function unmatchedPatterns(titles: readonly string[], patterns: readonly string[]): readonly string[] {
   return patterns.filter((pattern) => !titles.some((title) => fitsGlob(title, pattern)));
 }
 
 /** In a pattern, `*` matches any text. */
-function fitsGlob(title: string, pattern: string): boolean {
+export function fitsGlob(title: string, pattern: string): boolean {
   const parts = pattern.split("*").map((part) => part.replace(/\W/g, "\\$&"));
   return new RegExp(`^${parts.join(".*")}$`, "s").test(title);
 }

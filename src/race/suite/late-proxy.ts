@@ -1,0 +1,192 @@
+// Takes the port and the certificate that envtest has prepared for kube-apiserver. Passes everything to the real server behind it, as the
+// same user, and delays only the events of the watches of one type.
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import type { IncomingMessage, ServerResponse } from "node:http";
+import { Agent, createServer, request, type Server } from "node:https";
+import { type AddressInfo, createServer as createProbe } from "node:net";
+import { resolve } from "node:path";
+import type { Duplex } from "node:stream";
+import { pipeline } from "node:stream/promises";
+import { connect, type ConnectionOptions, type TLSSocket } from "node:tls";
+import { type Clock, getOrCreate, messageOf, StalewatchError } from "../../runtime/base/index.ts";
+import { ClientAuthority } from "../../runtime/server/index.ts";
+import { addSecretValues, type SecretValues } from "../local/index.ts";
+import {
+  type ApiPath,
+  type Delay,
+  delayed,
+  EVENT_VERBS,
+  EventReader,
+  inJson,
+  isObject,
+  isWatch,
+  parsePath,
+  typeName,
+} from "../trial/index.ts";
+
+/** A change that a watch has delivered. Times are wall times, as in the output of the tests. */
+export interface SuiteEvent {
+  /** The working folder of the tests whose API server has sent it. */
+  readonly folder: string;
+  readonly resource: string;
+  readonly name: string;
+  readonly verb: string;
+  readonly arrivedAt: number;
+  readonly deliveredAt: number;
+}
+
+export interface LateProxyOptions {
+  /** The working folder and the flags with which envtest has started the server. */
+  readonly folder: string;
+  readonly flags: readonly string[];
+  readonly delay: Delay | undefined;
+  /** The names of the objects whose events are not delayed. They still wait for earlier events of their watch. */
+  readonly onTime: ReadonlySet<string> | undefined;
+  /** Gets each change. */
+  readonly events: SuiteEvent[];
+  /** Gets the values of each Secret in a watch. */
+  readonly secrets: SecretValues;
+  readonly clock: Clock;
+}
+
+export class LateProxy implements AsyncDisposable {
+  /** Where the real server must listen. */
+  readonly serverPort: number;
+  /** What it must trust: envtest keeps the key of its own authority in memory, so the proxy signs for each user with another. */
+  readonly clientAuthorities: string;
+  readonly #options: LateProxyOptions;
+  readonly #host: string;
+  readonly #certificate: string;
+  readonly #authority: ClientAuthority;
+  readonly #server: Server;
+  readonly #sockets: Set<Duplex> = new Set();
+  /** By the subject of the client's certificate. */
+  readonly #agents: Map<string, Agent> = new Map();
+
+  private constructor(options: LateProxyOptions, host: string, serverPort: number) {
+    const read = (flag: string, nameInCertDir: string): string => readFileOfFlag(options, flag, nameInCertDir);
+    const ca = read("client-ca-file", "client-cert-auth-ca.crt");
+    this.serverPort = serverPort;
+    this.#options = options;
+    this.#host = host;
+    this.#certificate = read("tls-cert-file", "apiserver.crt");
+    this.#authority = new ClientAuthority(options.clock.now());
+    this.clientAuthorities = `${ca}\n${this.#authority.cert}`;
+    const tls = { cert: this.#certificate, key: read("tls-private-key-file", "apiserver.key"), ca };
+    // A client cannot repeat a write that it has sent while the server closed an idle connection.
+    this.#server = createServer({ ...tls, requestCert: true, rejectUnauthorized: false, keepAliveTimeout: 0 })
+      .on("connection", (socket: Duplex) => this.#sockets.add(socket.once("close", () => this.#sockets.delete(socket))))
+      .on("request", (incoming, outgoing) => void this.#pass(incoming, outgoing).catch(() => outgoing.destroy()))
+      .on("upgrade", (incoming, socket, head) => this.#passUpgrade(incoming, socket, head));
+  }
+
+  /** Rejects with `RACE_CLUSTER`. */
+  static async start(options: LateProxyOptions): Promise<LateProxy> {
+    const host = valueOf("bind-address", options.flags) ?? "127.0.0.1";
+    const port = Number(valueOf("secure-port", options.flags));
+    try {
+      const proxy = new LateProxy(options, host, await freePort(host));
+      await once(proxy.#server.listen(port, host), "listening");
+      return proxy;
+    } catch (error) {
+      const message = `cannot stand in for the API server of the tests on port ${port}: ${messageOf(error)}`;
+      throw new StalewatchError("RACE_CLUSTER", message, "let envtest choose its port and its certificates");
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    const closed = once(this.#server.close(), "close");
+    for (const socket of this.#sockets) socket.destroy();
+    for (const agent of this.#agents.values()) agent.destroy();
+    await closed;
+  }
+
+  async #pass(incoming: IncomingMessage, outgoing: ServerResponse): Promise<void> {
+    const { method, url = "/" } = incoming;
+    const path = parsePath(url);
+    const watched = method === "GET" && path && isWatch(path) ? path : undefined;
+    const gone = new AbortController();
+    outgoing.once("close", () => outgoing.writableFinished || gone.abort());
+    const accept = { accept: incoming.headers.accept ?? "application/json" };
+    const asJson = watched && inJson({ method: "GET", path: url, headers: accept, pool: "watches" }).headers;
+    // Headers that repeat, such as the groups of an impersonation, must not be joined.
+    const headers = { ...incoming.headersDistinct, ...asJson, host: incoming.headers.host };
+    const upstream = request({ agent: this.#agentFor(incoming), method, path: url, headers, signal: gone.signal });
+    incoming.pipe(upstream.on("error", () => outgoing.destroy()));
+    const [answer] = (await once(upstream, "response")) as [IncomingMessage];
+    // A client of a quiet watch waits for the headers.
+    outgoing.writeHead(answer.statusCode ?? 502, answer.rawHeaders).flushHeaders();
+    await pipeline(watched && answer.statusCode === 200 ? this.#late(answer, watched, gone.signal) : answer, outgoing);
+  }
+
+  #late(body: AsyncIterable<Uint8Array>, path: ApiPath, signal: AbortSignal): AsyncIterable<Uint8Array> {
+    const { folder, delay, onTime, events, secrets, clock } = this.#options;
+    const resource = typeName(path);
+    const reader = new EventReader();
+    // Since client-go 0.35, the first list comes through the watch, and ends with a bookmark.
+    let isListing = path.query.get("sendInitialEvents") === "true";
+    let deliveredAt = 0;
+    const delayMs = (chunk: Uint8Array | undefined): number => {
+      const arrivedAt = clock.now();
+      deliveredAt = Math.max(deliveredAt, arrivedAt);
+      for (const { type, object } of chunk ? reader.read(chunk) : []) {
+        const verb = EVENT_VERBS[String(type)];
+        if (type === "BOOKMARK") isListing = false;
+        if (verb === undefined || !isObject(object)) continue;
+        if (resource === "secrets") addSecretValues(object, secrets);
+        if (isListing) continue;
+        const { name } = object.metadata;
+        if (delay?.resource === resource && !onTime?.has(name)) deliveredAt = arrivedAt + delay.ms;
+        events.push({ folder, resource, name, verb, arrivedAt, deliveredAt });
+      }
+      return deliveredAt - arrivedAt;
+    };
+    return delayed(body, { clock, delayMs, signal });
+  }
+
+  /** Passes the bytes of an `exec` or a WebSocket in both directions. */
+  #passUpgrade(incoming: IncomingMessage, socket: Duplex, head: Buffer): void {
+    const headers = incoming.rawHeaders.map((text, index) => (index % 2 === 0 ? `${text}: ` : `${text}\r\n`));
+    const upstream = connect(this.#agentFor(incoming).options as ConnectionOptions);
+    upstream.write(`${incoming.method} ${incoming.url} HTTP/1.1\r\n${headers.join("")}\r\n`);
+    upstream.write(head);
+    pipeline(socket, upstream, socket).catch(() => upstream.destroy());
+  }
+
+  /** A client without a valid certificate gets none, and may still have a token. */
+  #agentFor({ socket }: IncomingMessage): Agent {
+    const client = socket as TLSSocket;
+    const { CN: user = "", O: groups = [] } = client.authorized ? client.getPeerCertificate().subject : {};
+    return getOrCreate(this.#agents, JSON.stringify([client.authorized, user, groups]), () => {
+      const identity = client.authorized && this.#authority.issue(String(user), [groups].flat());
+      // The server's certificate is pinned, whatever names it has.
+      const trust = {
+        ca: this.#certificate,
+        allowPartialTrustChain: true,
+        checkServerIdentity: (): undefined => undefined,
+      };
+      return new Agent({ host: this.#host, port: this.serverPort, keepAlive: true, ...trust, ...identity });
+    });
+  }
+}
+
+/** The last of several flags with one name counts. */
+function valueOf(name: string, flags: readonly string[]): string | undefined {
+  return flags.findLast((flag) => flag.startsWith(`--${name}=`))?.slice(`--${name}=`.length);
+}
+
+function readFileOfFlag({ folder, flags }: LateProxyOptions, flag: string, nameInCertDir: string): string {
+  const named = valueOf(flag, flags);
+  const path =
+    named === undefined ? resolve(folder, valueOf("cert-dir", flags) ?? "", nameInCertDir) : resolve(folder, named);
+  return readFileSync(path, "utf8");
+}
+
+async function freePort(host: string): Promise<number> {
+  const probe = createProbe();
+  await once(probe.listen(0, host), "listening");
+  const { port } = probe.address() as AddressInfo;
+  await once(probe.close(), "close");
+  return port;
+}

@@ -1,0 +1,123 @@
+// The kube-apiserver that envtest starts. It is a script that asks the trial for further flags, and then becomes the real server on another
+// port. So envtest's signals reach that server, and the proxy on envtest's port is part of the trial's own process.
+import { chmodSync, existsSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { StalewatchError } from "../../runtime/base/index.ts";
+import { downloadedBinaries, type EnvVars, programsStartedBy, type Scratch } from "../local/index.ts";
+import { LateProxy, type LateProxyOptions, type SuiteEvent } from "./late-proxy.ts";
+
+/** Writes a call, with a zero byte after each word. The answer has the path of the real server, and then one flag per line. */
+const SCRIPT = `#!/bin/sh
+folder=$(dirname "$0")
+printf '%s\\0' "$PPID" "$PWD" "$KUBEBUILDER_ASSETS" "$@" >"$folder/$$.draft" && mv "$folder/$$.draft" "$folder/$$.call"
+until [ -f "$folder/$$.answer" ]; do
+  [ -d "$folder" ] || exit 1
+  sleep 0.05
+done
+{
+  read -r server
+  while read -r flag; do set -- "$@" "$flag"; done
+} <"$folder/$$.answer"
+rm "$folder/$$.answer"
+exec "$server" "$@"
+`;
+
+/** Where envtest looks last. */
+const DEFAULT_ASSETS = "/usr/local/kubebuilder/bin";
+
+interface StandInCall {
+  /** The process of the tests. */
+  readonly parent: number;
+  readonly folder: string;
+  /** The value of KUBEBUILDER_ASSETS there, which a Makefile may have set. */
+  readonly assets: string;
+  readonly flags: readonly string[];
+}
+
+export interface StandInOptions extends Pick<LateProxyOptions, "delay" | "onTime" | "secrets" | "clock"> {
+  /** Those of the user. */
+  readonly variables: EnvVars;
+}
+
+export class StandIn implements AsyncDisposable {
+  readonly path: string;
+  /** The changes that the watches of all servers have delivered, in the order of their arrival. */
+  readonly events: SuiteEvent[] = [];
+  servers = 0;
+  readonly #scratch: Scratch;
+  readonly #options: StandInOptions;
+  /** By the process of the real server. */
+  readonly #proxies: Map<number, LateProxy> = new Map();
+
+  constructor(scratch: Scratch, options: StandInOptions) {
+    this.#scratch = scratch;
+    this.#options = options;
+    this.path = scratch.write("kube-apiserver", SCRIPT);
+    chmodSync(this.path, 0o700);
+  }
+
+  /** Frees the ports of servers that have ended, and lets each waiting script go on. Rejects with `RACE_CLUSTER`. */
+  async answerCalls(): Promise<void> {
+    const calls = readdirSync(this.#scratch.path).filter((name) => name.endsWith(".call"));
+    for (const [pid, proxy] of this.#proxies) {
+      if (isRunning(pid)) continue;
+      this.#proxies.delete(pid);
+      await proxy[Symbol.asyncDispose]();
+    }
+    for (const name of calls) {
+      const path = join(this.#scratch.path, name);
+      const [parent, folder = "", assets = "", ...flags] = readFileSync(path, "utf8").split("\0").slice(0, -1);
+      rmSync(path);
+      await this.#answer(Number.parseInt(name, 10), { parent: Number(parent), folder, assets, flags });
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const proxy of this.#proxies.values()) await proxy[Symbol.asyncDispose]();
+  }
+
+  async #answer(pid: number, call: StandInCall): Promise<void> {
+    const { folder, flags } = call;
+    const lines = [realServerFor(call, this.#options.variables)];
+    // envtest first asks the server which flags it has.
+    if (!flags.includes("--help")) {
+      const proxy = await LateProxy.start({ ...this.#options, folder, flags, events: this.events });
+      this.#proxies.set(pid, proxy);
+      this.servers++;
+      lines.push(`--secure-port=${proxy.serverPort}`);
+      lines.push(`--client-ca-file=${this.#scratch.write(`${pid}.crt`, proxy.clientAuthorities)}`);
+    }
+    const draft = this.#scratch.write(`${pid}.lines`, lines.map((line) => `${line}\n`).join(""));
+    renameSync(draft, join(this.#scratch.path, `${pid}.answer`));
+  }
+}
+
+/** Looks where envtest would. A `BinaryAssetsDirectory` is only in the code of the tests, but they have started etcd from it. */
+export function realServerFor({ parent, folder, assets }: Omit<StandInCall, "flags">, variables: EnvVars): string {
+  const named = variables["TEST_ASSET_KUBE_APISERVER"] || (assets && serverIn(assets));
+  const etcds = programsStartedBy(parent).filter((program) => program.endsWith("/etcd"));
+  const guesses = [
+    ...etcds.map((etcd) => serverIn(dirname(etcd))),
+    downloadedBinaries(variables)?.["kube-apiserver"] ?? serverIn(DEFAULT_ASSETS),
+  ];
+  const candidates = (named ? [named] : guesses).map((path) => resolve(folder, path));
+  const found = candidates.find((path) => existsSync(path));
+  if (found !== undefined) return found;
+  throw new StalewatchError(
+    "RACE_CLUSTER",
+    `the tests need kube-apiserver, which is not at ${candidates.join(" or ")}`,
+    "export KUBEBUILDER_ASSETS=$(setup-envtest use -p path)",
+  );
+}
+
+function serverIn(folder: string): string {
+  return join(folder, "kube-apiserver");
+}
+
+function isRunning(pid: number): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch {
+    return false;
+  }
+}

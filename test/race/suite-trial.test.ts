@@ -1,0 +1,206 @@
+// Which runs a trial of a suite plays, and which failed test it calls a race.
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { main } from "../../src/cli/main.ts";
+import { renderSuite } from "../../src/cli/tables/race-suite.ts";
+import { runSuiteTrial } from "../../src/race/suite/index.ts";
+import { realServerFor } from "../../src/race/suite/stand-in.ts";
+import { variablesOfSuite } from "../../src/race/suite/suite-run.ts";
+import { memoryTerminal } from "../cli/memory-terminal.ts";
+import { folderOf } from "../monitor/sources/files.ts";
+
+const event = (arrivedAt, lateMs, more = {}) => ({
+  folder: "/src",
+  resource: "pods",
+  name: "a",
+  verb: "created",
+  arrivedAt,
+  deliveredAt: arrivedAt + lateMs,
+  ...more,
+});
+const failure = (at, test = "one child") => ({
+  test,
+  location: "/src/a_test.go:3",
+  message: "4 is not 1",
+  at,
+  durationMs: 200,
+});
+const failing = (...failures) => ({ failures, end: { isSuccess: false, text: "has exited with code 1" } });
+const FAILS = failing(failure(1_800));
+
+/** Each entry of `script` changes one run, in their order. A pod is created at 1000, and so delivered at 1300 if it is late. */
+async function play(script, more = {}) {
+  const seen = { progress: [], plans: [] };
+  const stop = new AbortController();
+  const run = async (plan) => {
+    const changes = script[seen.plans.push(plan) - 1];
+    if (changes === "interrupt") stop.abort();
+    stop.signal.throwIfAborted();
+    const events = [event(1_000, plan.delay?.ms ?? 0)];
+    const usual = { failures: [], passed: 5, servers: 1, durationMs: 30_000, serverMs: 10_000, log: ["last line"] };
+    return { ...usual, events, end: { isSuccess: true }, ...changes };
+  };
+  const result = await runSuiteTrial({
+    run,
+    delayMs: 300,
+    signal: stop.signal,
+    onProgress: (text) => seen.progress.push(text),
+    onInterrupt: (soFar) => (seen.soFar = soFar),
+    ...more,
+  }).catch((error) => error);
+  return { ...seen, result };
+}
+
+const withEvents = (...events) => ({ ...FAILS, events: [event(1_000, 300), ...events] });
+
+describe("a failed test", () => {
+  it.each([
+    ["with a current cache in two runs", [{}, FAILS, FAILS], 4, undefined],
+    ["just after an event", [{}, failing(failure(1_799))], 2, "events were still late"],
+    [
+      "while an event of another type arrives",
+      [{}, withEvents(event(1_700, 0, { resource: "jobs" }))],
+      2,
+      "events were",
+    ],
+    ["while one arrives in another package", [{}, withEvents(event(1_700, 0, { folder: "/b" })), FAILS], 4, undefined],
+    ["before a further event", [{}, withEvents(event(1_801, 300)), FAILS], 4, undefined],
+    ["before any event was late", [{}, failing(failure(900))], 2, "no event had been late"],
+    ["at an unknown time", [{}, failing(failure(undefined))], 2, "is unknown"],
+    ["in only one run", [{}, FAILS], 3, "only one of two runs"],
+    ["that times out in the repetition", [{}, FAILS, failing(failure(1_400))], 3, "only one of two runs"],
+  ])("%s", async (_, script, runs, reason) => {
+    const { result } = await play(script);
+    expect([result.runs, result.races.length]).toEqual([runs, reason ? 0 : 1]);
+    expect(result.otherFailures.map((other) => other.reason)).toEqual(reason ? [expect.stringContaining(reason)] : []);
+  });
+
+  it("needs a cache that is current for the delay, if that is longer", async () => {
+    const late = failing(failure(2_999));
+    expect((await play([{}, late, late], { delayMs: 1_000 })).result.races).toEqual([]);
+  });
+
+  it.each([
+    ["the first run", [FAILS, FAILS, FAILS]],
+    ["the control", [{}, FAILS, FAILS, FAILS]],
+  ])("is not compared if it also fails in %s", async (_, script) => {
+    expect((await play(script)).result).toMatchObject({ races: [], otherFailures: [], failingAnyway: ["one child"] });
+  });
+});
+
+it.each([
+  ["times out before the suspect", 1_100, ["a"]],
+  ["times out after it", 9_100, []],
+  ["has begun after the event", 1_201, []],
+])("the repetition has the objects on time that were late in a test that %s", async (_, at, names) => {
+  const events = [event(1_000, 300), event(1_000, 0, { name: "job" }), event(9_000, 300, { name: "b" })];
+  const { plans } = await play([{}, { ...failing(failure(at, "impatient"), failure(5_000)), events }]);
+  expect([...plans[2].onTime]).toEqual(names);
+});
+
+it("explains the first failure, and lists the later ones", async () => {
+  const both = failing(failure(9_000, "later"), failure(2_300));
+  const { result } = await play([{}, both, both]);
+  const races = result.races.map((race) => ({ ...race, command: "again" }));
+  expect(
+    renderSuite({ ...result, races }, { color: false })
+      .split("\n")
+      .slice(0, 9),
+  ).toEqual([
+    "Race with pods delayed by 300ms:",
+    "  /src/a_test.go:3 (one child) fails, although the cache had been current for 1s:",
+    "    4 is not 1",
+    "  The last late event, delivered 1s before that: pods/a was created",
+    "  If the test reads from the manager's cached client, the fault may be in the test.",
+    "  Later failures, which may follow from it:",
+    "    /src/a_test.go:3 (later)",
+    "  Repeat it: again",
+    "  To let it pass until it is fixed: --accept 'failed one child' --accept 'failed later'",
+  ]);
+});
+
+const TWO_TYPES = { events: [event(0, 0), event(0, 0, { resource: "jobs.batch" })] };
+
+describe("the runs", () => {
+  it("are one for each type with events, and their time is told after the first", async () => {
+    expect((await play([TWO_TYPES])).progress).toEqual([
+      "run 1: without a delay",
+      "5 tests passed. Delaying 2 types will take about 20s, plus two runs for a suspect. A run is stopped after 3m30s",
+      "run 2: jobs.batch delayed by 300ms",
+      "run 3: pods delayed by 300ms",
+    ]);
+  });
+
+  it("are those of the chosen type", async () => {
+    const { result } = await play([TWO_TYPES], { resource: "jobs" });
+    expect(result).toMatchObject({ delayed: ["jobs.batch"], notTried: [{ what: "delaying pods" }] });
+  });
+
+  it.each([
+    [{ end: undefined, durationMs: 210_000 }, "was stopped after 3m30s"],
+    [failing(), "the run has exited with code 1, but has named no failed test"],
+  ])("list a command that ends as %j", async (run, reason) => {
+    const { result, plans } = await play([{}, run]);
+    expect(result.otherFailures).toMatchObject([{ delayed: "pods", reason: expect.stringContaining(reason) }]);
+    expect(plans.map(({ limitMs }) => limitMs)).toEqual([Infinity, 210_000]);
+  });
+
+  it("report what they have after an interruption", async () => {
+    const { soFar } = await play([TWO_TYPES, {}, "interrupt"]);
+    expect(soFar).toMatchObject({ delayed: ["jobs.batch"], notTried: [{ what: "delaying pods" }], unfinished: {} });
+  });
+});
+
+it.each([
+  ["cannot be run", { ...failing(), passed: 0, servers: 0 }, /^the command has exited with code 1 without a delay/],
+  ["fails in each test", { ...FAILS, passed: 0 }, /^the command has exited/],
+  ["has a package that does not compile", { ...FAILS, hasBuildFailure: true }, /^the command has exited/],
+  ["starts no server", { servers: 0, events: [] }, /^no test has started.*--install/],
+  ["watches nothing", { events: [] }, /^no test has watched a change.*--install/],
+])("a command that %s proves nothing", async (_, run, message) => {
+  expect((await play([run])).result).toMatchObject({
+    code: "RACE_INCONCLUSIVE",
+    message: expect.stringMatching(message),
+  });
+});
+
+it("the command keeps its variables, but gets no cluster and no result from Go's cache", () => {
+  const own = { HOME: "/home/a", API_TOKEN: "a", GOFLAGS: "-mod=mod", PATH: "/nowhere" };
+  expect(variablesOfSuite({ ...own, KUBECONFIG: "mine", KUBERNETES_SERVICE_HOST: "a" }, "stand-in", "empty")).toEqual({
+    ...own,
+    GOFLAGS: "-mod=mod -count=1 -v",
+    KUBECONFIG: "empty",
+    TEST_ASSET_KUBE_APISERVER: "stand-in",
+  });
+});
+
+const call = (assets) => ({ parent: -1, folder: folderOf({ "kube-apiserver": "", mine: "" }), assets });
+
+describe("the real server", () => {
+  it.each([
+    [{}, "kube-apiserver"],
+    [{ TEST_ASSET_KUBE_APISERVER: "mine" }, "mine"],
+  ])("with %j is %s, from the folder of the tests", (variables, name) => {
+    const made = call(".");
+    expect(realServerFor(made, variables)).toBe(join(made.folder, name));
+  });
+
+  it("is an error if it is not where the tests say", () => {
+    expect(() => realServerFor(call("missing"), {})).toThrow(/not at .*missing\/kube-apiserver: export KUBEBUILDER/);
+  });
+});
+
+it.each([
+  "--apply=a",
+  "--install=a",
+  "--crd=a",
+  "--scenario=a",
+  "--settle=1s",
+  "--try=late",
+  "--context=a",
+  "--workload=a",
+])("--tests refuses %s", async (flag) => {
+  const terminal = memoryTerminal({});
+  expect(await main(["race", "--tests", flag, "--", "true"], { terminal })).toBe(2);
+  expect(terminal.stderr()).toContain(flag.split("=")[0]);
+});
