@@ -141,7 +141,7 @@ describe("findRaces", () => {
     expect((await trial(deleting, false, { resource: "jobs", try: ["late"] })).races).toHaveLength(races);
   });
 
-  it("says of an early finalizer that the trial has deleted its own copy", async () => {
+  it("reports for an early finalizer that the trial has deleted its own copy", async () => {
     const [race] = (await trial(RACES.finalizer, false, { resource: "jobs", try: ["late"] })).races;
     expect(race?.harm).toContain("a copy of the sample, which the trial has deleted");
     expect(race?.cause).toMatch(/^the program changed tasks.example.com\/a-brief \(metadata.finalizers\), while/);

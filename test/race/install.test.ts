@@ -146,7 +146,7 @@ describe("the workload", () => {
   });
 });
 
-describe("a workload that is no Deployment", () => {
+describe("a workload that is not a Deployment", () => {
   const binding = { ...namespaced("RoleBinding", "a"), subjects: [{ kind: "ServiceAccount", name: "ops" }] };
   const database = other("StatefulSet", "db", { serviceAccountName: "ops" }, { name: "db" });
   const task = other("Job", "once", { restartPolicy: "Never" });

@@ -45,7 +45,7 @@ describe("a pod", () => {
     }
   });
 
-  it("runs after its init containers, and beside its sidecars", async () => {
+  it("runs after its init containers, and next to its sidecars", async () => {
     const { send, get } = await start();
     const initContainers = [
       { name: "prepare", image: "a" },

@@ -123,7 +123,7 @@ describe("a Job", () => {
     expect([await phases(), conditionsOf((await get(A)).status)]).toEqual([[], ["Failed=True"]]);
   });
 
-  it("has pods that are no facts, and that ask for no runs in which pods end", async () => {
+  it("has pods that are not compared, and that ask for no runs in which pods end", async () => {
     const { send, names, history } = await start();
     await send("POST", JOBS, JOB);
     const path = `${PODS}/${(await names(PODS))[0]}`;

@@ -122,7 +122,7 @@ it("explains the first failure, and lists the later ones", async () => {
 const TWO_TYPES = { events: [event(0, 0), event(0, 0, { resource: "jobs.batch" })] };
 
 describe("the runs", () => {
-  it("are one for each type with events, and their time is told after the first", async () => {
+  it("are one for each type with events, and their time is printed after the first", async () => {
     expect((await play([TWO_TYPES])).progress).toEqual([
       "run 1: without a delay",
       "5 tests passed. Delaying 2 types will take about 20s, plus two runs for a suspect. A run is stopped after 3m30s",

@@ -105,7 +105,7 @@ describe("a webhook that does not answer", () => {
       expect(await (await trialOf(port, workload))().silentAfter(60_000)).toBeDefined();
   });
 
-  it("gets the program's certificate if nobody sets a caBundle, but keeps a wrong one", async () => {
+  it("gets the program's certificate if no caBundle is set, but keeps a wrong one", async () => {
     const port = await serve(PAIR);
     expect(await (await trialOf(port, deployment()))().silentAfter(15_000)).toBeUndefined();
     const wrong = await trialOf(port, deployment(), { caBundle: OTHER_PAIR.cert });
@@ -137,7 +137,7 @@ describe("a call of the API server", () => {
     expect(calls.notTried).toMatchObject([{ what: "calling the webhook at other.a.svc:443" }]);
   });
 
-  it("for the log of a pod is not taken for a webhook", async () => {
+  it("for the log of a pod is not treated as a webhook", async () => {
     const { calls } = (await trialOf(9443, deployment()))();
     expect(calls.route({ host: "192.0.2.1", port: 10_250 })).toBe("the simulated node has no kubelet");
     expect(calls.notTried).toEqual([]);

@@ -53,7 +53,7 @@ describeReal("stalewatch race --tests", ["etcd", "kube-apiserver"], () => {
     expect(JSON.parse(project.stdout)).toMatchObject({ runs: 2, passed: 1, otherFailures: [], failingAnyway: [] });
   });
 
-  test("gives no pass to a suite that watches nothing", OPTIONS, async ({ expect }) => {
+  test("exits with 1 for a suite that watches nothing", OPTIONS, async ({ expect }) => {
     await using project = new RaceProject();
     expect(await race(project, "TestUnwatched")).toBe(1);
     expect(project.stderr).toMatch(/no test has watched a change.*--install/);

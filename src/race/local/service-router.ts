@@ -19,7 +19,7 @@ export const NO_ROUTE = "its Service does not lead to the program";
 
 /**
  * Does the work of kube-proxy for the API server, which has it as its HTTPS_PROXY. So a webhook reaches the program
- * whoever registers it and whenever, and neither its configuration nor its Service must change.
+ * also if the program registers it later, and neither its configuration nor its Service must change.
  */
 export class ServiceRouter implements AsyncDisposable {
   /** Each run sets its own. */

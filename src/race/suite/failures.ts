@@ -72,7 +72,7 @@ class PackageOutput {
   passed = 0;
   hasBuildFailure = false;
   #spec: { durationMs: number; name: string[]; hasName: boolean; message?: string[] } | undefined;
-  /** The plain test around a suite of Ginkgo is no test of its own. */
+  /** The plain test around a suite of Ginkgo does not count. */
   #isInSuite = false;
   readonly #running: Map<string, RunningTest> = new Map();
   #current: RunningTest | undefined;

@@ -1,4 +1,4 @@
-// Takes the port and the certificate that envtest has prepared for kube-apiserver. Passes everything to the real server behind it, as the
+// Takes the port and the certificate that envtest has prepared for kube-apiserver. Forwards everything to the real server behind it, as the
 // same user, and delays only the events of the watches of one type.
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
@@ -90,7 +90,7 @@ export class LateProxy implements AsyncDisposable {
       await once(proxy.#server.listen(port, host), "listening");
       return proxy;
     } catch (error) {
-      const message = `cannot stand in for the API server of the tests on port ${port}: ${messageOf(error)}`;
+      const message = `cannot replace the API server of the tests on port ${port}: ${messageOf(error)}`;
       throw new StalewatchError("RACE_CLUSTER", message, "let envtest choose its port and its certificates");
     }
   }

@@ -14,7 +14,7 @@ export interface WatchesAtFailure {
   readonly lastLateEvent: SuiteEvent | undefined;
 }
 
-/** Returns the failures of tests that pass in all runs without a delay, in their order. */
+/** Returns the failures of tests that succeed in all runs without a delay, in their order. */
 export function newFailures(run: SuiteRun, undelayed: readonly SuiteRun[]): readonly TimedFailure[] {
   const known = new Set(undelayed.flatMap(({ failures }) => failures.map(({ test }) => test)));
   return run.failures.filter(({ test }) => !known.has(test)).toSorted((a, b) => (a.at ?? 0) - (b.at ?? 0));

@@ -56,7 +56,7 @@ export class StandIn implements AsyncDisposable {
     chmodSync(this.path, 0o700);
   }
 
-  /** Frees the ports of servers that have ended, and lets each waiting script go on. Rejects with `RACE_CLUSTER`. */
+  /** Frees the ports of servers that have ended, and lets each waiting script continue. Rejects with `RACE_CLUSTER`. */
   async answerCalls(): Promise<void> {
     const calls = readdirSync(this.#scratch.path).filter((name) => name.endsWith(".call"));
     for (const [pid, proxy] of this.#proxies) {

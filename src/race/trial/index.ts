@@ -4,8 +4,8 @@
 // program, in one of three ways (the lateness). Runs without a delay are the baseline. A control is one that outlasts the delayed runs.
 // A fact is an action of a run (it created a pod) or a state at the end of a step (an object is Ready). A deviation is a fact that differs
 // from the baseline, and a race is a deviation that repeats. The mirror is the trial's own cache of the cluster, which is never delayed.
-// Start with trial.ts: play/ plays the runs that judge/ asks for, and report/ turns their records into the result. Each of these imports
-// only those before it. Below them, simulation/ stands in for the controllers of a cluster, and cluster/ talks to its API server.
+// Start with trial.ts: `play/` plays the runs that `judge/` asks for, and `report/` turns their records into the result. Each of these imports
+// only those before it. Below them, `simulation/` replaces the controllers of a cluster, and `cluster/` talks to its API server.
 export { causesOf, fitsGlob, isAccepted, unmatchedPatterns } from "./report/accepted.ts";
 export type {
   Exercised,

@@ -98,7 +98,7 @@ export interface Race {
   readonly timeline: readonly RaceMoment[];
   /** The lines of the log that only the runs with this race have: warnings and errors, and those near the write that is blamed. */
   readonly evidence: readonly string[];
-  /** The three most telling of these lines, each as its message, its error and its place in the source. */
+  /** The three most useful of these lines, each as its message, its error and its place in the source. */
   readonly logged: readonly string[];
   readonly cures: readonly string[];
   /** The last lines of the program, if it has crashed. */

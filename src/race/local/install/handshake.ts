@@ -14,7 +14,7 @@ export interface Handshake {
 
 /** Connects to the program as the API server would, which trusts each certificate of `ca`, and not only a root. */
 export async function shakeHands(port: number, host: string, ca: string | undefined): Promise<Handshake> {
-  // Nothing is sent, and the verdict on the certificate is read below.
+  // Nothing is sent, and whether the certificate is trusted is read below.
   const trust = { ca: ca ?? [], allowPartialTrustChain: true, rejectUnauthorized: false };
   const socket = connect({ host: LOOPBACK, port, servername: host, ...trust });
   try {

@@ -163,7 +163,7 @@ export class Kubelet {
       const message = `the container ${this.#workload.title} needs ${what} ${kind} ${this.#workload.namespace}/${name}`;
       throw badInstallation(message, "add it to a file of --install");
     };
-    // The program reaches the cluster through the proxy, so that is whom it must trust.
+    // The program reaches the cluster through the proxy, so it must trust the proxy.
     const isAuthority = kind === "ConfigMap" && name === CLUSTER_AUTHORITY;
     const object = isAuthority ? { data: { "ca.crt": this.#credentials.certificate } } : this.#find(kind, name);
     if (!object) return missing("the");

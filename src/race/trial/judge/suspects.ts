@@ -57,7 +57,7 @@ type NextRun = Omit<RunPlan, "delay" | "scene">;
 
 /**
  * Evaluates a delay from its `runs`, the delayed ones and the controls in their order. `earlier` has the results of other delays.
- * A suspect passes three stages on its way to a race: it is seen, it is repeated, and it is controlled.
+ * A suspect goes through three stages on its way to a race: it is seen, it is repeated, and it is controlled.
  */
 export function evaluateDelay(
   delay: Delay,

@@ -17,7 +17,7 @@ export const LAST_PATIENCE_MS = 65_000;
 
 /** How long one run listens after the samples, for work that follows a pause, as after a `RequeueAfter`. */
 export const LISTEN_MS = 15_000;
-/** Work that continues after pauses for longer than this is taken for a timer that never ends. */
+/** Work that continues after pauses for longer than this is treated as a timer that never ends. */
 export const RESUMING_MS = 60_000;
 
 /** A program that needs longer until its first watch is taken to be slower at everything. */

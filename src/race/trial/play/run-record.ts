@@ -52,7 +52,7 @@ export interface RunRecord extends RunFacts {
   readonly stepEnds: readonly number[];
   /** The longest time that a step has waited for the program to correct a state. */
   readonly waitedMs: number;
-  /** What the run has heard after the samples. Undefined if it has not listened. */
+  /** How the program has continued after the samples. Undefined if the run has not listened. */
   readonly pauses: Pauses | undefined;
   /** When the program had finished with the samples, before any was copied or deleted. */
   readonly samplesEndedAt: number;
@@ -86,7 +86,7 @@ export function hasResumed({ pauses }: RunRecord): boolean {
   return pauses !== undefined && pauses.longestMs > 0;
 }
 
-/** Returns how long the program must do no work for a step to end, or undefined if no run has heard it pause and then finish. */
+/** Returns how long the program must do no work for a step to end, or undefined if no run has seen it pause and then finish. */
 export function pauseToOutlast(runs: readonly RunRecord[]): number | undefined {
   const pauses = runs.find(hasResumed)?.pauses;
   return pauses?.haveEnded ? Math.round(pauses.longestMs / 1_000) * 1_000 + DEFAULT_SETTLE_MS : undefined;

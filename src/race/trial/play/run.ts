@@ -32,7 +32,7 @@ export interface RunConditions {
   readonly awaitsCreate: boolean;
   /** Whether to listen after the samples for work that follows a pause. */
   readonly listens: boolean;
-  /** How long the program must do no work for a step to end, if an earlier run has heard it pause. */
+  /** How long the program must do no work for a step to end, if an earlier run has seen it pause. */
   readonly pauseMs: number | undefined;
   /** Returns how long a step waits for the program to correct this outcome. */
   readonly patienceFor: (outcome: RunFacts) => number;
@@ -98,7 +98,7 @@ class TrialRun implements Disposable {
     const samples = new Samples(ofScenario, cluster, setup.note, setup.installed);
     const pace = new RunPacer(setup, mirror, recorder, conditions.slowness);
     const endsPods = plan.scene.name === "ending-pods";
-    // A state that differs only because a task has ended before a late program could react to it is no race.
+    // A state that differs only because a task has ended before a late program could react to it is not a race.
     const mayEndTasks = (): boolean => plan.isPatient !== true || pace.hasCaughtUp();
     if (!isShared)
       simulate(api, mirror, { endsPods, mayEndTasks, managedTypes: conditions.managedTypes, clock, signal });

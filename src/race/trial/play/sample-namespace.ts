@@ -31,7 +31,7 @@ export function namespaceAdvice(
   return undefined;
 }
 
-/** A label that has the name of the project is no reference, although the namespace often has that name too. */
+/** A label that has the name of the project is not a reference, although the namespace often has that name too. */
 function refersTo(sample: Json, namespace: string): boolean {
   const content = { ...sample, metadata: undefined };
   return JSON.stringify(content).toLowerCase().includes(`namespace":"${namespace}"`);

@@ -87,7 +87,7 @@ function lastRefusalFor(fact: Fact, refused: readonly RunWrite[], accepted: read
 
 /** Returns the changes that the delay still withheld when the write was sent, each once, although several watches may send it. */
 function unseenBy(write: RunWrite, run: RunRecord): readonly RunEvent[] {
-  // What has changed before the samples, such as the pod of the installation, is no cause.
+  // A change before the samples, as of the pod of the installation, is not a cause.
   const from = startOfSamples(run);
   const events = run.events.filter((event) => event.arrivedAt >= from || writeBehind(event, run));
   const isOwnResult = ({ uid, version, arrivedAt }: RunEvent): boolean =>

@@ -41,7 +41,7 @@ export function describeHarm(deviation: Deviation, run: RunRecord): string {
   return `${message}${surplusOf(deviation) > 0 ? "" : instead}${quote}`;
 }
 
-/** Returns the fact that stands for the object with a deviating state in the `run`, if it exists there. */
+/** Returns the fact that represents the object with a deviating state in the `run`, if it exists there. */
 export function subjectOf(deviation: Deviation, run: RunRecord): Fact | undefined {
   const { resource, name, step, status, write } = deviation.fact;
   const objects = run.facts.filter(

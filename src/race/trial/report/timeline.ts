@@ -1,4 +1,4 @@
-// Tells how the blamed write came about: in one sentence, and as a timeline.
+// Shows how the blamed write came about: in one sentence, and as a timeline.
 import { formatDuration } from "../../../runtime/base/index.ts";
 import { LAST_PATIENCE_MS } from "../play/limits.ts";
 import type { RunEvent, RunWrite } from "../play/recorder.ts";

@@ -1,4 +1,4 @@
-// What the simulated controllers share.
+// The parts that the simulated controllers share.
 import { type Clock, formatTime, type Json, pause, recordsIn } from "../../../runtime/base/index.ts";
 import { type Api, fieldsAt, type WholeObject } from "../cluster/api.ts";
 import type { Mirror, MirrorEntry } from "../cluster/mirror.ts";

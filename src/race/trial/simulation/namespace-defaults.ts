@@ -7,7 +7,7 @@ import { type ApiPath, parsePath, pathOf, typeName } from "../cluster/paths.ts";
 import { bodyOf } from "../cluster/streams.ts";
 
 /**
- * It has signed nothing, and nobody has its key. Each run gets the same, because programs copy it into their objects.
+ * It has signed nothing, and its key was not kept. Each run gets the same, because programs copy it into their objects.
  */
 const ROOT_CA = `-----BEGIN CERTIFICATE-----
 MIIBjDCCATGgAwIBAgIUdRM0VXt/z7zZrQranSbGgJj4V3AwCgYIKoZIzj0EAwIw
@@ -42,7 +42,7 @@ export async function addNamespaceDefaults(api: Api): Promise<void> {
 
 /**
  * Returns a transport on which a new namespace has its default objects before its creator gets the answer, so that no
- * run is without them by chance. Whoever creates such an object, as setups for envtest do, replaces the simulated one.
+ * run is without them by chance. A client that creates such an object, as setups for envtest do, replaces the simulated one.
  */
 export function withNamespaceDefaults(api: Api): Transport {
   const { transport } = api;
