@@ -67,12 +67,23 @@ describe("a failed test", () => {
     ["before a further event", [{}, withEvents(event(1_801, 300)), FAILS], 4, undefined],
     ["before any event was late", [{}, failing(failure(900))], 2, "no event had been late"],
     ["at an unknown time", [{}, failing(failure(undefined))], 2, "is unknown"],
-    ["in only one run", [{}, FAILS], 3, "only one of two runs"],
-    ["that times out in the repetition", [{}, FAILS, failing(failure(1_400))], 3, "only one of two runs"],
+    ["in only one run", [{}, FAILS], 3, "only one run"],
+    ["that times out in the repetition", [{}, FAILS, failing(failure(1_400))], 3, "only one run"],
   ])("%s", async (_, script, runs, reason) => {
     const { result } = await play(script);
     expect([result.runs, result.races.length]).toEqual([runs, reason ? 0 : 1]);
     expect(result.otherFailures.map((other) => other.reason)).toEqual(reason ? [expect.stringContaining(reason)] : []);
+  });
+
+  it.each([
+    [["a", "b", "a"], 5, ["a"]],
+    [["a", "b", "c", "b"], 6, ["b"]],
+    [["a", "b", "c", "d", "a"], 5, []],
+    [["a", undefined, "a"], 3, []],
+  ])("that is %j in turn takes %i runs, and has the race %j", async (tests, runs, racy) => {
+    const { result } = await play([{}, ...tests.map((test) => test && failing(failure(1_800, test)))]);
+    expect(result.runs).toBe(runs);
+    expect(result.races.flatMap(({ failures }) => failures.map(({ test }) => test))).toEqual(racy);
   });
 
   it("needs a cache that is current for the delay, if that is longer", async () => {
@@ -125,7 +136,7 @@ describe("the runs", () => {
   it("are one for each type with events, and their time is printed after the first", async () => {
     expect((await play([TWO_TYPES])).progress).toEqual([
       "run 1: without a delay",
-      "5 tests passed. Delaying 2 types will take about 20s, plus two runs for a suspect. A run is stopped after 3m30s",
+      "5 tests passed. Delaying 2 types will take about 20s, plus two to four runs for a suspect. A run is stopped after 3m30s",
       "run 2: jobs.batch delayed by 300ms",
       "run 3: pods delayed by 300ms",
     ]);

@@ -38,13 +38,13 @@ export function objectsOfEarlierTimeouts(
   failures: readonly TimedFailure[],
   suspects: readonly TimedFailure[],
   { events }: SuiteRun,
-): ReadonlySet<string> {
+): readonly string[] {
   const until = suspects.at(-1)?.at ?? 0;
   const earlier = failures.filter((failure) => !suspects.includes(failure) && (failure.at ?? Infinity) < until);
   const isDuringOne = ({ arrivedAt, deliveredAt }: SuiteEvent): boolean =>
     deliveredAt > arrivedAt &&
     earlier.some(({ at = 0, durationMs }) => arrivedAt >= at - durationMs && arrivedAt <= at);
-  return new Set(events.filter(isDuringOne).map(({ name }) => name));
+  return events.filter(isDuringOne).map(({ name }) => name);
 }
 
 export function watchesAt({ at = 0, location }: TimedFailure, run: SuiteRun): WatchesAtFailure {

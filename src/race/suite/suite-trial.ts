@@ -1,4 +1,4 @@
-// The main loop of a trial of a suite: one run without a delay, one for each type, and a repetition and a control for a suspect.
+// The main loop of a trial of a suite: one run without a delay, one for each type, and repetitions and a control for a suspect.
 import { formatDuration, pluralize } from "../../runtime/base/index.ts";
 import {
   curesOfFramework,
@@ -18,6 +18,7 @@ export const DEFAULT_SUITE_DELAY_MS = 300;
 /** A delayed run may take this many times as long as the first, plus the extra time: each failed test waits out its timeout. */
 const LIMIT_FACTOR = 3;
 const LIMIT_EXTRA_MS = 120_000;
+const MAX_DELAYED_RUNS = 4;
 
 const USE_SAMPLES =
   "try the program itself: stalewatch race --install install.yaml --apply config/samples -- ./bin/manager";
@@ -33,11 +34,16 @@ export interface SuiteSetup {
   readonly onInterrupt: (soFar: SuiteResult) => void;
 }
 
-/** The runs with one type delayed. The second exists only if the first has a suspect. */
+/** The runs with one type delayed. All but the first are repetitions. */
 interface TypeRuns {
   readonly type: string;
-  readonly first: SuiteRun;
-  readonly second: SuiteRun | undefined;
+  readonly runs: SuiteRun[];
+}
+
+/** A failure with a current cache, of a test that has also had one in another run. */
+interface ConfirmedFailure {
+  readonly failure: TimedFailure;
+  readonly run: SuiteRun;
 }
 
 interface SuiteRuns {
@@ -66,11 +72,9 @@ export async function runSuiteTrial(setup: SuiteSetup): Promise<SuiteResult> {
   try {
     for (const type of types) {
       const delay: Delay = { lateness: "late", resource: type, ms: setup.delayMs };
-      const first = await play(delay, limitMs);
-      const suspects = suspectsIn(first, runs, setup);
-      const onTime = objectsOfEarlierTimeouts(newFailures(first, runs.undelayed), suspects, first);
-      const second = suspects.length > 0 ? await play(delay, limitMs, ", to repeat a failure", onTime) : undefined;
-      const ofType = { type, first, second };
+      const ofType: TypeRuns = { type, runs: [await play(delay, limitMs)] };
+      while (needsRepetition(ofType, runs, setup))
+        ofType.runs.push(await play(delay, limitMs, ", to repeat a failure", objectsOnTime(ofType, runs, setup)));
       if (runs.undelayed.length === 1 && confirmedIn(ofType, runs, setup).length > 0)
         runs.undelayed.push(await play(undefined, limitMs, ", in case the test also fails by itself"));
       runs.delayed.push(ofType);
@@ -116,7 +120,7 @@ function typesToDelay(run: SuiteRun, wanted: string | undefined): readonly strin
 
 function describeOutlook({ passed, failures, serverMs }: SuiteRun, types: number, limitMs: number): string {
   const tests = `${pluralize(passed, "test")} passed${failures.length > 0 ? `, and ${failures.length} failed` : ""}`;
-  const time = `about ${formatDuration(wholeSeconds(types * serverMs))}, plus two runs for a suspect`;
+  const time = `about ${formatDuration(wholeSeconds(types * serverMs))}, plus two to four runs for a suspect`;
   return `${tests}. Delaying ${pluralize(types, "type")} will take ${time}. A run is stopped after ${formatDuration(wholeSeconds(limitMs))}`;
 }
 
@@ -128,9 +132,24 @@ function suspectsIn(run: SuiteRun, { undelayed }: SuiteRuns, { delayMs }: SuiteS
   return newFailures(run, undelayed).filter((failure) => excuseFor(failure, run, delayMs) === undefined);
 }
 
-function confirmedIn({ first, second }: TypeRuns, runs: SuiteRuns, setup: SuiteSetup): readonly TimedFailure[] {
-  const repeated = new Set(second ? suspectsIn(second, runs, setup).map(({ test }) => test) : []);
-  return suspectsIn(first, runs, setup).filter(({ test }) => repeated.has(test));
+/** A race may break another test in each run, so the runs continue while each has a suspect. */
+function needsRepetition(ofType: TypeRuns, runs: SuiteRuns, setup: SuiteSetup): boolean {
+  const isSuspect = ofType.runs.every((run) => suspectsIn(run, runs, setup).length > 0);
+  return isSuspect && ofType.runs.length < MAX_DELAYED_RUNS && confirmedIn(ofType, runs, setup).length === 0;
+}
+
+function objectsOnTime(ofType: TypeRuns, runs: SuiteRuns, setup: SuiteSetup): ReadonlySet<string> {
+  const names = ofType.runs.flatMap((run) =>
+    objectsOfEarlierTimeouts(newFailures(run, runs.undelayed), suspectsIn(run, runs, setup), run),
+  );
+  return new Set(names);
+}
+
+/** Returns the first failure of each such test. */
+function confirmedIn(ofType: TypeRuns, runs: SuiteRuns, setup: SuiteSetup): readonly ConfirmedFailure[] {
+  const suspects = ofType.runs.flatMap((run) => suspectsIn(run, runs, setup).map((failure) => ({ failure, run })));
+  const byTest = Map.groupBy(suspects, ({ failure }) => failure.test);
+  return [...byTest.values()].flatMap((same) => (same.some(({ run }) => run !== same[0]?.run) ? same.slice(0, 1) : []));
 }
 
 function resultOf(runs: SuiteRuns, setup: SuiteSetup): SuiteResult {
@@ -140,11 +159,11 @@ function resultOf(runs: SuiteRuns, setup: SuiteSetup): SuiteResult {
   const remaining = others.filter((type) => isTypeNamed(type, setup.resource));
   const unwanted = others.filter((type) => !remaining.includes(type));
   return {
-    races: runs.delayed.flatMap((ofType) => raceIn(ofType, confirmedIn(ofType, runs, setup)) ?? []),
+    races: runs.delayed.flatMap((ofType) => raceIn(ofType.type, confirmedIn(ofType, runs, setup)) ?? []),
     otherFailures: runs.delayed.flatMap((ofType) => otherFailuresIn(ofType, runs, setup)),
     delaySeconds: setup.delayMs / 1_000,
     delayed,
-    runs: runs.undelayed.length + runs.delayed.length + runs.delayed.filter(({ second }) => second).length,
+    runs: runs.undelayed.length + runs.delayed.flatMap((ofType) => ofType.runs).length,
     passed: baseline.passed,
     failingAnyway: [...new Set(runs.undelayed.flatMap(({ failures }) => failures.map(({ test }) => test)))],
     notTried: [
@@ -154,13 +173,15 @@ function resultOf(runs: SuiteRuns, setup: SuiteSetup): SuiteResult {
   };
 }
 
-function raceIn({ type, first }: TypeRuns, failures: readonly TimedFailure[]): SuiteRace | undefined {
-  const [failure] = failures;
-  const { currentMs = 0, lastLateEvent: event } = failure ? watchesAt(failure, first) : {};
-  if (!failure || !event) return undefined;
+function raceIn(type: string, confirmed: readonly ConfirmedFailure[]): SuiteRace | undefined {
+  const [first] = confirmed;
+  if (!first) return undefined;
+  const { failure, run } = first;
+  const { currentMs, lastLateEvent: event } = watchesAt(failure, run);
+  if (!event) return undefined;
   return {
     delayed: type,
-    failures: failures.map(withoutTime),
+    failures: confirmed.map((one) => withoutTime(one.failure)),
     currentSeconds: Math.round(currentMs) / 1_000,
     lastLateEvent: {
       text: `${event.resource}/${event.name} was ${event.verb}`,
@@ -171,14 +192,13 @@ function raceIn({ type, first }: TypeRuns, failures: readonly TimedFailure[]): S
 }
 
 function otherFailuresIn(ofType: TypeRuns, runs: SuiteRuns, setup: SuiteSetup): readonly OtherFailure[] {
-  const { type: delayed, first, second } = ofType;
-  const listed = new Set(confirmedIn(ofType, runs, setup).map(({ test }) => test));
-  return (second ? [first, second] : [first]).flatMap((run) => {
+  const delayed = ofType.type;
+  const listed = new Set(confirmedIn(ofType, runs, setup).map(({ failure }) => failure.test));
+  return ofType.runs.flatMap((run) => {
     const failures = newFailures(run, runs.undelayed).filter(({ test }) => !listed.has(test));
     for (const { test } of failures) listed.add(test);
     const ofTests = failures.map((failure) => {
-      const reason =
-        excuseFor(failure, run, setup.delayMs) ?? "the cache was current at a failure in only one of two runs";
+      const reason = excuseFor(failure, run, setup.delayMs) ?? "the cache was current at a failure in only one run";
       return { ...withoutTime(failure), delayed, reason };
     });
     const ofCommand = problemOfCommand(run);
