@@ -3,7 +3,7 @@ import { resources } from "stalewatch";
 import { findRaces } from "stalewatch/testing";
 import { describe, expect, it } from "vitest";
 import { renderTrial } from "../../src/cli/tables/race.ts";
-import { Api } from "../../src/race/trial/index.ts";
+import { Api, EventReader } from "../../src/race/trial/index.ts";
 import { noopLog, sleep } from "../../src/runtime/base/index.ts";
 import { EVERY_SECOND, JOB_SPEC, managerOf, RACES, TASK, TASKS } from "./controllers.ts";
 
@@ -202,6 +202,41 @@ it.each([
   ["has also taken its own Job for a duplicate", true, 1],
 ])("a late program that %s (%s) has %i races", async (_, isSticky, races) => {
   expect((await trial(notingTheStart(isSticky), { delayMs: 2_000 })).races).toHaveLength(races);
+});
+
+it("a late program that cleans up a pod which has just ended with its Job has no race", async () => {
+  const pods = "/api/v1/namespaces/default/pods";
+  const program = async ({ cluster, env, signal }) => {
+    const api = new Api(cluster.transport, env.clock, signal);
+    const reconcile = async (context) => {
+      const [job] = context.cached(resources.jobs).ownedBy(context.object);
+      if (!job) {
+        await api.send("POST", pods, { metadata: { name: "worker" }, spec: JOB_SPEC.template.spec });
+        await sleep(env.clock, 500, signal);
+        await createJob(context).catch(() => {});
+      } else if (job.status.succeeded && phase === "Running") await api.send("DELETE", `${pods}/worker`);
+    };
+    let phase;
+    const request = { method: "GET", path: `${pods}?watch=true`, headers: {}, signal };
+    const watch = async () => {
+      const reader = new EventReader();
+      for await (const chunk of (await cluster.transport.exchange(request)).body) {
+        for (const { object } of reader.read(chunk))
+          if (object.metadata.name === "worker") phase = object.status?.phase;
+      }
+    };
+    await Promise.all([
+      watch(),
+      managerOf(reconcile, false, { cluster, env: { ...env, log: noopLog } }).run({ signal }),
+    ]);
+  };
+  const { races, unconfirmed } = await trial(undefined, {
+    program,
+    resource: "pods",
+    try: undefined,
+    scenario: async () => {},
+  });
+  expect([races, unconfirmed]).toEqual([[], [expect.stringContaining("deleted pods/")]]);
 });
 
 describe("time", () => {

@@ -119,7 +119,9 @@ function isRepeated({ shownIn, repeated }: Suspicion): boolean {
 }
 
 function repetitionOf({ suspects }: Suspicion, isPatient: boolean): NextRun {
-  return { purpose: "delayed", suspects: suspects.map(({ key }) => key), isPatient };
+  // A correct program may miss a short task, or clean up one that has just ended.
+  const holdsTasks = suspects.every((suspect) => isState(suspect) || suspect.fact.kind === "deleted");
+  return { purpose: "delayed", suspects: suspects.map(({ key }) => key), isPatient, holdsTasks };
 }
 
 /** Returns the run that the proof still lacks, if any. */

@@ -131,9 +131,9 @@ export class RunPacer {
     return { longestMs, haveEnded: false };
   }
 
-  /** Whether the program has seen all changes, and has stopped writing. That is so well before the step ends. */
-  hasCaughtUp(): boolean {
-    return this.#isQuietFor((this.#setup.settleMs ?? DEFAULT_SETTLE_MS) / 2);
+  /** Whether the program has seen all changes, and has not written for this share of the quiet time. */
+  isQuietForShare(share: number): boolean {
+    return this.#isQuietFor(share * (this.#setup.settleMs ?? DEFAULT_SETTLE_MS));
   }
 
   /** Polls until `isDone`, or returns false after `limitMs`. Throws if the program has ended or has created too many objects. */

@@ -29,6 +29,8 @@ export interface RunPlan {
   readonly awaited?: readonly (readonly string[])[];
   /** The keys of the deviations that the run tries to repeat. */
   readonly suspects?: readonly string[];
+  /** Whether Jobs and pods end only after the program has caught up. Real ones do not all end within one delay. */
+  readonly holdsTasks?: boolean;
   /** Whether the run gives the program over a minute to correct a suspect state. */
   readonly isPatient?: boolean;
 }

@@ -18,7 +18,13 @@ import { hasTriedToCreate, type RunPlan, type RunRecord, programWrites } from ".
 import { Samples } from "./samples.ts";
 import { Scenario } from "./scenario.ts";
 import type { RunAccess, StartedProgram, TrialCluster, TrialSetup } from "../setup.ts";
-import { addNamespaceDefaults, mayEnd, simulate, withNamespaceDefaults } from "../simulation/index.ts";
+import {
+  type SimulatedTask,
+  addNamespaceDefaults,
+  mayEnd,
+  simulate,
+  withNamespaceDefaults,
+} from "../simulation/index.ts";
 import { withChangedFields } from "./changed-fields.ts";
 import { namespaceAdvice } from "./sample-namespace.ts";
 
@@ -45,6 +51,8 @@ export interface RunConditions {
   readonly onBreak: (run: RunRecord) => void;
 }
 
+/** How much of the quiet time must have passed for a task that is held to end. So the program sees pods end before a Job does. */
+const QUIET_SHARES: Readonly<Record<SimulatedTask, number>> = { pod: 0.35, job: 0.65 };
 /** Some programs take long from their first watch to their first reconcile. */
 const FIRST_WRITE_MS = 15_000;
 
@@ -98,10 +106,9 @@ class TrialRun implements Disposable {
     const samples = new Samples(ofScenario, cluster, setup.note, setup.installed);
     const pace = new RunPacer(setup, mirror, recorder, conditions.slowness);
     const endsPods = plan.scene.name === "ending-pods";
-    // A state that differs only because a task has ended before a late program could react to it is not a race.
-    const mayEndTasks = (): boolean => plan.isPatient !== true || pace.hasCaughtUp();
+    const mayEndTask = (task: SimulatedTask): boolean => !plan.holdsTasks || pace.isQuietForShare(QUIET_SHARES[task]);
     if (!isShared)
-      simulate(api, mirror, { endsPods, mayEndTasks, managedTypes: conditions.managedTypes, clock, signal });
+      simulate(api, mirror, { endsPods, mayEndTask, managedTypes: conditions.managedTypes, clock, signal });
     this.#setup = setup;
     this.#plan = plan;
     this.#conditions = conditions;

@@ -9,10 +9,12 @@ export const START_MS = 200;
 /** How long a task works. Shorter than the quiet time that ends a step. */
 export const TASK_MS = 1_000;
 
+export type SimulatedTask = "pod" | "job";
+
 export interface SimulatorOptions {
   readonly endsPods: boolean;
   /** While it returns false, a Job or a pod that is due to end keeps running. */
-  readonly mayEndTasks?: () => boolean;
+  readonly mayEndTask?: (task: SimulatedTask) => boolean;
   /** The types of which the program is the controller. All runs add to one set, because a delayed program comes too late. */
   readonly managedTypes: Set<string>;
   readonly clock: Clock;
@@ -45,8 +47,8 @@ export class Simulation {
     return pause(this.options.clock, ms, this.options.signal);
   }
 
-  mayEndTasks(): boolean {
-    return this.options.mayEndTasks?.() ?? true;
+  mayEndTask(task: SimulatedTask): boolean {
+    return this.options.mayEndTask?.(task) ?? true;
   }
 
   /** Does the work in the background. Its error ends the run. */

@@ -5,3 +5,4 @@ export { addNode, mayEnd, NODE_ADDRESS, NODE_NAME } from "./kubelet.ts";
 export { addNamespaceDefaults, withNamespaceDefaults } from "./namespace-defaults.ts";
 export { isFromSimulation } from "./pods.ts";
 export { isNeverCompared, isSimulated, simulate } from "./simulate.ts";
+export type { SimulatedTask } from "./controller.ts";

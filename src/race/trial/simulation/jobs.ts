@@ -53,7 +53,7 @@ async function runJob(simulation: Simulation, job: MirrorEntry): Promise<void> {
     const tickAt = clock.monotonic();
     const { object } = job;
     // A timer may fire early, which must not cost a further tick.
-    const isDue = tickAt > dueAt - START_MS / 2 && !isStopped(object) && simulation.mayEndTasks();
+    const isDue = tickAt > dueAt - START_MS / 2 && !isStopped(object) && simulation.mayEndTask("job");
     await (managedTypes.has(JOBS) ? pods.keep(0) : advancePods(pods, object, isDue));
     if (job.endedAt !== undefined) break;
     const isHeld = isStopped(object) || pods.areAllGated();

@@ -36,7 +36,7 @@ export function kubelet(simulation: Simulation): Controller {
     await startPod(simulation, entry.object);
     if (!simulation.options.endsPods || !mayEnd(entry)) return;
     let isRunning = await simulation.pause(TASK_MS);
-    while (isRunning && !simulation.mayEndTasks()) isRunning = await simulation.pause(START_MS);
+    while (isRunning && !simulation.mayEndTask("pod")) isRunning = await simulation.pause(START_MS);
     if (isRunning && isDue()) await endPod(simulation, entry.object);
   };
   return (entry) => {
