@@ -56,7 +56,7 @@ const withEvents = (...events) => ({ ...FAILS, events: [event(1_000, 300), ...ev
 describe("a failed test", () => {
   it.each([
     ["with a current cache in two runs", [{}, FAILS, FAILS], 4, undefined],
-    ["just after an event", [{}, failing(failure(1_799))], 2, "events were still late"],
+    ["just after an event", [{}, failing(failure(1_599))], 2, "events were still late"],
     [
       "while an event of another type arrives",
       [{}, withEvents(event(1_700, 0, { resource: "jobs" }))],
@@ -84,6 +84,13 @@ describe("a failed test", () => {
     const { result } = await play([{}, ...tests.map((test) => test && failing(failure(1_800, test)))]);
     expect(result.runs).toBe(runs);
     expect(result.races.flatMap(({ failures }) => failures.map(({ test }) => test))).toEqual(racy);
+  });
+
+  it("that comes a delay after the last event, but too soon, is tried with a third of the delay", async () => {
+    const soon = failing(failure(1_600));
+    const { result, plans } = await play([{}, soon, soon, soon]);
+    expect(plans.map(({ delay }) => delay?.ms)).toEqual([undefined, 300, 100, 100, undefined]);
+    expect(result).toMatchObject({ races: [{ delaySeconds: 0.1 }], otherFailures: [], delayed: ["pods"] });
   });
 
   it("needs a cache that is current for the delay, if that is longer", async () => {

@@ -60,9 +60,8 @@ export async function raceSuite(settings: RaceSettings, words: readonly string[]
 
 async function printSuite(result: SuiteResult, started: SuiteInvocation): Promise<void> {
   const { settings, words, terminal, secrets } = started;
-  const delay = formatDuration(result.delaySeconds * 1_000);
   const races = result.races.map((race) => {
-    const flags = ["--tests", "--resource", race.delayed, "--delay", delay];
+    const flags = ["--tests", "--resource", race.delayed, "--delay", formatDuration(race.delaySeconds * 1_000)];
     const command = [...invocation(terminal.env), "race", ...flags, "--", ...words].map(shellQuoted).join(" ");
     return { ...race, command, accepted: isAccepted(race, settings.accept) };
   });

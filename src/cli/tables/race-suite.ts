@@ -17,9 +17,9 @@ type ReportedSuiteRace = SuiteRace & { readonly command: string; readonly accept
 type ReportedSuite = Omit<SuiteResult, "races"> & { readonly races: readonly ReportedSuiteRace[] };
 
 export function renderSuite(result: ReportedSuite, terminal: Pick<Terminal, "color">): string {
-  const { delaySeconds, passed, otherFailures, failingAnyway, notTried } = result;
+  const { passed, otherFailures, failingAnyway, notTried } = result;
   const races = result.races.filter(({ accepted }) => !accepted);
-  const reports = races.map((race) => renderSuiteRace(race, delaySeconds * 1_000, terminal));
+  const reports = races.map((race) => renderSuiteRace(race, terminal));
   const gaps = notTried.map(({ what, reason }) => `${what}: ${reason}`);
   const lines = [
     `${describeFound(result)} Without a delay, ${pluralize(passed, "test")} passed.`,
@@ -31,7 +31,7 @@ export function renderSuite(result: ReportedSuite, terminal: Pick<Terminal, "col
   return reports.join("") + renderCures(races) + indented(lines, "");
 }
 
-function renderSuiteRace(race: ReportedSuiteRace, delayMs: number, terminal: Pick<Terminal, "color">): string {
+function renderSuiteRace(race: ReportedSuiteRace, terminal: Pick<Terminal, "color">): string {
   const { failures, currentSeconds, lastLateEvent } = race;
   const [first, ...later] = failures;
   const flags = failures.map((failure) => `--accept ${shellQuoted(titleOf(failure))}`);
@@ -42,7 +42,7 @@ function renderSuiteRace(race: ReportedSuiteRace, delayMs: number, terminal: Pic
     "If the test reads from the manager's cached client, the fault may be in the test.",
   ];
   return [
-    raceTitle({ lateness: "late", resource: race.delayed, ms: delayMs }, "samples", terminal),
+    raceTitle({ lateness: "late", resource: race.delayed, ms: race.delaySeconds * 1_000 }, "samples", terminal),
     indented(explanation, "  "),
     section("Later failures, which may follow from it", firstOf(later.map(describeTest), MAX_LATER_FAILURES)),
     indented([`Repeat it: ${race.command}`, `To let it pass until it is fixed: ${flags.join(" ")}`], "  "),

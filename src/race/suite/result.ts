@@ -21,6 +21,8 @@ export interface TestFailure {
 export interface SuiteRace {
   /** The resource type whose events were delayed. */
   readonly delayed: string;
+  /** The delay that has shown the race, which may be a third of the trial's. */
+  readonly delaySeconds: number;
   /** The tests that fail with a current cache in two runs, in their order. The later ones may follow from the first. */
   readonly failures: readonly TestFailure[];
   /** How long the cache had been current at the first failure. */

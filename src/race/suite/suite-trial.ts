@@ -19,6 +19,7 @@ export const DEFAULT_SUITE_DELAY_MS = 300;
 const LIMIT_FACTOR = 3;
 const LIMIT_EXTRA_MS = 120_000;
 const MAX_DELAYED_RUNS = 4;
+const SHORTER_DIVISOR = 3;
 
 const USE_SAMPLES =
   "try the program itself: stalewatch race --install install.yaml --apply config/samples -- ./bin/manager";
@@ -37,6 +38,7 @@ export interface SuiteSetup {
 /** The runs with one type delayed. All but the first are repetitions. */
 interface TypeRuns {
   readonly type: string;
+  readonly delayMs: number;
   readonly runs: SuiteRun[];
 }
 
@@ -69,15 +71,20 @@ export async function runSuiteTrial(setup: SuiteSetup): Promise<SuiteResult> {
   const limitMs = LIMIT_FACTOR * baseline.durationMs + LIMIT_EXTRA_MS;
   setup.onProgress(describeOutlook(baseline, types.length, limitMs));
   const runs: SuiteRuns = { undelayed: [baseline], delayed: [] };
+  const tryType = async (type: string, delayMs: number): Promise<TypeRuns> => {
+    const delay: Delay = { lateness: "late", resource: type, ms: delayMs };
+    const ofType: TypeRuns = { type, delayMs, runs: [await play(delay, limitMs)] };
+    while (needsRepetition(ofType, runs))
+      ofType.runs.push(await play(delay, limitMs, ", to repeat a failure", objectsOnTime(ofType, runs)));
+    if (runs.undelayed.length === 1 && confirmedIn(ofType, runs).length > 0)
+      runs.undelayed.push(await play(undefined, limitMs, ", in case the test also fails by itself"));
+    runs.delayed.push(ofType);
+    return ofType;
+  };
   try {
     for (const type of types) {
-      const delay: Delay = { lateness: "late", resource: type, ms: setup.delayMs };
-      const ofType: TypeRuns = { type, runs: [await play(delay, limitMs)] };
-      while (needsRepetition(ofType, runs, setup))
-        ofType.runs.push(await play(delay, limitMs, ", to repeat a failure", objectsOnTime(ofType, runs, setup)));
-      if (runs.undelayed.length === 1 && confirmedIn(ofType, runs, setup).length > 0)
-        runs.undelayed.push(await play(undefined, limitMs, ", in case the test also fails by itself"));
-      runs.delayed.push(ofType);
+      if (needsShorterDelay(await tryType(type, setup.delayMs), runs))
+        await tryType(type, Math.ceil(setup.delayMs / SHORTER_DIVISOR));
     }
   } catch (error) {
     if (setup.signal.aborted)
@@ -128,39 +135,49 @@ function wholeSeconds(ms: number): number {
   return Math.ceil(ms / 1_000) * 1_000;
 }
 
-function suspectsIn(run: SuiteRun, { undelayed }: SuiteRuns, { delayMs }: SuiteSetup): readonly TimedFailure[] {
+function suspectsIn(run: SuiteRun, { undelayed }: SuiteRuns, { delayMs }: TypeRuns): readonly TimedFailure[] {
   return newFailures(run, undelayed).filter((failure) => excuseFor(failure, run, delayMs) === undefined);
 }
 
 /** A race may break another test in each run, so the runs continue while each has a suspect. */
-function needsRepetition(ofType: TypeRuns, runs: SuiteRuns, setup: SuiteSetup): boolean {
-  const isSuspect = ofType.runs.every((run) => suspectsIn(run, runs, setup).length > 0);
-  return isSuspect && ofType.runs.length < MAX_DELAYED_RUNS && confirmedIn(ofType, runs, setup).length === 0;
+function needsRepetition(ofType: TypeRuns, runs: SuiteRuns): boolean {
+  const isSuspect = ofType.runs.every((run) => suspectsIn(run, runs, ofType).length > 0);
+  return isSuspect && ofType.runs.length < MAX_DELAYED_RUNS && confirmedIn(ofType, runs).length === 0;
 }
 
-function objectsOnTime(ofType: TypeRuns, runs: SuiteRuns, setup: SuiteSetup): ReadonlySet<string> {
+/** A test that has failed just after the last delivery may be a race too. With a shorter delay, its cache is current for longer. */
+function needsShorterDelay(ofType: TypeRuns, runs: SuiteRuns): boolean {
+  const [run] = ofType.runs;
+  if (!run || suspectsIn(run, runs, ofType).length > 0) return false;
+  return newFailures(run, runs.undelayed).some((failure) => {
+    const { currentMs, lastLateEvent } = watchesAt(failure, run);
+    return lastLateEvent !== undefined && currentMs >= ofType.delayMs;
+  });
+}
+
+function objectsOnTime(ofType: TypeRuns, runs: SuiteRuns): ReadonlySet<string> {
   const names = ofType.runs.flatMap((run) =>
-    objectsOfEarlierTimeouts(newFailures(run, runs.undelayed), suspectsIn(run, runs, setup), run),
+    objectsOfEarlierTimeouts(newFailures(run, runs.undelayed), suspectsIn(run, runs, ofType), run),
   );
   return new Set(names);
 }
 
 /** Returns the first failure of each such test. */
-function confirmedIn(ofType: TypeRuns, runs: SuiteRuns, setup: SuiteSetup): readonly ConfirmedFailure[] {
-  const suspects = ofType.runs.flatMap((run) => suspectsIn(run, runs, setup).map((failure) => ({ failure, run })));
+function confirmedIn(ofType: TypeRuns, runs: SuiteRuns): readonly ConfirmedFailure[] {
+  const suspects = ofType.runs.flatMap((run) => suspectsIn(run, runs, ofType).map((failure) => ({ failure, run })));
   const byTest = Map.groupBy(suspects, ({ failure }) => failure.test);
   return [...byTest.values()].flatMap((same) => (same.some(({ run }) => run !== same[0]?.run) ? same.slice(0, 1) : []));
 }
 
 function resultOf(runs: SuiteRuns, setup: SuiteSetup): SuiteResult {
   const [baseline] = runs.undelayed;
-  const delayed = runs.delayed.map(({ type }) => type);
+  const delayed = [...new Set(runs.delayed.map(({ type }) => type))];
   const others = typesWithEvents(baseline).filter((type) => !delayed.includes(type));
   const remaining = others.filter((type) => isTypeNamed(type, setup.resource));
   const unwanted = others.filter((type) => !remaining.includes(type));
   return {
-    races: runs.delayed.flatMap((ofType) => raceIn(ofType.type, confirmedIn(ofType, runs, setup)) ?? []),
-    otherFailures: runs.delayed.flatMap((ofType) => otherFailuresIn(ofType, runs, setup)),
+    races: runs.delayed.flatMap((ofType) => raceIn(ofType, confirmedIn(ofType, runs)) ?? []),
+    otherFailures: runs.delayed.flatMap((ofType) => otherFailuresIn(ofType, runs)),
     delaySeconds: setup.delayMs / 1_000,
     delayed,
     runs: runs.undelayed.length + runs.delayed.flatMap((ofType) => ofType.runs).length,
@@ -173,7 +190,7 @@ function resultOf(runs: SuiteRuns, setup: SuiteSetup): SuiteResult {
   };
 }
 
-function raceIn(type: string, confirmed: readonly ConfirmedFailure[]): SuiteRace | undefined {
+function raceIn({ type, delayMs }: TypeRuns, confirmed: readonly ConfirmedFailure[]): SuiteRace | undefined {
   const [first] = confirmed;
   if (!first) return undefined;
   const { failure, run } = first;
@@ -181,6 +198,7 @@ function raceIn(type: string, confirmed: readonly ConfirmedFailure[]): SuiteRace
   if (!event) return undefined;
   return {
     delayed: type,
+    delaySeconds: delayMs / 1_000,
     failures: confirmed.map((one) => withoutTime(one.failure)),
     currentSeconds: Math.round(currentMs) / 1_000,
     lastLateEvent: {
@@ -191,14 +209,15 @@ function raceIn(type: string, confirmed: readonly ConfirmedFailure[]): SuiteRace
   };
 }
 
-function otherFailuresIn(ofType: TypeRuns, runs: SuiteRuns, setup: SuiteSetup): readonly OtherFailure[] {
+function otherFailuresIn(ofType: TypeRuns, runs: SuiteRuns): readonly OtherFailure[] {
   const delayed = ofType.type;
-  const listed = new Set(confirmedIn(ofType, runs, setup).map(({ failure }) => failure.test));
+  const confirmed = runs.delayed.filter(({ type }) => type === delayed).flatMap((same) => confirmedIn(same, runs));
+  const listed = new Set(confirmed.map(({ failure }) => failure.test));
   return ofType.runs.flatMap((run) => {
     const failures = newFailures(run, runs.undelayed).filter(({ test }) => !listed.has(test));
     for (const { test } of failures) listed.add(test);
     const ofTests = failures.map((failure) => {
-      const reason = excuseFor(failure, run, setup.delayMs) ?? "the cache was current at a failure in only one run";
+      const reason = excuseFor(failure, run, ofType.delayMs) ?? "the cache was current at a failure in only one run";
       return { ...withoutTime(failure), delayed, reason };
     });
     const ofCommand = problemOfCommand(run);
