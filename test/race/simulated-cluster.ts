@@ -55,7 +55,7 @@ export async function start(options = {}) {
     const { resource, name } = parsePath(path);
     return [...mirror.entries.values()].find((it) => it.type.resource === resource && it.object.metadata.name === name);
   };
-  const history = { mirror, writes: recorder.writes, shortLives: [], namespace: "default" };
+  const history = { mirror, writes: recorder.writes, events: recorder.events, shortLives: [], namespace: "default" };
   return { send, get, names, life, history, program };
 }
 

@@ -85,10 +85,14 @@ it.each([
 it.each([
   [66_001, ["the program sent its last write, and then none for over 1m5s"]],
   [66_000, []],
-])("a step that ends at %i, with the last write at 1000, has the further moments %j", (endAt, texts) => {
-  const writes = [create("a", 0), change("a", 1_000), change("a", 70_000)];
-  const moments = timelineOf({ write: writes[0], unseen: [] }, record({ writes, stepEnds: [endAt, 80_000] }));
-  expect(moments.slice(1).map(({ text }) => text)).toEqual(texts);
+])("a step that ends at %i, with the last write at 1000, has after a refusal the moments %j", (endAt, texts) => {
+  const run = record({ writes: [change("a", 1_000), change("a", 70_000)], stepEnds: [endAt, 80_000] });
+  const after = (blamed) =>
+    timelineOf({ write: blamed, unseen: [] }, run)
+      .slice(1)
+      .map(({ text }) => text);
+  expect(after(create("a", 0, { refusal: "AlreadyExists" }))).toEqual(texts);
+  expect(after(create("a", 0))).toEqual([]);
 });
 
 describe("a late answer", () => {

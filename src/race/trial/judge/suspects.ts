@@ -20,14 +20,14 @@ export type DelayResult =
   | ({ readonly state: "cleared" } & DelayEffect);
 
 /** How many runs a deviation needs with the delay, and without it. */
-interface Proof {
+interface NeededRuns {
   readonly delayed: number;
   readonly controls: number;
 }
 
-const PROOF: Proof = { delayed: 2, controls: 1 };
+const PROOF: NeededRuns = { delayed: 2, controls: 1 };
 /** The same for a deviation that may be chance: a run without a delay has it too, or it has come and gone with another delay. */
-const STRICT_PROOF: Proof = { delayed: 4, controls: 3 };
+const STRICT_PROOF: NeededRuns = { delayed: 4, controls: 3 };
 /** Limits the repetitions for a state that only some runs have, or that comes and goes, so that no run could wait it out. */
 const MAX_DELAYED_RUNS = 5;
 const CONTROLS_PER_MISS = 2;
@@ -53,7 +53,7 @@ interface Suspicion {
   readonly repeated: readonly Deviation[];
 }
 
-type NextRun = Omit<RunPlan, "delay" | "scene">;
+type PlanOfDelay = Omit<RunPlan, "delay" | "scene">;
 
 /**
  * Evaluates a delay from its `runs`, the delayed ones and the controls in their order. `earlier` has the results of other delays.
@@ -65,7 +65,7 @@ export function evaluateDelay(
   baseline: Baseline,
   earlier: readonly DelayResult[],
 ): DelayResult {
-  const open = (next: NextRun): DelayResult => ({ state: "open", delay, next: { ...next, delay } });
+  const open = (next: PlanOfDelay): DelayResult => ({ state: "open", delay, next: { ...next, delay } });
   const own = sortRuns(runs, baseline);
   const [first, ...repetitions] = own.delayed;
   if (!first) return open({ purpose: "delayed" });
@@ -118,14 +118,18 @@ function isRepeated({ shownIn, repeated }: Suspicion): boolean {
   return shownIn.length > 1 && (hasLasted || !repeated.every(isState));
 }
 
-function repetitionOf({ suspects }: Suspicion, isPatient: boolean): NextRun {
+function repetitionOf({ suspects }: Suspicion, isPatient: boolean): PlanOfDelay {
   // A correct program may miss a short task, or clean up one that has just ended.
   const holdsTasks = suspects.every((suspect) => isState(suspect) || suspect.fact.kind === "deleted");
   return { purpose: "delayed", suspects: suspects.map(({ key }) => key), isPatient, holdsTasks };
 }
 
 /** Returns the run that the proof still lacks, if any. */
-function runToControl(suspicion: Suspicion, { delayed, controls }: DelayRuns, needed: Proof): NextRun | undefined {
+function runToControl(
+  suspicion: Suspicion,
+  { delayed, controls }: DelayRuns,
+  needed: NeededRuns,
+): PlanOfDelay | undefined {
   const { shownIn, repeated } = suspicion;
   const durations = longestDurations(shownIn);
   if (controls.length < needed.controls || !controls.some((control) => lastsAsLong(control, durations))) {

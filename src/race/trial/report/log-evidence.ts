@@ -13,15 +13,15 @@ const EARLIER_MS = 5_000;
 /** A line that is further from a write is not about it. */
 const NEAR_MS = 100;
 
-type Log = readonly OutputLine[];
+type RunLog = readonly OutputLine[];
 
 /**
  * Returns the lines that all `racy` logs have and no `usual` one, ignoring IDs and numbers. They come from the last racy log.
  * Prefers warnings and errors, and then those nearest to `at`.
  */
 export function linesOnlyIn(
-  racy: readonly Log[],
-  usual: readonly Log[],
+  racy: readonly RunLog[],
+  usual: readonly RunLog[],
   at: number,
 ): Pick<Race, "evidence" | "logged"> {
   const racyShapes = racy.map((log) => new Set(log.map(shapeOf)));
@@ -42,7 +42,7 @@ export function linesOnlyIn(
 }
 
 /** Returns the summary of the last line before a write, or else of the first after it. Its text leads to the code that has sent it. */
-export function lineAt({ sentAt, answeredAt }: RunWrite, log: Log): OutputLine | undefined {
+export function lineAt({ sentAt, answeredAt }: RunWrite, log: RunLog): OutputLine | undefined {
   const near = log.filter(
     (line) => line.at >= sentAt - NEAR_MS && line.at <= answeredAt + NEAR_MS && !isStackFrame(line),
   );
@@ -52,11 +52,11 @@ export function lineAt({ sentAt, answeredAt }: RunWrite, log: Log): OutputLine |
   return near[0] && { at: near[0].at, text: summaryOf(near[0], log) };
 }
 
-function firstOfEach(lines: Log, keyOf: (line: OutputLine) => string): Log {
+function firstOfEach(lines: RunLog, keyOf: (line: OutputLine) => string): RunLog {
   return Array.from(Map.groupBy(lines, keyOf).values(), ([first]) => first as OutputLine);
 }
 
-function summaryOf(line: OutputLine, log: Log): string {
+function summaryOf(line: OutputLine, log: RunLog): string {
   const following = log.slice(log.indexOf(line) + 1);
   const end = following.findIndex((other) => !isStackFrame(other));
   const stack = following.slice(0, end < 0 ? undefined : end).map(({ text }) => text);

@@ -51,7 +51,7 @@ export function timelineOf(blame: Blame, run: RunRecord): readonly RaceMoment[] 
       at: event.deliveredAt,
       text: `the watch delivered that ${describeChange(event, run)}`,
     })),
-    ...silenceAfter(write, run),
+    ...(write.refusal ? silenceAfter(write, run) : []),
     ...(overtakers.length > 0 ? [{ at: write.deliveredAt, text: "the program got the answer to its write" }] : []),
   ];
   const startAt = Math.min(...moments.map(({ at }) => at));
@@ -76,7 +76,7 @@ function refusalBefore({ write, unseen }: Blame, { conflicts }: RunRecord): RunW
   );
 }
 
-/** Says if the program has then sent no write for the whole long wait, which points to a backoff or to a lost retry. */
+/** After a refused write, says if the program has sent none for the whole long wait, which points to a backoff or to a lost retry. */
 function silenceAfter(write: RunWrite, { writes, conflicts, stepEnds }: RunRecord): readonly Moment[] {
   const endAt = stepEnds.find((at) => at > write.sentAt) ?? write.sentAt;
   const sent = [...writes, ...conflicts].filter(({ actor, sentAt }) => actor === "program" && sentAt < endAt);

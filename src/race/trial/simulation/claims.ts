@@ -2,10 +2,10 @@
 import { fieldsAt } from "../cluster/api.ts";
 import type { MirrorEntry } from "../cluster/mirror.ts";
 import { typeName } from "../cluster/paths.ts";
-import { type Controller, type Simulation, START_MS } from "./controller.ts";
+import { type SimulatedController, type SimulatedCluster, START_MS } from "./controller.ts";
 
 /** Binds each claim with the capacity that it asks for, also when it asks for more. */
-export function claimController(simulation: Simulation): Controller {
+export function claimController(simulation: SimulatedCluster): SimulatedController {
   const bind = async (claim: MirrorEntry): Promise<void> => {
     if (!(await simulation.pause(START_MS)) || claim.deletedAt !== undefined) return;
     const { accessModes } = fieldsAt(claim.object, "spec");

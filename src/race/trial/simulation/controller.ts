@@ -22,10 +22,10 @@ export interface SimulatorOptions {
 }
 
 /** Is called for each change that the mirror sees. */
-export type Controller = (entry: MirrorEntry) => void;
+export type SimulatedController = (entry: MirrorEntry) => void;
 
 /** The cluster of a run, as its controllers use it. */
-export class Simulation {
+export class SimulatedCluster {
   readonly api: Api;
   readonly mirror: Mirror;
   readonly options: SimulatorOptions;

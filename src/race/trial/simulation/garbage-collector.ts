@@ -1,10 +1,10 @@
 // Simulates the garbage collector, and the kubelet's last word on a deleted pod.
 import { isOfGarbageCollector, type MirrorEntry } from "../cluster/mirror.ts";
 import { typeName } from "../cluster/paths.ts";
-import { type Controller, pathTo, type Simulation, START_MS } from "./controller.ts";
+import { type SimulatedController, pathTo, type SimulatedCluster, START_MS } from "./controller.ts";
 
 /** Deletes the objects whose owners are gone, and finishes deletions in the foreground and those that leave orphans. */
-export function garbageCollector(simulation: Simulation): Controller {
+export function garbageCollector(simulation: SimulatedCluster): SimulatedController {
   const { api, mirror } = simulation;
   /** The UIDs of the owners that were deleted without their children. */
   const orphaning = new Set<string>();
@@ -60,7 +60,7 @@ function isLeaving(entry: MirrorEntry | undefined): boolean {
 }
 
 /** Removes an owner from the references of a dependent. If a webhook refuses that, the dependent still stays. */
-async function disown(simulation: Simulation, dependent: MirrorEntry, owner: string): Promise<void> {
+async function disown(simulation: SimulatedCluster, dependent: MirrorEntry, owner: string): Promise<void> {
   do {
     const { resourceVersion, ownerReferences = [] } = dependent.object.metadata;
     const metadata = { resourceVersion, ownerReferences: ownerReferences.filter(({ uid }) => uid !== owner) };

@@ -3,7 +3,7 @@ import type { Json } from "../../../runtime/base/index.ts";
 import { fieldsAt, isObject, type WholeObject } from "../cluster/api.ts";
 import type { MirrorEntry } from "../cluster/mirror.ts";
 import { pathOf, typeName } from "../cluster/paths.ts";
-import { pathTo, type Simulation } from "./controller.ts";
+import { pathTo, type SimulatedCluster } from "./controller.ts";
 import { endPod, isGated, startPod } from "./kubelet.ts";
 import { COMPLETION, controlledBy, digestOf, PODS } from "./pods.ts";
 
@@ -23,13 +23,13 @@ export function isIndexed(job: WholeObject): boolean {
   return fieldsAt(job, "spec")["completionMode"] === "Indexed";
 }
 
-export class JobPods {
-  readonly #simulation: Simulation;
+export class PodsOfJob {
+  readonly #simulation: SimulatedCluster;
   readonly #job: MirrorEntry;
   /** By the number of their completion. */
   readonly #pods: Map<number, JobPod> = new Map();
 
-  constructor(simulation: Simulation, job: MirrorEntry) {
+  constructor(simulation: SimulatedCluster, job: MirrorEntry) {
     this.#simulation = simulation;
     this.#job = job;
   }

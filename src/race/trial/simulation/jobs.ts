@@ -5,14 +5,14 @@ import type { Mirror, MirrorEntry } from "../cluster/mirror.ts";
 import { typeName } from "../cluster/paths.ts";
 import {
   condition,
-  type Controller,
+  type SimulatedController,
   hasCondition,
-  type Simulation,
+  type SimulatedCluster,
   START_MS,
   TASK_MS,
   withOtherConditions,
 } from "./controller.ts";
-import { isIndexed, JobPods } from "./job-pods.ts";
+import { isIndexed, PodsOfJob } from "./job-pods.ts";
 import { isFromSimulation, MAX_PODS } from "./pods.ts";
 
 const JOBS = "jobs.batch";
@@ -21,7 +21,7 @@ const JOBS = "jobs.batch";
  * Gives each Job its pods and completes it. If the program is the controller of Jobs, they complete without pods of the
  * simulation.
  */
-export function jobController(simulation: Simulation): Controller {
+export function jobController(simulation: SimulatedCluster): SimulatedController {
   return (entry) => {
     if (showsController(entry, simulation.mirror)) simulation.options.managedTypes.add(JOBS);
     if (isOwnJob(entry)) simulation.once(`${entry.object.metadata.uid} job`, () => runJob(simulation, entry));
@@ -44,9 +44,9 @@ function showsController(entry: MirrorEntry, mirror: Mirror): boolean {
   return owner !== undefined && isOwnJob(owner);
 }
 
-async function runJob(simulation: Simulation, job: MirrorEntry): Promise<void> {
+async function runJob(simulation: SimulatedCluster, job: MirrorEntry): Promise<void> {
   const { clock, managedTypes, signal } = simulation.options;
-  const pods = new JobPods(simulation, job);
+  const pods = new PodsOfJob(simulation, job);
   let reported = "";
   let dueAt = Infinity;
   while ((await simulation.pause(START_MS)) && job.endedAt === undefined) {
@@ -88,7 +88,7 @@ function isStopped(job: WholeObject): boolean {
 }
 
 /** After its first pods, a Job gets all others at once, so that it takes no longer than one of them. */
-async function advancePods(pods: JobPods, job: WholeObject, isDue: boolean): Promise<void> {
+async function advancePods(pods: PodsOfJob, job: WholeObject, isDue: boolean): Promise<void> {
   if (isDue) await pods.end();
   const limit = isDue || pods.count("Succeeded") > 0 ? MAX_PODS : Math.min(parallelismOf(job), MAX_PODS);
   await pods.keep(isStopped(job) ? 0 : Math.min(completionsOf(job), limit));
@@ -96,7 +96,7 @@ async function advancePods(pods: JobPods, job: WholeObject, isDue: boolean): Pro
 }
 
 /** Without gates, it also counts the pods that were refused or are beyond the limit. */
-function countsOf(job: WholeObject, pods: JobPods): Json {
+function countsOf(job: WholeObject, pods: PodsOfJob): Json {
   const gated = pods.count("Pending");
   const ready = gated > 0 ? pods.count("Running") : Math.min(parallelismOf(job), completionsOf(job));
   return {
@@ -105,7 +105,7 @@ function countsOf(job: WholeObject, pods: JobPods): Json {
   };
 }
 
-async function report(simulation: Simulation, { type, object: job }: MirrorEntry, counts: Json): Promise<void> {
+async function report(simulation: SimulatedCluster, { type, object: job }: MirrorEntry, counts: Json): Promise<void> {
   const now = simulation.now();
   const { startTime = now } = fieldsAt(job, "status");
   const suspended = isSuspended(job)

@@ -6,10 +6,10 @@ import { typeName } from "../cluster/paths.ts";
 import {
   condition,
   conditionsOf,
-  type Controller,
+  type SimulatedController,
   hasCondition,
   pathTo,
-  type Simulation,
+  type SimulatedCluster,
   START_MS,
   TASK_MS,
   withOtherConditions,
@@ -28,7 +28,7 @@ const NODE = {
 };
 
 /** Runs each pod without a scheduling gate. The pods of a Job start and end when jobs.ts says so. */
-export function kubelet(simulation: Simulation): Controller {
+export function kubelet(simulation: SimulatedCluster): SimulatedController {
   const run = async (entry: MirrorEntry): Promise<void> => {
     const { generation } = entry.object.metadata;
     const isDue = (): boolean => entry.endedAt === undefined && entry.object.metadata.generation === generation;
@@ -74,7 +74,7 @@ export async function addNode(api: Api): Promise<void> {
   await api.send("POST", "/api/v1/nodes", NODE);
 }
 
-export async function startPod(simulation: Simulation, pod: WholeObject): Promise<void> {
+export async function startPod(simulation: SimulatedCluster, pod: WholeObject): Promise<void> {
   // A program that replaces kube-controller-manager would evict the pods of a node without a kubelet.
   const isBound = ![...simulation.options.managedTypes].some((type) => type.endsWith(".apps"));
   if (isBound) await bind(simulation.api, pod);
@@ -83,7 +83,7 @@ export async function startPod(simulation: Simulation, pod: WholeObject): Promis
   await simulation.writeStatus(PODS, pod, runningStatus(latest, simulation.now()));
 }
 
-export function endPod(simulation: Simulation, pod: WholeObject): Promise<void> {
+export function endPod(simulation: SimulatedCluster, pod: WholeObject): Promise<void> {
   const now = simulation.now();
   const ended = (container: Json): Json => endedContainer(container, now);
   const conditions = [
@@ -111,13 +111,13 @@ async function bind(api: Api, pod: WholeObject): Promise<void> {
 }
 
 /** A real API server has done that already. */
-async function explainGates(simulation: Simulation, pod: WholeObject): Promise<void> {
+async function explainGates(simulation: SimulatedCluster, pod: WholeObject): Promise<void> {
   if (conditionsOf(pod).length === 0)
     await writeCondition(simulation, pod, condition("PodScheduled", simulation.now(), "SchedulingGated", "False"));
 }
 
 /** Writes nothing if the pod has changed, because the program may have written another condition. */
-async function writeCondition({ api }: Simulation, pod: WholeObject, written: Json): Promise<void> {
+async function writeCondition({ api }: SimulatedCluster, pod: WholeObject, written: Json): Promise<void> {
   const { resourceVersion } = pod.metadata;
   const patch = { metadata: { resourceVersion }, status: { conditions: withOtherConditions(pod, [written]) } };
   await api.require("PATCH", `${pathTo(PODS, pod)}/status`, patch, 404, 409, 422);

@@ -3,18 +3,18 @@ import { recordsIn } from "../../../runtime/base/index.ts";
 import { type Api, fieldsAt, isObject, type WholeObject } from "../cluster/api.ts";
 import type { MirrorEntry } from "../cluster/mirror.ts";
 import { type ApiType, pathOf, typeName } from "../cluster/paths.ts";
-import { type Controller, pathTo, type Simulation, START_MS } from "./controller.ts";
+import { type SimulatedController, pathTo, type SimulatedCluster, START_MS } from "./controller.ts";
 
 const NAMESPACES = "namespaces";
 const FINALIZER = "kubernetes";
 
-interface Content {
+interface NamespaceContent {
   readonly type: ApiType;
   readonly object: WholeObject;
 }
 
 /** Empties a deleted namespace and then lets it go, unless the program is the controller of namespaces. */
-export function namespaceController(simulation: Simulation): Controller {
+export function namespaceController(simulation: SimulatedCluster): SimulatedController {
   return (entry) => {
     if (typeName(entry.type) !== NAMESPACES || entry.deletedAt === undefined) return;
     const conditions = recordsIn(fieldsAt(entry.object, "status")["conditions"]);
@@ -24,7 +24,7 @@ export function namespaceController(simulation: Simulation): Controller {
   };
 }
 
-async function finish(simulation: Simulation, namespace: MirrorEntry): Promise<void> {
+async function finish(simulation: SimulatedCluster, namespace: MirrorEntry): Promise<void> {
   const { api, options } = simulation;
   let types = await namespacedTypes(api);
   while ((await simulation.pause(START_MS)) && namespace.removedAt === undefined) {
@@ -40,14 +40,18 @@ async function finish(simulation: Simulation, namespace: MirrorEntry): Promise<v
  * Deletes the youngest first. Children then go before their owner, so a program's own cleanup finds the same in each
  * run.
  */
-async function deleteAll({ api, mirror }: Simulation, content: readonly Content[]): Promise<void> {
-  const createdAt = ({ object }: Content): bigint => mirror.entries.get(object.metadata.uid)?.createdAt ?? 0n;
+async function deleteAll({ api, mirror }: SimulatedCluster, content: readonly NamespaceContent[]): Promise<void> {
+  const createdAt = ({ object }: NamespaceContent): bigint => mirror.entries.get(object.metadata.uid)?.createdAt ?? 0n;
   const remaining = content.filter(({ object }) => object.metadata.deletionTimestamp === undefined);
   for (const { type, object } of remaining.toSorted((a, b) => Number(createdAt(b) - createdAt(a))))
     await api.send("DELETE", pathTo(type, object), { propagationPolicy: "Background" });
 }
 
-async function contentOf(api: Api, namespace: WholeObject, types: readonly ApiType[]): Promise<readonly Content[]> {
+async function contentOf(
+  api: Api,
+  namespace: WholeObject,
+  types: readonly ApiType[],
+): Promise<readonly NamespaceContent[]> {
   const lists = types.map(async (type) => {
     const { body } = await api.send("GET", pathOf(type, namespace.metadata.name));
     return recordsIn(body["items"]).flatMap((object) => (isObject(object) ? { type, object } : []));

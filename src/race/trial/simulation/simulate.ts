@@ -1,7 +1,7 @@
 import type { Api } from "../cluster/api.ts";
 import type { Mirror, MirrorEntry } from "../cluster/mirror.ts";
 import { claimController } from "./claims.ts";
-import { Simulation, type SimulatorOptions } from "./controller.ts";
+import { SimulatedCluster, type SimulatorOptions } from "./controller.ts";
 import { garbageCollector } from "./garbage-collector.ts";
 import { jobController } from "./jobs.ts";
 import { kubelet } from "./kubelet.ts";
@@ -21,7 +21,7 @@ const CONTROLLERS = [
 
 /** Starts the controllers, which act on the types that the mirror follows. They run until the signal aborts. */
 export function simulate(api: Api, mirror: Mirror, options: SimulatorOptions): void {
-  const simulation = new Simulation(api, mirror, options);
+  const simulation = new SimulatedCluster(api, mirror, options);
   for (const controller of CONTROLLERS) mirror.onChange(controller(simulation));
 }
 

@@ -3,7 +3,7 @@ import { type Json, recordsIn } from "../../../runtime/base/index.ts";
 import { fieldsAt, type WholeObject } from "../cluster/api.ts";
 import type { MirrorEntry } from "../cluster/mirror.ts";
 import { pathOf } from "../cluster/paths.ts";
-import { pathTo, type Simulation } from "./controller.ts";
+import { pathTo, type SimulatedCluster } from "./controller.ts";
 import { isGated, isHeld } from "./kubelet.ts";
 import { controlledBy, digestOf, isFromSimulation, MAX_PODS, PODS, REVISION } from "./pods.ts";
 
@@ -40,7 +40,7 @@ export function currentVersion({ object, versions }: MirrorEntry): WholeObject {
  * starting or leaving.
  */
 export async function syncPods(
-  simulation: Simulation,
+  simulation: SimulatedCluster,
   workload: MirrorEntry,
   count: number,
 ): Promise<Shortfall | undefined> {
@@ -71,7 +71,7 @@ export async function syncPods(
  * needs.
  */
 async function addPod(
-  { api, mirror }: Simulation,
+  { api, mirror }: SimulatedCluster,
   workload: MirrorEntry,
   version: WholeObject,
   name: string,

@@ -3,7 +3,7 @@ import { type Json, recordsIn } from "../../../runtime/base/index.ts";
 import { fieldsAt, USER_AGENT, type WholeObject } from "../cluster/api.ts";
 import type { MirrorEntry } from "../cluster/mirror.ts";
 import { typeName } from "../cluster/paths.ts";
-import { condition, type Controller, type Simulation, START_MS, TASK_MS } from "./controller.ts";
+import { condition, type SimulatedController, type SimulatedCluster, START_MS, TASK_MS } from "./controller.ts";
 import { isFromSimulation } from "./pods.ts";
 import { currentVersion, rolledOut, type Shortfall, syncPods, templateRevision } from "./workload-pods.ts";
 
@@ -26,7 +26,7 @@ const STATUSES: Readonly<Record<string, StatusOf>> = {
 export const WORKLOAD_TYPES: readonly string[] = Object.keys(STATUSES);
 
 /** Gives each workload its pods, unless the program does that, and reports them once they have settled. */
-export function workloadController(simulation: Simulation): Controller {
+export function workloadController(simulation: SimulatedCluster): SimulatedController {
   const { mirror, options } = simulation;
   return (entry) => {
     if (["pods", "replicasets.apps"].includes(typeName(entry.type)) && !isFromSimulation(entry.object))
@@ -46,7 +46,7 @@ function hasForeignStatus(object: WholeObject): boolean {
   return writers.some(({ manager, subresource }) => subresource === "status" && manager !== USER_AGENT);
 }
 
-async function keepPods(simulation: Simulation, workload: MirrorEntry): Promise<void> {
+async function keepPods(simulation: SimulatedCluster, workload: MirrorEntry): Promise<void> {
   const { mirror, options } = simulation;
   // The program may be the controller of a workload without an owner, and must get there first.
   if (workload.object.metadata.ownerReferences === undefined) await simulation.pause(TASK_MS - START_MS);
@@ -65,7 +65,7 @@ async function keepPods(simulation: Simulation, workload: MirrorEntry): Promise<
 }
 
 async function report(
-  simulation: Simulation,
+  simulation: SimulatedCluster,
   workload: MirrorEntry,
   generation: number | undefined,
   shortfall: Shortfall,
