@@ -41,9 +41,7 @@ export const command: Command<DemoSettings> = {
       renderControllers: (answer) => controllersListing(answer, { namespaces: [], isWide: false }, terminal).page(),
       renderJobs: (answer) => renderJobs({ ...answer, findings: withLinesOf(answer.findings, 0) }, [], terminal),
       renderLag: (answer) => renderLag(answer, terminal),
-      renderRaces: (result) =>
-        renderRaces(result.races, result.delaySeconds * 1_000, terminal) +
-        renderTrial(result),
+      renderRaces: (result) => renderRaces(result.races, result.delaySeconds * 1_000, terminal) + renderTrial(result),
       waitAround: (program) => waitAroundProgram(program, terminal),
     });
     return EXIT.success;
