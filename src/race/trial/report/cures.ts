@@ -23,12 +23,12 @@ const GO_CURES: readonly GoCure[] = [
   {
     library: "controller-runtime",
     since: 20,
-    text: "With controller-runtime 0.20 or later, let the package go/stalewatch skip a reconcile until the cache has its writes. That takes three lines: see docs/go.md.",
+    text: 'With controller-runtime 0.20 or later, let the package go/stalewatch skip a reconcile until the cache has its writes (docs/go.md). Create the manager with stalewatch.NewManager("NAME", config, options), add gate := stalewatch.NewGate("CONTROLLER", r), and end the builder with .WithOptions(gate.Options(mgr)).Complete(gate)',
   },
   {
     library: "controller-runtime",
     since: 25,
-    text: "With controller-runtime 0.25, you can instead set the experimental EnableReadYourWritesConsistency in client.CacheOptions. docs/race.md has its limits.",
+    text: "With controller-runtime 0.25, an experimental option lets reads wait for the program's own writes instead (docs/race.md has its limits). Add to ctrl.Options: Client: client.Options{Cache: &client.CacheOptions{EnableReadYourWritesConsistency: new(true)}}",
   },
   {
     library: "client-go",
