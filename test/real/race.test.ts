@@ -70,7 +70,7 @@ describeReal("stalewatch race", ["etcd", "kube-apiserver"], () => {
     expect(project.stderr.includes("using the embedded API server")).toBe(!isReal);
     // A real API server keeps the field that raises the generation only if the trial has added it to the type.
     expect(project.stdout).not.toContain("raising the generation");
-    expect(project.stdout.includes("delivered together, with copies and a deleted child")).toBe(isReal);
+    expect(project.stderr.includes("delivered together, with copies and a deleted child")).toBe(isReal);
     expect(project.remains()).toEqual([]);
   });
 
