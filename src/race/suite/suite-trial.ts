@@ -228,7 +228,8 @@ function otherFailuresIn(ofType: TypeRuns, runs: SuiteRuns): readonly OtherFailu
 const COMMAND: TestFailure = { test: "the command", location: "", message: "" };
 
 function problemOfCommand({ end, failures, durationMs }: SuiteRun): string | undefined {
-  if (!end) return `a test hangs, so the run was stopped after ${formatDuration(wholeSeconds(durationMs))}`;
+  if (!end)
+    return `the run was stopped after ${formatDuration(wholeSeconds(durationMs))}, so some tests may not have run`;
   return end.isSuccess || failures.length > 0 ? undefined : `the run ${end.text}, but has named no failed test`;
 }
 
