@@ -3,9 +3,13 @@ import { alerts } from "../../src/monitor/mixin/index.ts";
 
 const INTRODUCTION = `# All alerts
 
-Generated from the rules and their runbooks: \`npm run generate\`. Each name links to the runbook, which \`stalewatch explain ALERT\` prints too.
-Replace the words in capitals with the labels of the alert. "As the finding" is the severity that the sidecar gives [the Job](../jobs.md) or [the controller](../controllers.md#when-it-is-critical).
+Each name links to the runbook of the alert. \`stalewatch explain ALERT\` prints the same runbook.
+In the commands, replace each word in capitals, such as NAMESPACE, with the value of that label in the alert.
+The severity "as the finding" is warning or critical, whichever the sidecar (\`stalewatch run\`) has given the problem of
+[the Job](../jobs.md) or [the controller](../controllers.md#when-it-is-critical).
+
 Another page has [the conditions and thresholds](alerts.md#thresholds).
+\`npm run generate\` writes this page from the rules and their runbooks.
 
 | alert | severity | what it means | what to do first |
 |---|---|---|---|
