@@ -2,7 +2,9 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { main } from "../../src/cli/main.ts";
+import { reportSuite } from "../../src/cli/race/suite.ts";
 import { renderSuite } from "../../src/cli/tables/race-suite.ts";
+import { SecretValues } from "../../src/race/local/index.ts";
 import { runSuiteTrial } from "../../src/race/suite/index.ts";
 import { realServerFor } from "../../src/race/suite/stand-in.ts";
 import { variablesOfSuite } from "../../src/race/suite/suite-run.ts";
@@ -49,6 +51,12 @@ async function play(script, more = {}) {
     ...more,
   }).catch((error) => error);
   return { ...seen, result };
+}
+
+async function report(result, accept = []) {
+  const terminal = memoryTerminal({});
+  const code = await reportSuite(result, { settings: { accept }, words: [], terminal, secrets: new SecretValues() });
+  return { code, stderr: terminal.stderr() };
 }
 
 const withEvents = (...events) => ({ ...FAILS, events: [event(1_000, 300), ...events] });
@@ -155,12 +163,35 @@ describe("the runs", () => {
   });
 
   it.each([
-    [{ end: undefined, durationMs: 210_000 }, "was stopped after 3m30s"],
-    [failing(), "the run has exited with code 1, but has named no failed test"],
-  ])("list a command that ends as %j", async (run, reason) => {
-    const { result, plans } = await play([{}, run]);
-    expect(result.otherFailures).toMatchObject([{ delayed: "pods", reason: expect.stringContaining(reason) }]);
-    expect(plans.map(({ limitMs }) => limitMs)).toEqual([Infinity, 210_000]);
+    [{ end: undefined, durationMs: 210_000 }, "was stopped after 3m30s", 1],
+    [failing(), "the run has exited with code 1, but has named no failed test", 1],
+    [{ ...FAILS, events: [] }, "no event was late", 1],
+    [{ events: [] }, "no event was late", 0],
+  ])("have not tried a type whose run is %j", async (run, reason, code) => {
+    const { result, plans } = await play([TWO_TYPES, {}, run]);
+    expect(result.delayed).toEqual(["jobs.batch"]);
+    expect(result.notTried).toMatchObject([{ what: "delaying pods", reason: expect.stringContaining(reason) }]);
+    expect(plans.map(({ limitMs }) => limitMs)).toEqual([Infinity, 210_000, 210_000]);
+    const reported = await report(result);
+    expect([reported.code, reported.stderr.includes(reason)]).toEqual([code, code === 1]);
+  });
+
+  it.each([
+    [[], 1],
+    [[event(1_000, 300)], 0],
+  ])("of the only type, with the events %j, exit with %i", async (events, code) => {
+    expect((await report((await play([{}, { events }])).result)).code).toBe(code);
+  });
+
+  it.each([
+    [[], {}, 10],
+    [["failed one *"], {}, 0],
+    [["failed other *"], {}, 10],
+    [[], { end: undefined }, 10],
+    [["failed one *"], { end: undefined }, 1],
+  ])("with a race, --accept %j and a last run of %j exit with %i", async (accept, last, code) => {
+    const { result } = await play([TWO_TYPES, FAILS, FAILS, {}, last]);
+    expect((await report(result, accept)).code).toBe(code);
   });
 
   it("report what they have after an interruption", async () => {

@@ -74,7 +74,7 @@ export function reportError(error: unknown, terminal: Terminal, secrets: SecretV
   return EXIT.failure;
 }
 
-function endOfLog(log: readonly string[]): string {
+export function endOfLog(log: readonly string[]): string {
   return log.length > 0 ? `\n${section("The end of its log", log)}` : "";
 }
 

@@ -19,7 +19,7 @@ import { renderSuite } from "../tables/race-suite.ts";
 import { note, type Terminal } from "../terminal.ts";
 import type { RaceSettings } from "./flags.ts";
 import { watchSignals } from "./interruption.ts";
-import { noteUnmatched, reportError, withMaskedTexts } from "./report.ts";
+import { endOfLog, noteUnmatched, reportError, withMaskedTexts } from "./report.ts";
 
 interface SuiteInvocation {
   readonly settings: RaceSettings;
@@ -47,15 +47,26 @@ export async function raceSuite(settings: RaceSettings, words: readonly string[]
       onProgress: (description) => terminal.err(`${oneLine(description)}\n`),
       onInterrupt: (partial) => (soFar = partial),
     });
-    await printSuite(result, started);
-    const titles = result.races.flatMap(({ failures }) => failures.map(titleOf));
-    noteUnmatched(settings.accept, titles, terminal);
-    return result.races.every((race) => isAccepted(race, settings.accept)) ? EXIT.success : EXIT.found;
+    return await reportSuite(result, started);
   } catch (error) {
     if (!signal.aborted) return reportError(error, terminal, secrets);
     if (soFar) await printSuite(soFar, started);
     return interruption.exitCode();
   }
+}
+
+/** Prints the result, and what its exit code needs to be understood. Resolves with that code. */
+export async function reportSuite(result: SuiteResult, started: SuiteInvocation): Promise<number> {
+  const { settings, terminal, secrets } = started;
+  await printSuite(result, started);
+  const unfinished = withMaskedTexts(result.unfinished, secrets);
+  const titles = result.races.flatMap(({ failures }) => failures.map(titleOf));
+  if (!unfinished) noteUnmatched(settings.accept, titles, terminal);
+  if (result.races.some((race) => !isAccepted(race, settings.accept))) return EXIT.found;
+  if (!unfinished) return EXIT.success;
+  const remedy = "run the trial again, with a shorter --delay if the tests were too slow";
+  terminal.err(`error: the trial is unfinished: ${unfinished.reason}: ${remedy}\n${endOfLog(unfinished.log)}`);
+  return EXIT.failure;
 }
 
 async function printSuite(result: SuiteResult, started: SuiteInvocation): Promise<void> {

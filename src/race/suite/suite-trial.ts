@@ -10,6 +10,7 @@ import {
   notTriedIfAny,
 } from "../trial/index.ts";
 import type { TimedFailure } from "./failures.ts";
+import { firstGap, type Gap } from "./gaps.ts";
 import { excuseFor, newFailures, objectsOfEarlierTimeouts, watchesAt } from "./oracle.ts";
 import type { OtherFailure, SuiteRace, SuiteResult, TestFailure } from "./result.ts";
 import type { SuitePlan, SuiteRun } from "./suite-run.ts";
@@ -171,12 +172,16 @@ function confirmedIn(ofType: TypeRuns, runs: SuiteRuns): readonly ConfirmedFailu
 
 function resultOf(runs: SuiteRuns, setup: SuiteSetup): SuiteResult {
   const [baseline] = runs.undelayed;
-  const delayed = [...new Set(runs.delayed.map(({ type }) => type))];
-  const others = typesWithEvents(baseline).filter((type) => !delayed.includes(type));
+  const races = runs.delayed.flatMap((ofType) => raceIn(ofType, confirmedIn(ofType, runs)) ?? []);
+  const played = [...new Set(runs.delayed.map(({ type }) => type))];
+  const gaps = gapsIn(runs).filter(({ type }) => !races.some((race) => race.delayed === type));
+  const delayed = played.filter((type) => !gaps.some((gap) => gap.type === type));
+  const others = typesWithEvents(baseline).filter((type) => !played.includes(type));
   const remaining = others.filter((type) => isTypeNamed(type, setup.resource));
   const unwanted = others.filter((type) => !remaining.includes(type));
+  const fatal = gaps.find(({ isBroken }) => isBroken || delayed.length === 0);
   return {
-    races: runs.delayed.flatMap((ofType) => raceIn(ofType, confirmedIn(ofType, runs)) ?? []),
+    races,
     otherFailures: runs.delayed.flatMap((ofType) => otherFailuresIn(ofType, runs)),
     delaySeconds: setup.delayMs / 1_000,
     delayed,
@@ -184,10 +189,23 @@ function resultOf(runs: SuiteRuns, setup: SuiteSetup): SuiteResult {
     passed: baseline.passed,
     failingAnyway: [...new Set(runs.undelayed.flatMap(({ failures }) => failures.map(({ test }) => test)))],
     notTried: [
+      ...gaps.flatMap(({ type, reason }) => notTriedIfAny("delaying", [type], reason)),
       ...notTriedIfAny("delaying", remaining, `the trial has ended early: ${INTERRUPTED}`),
       ...notTriedIfAny("delaying", unwanted, "another type was chosen"),
     ],
+    ...(fatal && { unfinished: { reason: `with ${fatal.type} delayed, ${fatal.reason}`, log: fatal.log } }),
   };
+}
+
+/** Returns the first gap of each type. */
+function gapsIn({ undelayed, delayed }: SuiteRuns): readonly (Gap & { readonly type: string })[] {
+  return [...Map.groupBy(delayed, ({ type }) => type)].flatMap(([type, ofType]) => {
+    const gap = firstGap(
+      ofType.flatMap(({ runs }) => runs),
+      undelayed,
+    );
+    return gap ? [{ ...gap, type }] : [];
+  });
 }
 
 function raceIn({ type, delayMs }: TypeRuns, confirmed: readonly ConfirmedFailure[]): SuiteRace | undefined {
@@ -216,21 +234,11 @@ function otherFailuresIn(ofType: TypeRuns, runs: SuiteRuns): readonly OtherFailu
   return ofType.runs.flatMap((run) => {
     const failures = newFailures(run, runs.undelayed).filter(({ test }) => !listed.has(test));
     for (const { test } of failures) listed.add(test);
-    const ofTests = failures.map((failure) => {
+    return failures.map((failure) => {
       const reason = excuseFor(failure, run, ofType.delayMs) ?? "the cache was current at a failure in only one run";
       return { ...withoutTime(failure), delayed, reason };
     });
-    const ofCommand = problemOfCommand(run);
-    return ofCommand === undefined ? ofTests : [...ofTests, { ...COMMAND, delayed, reason: ofCommand }];
   });
-}
-
-const COMMAND: TestFailure = { test: "the command", location: "", message: "" };
-
-function problemOfCommand({ end, failures, durationMs }: SuiteRun): string | undefined {
-  if (!end)
-    return `the run was stopped after ${formatDuration(wholeSeconds(durationMs))}, so some tests may not have run`;
-  return end.isSuccess || failures.length > 0 ? undefined : `the run ${end.text}, but has named no failed test`;
 }
 
 function withoutTime({ test, location, message }: TimedFailure): TestFailure {
