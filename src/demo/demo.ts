@@ -1,11 +1,11 @@
 import { exactDuration, isAbort, type Log, pluralize, systemClock, whenAborted } from "../runtime/base/index.ts";
 import type { CachesAnswer, CacheView, SyncPeriodAnswer } from "../runtime/status/index.ts";
 import { shellQuoted } from "../monitor/findings/index.ts";
-import { resources } from "../runtime/kube/index.ts";
+import { isFinishedJob, resources } from "../runtime/kube/index.ts";
 import type { Manager } from "../runtime/manager/index.ts";
 import { type CommandLine, Commands } from "./commands.ts";
 import { upgradeWithFailingHook } from "./helm-stand-in.ts";
-import { changeTerraformRuns, countJobs, createTerraformRuns, RUNNER } from "./job-runner.ts";
+import { changeTerraformRuns, createTerraformRuns, jobsOfRuns, RUNNER } from "./job-runner.ts";
 import { createJob, deleteJob, FAILING_INVOICES, NAMESPACE, pushImage, updateJob } from "./jobs.ts";
 import { Narrator } from "./narrator.ts";
 import { createProblems, FAILED_CRONJOB, OPERATOR, WAITING_JOB } from "./problems.ts";
@@ -25,8 +25,9 @@ export interface DemoOptions extends CommandLine {
 }
 
 /**
- * Shows how Stalewatch explains Jobs and controllers, and finds stale caches and a better sync period. Then keeps running for users who want
- * to look around. Stops everything before it returns. Rejects with `DEMO_TIMEOUT` if something does not happen in time.
+ * Shows a stale cache and its metrics, then what the sidecar says about controllers, Jobs and the sync period, and a race.
+ * Then keeps running for users who want to look around. Stops everything before it returns.
+ * Rejects with `DEMO_TIMEOUT` if something does not happen in time.
  */
 export async function runDemo(options: DemoOptions): Promise<void> {
   const { forMs, signal } = options;
@@ -36,19 +37,19 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   const narrator = new Narrator({ ...options, pauses: forMs === undefined, clock: systemClock, signal: ended });
   const demo = new Demo(stage, { ...options, signal: ended }, narrator);
   narrator.say(`Status page: ${stage.urls.status}/`);
-  narrator.say("Eleven scenes play in a simulated cluster. Then it is yours to explore.");
+  narrator.say("Eleven scenes play in a simulated cluster. Then it is yours to explore. Ctrl-C ends the demo.");
   try {
+    await demo.tolerateStaleCache();
+    await demo.findStaleCache();
+    await demo.findSilentController();
     await demo.findStuckJob();
     await demo.explainFailedJob();
-    await demo.explainRefusedOperator();
-    await demo.explainFailedHook();
-    await demo.tolerateStaleCache();
-    await demo.findRace();
-    await demo.findStaleCache();
     await demo.findSilentJob();
-    await demo.findSilentController();
+    await demo.explainFailedHook();
+    await demo.explainRefusedOperator();
     await demo.recover();
     await demo.tuneSyncPeriod();
+    await demo.findRace();
     await demo.leaveProblems();
     stage.failed.throwIfAborted();
   } catch (error) {
@@ -75,6 +76,73 @@ class Demo {
     this.#commands = new Commands(stage, options, narrator);
   }
 
+  async tolerateStaleCache(): Promise<void> {
+    const { cluster, runnerEvents } = this.#stage;
+    const scrape = (): Promise<RunnerMetrics> => readRunnerMetrics(this.#stage, this.#narrator);
+    this.#narrator.title("A controller with a stale cache");
+    this.#narrator.say(
+      "A controller creates one Job per TerraformRun. Its cache of Jobs receives no events for a while.",
+    );
+    await this.#narrator.until("the first list", async () => (await this.#runnerJobs())?.synced);
+    runnerEvents.pause(resources.jobs);
+    createTerraformRuns(cluster, RUNS);
+    await this.#narrator.until("the Jobs", () => jobsOfRuns(cluster).length >= RUNS.length);
+    await this.#narrator.until("skipped reconciles", async () => (await scrape()).skips >= RUNS.length);
+    const created = jobsOfRuns(cluster).length;
+    const cached = (await this.#runnerJobs())?.objects;
+    this.#narrator.say(
+      `The API server has ${pluralize(created, "new Job")}, the cache ${cached}. Many controllers would now create them again.`,
+    );
+    runnerEvents.resume();
+    await this.#narrator.until("the cache", async () => (await this.#runnerJobs())?.objects === created);
+    const { skips, lines } = await scrape();
+    this.#narrator.say(
+      `This one skips ${skips} reconciles until its cache is up to date. There are still ${jobsOfRuns(cluster).length} Jobs.`,
+    );
+    this.#narrator.say(
+      `\nThree of its metrics show what has happened, at ${this.#stage.urls.runnerMetrics}/metrics:\n`,
+    );
+    for (const line of lines) this.#narrator.say(`  ${line}`);
+    await this.#narrator.pause();
+  }
+
+  async findStaleCache(): Promise<void> {
+    const { cluster, external } = this.#stage;
+    this.#narrator.title("A stale cache in another process");
+    // The true lag counts from one change, so no other may be on its way.
+    const finishedJob = await this.#narrator.until("the end of the Jobs", () => {
+      const jobs = jobsOfRuns(cluster);
+      return jobs.every((job) => isFinishedJob(job)) && jobs[0];
+    });
+    await this.#untilCacheIs("fresh");
+    this.#narrator.say(`The controller ${EXTERNAL} stops receiving events. Its own logs and metrics show no error.`);
+    external.events.pause();
+    updateJob(cluster, finishedJob.metadata.name);
+    const changedAt = Date.now();
+    const cache = await this.#untilCacheIs("lagging", "stalled");
+    const lagMs = Date.parse(cache.observedAt ?? "") - changedAt;
+    this.#commands.print("lag", this.#options.renderLag({ caches: [cache], delays: [] }));
+    this.#narrator.say(`\nThe true lag is ${(lagMs / 1_000).toFixed(1)} seconds.`);
+    await this.#narrator.pause();
+    external.events.resume();
+  }
+
+  async findSilentController(): Promise<void> {
+    this.#narrator.title("A silent controller with a green health check");
+    this.#narrator.say(
+      `The watches of the controller ${RUNNER} are dead, and ${RUNS.length} TerraformRuns have changed.`,
+    );
+    this.#stage.runnerEvents.pause();
+    changeTerraformRuns(this.#stage.cluster, RUNS);
+    const answer = await this.#commands.untilStatus(RUNNER, "critical");
+    const health = await this.#get("runnerHealth", "/healthz");
+    this.#narrator.say(`\n$ curl ${this.#stage.urls.runnerHealth}/healthz\n${health.trim()}`);
+    this.#commands.showControllers(answer);
+    this.#narrator.say(`\nThe demo reports this after ${REPORTED_AFTER_MS / 1_000} seconds. The default is 2 minutes.`);
+    await this.#narrator.pause();
+    this.#stage.runnerEvents.resume();
+  }
+
   async findStuckJob(): Promise<void> {
     this.#narrator.title("A stuck Job");
     this.#narrator.say(
@@ -95,6 +163,8 @@ class Demo {
     this.#narrator.title("A failed Job, and the line of its log that says why");
     this.#narrator.say(`Job ${job.name} fails. Kubernetes only says that it has reached its backoff limit.`);
     createJob(cluster, job, FAILING_INVOICES);
+    // For the next scene, which would have to wait.
+    createJob(cluster, { name: SILENT_JOB }, { image: "train:v2", outcome: "not-scheduled", schedulerName: "volcano" });
     await this.#commands.showJobs(
       "the failed Job",
       (findings) => findings.some(({ check, log }) => check === "job-failed" && log?.line),
@@ -104,20 +174,16 @@ class Demo {
     deleteJob(cluster, job);
   }
 
-  async explainRefusedOperator(): Promise<void> {
-    this.#narrator.title("An operator that lacks a permission");
+  async findSilentJob(): Promise<void> {
+    this.#narrator.title("A Job without any error");
     this.#narrator.say(
-      `The operator ${REPORT_OPERATOR} is ready, but gets nothing done. Stalewatch has no profile for it.`,
+      `The scheduler of Job ${SILENT_JOB} does not run. Kubernetes reports no event and no condition.`,
     );
-    await using operator = startReportOperator(this.#stage.cluster, this.#options.log);
-    this.#commands.showControllers(await this.#commands.untilStatus(REPORT_OPERATOR, "warning"));
-    this.#narrator.say(`\nThe demo reports this after ${REPORTED_AFTER_MS / 1_000} seconds. The default is 2 minutes.`);
+    await this.#commands.showJobs("the Job without a scheduler", (findings) =>
+      findings.some(({ object }) => object.name === SILENT_JOB),
+    );
     await this.#narrator.pause();
-    operator.grantPermission();
-    await this.#commands.untilStatus(REPORT_OPERATOR, "ok");
-    this.#narrator.say(
-      "The simulated cluster does not enforce roles, so the demo grants the permission itself. The operator works again.",
-    );
+    deleteJob(this.#stage.cluster, { name: SILENT_JOB });
   }
 
   async explainFailedHook(): Promise<void> {
@@ -140,97 +206,20 @@ class Demo {
     await this.#narrator.pause();
   }
 
-  async tolerateStaleCache(): Promise<void> {
-    const { runnerEvents } = this.#stage;
-    const scrape = (): Promise<RunnerMetrics> => readRunnerMetrics(this.#stage, this.#narrator);
-    this.#narrator.title("A controller with a stale cache");
+  async explainRefusedOperator(): Promise<void> {
+    this.#narrator.title("An operator that lacks a permission");
     this.#narrator.say(
-      "A controller creates one Job per TerraformRun. Its cache of Jobs receives no events for a while.",
+      `The operator ${REPORT_OPERATOR} is ready, but gets nothing done. Stalewatch has no profile for it.`,
     );
-    await this.#narrator.until("the first list", async () => (await this.#cachedJobs()) > 0);
-    const others = await this.#cachedJobs();
-    runnerEvents.pause(resources.jobs);
-    createTerraformRuns(this.#stage.cluster, RUNS);
-    await this.#narrator.until("the Jobs", () => countJobs(this.#stage.cluster) >= RUNS.length);
-    await this.#narrator.until("skipped reconciles", async () => (await scrape()).skips >= RUNS.length);
-    const created = countJobs(this.#stage.cluster);
-    const cached = (await this.#cachedJobs()) - others;
-    this.#narrator.say(
-      `The API server has ${pluralize(created, "new Job")}, the cache ${cached}. Many controllers would now create them again.`,
-    );
-    runnerEvents.resume();
-    await this.#narrator.until("the cache", async () => (await this.#cachedJobs()) >= others + created);
-    const { skips, lines } = await scrape();
-    this.#narrator.say(
-      `This one skips ${skips} reconciles until its cache is up to date. There are still ${countJobs(this.#stage.cluster)} Jobs.`,
-    );
-    this.#narrator.say(
-      "\nIts /metrics shows the skips, the version of its cache, and the requeues that an event has replaced:\n",
-    );
-    for (const line of lines) this.#narrator.say(`  ${line}`);
-    await this.#narrator.pause();
-  }
-
-  async findRace(): Promise<void> {
-    const { renderRaces } = this.#options;
-    this.#narrator.title("A race that creates a Job twice");
-    this.#narrator.say(
-      "Without its gate, such a controller has a race. stalewatch race finds it in any program, by delaying its watches:\n",
-    );
-    this.#narrator.say(renderRaces(await raceOfRunner(false)).trimEnd());
-    this.#narrator.say("\nThe same controller with its gate:\n");
-    this.#narrator.say(renderRaces(await raceOfRunner(true)).trimEnd());
-    await this.#narrator.pause();
-  }
-
-  async findStaleCache(): Promise<void> {
-    const { external } = this.#stage;
-    this.#narrator.title("A stale cache in another process");
-    await this.#untilCacheIs("fresh");
-    this.#narrator.say(`The controller ${EXTERNAL} stops receiving events. Its own logs and metrics show no error.`);
-    external.events.pause();
-    // For the next scene, which would have to wait.
-    createJob(
-      this.#stage.cluster,
-      { name: SILENT_JOB },
-      { image: "train:v2", outcome: "not-scheduled", schedulerName: "volcano" },
-    );
-    updateJob(this.#stage.cluster, STUCK_JOB);
-    const changedAt = Date.now();
-    const cache = await this.#untilCacheIs("lagging", "stalled");
-    const lagMs = Date.parse(cache.observedAt ?? "") - changedAt;
-    this.#commands.print("lag", this.#options.renderLag({ caches: [cache], delays: [] }));
-    this.#narrator.say(`\nThe true lag is ${(lagMs / 1_000).toFixed(1)} seconds.`);
-    await this.#narrator.pause();
-    external.events.resume();
-  }
-
-  async findSilentJob(): Promise<void> {
-    this.#narrator.title("A Job without any error");
-    this.#narrator.say(
-      `The scheduler of Job ${SILENT_JOB} does not run. Kubernetes reports no event and no condition.`,
-    );
-    await this.#commands.showJobs("the Job without a scheduler", (findings) =>
-      findings.some(({ object }) => object.name === SILENT_JOB),
-    );
-    await this.#narrator.pause();
-    deleteJob(this.#stage.cluster, { name: SILENT_JOB });
-  }
-
-  async findSilentController(): Promise<void> {
-    this.#narrator.title("A silent controller with a green health check");
-    this.#narrator.say(
-      `The watches of the controller ${RUNNER} are dead, and ${RUNS.length} TerraformRuns have changed.`,
-    );
-    this.#stage.runnerEvents.pause();
-    changeTerraformRuns(this.#stage.cluster, RUNS);
-    const answer = await this.#commands.untilStatus(RUNNER, "critical");
-    const health = await this.#get("runnerHealth", "/healthz");
-    this.#narrator.say(`\n$ curl ${this.#stage.urls.runnerHealth}/healthz\n${health.trim()}`);
-    this.#commands.showControllers(answer);
+    await using operator = startReportOperator(this.#stage.cluster, this.#options.log);
+    this.#commands.showControllers(await this.#commands.untilStatus(REPORT_OPERATOR, "warning"));
     this.#narrator.say(`\nThe demo reports this after ${REPORTED_AFTER_MS / 1_000} seconds. The default is 2 minutes.`);
     await this.#narrator.pause();
-    this.#stage.runnerEvents.resume();
+    operator.grantPermission();
+    await this.#commands.untilStatus(REPORT_OPERATOR, "ok");
+    this.#narrator.say(
+      "The simulated cluster does not enforce roles, so the demo grants the permission itself. The operator works again.",
+    );
   }
 
   async recover(): Promise<void> {
@@ -272,6 +261,18 @@ class Demo {
     return answer.recommendedSeconds ?? 0;
   }
 
+  async findRace(): Promise<void> {
+    const { renderRaces } = this.#options;
+    this.#narrator.title("A race that creates a Job twice");
+    this.#narrator.say(
+      "A controller that does not skip reconciles on a stale cache has a race. stalewatch race finds it, by delaying watches:\n",
+    );
+    this.#narrator.say(renderRaces(await raceOfRunner(false)).trimEnd());
+    this.#narrator.say("\nThe same controller, if it skips those reconciles:\n");
+    this.#narrator.say(renderRaces(await raceOfRunner(true)).trimEnd());
+    await this.#narrator.pause();
+  }
+
   /** Resolves after an abort. */
   async leaveProblems(): Promise<void> {
     const { urls, kubeconfig, external } = this.#stage;
@@ -298,7 +299,7 @@ class Demo {
   controller ${urls.runnerMetrics}/metrics
   health     ${urls.health}/readyz?verbose
 
-Find them on the page, or in another terminal.
+docs/prometheus.md shows the problems in Prometheus and Grafana. Or find them on the page, or in another terminal:
 
   export KUBECONFIG=${shellQuoted(kubeconfig)}
   ${program} jobs
@@ -322,9 +323,10 @@ Find them on the page, or in another terminal.
     });
   }
 
-  async #cachedJobs(): Promise<number> {
+  /** Returns the informer of Jobs in the controller of TerraformRuns. */
+  async #runnerJobs(): Promise<CacheView["informer"]> {
     const { caches } = JSON.parse(await this.#get("runner", "/api/v1/caches")) as CachesAnswer;
-    return caches.find(({ resource }) => resource === resources.jobs.resource)?.informer?.objects ?? 0;
+    return caches.find(({ resource }) => resource === resources.jobs.resource)?.informer;
   }
 
   #get(listener: keyof Stage["urls"], path: string): Promise<string> {

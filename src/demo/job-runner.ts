@@ -6,6 +6,7 @@ import {
   controllerOf,
   defineResource,
   isFinishedJob,
+  type Job,
   type KubeObject,
   type Resource,
   resources,
@@ -78,7 +79,6 @@ export function changeTerraformRuns({ objects }: EmbeddedCluster, names: readonl
   for (const name of names) objects.patch(terraformRuns, { namespace: NAMESPACE, name }, { spec: { revision: "v2" } });
 }
 
-/** Returns how many Jobs belong to TerraformRuns. */
-export function countJobs({ objects }: EmbeddedCluster): number {
-  return objects.list(resources.jobs).filter((job) => controllerOf(job)?.kind === terraformRuns.kind).length;
+export function jobsOfRuns({ objects }: EmbeddedCluster): readonly Job[] {
+  return objects.list(resources.jobs).filter((job) => controllerOf(job)?.kind === terraformRuns.kind);
 }

@@ -5,11 +5,17 @@ const SKIPS = /^stale_sync_skips_total\{.*resource="jobs".*\} (\d+)$/m;
 const STORE_VERSION = /^store_resource_version\{.*resource="jobs".*$/m;
 const REQUEUES = /^requeues_total\{.*interval="JobRunning",outcome="superseded".*$/m;
 
+const MEANINGS: readonly (readonly [series: RegExp, meaning: string])[] = [
+  [SKIPS, "Reconciles that were skipped because the cache of Jobs was stale"],
+  [STORE_VERSION, "The resourceVersion that this cache has reached"],
+  [REQUEUES, "Requeues of the interval JobRunning that an earlier event has replaced"],
+];
+
 /** One scrape of the controller of TerraformRuns. */
 export interface RunnerMetrics {
   /** How many reconciles it has skipped because of its cache of Jobs. */
   readonly skips: number;
-  /** The lines about its Jobs, as it exports them. */
+  /** The lines about its Jobs as it exports them, each after a comment with its meaning. */
   readonly lines: readonly string[];
 }
 
@@ -17,6 +23,9 @@ export async function readRunnerMetrics({ urls }: Stage, narrator: Narrator): Pr
   const text = await narrator.read(`${urls.runnerMetrics}/metrics`);
   return {
     skips: Number(SKIPS.exec(text)?.[1] ?? 0),
-    lines: [SKIPS, STORE_VERSION, REQUEUES].flatMap((series) => series.exec(text)?.[0] ?? []),
+    lines: MEANINGS.flatMap(([series, meaning]) => {
+      const line = series.exec(text)?.[0];
+      return line === undefined ? [] : [`# ${meaning}`, line];
+    }),
   };
 }

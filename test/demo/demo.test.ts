@@ -12,6 +12,6 @@ describe("stalewatch demo", () => {
     for await (const chunk of child.stdout) output += String(chunk);
     const [code] = (await (child.exitCode === null ? once(child, "exit") : [child.exitCode])) as [number];
     expect(code).toBe(0);
-    expect(output).toContain("A stuck Job");
+    expect(output).toContain("A controller with a stale cache");
   });
 });

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { renderRaces } from "../../src/cli/tables/race.ts";
 import { raceOfRunner } from "../../src/demo/race.ts";
+import { cacheCases } from "../monitor/mixin/cases/caches.ts";
 import { codeBlocks, read } from "./markdown.ts";
 import { pagesWithOutputs, withOutputs } from "./outputs.ts";
 
@@ -26,11 +27,17 @@ test.each([
   expect(pagesWithOutputs().map(read).join("")).toContain(`\`\`\`console\n$ stalewatch ${command}`),
 );
 
-test("the README shows the race of the demo, without its cures", async () => {
+const [readmeAlert, readmeRace] = codeBlocks(read("README.md")).filter(({ language }) => language === "text");
+
+test("the README shows the notification of a tested case", () => {
+  const { summary, description } = cacheCases.find(({ alert }) => alert === "StalewatchCacheStalled");
+  expect(readmeAlert.text.trim().replaceAll("\n", " ")).toBe(`${summary} (as of 2030-01-31 09:11 UTC) ${description}`);
+});
+
+test("the README shows the race of the demo, up to its cause", async () => {
   const { races, delaySeconds } = await raceOfRunner(false);
-  const reports = races.map((race) => renderRaces([race], delaySeconds * 1_000, { color: false }));
-  const shown = codeBlocks(read("README.md")).filter(({ language }) => language === "text");
-  expect(shown.map(({ text }) => text)).toEqual(reports.map((report) => report.split("\nCures:")[0]));
+  const report = renderRaces(races, delaySeconds * 1_000, { color: false });
+  expect(readmeRace.text).toBe(report.split("  Cause:")[0]);
 });
 
 test("an old output is replaced", async () => {

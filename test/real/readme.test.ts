@@ -25,11 +25,10 @@ const printed = blocks
 
 const RUN_ELSEWHERE = [
   "npm ci && npm run demo", // .ci/run
+  "npm install ../stalewatch/", // installs the packed product
   "npm ci && npm run executable", // test/long/packages/release-files.test.ts
   'export PATH="$PWD/release:$PATH"',
-  "kustomize build config/default > install.yaml", // of the user's own project
-  "stalewatch race --install ", // race.test.ts
-  "npm install ../stalewatch/", // installs the packed product
+  "stalewatch race --tests ", // race-tests.test.ts
   "npm ci && npm test", // .ci/run
 ];
 

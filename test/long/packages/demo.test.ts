@@ -3,8 +3,9 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { promisify } from "node:util";
 import { expect, it, onTestFinished } from "vitest";
-import { describeReal, packedProduct, Prometheus } from "../../real/harness/index.ts";
+import { describeReal, packedProduct } from "../../real/harness/index.ts";
 import { panelsWithoutData } from "../faults/alerts/panels.ts";
+import { PrometheusGuide } from "./prometheus-guide.ts";
 
 /** Without the variables of npm, with which the demo would print npx. */
 const ENV = { PATH: process.env["PATH"], TMPDIR: process.env["TMPDIR"] };
@@ -40,11 +41,11 @@ async function play(during: (output: string) => Promise<void>): Promise<string> 
   return out;
 }
 
-describeReal("stalewatch demo, in real time", ["prometheus"], () => {
-  it("explains Jobs, an operator and a hook, tolerates a stale cache, finds a stale cache and a silent controller, fills the dashboards, and cleans up", async () => {
+describeReal("stalewatch demo, in real time", ["prometheus", "prometheus-alertmanager"], () => {
+  it("plays its scenes, fills the dashboards and sends alerts with the guide to Prometheus, and cleans up", async () => {
     let urls: readonly string[] = [];
     const output = await play(async (text) => {
-      urls = text.match(/http:\/\/127\.0\.0\.1:\d+\/\S+/g) ?? [];
+      urls = text.slice(text.indexOf("Look around")).match(/http:\/\/127\.0\.0\.1:\d+\/\S+/g) ?? [];
       expect(urls).toHaveLength(6);
       for (const url of urls) expect((await fetch(url)).status).toBe(200);
       expect(existsSync(kubeconfigIn(text))).toBe(true);
@@ -64,26 +65,28 @@ describeReal("stalewatch demo, in real time", ["prometheus"], () => {
           "controllers backup-operator": expect.stringContaining("Backup shop/orders"),
           "lag --all": expect.stringMatching(/^billing .* (?:lagging|stalled) /m),
         });
-      await expectDataInEveryPanel(text);
+      await followGuide(text);
     });
-    const [
-      ,
-      first = "",
-      failed = "",
-      refused = "",
-      hook = "",
-      second = "",
-      third = "",
-      silent = "",
-      unanswered = "",
-      fourth = "",
-    ] = output.split(
-      /^(?:A stuck Job|A failed Job, .+|An operator that .+|A Helm upgrade .+|A .+ stale cache|A stale cache .+ process|A Job without any error|A silent controller .+|Recovery)$/m,
-    );
+    const scenes = output.split(/^(?=(?:An? |Recovery|Look around)[^.\n]*$)/m).slice(1);
+    expect(scenes.map((scene) => scene.split("\n")[0])).toEqual([
+      "A controller with a stale cache",
+      "A stale cache in another process",
+      "A silent controller with a green health check",
+      "A stuck Job",
+      "A failed Job, and the line of its log that says why",
+      "A Job without any error",
+      "A Helm upgrade whose hook fails",
+      "An operator that lacks a permission",
+      "Recovery",
+      "A sync period that is too short",
+      "A race that creates a Job twice",
+      "Look around until you press Ctrl-C",
+    ]);
+    const [skips, lagging, unanswered, stuck, failed, silent, hook, refused, recovery, period, race] = scenes;
     // A copied command must not reach the cluster of the reader.
     expect(output.slice(0, output.indexOf("export KUBECONFIG"))).not.toMatch(/kubectl (?!--kubeconfig )/);
-    expect(first).toMatch(/^shop +Job\/nightly-export +warning +\d+s +image-pull /m);
-    expect(first).toMatch(/^ {2}kubectl --kubeconfig \S+ -n shop get pod nightly-export-\w+ -o jsonpath=.+$/m);
+    expect(stuck).toMatch(/^shop +Job\/nightly-export +warning +\d+s +image-pull /m);
+    expect(stuck).toMatch(/^ {2}kubectl --kubeconfig \S+ -n shop get pod nightly-export-\w+ -o jsonpath=.+$/m);
 
     expect(failed).toMatch(/^billing +Job\/invoices .* job-failed .* Its log says: ERROR: bucket pdfs not found$/m);
 
@@ -93,16 +96,21 @@ describeReal("stalewatch demo, in real time", ["prometheus"], () => {
     expect(hook).toContain("The demo does not run Helm.");
     expect(hook).toMatch(/Its log says: ERROR: column "coupon" [^]* \(deleted\)[^]*^Job shop\/migrate has failed\.$/m);
 
-    expect(second).toMatch(/^ {2}created jobs.batch\/migrate-\*: \d instead of 1$[^]*with its gate:\n\nNo race found/m);
-    const [, skipped] = /skips (\d+) reconciles .* There are still 3 Jobs\./.exec(second) ?? [];
+    expect(race).toMatch(
+      /^ {2}created jobs.batch\/migrate-\*: \d instead of 1$[^]*skips those reconciles:\n\nNo race found/m,
+    );
+    const [, skipped] = /skips (\d+) reconciles .* There are still 3 Jobs\./.exec(skips) ?? [];
     expect(Number(skipped)).toBeGreaterThanOrEqual(3);
-    expect(second).toContain(
+    expect(skips).toContain(
       `stale_sync_skips_total{controller="job-runner",group="batch",resource="jobs"} ${skipped}\n`,
     );
-    expect(second).toMatch(/^ {2}store_resource_version\{.*"jobs"\} [1-9]\d*\n {2}requeues_total\{.*\} [1-9]\d*$/m);
+    expect(skips).toMatch(
+      /^ {2}store_resource_version\{.*"jobs"\} [1-9]\d*\n {2}# .+\n {2}requeues_total\{.*\} [1-9]\d*$/m,
+    );
 
-    const [, min, max] = /^billing +billing +jobs\.batch +(?:lagging|stalled) +([\d.]+)-([\d.]+)s /m.exec(third) ?? [];
-    const [, lag] = /The true lag is ([\d.]+) seconds\./.exec(third) ?? [];
+    const [, min, max] =
+      /^billing +billing +jobs\.batch +(?:lagging|stalled) +([\d.]+)-([\d.]+)s /m.exec(lagging) ?? [];
+    const [, lag] = /The true lag is ([\d.]+) seconds\./.exec(lagging) ?? [];
     // The demo rounds the true lag.
     expect(Number(lag)).toBeGreaterThanOrEqual(Number(min) - 0.05);
     expect(Number(lag)).toBeLessThanOrEqual(Number(max) + 0.05);
@@ -114,8 +122,8 @@ describeReal("stalewatch demo, in real time", ["prometheus"], () => {
     expect(unanswered).toMatch(/^\$ curl \S+\/healthz\nok$/m);
     expect(unanswered).toMatch(/^job-runner +critical +3 .* No answer since /m);
 
-    expect(fourth).toContain("No stuck Jobs found: 4 of 4 Jobs healthy.");
-    expect(fourth).toMatch(
+    expect(recovery).toContain("No stuck Jobs found: 4 of 4 Jobs healthy.");
+    expect(period).toMatch(
       /Waiting objects at 1s:( [1-9]\d*)+\.[^]*--sync-period: 1s -> (\w+) [^]*Waiting objects at \2:[ \d]* 0\./,
     );
     for (const url of urls) await expect(fetch(url)).rejects.toThrow("fetch failed");
@@ -123,12 +131,15 @@ describeReal("stalewatch demo, in real time", ["prometheus"], () => {
   });
 });
 
-async function expectDataInEveryPanel(output: string): Promise<void> {
-  const addresses = output.match(/127\.0\.0\.1:\d+(?=\/metrics$)/gm) ?? [];
-  const scrapes = addresses.map((address) => ({ job_name: address, static_configs: [{ targets: [address] }] }));
-  await using prometheus = await Prometheus.start({ config: { scrape_configs: scrapes } });
+async function followGuide(output: string): Promise<void> {
+  const portOf = (name: string): number => Number(new RegExp(`^ {2}${name} .*:(\\d+)/`, "m").exec(output)?.[1]);
+  await using guide = await PrometheusGuide.start(portOf("metrics"), portOf("controller"));
   // A rate needs two runs of the CronJob.
-  await expect.poll(() => panelsWithoutData(prometheus), { timeout: 240_000, interval: 5_000 }).toEqual([]);
+  await expect.poll(() => panelsWithoutData(guide), { timeout: 240_000, interval: 5_000 }).toEqual([]);
+  const patience = { timeout: 900_000, interval: 1_000 };
+  await expect.poll(() => guide.notifications(), patience).toMatch(/^\[firing\] \w+\nbackup-operator .+\n.+ Next: /m);
+  await guide.keepOnlyController();
+  await expect.poll(() => guide.notifications(), patience).toContain("[firing] StalewatchTest\nThe alerts about the");
 }
 
 function kubeconfigIn(output: string): string {

@@ -33,12 +33,20 @@ describe.each([
 
   test("runs the demo with Node 24", async () => {
     const result = await shell.run("stalewatch", "demo", "--for", "1s");
-    expect(result).toMatchObject({ code: 0, stdout: expect.stringContaining("A stuck Job"), stderr: "" });
+    expect(result).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining("A controller with a stale cache"),
+      stderr: "",
+    });
   });
 
   test("runs the demo with Node 20", async () => {
     const result = await shell.withPath(node20).run("kubectl-stalewatch", "demo", "--for", "1s");
-    expect(result).toMatchObject({ code: 0, stdout: expect.stringContaining("A stuck Job"), stderr: NOTE });
+    expect(result).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining("A controller with a stale cache"),
+      stderr: NOTE,
+    });
   });
 
   test("runs a controller", async () => {
@@ -79,7 +87,7 @@ describe("with Node 20", () => {
     ["SIGKILL", "the process group", { code: null, signal: "SIGKILL" }],
   ])("%s to %s ends the demo with %j", async (signal, receiver, end) => {
     const demo = shell.with({ TMPDIR: machine.emptyFolder() }).start("stalewatch", "demo");
-    await demo.printed("A stuck Job");
+    await demo.printed("A controller with a stale cache");
     process.kill(receiver === "the launcher" ? demo.pid : -demo.pid, signal);
     expect(await demo.result).toMatchObject(end);
   });
@@ -167,7 +175,7 @@ describe("with Node 22.18, which can replace its process", () => {
     ["SIGKILL", "the process", { code: null, signal: "SIGKILL" }],
   ])("%s to %s ends the demo with %j", async (signal, receiver, end) => {
     const demo = shell.with({ TMPDIR: machine.emptyFolder() }).start("stalewatch", "demo");
-    await demo.printed("A stuck Job");
+    await demo.printed("A controller with a stale cache");
     process.kill(receiver === "the process" ? demo.pid : -demo.pid, signal);
     expect(await demo.result).toMatchObject(end);
   });

@@ -36,7 +36,9 @@ describeReal("other ways to install with Node 20", clusterTools, () => {
       .withPath(node20)
       .with({ npm_config_cache: machine.emptyFolder(), KUBECONFIG: kubeconfig });
     expect(await shell.output("npx", "--yes", source(), "jobs", "--all")).toMatch(FAILED_JOB_ROW);
-    expect(await shell.output("npx", "--yes", source(), "demo", "--for", "1s")).toContain("A stuck Job");
+    expect(await shell.output("npx", "--yes", source(), "demo", "--for", "1s")).toContain(
+      "A controller with a stale cache",
+    );
   });
 
   test("npm pack URL creates a tarball for a global installation", async () => {
@@ -44,7 +46,7 @@ describeReal("other ways to install with Node 20", clusterTools, () => {
     const shell = machine.shell().withPath(node20).withPath(join(prefix, "bin"));
     const tarball = (await shell.output("npm", "pack", "--silent", url)).trim();
     await shell.output("npm", "install", "-g", "--prefix", prefix, `./${tarball}`);
-    expect(await shell.output("stalewatch", "demo", "--for", "1s")).toContain("A stuck Job");
+    expect(await shell.output("stalewatch", "demo", "--for", "1s")).toContain("A controller with a stale cache");
     expect(await shell.output("kubectl-stalewatch", "version")).toMatch(/commit [0-9a-f]{40}/);
   });
 

@@ -216,7 +216,7 @@ describeReal("the files of a release", [...clusterTools, "kubectl", "crane"], ()
     test.each([
       ["jobs --all", FAILED_JOB_ROW],
       ["explain StalewatchDown", /# StalewatchDown/],
-      ["demo --for 5s", /A stuck Job/],
+      ["demo --for 5s", /A controller with a stale cache/],
     ])("runs %s", async (line, printed) => {
       const result = await image.run(...config.Entrypoint, ...line.split(" "));
       expect(result).toEqual({ code: 0, stdout: expect.stringMatching(printed), stderr: "" });
