@@ -5,6 +5,7 @@ import { delimiter, dirname, join } from "node:path";
 import { parse, stringify } from "yaml";
 import { codeBlocks, read, root } from "../../docs/markdown.ts";
 import { Daemon, freePort, requireTool } from "../../real/harness/index.ts";
+import { queryPrometheus, type Sample } from "../../real/harness/prometheus.ts";
 
 const BLOCKS = codeBlocks(read("docs/prometheus.md"));
 
@@ -14,7 +15,7 @@ export class PrometheusGuide implements AsyncDisposable {
   readonly #daemons: Daemon[] = [];
   readonly #ports: Readonly<Record<string, number>>;
   #prometheus: Daemon;
-  #webhook: Daemon;
+  readonly #webhook: Daemon;
 
   private constructor(ports: Readonly<Record<string, number>>) {
     this.#ports = ports;
@@ -34,8 +35,8 @@ export class PrometheusGuide implements AsyncDisposable {
     return new PrometheusGuide({ ...free, METRICS_PORT: sidecar, CONTROLLER_PORT: controller, 8443: controller });
   }
 
-  get url(): string {
-    return `http://127.0.0.1:${this.#ports["9090"]}`;
+  query(expression: string): Promise<Sample[]> {
+    return queryPrometheus(`http://127.0.0.1:${this.#ports["9090"]}`, expression);
   }
 
   notifications(): string {

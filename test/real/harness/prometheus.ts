@@ -73,18 +73,22 @@ export class Prometheus implements AsyncDisposable {
     return prometheus;
   }
 
-  /** Runs an instant query. Throws with the message of Prometheus if it is invalid. */
-  async query(expression: string): Promise<Sample[]> {
-    const response = await fetch(`${this.url}/api/v1/query?query=${encodeURIComponent(expression)}`);
-    const answer = (await response.json()) as { data?: { result: Sample[] }; error?: string };
-    if (answer.data === undefined) throw new Error(`${answer.error}: ${expression}`);
-    return answer.data.result;
+  query(expression: string): Promise<Sample[]> {
+    return queryPrometheus(this.url, expression);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#daemon.kill();
     rmSync(this.#directory, { recursive: true, force: true });
   }
+}
+
+/** Runs an instant query. Throws with the message of Prometheus if it is invalid. */
+export async function queryPrometheus(url: string, expression: string): Promise<Sample[]> {
+  const response = await fetch(`${url}/api/v1/query?query=${encodeURIComponent(expression)}`);
+  const answer = (await response.json()) as { data?: { result: Sample[] }; error?: string };
+  if (answer.data === undefined) throw new Error(`${answer.error}: ${expression}`);
+  return answer.data.result;
 }
 
 /** The configuration in docs/install.md. */

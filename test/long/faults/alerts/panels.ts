@@ -56,12 +56,12 @@ function filledIn(expr: string, cluster = ".*", job = ".*"): string {
 }
 
 /** Runs a query of a panel. */
-export async function resultsOf(prometheus: Prometheus, expr: string): ReturnType<Prometheus["query"]> {
+export async function resultsOf(prometheus: Pick<Prometheus, "query">, expr: string): ReturnType<Prometheus["query"]> {
   return (await prometheus.query(filledIn(expr))).filter(({ value }) => value[1] !== "NaN");
 }
 
 /** Returns the titles of the panels of all dashboards that none of their queries fills. */
-export async function panelsWithoutData(prometheus: Prometheus): Promise<readonly string[]> {
+export async function panelsWithoutData(prometheus: Pick<Prometheus, "query">): Promise<readonly string[]> {
   const titles: string[] = [];
   for (const { title, targets = [] } of dashboards.flatMap(panelsOf)) {
     const results = await Promise.all(targets.map(({ expr }) => resultsOf(prometheus, expr)));
