@@ -34,15 +34,27 @@ export async function renderFlagsPage(): Promise<string> {
 |---|---|
 ${entries.map(({ name, summary }) => `| [\`${name}\`](#${name}) | ${summary} |`).join("\n")}
 
-You can also set most flags with the variable in their row. A command with \`--config\` reads those flags from that YAML file too, whose keys are the flags
-without the leading dashes. The command line overrides variables, and variables override the file. Separate several values with commas, or use a list
-in the file. As in kubectl, a flag may come before the command, and \`-n=shop\`, \`-nshop\` and \`-Aw\` work.
+The **sidecar** is the long-running monitor that \`stalewatch run\` starts. A **target** is another process, such as
+your controller, whose metrics Stalewatch scrapes to measure the lag of its caches.
 
-A duration has units from \`ms\` to \`w\`, also as words or capitals, such as \`90s\`, \`2d3h\`, \`24H\` or \`1 day\`. \`5M\` is refused, because it may mean months.
-A time needs a zone, such as \`2026-06-01T11:00Z\`, \`2026-06-01 11:00:00 UTC\` or
-\`2026-06-01 13:00:00+0200\`. Settings files and annotations accept the same forms. A silence may also end on a date, which means the start of that day in UTC.
+You can also set most flags with an environment variable, which the tables name. A command that has \`--config\` also
+reads these flags from that YAML file. The keys in the file are the flags without the leading dashes, such as
+\`lag-budget: 1m\`. The command line overrides variables, and variables override the file.
 
-Curly quotes around a value count as quotes, and a no-break space next to it as a space. A settings file cannot be indented with tabs.
+To give a flag several values, separate them with commas, as in \`-n shop,billing\`, or use a list in the file.
+The flags of \`race\` that take a path or a pattern, and \`--as-group\`, do not split at commas:
+repeat the flag instead. As in kubectl, a flag may come before the command, and \`-n=shop\`, \`-nshop\` and \`-Aw\` work.
+
+| value | format | examples |
+|---|---|---|
+| a duration | Units range from \`ms\` to \`w\`, and may be words or capitals. \`5M\` is rejected, because it could mean minutes or months. | \`90s\`, \`2d3h\`, \`24H\`, \`1 day\` |
+| a time | The time zone is required. | \`2026-06-01T11:00Z\`, \`2026-06-01 11:00:00 UTC\`, \`2026-06-01 13:00:00+0200\` |
+
+Settings files and annotations accept these formats too. The annotation \`stalewatch.dev/silence\` also accepts a date
+such as \`2026-06-01\`, which means 00:00 UTC on that day.
+
+You can paste values from a document or a chat: Stalewatch treats curly quotes around a value as straight quotes, and a
+no-break space next to a value as a normal space.
 
 ${entries.map((entry) => commandSection(entry, rows, topics)).join("\n")}
 ${[...topics].map(([topic, inTopic]) => `## ${topic}\n\n${sharedTable(inTopic)}`).join("\n")}
@@ -50,11 +62,18 @@ ${[...topics].map(([topic, inTopic]) => `## ${topic}\n\n${sharedTable(inTopic)}`
 
 These rules apply to the files of \`--config\`, \`--thresholds\`, \`--owners\` and \`--controllers\`.
 
-- A file may be in UTF-8 or UTF-16, with or without a byte order mark, and with any line ends. A prompt, a fence or indentation around a paste is ignored.
-- Empty documents are ignored, and the lists of several documents are joined. The file of \`--config\` has one document.
-- A name that no namespace or resource type would have, such as \`shop-*\` or \`kind: run\`, gives a warning that says where it is.
-- A path with a comma names one file if that file exists, unless each part exists too. This also applies to \`--filename\`.
-- A file may have 131,072 characters, and an anchor may be used 99 times. A file above 512 KiB is refused before it is read.
+- A file may be in UTF-8 or UTF-16, with or without a byte order mark, and with any line endings.
+- If you paste the YAML, Stalewatch ignores a shell prompt, a Markdown code fence and extra indentation around it.
+  You cannot indent with tabs.
+- The file of \`--config\` must have a single YAML document. The other files may have several documents, whose lists are
+  joined. Empty documents are ignored.
+- Stalewatch warns about a name that probably matches nothing, and prints where the name is. Examples are the namespace
+  \`shop-*\`, because namespaces take no wildcards, and \`kind: run\` instead of \`kind: Run\` in the file
+  of \`--owners\`.
+- A path may contain a comma. \`a,b.yaml\` names one file if that file exists, unless both \`a\` and \`b.yaml\` exist
+  too. This rule also applies to \`--filename\`.
+- A file may have up to 131,072 characters, and may refer to each YAML anchor up to 99 times. A file larger than
+  512 KiB is rejected before it is read.
 `;
 }
 

@@ -20,10 +20,15 @@ export interface LogSettings {
 }
 
 export const logsFlags: Flags<LogSettings> = {
-  logs: toggle("--logs", "show the lines of each log that say why, and the last 20 lines of up to 10 logs", {
-    only: "flag",
-    defaultHelp: "only those that say why, and only in a table on a terminal",
-  }),
+  logs: toggle(
+    "--logs",
+    "read the logs of containers. Show an excerpt that explains each problem, and the last 20 lines of up to " +
+      "10 logs",
+    {
+      only: "flag",
+      defaultHelp: "excerpts if a table is printed to a terminal, otherwise no logs",
+    },
+  ),
   noLogs: toggle("--no-logs", "read no logs, even on a terminal", { only: "flag" }),
 };
 

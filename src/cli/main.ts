@@ -16,7 +16,7 @@ const COMMANDS_BY_TASK: Readonly<Record<string, readonly CommandEntry[]>> = {
   "Find stale caches": [
     {
       name: "lag",
-      summary: "Show how stale caches are, and how long controllers take",
+      summary: "Show how stale caches are, and how long controllers take to react",
       load: () => import("./commands/lag.ts"),
     },
     {
@@ -28,7 +28,7 @@ const COMMANDS_BY_TASK: Readonly<Record<string, readonly CommandEntry[]>> = {
   "Check controllers": [
     {
       name: "controllers",
-      summary: "Show which controllers have stopped answering",
+      summary: "Show which controllers have stopped reacting to changes",
       load: () => import("./commands/controllers.ts"),
     },
     {
@@ -57,12 +57,12 @@ const COMMANDS_BY_TASK: Readonly<Record<string, readonly CommandEntry[]>> = {
   "Monitor a cluster": [
     {
       name: "run",
-      summary: "Run the sidecar, which serves metrics and a status page",
+      summary: "Run the sidecar, a monitor that serves metrics and a status page",
       load: () => import("./commands/run.ts"),
     },
     {
       name: "doctor",
-      summary: "Check permissions, targets, alerts, clocks and tracing",
+      summary: "Check the setup: permissions, scrapes, alerts, clocks and tracing",
       load: () => import("./commands/doctor.ts"),
     },
     { name: "rules", summary: "Print the alert rules with your settings", load: () => import("./commands/rules.ts") },

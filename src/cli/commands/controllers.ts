@@ -49,7 +49,8 @@ export const command: Command<ControllersSettings> = {
     ...watchFlags,
     exitCode: toggle(
       "--exit-code",
-      "exit with 10 if a controller is critical or has a warning, and with 1 if that cannot be determined",
+      "exit with 10 if the status of a controller is warning or critical. Otherwise exit with 1 if the result " +
+        "is incomplete, for example because a resource type could not be read",
     ),
     ...logsFlags,
     profiles: controllersFlag,
@@ -61,7 +62,8 @@ export const command: Command<ControllersSettings> = {
   },
   argument: [
     "[NAME]",
-    "show this controller with its evidence, objects and next steps; a program, type, namespace or API group works too",
+    "show the details of this controller: evidence, affected objects and next steps. You can also name a " +
+      "program, a resource type, a namespace or an API group to select its controllers",
   ],
   examples: [
     "stalewatch controllers",

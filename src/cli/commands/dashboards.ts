@@ -5,7 +5,11 @@ import { EXIT, unknownName } from "../errors.ts";
 import { mixinFlags, ruleFlags } from "../flags/mixin.ts";
 
 export const command: Command<MixinSettings> = {
-  argument: ["[NAME]", "jobs, controllers or sync-period; prints a ConfigMap with all of them if omitted"],
+  argument: [
+    "[NAME]",
+    "the dashboard to print as JSON: jobs, controllers or sync-period. Without NAME, the command prints a " +
+      "ConfigMap with all dashboards",
+  ],
   flags: mixinFlags,
   fileFlags: ruleFlags,
   examples: ["stalewatch dashboards jobs", "stalewatch dashboards --cluster-label k8s_cluster_name"],

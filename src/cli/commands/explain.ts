@@ -9,7 +9,11 @@ import { outputFlags, type OutputSettings, print, renderTable } from "../output.
 import { note } from "../terminal.ts";
 
 export const command: Command<OutputSettings> = {
-  argument: ["[CHECK|REASON|ALERT]", "a check, a reason or an alert; lists all checks and alerts if omitted"],
+  argument: [
+    "[CHECK|REASON|ALERT]",
+    "a check such as image-pull, a reason such as CrashLoopBackOff, or an alert such as StalewatchJobStuck. " +
+      "Without an argument, the command lists all checks and alerts",
+  ],
   flags: outputFlags,
   examples: [
     "stalewatch explain image-pull",

@@ -55,14 +55,15 @@ const flags: Flags<JobsSettings> = {
   ...scopeFlags,
   ...selectorFlags,
   ...fileFlags,
-  all: toggle("--all", "also list findings that are younger than their warning threshold"),
+  all: toggle("--all", "also list problems that are too recent to count as a warning"),
   ...logsFlags,
   terminationMessages: terminationMessagesFlag,
   ...listingFlags,
   ...watchFlags,
   exitCode: toggle(
     "--exit-code",
-    "exit with 10 if something is stuck or has failed, and with 1 if that cannot be determined",
+    "exit with 10 if something is stuck or has failed. Otherwise exit with 1 if the result is incomplete, for " +
+      "example because pods could not be read",
   ),
   ...checkFlags,
   ...clusterFlags,
@@ -73,7 +74,8 @@ export const command: Command<JobsSettings> = {
   flags,
   argument: [
     "[NAME]",
-    "show this Job, CronJob or other owner with evidence and next steps; KIND/NAME works too, and pod/NAME for any pod",
+    "show the details of this Job, CronJob or other owner of Jobs, with evidence and next steps. You can also " +
+      "write KIND/NAME, such as cronjob/backup. pod/NAME works for any pod, even without a Job",
   ],
   examples: [
     "stalewatch jobs -n shop",

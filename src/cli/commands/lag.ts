@@ -44,26 +44,30 @@ type LagSettings = MonitorSettings &
 const INTERVAL_MS = 5_000;
 
 const monitorFlags: Flags<MonitorSettings> = {
-  forMs: flag("--for DURATION", "how long to watch", duration, {
-    defaultHelp: `${formatDuration(DEFAULT_WATCH_MS)}, and on a terminal up to ${formatDuration(LONGEST_WATCH_MS)} while a cache may be stale`,
+  forMs: flag("--for DURATION", "how long to measure", duration, {
+    defaultHelp:
+      `${formatDuration(DEFAULT_WATCH_MS)}; on a terminal, the command continues for up to ` +
+      `${formatDuration(LONGEST_WATCH_MS)} in total while a cache may be stale`,
   }),
   ...scopeFlags,
   watchResources: runFlags.watchResources,
   ...targetFlags,
   ...prometheusFlags,
   targetIntervalMs: { ...targetFlags.targetIntervalMs, default: INTERVAL_MS },
-  probeIntervalMs: { ...runFlags.probeIntervalMs, default: INTERVAL_MS },
+  probeIntervalMs: { ...runFlags.probeIntervalMs, default: INTERVAL_MS, defaultHelp: formatDuration(INTERVAL_MS) },
   ...pickFlags(runFlags, ["lagBudgetMs", "config", "kubeconfig", "context", "qps", "burst"]),
 };
 
 export const command: Command<LagSettings> = {
   flags: {
     ...monitorFlags,
-    all: toggle("--all", "list each cache, also the fresh ones", { only: "flag" }),
+    all: toggle("--all", "list every cache, including the fresh caches", { only: "flag" }),
     ...outputFlags,
     exitCode: toggle(
       "--exit-code",
-      "exit with 10 if a cache is lagging or stalled, or if a target's cache has never synced; otherwise with 1 if a target's cache is unknown, if a target cannot be measured, or if the API server could not be read",
+      "exit with 10 if a cache is lagging or stalled, or if a cache of a target has never synced. Otherwise " +
+        "exit with 1 if the state of a target's cache is unknown, if a target cannot be measured, or if the API " +
+        "server could not be read. A target is a process that --target or --prometheus selects",
     ),
     ...connectionFlags,
     ...sidecarFlags(Object.values(monitorFlags as FlagTable).map(nameOf)),

@@ -21,7 +21,9 @@ export const command: Command<RaceSettings> = {
   flags: raceFlags,
   argument: [
     "[PROGRAM...]",
-    `after --, the controller and its arguments. It gets its cluster in KUBECONFIG, and for ${KUBECONFIG_PLACEHOLDER}. With --tests, the command that runs them`,
+    "the executable of your controller and its arguments, after --. KUBECONFIG points the controller to the test " +
+      `cluster, and ${KUBECONFIG_PLACEHOLDER} in an argument is replaced with the path of that kubeconfig. ` +
+      "With --tests, PROGRAM is the command that runs your tests, such as make test",
   ],
   usage: "[flags] -- PROGRAM [ARGS]",
   examples: [

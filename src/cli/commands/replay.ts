@@ -19,10 +19,17 @@ type ReplaySettings = CheckSettings & OutputSettings & { readonly stepMs: number
 export const command: Command<ReplaySettings> = {
   argument: ["<FILE>", "file that stalewatch record has written"],
   flags: {
-    stepMs: flag("--step DURATION", "interval between evaluations while nothing changes", duration, {
-      default: DEFAULT_STEP_MS,
+    stepMs: flag(
+      "--step DURATION",
+      "how often to evaluate the checks, in recorded time, while no object changes",
+      duration,
+      {
+        default: DEFAULT_STEP_MS,
+      },
+    ),
+    until: flag("--until TIME", "replay until this time, such as 2026-01-02T03:04:05Z", time, {
+      defaultHelp: "the end of the recording",
     }),
-    until: flag("--until TIME", "evaluate until this time", time, { defaultHelp: "the end of the recording" }),
     ...checkFlags,
     ...outputFlags,
   },

@@ -19,10 +19,18 @@ const MAX_OBJECT_BYTES = 1 << 20;
 export const command: Command<RuleSettings & { readonly operator: boolean; readonly alertmanager: boolean }> = {
   flags: {
     ...ruleFlags,
-    controllerOnly: toggle("--controller-only", "print only the rules that need no sidecar", { only: "flag" }),
-    operator: toggle("--operator", "print a PrometheusRule or an AlertmanagerConfig for the Prometheus Operator", {
-      only: "flag",
-    }),
+    controllerOnly: toggle(
+      "--controller-only",
+      "print only the rules that work with the controllers' own metrics, without the sidecar (stalewatch run)",
+      { only: "flag" },
+    ),
+    operator: toggle(
+      "--operator",
+      "print a PrometheusRule for the Prometheus Operator, or with --alertmanager an AlertmanagerConfig",
+      {
+        only: "flag",
+      },
+    ),
     alertmanager: toggle("--alertmanager", "print the routes and inhibitions for Alertmanager instead of the rules", {
       only: "flag",
     }),

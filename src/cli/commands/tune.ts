@@ -37,7 +37,7 @@ interface TuneSettings extends Partial<Values>, PrometheusSettings, SidecarSetti
 
 const flags: Flags<TuneSettings> = {
   ...prometheusFlags,
-  explain: toggle("--explain", "also print every query with its result"),
+  explain: toggle("--explain", "also print every PromQL query with its result"),
   ...sidecarFlags(["prometheus"]),
   ...outputFlags,
   ...inputFlags,
@@ -48,7 +48,11 @@ const COMPLETE_ANSWERS: ReadonlySet<Limit | null> = new Set(["api-server", "cpu"
 
 export const command: Command<TuneSettings> = {
   flags,
-  argument: ["[CONTROLLER]", "name of the controller in its metrics; without it, --prometheus ranks all"],
+  argument: [
+    "[CONTROLLER]",
+    "name of the controller, as in the labels of its metrics. With --prometheus and no name, the command " +
+      "ranks all controllers",
+  ],
   examples: [
     "stalewatch tune --prometheus http://localhost:9090",
     "stalewatch tune orders --prometheus http://localhost:9090",

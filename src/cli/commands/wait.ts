@@ -40,7 +40,9 @@ interface WaitSettings extends ClusterSettings, SelectionSettings, Pick<CheckSet
 const flags: Flags<WaitSettings> = {
   namespaces: {
     ...namespacesFlag("namespace of the Jobs"),
-    defaultHelp: "that of the manifest, of helm or kubectl in COMMAND, or of the context",
+    defaultHelp:
+      "the namespace in the manifest, or else the namespace of helm or kubectl in COMMAND, or else the " +
+      "namespace of the kubeconfig context",
   },
   ...selectorFlags,
   files: list("-f, --filename FILE", "wait for the Jobs in these manifests; - is standard input", text, {
@@ -49,14 +51,23 @@ const flags: Flags<WaitSettings> = {
   }),
   condition: flag(
     "--for CONDITION",
-    "only condition=complete, as for kubectl wait; it has no effect",
+    "accepted so that a command line of kubectl wait still works. The only valid value is condition=complete, " +
+      "which changes nothing",
     { parse: parseCondition },
     { only: "flag" },
   ),
-  timeoutMs: flag("--timeout DURATION", "maximum time to wait for the Jobs; 0 looks once", durationOrZero, {
-    defaultHelp: "no limit",
-  }),
-  failFast: toggle("--fail-fast", "also end at a problem that only a person can fix, such as a missing image"),
+  timeoutMs: flag(
+    "--timeout DURATION",
+    "maximum time to wait for the Jobs; 0 checks them once and does not wait",
+    durationOrZero,
+    {
+      defaultHelp: "no limit",
+    },
+  ),
+  failFast: toggle(
+    "--fail-fast",
+    "stop waiting and exit with 10 when a Job has a problem that retries will not fix, such as a missing image",
+  ),
   logs: toggle("--logs", "also print the last 20 log lines of up to 10 Jobs that have not succeeded", { only: "flag" }),
   terminationMessages: terminationMessagesFlag,
   ...pickFlags(checkFlags, ["thresholds"]),
@@ -73,7 +84,9 @@ export const command: Command<WaitSettings> = {
   flags,
   argument: [
     "[job/NAME...]",
-    "the Jobs to wait for, which need not exist yet; NAME works too, and - reads them from standard input. With -- COMMAND, it runs the command, and explains the Jobs that start meanwhile",
+    "the Jobs to wait for, as job/NAME or NAME. The Jobs need not exist yet. A single - reads the names from " +
+      "standard input. With -- COMMAND, wait runs that command, such as helm upgrade, and reports on the Jobs " +
+      "that start while the command runs",
   ],
   usage: "[job/NAME...] [flags] [-- COMMAND]",
   examples: [

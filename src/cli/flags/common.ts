@@ -47,7 +47,7 @@ export const cronFlags: Flags<CronSettings> = {
     "--cron-time-zone ZONE",
     "time zone of kube-controller-manager, which applies to CronJobs without spec.timeZone",
     { parse: parseTimeZone },
-    { group: "Checks", defaultHelp: "a zone that fits the runs of each CronJob" },
+    { group: "Checks", defaultHelp: "a guess for each CronJob, from the times of its runs" },
   ),
 };
 
@@ -65,7 +65,8 @@ export const checkFlags: Flags<CheckSettings> = { thresholds: thresholdsFlag, ow
 
 export const terminationMessagesFlag: Flag<boolean> = toggle(
   "--termination-messages",
-  "show the termination messages of failed containers; set it to false if they may contain secrets",
+  "show the termination messages of failed containers. Use --termination-messages=false if the messages may " +
+    "contain secrets",
   { default: true },
 );
 
@@ -91,12 +92,17 @@ const requestTimeout: ValueType<number> = {
 /** The other flags would have no effect with `--sidecar`, so `conflicts` rejects them. */
 export function sidecarFlags(conflicts: readonly string[]): Flags<SidecarSettings> {
   return inGroup("Connection", {
-    sidecar: flag("--sidecar URL", "query the status API of a running sidecar, such as http://127.0.0.1:8083", text, {
-      conflicts,
-    }),
+    sidecar: flag(
+      "--sidecar URL",
+      "get the result from a running sidecar (stalewatch run) at this address, such as http://127.0.0.1:8083",
+      text,
+      {
+        conflicts,
+      },
+    ),
     requestTimeoutMs: flag(
       "--request-timeout DURATION",
-      "maximum time to wait for the answer; 0 means no limit",
+      "maximum time to wait for the command's whole result, not for each request; 0 means no limit",
       requestTimeout,
       {
         defaultHelp: "30s, not counting a login by a credential plugin",

@@ -17,8 +17,8 @@ function textFlag(usage: string, help: string): Flag<string> {
 
 /** The flags with which kubectl overrides a kubeconfig. */
 export const connectionFlags: Flags<ConnectionSettings> = inGroup("Connection", {
-  clusterName: textFlag("--cluster NAME", "kubeconfig cluster to use instead of that of the context"),
-  userName: textFlag("--user NAME", "kubeconfig user to use instead of that of the context"),
+  clusterName: textFlag("--cluster NAME", "kubeconfig cluster to use instead of the context's cluster"),
+  userName: textFlag("--user NAME", "kubeconfig user to use instead of the context's user"),
   server: textFlag("-s, --server URL", "address of the API server"),
   token: textFlag("--token TOKEN", "bearer token for the API server"),
   as: textFlag("--as USER", "user to impersonate"),
@@ -31,7 +31,7 @@ export const connectionFlags: Flags<ConnectionSettings> = inGroup("Connection", 
   certificateAuthority: textFlag("--certificate-authority FILE", "CA certificate of the API server"),
   clientCertificate: textFlag("--client-certificate FILE", "client certificate for the API server"),
   clientKey: textFlag("--client-key FILE", "key of the client certificate"),
-  tlsServerName: textFlag("--tls-server-name NAME", "name in the certificate of the API server"),
+  tlsServerName: textFlag("--tls-server-name NAME", "host name to expect in the certificate of the API server"),
   insecureSkipTlsVerify: toggle("--insecure-skip-tls-verify", "accept any certificate of the API server", OPTIONS),
   verbosity: flag("-v, --v LEVEL", "verbosity; 6 or higher prints each request to the API server", integer(0, 99), {
     only: "flag",

@@ -9,7 +9,9 @@ import { type Entry, readEntries } from "./yaml.ts";
 
 export const controllersFlag: Flag<readonly Profile[]> = {
   usage: "--controllers FILE",
-  help: "YAML file with profiles of more controllers to check",
+  help:
+    "YAML file with profiles of additional controllers to check. A profile tells Stalewatch which fields show " +
+    "that a controller has reacted to an object (docs/reference/profiles.md)",
   group: "Checks",
   default: [],
   defaultHelp: "the built-in profiles",

@@ -10,9 +10,12 @@ export interface FileSettings {
 export const fileFlags: Flags<FileSettings> = {
   files: list(
     "-f, --filename FILE",
-    "files, directories or archives to read instead of a cluster; - is standard input",
+    "read objects from these files, directories or archives instead of a cluster, such as the output of " +
+      "kubectl get -o yaml; - is standard input",
     text,
     { split: splitPaths },
   ),
-  at: flag("--at TIME", "evaluate files as of this time", time, { defaultHelp: "the time of the dump" }),
+  at: flag("--at TIME", "evaluate the files of --filename as of this time, such as 2026-01-02T03:04:05Z", time, {
+    defaultHelp: "the time at which the objects were saved",
+  }),
 };

@@ -97,23 +97,38 @@ interface ConfigSettings {
 
 export const mixinFlags: Flags<MixinSettings & ConfigSettings> = {
   // STALEWATCH_CONFIG names the file of the sidecar.
-  config: flag("--config FILE", "YAML file with settings; its keys are the flags without the leading dashes", text, {
-    only: "flag",
-  }),
-  selector: flag("--selector MATCHERS", "label matchers for the metrics of the sidecar", selector),
-  controllerSelector: flag("--controller-selector MATCHERS", "label matchers for the metrics of controllers", selector),
-  clusterLabel: flag("--cluster-label LABEL", "label that distinguishes clusters", labelName, {
+  config: flag(
+    "--config FILE",
+    "YAML file with settings. Its keys are the flags without the leading dashes, as in 'cluster-label: site'",
+    text,
+    {
+      only: "flag",
+    },
+  ),
+  selector: flag(
+    "--selector MATCHERS",
+    'PromQL label matchers to add to each query of the metrics of the sidecar, such as job="stalewatch"',
+    selector,
+  ),
+  controllerSelector: flag(
+    "--controller-selector MATCHERS",
+    'PromQL label matchers to add to each query of the metrics of controllers, such as env="prod"',
+    selector,
+  ),
+  clusterLabel: flag("--cluster-label LABEL", "Prometheus label that holds the name of the cluster", labelName, {
     defaultHelp: "cluster",
   }),
   namespaceLabel: flag(
     "--namespace-label LABEL",
-    "label with the namespace of a Job, such as exported_namespace",
+    "Prometheus label that holds the namespace of a Job. Use exported_namespace if your scrape does not set " +
+      "honor_labels",
     labelName,
     { defaultHelp: "namespace" },
   ),
   statusUrl: flag(
     "--status-url URL",
-    "address of the status page, such as http://127.0.0.1:8083, for links to findings",
+    "address of the sidecar's status page, such as http://127.0.0.1:8083. Alerts and dashboards then link to " +
+      "that page",
     address,
   ),
 };
@@ -121,35 +136,46 @@ export const mixinFlags: Flags<MixinSettings & ConfigSettings> = {
 export const ruleFlags: Flags<Omit<RuleSettings, "controllerOnly"> & ConfigSettings> = {
   ...mixinFlags,
   grafanaUrl: flag("--grafana-url URL", "address of Grafana, for the annotation dashboard_url", address),
-  runbookUrl: flag("--runbook-url URL", "address of a copy of docs/runbooks, for the annotation runbook_url", address),
+  runbookUrl: flag(
+    "--runbook-url URL",
+    "address at which you host a copy of docs/runbooks, for the annotation runbook_url",
+    address,
+  ),
   labels: list(
     "--label NAME=VALUE",
-    "label for every alert; if it is a template, check the output with promtool check rules",
+    "label to add to every alert, such as team=platform. If the value is a Go template, check the output with " +
+      "promtool check rules",
     { parse: parseLabel },
     { split: splitPairs },
   ),
   ownerLabels: ownerLabelsFlag,
   severities: list(
     "--severity ALERT=SEVERITY",
-    "severity of an alert: critical, warning or info; off omits the alert",
+    "severity of an alert: critical, warning or info, as in StalewatchJobFailed=info. The value off omits the " +
+      "alert",
     perAlert(oneOf("critical", "warning", "info", "off").parse),
   ),
   thresholds: list(
     "--threshold ALERT=VALUE",
-    "value at which an alert fires; docs/reference/alerts.md lists the alerts that have one",
+    "value at which an alert fires; docs/reference/alerts.md lists the alerts that have a threshold",
     perAlert(parseThreshold),
   ),
-  durations: list("--for ALERT=DURATION", "how long a problem must last before the alert fires", perAlert(parseFor)),
+  durations: list(
+    "--for ALERT=DURATION",
+    "how long a problem must last before an alert fires, as in StalewatchTargetDown=1h",
+    perAlert(parseFor),
+  ),
   nativeHistograms: toggle(
     "--native-histograms",
-    "let rules fall back on native histograms where classic ones are missing",
+    "let the rules query a native histogram if the classic histogram is missing",
     {
       default: true,
     },
   ),
   keepFiringFor: toggle(
     "--keep-firing-for",
-    "keep alerts firing during a restart; set to false if your engine rejects keep_firing_for",
+    "add keep_firing_for to the alerts, so that they keep firing while the sidecar restarts. Use " +
+      "--keep-firing-for=false if your rule engine rejects that field",
     { default: true },
   ),
 };

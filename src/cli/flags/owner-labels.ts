@@ -31,7 +31,8 @@ function parseKeys(given: readonly string[]): readonly string[] {
 export const ownerLabelsFlag: Flag<readonly string[]> = {
   ...list(
     "--owner-labels KEY",
-    "labels of an object, its owner or its namespace for its alerts, such as team,app; run and rules need the same keys",
+    "Kubernetes labels to copy to the alerts about Jobs, such as team,app. Each label comes from the Job, or " +
+      "else from its owner or its namespace. Give stalewatch run and stalewatch rules the same keys",
     text,
   ),
   parse: parseKeys,

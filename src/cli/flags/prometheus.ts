@@ -20,19 +20,27 @@ export interface PrometheusSettings {
 
 export const prometheusFlags: Flags<PrometheusSettings> = inGroup("Prometheus", {
   prometheus: flag("--prometheus URL", "read the metrics of controllers from this Prometheus", text),
-  prometheusSelector: flag("--prometheus-selector MATCHERS", 'labels of the controllers, such as job="orders"', {
-    parse: (matchers) => text.parse(matchers).replace(/^\{(.*)\}$/, "$1"),
-  }),
-  prometheusTokenFile: flag("--prometheus-token-file FILE", "bearer token for Prometheus", text),
+  prometheusSelector: flag(
+    "--prometheus-selector MATCHERS",
+    'PromQL label matchers that select the metrics of your controllers, such as job="orders"',
+    {
+      parse: (matchers) => text.parse(matchers).replace(/^\{(.*)\}$/, "$1"),
+    },
+  ),
+  prometheusTokenFile: flag("--prometheus-token-file FILE", "file with a bearer token for Prometheus", text),
   prometheusUsername: flag("--prometheus-username NAME", "user for basic authentication to Prometheus", text),
-  prometheusPasswordFile: flag("--prometheus-password-file FILE", "password for --prometheus-username", text),
+  prometheusPasswordFile: flag(
+    "--prometheus-password-file FILE",
+    "file with the password for --prometheus-username",
+    text,
+  ),
   prometheusHeaders: list(
     "--prometheus-header NAME=VALUE",
     "HTTP header for Prometheus, such as the tenant in X-Scope-OrgID=shop",
     { parse: parseHeader, format: ([name]) => name },
     { split: (headers) => (/^[^=]*:/.test(headers) ? [headers] : splitPairs(headers)) },
   ),
-  prometheusCaFile: flag("--prometheus-ca-file FILE", "CA certificates of Prometheus", text),
+  prometheusCaFile: flag("--prometheus-ca-file FILE", "CA certificates with which to verify Prometheus", text),
   prometheusCertFile: flag("--prometheus-cert-file FILE", "client certificate for Prometheus", text),
   prometheusKeyFile: flag("--prometheus-key-file FILE", "key for --prometheus-cert-file", text),
 });

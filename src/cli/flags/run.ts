@@ -90,22 +90,41 @@ export const runFlags: Flags<RunSettings> = {
   namespaces: namespacesFlag("namespaces to watch"),
   watchResources: list(
     "--watch-resource GROUP/VERSION/RESOURCE",
-    "also check the controller of this resource type, and measure the lag of a cache of its metadata",
+    "also check the controller of this resource type, such as apps/v1/deployments. Stalewatch also caches the " +
+      "metadata of these objects, and measures the lag of that cache",
     { parse: parseResource },
   ),
-  config: flag("--config FILE", "YAML file with settings; its keys are the flags without the leading dashes", text),
-  syncPeriodMs: flag("--sync-period DURATION", "interval at which every Job is evaluated again", duration, {
-    default: defaults.syncPeriodMs,
-  }),
+  config: flag(
+    "--config FILE",
+    "YAML file with settings. Its keys are the flags without the leading dashes, as in 'lag-budget: 1m'",
+    text,
+  ),
+  syncPeriodMs: flag(
+    "--sync-period DURATION",
+    "interval at which the sidecar evaluates every Job again, even if the Job has not changed",
+    duration,
+    {
+      default: defaults.syncPeriodMs,
+    },
+  ),
   probeIntervalMs: flag(
     "--probe-interval DURATION",
-    "fixed interval between probes of the API server, instead of 15s for types that change and about 95s for others; with 0, there are no probes and lag has no upper bound",
+    "how often to read the latest resourceVersion of each cached type from the API server. These reads give " +
+      "the upper bound of a cache's lag; 0 disables them, so that only the lower bound is known",
     durationOrZero,
+    { defaultHelp: "15s for a type whose objects are changing, otherwise about 95s" },
   ),
-  lagBudgetMs: flag("--lag-budget DURATION", "lag up to which a cache counts as fresh", duration, {
-    default: defaults.lagBudgetMs,
+  lagBudgetMs: flag(
+    "--lag-budget DURATION",
+    "how far a cache may lag behind the API server and still count as fresh",
+    duration,
+    {
+      default: defaults.lagBudgetMs,
+    },
+  ),
+  strictReadiness: toggle("--strict-readiness", "fail /readyz while one of the sidecar's own caches is stale", {
+    group: "Endpoints",
   }),
-  strictReadiness: toggle("--strict-readiness", "fail /readyz while a cache is stale", { group: "Endpoints" }),
   concurrency: {
     ...flag("--concurrency N", "no effect, because evaluation is synchronous", integer(1, 1_000), {
       default: defaults.concurrency,
@@ -127,7 +146,8 @@ export const runFlags: Flags<RunSettings> = {
   }),
   stateDir: flag(
     "--state-dir DIR",
-    "folder in which to remember, across restarts, the ages of problems without a timestamp and failed Jobs that a TTL has deleted",
+    "folder for state that must survive a restart: when the sidecar first saw each problem that has no " +
+      "timestamp in the API, and failed Jobs that ttlSecondsAfterFinished has deleted",
     text,
   ),
   maxSeries: flag("--max-series N", "maximum number of per-object series per metric", integer(0, 1_000_000), {
@@ -145,11 +165,13 @@ export const runFlags: Flags<RunSettings> = {
   terminationMessages: terminationMessagesFlag,
   keepLogs: toggle(
     "--keep-logs",
-    "keep the last log lines of failed containers in memory, and show them to everyone who may open the status page; needs get on pods/log",
+    "keep the last log lines of failed containers in memory. Everyone who may open the status page can read " +
+      "these lines. Needs the permission to get pods/log",
   ),
   controllerLogs: toggle(
     "--controller-logs",
-    "read the logs of the workloads that run controllers, and show the line that names a cause to everyone who may open the status page; needs get on pods/log",
+    "read the logs of the controllers' pods, and show the line that explains why a controller has a problem. " +
+      "Everyone who may open the status page can read that line. Needs the permission to get pods/log",
   ),
   controllerLogsNamespaces: namespacesFlag(
     "with --controller-logs, read logs only in these namespaces",
@@ -163,12 +185,13 @@ export const runFlags: Flags<RunSettings> = {
   }),
   metricsSecure: toggle(
     "--metrics-secure",
-    "require HTTPS and the token of a user who may get the nonResourceURL /metrics; false serves plain HTTP to everyone",
+    "serve /metrics with HTTPS, and require the token of a user who may get the nonResourceURL /metrics. " +
+      "--metrics-secure=false serves plain HTTP to everyone",
     { group: "Endpoints", defaultHelp: "false on loopback addresses, otherwise true" },
   ),
   metricsCertDir: flag(
     "--metrics-cert-dir DIR",
-    "folder with tls.crt and tls.key for HTTPS; they are reloaded when they change",
+    "folder with tls.crt and tls.key for HTTPS; the files are reloaded when they change",
     text,
     { group: "Endpoints", defaultHelp: "a self-signed certificate" },
   ),
@@ -180,7 +203,8 @@ export const runFlags: Flags<RunSettings> = {
   ),
   statusBindAddress: flag(
     "--status-bind-address ADDRESS",
-    "address for the status page and /api/v1, or 0 to disable them; unless it is a loopback address, it is protected like /metrics",
+    "address for the status page and /api/v1; 0 disables them. On an address other than loopback, they always " +
+      "require HTTPS and the token of a user who may get the nonResourceURL /metrics",
     text,
     { group: "Endpoints", default: "127.0.0.1:8083" },
   ),

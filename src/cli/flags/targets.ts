@@ -45,7 +45,10 @@ export interface TargetSettings {
 export const targetFlags: Flags<TargetSettings> = inGroup("Targets", {
   target: list(
     "--target NAME=URL",
-    "also monitor the caches of another process; instead of a URL, you can name an API server path, a Service or a pod label; NAME:all=URL says that its caches have no namespaces or selectors (docs/targets.md)",
+    "also measure the caches of another process, called a target, by scraping its metrics, as in " +
+      "orders=http://127.0.0.1:8080. Instead of a URL, you can give a path on the API server, " +
+      "service/NAMESPACE/SERVICE:PORT or pods/NAMESPACE/LABEL=VALUE:PORT. Write NAME:all=URL if no cache of the " +
+      "process is limited by a namespace or a selector (docs/targets.md)",
     {
       parse: parseTarget,
       format: ({ name }) => name,
@@ -54,12 +57,12 @@ export const targetFlags: Flags<TargetSettings> = inGroup("Targets", {
   targetIntervalMs: flag("--target-interval DURATION", "interval between scrapes of a target", duration, {
     default: defaults.targetIntervalMs,
   }),
-  targetTokenFile: flag("--target-token-file FILE", "bearer token for every --target", text),
+  targetTokenFile: flag("--target-token-file FILE", "file with a bearer token for every --target", text),
   targetCaFile: flag("--target-ca-file FILE", "CA certificates to verify every --target", text, {
     defaultHelp: "the CAs of Node.js",
   }),
   targetCertFile: flag("--target-cert-file FILE", "client certificate for every --target", text),
-  targetKeyFile: flag("--target-key-file FILE", "key of the client certificate", text),
+  targetKeyFile: flag("--target-key-file FILE", "key for --target-cert-file", text),
   targetInsecureSkipTlsVerify: toggle(
     "--target-insecure-skip-tls-verify",
     "skip verification of TLS certificates of every --target",
@@ -67,7 +70,7 @@ export const targetFlags: Flags<TargetSettings> = inGroup("Targets", {
   // Only the configuration file can describe targets with files of their own.
   targetSpecs: list(
     "--targets",
-    "targets with their own tokens and certificates, as a list of maps (docs/targets.md)",
+    "list of targets, each with its own name, url, token and certificates (docs/targets.md)",
     { parse: specOf },
     { only: "file" },
   ),

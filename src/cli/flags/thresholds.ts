@@ -10,10 +10,10 @@ import { type Entry, readEntries } from "./yaml.ts";
 
 export const thresholdsFlag: Flag<ThresholdRules> = {
   usage: "--thresholds FILE",
-  help: "YAML file with the ages at which findings become a warning or critical",
+  help: "YAML file that sets how long a problem must last before it becomes a warning or critical",
   group: "Checks",
   default: [],
-  defaultHelp: "the ages in docs/reference/checks.md",
+  defaultHelp: "the thresholds in docs/reference/checks.md",
   parse: (paths, context) => readThresholds(paths.at(-1) ?? "", context),
   format: () => "",
 };

@@ -38,48 +38,78 @@ function input<T>(usage: string, help: string, type: ValueType<T>): Flag<T> {
 export const inputFlags: Flags<Partial<Values>> = {
   syncPeriodSeconds: input(
     "--sync-period DURATION",
-    "today's sync period; 0 if resyncs are off",
+    "the controller's current sync period; 0 if resyncs are off",
     inSeconds(durationOrZero),
   ),
-  objects: input("--objects NUMBER", "objects that one resync enqueues", integer(0, 1e9)),
-  workers: input("--workers NUMBER", "concurrent reconciles", integer(1, 1e6)),
+  objects: input("--objects NUMBER", "number of objects that one resync enqueues", integer(0, 1e9)),
+  workers: input("--workers NUMBER", "number of workers, such as MaxConcurrentReconciles", integer(1, 1e6)),
   reconcileSeconds: input(
     "--reconcile-time DURATION",
     "mean duration of a reconcile that finds nothing to do",
     seconds,
   ),
   changeSeconds: input("--change-time DURATION", "mean duration of a reconcile after a change", seconds),
-  changesPerSecond: input("--changes RATE", "changes per second", amount(0, 1e6)),
+  changesPerSecond: input("--changes RATE", "changes per second that trigger a reconcile", amount(0, 1e6)),
   errorShare: input("--errors SHARE", "share of reconciles that fail, such as 0.05", amount(0, 1)),
-  requeueAfterSeconds: input("--requeue-after DURATION", "delay that every successful reconcile requests", seconds),
-  resync: input("--resync MODE", "batch (Go controllers) or spread (the Stalewatch library)", oneOf("batch", "spread")),
-  priorityQueue: toggle("--priority-queue", "changes go before resyncs", {
-    only: "flag",
-    defaultHelp: "true, as since controller-runtime 0.23",
-  }),
+  requeueAfterSeconds: input(
+    "--requeue-after DURATION",
+    "the RequeueAfter that every successful reconcile returns",
+    seconds,
+  ),
+  resync: input(
+    "--resync MODE",
+    "how a resync enqueues objects: 'batch' enqueues all objects together, as Go controllers do, and 'spread' " +
+      "distributes them over the period, as Stalewatch's TypeScript library does",
+    oneOf("batch", "spread"),
+  ),
+  priorityQueue: toggle(
+    "--priority-queue",
+    "the controller's work queue puts changed objects before the objects of a resync",
+    {
+      only: "flag",
+      defaultHelp: "true, as in controller-runtime 0.23 and later",
+    },
+  ),
   callsPerReconcile: input("--calls NUMBER", "API calls per reconcile", amount(0, 1e6)),
-  callBudgetPerSecond: input("--call-budget RATE", "calls per second that resyncs may use", amount(0.000_001, 1e6)),
-  kubeApiQps: input("--kube-api-qps RATE", "rate limit of the controller's client", amount(0.001, 1e6)),
-  kubeApiBurst: input("--kube-api-burst NUMBER", "burst of that rate limit", integer(1, 1e6)),
+  callBudgetPerSecond: input(
+    "--call-budget RATE",
+    "maximum calls per second that resyncs may make, for example to a paid or throttled API",
+    amount(0.000_001, 1e6),
+  ),
+  kubeApiQps: input(
+    "--kube-api-qps RATE",
+    "rate limit of the controller's Kubernetes client, in requests per second",
+    amount(0.001, 1e6),
+  ),
+  kubeApiBurst: input("--kube-api-burst NUMBER", "burst of the controller's Kubernetes client", integer(1, 1e6)),
   workersLimitRate: toggle(
     "--workers-limit-rate",
-    "--workers is also the most reconciles per second, as --max-reconcile-rate is in Crossplane before 2.1",
+    "the value of --workers also limits the reconciles per second, as --max-reconcile-rate does in Crossplane " +
+      "before 2.1",
     { only: "flag", defaultHelp: "true for Crossplane providers" },
   ),
   recoveredTriggers: input(
     "--recovered-triggers NUMBER",
-    "changes that only a resync found within --history",
+    "number of changes within --history that triggered no reconcile, so that only a resync found them",
     integer(0, 1e9),
   ),
-  historySeconds: { ...input("--history DURATION", "time to look back", seconds), defaultHelp: "7d" },
+  historySeconds: {
+    ...input(
+      "--history DURATION",
+      "how far back to query Prometheus. Without --prometheus, how long you have observed the controller",
+      seconds,
+    ),
+    defaultHelp: "7d",
+  },
   repairWithinSeconds: input(
     "--repair-within DURATION",
-    "how long a missed change or drift may stay unrepaired",
+    "longest acceptable time until a resync repairs a missed change, or drift in an external system",
     seconds,
   ),
   externalDrift: toggle(
     "--external-drift",
-    "resyncs find drift in an external system: advise no longer period without --repair-within",
-    { only: "flag", defaultHelp: "true for well-known controllers of this kind" },
+    "the controller relies on resyncs to find changes outside Kubernetes, such as an edited cloud resource. " +
+      "tune then recommends a longer sync period only if you set --repair-within",
+    { only: "flag", defaultHelp: "true for well-known controllers that work this way, such as Crossplane providers" },
   ),
 };

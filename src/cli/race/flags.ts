@@ -31,47 +31,85 @@ function repeatable(usage: string, help: string): Flag<readonly string[]> {
 export const raceFlags: Flags<RaceSettings> = {
   installPaths: repeatable(
     "--install PATH",
-    "manifests to apply before the program starts, which replaces one of their containers",
+    "file or folder with the manifests that install your controller. PROGRAM runs locally in place of the " +
+      "controller's container, with that container's arguments, variables and mounted files",
   ),
   workload: flag(
     "--workload NAME[/CONTAINER]",
-    "the Deployment or other workload of --install that the program replaces",
+    "the Deployment or other workload in --install whose container PROGRAM replaces",
     text,
     {
       ...ONLY_FLAG,
-      defaultHelp: "the one that fits the program's name",
+      defaultHelp: "the only container of a Deployment, or else the container that is named like PROGRAM",
     },
   ),
   typePaths: repeatable("--crd PATH", "file or folder with the CustomResourceDefinitions to install"),
-  samplePaths: repeatable("--apply PATH", "file or folder with samples, which are applied in this order"),
-  scenario: flag("--scenario COMMAND", "shell command that changes the cluster, with KUBECONFIG set", text, ONLY_FLAG),
-  tests: toggle("--tests", "run the project's envtest suite with late events, instead of a program with samples", {
-    ...ONLY_FLAG,
-    conflicts: ["install", "workload", "crd", "apply", "scenario", "try", "settle", "context"],
-  }),
-  delayMs: flag("--delay DURATION", "how late the events or answers arrive", duration, {
+  samplePaths: repeatable(
+    "--apply PATH",
+    "file or folder with sample objects for the controller to reconcile, which are applied in the order given",
+  ),
+  scenario: flag(
+    "--scenario COMMAND",
+    "shell command that makes your own changes to the test cluster in each run, after --apply. KUBECONFIG " +
+      "points the command to that cluster",
+    text,
+    ONLY_FLAG,
+  ),
+  tests: toggle(
+    "--tests",
+    "run your envtest suite while watch events are delayed, instead of running a controller against sample " +
+      "objects",
+    {
+      ...ONLY_FLAG,
+      conflicts: ["install", "workload", "crd", "apply", "scenario", "try", "settle", "context"],
+    },
+  ),
+  delayMs: flag("--delay DURATION", "how long to delay watch events, or the responses to writes", duration, {
     ...ONLY_FLAG,
     defaultHelp: `${formatDuration(DEFAULT_DELAY_MS)}, or ${formatDuration(DEFAULT_SUITE_DELAY_MS)} with --tests`,
   }),
-  resource: flag("--resource TYPE", "delay only this type, such as pods", text, {
+  resource: flag("--resource TYPE", "delay only this resource type, such as pods", text, {
     ...ONLY_FLAG,
-    defaultHelp: "each watched type in turn",
+    defaultHelp: "each type that the controller watches, one at a time",
   }),
   latenesses: list(
     "--try KIND",
-    "kinds of lateness: late events, events together, and late answers to writes; late alone also leaves out the further scenarios",
+    "how to delay. 'late' delays each watch event. 'together' holds watch events and delivers them in one " +
+      "burst. 'answers' delays the response to a write until after its watch event. If you select only 'late', " +
+      "race also skips its extra scenarios, such as deleting and recreating the sample objects",
     oneOf(...LATENESSES),
     { ...ONLY_FLAG, default: LATENESSES },
   ),
-  settleMs: flag("--settle DURATION", "how long nothing must change for a step to end", duration, {
-    ...ONLY_FLAG,
-    defaultHelp: "2s, or more if the program starts slowly or continues after pauses",
-  }),
-  context: flag("--context NAME", "kubeconfig context of an existing cluster to write to", text, {
-    ...ONLY_FLAG,
-    defaultHelp: "an API server from KUBEBUILDER_ASSETS, or else the embedded one",
-  }),
-  artifacts: flag("--artifacts DIR", "folder that gets the masked log and the writes of each run", text, ONLY_FLAG),
-  accept: repeatable("--accept PATTERN", "known race that does not change the exit code, such as 'created pods/web-*'"),
+  settleMs: flag(
+    "--settle DURATION",
+    "how long the cluster must stay unchanged before the test takes its next step, such as applying the next " +
+      "sample object",
+    duration,
+    {
+      ...ONLY_FLAG,
+      defaultHelp: "2s, or more if the controller starts slowly or resumes work after a pause, as with RequeueAfter",
+    },
+  ),
+  context: flag(
+    "--context NAME",
+    "run the test in the existing cluster of this kubeconfig context. The test creates and deletes objects there",
+    text,
+    {
+      ...ONLY_FLAG,
+      defaultHelp:
+        "a local kube-apiserver from KUBEBUILDER_ASSETS, or else the API server that is embedded in Stalewatch",
+    },
+  ),
+  artifacts: flag(
+    "--artifacts DIR",
+    "folder in which to save the controller's log and API writes for each run. Values of Secrets are masked",
+    text,
+    ONLY_FLAG,
+  ),
+  accept: repeatable(
+    "--accept PATTERN",
+    "do not let a known race change the exit code. PATTERN matches the title of a difference in the report, " +
+      "and * matches any text, as in 'created pods/web-*'",
+  ),
   ...outputFlags,
 };
