@@ -1,7 +1,7 @@
 // Both promises of docs/releases.md, for each folder in test/released.
 import { describe, it } from "vitest";
-import { entryPointsWithoutProgram, hasProgramsOf } from "../released/library.ts";
-import { lostNames, PARTS_WITHOUT_FILES } from "../released/parts.ts";
+import { entryPointsWithoutProgram } from "../released/library.ts";
+import { lostNames, PARTS_WITHOUT_FILES, repeatsPart } from "../released/parts.ts";
 import { type Release, releases } from "../released/releases.ts";
 import { productIn } from "../released/workspace.ts";
 import { packedProduct } from "./harness/packed-product.ts";
@@ -16,8 +16,9 @@ describe("the packed product, for the users of all releases", { timeout: 300_000
 });
 
 describe.for(releases())("the packed product, for a user of release $name", { timeout: 300_000 }, (release) => {
-  const copied = releases().some((later) => hasProgramsOf(later, release)) ? ["programs"] : [];
-  const parts = Object.keys(release.names).filter((part) => ![...PARTS_WITHOUT_FILES, ...copied].includes(part));
+  const parts = Object.keys(release.names)
+    .filter((part) => !PARTS_WITHOUT_FILES.includes(part))
+    .filter((part) => !releases().some((later) => repeatsPart(later, release, part)));
 
   it.concurrent.for(parts)("keeps the %s", async (part, { expect }) => {
     expect(await lostNames(productIn(packedProduct().project), release, part)).toEqual([]);

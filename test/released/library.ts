@@ -5,7 +5,7 @@ import type { Release } from "./releases.ts";
 import { PACKAGE, root, type Workspace } from "./workspace.ts";
 
 /** The suffix keeps the formatter, the linter and the type checker of this project away from frozen programs. */
-const PROGRAMS = "programs/*.{ts,cts}.txt";
+export const PROGRAMS = "programs/*.{ts,cts}.txt";
 /** A program may save a page of `/metrics` in such a file. */
 const METRICS_FILES = "*-metrics.txt";
 
@@ -72,15 +72,6 @@ export async function programs(workspace: Workspace): Promise<readonly string[]>
 export function entryPointsWithoutProgram({ folder, names }: Release): readonly string[] {
   const imported = new Set(matchesIn(sourcesIn(folder).join("\n"), / from "([^"]+)"/g));
   return namesAfter("entry point ", names["exports"] ?? []).filter((entry) => !imported.has(entry));
-}
-
-/** Whether a later release has the same programs and promises all their results, so that they need to run only for that one. */
-export function hasProgramsOf(later: Release, earlier: Release): boolean {
-  return later.frozenAt > earlier.frozenAt && programsAndResultsOf(later).isSupersetOf(programsAndResultsOf(earlier));
-}
-
-function programsAndResultsOf({ folder, names }: Release): ReadonlySet<string> {
-  return new Set([...sourcesIn(folder), ...(names["programs"] ?? [])]);
 }
 
 function sourcesIn(folder: string): readonly string[] {

@@ -1,3 +1,5 @@
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { alertLabels } from "./alerts.ts";
 import { checks, monitoring, reference } from "./catalogs.ts";
 import { chart, permissions } from "./chart.ts";
@@ -5,7 +7,7 @@ import { commands, exitCodes } from "./commands.ts";
 import { declarations } from "./declarations.ts";
 import { dumps } from "./dumps.ts";
 import { goPackage } from "./go-package.ts";
-import { exported, programs } from "./library.ts";
+import { exported, PROGRAMS, programs } from "./library.ts";
 import { recordedControllers, recordings } from "./recordings.ts";
 import type { Release } from "./releases.ts";
 import { controllers, routes, settings } from "./sidecar.ts";
@@ -42,10 +44,32 @@ export const PARTS_WITHOUT_FILES: readonly string[] = [
   "declarations",
   "commands",
   "exitCodes",
+  "checks",
+  "monitoring",
+  "reference",
   "permissions",
   "alertLabels",
   "goPackage",
 ];
+
+/** The files of a release that these slow observers read. Later releases often have copies of them. */
+const INPUTS: Readonly<Record<string, string>> = {
+  programs: PROGRAMS,
+  routes: "config/{targets.yaml,thresholds.yaml,token}",
+  controllers: "config/!(helm-values.yaml)",
+};
+
+/** Whether a later release has the same files for a part and promises all their results, so that only it needs a test. */
+export function repeatsPart(later: Release, earlier: Release, part: string): boolean {
+  const pattern = INPUTS[part];
+  if (pattern === undefined || later.frozenAt <= earlier.frozenAt) return false;
+  const inputsAndResults = ({ folder, names }: Release): ReadonlySet<string> => {
+    const files = globSync(pattern, { cwd: folder });
+    const inputs = files.map((file) => `${file}\n${readFileSync(join(folder, file), "utf8")}`);
+    return new Set([...inputs, ...(names[part] ?? [])]);
+  };
+  return inputsAndResults(later).isSupersetOf(inputsAndResults(earlier));
+}
 
 export const PARTS: readonly string[] = Object.keys(OBSERVERS);
 
