@@ -213,7 +213,7 @@ generated: {
         "gridPos": {"h":3,"w":4,"x":12,"y":0},
         "fieldConfig": {"defaults":{"unit":"short","thresholds":{"mode":"absolute","steps":[{"value":null,"color":"text"}]},"noValue":"none seen","min":0},"overrides":[]},
         "title": "Unfinished Jobs",
-        "description": "Jobs that run or are stuck, without suspended ones. Needs a sidecar newer than 0.5.0.",
+        "description": "Jobs that run or are stuck, without suspended ones. Needs a sidecar of 0.6.0 or newer.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -243,7 +243,7 @@ generated: {
         "gridPos": {"h":3,"w":4,"x":16,"y":0},
         "fieldConfig": {"defaults":{"unit":"short","thresholds":{"mode":"absolute","steps":[{"value":null,"color":"text"}]},"noValue":"none seen","min":0},"overrides":[]},
         "title": "Succeeded in 1 hour",
-        "description": "Jobs that have succeeded in the last hour. Needs a sidecar newer than 0.5.0.",
+        "description": "Jobs that have succeeded in the last hour. Needs a sidecar of 0.6.0 or newer.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -722,7 +722,7 @@ generated: {
         "type": "timeseries",
         "options": {"legend":{"displayMode":"list","placement":"bottom","showLegend":true,"calcs":[]},"tooltip":{"mode":"multi","sort":"desc"}},
         "fieldConfig": {
-          "defaults": {"custom":{"lineWidth":1,"fillOpacity":5},"unit":"short","noValue":"No Jobs, or no sidecar newer than 0.5.0","min":0},
+          "defaults": {"custom":{"lineWidth":1,"fillOpacity":5},"unit":"short","noValue":"No Jobs, or no sidecar of 0.6.0 or newer","min":0},
           "overrides": [
             {"matcher":{"id":"byFrameRefID","options":"A"},"properties":[{"id":"color","value":{"mode":"fixed","fixedColor":"green"}}]},
             {"matcher":{"id":"byFrameRefID","options":"B"},"properties":[{"id":"color","value":{"mode":"fixed","fixedColor":"red"}}]},

@@ -39,7 +39,7 @@ function perMinute(result: string): PanelQuery {
   return { name: `${result}/min`, expr: `60 * sum by (cluster) (${finished("rate", result, "$__rate_interval")})` };
 }
 
-const NO_JOBS = "No Jobs, or no sidecar newer than 0.5.0";
+const NO_JOBS = "No Jobs, or no sidecar of 0.6.0 or newer";
 
 /** The sidecar remembers this many runs of a CronJob. */
 const MAX_STREAK = 10;
@@ -148,7 +148,7 @@ export const jobsDashboard: DashboardSpec = {
     {
       type: "stat",
       title: "Unfinished Jobs",
-      description: "Jobs that run or are stuck, without suspended ones. Needs a sidecar newer than 0.5.0.",
+      description: "Jobs that run or are stuck, without suspended ones. Needs a sidecar of 0.6.0 or newer.",
       unit: "short",
       noValue: "none seen",
       queries: [{ expr: `sum(${RUNNING})` }],
@@ -156,7 +156,7 @@ export const jobsDashboard: DashboardSpec = {
     {
       type: "stat",
       title: "Succeeded in 1 hour",
-      description: "Jobs that have succeeded in the last hour. Needs a sidecar newer than 0.5.0.",
+      description: "Jobs that have succeeded in the last hour. Needs a sidecar of 0.6.0 or newer.",
       unit: "short",
       noValue: "none seen",
       queries: [{ expr: `round(sum(${finished("increase", "succeeded", "1h")}))` }],
