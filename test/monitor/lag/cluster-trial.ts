@@ -20,13 +20,7 @@ export interface TrialOptions {
   /** Number of observations. */
   readonly observations: number;
   readonly probeIntervalMs: number;
-  /** Waits for `ms` times `scale`. */
   readonly wait: (ms: number) => Promise<void>;
-  readonly scale: number;
-  /** Whether time passes only during `wait`. The width of the bounds is then predictable. */
-  readonly isVirtual: boolean;
-  /** Each rollback takes time, because the API servers restart. */
-  readonly maxRollbacks: number;
   /** Whether the type is often busy, and a second cache with its own delays feeds the head table. */
   readonly isFed?: boolean;
 }
@@ -88,7 +82,6 @@ class ClusterTrial {
   #cacheDelayMs = 0;
   #feederDelayMs = 0;
   #created = 0;
-  #rollbacks = 0;
   #observations = 0;
   #counts = { evaluated: 0, withReads: 0, bounded: 0, lowerChecked: 0, widthChecked: 0, fed: 0 };
 
@@ -151,10 +144,10 @@ class ClusterTrial {
 
   /** Changes the type often enough for a cache to feed the head table, which may become slow or dead meanwhile. */
   async #burst(): Promise<void> {
-    const { cluster, wait, scale } = this.#options;
+    const { cluster, wait } = this.#options;
     for (let steps = this.#between(0, 8); steps > 0; steps -= 1) {
       const delays = [0, 0, 0, 300, this.#between(0, 30_000)];
-      if (this.#random() < 0.15) this.#feederDelayMs = (delays[this.#between(0, delays.length)] ?? 0) * scale;
+      if (this.#random() < 0.15) this.#feederDelayMs = delays[this.#between(0, delays.length)] ?? 0;
       for (let writes = 0; writes < 4; writes += 1) cluster.objects.create(resources.jobs, this.#draft());
       this.#write();
       await wait(this.#between(0, 2_500));
@@ -163,19 +156,18 @@ class ClusterTrial {
   }
 
   #faults(): readonly (() => void | Promise<void>)[] {
-    const { cluster, scale } = this.#options;
+    const { cluster } = this.#options;
     const { faults } = cluster;
     const { jobs } = resources;
-    const scaled = (low: number, high: number): number => this.#between(low, high) * scale;
     const harmless = [
-      () => void (this.#cacheDelayMs = scaled(0, 600_000) * this.#random()),
+      () => void (this.#cacheDelayMs = this.#between(0, 600_000) * this.#random()),
       () => void (this.#cacheDelayMs = 0),
       () => void (this.#clockOffsetMs += this.#between(-3_600_000, 3_600_000)),
     ];
     if (this.#healthy) return harmless;
     return [
       ...harmless,
-      () => faults.delay(jobs, scaled(0, 30_000)),
+      () => faults.delay(jobs, this.#between(0, 30_000)),
       () => faults.delay(jobs, 0),
       () => faults.withholdBookmarks(jobs, this.#random() < 0.5),
       () => faults.breakWatches(jobs),
@@ -185,7 +177,7 @@ class ClusterTrial {
         cluster.compact();
       },
       () => {
-        for (const replica of cluster.replicas) replica.lagMs = scaled(0, 2_000) * this.#between(0, 2);
+        for (const replica of cluster.replicas) replica.lagMs = this.#between(0, 2_000) * this.#between(0, 2);
       },
       () => this.#rollback(),
     ];
@@ -224,11 +216,10 @@ class ClusterTrial {
   }
 
   async #rollback(): Promise<void> {
-    const { cluster, maxRollbacks } = this.#options;
+    const { cluster } = this.#options;
     const before = cluster.commits(resources.jobs);
     const to = before[Math.max(0, before.length - this.#between(1, 6))]?.version;
-    if (to === undefined || this.#rollbacks === maxRollbacks) return;
-    this.#rollbacks += 1;
+    if (to === undefined) return;
     this.#recordCommits();
     cluster.faults.rollback(to);
     this.#commits = this.#commits.filter(({ version }) => compareVersions(version, to) !== 1);
@@ -285,7 +276,7 @@ class ClusterTrial {
 
   /** Checks that the lower bound is only too low by the delay of the head watch, and that the bounds are close to each other. */
   #checkPrecision({ lowerBoundMs = 0, upperBoundMs }: LagStatus, { version, sentAt, missed }: Observation): void {
-    const { isVirtual, probeIntervalMs, cluster } = this.#options;
+    const { probeIntervalMs, cluster } = this.#options;
     const view = this.#head.table.view();
     const arrivedAt = missed && this.#arrivals.get(missed.version)?.find((at) => at >= missed.at);
     if (view && arrivedAt !== undefined && BigInt(version) >= view.start && sentAt >= view.beganAt) {
@@ -294,7 +285,7 @@ class ClusterTrial {
       if (lowerBoundMs < ageMs - ROUNDING_MS)
         this.#violations.push(`too low: ${lowerBoundMs}, the change arrived ${ageMs} ago`);
     }
-    if (!isVirtual || !this.#healthy || upperBoundMs === undefined || !this.#reads) return;
+    if (!this.#healthy || upperBoundMs === undefined || !this.#reads) return;
     this.#counts.widthChecked += 1;
     if (upperBoundMs - lowerBoundMs > probeIntervalMs + CONFIRMATION_MS)
       this.#violations.push(`too wide: ${lowerBoundMs} ${upperBoundMs}`);

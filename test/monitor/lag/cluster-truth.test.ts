@@ -17,9 +17,6 @@ async function trial(seed: number, isFed = false): Promise<Outcome> {
     observations: 12,
     probeIntervalMs: 10_000,
     wait: (ms) => cluster.settle({ advance: ms }),
-    scale: 1,
-    isVirtual: true,
-    maxRollbacks: Infinity,
     isFed,
   });
 }
