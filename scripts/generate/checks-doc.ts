@@ -16,8 +16,14 @@ export function checksDoc(): string {
   const [owner] = captfOwners;
   return `# Checks
 
-These checks find stuck Jobs, CronJobs and owners of Jobs, and controllers that do not answer. \`stalewatch explain image-pull\` prints the same description. This page
-is generated from the code: run \`npm run generate\`.
+These checks find stuck Jobs, CronJobs and owners of Jobs, and controllers that do not answer. \`stalewatch explain CHECK\` prints the section of one check.
+This page is generated from the code: run \`npm run generate\`.
+
+- A **finding** is what a check reports about one object.
+- An **owner** is a custom resource that creates Jobs. A **run** is one Job of a CronJob or of an owner.
+- A controller **answers** when it visibly reacts to an object, for example by updating \`status.observedGeneration\`.
+- A **healthy case** is a state that looks like the problem, but is normal.
+- The **sidecar** is Stalewatch running continuously in a cluster. A **dump** is a file with the output of \`kubectl get -o yaml\`.
 
 | Check | Problem |
 |---|---|
@@ -28,43 +34,47 @@ ${allChecks.map(({ id, description }) => `| [\`${id}\`](#${id}) | ${description}
 | Severity | Meaning |
 |---|---|
 | \`critical\` | The cluster or a controller is at fault. |
-| \`warning\` | The team of the namespace needs to act. |
+| \`warning\` | The team that owns the namespace needs to act. |
 | \`info\` | The finding is listed, but raises no alert. |
 
 Each check has thresholds for the age of a problem. By default, a warning never becomes critical with age. A finding that is younger than all thresholds is \`pending\`: \`stalewatch jobs --all\` lists it, and it
 raises no alert.
 
-Most ages count from a timestamp in the API. Some problems have none: the API does not say when a Job or pod was deleted, for example. Their ages
-count from the first evaluation that finds the problem, and \`sinceSource\` is \`observed\`. The sidecar saves these times in the folder of
+Most ages count from a timestamp in the API. Some problems have none: the API does not say when a Job or pod was deleted, for example. The age of such a problem
+counts from the time at which Stalewatch first saw it, and the finding's \`sinceSource\` is \`observed\` in JSON. The sidecar saves these times in the folder of
 \`--state-dir\`, so that a restart neither resolves an alert nor raises it again. In \`deploy/stalewatch.yaml\`, the folder survives a restart of the
-container, but not a new pod. To keep it longer, mount a PersistentVolumeClaim there.
+container, but not a new pod. To keep the times when the pod is replaced, mount a PersistentVolumeClaim there.
 
-The thresholds are our proposals unless a source says otherwise. Change them with [\`--thresholds\`](../jobs.md#thresholds).
+The default thresholds are this project's proposals, unless one of a check's sources gives the value. Change them with [\`--thresholds\`](../jobs.md#thresholds).
 
 ## Root causes
 
 A finding that follows from another one is listed with "caused by" (\`causedBy\` in JSON, \`caused_by\` in metrics). Only its cause raises an alert.
-A cause may be pending or silenced. A finding of severity \`info\`, or of a check that is set to \`never\`, is not a cause, except a Kueue that is scaled to zero.
+A finding that is pending or silenced can still be a cause. A finding cannot be a cause if its severity is \`info\`, or if the threshold of its check is \`never\`.
+The exception is Kueue: a Kueue that is scaled to zero is a cause, although its finding is \`info\`.
 
 | Cause | What follows from it |
 |---|---|
 | a stuck run | \`run-blocked\` or \`too-many-jobs\` of its CronJob |
-| a failed run, or a stuck one that is no longer pending | \`no-success\` of its CronJob |
-| a run whose volume cannot be attached or mounted | \`SandboxNotReady\` of other runs of its CronJob, whose events have expired |
+| a failed run, or a stuck run whose finding is no longer pending | \`no-success\` of its CronJob |
+| a run whose volume cannot be attached or mounted | \`SandboxNotReady\` of other runs of the same CronJob, if the events of those runs have expired |
 | kube-controller-manager has no leader | skipped runs, \`ForegroundDeletion\`, \`tracking-finalizer\`, and findings about the Job, CronJob or TTL controller |
 | kube-scheduler has no leader | pods that it does not schedule |
 | Kueue has no leader | queued Jobs, \`WorkloadMissing\`, \`WorkloadIgnored\`, \`kueue-suspended\` and \`kueue-quota-leak\` |
-| a Lease has no leader | the rows of its [controllers](../controllers.md) |
-| a controller of kube-controller-manager is critical, or a scheduler does not answer | findings about the Job, CronJob or TTL controller, or pods that it does not schedule |
+| a Lease has no leader | the findings of the [controllers](../controllers.md) that use this Lease |
+| a controller of kube-controller-manager is critical, or a scheduler does not answer | findings about the Job, CronJob or TTL controller, or about pods that this scheduler does not schedule |
 | the controller \`kueue\` does not answer, or is scaled to zero | the same as if Kueue has no leader |
-| the [API server is late](../lag.md#the-api-servers-own-cache) | findings about those controllers, schedulers and leases that are at most twice as old as its lag |
+| the [API server's own cache lags](../lag.md#the-api-servers-own-cache) | findings about the controllers, schedulers and leases above, if the age of the finding is at most twice the lag |
 
-Only a sidecar knows that the API server is late. The last three causes do not change the metrics of a finding, and Alertmanager inhibits their alerts.
+Only a sidecar measures the lag of the API server's cache. The last three causes in the table do not change the metrics of the findings that follow from them.
+Instead, Alertmanager inhibits the alerts of those findings.
 
 ## Order
 
-An object has at most one finding. The checks run in the order below, and the first finding that is not pending is reported. Its message also names [a second problem](jobs.md#two-problems). Checks run only if the
-object is in the state on the left. "Stop" means that no later check runs.
+An object has at most one finding. The checks run in the order below, and the first finding that is not pending is reported. If the pods of a Job have [two different problems](jobs.md#two-problems), the message names both.
+
+The checks in a row run only if the object is in the state in the left column. "Stop" means that the later rows are skipped for an object in that state,
+except for rows marked "even after a stop".
 
 ${orderOf("Job", jobOrder)}
 ${orderOf("Pod", podOrder)}

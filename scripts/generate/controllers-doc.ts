@@ -16,7 +16,7 @@ export function profilesDoc(text: string): string {
 
 function rulesTable(): string {
   const rows = rules.map(({ evidence, healthyCase, deadline }) => `| ${evidence} | ${healthyCase} | ${deadline} |`);
-  return `| an object waits if | unless | the threshold starts |\n|---|---|---|\n${rows.join("\n")}`;
+  return `| an object waits for its controller if | exception | the threshold of \`no-answer\` starts |\n|---|---|---|\n${rows.join("\n")}`;
 }
 
 function profilesTable(): string {
@@ -27,7 +27,7 @@ function profilesTable(): string {
     );
     return `| \`${controller}\` | ${types.join(", ")} | ${profiles.every(({ tested }) => tested) ? "yes" : "no"} |`;
   });
-  return `| controller | types | tested |\n|---|---|---|\n${rows.join("\n")}`;
+  return `| controller | resource types | tested against the real controller |\n|---|---|---|\n${rows.join("\n")}`;
 }
 
 function keysTable(): string {

@@ -14,10 +14,13 @@ that link to traces.
 - Set \`honorLabels: true\` in the ServiceMonitor (\`honor_labels\` in a scrape configuration). Otherwise, Prometheus renames the label
   \`namespace\`, which is the namespace of the object, to \`exported_namespace\`.
 - Counters start at 0. A histogram appears with its first observation.
-- Metrics with one series per object export at most \`--max-series\` objects (default 5000). \`stalewatch_series_dropped_total\` counts the others.
-- Stability: every metric [keeps](../releases.md#promises) its name, type and labels. ALPHA, BETA and STABLE show how mature it is.
+- A metric whose type says "per object" exports series for at most \`--max-series\` objects (default 5000). \`stalewatch_series_dropped_total\` counts the series that are left out.
+- Stability: every metric [keeps](../releases.md#promises) its name, type and labels. ALPHA, BETA and STABLE show how mature a metric is.
 - \`process_*\` and \`nodejs_*\` describe the process. They come from the Prometheus client and are not listed here. The delay of the event loop is sampled every two seconds.
-- The cluster determines the values of labels in *italics*. [checks.md](checks.md) lists the values of \`check\` and their reasons.
+- Labels in *italics* have no fixed set of values: the values depend on your cluster. [checks.md](checks.md) lists the values of \`check\`, and the values of \`reason\` for each check.
+- A **finding** is a problem that a check reports about one object or controller. A **target** is a controller whose metrics Stalewatch scrapes (\`--target\`).
+  A **key** is the \`namespace/name\` of an object in a work queue.
+- "Upper bound" means that the true time may be shorter than the reported time.
 `;
 
 const OTLP = `## OTLP
@@ -27,7 +30,7 @@ OpenTelemetry's standard variables turn the export on:
 | variable | exports |
 |---|---|
 | \`OTEL_EXPORTER_OTLP_ENDPOINT\`, such as \`http://collector:4318\` | [traces](../traces.md) of reconciles |
-| \`OTEL_TRACES_EXPORTER=console\` | the same traces, to standard output: you need no collector |
+| \`OTEL_TRACES_EXPORTER=console\` | traces of reconciles, to standard output: you need no collector |
 | \`OTEL_METRICS_EXPORTER=otlp\` or \`OTEL_EXPORTER_OTLP_METRICS_ENDPOINT\` | all metrics of \`/metrics\`, with the same names and labels |
 | \`OTEL_METRICS_EXPORTER=prometheus\` | no metrics with OTLP: \`/metrics\` serves them |
 
@@ -35,7 +38,7 @@ OpenTelemetry's standard variables turn the export on:
   [specified](https://opentelemetry.io/docs/specs/otel/configuration/sdk-environment-variables/). Write \`gzip\` in lower case, or the SDK logs a warning.
 - The service name is the name of the first controller, or \`stalewatch\` for the sidecar. \`OTEL_SERVICE_NAME\` overrides it.
 - If your application registers its own OpenTelemetry SDK, for example with \`node --import\`, that SDK exports the traces.
-- A collector that is down never blocks reconciles. The log has one warning per minute. \`stalewatch doctor\` checks the variables.
+- A collector that is down never blocks reconciles. While the collector is down, Stalewatch logs one warning per minute. \`stalewatch doctor\` checks the variables.
 `;
 
 interface Question {

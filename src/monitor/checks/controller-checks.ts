@@ -8,21 +8,32 @@ export const noAnswer: CheckInfo = {
   title: "Controller does not answer",
   description: "A controller does not run, or does not answer a change, a new object, a deletion or a scheduled run.",
   detects:
-    "A program that should run has no leader or no ready pod. Or an object shows no answer in the fields that its profile or the conventions name, such as `status.observedGeneration`, finalizers or the time of the last run. Other writes are not answers, because they may come from a timer. Or its log, its pod or its role shows that it cannot work. A sidecar reads a waiting object again before it reports it, in case its own watch has missed the answer.",
+    "One of three cases. (1) The program that runs the controller should be running, but has no leader or no " +
+    "ready pod. (2) The controller has not answered an object. An answer is an update of " +
+    "`status.observedGeneration`, of the finalizers, of the time of the last run, or of a similar field. A " +
+    "profile can name these fields for a resource type. Without a profile, Stalewatch relies on common field " +
+    "names. Other writes are not answers, because they may come from a timer. (3) The controller's log, pod or " +
+    "RBAC role shows that the controller cannot work. Before a sidecar reports a waiting object, it reads the " +
+    "object again, in case its own watch has missed the answer.",
   healthyCase:
-    "The object is paused or belongs to another controller. Or it is failing or in progress, and its deadline has not passed.",
+    "The object is paused or belongs to another controller. Or its status shows a failure or work in progress, " +
+    "and the time allowed for that state has not passed.",
   explanation:
     "The controller does not run, has no leader, receives no events, or has more work than its workers can do. Its health checks usually stay green, and it may still renew its lease and write from timers.",
   remedy: [
-    "Run `stalewatch controllers NAME --logs`, which reads its pod and its log, and prints the cure.",
+    "Run `stalewatch controllers NAME --logs`, which reads the controller's pod and log, and suggests a fix.",
     "Check that the controller runs and has a leader.",
-    "If its work queue is empty, its watch is dead: restart it.",
-    "If its work queue is deep, run `stalewatch tune`. If a worker hangs, save its log and restart it.",
+    "If the controller's work queue is empty, its watch receives no events. Restart the controller.",
+    "If its work queue is deep, run `stalewatch tune`. If a worker hangs, save the controller's log and restart the controller.",
     "If only one object waits, read its events and the controller's log for its name.",
   ],
   thresholds: criticalAfter(2 * 60_000),
   severity:
-    "warning after 2m, which start at the [deadline](../controllers.md#what-waits) of the object. It is [critical](../controllers.md#when-it-is-critical) if the process is dead and has work to do, or if it is silent about several objects. It is info if the controller is scaled to zero, is not installed, or is an operator that has answered newer objects without ever touching this one",
+    "warning after 2m. The [rule that applies to the object](../controllers.md#what-waits) says when the 2m " +
+    "start. The finding is [critical](../controllers.md#when-it-is-critical) if the controller's process has " +
+    "stopped and has work to do, or if the controller leaves several objects unanswered. The finding is info if " +
+    "the controller is scaled to zero or is not installed. It is also info if an operator has answered newer " +
+    "objects and has never written to the waiting object",
   reasons: {
     ChangeNotAcknowledged: "a change of the spec is not acknowledged",
     NeverReconciled: "a new object was never reconciled",
@@ -57,8 +68,8 @@ export const writeLoop: CheckInfo = {
     "A controller writes something new in each reconcile, such as a timestamp, and that write triggers its next reconcile. Or two controllers want different values in one field. Each write costs etcd a revision and every watcher an event.",
   remedy: [
     "Watch the object, and find the field that changes.",
-    "For one manager: write only if something has changed, or ignore updates that do not change the generation.",
-    "For two managers: remove the field from the configuration of one of them.",
+    "If one field manager writes: make its controller write only if something has changed, or ignore updates that do not change the generation.",
+    "If two field managers write: remove the field from the configuration of one of them.",
   ],
   thresholds: warningAfter(30_000),
   reasons: {

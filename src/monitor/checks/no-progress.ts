@@ -63,7 +63,14 @@ export const noProgress: Check<Job> = {
   healthyCase:
     "The main containers run, or `spec.parallelism` is 0. An image pull, and a node that an autoscaler has announced (`TriggeredScaleUp`, `Nominated`), count as progress for 45 minutes.",
   explanation:
-    "Kubernetes has no time limit for these steps, and a pod that never starts does not count toward `backoffLimit`. The finding names the step, who must take it, and the last message of Kubernetes about it. It blames the node, or a scheduler that has answered with an error, only if pods of other owners have the same message, and that names no object or setting of the pod's own. After a restart of the sidecar, and in a dump, that message is missing if its event has expired. The pods of a Job with `spec.manualSelector` may not be cached. If they are not all ready, Stalewatch lists them every minute by a label in `spec.selector.matchLabels`.",
+    "Kubernetes has no time limit for the steps from the creation of a pod to the end of its Job, and a pod that " +
+    "never starts does not count toward `backoffLimit`. The finding names the step, the component that must take " +
+    "the step, and the last message from Kubernetes about the step. After a restart of the sidecar, and in a " +
+    "dump, that message is missing if its event has expired. The finding names the node, or a scheduler that has " +
+    "reported an error, as the cause only under two conditions: pods of other owners have the same message, and " +
+    "the message names no object or setting that belongs to this pod. The pods of a Job with " +
+    "`spec.manualSelector` may be missing from Stalewatch's cache. If not all of these pods are ready, Stalewatch " +
+    "lists them every minute, using a label from `spec.selector.matchLabels`.",
   remedy: [
     "Read the events of the pod or the Job.",
     "Check that the scheduler, the kubelet or the controller that the finding names runs, and read its log.",
@@ -71,7 +78,9 @@ export const noProgress: Check<Job> = {
   ],
   thresholds: warningAfter(POD_STEP_MS),
   severity:
-    "warning after 15m for a step of a pod, or after 45m if the pod or its events are not known and it may be pulling an image. After 30m for a step of the Job controller, and after 1h for a scheduling gate or a controller in `spec.managedBy`",
+    "warning after 15m for a step of a pod. After 45m if the pod may be pulling an image and Stalewatch does not " +
+    "know the pod or its events. After 30m for a step of the Job controller. After 1h for a scheduling gate, or " +
+    "for a controller in `spec.managedBy`",
   sources: [
     "https://kubernetes.io/docs/concepts/workloads/pods/pod-lifecycle/",
     "https://kubernetes.io/docs/concepts/scheduling-eviction/pod-scheduling-readiness/",

@@ -52,7 +52,7 @@ export const waitingObjects: MetricDefinition<"controller"> = {
 export const oldestWait: MetricDefinition<"controller"> = {
   name: "stalewatch_controller_waiting_since_timestamp_seconds",
   type: "gauge",
-  help: "Unix time by which the oldest waiting object had begun to wait. Absent if none waits.",
+  help: "Unix time since which the oldest unanswered object has waited for the controller. The wait may have begun earlier. Absent if no object waits.",
   labels: { controller: "open" },
   stability: "ALPHA",
 };

@@ -44,7 +44,7 @@ export const runsTotal: MetricDefinition<CronJobLabels | "result"> = {
 export const stateInfo: MetricDefinition<CronJobLabels | "state"> = {
   name: "stalewatch_cronjob_state_info",
   type: "gauge",
-  help: "Always 1. Has the current state of a CronJob, as the command cronjobs shows it.",
+  help: "Always 1. The label state is the current state of the CronJob, as stalewatch cronjobs shows it.",
   labels: { namespace: "open", name: "open", state: cronJobStates },
   stability: "ALPHA",
   perObject: true,

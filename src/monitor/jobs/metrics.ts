@@ -54,7 +54,7 @@ export const findingInfo: MetricDefinition<FindingLabel | "message"> = {
 export const failedDeleted: MetricDefinition<"namespace" | "owner_kind" | "owner_name" | "name"> = {
   name: "stalewatch_failed_job_deleted_info",
   type: "gauge",
-  help: "Always 1. The TTL of this failed Job has deleted it, so only the sidecar still knows it. Present for findings that raise an alert.",
+  help: "Always 1. Marks a failed Job that was deleted after its ttlSecondsAfterFinished, and that the sidecar still reports. Present for findings that raise an alert.",
   labels: { namespace: "open", owner_kind: "open", owner_name: "open", name: "open" },
   stability: "ALPHA",
   perObject: true,
@@ -65,7 +65,7 @@ export function findingLabelsWith(names: readonly string[]): MetricDefinition {
   return {
     name: "stalewatch_finding_labels_info",
     type: "gauge",
-    help: "Always 1. Has each label of --owner-labels from the object, or else its owner, or else its namespace. Present for findings that raise an alert, and only with that flag.",
+    help: "Always 1. Carries the Kubernetes labels that --owner-labels names. Each value comes from the object, or else from its owner, or else from its namespace. Present for findings that raise an alert, and only with that flag.",
     labels: {
       check: ids,
       namespace: "open",

@@ -4,7 +4,7 @@ import type { Outage } from "../../runtime/kube/index.ts";
 export const apiServerUnreachable: MetricDefinition<never> = {
   name: "stalewatch_api_server_unreachable_seconds",
   type: "gauge",
-  help: "Time since the API server has answered the requests of the sidecar only with server errors, or not at all. 0 while it is available.",
+  help: "Time for which the sidecar's requests to the API server have received only server errors or no response. 0 while the API server is available.",
   labels: {},
   stability: "ALPHA",
 };

@@ -12,7 +12,7 @@ export const targetUp: MetricDefinition<"target"> = {
 export const targetMeasured: MetricDefinition<"target"> = {
   name: "stalewatch_target_measurement_status",
   type: "gauge",
-  help: "1 if the target is up and the state of all its caches is known, except for Secrets, or if it is a standby of another target. Otherwise 0. Absent before the first scrape.",
+  help: "1 if the target is up and Stalewatch knows the state of all its caches, apart from caches of Secrets. Also 1 for a standby replica whose leader is a target. Otherwise 0. Absent before the first scrape.",
   labels: { target: "open" },
   stability: "ALPHA",
 };

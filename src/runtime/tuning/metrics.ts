@@ -16,7 +16,7 @@ export const recommendedPeriod: Definition = gauge(
 );
 export const resyncDrain: Definition = gauge(
   "stalewatch_sync_period_drain_seconds",
-  "Time that the workers need for one resync in addition to changes. Absent without enough data, and if it never ends.",
+  "Time that the workers need to finish one resync while they also reconcile changes. Absent without enough data, or if the resync would never finish.",
 );
 export const resyncObjects: Definition = gauge(
   "stalewatch_sync_period_objects",

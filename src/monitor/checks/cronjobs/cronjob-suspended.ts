@@ -10,7 +10,7 @@ export const cronJobSuspended: Check<CronJob> = {
   detects: "`spec.suspend` is true, and the last scheduled run was due at least an hour ago.",
   healthyCase: "The CronJob has never had a scheduled run. It is a template for runs that users or programs start.",
   explanation:
-    "A user or a program suspended the CronJob and has not resumed it. The API does not say when, so the age counts from the last scheduled run. The suspension may be intended: with the severity `info`, it raises no alert and does not change the exit code.",
+    "A user or a program suspended the CronJob and has not resumed it. The API does not record the time of a suspension, so the age of the finding counts from the last scheduled run. The suspension may be intended: the finding has the severity `info`, so it raises no alert and does not change the exit code.",
   remedy: [
     "Ask the CronJob's owner whether it is still needed.",
     "Set `spec.suspend` to false to resume it, or delete it.",

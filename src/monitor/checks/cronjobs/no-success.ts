@@ -24,7 +24,7 @@ export const noSuccess: Check<CronJob> = {
   title: "Runs of a CronJob do not succeed",
   description: "A CronJob starts runs that do not succeed, and their Jobs no longer exist.",
   detects:
-    "Runs have started since the last success, and their Jobs no longer exist. One run is enough if `failedJobsHistoryLimit` is 0 or the Jobs have a TTL above 0. Otherwise it takes two.",
+    "Runs have started since the last success, and their Jobs no longer exist. One deleted run is enough if `failedJobsHistoryLimit` is 0 or the Jobs have a TTL above 0. Otherwise the check needs two deleted runs.",
   healthyCase:
     "The last run has succeeded, the CronJob is suspended, its first run after a suspension is active, or a user or `Replace` has deleted a single run.",
   explanation:

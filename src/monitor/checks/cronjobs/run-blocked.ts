@@ -38,7 +38,7 @@ const info: CheckInfo = {
   detects: "`concurrencyPolicy` is `Forbid`, a run is active, and a later run is due but has not started.",
   healthyCase: "The active run has not taken much longer than the longest earlier run that still exists.",
   explanation:
-    "The CronJob starts no run while another one is active. That run hangs or takes longer than the schedule allows. The CronJob skips the runs that are due meanwhile, and reports them only with a Normal event. If the active Job runs and has no other problem, it gets this finding too, as `info`.",
+    "The CronJob starts no run while another one is active. That run hangs or takes longer than the schedule allows. The CronJob skips the runs that are due meanwhile, and reports them only with a Normal event. The finding is about the CronJob. If the active Job runs and has no other problem, the Job also gets a `run-blocked` finding, with the severity `info`.",
   remedy: [
     "Read the log of the active Job. It often has a finding of its own.",
     "If it hangs, delete it. The next run then starts immediately.",

@@ -52,9 +52,17 @@ const info: CheckInfo = {
   description: "A scheduled run has not started, or the schedule is invalid.",
   detects: "The next run is due but has not started, or the schedule or time zone is invalid.",
   healthyCase:
-    "The CronJob is suspended or was just resumed. Or a run missed its `startingDeadlineSeconds`, but `Forbid` explains that or the next run follows within an hour. Or the run may not be due yet in the controller's time zone. Or a condition of the owner names what it waits for.",
+    "The CronJob is suspended or was just resumed. Or a run missed its `startingDeadlineSeconds`, but " +
+    "`concurrencyPolicy: Forbid` blocked that run or the next run is due within an hour. Or the run may not be " +
+    "due yet in the controller's time zone. Or a condition of the owner names what the owner waits for.",
   explanation:
-    "If the schedule or the time zone is invalid, the controller reports it with a single event and never retries. Otherwise the controller does not run, has a long work queue, or is not allowed to create the Job. It never starts a run that has missed its `startingDeadlineSeconds`. Without `spec.timeZone` and `--cron-time-zone`, Stalewatch assumes UTC if the last runs fit it, and otherwise the fitting zone in which the next run is due last. If several zones fit, the finding is pending until the run is overdue in all of them, for at most a day.",
+    "If the schedule or the time zone is invalid, the controller reports the error with a single event and never " +
+    "retries. Otherwise the controller does not run, has a long work queue, or is not allowed to create the Job. " +
+    "The controller never starts a run that has missed its `startingDeadlineSeconds`. If neither `spec.timeZone` " +
+    "nor `--cron-time-zone` is set, Stalewatch infers the controller's time zone from the times of the last runs. " +
+    "It assumes UTC if those times match the schedule in UTC. Otherwise it takes, of all matching zones, the zone " +
+    "in which the next run is due last. If several zones match, the finding is pending until the run is overdue " +
+    "in all of them, for at most a day.",
   remedy: [
     "Read the events of the object. `UnparseableSchedule`, `UnknownTimeZone`, `InvalidSchedule` and `FailedCreate` name the problem.",
     "If several runs are overdue, check that their controller runs. For CronJobs this is kube-controller-manager.",
@@ -63,7 +71,10 @@ const info: CheckInfo = {
   ],
   thresholds: warningAfter(OVERDUE_AFTER_MS),
   severity:
-    "warning after 2m. If the next run follows within an hour of `startingDeadlineSeconds`, the warning starts 2m after that one was due. Without a deadline, `RunNotStarted` is critical if the events of the CronJob are known and its time zone is not a guess",
+    "warning after 2m. If the next run is due within an hour after the late run's `startingDeadlineSeconds` ends, " +
+    "the warning starts only 2m after that next run was due. `RunNotStarted` is critical if the CronJob has no " +
+    "`startingDeadlineSeconds`, Stalewatch knows the CronJob's events, and Stalewatch did not have to guess the " +
+    "time zone",
   sources: [
     "https://github.com/mitodl/ol-infrastructure/pull/5457",
     "https://github.com/kubernetes/kube-state-metrics/blob/main/docs/metrics/workload/cronjob-metrics.md",

@@ -28,7 +28,7 @@ export const successOverdue: Check<CronJob> = {
   id: "success-overdue",
   title: "CronJob has not succeeded in time",
   description: "A CronJob has had no success for longer than its annotation or a threshold allows.",
-  detects: `The last success, or else the creation of the CronJob, is older than its annotation \`${succeedWithin}\` allows. This also applies while it is suspended.`,
+  detects: `The CronJob's last success (or its creation, if no run has succeeded) is older than its annotation \`${succeedWithin}\` allows. The check also applies while the CronJob is suspended.`,
   healthyCase:
     "Neither the annotation nor a threshold is set. A threshold does not apply to a suspended CronJob that has never had a scheduled run.",
   explanation:
@@ -36,10 +36,10 @@ export const successOverdue: Check<CronJob> = {
   remedy: [
     "Resume the CronJob if it is suspended. Otherwise, check its last Job.",
     "To do the work now, use `kubectl create job NAME --from=cronjob/CRONJOB`.",
-    "Allow the interval of the schedule plus the duration of a run, such as `26h` for a daily one.",
+    "Set the annotation to at least the interval of the schedule plus the duration of a run, such as `26h` for a daily CronJob.",
   ],
   thresholds: warningAfter(Number.POSITIVE_INFINITY),
-  severity: `warning after the time in \`${succeedWithin}\`, or else after that of a threshold. By default, never`,
+  severity: `warning after the time in \`${succeedWithin}\`. Without the annotation, warning after the threshold that you set for this check. With neither, the check reports nothing`,
   sources: ["https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/"],
   reasons: {
     NoRecentSuccess: "its last success is too long ago",

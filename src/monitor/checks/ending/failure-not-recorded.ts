@@ -64,7 +64,7 @@ export function endingCheck(
       "If no pod is left, check that kube-controller-manager has a leader and can update the Job's status.",
     ],
     thresholds: criticalAfter(GRACE_MS),
-    severity: "critical after 5m, but only a warning if a pod is the reason",
+    severity: "critical after 5m, but only a warning if a pod that has not terminated delays the condition",
     reasons: {
       PodsTerminating: `a pod does not terminate after the Job has ${result}`,
       ...(result === "failed" && { PodsEnding: "a pod of the failed Job is still within its grace period" }),

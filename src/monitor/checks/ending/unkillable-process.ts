@@ -18,7 +18,8 @@ const info: CheckInfo = {
   title: "Pod process cannot be killed",
   description: "A pod has not terminated for a day, although its node is ready.",
   detects: "The pod's grace period ended at least a day ago, and its node is ready.",
-  healthyCase: "The grace period ended less than a day ago, or the node is lost. `pod-not-terminating` reports that.",
+  healthyCase:
+    "The grace period ended less than a day ago, or the node is lost. `pod-not-terminating` reports both cases.",
   explanation:
     "A process of the pod hangs in the kernel (state D), usually on a network file system that does not answer. It ignores all signals. Only a repair of what it waits for, or a restart of the node, ends it.",
   remedy: [

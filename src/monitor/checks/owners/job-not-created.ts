@@ -32,7 +32,7 @@ export function jobNotCreated(rules: OwnerRules): Check<OwnerObject> {
     title: "Owner cannot create its Job",
     description: "The API server rejects the Job that a custom resource needs.",
     detects:
-      "An owner is not ready and has no Job, and its Warning event says that a Job is invalid or forbidden. In a cluster, this needs `--owners`, and an owner that is less than three hours old. In a dump, the event is enough.",
+      "An owner is not ready and has no Job, and its Warning event says that a Job is invalid or forbidden. In a live cluster, the owner's type must be in `--owners`, and the owner must be less than three hours old. In a dump, the event is enough.",
     healthyCase: "The Job exists now.",
     explanation:
       "No Job exists, so nothing else shows the problem. The controller retries, but the API server rejects the same Job each time.",

@@ -25,7 +25,7 @@ export function ownerDeletionBlocked(rules: OwnerRules): Check<OwnerObject> {
       "The owner has a `deletionTimestamp` and a finalizer, and its destroy Job has failed, does not exist, or cannot be created in a terminating namespace.",
     healthyCase: "The destroy Job still runs.",
     explanation:
-      "The owner's controller removes its finalizer after a Job has destroyed what the owner represents, such as cloud resources. That Job will not succeed without help, so the owner and everything that waits for its deletion remain.",
+      "The owner's controller removes its finalizer after a cleanup Job (the destroy Job) has deleted what the owner represents, such as cloud resources. That Job will not succeed without help, so the owner and everything that waits for its deletion remain.",
     remedy: [
       "Read the log of the failed Job, and correct what it needs: credentials, the state or its image.",
       "In a terminating namespace nothing can be created. Destroy the resources by hand.",

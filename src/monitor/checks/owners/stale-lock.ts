@@ -43,9 +43,9 @@ const info: CheckInfo = {
   detects:
     "The holder of a lock has finished, does not exist or started after the lock was acquired. Or a leader's lease has expired although the leader's pod runs.",
   healthyCase:
-    "The holder runs or is terminating, or will be created within a minute. Leases that were released, and those of nodes and of removed components, are not checked.",
+    "The holder runs or is terminating, or will be created within a minute. Released leases, node leases and the leases of removed components are not checked.",
   explanation:
-    "The holder stopped without releasing its lock, so everything that needs the lock waits or fails. Or a component has stopped renewing its lease, and no other replica has taken over: it runs, but does nothing.",
+    "The holder stopped without releasing its lock, so everything that needs the lock waits or fails. Or a component has stopped renewing its lease, and no other replica has taken over. The component then runs, but does nothing.",
   remedy: [
     "Check that the holder no longer runs: its Job, its pods and the user that the lock names.",
     "Let the controller that owns the lease clear it. Many do so after the lease has expired.",

@@ -50,9 +50,16 @@ export const crashLoop: Check<Job> = {
   title: "Job keeps crashing",
   description: "Containers or pods keep failing without reaching `backoffLimit`.",
   detects:
-    "A container or a native sidecar has restarted more than 5 times and still crashes, or more than twice if it last ran out of memory. Or more than 5 pods per parallel pod have failed since one last succeeded, or more than 5 of one index, whether or not a `podFailurePolicy` ignores that. Or the Job is about to fail: its failures since the last success exceed half of `backoffLimit` and two per parallel pod, or it has run out of memory more than once per parallel pod. From the first failure until then, the finding is pending with the reason `Retrying`.",
+    "One of three cases. (1) A container or a native sidecar still crashes after more than 5 restarts, or after " +
+    "more than 2 if it last ran out of memory. (2) More than 5 times `parallelism` pods have failed since a pod " +
+    "last succeeded, or more than 5 pods of one index have failed. Failures that a `podFailurePolicy` ignores " +
+    "count too. (3) The Job is about to fail: its failures since the last success exceed both half of " +
+    "`backoffLimit` and twice the number of parallel pods, or its OOM kills exceed the number of parallel pods. " +
+    "For example, a Job with one pod and `backoffLimit: 6` is about to fail after 4 failures or 2 OOM kills. From " +
+    "the first failure until one of these cases applies, the finding is pending with the reason `Retrying`.",
   healthyCase:
-    "A later pod has succeeded. Or the new attempt has run for ten minutes, and twice as long as the one that failed.",
+    "A later pod has succeeded. Or the new attempt has run for at least ten minutes, and at least twice as long " +
+    "as the attempt that failed.",
   explanation:
     "The container fails each time, and is started again. With `restartPolicy: OnFailure`, restarts count toward `backoffLimit`, but a high limit or a replaced pod lets the Job continue for hours or forever.",
   remedy: [
@@ -61,7 +68,9 @@ export const crashLoop: Check<Job> = {
     "Set a `backoffLimit` and an `activeDeadlineSeconds` that end such a Job.",
   ],
   thresholds: warningAfter(30 * 60_000),
-  severity: "warning after 30m, or immediately if the Job is about to fail and no threshold of yours applies",
+  severity:
+    "warning after 30m. If the Job is about to fail, warning immediately, unless you have set a threshold that " +
+    "applies to the Job",
   sources: [
     "https://github.com/kubernetes/kubernetes/issues/54870",
     "https://github.com/kubevela/terraform-controller/pull/94",

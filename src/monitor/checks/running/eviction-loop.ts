@@ -24,10 +24,10 @@ export const evictionLoop: Check<Job> = {
   title: "Pods are evicted again and again",
   description: "The pods of a Job are evicted repeatedly, and its `podFailurePolicy` lets it start over each time.",
   detects:
-    "The Job has a `podFailurePolicy`, and within an hour, events show three evictions of one index, or three per parallel pod.",
+    "The Job has a `podFailurePolicy`, and events show repeated evictions within an hour: three of one index, or three times as many as the Job has parallel pods.",
   healthyCase: "A pod was evicted once or twice, and its replacement runs.",
   explanation:
-    "An ignored eviction does not count toward `backoffLimit`, so the Job neither fails nor shows it in its status. Work without checkpoints never finishes if it takes longer than the time between two evictions.",
+    "An ignored eviction does not count toward `backoffLimit`, so the Job does not fail, and its status does not show the eviction. Work without checkpoints never finishes if it takes longer than the time between two evictions.",
   remedy: [
     "Read the events to see who evicts the pods.",
     'Protect the pods with the annotation `karpenter.sh/do-not-disrupt: "true"` or `cluster-autoscaler.kubernetes.io/safe-to-evict: "false"`, or with a higher priority.',

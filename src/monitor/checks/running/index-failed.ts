@@ -17,10 +17,10 @@ export const indexFailed: Check<Job> = {
   title: "Indexed Job cannot succeed",
   description: "An index that the Job needs has failed for good, while other pods still run.",
   detects:
-    "`status.failedIndexes` is not empty, other pods are active, and no rule of its `successPolicy` can still be met.",
+    "`status.failedIndexes` is not empty, other pods are active, and no rule of the Job's `successPolicy` can still be met.",
   healthyCase: "The index has retries left, or the `successPolicy` does not need it.",
   explanation:
-    "An index that has reached `backoffLimitPerIndex` is never tried again. The Job fails only after all other indexes have ended. If they wait for the failed one, it runs forever.",
+    "An index that has reached `backoffLimitPerIndex` is never tried again. The Job fails only after all other indexes have ended. If their pods wait for the failed index, the Job runs forever.",
   remedy: [
     "Read the log of a pod of the failed index.",
     "If the other indexes are of no use without it, delete the Job, and set `maxFailedIndexes: 0` where it comes from.",

@@ -25,7 +25,7 @@ export const jobRecreated: Check<Job> = {
   title: "Job is created again and again",
   description: "Something deletes the Job before it succeeds, and creates another one with the same name.",
   detects:
-    "The Job is less than ten minutes old, and events show at least 5 earlier Jobs with its name since one last completed.",
+    "The Job is less than ten minutes old, and events show at least 5 earlier Jobs with the same name since a Job with that name last completed.",
   healthyCase: "The name is used again after each success.",
   explanation:
     "Each Job looks young and healthy, but the work never finishes. Its creator may have a timeout that is too short, disagree with a webhook or another controller about the Job's spec, or replace each Job that fails.",

@@ -28,9 +28,14 @@ const MIN_WIDE_WARNING_MS = 60 * 60_000;
 export const longRunning: Check<Job> = {
   id: "long-running",
   title: "Job runs longer than usual",
-  description: "The Job runs much longer than the earlier runs of its series.",
+  description: "The Job runs much longer than earlier runs of the same work.",
   detects:
-    "The Job has a ready pod, no `activeDeadlineSeconds`, and has run for at least 15 minutes and three times as long as earlier successful runs (95th percentile). With only one or two of them, or without an owner, it takes an hour and ten times as long. Jobs that share only a name with a random end must have the same images.",
+    "The Job has a ready pod and no `activeDeadlineSeconds`. It has run for at least 15 minutes, and three times " +
+    "as long as the usual duration. The usual duration is the 95th percentile of earlier successful runs. For " +
+    "example, if runs usually take 10 minutes, the Job is reported after 30 minutes. If only one or two runs have " +
+    "succeeded, or the Job has no owner, the limits are an hour and ten times the usual duration. Earlier runs " +
+    "are Jobs of the same owner, or Jobs without an owner whose names differ only in a generated suffix. If that " +
+    "suffix is just random characters, the Jobs must also have the same images.",
   healthyCase: "No successful run exists, or this run has more work than usual.",
   explanation:
     "The pods run without a visible problem, but earlier runs finished much sooner. The process hangs, or has much more work than before.",
@@ -41,7 +46,8 @@ export const longRunning: Check<Job> = {
   ],
   thresholds: warningAfter(MIN_WARNING_MS),
   severity:
-    "warning after three times the usual duration (at least 15m), or ten times with little history (at least 1h)",
+    "warning after three times the usual duration (at least 15m). With fewer than three successful runs or " +
+    "without an owner, warning after ten times the usual duration (at least 1h)",
   sources: ["https://github.com/samber/awesome-prometheus-alerts/issues/157"],
   reasons: { LongerThanUsual: "it runs much longer than earlier runs" },
   startsAt(job, cluster, now) {

@@ -30,7 +30,7 @@ export const staleStatus: Check<Job> = {
   description: "The Job's status still counts pods that have finished or been deleted.",
   detects: "The status counts active or terminating pods that have finished or no longer exist.",
   healthyCase:
-    "The Job controller collects changes of pods for about a second before it updates the status. It never counts failures that `podFailurePolicy` ignores.",
+    "The Job controller collects changes of pods for about a second before it updates the status. The Job controller never counts failures that `podFailurePolicy` ignores.",
   explanation:
     "The Job controller does not run, has a stale cache, or has missed a change of the pods. Until it reconciles the Job, the Job neither finishes nor gets a new pod.",
   remedy: [

@@ -24,13 +24,13 @@ export const unschedulable: Check<Job> = {
   description: "No node fits the pod.",
   detects: "A pod is pending, and its condition `PodScheduled` is False with the reason `Unschedulable`.",
   healthyCase:
-    "An autoscaler is adding a node. Its event `TriggeredScaleUp` or `Nominated` counts as progress for 45 minutes. Or the pod lacks room and waits in a line that moves: earlier Jobs of its series have waited too, and got a node.",
+    "An autoscaler is adding a node. Its event `TriggeredScaleUp` or `Nominated` counts as progress for 45 minutes. Or the nodes only lack free resources, and the Jobs get nodes one after another: earlier runs of the same work have also waited, and then got a node.",
   explanation:
     "Every node lacks free CPU or memory, has a taint, or does not match the pod's selectors. The pod waits until a node fits. A pod that never starts does not count toward `backoffLimit`, so a Job without a deadline never fails.",
   remedy: [
-    "Read the scheduler's message: it counts the nodes by the reason why they do not fit. If it does not name the taints, the finding adds those of the nodes.",
+    "Read the scheduler's message: it counts the nodes by the reason why they do not fit. If the message does not name the taints, the finding adds the taints of the nodes.",
     "Free or add nodes, or correct the requests, selectors or tolerations where the Job comes from.",
-    "If it names volumes, compare the pod's claims with the PersistentVolumes and their zones.",
+    "If the message names volumes, compare the pod's claims with the PersistentVolumes and their zones.",
     "If an autoscaler should have added a node, read its events and its status.",
   ],
   thresholds: warningAfter(15 * 60_000),

@@ -22,11 +22,11 @@ export const kueueInadmissible: Check<Job> = {
   title: "Kueue cannot admit the Job",
   description: "The Job waits in Kueue, but its turn never comes.",
   detects:
-    "The Workload is deactivated. Or its `QuotaReserved` condition names a missing queue, an inactive queue, or a request that no flavor can ever meet. Or a suspended Job has a queue label but no Workload. Or the Workload has no status, and `status.pendingWorkloads` of its LocalQueue and ClusterQueue counts no other one. The Workload may belong to the Job, its owner or its gated pod.",
+    "The Workload is deactivated. Or its `QuotaReserved` condition names a missing queue, an inactive queue, or a request that no flavor can ever meet. Or a suspended Job has a queue label but no Workload. Or the Workload has no status, and `status.pendingWorkloads` of its LocalQueue and ClusterQueue shows that no other Workload is waiting. The Workload may belong to the Job, its owner or its gated pod.",
   healthyCase:
     "Other Workloads use the quota of at least one flavor that fits. Or the Workload has no status because it is behind the head of a `StrictFIFO` queue. The Job is then listed as queued.",
   explanation:
-    "Kueue keeps such a Workload pending without a time limit. Free quota does not help: someone must change the queue, the Workload or the Job. A Workload that is missing or has no status means that Kueue does not run, receives no events, or ignores the Job.",
+    "Kueue cannot admit the Job's Workload, and keeps it pending without a time limit. Free quota does not help: someone must change the queue, the Workload or the Job. A Workload that is missing or has no status means that Kueue does not run, receives no events, or ignores the Job.",
   remedy: [
     "Create the missing queue, or correct the label `kueue.x-k8s.io/queue-name`. The `Active` condition of an inactive queue says why it is inactive.",
     "If no flavor fits, change the Job's requests, node selector or tolerations, or add the quota to the ClusterQueue.",

@@ -27,7 +27,7 @@ const info: CheckInfo = {
     "A suspended Job or its owner, such as a JobSet, has a Kueue queue label or a Workload that is not admitted. Or all its unfinished pods have Kueue's admission gate. Or a condition of an owner names what it waits for.",
   healthyCase: "This is a healthy case: the object waits by design. It is listed as queued and never counted as stuck.",
   explanation:
-    "The object continues without help when its turn comes. Stalewatch reads Kueue's Workloads as `v1beta2`, or else as `v1beta1`. If that takes too long, check what it waits for.",
+    "The object continues without help when its turn comes. If the wait is too long, check what the object waits for. Stalewatch reads Kueue's Workloads as `v1beta2`, or else as `v1beta1`.",
   remedy: [
     "Read the `QuotaReserved` condition of the Workload: it says why there is no quota yet.",
     "If the Job waits longer than usual, check what uses the quota of its ClusterQueue.",

@@ -19,7 +19,7 @@ export const suspended: Check<Job> = {
     "`spec.suspend` has been true for a day, and neither the Job nor its owner waits in Kueue. Or an event shows that Kueue has suspended the Job of an owner, and no queue or Workload is known.",
   healthyCase: "The Job waits in Kueue. It is then listed as queued.",
   explanation:
-    "A user or a program suspended the Job, or created it suspended, and has not resumed it. That may be intended, so it is only `info`. Kueue also suspends the Jobs of an owner that it believes to manage, and never resumes them if that owner has no Workload.",
+    "A user or a program suspended the Job, or created it suspended, and has not resumed it. That may be intended, so the finding is only `info`. Kueue also suspends a Job if Kueue assumes that it manages the Job's owner. If that owner has no Workload, Kueue never resumes the Job.",
   remedy: [
     "Ask the Job's owner whether it is still needed.",
     "Set `spec.suspend` to false to resume it, or delete it.",

@@ -35,7 +35,7 @@ export const admissionDenied: Check<Job> = {
     "The Job lacks some or all of its pods, and its `FailedCreate` events name a webhook, a policy or another admission rule.",
   healthyCase: "A webhook restarts, and the next attempt of the Job controller succeeds.",
   explanation:
-    "The API server rejects the Job's pods. A webhook that does not answer blocks every object that it must admit; a webhook or policy that rejects a pod affects only this Job. The Job controller retries forever, and rejected pods do not count toward `backoffLimit`. A rejection is reported until a pod is created. A failure, such as a timeout, is reported for 15 minutes after its last event, and then by `no-pods`.",
+    "The API server rejects the Job's pods. A webhook that does not answer blocks every object that it must admit; a webhook or policy that rejects a pod affects only this Job. The Job controller retries forever, and rejected pods do not count toward `backoffLimit`. A rejection is reported until a pod is created. If the request fails instead, for example because a webhook times out, this check reports the failure for 15 minutes after its last event. After that, `no-pods` reports the Job.",
   remedy: [
     "If a webhook does not answer, check that its Service has endpoints and that its certificate is valid.",
     "If the pod is rejected, read the event and correct the pod template where it comes from, such as the CronJob.",

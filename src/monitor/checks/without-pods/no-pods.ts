@@ -49,7 +49,7 @@ export const noPods: Check<Job> = {
   ],
   thresholds: criticalAfter(GRACE_MS),
   severity:
-    "critical after 10m. `PodsNotCreated` is only a warning, because the Job controller may not be at fault. It applies if the events are not known, or if the last attempt failed over 15m ago with an error such as a timeout",
+    "critical after 10m. `PodsNotCreated` is only a warning, because the Job controller may not be at fault. This reason applies if Stalewatch does not know the Job's events, or if the last attempt to create a pod failed over 15m ago with an error such as a timeout",
   sources: ["https://github.com/kubernetes/kubernetes/issues/78796"],
   reasons: { NoCreateAttempt: "the Job controller does not create its pods", PodsNotCreated: "it has no pods" },
   startsAt(job, cluster, now) {

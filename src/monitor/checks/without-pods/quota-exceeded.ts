@@ -28,7 +28,8 @@ export const quotaExceeded: Check<Job> = {
     "If the quota requires requests or limits that the pod does not have, add them where the Job comes from.",
   ],
   thresholds: warningAfter(WARNING_MS),
-  severity: "warning after 5m. Only info while some pods run, unless the Job is Indexed and runs all its pods at once",
+  severity:
+    "warning after 5m. While some pods of the Job run, the finding is only info, unless the Job is Indexed and runs all its pods concurrently",
   sources: [
     "https://github.com/kubernetes/kubernetes/issues/90124",
     "https://github.com/kubernetes/kubernetes/issues/45213",

@@ -3,8 +3,12 @@ import { EXCUSE_MS, timerWait, type WaitRule, startAt } from "./rule.ts";
 
 export const changeWhileFailing: WaitRule = {
   name: "change-while-failing",
-  evidence: "it is failing, and a later change has no answer",
-  healthyCase: "the controller fails in the same way again, and so writes nothing",
+  evidence:
+    "Its status shows a failure, its spec has changed since then, and the controller has not acknowledged the " +
+    "change",
+  healthyCase:
+    "The controller has answered newer changes or made later runs. It has then probably failed on this object " +
+    "with the same error again, and had nothing new to write",
   deadline: "after 1 hour",
   mayApply: ({ object }) => object.state === "failing" && object.deletedAt === undefined,
   waitOf({ object }, context) {

@@ -6,9 +6,9 @@ import { isWrittenAfter } from "./unanswered-change.ts";
 
 export const unansweredDeletion: WaitRule = {
   name: "unanswered-deletion",
-  evidence: "it is deleted, and has the controller's finalizer",
-  healthyCase: "the finalizer protects an object that is in use",
-  deadline: "after `deletionTakes`, or after 7 to 30 minutes without a profile",
+  evidence: "It has a `deletionTimestamp`, and still has the controller's finalizer",
+  healthyCase: "The finalizer protects an object that is in use, as `kubernetes.io/pvc-protection` does",
+  deadline: "after the time in the profile's key `deletionTakes`, or after 7 to 30 minutes if the type has no profile",
   mayApply: ({ changes }) => changes.length > 0,
   waitOf(history, context) {
     const { object, changes } = history;
@@ -32,8 +32,9 @@ export const unansweredDeletion: WaitRule = {
 export const blockedDeletion: WaitRule = {
   name: "blocked-deletion",
   evidence:
-    "it is deleted, and remains although the controller has answered, or because of another controller's finalizer",
-  healthyCase: "the finalizer protects an object that is in use",
+    "It has a `deletionTimestamp`, and still exists although the controller has answered the deletion. Or the " +
+    "finalizer of another controller blocks the deletion",
+  healthyCase: "The finalizer protects an object that is in use, as `kubernetes.io/pvc-protection` does",
   deadline: "after 1 hour",
   mayApply: ({ object }) => object.finalizer !== undefined,
   waitOf({ object }, context) {

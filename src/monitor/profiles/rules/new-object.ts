@@ -5,9 +5,11 @@ import { eventWait, BURST_MS, EXCUSE_MS, type WaitRule, type RuleContext } from 
 
 export const newObject: WaitRule = {
   name: "new-object",
-  evidence: "it has no status, although other objects of its type have one",
-  healthyCase: "the controller leaves it to another instance, and has answered newer objects",
-  deadline: "at once with a profile, and otherwise after the grace period",
+  evidence: "It has no status, although other objects of its type have a status",
+  healthyCase:
+    "The controller has answered newer objects, so it probably leaves this object to another instance of the " +
+    "controller",
+  deadline: "immediately if the type has a profile, and otherwise after the [grace period](#the-grace-period)",
   mayApply: ({ changes }) => changes.length > 0,
   waitOf(history, context) {
     const { object, changes } = history;

@@ -6,8 +6,12 @@ const MIN_OWNERS = 2;
 
 export const noChildren: WaitRule = {
   name: "no-children",
-  evidence: "no object of its type has a status, most own a Deployment, StatefulSet or DaemonSet, and it owns none",
-  healthyCase: "a newer object owns one, so this one may need none",
+  evidence:
+    "It owns no Deployment, StatefulSet or DaemonSet, although most older objects of its type own one (at least " +
+    "two objects). This rule is only for types in which no object has a status",
+  healthyCase:
+    "A newer object of the type owns a Deployment, StatefulSet or DaemonSet. The controller then works, and this " +
+    "object may not need one",
   deadline: "after 15 minutes",
   mayApply: ({ object, changes }) => changes.length > 0 && awaitedAnswer(object) === "NeverReconciled",
   suspectsAmong(histories, { hasReconciled, type, workloadsOf }) {

@@ -4,8 +4,12 @@ const GRACE_MS = 15 * 60_000;
 
 export const outdatedCopy: WaitRule = {
   name: "outdated-copy",
-  evidence: "a field of the status repeats the spec in other objects, but differs in this one since a change",
-  healthyCase: "the controller has written the status since the change, or the field is a count",
+  evidence:
+    "A field of its status has differed from the same field of its spec since the spec changed, although the two " +
+    "fields are equal in another object of the type. For example, `spec.version` is `1.3` and `status.version` is " +
+    "still `1.2`",
+  healthyCase:
+    "The controller has written the status since the change. Fields that are numbers or booleans are not compared",
   deadline: "after 15 minutes",
   mayApply: ({ object }) => object.copies?.differing !== undefined && object.deletedAt === undefined,
   waitOf({ object }, context) {

@@ -6,8 +6,12 @@ const GRACE_MS = 5 * 60_000;
 /** Finds a controller whose cache of workloads is stale. Such a controller still answers each change of its own objects. */
 export const outdatedCount: WaitRule = {
   name: "outdated-count",
-  evidence: "its only workload has `spec.replicas` ready pods, but its `status.replicas` has another number",
-  healthyCase: "the controller has written the status since, or no object of the type has shown the right number",
+  evidence:
+    "It owns exactly one Deployment, StatefulSet or DaemonSet, which has as many ready pods as the object's " +
+    "`spec.replicas` asks for. But the object's `status.replicas` shows another number",
+  healthyCase:
+    "The controller has written the object's status since the pods became ready. Or `status.replicas` has never " +
+    "equaled `spec.replicas` in any object of the type",
   deadline: "after 5 minutes",
   mayApply: ({ object: { counts, state, deletedAt, workload } }) =>
     counts !== undefined && counts.current !== counts.wanted && state === "active" && !workload && !deletedAt,

@@ -7,9 +7,13 @@ import { timerWait, type WaitRule } from "./rule.ts";
 
 export const overdueRun: WaitRule = {
   name: "overdue-run",
-  evidence: "a time such as `status.nextRunTime`, or a run of its profile, has passed",
-  healthyCase: "the run is in progress, or the time had passed when the controller wrote it",
-  deadline: "after a tenth of the interval, plus the grace period without a profile",
+  evidence:
+    "A scheduled run is overdue. The due time comes from a field such as `status.nextRunTime`, or from the " +
+    "profile's key `schedule`",
+  healthyCase: "The run is in progress. Or the due time was already in the past when the controller wrote it",
+  deadline:
+    "a tenth of the interval after the due time, such as 6 minutes for an hourly run. If the type has no profile, " +
+    "the grace period is added",
   mayApply: ({ object }) => object.run !== undefined,
   waitOf({ object, skewMs, activeSinceMs }, context) {
     const { run, work, deletedAt, hasFinalizer, state } = object;

@@ -8,9 +8,13 @@ const STEPS = 2;
 
 export const overdueWork: WaitRule = {
   name: "overdue-work",
-  evidence: "it is in progress, such as `Reconciling`, `Issuing` or `Ready=Unknown`",
-  healthyCase: "all objects of the type stay in such a phase for good",
-  deadline: "after twice its own timeout (at least 10 minutes without a profile), or after 1 hour",
+  evidence: "Its status shows work in progress, such as `Reconciling`, `Issuing` or `Ready=Unknown`",
+  healthyCase:
+    "Only a phase shows the work, and no object of the type has finished its work. Some controllers leave every " +
+    "object in a phase such as `Reconciling` forever",
+  deadline:
+    "after twice the object's timeout, such as `spec.timeout` (at least 10 minutes if the type has no profile). " +
+    "After 1 hour if the object has no timeout",
   mayApply: ({ object }) => object.work !== undefined && object.deletedAt === undefined,
   waitOf(history, context) {
     const { object, changedAt } = history;

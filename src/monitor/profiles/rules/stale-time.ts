@@ -8,9 +8,16 @@ const MIN_FRESH_PART = 1 / 3;
 
 export const staleTime: WaitRule = {
   name: "stale-time",
-  evidence: "a time such as `status.lastPollTime` is far behind its interval, while other objects have a fresh one",
-  healthyCase: "fewer than a third of the objects have a fresh time, because it moves only with a change",
-  deadline: "after five intervals (at least 15 minutes), or when the lifetime of a renewal has ended",
+  evidence:
+    "A timestamp that the controller updates periodically, such as `status.lastPollTime`, is much older than the " +
+    "interval in the spec. In other objects of the type, the timestamp is recent",
+  healthyCase:
+    "The timestamp is recent in fewer than a third of the objects. The controller then probably updates it only " +
+    "when something has changed",
+  deadline:
+    "five intervals after the timestamp (at least 15 minutes). For the time of a renewal, such as " +
+    "`status.lastRenewalTime`, when the duration or TTL in the status has passed since that time, plus the grace " +
+    "period",
   mayApply: ({ object }) => object.lastRun !== undefined && object.deletedAt === undefined,
   suspectsAmong(histories, { now }) {
     const fresh = histories.filter((history) => isFresh(history, now));

@@ -4,9 +4,13 @@ import { eventWait, type ObjectHistory, type WaitRule, type RuleContext } from "
 
 export const unansweredChange: WaitRule = {
   name: "unanswered-change",
-  evidence: "its `observedGeneration`, up to five levels below `status`, is behind",
-  healthyCase: "it is paused, or the controller has never acknowledged a change and has written the status since",
-  deadline: "at once with a profile, and otherwise after the grace period",
+  evidence:
+    "Its `observedGeneration` is lower than `metadata.generation`. The field may be nested up to five levels " +
+    "below `status`",
+  healthyCase:
+    "The object is paused. Or the controller has written the status since the change, and has never updated " +
+    "`observedGeneration` after a change of any object of the type",
+  deadline: "immediately if the type has a profile, and otherwise after the [grace period](#the-grace-period)",
   mayApply: ({ changes }) => changes.length > 0,
   waitOf(history, context) {
     const { object, changes } = history;

@@ -5,8 +5,10 @@ const GRACE_MS = 8 * 60_000;
 
 export const unfinishedReconcile: WaitRule = {
   name: "unfinished-reconcile",
-  evidence: "its conditions have the new generation, but `status.observedGeneration` stays behind",
-  healthyCase: "a condition says that it fails or is in progress",
+  evidence:
+    "Its conditions have the current generation, but `status.observedGeneration` is still lower than " +
+    "`metadata.generation`",
+  healthyCase: "A condition shows a failure or work in progress",
   deadline: "after 8 minutes",
   mayApply: ({ object }) => object.isUnfinished === true && object.deletedAt === undefined,
   waitOf(history, context) {

@@ -3,9 +3,11 @@ import { eventWait, type WaitRule, startAt } from "./rule.ts";
 
 export const unhandledRequest: WaitRule = {
   name: "unhandled-request",
-  evidence: "an annotation requests a reconcile that the status does not repeat",
-  healthyCase: "earlier work on the object is still in progress",
-  deadline: "at once with a profile, and otherwise after the grace period",
+  evidence:
+    "An annotation requests a reconcile, and the controller has not confirmed the request. For example, " +
+    "`reconcile.fluxcd.io/requestedAt` differs from `status.lastHandledReconcileAt`",
+  healthyCase: "Earlier work on the object is still in progress",
+  deadline: "immediately if the type has a profile, and otherwise after the [grace period](#the-grace-period)",
   mayApply: ({ object }) => object.request !== undefined && object.deletedAt === undefined,
   waitOf(history, context) {
     const { object, changedAt } = history;
