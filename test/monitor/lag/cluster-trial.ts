@@ -83,6 +83,7 @@ class ClusterTrial {
   #feederDelayMs = 0;
   #created = 0;
   #observations = 0;
+  #rollbacks = 0;
   #counts = { evaluated: 0, withReads: 0, bounded: 0, lowerChecked: 0, widthChecked: 0, fed: 0 };
 
   constructor(options: TrialOptions) {
@@ -220,6 +221,7 @@ class ClusterTrial {
     const before = cluster.commits(resources.jobs);
     const to = before[Math.max(0, before.length - this.#between(1, 6))]?.version;
     if (to === undefined) return;
+    this.#rollbacks += 1;
     this.#recordCommits();
     cluster.faults.rollback(to);
     this.#commits = this.#commits.filter(({ version }) => compareVersions(version, to) !== 1);
