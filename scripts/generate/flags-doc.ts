@@ -131,7 +131,7 @@ function commandSection(
           own.map(({ cells }) => cells),
         )
       : "",
-    shared.length > 0 ? `Shared flags: ${shared.join(", ")}.` : "",
+    shared.length > 0 ? `It also takes these groups of flags and common flags: ${shared.join(", ")}.` : "",
   ];
   return `${paragraphs.filter(Boolean).join("\n\n")}\n`;
 }

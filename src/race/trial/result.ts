@@ -40,7 +40,7 @@ export interface RaceResult {
   readonly runs: number;
   /** What the program has done for the samples without a delay, by resource type. */
   readonly exercised: readonly Exercised[];
-  /** How far the program has got with each sample, without a delay. */
+  /** How far the program has got without a delay, with each sample that is custom or has got a status from it. */
   readonly samples: readonly SampleState[];
   /** The errors that the program repeats, and still logs after its last change in each run without a delay. At most three. */
   readonly lastingErrors: readonly string[];

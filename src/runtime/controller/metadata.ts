@@ -38,7 +38,10 @@ export async function addFinalizer<T extends KubeObject>(
   return patchFinalizers(write, resource, latest, [...(latest.metadata.finalizers ?? []), finalizer]);
 }
 
-/** Removes a finalizer. Returns undefined if the object does not have it. Rejects with a conflict as `addFinalizer` does. */
+/**
+ * Removes a finalizer. Returns undefined, and writes nothing, if the object does not have that finalizer.
+ * Rejects with a conflict as `addFinalizer` does.
+ */
 export async function removeFinalizer<T extends KubeObject>(
   write: Pick<Writer, "patch">,
   resource: Resource<T>,

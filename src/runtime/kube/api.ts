@@ -123,7 +123,7 @@ export interface Draft {
   [field: string]: unknown;
 }
 
-/** An object to create that has a type of its own, such as `V1Job` of client-node. It must have `metadata`. */
+/** A new object whose TypeScript type is from another library, such as `V1Job` of client-node. It must have `metadata`. */
 export interface ModelDraft {
   readonly apiVersion?: string;
   readonly kind?: string;

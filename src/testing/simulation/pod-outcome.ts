@@ -18,7 +18,7 @@ export type PodOutcome =
 /** Annotation of a Job: `succeeds 2s`, `fails 500ms`, `runs-on`, `image-pull-fails`, `unschedulable`, `not-scheduled` or `over-quota`. */
 export const OUTCOME_ANNOTATION = "simulation.stalewatch.dev/outcome";
 
-/** Annotation of a Job: the lines that its containers write to their logs when they start. */
+/** Set this annotation on a Job to the text that its simulated containers log when they start. */
 export const LOG_ANNOTATION = "simulation.stalewatch.dev/log";
 
 /** The deprecated name of `OUTCOME_ANNOTATION`. */
