@@ -35,7 +35,7 @@ describe.for(users)("as the user %s", { timeout: 120_000 }, (user) => {
     const words = ["sh", "-c", script, "manager"];
     const input = JSON.stringify({ deployment: workload, words, env: { PATH, ...env }, user, inNamespace });
     const runner = join(import.meta.dirname, "in-container.ts");
-    const options = { cwd, env: {}, encoding: "utf8" } as const;
+    const options = { cwd, env: { NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"] }, encoding: "utf8" } as const;
     const { stdout, stderr, status } = spawnSync(process.execPath, [runner, input], options);
     skip(status === NO_NAMESPACE, "this system allows no mount namespace");
     expect(stderr).toBe("");

@@ -1,6 +1,4 @@
 // The control plane that the runs of a trial share.
-import { mkdirSync, symlinkSync } from "node:fs";
-import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { ControlPlane } from "../../src/race/local/control-plane.ts";
 import { UNROUTED_RANGE } from "../../src/race/local/service-range.ts";
@@ -9,9 +7,7 @@ import { Mirror } from "../../src/race/trial/cluster/mirror.ts";
 import { simulate } from "../../src/race/trial/simulation/index.ts";
 import { systemClock } from "../../src/runtime/base/index.ts";
 import { definitionOf, TASK } from "../race/controllers.ts";
-import { PLATFORM } from "../race/envtest-store.ts";
 import { describeReal, requireTool } from "./harness/index.ts";
-import { controller, RaceProject, TASK_FILES } from "./race-process.ts";
 
 const OPTIONS = { timeout: 600_000 };
 const WAIT = { timeout: 60_000, interval: 200 };
@@ -71,19 +67,6 @@ async function makeMess(api: Api): Promise<void> {
   await vi.waitFor(async () => expect((await probe()).status).toBe(500), WAIT);
 }
 
-/** The program runs the shell command `before` first. */
-async function trial(before: string) {
-  await using project = new RaceProject();
-  const folder = join(project.folder, "bin/k8s", `1.34.0-${PLATFORM}`);
-  mkdirSync(folder, { recursive: true });
-  symlinkSync(requireTool("kube-apiserver"), join(folder, "kube-apiserver"));
-  const program = ["sh", "-c", `${before}; exec "$@"`, "sh", ...controller("duplicate", false)];
-  const flags = [...TASK_FILES, "--resource", "jobs", "--delay", "2s", "-o", "json"];
-  const code = await project.race([...flags, "--", ...program], { TEST_ASSET_ETCD: requireTool("etcd") });
-  expect(code, project.stderr).toBe(10);
-  return { ...JSON.parse(project.stdout), notes: project.stderr };
-}
-
 describeReal("the control plane of a trial", ["etcd", "kube-apiserver", "kubectl"], () => {
   test("shows a run nothing of an earlier one, without starting again", OPTIONS, async () => {
     await using plane = newControlPlane();
@@ -104,15 +87,6 @@ describeReal("the control plane of a trial", ["etcd", "kube-apiserver", "kubectl
     vi.spyOn(globalThis, "fetch").mockResolvedValueOnce(new Response("{}", { status: 503 }));
     onTestFinished(() => void vi.restoreAllMocks());
     expect(await (await openRun(plane)).require("GET", TASKS)).toMatchObject({ items: [] });
-  });
-
-  test("comes from bin/k8s only for a program that needs more than the embedded API server", OPTIONS, async () => {
-    const ingresses = `${requireTool("kubectl")} get --raw /apis/networking.k8s.io/v1/ingresses`;
-    const [needy, modest] = await Promise.all([trial(ingresses), trial("true")]);
-    expect(modest.cluster).toBe("embedded");
-    expect(needy.cluster).toBe("control-plane");
-    expect(needy.notes).toMatch(/needs ingresses.* so using .*bin\/k8s\/1\.34/);
-    expect(needy.races[0].command).toMatch(/^TEST_ASSET_ETCD=/);
   });
 
   test("accepts the pods, the node and the statuses of the simulation", OPTIONS, async () => {

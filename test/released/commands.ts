@@ -19,9 +19,14 @@ export async function commands(workspace: Workspace, promised: readonly string[]
       if (!flags.includes(flag) && (await accepts(workspace, command, flag))) flags.push(flag);
     }
     names.push(`command ${command}`, ...flags.map((flag) => `flag ${command} ${flag}`));
-    if (command === "run") names.push(...matchesIn(help, /:(8\d{3})\b/g).map((port) => `default port ${port}`));
+    if (command === "run") names.push(...defaultPortsIn(help).map((port) => `default port ${port}`));
   }
   return names;
+}
+
+/** Leaves out the ports of examples. */
+function defaultPortsIn(help: string): readonly string[] {
+  return matchesIn(matchesIn(help, /\(defaults\s+to\s([^)]*)\)/g).join(" "), /:(8\d{3})\b/g);
 }
 
 /** The error names the first unknown flag. The last one keeps the command from starting. */

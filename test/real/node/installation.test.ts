@@ -6,9 +6,8 @@ import { eventually, type Json, samplesOf } from "../harness/index.ts";
 import { BUSYBOX, crane, pushStalewatch, REGISTRIES, useNode } from "../harness/node/index.ts";
 import { endOf } from "../jobs.ts";
 import { NodeNamespace, PATIENCE } from "./node-namespace.ts";
-import { expectCauseAndCure } from "./operators/diagnosis.ts";
-import { copyOfExample, EXAMPLE, pushExample, UNTRUSTED_WEBHOOK } from "./operators/example.ts";
-import { BAD_IMAGE, FROZEN_WATCHES, LOST_CRD, LOST_PERMISSION, OUT_OF_MEMORY } from "./operators/scenarios.ts";
+import { EXAMPLE, expectCopyToRecover, pushExample } from "./operators/example.ts";
+import { FROZEN_WATCHES } from "./operators/scenarios.ts";
 
 const RESTRICTED = { "pod-security.kubernetes.io/enforce": "restricted" };
 const PERIOD_SECONDS = 5;
@@ -83,22 +82,10 @@ describe("the controller of the tutorial as two pods", { timeout: 300_000 }, () 
   });
 });
 
-describe("a copy of that controller", { timeout: 600_000 }, () => {
-  test.concurrent.for([
-    { prefix: "first", scenario: FROZEN_WATCHES },
-    { prefix: "second", scenario: BAD_IMAGE },
-    { prefix: "third", scenario: LOST_PERMISSION },
-    { prefix: "fourth", scenario: OUT_OF_MEMORY },
-    { prefix: "fifth", scenario: UNTRUSTED_WEBHOOK },
-    { prefix: "sixth", scenario: LOST_CRD },
-  ])("gets the cause and the cure of $scenario.name", async ({ prefix, scenario }) => {
-    const operator = copyOfExample(prefix);
-    const installation = await operator.install(node());
-    await using _ = installation.workload;
-    await expectCauseAndCure(scenario, operator, installation);
-    await kubectl(node(), "-n", operator.namespace, "delete", "deployment", operator.deployment);
-  });
-});
+// test/long/node/example-faults.test.ts has the other faults.
+test("a copy of that controller gets the cause and the cure of frozen watches", { timeout: 600_000 }, () =>
+  expectCopyToRecover(node(), "first", FROZEN_WATCHES),
+);
 
 describe("the chart in a restricted namespace", { timeout: 300_000 }, () => {
   let installed: NodeNamespace;

@@ -5,6 +5,7 @@ import { codeBlocks, read } from "../../../docs/markdown.ts";
 import { kubectl, objectsOf } from "../../chart/tools.ts";
 import { type Json, packedProduct } from "../../harness/index.ts";
 import { BUSYBOX, crane, pushImage, type NodeAccess } from "../../harness/node/index.ts";
+import { expectCauseAndCure } from "./diagnosis.ts";
 import { apply } from "./manifests.ts";
 import type { Installation, Operator } from "./operator.ts";
 import { type Scenario, WRONG_WEBHOOK_CA } from "./scenarios.ts";
@@ -36,7 +37,16 @@ function copyController(root: string): void {
   writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
 }
 
-export function copyOfExample(prefix: string): Operator {
+/** Gives a new copy the fault of the scenario, and checks the cause and the cure that Stalewatch names. */
+export async function expectCopyToRecover(node: NodeAccess, prefix: string, scenario: Scenario): Promise<void> {
+  const operator = copyOfExample(prefix);
+  const installation = await operator.install(node);
+  await using _ = installation.workload;
+  await expectCauseAndCure(scenario, operator, installation);
+  await kubectl(node, "-n", operator.namespace, "delete", "deployment", operator.deployment);
+}
+
+function copyOfExample(prefix: string): Operator {
   const name = `${prefix}-backups`;
   const group = `${prefix}.test`;
   const operator: Operator = {
