@@ -84,6 +84,8 @@ class Demo {
       "A controller creates one Job per TerraformRun. Its cache of Jobs receives no events for a while.",
     );
     await this.#narrator.until("the first list", async () => (await this.#runnerJobs())?.synced);
+    // The sidecar later calls this controller critical only if it has watched its answers.
+    await this.#commands.untilStatus(RUNNER, "idle");
     runnerEvents.pause(resources.jobs);
     createTerraformRuns(cluster, RUNS);
     await this.#narrator.until("the Jobs", () => jobsOfRuns(cluster).length >= RUNS.length);
