@@ -1,7 +1,8 @@
 import { expect } from "vitest";
 import { type ControllersAnswer, hasProblem } from "../../../../src/monitor/controllers/index.ts";
-import { pause, type RealCluster, type Sidecar, stalewatch } from "../../../real/harness/index.ts";
+import { kubernetesMinor, pause, type RealCluster, type Sidecar, stalewatch } from "../../../real/harness/index.ts";
 import type { Answer } from "../../../real/stuck-jobs/findings.ts";
+import { TARGET } from "../../delays/lag-proof/proof.ts";
 import { isHealthy, type Reading } from "../../delays/lag-proof/true-lag.ts";
 import { Disturbances } from "./disturbances.ts";
 
@@ -13,6 +14,8 @@ export const SAMPLE_EVERY_MS = 2_000;
 const COMMAND_EVERY = 10;
 const REPORT_EVERY_MS = 60_000;
 const ALL_CLEAR = new Set(["Nothing is stuck", "There are no Jobs"]);
+/** The page gives no all-clear for a target without cache versions, which kube-controller-manager is before 1.37. */
+const UNMEASURED_TARGET = `Stalewatch cannot determine whether the caches of ${TARGET} are stale: It exports no cache versions.`;
 /** Longer than the time between two scrapes, in which a target that starts may add caches. */
 const SETTLED_MS = 20_000;
 const SETTLE_TIMEOUT_MS = 180_000;
@@ -64,6 +67,7 @@ export async function cachesOf(sidecar: Sidecar): Promise<Reading[]> {
 export class HealthWatch {
   readonly #sidecar: Sidecar;
   readonly #disturbances: Disturbances;
+  readonly #minor: number = kubernetesMinor();
 
   constructor(cluster: RealCluster, sidecar: Sidecar) {
     this.#sidecar = sidecar;
@@ -164,7 +168,8 @@ export class HealthWatch {
     try {
       const caches = await cachesOf(sidecar);
       const doubts = doubtsOf(caches);
-      for (const ask of [doubtsOfPage, doubtsOfControllers, doubtsOfJobs]) doubts.push(...(await ask(sidecar)));
+      doubts.push(...(await doubtsOfPage(sidecar, this.#minor)));
+      for (const ask of [doubtsOfControllers, doubtsOfJobs]) doubts.push(...(await ask(sidecar)));
       if (withCommand) doubts.push(...(await doubtsOfCommand(sidecar)));
       return { caches, doubts };
     } catch (thrown) {
@@ -190,10 +195,11 @@ function withoutDetails(message: string): string {
   return message.replaceAll(/\S*\d\S*/g, "…");
 }
 
-async function doubtsOfPage({ urls }: Sidecar): Promise<Doubt[]> {
+async function doubtsOfPage({ urls }: Sidecar, minor: number): Promise<Doubt[]> {
   const page = await (await fetch(urls.status)).text();
   const [, headline = "", why = ""] = /<h1[^>]*>(.*?)<\/h1>(?:<p class="why">(.*?)<\/p>)?/s.exec(page) ?? [];
-  return ALL_CLEAR.has(headline) ? [] : [{ what: `the page says "${headline}"`, detail: why }];
+  const isUnmeasured = minor < 37 && `${headline}: ${why}`.startsWith(UNMEASURED_TARGET);
+  return ALL_CLEAR.has(headline) || isUnmeasured ? [] : [{ what: `the page says "${headline}"`, detail: why }];
 }
 
 async function doubtsOfControllers(sidecar: Sidecar): Promise<Doubt[]> {
