@@ -50,7 +50,9 @@ export function testRules(sceneOf: () => Scene): void {
   });
 
   test("every queue drains, and every worker finishes", async () => {
-    await whenNone("up == 0 or controller:workqueue_depth:sum != 0 or workqueue_longest_running_processor_seconds > 1");
+    // Without a cloud provider, the service controller of old versions does not start, but fills its queue of nodes.
+    const queues = `controller:workqueue_depth:sum${kubernetesMinor() < 31 ? '{controller!="node"}' : ""}`;
+    await whenNone(`up == 0 or ${queues} != 0 or workqueue_longest_running_processor_seconds > 1`);
   });
 
   test("no alert has fired, not even during a restart, and none remains pending", async () => {
