@@ -45,8 +45,8 @@ describeReal("stalewatch demo, in real time", ["prometheus", "prometheus-alertma
   it("plays its scenes, fills the dashboards and sends alerts with the guide to Prometheus, and cleans up", async () => {
     let urls: readonly string[] = [];
     const output = await play(async (text) => {
-      urls = text.slice(text.indexOf("Look around")).match(/http:\/\/127\.0\.0\.1:\d+\/\S+/g) ?? [];
-      expect(urls).toHaveLength(6);
+      urls = text.match(/http:\/\/127\.0\.0\.1:\d+\/\S+/g) ?? [];
+      expect(urls).toHaveLength(7);
       for (const url of urls) expect((await fetch(url)).status).toBe(200);
       expect(existsSync(kubeconfigIn(text))).toBe(true);
       // For a second of each run, the status of the Job drift lacks its finished pod, which is a young problem.
