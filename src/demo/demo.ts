@@ -101,9 +101,7 @@ class Demo {
     this.#narrator.say(
       `This one skips ${skips} reconciles until its cache is up to date. There are still ${jobsOfRuns(cluster).length} Jobs.`,
     );
-    this.#narrator.say(
-      `\nThree of its metrics show what has happened, at ${this.#stage.urls.runnerMetrics}/metrics:\n`,
-    );
+    this.#narrator.say(`\nThree metrics at ${this.#stage.urls.runnerMetrics}/metrics show what has happened:\n`);
     for (const line of lines) this.#narrator.say(`  ${line}`);
     await this.#narrator.pause();
   }
