@@ -36,7 +36,8 @@ const WAITS_OF_MACHINES = 'stale_sync_wait_seconds_sum{job="machines",resource="
 const WAITS_OF_FLEET = 'stale_sync_wait_seconds_sum{job="fleet",resource="jobs"}';
 /** A read or a reconcile that has waited for longer has waited for the late watch. */
 const LONG_WAIT_SECONDS = 30;
-const RECONCILES_OF_SIDECAR = 'controller_runtime_reconcile_total{job="stalewatch",controller="jobs",result="success"}';
+/** The series that the panel reads. It begins with the first reconcile, so only a later one has a rate. */
+const RECONCILES_OF_SIDECAR = 'workqueue_work_duration_seconds_count{job="stalewatch",name="jobs"}';
 
 export type Phase = "healthy" | "late" | "frozen" | "recovered" | "quiet";
 
