@@ -69,6 +69,7 @@ export async function openStage(log: Log): Promise<Stage> {
       controllers: [jobRunner()],
       cluster: { ...connection, transport: runnerEvents },
       healthProbeBindAddress: "127.0.0.1:0",
+      syncPeriod: "2m", // the dashboard Sync period needs a resync
       env: { log },
     });
     closers.push(() => {
