@@ -43,11 +43,8 @@ else if (laneStages) await runStages(laneStages, args.slice(1));
 else await runVitest(args);
 
 async function runVitest(vitestArgs: readonly string[]): Promise<void> {
-  // The global setup of a folder imports the installed library, before Vitest would install it.
-  const removePackage = await installPackage();
   const child = spawn(process.execPath, [...VITEST, ...vitestArgs], { cwd: ROOT, stdio: "inherit" });
   await once(child, "exit");
-  removePackage();
   process.exitCode = child.exitCode ?? 1;
 }
 

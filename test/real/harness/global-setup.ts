@@ -1,6 +1,6 @@
 import type { TestProject } from "vitest/node";
 import "./cluster-access.ts";
-import { RealCluster } from "./real-cluster.ts";
+import type { RealCluster } from "./real-cluster.ts";
 import { clusterTools, missingLine, missingTools } from "./suites.ts";
 
 /** Starts the clusters for the suites that do not break theirs. Each worker gets one, because suites also install and delete CRDs. */
@@ -16,9 +16,11 @@ export async function startSharedClusters(project: TestProject, count: number): 
     project.provide("clusters", []);
     return async () => undefined;
   }
+  // Vitest loads every global setup before the first one has installed the package, which this module needs.
+  const harness = await import("./real-cluster.ts");
   await using started = new AsyncDisposableStack();
   const clusters: RealCluster[] = [];
-  while (clusters.length < count) clusters.push(started.use(await RealCluster.start()));
+  while (clusters.length < count) clusters.push(started.use(await harness.RealCluster.start()));
   started.move();
   const addresses = clusters.map(({ address }) => address);
   project.provide("clusters", addresses);
