@@ -52,7 +52,7 @@ it.each([
   ["By check: . They raise no alerts.", true],
   ["a has a stalled cache", false],
   ["By check: 1 image-pull. They raise no alerts.", false],
-])("tells whether %j breaks off", (text, isBroken) => {
+])("finds out if %j breaks off", (text, isBroken) => {
   expect(BROKEN.test(text)).toBe(isBroken);
 });
 
