@@ -42,6 +42,7 @@ const SLOWEST = [
   "long/delays/lag-proof-go",
   "long/delays/late-api-server",
   "long/delays/race",
+  "long/delays/race-library",
   "long/delays/tune-limits",
   "long/packages/demo",
   "long/packages/release-files",
