@@ -1,5 +1,8 @@
 import type { TestProjectInlineConfiguration } from "vitest/config";
 
+/** Vitest runs the setup of a project before that of the root. The package is installed only once. */
+const INSTALL_PACKAGE = "test/real/harness/packed-product.ts";
+
 /** Says what the suites of each folder share, and how many run at once. scripts/test-long.ts puts the folders into lanes. */
 export const projects: TestProjectInlineConfiguration[] = [
   {
@@ -7,7 +10,7 @@ export const projects: TestProjectInlineConfiguration[] = [
     test: {
       name: "control-plane",
       include: ["test/long/control-plane/*.test.ts"],
-      globalSetup: ["test/long/control-plane/global-setup.ts"],
+      globalSetup: [INSTALL_PACKAGE, "test/long/control-plane/global-setup.ts"],
       maxWorkers: 3,
       sequence: { groupOrder: 10 },
     },
@@ -18,7 +21,7 @@ export const projects: TestProjectInlineConfiguration[] = [
       name: "node",
       include: ["test/long/node/*.test.ts"],
       exclude: ["test/long/node/{lost,abandoned}-node.test.ts"],
-      globalSetup: ["test/long/node/global-setup.ts"],
+      globalSetup: [INSTALL_PACKAGE, "test/long/node/global-setup.ts"],
       maxWorkers: 4,
       sequence: { groupOrder: 20 },
     },
@@ -28,7 +31,7 @@ export const projects: TestProjectInlineConfiguration[] = [
     test: {
       name: "node-last",
       include: ["test/long/node/{lost,abandoned}-node.test.ts"],
-      globalSetup: ["test/long/node/global-setup.ts"],
+      globalSetup: [INSTALL_PACKAGE, "test/long/node/global-setup.ts"],
       maxWorkers: 2,
       sequence: { groupOrder: 21 },
     },

@@ -18,7 +18,8 @@ export function realSuites(source: RegExp): string[] {
  */
 export function realProjects(options: object): TestProjectInlineConfiguration[] {
   const shared = realSuites(/\bsharedCluster\(/).map((suite) => `test/real/${suite}.test.ts`);
-  const globalSetup = ["test/real/harness/global-setup.ts"];
+  // Vitest runs the setup of a project before that of the root. The package is installed only once.
+  const globalSetup = ["test/real/harness/packed-product.ts", "test/real/harness/global-setup.ts"];
   return [
     { extends: true, test: { name: "shared", include: shared, globalSetup, ...options } },
     { extends: true, test: { name: "separate", include: ["test/real/*.test.ts"], exclude: shared, ...options } },
