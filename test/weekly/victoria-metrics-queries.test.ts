@@ -85,7 +85,7 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "prometheus", "p
     const rules = ruleFile({ ...PORTABLE, ownerLabels: ["team", "app"] }).groups.flatMap((group) => group.rules);
     for (const atSeconds of [start, start + 60]) {
       await server.write(series.map((labels) => ({ labels, atSeconds, value: 1 })));
-      for (const { record = "", expr } of rules.filter((rule) => rule.record?.includes(":stalewatch_labels:"))) {
+      for (const { record = "", expr } of rules.filter((rule) => rule.record?.includes("_labels:"))) {
         const samples = await server.query(expr, atSeconds);
         await server.write(
           samples.map(({ metric, value }) => ({
