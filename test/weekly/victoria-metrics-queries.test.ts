@@ -85,7 +85,9 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "prometheus", "p
     const rules = ruleFile({ ...PORTABLE, ownerLabels: ["team", "app"] }).groups.flatMap((group) => group.rules);
     for (const atSeconds of [start, start + 60]) {
       await server.write(series.map((labels) => ({ labels, atSeconds, value: 1 })));
-      for (const { record = "", expr } of rules.filter((rule) => rule.record?.includes("_labels:"))) {
+      for (const { record = "", expr } of rules.filter((rule) =>
+        /_labels:|^cause:stalewatch_(?:blocked|program)/.test(rule.record ?? ""),
+      )) {
         const samples = await server.query(expr, atSeconds);
         await server.write(
           samples.map(({ metric, value }) => ({
