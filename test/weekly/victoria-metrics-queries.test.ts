@@ -30,6 +30,8 @@ async function scrapedNames(address: string): Promise<string[][]> {
   return scrapes.map(({ samples }) => samples.map(({ name }) => name).toSorted());
 }
 
+const isJoin = ({ record = "" }): boolean => /_labels:|^cause:stalewatch_(?:blocked|program)/.test(record);
+
 const owner = (name: string) => ({ namespace: "shop", owner_kind: "Job", owner_name: name, check: "no-pods" });
 
 describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "prometheus", "prometheus-alertmanager"], () => {
@@ -75,19 +77,23 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "prometheus", "p
       instance,
     });
     const firing = { __name__: "ALERTS", alertname: "StalewatchJobStuck", alertstate: "firing" };
-    const series = [
+    const ofOwners = [
       [finding("replicas"), info("replicas", "a"), info("replicas", "a", "b")],
       [finding("missing")],
       [finding("late"), info("late", "a"), { ...firing, ...owner("late") }],
       [finding("one", "same"), info("one", "a"), finding("two", "same"), info("two", "a")],
       [finding("three", "mixed"), info("three", "a"), finding("four", "mixed"), info("four", "b")],
     ].flat();
+    const findings = ofOwners.filter((labels) => labels["__name__"] === FINDING);
+    const series = [
+      ...ofOwners,
+      ...findings.map((labels) => ({ ...labels, __name__: "owner:stalewatch_finding_since:min" })),
+      { __name__: "cluster:stalewatch_installed:timestamp" },
+    ];
     const rules = ruleFile({ ...PORTABLE, ownerLabels: ["team", "app"] }).groups.flatMap((group) => group.rules);
     for (const atSeconds of [start, start + 60]) {
       await server.write(series.map((labels) => ({ labels, atSeconds, value: 1 })));
-      for (const { record = "", expr } of rules.filter((rule) =>
-        /_labels:|^cause:stalewatch_(?:blocked|program)/.test(rule.record ?? ""),
-      )) {
+      for (const { record = "", expr } of rules.filter(isJoin)) {
         const samples = await server.query(expr, atSeconds);
         await server.write(
           samples.map(({ metric, value }) => ({
