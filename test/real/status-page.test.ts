@@ -1,7 +1,16 @@
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { clusterTools, describeReal, pause, TcpProxy } from "./harness/index.ts";
-import { clipboardOf, defectsOf, focusedText, newTab, shows, startBrowser, visit } from "./status-page/browser.ts";
+import {
+  announcementAfter,
+  clipboardOf,
+  defectsOf,
+  focusedText,
+  newTab,
+  shows,
+  startBrowser,
+  visit,
+} from "./status-page/browser.ts";
 import { PageCluster } from "./status-page/states.ts";
 
 const states = new PageCluster();
@@ -32,9 +41,8 @@ describeReal("the status page", [...clusterTools, "chromium"], () => {
     const failed = await page.locator(".notes a.open").count();
     await press(`j ${"j ".repeat(failed)}j Enter`);
     await shows(page, "h1:focus", second);
-    await press("j Escape c");
+    expect(await announcementAfter(page, () => press("j Escape c"))).toBe("Command copied");
     expect(await focusedText(page)).toBe(third);
-    await shows(page, "#announcement", "Command copied");
     expect(await clipboardOf(page)).toBe(
       await page.locator(".row", { hasText: third }).locator(".command code").innerText(),
     );
@@ -108,8 +116,7 @@ describeReal("the status page", [...clusterTools, "chromium"], () => {
     await visit(page, shopUrl);
     await page.clock.runFor(1_000);
     expect(await page.innerText(".answer time")).toMatch(/^\d+\s(s|min)$/);
-    await page.click(".answer .copy");
-    await shows(page, "#announcement", "Command copied");
+    expect(await announcementAfter(page, () => page.click(".answer .copy"))).toBe("Command copied");
     expect(await clipboardOf(page)).toBe(await page.textContent(".answer code"));
   });
 

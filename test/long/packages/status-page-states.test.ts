@@ -15,6 +15,7 @@ import {
 } from "../../real/harness/index.ts";
 import { jobNames } from "../../real/jobs.ts";
 import {
+  announcementAfter,
   clipboardOf,
   defectsOf,
   focusedText,
@@ -255,8 +256,7 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
       await page.tap("a");
       await shows(page, "#live", "Live");
       expect((await page.locator(".detail .copy").first().boundingBox())?.y).toBeLessThan(700);
-      await page.tap(".detail .copy");
-      await shows(page, "#announcement", "Command copied");
+      expect(await announcementAfter(page, () => page.tap(".detail .copy"))).toBe("Command copied");
       expect(await clipboardOf(page)).toContain(command);
       await page.close();
     }

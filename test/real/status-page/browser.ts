@@ -39,6 +39,17 @@ export function shows(page: Page, selector: string, hasText: string | RegExp): P
   return page.locator(selector, { hasText }).first().waitFor({ state: "attached", timeout: 100_000 });
 }
 
+/** Returns the first announcement that follows the action. The page removes it after a moment, so waiting for it afterwards can be too late. */
+export async function announcementAfter(page: Page, action: () => Promise<void>): Promise<string | null> {
+  const observation = await page.locator("#announcement").evaluateHandle((region) => ({
+    text: new Promise<string | null>((resolve) => {
+      new MutationObserver(() => resolve(region.textContent)).observe(region, { childList: true });
+    }),
+  }));
+  await action();
+  return observation.evaluate(({ text }) => text);
+}
+
 export function focusedText(page: Page): Promise<string> {
   return page.locator(":focus").innerText();
 }
