@@ -8,6 +8,9 @@ import { isFullRun, trials } from "./test/trials.ts";
 
 export const sourceConditions: string[] = ["stalewatch-source", "node"];
 
+/** Without the cache, each worker and each process that a test starts would strip the types and compile the modules again. */
+export const compileCache: string = join(tmpdir(), "node-compile-cache");
+
 /** They depend on the heap, the steps, the signals or the modules of the process, so each needs its own. The others share workers, which halves the total time. */
 const ISOLATED = [
   "test/monitor/sources/linear-cost.test.ts",
@@ -58,8 +61,7 @@ const config: ViteUserConfigFnObject = defineConfig(({ mode }) => ({
     unstubEnvs: true,
     unstubGlobals: true,
     env: {
-      // Without the cache, each worker and each process that a test starts would strip the types again.
-      NODE_COMPILE_CACHE: join(tmpdir(), "node-compile-cache"),
+      NODE_COMPILE_CACHE: compileCache,
       GOGC: "400", // promtool is faster if it collects less garbage
     },
     maxWorkers: availableParallelism() + 1, // some tests wait for timers or processes

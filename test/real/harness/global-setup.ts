@@ -1,6 +1,5 @@
 import type { TestProject } from "vitest/node";
 import "./cluster-access.ts";
-import type { RealCluster } from "./real-cluster.ts";
 import { clusterTools, missingLine, missingTools } from "./suites.ts";
 
 /** Starts the clusters for the suites that do not break theirs. Each worker gets one, because suites also install and delete CRDs. */
@@ -19,8 +18,9 @@ export async function startSharedClusters(project: TestProject, count: number): 
   // Vitest loads every global setup before the first one has installed the package, which this module needs.
   const harness = await import("./real-cluster.ts");
   await using started = new AsyncDisposableStack();
-  const clusters: RealCluster[] = [];
-  while (clusters.length < count) clusters.push(started.use(await harness.RealCluster.start()));
+  const starts = Array.from({ length: count }, async () => started.use(await harness.RealCluster.start()));
+  await Promise.allSettled(starts); // if one fails, the others must be stopped too
+  const clusters = await Promise.all(starts);
   started.move();
   const addresses = clusters.map(({ address }) => address);
   project.provide("clusters", addresses);
