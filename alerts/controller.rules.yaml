@@ -310,7 +310,7 @@ groups:
       - record: controller:reconcile_errors:increase15m
         expr: |-
           sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total{result="error"}[15m]))
-      # The failed reconciles of the library, which leaves out conflicts itself.
+      # The failed reconciles of a controller with either library, including conflicts.
       - record: controller:stalewatch_reconcile_errors:increase15m
         expr: |-
           sum by (cluster, namespace, job, controller) (increase(stalewatch_reconciles_total{result=~"error|terminal_error"}[15m]))

@@ -20,7 +20,7 @@ These checks find stuck Jobs, CronJobs and owners of Jobs, and controllers that 
 This page is generated from the code: run \`npm run generate\`.
 
 - A **finding** is what a check reports about one object.
-- An **owner** is a custom resource that creates Jobs. A **run** is one Job of a CronJob or of an owner.
+- The **owner** of a Job is the CronJob or custom resource that created it. The checks of owners apply only to custom resources. A **run** is one Job of an owner.
 - A controller **answers** when it visibly reacts to an object, for example by updating \`status.observedGeneration\`.
 - A **healthy case** is a state that looks like the problem, but is normal.
 - The **sidecar** is Stalewatch running continuously in a cluster. A **dump** is a file with the output of \`kubectl get -o yaml\`.

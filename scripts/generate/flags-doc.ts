@@ -43,7 +43,8 @@ reads these flags from that YAML file. The keys in the file are the flags withou
 
 To give a flag several values, separate them with commas, as in \`-n shop,billing\`, or use a list in the file.
 The flags of \`race\` that take a path or a pattern, and \`--as-group\`, do not split at commas:
-repeat the flag instead. As in kubectl, a flag may come before the command, and \`-n=shop\`, \`-nshop\` and \`-Aw\` work.
+repeat the flag instead. Neither does \`--prometheus-header\` in the form \`Name: value\`.
+As in kubectl, a flag may come before the command, and \`-n=shop\`, \`-nshop\` and \`-Aw\` work.
 
 | value | format | examples |
 |---|---|---|

@@ -66,7 +66,8 @@ const flags: Flags<WaitSettings> = {
   ),
   failFast: toggle(
     "--fail-fast",
-    "stop waiting and exit with 10 when a Job has a problem that retries will not fix, such as a missing image",
+    "stop waiting and exit with 10 when a Job has a problem that only a person can fix, such as a missing image, " +
+      "or one that has lasted long enough to be a warning. A Job that is only slow does not end the wait",
   ),
   logs: toggle("--logs", "also print the last 20 log lines of up to 10 Jobs that have not succeeded", { only: "flag" }),
   terminationMessages: terminationMessagesFlag,

@@ -31,8 +31,9 @@ function parseKeys(given: readonly string[]): readonly string[] {
 export const ownerLabelsFlag: Flag<readonly string[]> = {
   ...list(
     "--owner-labels KEY",
-    "Kubernetes labels to copy to the alerts about Jobs, such as team,app. Each label comes from the Job, or " +
-      "else from its owner or its namespace. Give stalewatch run and stalewatch rules the same keys",
+    "Kubernetes labels to copy to the alerts about Jobs and their owners, such as team,app. Each label comes from " +
+      "the object with the problem, or else from its owner or its namespace. " +
+      "Give stalewatch run and stalewatch rules the same keys",
     text,
   ),
   parse: parseKeys,

@@ -122,9 +122,13 @@ export const runFlags: Flags<RunSettings> = {
       default: defaults.lagBudgetMs,
     },
   ),
-  strictReadiness: toggle("--strict-readiness", "fail /readyz while one of the sidecar's own caches is stale", {
-    group: "Endpoints",
-  }),
+  strictReadiness: toggle(
+    "--strict-readiness",
+    "fail /readyz while the sidecar's cache of Jobs, of pods or of a --watch-resource type is stale",
+    {
+      group: "Endpoints",
+    },
+  ),
   concurrency: {
     ...flag("--concurrency N", "no effect, because evaluation is synchronous", integer(1, 1_000), {
       default: defaults.concurrency,

@@ -70,7 +70,7 @@ export const targetFlags: Flags<TargetSettings> = inGroup("Targets", {
   // Only the configuration file can describe targets with files of their own.
   targetSpecs: list(
     "--targets",
-    "list of targets, each with its own name, url, token and certificates (docs/targets.md)",
+    "list of maps, one per target, with keys such as name, url, token-file and ca-file (docs/targets.md)",
     { parse: specOf },
     { only: "file" },
   ),

@@ -40,7 +40,8 @@ export const raceFlags: Flags<RaceSettings> = {
     text,
     {
       ...ONLY_FLAG,
-      defaultHelp: "the only container of a Deployment, or else the container that is named like PROGRAM",
+      defaultHelp:
+        "the only container of a Deployment, or else the container whose name, image or command is like PROGRAM",
     },
   ),
   typePaths: repeatable("--crd PATH", "file or folder with the CustomResourceDefinitions to install"),

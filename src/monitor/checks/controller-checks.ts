@@ -29,11 +29,11 @@ export const noAnswer: CheckInfo = {
   ],
   thresholds: criticalAfter(2 * 60_000),
   severity:
-    "warning after 2m. The [rule that applies to the object](../controllers.md#what-waits) says when the 2m " +
-    "start. The finding is [critical](../controllers.md#when-it-is-critical) if the controller's process has " +
-    "stopped and has work to do, or if the controller leaves several objects unanswered. The finding is info if " +
-    "the controller is scaled to zero or is not installed. It is also info if an operator has answered newer " +
-    "objects and has never written to the waiting object",
+    "warning after 2m. The [rule that applies to the object](../controllers.md#what-waits) says when the 2m start. " +
+    "The finding is [critical](../controllers.md#when-it-is-critical) if the controller's process has stopped and " +
+    "has work to do, or if the controller has a built-in or tested profile and answers nothing while several objects " +
+    "wait. The finding is info if the controller is scaled to zero or is not installed. It is also info if an " +
+    "operator has answered newer objects and has never written to the waiting object",
   reasons: {
     ChangeNotAcknowledged: "a change of the spec is not acknowledged",
     NeverReconciled: "a new object was never reconciled",

@@ -30,7 +30,7 @@ export interface Profile {
   readonly finalizers?: readonly string[];
   /** How long the controller may take to finish a deletion, such as `10m`. The object counts as waiting only after this time. Defaults to 0. */
   readonly deletionTakes?: string;
-  /** True if the controller removes its finalizer from an object that it no longer manages. A reconciled object without the finalizer then counts as paused. */
+  /** True if the controller removes its finalizer from an object that it no longer manages. A reconciled object without the finalizer then counts as paused, if Stalewatch has seen the finalizer on any object of the type. */
   readonly releasesByFinalizer?: boolean;
   /** When the controller must next process an object that has not changed: at the time in `schedule.due`, or `schedule.every` after the time in `schedule.last`. */
   readonly schedule?: ProfileSchedule;
@@ -56,7 +56,7 @@ export interface Profile {
 
   /** The controller's Lease, as NAME or NAMESPACE/NAME. May be a pattern. Needed only if Stalewatch does not find it. */
   readonly lease?: string;
-  /** The Deployment, StatefulSet or DaemonSet that runs the controller, as NAME or NAMESPACE/NAME. May be a pattern. Stalewatch suggests RBAC permissions for its ServiceAccount only if the value has a fixed namespace or matches only one workload. */
+  /** The Deployment, StatefulSet or DaemonSet that runs the controller, as NAME or NAMESPACE/NAME. May be a pattern. If the value has a fixed namespace or matches only one workload, Stalewatch needs no other proof of the ServiceAccount before it suggests RBAC permissions. */
   readonly workload?: string;
   /** The name of the controller's work queue in its `workqueue_*` metrics, which Stalewatch reads if the controller is a `--target`. Defaults to the lower-case kind. */
   readonly queue?: string;

@@ -1831,7 +1831,7 @@ generated: {
         "gridPos": {"h":8,"w":6,"x":18,"y":9},
         "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
         "title": "Requeues by interval",
-        "description": "Requeues that have fired, or that an earlier event has superseded. If no program names its intervals, it shows what each queue counts as retries, which includes requeues.",
+        "description": "Requeues that have fired, or that an earlier event has superseded. For a program that does not name its intervals, it shows what each queue counts as retries, which includes requeues.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {

@@ -1357,7 +1357,7 @@ generated: {
   "job:workqueue_throttled:ratio2h": ["# The programs whose workers spend much of their time in the client's rate limiter, where more workers would","# only wait. The next alert then names that as the cause."],
   "job:rest_client_conflicts:increase15m": ["# The conflicts of each process. controller-runtime counts them as errors, but they are normal."],
   "controller:reconcile_errors:increase15m": ["# The failed reconciles of each controller, including conflicts."],
-  "controller:stalewatch_reconcile_errors:increase15m": ["# The failed reconciles of the library, which leaves out conflicts itself."],
+  "controller:stalewatch_reconcile_errors:increase15m": ["# The failed reconciles of a controller with either library, including conflicts."],
   "controller:reconciles:increase15m": ["# All reconciles of each controller."],
   "controller:reconcile_errors:only18m": ["# The controllers in which nothing succeeds. With few objects they have few errors, because an object is","# retried as rarely as every 1000 s."],
   "controller:stale_sync_skips:lasting": ["# The controllers without a measured cache whose share has been high for 15 minutes. This finds recurring","# waits."],

@@ -34,18 +34,19 @@ export const jobFailed: Check<Job> = {
   description: "A Job has failed, and no later run has finished.",
   detects:
     "The Job has the condition `Failed`, and no later run has finished. A later run is a later Job of the same " +
-    "owner. Jobs without an owner count as runs of the same work if their names differ only in a generated " +
-    "suffix, and their labels differ only in versions.",
+    "owner. Jobs without an owner count as runs of the same work if their labels differ only in versions, and " +
+    "their names differ only in a timestamp or in a suffix from `generateName` or Helm. A suffix that only looks " +
+    "random is not enough.",
   healthyCase: "A pod has failed and its retry has succeeded, or a later run has succeeded.",
   explanation:
-    "Kubernetes does not retry a failed Job, so its work is not done. The finding remains while the next run is " +
-    "in progress. It ends when that run finishes, or when a user deletes the Job. If the next run fails too, the " +
-    "new finding counts the failed runs since the last success, and its age counts from the first of them. If " +
+    "Kubernetes does not retry a failed Job, so its work is not done. The finding remains while the next run is in " +
+    "progress. It ends when that run finishes, or when a user deletes the Job. If the next run fails too, the new " +
+    "finding counts the runs since the last success, and its age counts from the first of them. If " +
     "`ttlSecondsAfterFinished` deletes the failed Job, a sidecar keeps the finding until a later run finishes, or " +
-    "for 24 hours if the sidecar cannot read an owner of the Job. A sidecar keeps up to 2,000 deleted Jobs. If " +
-    "the Job failed in the last three hours and no pod shows why, Stalewatch takes the reason from events. One " +
-    "limit applies to owners other than CronJobs: if the owner itself deletes a successful Job, without a TTL, " +
-    "Stalewatch reports an older failed Job again.",
+    "for 24 hours if the sidecar cannot read an owner of the Job. A sidecar keeps up to 2,000 deleted Jobs. If the " +
+    "Job failed in the last three hours and no pod shows why, Stalewatch takes the reason from events. One limit " +
+    "applies to owners other than CronJobs: if the owner itself deletes a successful Job, without a TTL, Stalewatch " +
+    "reports an older failed Job again.",
   remedy: [
     "If a container exited with an error, read its log: `stalewatch jobs --logs`. A sidecar with `--keep-logs` has it after the pod is deleted.",
     "Fix the cause. After an OOM kill, increase the memory limit. After a deadline, check whether the Job was slow or never started.",

@@ -34,8 +34,9 @@ export const longRunning: Check<Job> = {
     "as long as the usual duration. The usual duration is the 95th percentile of earlier successful runs. For " +
     "example, if runs usually take 10 minutes, the Job is reported after 30 minutes. If only one or two runs have " +
     "succeeded, or the Job has no owner, the limits are an hour and ten times the usual duration. Earlier runs " +
-    "are Jobs of the same owner, or Jobs without an owner whose names differ only in a generated suffix. If that " +
-    "suffix is just random characters, the Jobs must also have the same images.",
+    "are Jobs of the same owner. For a Job without an owner, they are Jobs in its namespace whose names differ only " +
+    "in a generated suffix, and whose labels differ only in versions. If that suffix only looks random, and does " +
+    "not come from `generateName` or Helm, the Jobs must also have the same images.",
   healthyCase: "No successful run exists, or this run has more work than usual.",
   explanation:
     "The pods run without a visible problem, but earlier runs finished much sooner. The process hangs, or has much more work than before.",

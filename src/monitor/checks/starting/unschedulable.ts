@@ -24,7 +24,7 @@ export const unschedulable: Check<Job> = {
   description: "No node fits the pod.",
   detects: "A pod is pending, and its condition `PodScheduled` is False with the reason `Unschedulable`.",
   healthyCase:
-    "An autoscaler is adding a node. Its event `TriggeredScaleUp` or `Nominated` counts as progress for 45 minutes. Or the nodes only lack free resources, and the Jobs get nodes one after another: earlier runs of the same work have also waited, and then got a node.",
+    "An autoscaler is adding a node. Its event `TriggeredScaleUp` or `Nominated` counts as progress for 45 minutes. Or at least one node lacks free resources, and the Jobs get nodes one after another: earlier runs of the same work have also waited, and then got a node.",
   explanation:
     "Every node lacks free CPU or memory, has a taint, or does not match the pod's selectors. The pod waits until a node fits. A pod that never starts does not count toward `backoffLimit`, so a Job without a deadline never fails.",
   remedy: [

@@ -10,7 +10,7 @@ export const requeues: PanelSpec = {
   type: "graph",
   title: "Requeues by interval",
   description:
-    "Requeues that have fired, or that an earlier event has superseded. If no program names its intervals, it shows what each queue counts as retries, which includes requeues.",
+    "Requeues that have fired, or that an earlier event has superseded. For a program that does not name its intervals, it shows what each queue counts as retries, which includes requeues.",
   unit: "ops",
   noValue: "No program exports requeues_total, and no queue has had a retry",
   queries: [

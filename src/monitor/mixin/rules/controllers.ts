@@ -178,7 +178,7 @@ sum by (${PROCESS}) (increase(rest_client_rate_limiter_duration_seconds_sum[2h])
 sum by (${PROCESS}) (increase(rest_client_requests_total{code="409", method=~"PUT|PATCH"}[15m])) > 0`,
         [ERRORS]: `# The failed reconciles of each controller, including conflicts.
 ${increaseOf(`${RECONCILES}{result="error"}`)}`,
-        [LIBRARY_ERRORS]: `# The failed reconciles of the library, which leaves out conflicts itself.
+        [LIBRARY_ERRORS]: `# The failed reconciles of a controller with either library, including conflicts.
 ${increaseOf('stalewatch_reconciles_total{result=~"error|terminal_error"}')}`,
         [ALL_RECONCILES]: `# All reconciles of each controller.
 ${increaseOf("stalewatch_reconciles_total")}

@@ -9,7 +9,7 @@ export const outdatedCopy: WaitRule = {
     "fields are equal in another object of the type. For example, `spec.version` is `1.3` and `status.version` is " +
     "still `1.2`",
   healthyCase:
-    "The controller has written the status since the change. Fields that are numbers or booleans are not compared",
+    "The controller has written the status since the change. Numbers and booleans directly below `status` are not compared",
   deadline: "after 15 minutes",
   mayApply: ({ object }) => object.copies?.differing !== undefined && object.deletedAt === undefined,
   waitOf({ object }, context) {

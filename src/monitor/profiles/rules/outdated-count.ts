@@ -7,8 +7,8 @@ const GRACE_MS = 5 * 60_000;
 export const outdatedCount: WaitRule = {
   name: "outdated-count",
   evidence:
-    "It owns exactly one Deployment, StatefulSet or DaemonSet, which has as many ready pods as the object's " +
-    "`spec.replicas` asks for. But the object's `status.replicas` shows another number",
+    "Its only workload is a Deployment or StatefulSet, which has as many ready pods as the object's `spec.replicas` " +
+    "asks for. But the object's `status.replicas` shows another number",
   healthyCase:
     "The controller has written the object's status since the pods became ready. Or `status.replicas` has never " +
     "equaled `spec.replicas` in any object of the type",

@@ -12,8 +12,8 @@ export const overdueRun: WaitRule = {
     "profile's key `schedule`",
   healthyCase: "The run is in progress. Or the due time was already in the past when the controller wrote it",
   deadline:
-    "a tenth of the interval after the due time, such as 6 minutes for an hourly run. If the type has no profile, " +
-    "the grace period is added",
+    "at the due time. With `schedule.every`, a tenth of the interval later, such as 6 minutes for an hourly run. " +
+    "If the type has no profile, the grace period is added",
   mayApply: ({ object }) => object.run !== undefined,
   waitOf({ object, skewMs, activeSinceMs }, context) {
     const { run, work, deletedAt, hasFinalizer, state } = object;
