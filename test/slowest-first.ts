@@ -27,6 +27,7 @@ const SLOWEST = [
   "long/control-plane/first-alert",
   "long/control-plane/target-sources",
   "long/control-plane/other-prometheus",
+  "long/control-plane/chart-setups",
   "long/node/notification",
   "long/node/operators",
   "long/node/slow-faults",

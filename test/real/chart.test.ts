@@ -4,26 +4,23 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
 import { builtInProfiles } from "../../src/monitor/profiles/index.ts";
-import { addType, TYPES_GROUP } from "./chart/custom-types.ts";
 import { MIXIN_CONFIGS, ONLY_OF_RULES } from "./chart/mixin-configs.ts";
-import { namespaceAdmin } from "./chart/namespace-admin.ts";
+import { ShopCluster } from "./chart/shop-cluster.ts";
 import { addPrometheus, installArguments, scrape, stackSpec } from "./chart/stack.ts";
-import { CHART, dashboardsOf, helm, installOperatorCrds, kubectl, MONITORING, objectsOf } from "./chart/tools.ts";
+import { CHART, dashboardsOf, helm, kubectl, MONITORING, objectsOf, RBAC, valuesOf } from "./chart/tools.ts";
 import {
   clusterTools,
   describeReal,
   eventually,
   type Json,
-  RealCluster,
+  type RealCluster,
   Sidecar,
   stalewatch,
 } from "./harness/index.ts";
 
 const MODES = ["cluster", "namespace", "sidecar"];
-const RBAC = "/apis/rbac.authorization.k8s.io/v1";
 const OPENSHIFT = "--api-versions=security.openshift.io/v1";
 const RELEASED_CHART = "test/real/chart/released";
-const valuesOf = (mode: string): string => `${CHART}/ci/${mode}-values.yaml`;
 const template = (...args: string[]): Promise<string> => helm("template", "stalewatch", CHART, "-n", "shop", ...args);
 
 const objectsOfRelease = async (name: string): Promise<Json[]> =>
@@ -284,34 +281,11 @@ describeReal(
   [...clusterTools, "helm", "kubectl"],
   () => {
     let cluster: RealCluster;
-    const helmInShop = (...args: string[]): Promise<string> =>
-      helm(...args, "-n", "shop", `--kubeconfig=${cluster.kubeconfig()}`);
-    const kubeconfigOf = async (account: string): Promise<string> =>
-      cluster.kubeconfig({ credentials: { token: await cluster.serviceAccountToken("shop", account, 3_600) } });
-
-    async function install(chart: string, ...args: string[]): Promise<void> {
-      await helmInShop("install", "stalewatch", chart, ...args);
-      onTestFinished(async () => void (await helmInShop("uninstall", "stalewatch")));
-    }
-
-    /** Returns the notes and the objects of an installation, without creating them. */
-    async function dryRun(
-      values: string,
-      kubeconfig = cluster.kubeconfig(),
-    ): Promise<{ notes: string; objects: Json[] }> {
-      const set = `--set=monitoring.enabled=true,monitoring.dashboards=false,${values}`;
-      const where = ["-n", "shop", `--kubeconfig=${kubeconfig}`];
-      const args = ["--dry-run=server", "--disable-openapi-validation", "-o", "json", set, ...where];
-      const { info, manifest } = JSON.parse(await helm("install", "stalewatch", CHART, ...args)) as Json;
-      return { notes: info.notes as string, objects: objectsOf(manifest as string) };
-    }
+    let shop: ShopCluster;
 
     beforeAll(async () => {
-      cluster = await RealCluster.start({ controllerManager: false });
-      await installOperatorCrds(cluster);
-      const labels = { "pod-security.kubernetes.io/warn": "restricted" };
-      await cluster.raw.post("/api/v1/namespaces", { metadata: { name: "shop", labels } });
-      await cluster.raw.post("/api/v1/namespaces", { metadata: { name: "monitoring" } });
+      shop = await ShopCluster.start();
+      ({ cluster } = shop);
     }, 240_000);
     afterAll(() => cluster.stop());
 
@@ -338,9 +312,9 @@ describeReal(
     test("keeps every setting in an upgrade from the released chart", async () => {
       const file = `${RELEASED_CHART}/user-values.yaml`;
       const values = parse(readFileSync(file, "utf8")) as Json;
-      await install(RELEASED_CHART, "-f", file);
-      await helmInShop("upgrade", "stalewatch", CHART, "--reset-then-reuse-values");
-      expect(JSON.parse(await helmInShop("get", "values", "stalewatch", "-o", "json"))).toEqual(values);
+      await shop.install(RELEASED_CHART, "-f", file);
+      await shop.helm("upgrade", "stalewatch", CHART, "--reset-then-reuse-values");
+      expect(JSON.parse(await shop.helm("get", "values", "stalewatch", "-o", "json"))).toEqual(values);
       const wanted = await template("-f", file);
       const { items } = JSON.parse(await kubectl(cluster, "get", "-f", fileWith(wanted), "-o", "json")) as Json;
       expect(items).toMatchObject(objectsOf(wanted));
@@ -406,7 +380,7 @@ describeReal(
       await addPrometheus(cluster, "e", {});
       const agent = { ...any, serviceAccountName: "agent", serviceMonitorSelector: { matchExpressions: expressions } };
       await addPrometheus(cluster, "f", agent, "PrometheusAgent");
-      const { notes, objects } = await dryRun("image.tag=test");
+      const { notes, objects } = await shop.dryRun("image.tag=test");
       const own = { "app.kubernetes.io/name": "stalewatch", "app.kubernetes.io/instance": "stalewatch" };
       expect(ofKind(objects, "ServiceMonitor")?.metadata.labels).toEqual({
         ...own,
@@ -427,136 +401,9 @@ describeReal(
       );
       expect(notes).toMatch(/Left to do.*\n.*monitoring\/f evaluates no rules/);
 
-      const explicit = await dryRun("monitoring.labels.release=b");
+      const explicit = await shop.dryRun("monitoring.labels.release=b");
       expect(ofKind(explicit.objects, "ServiceMonitor")?.metadata.labels).toEqual({ ...own, release: "b" });
       expect(ofKind(explicit.objects, "ClusterRoleBinding")?.["subjects"]).toMatchObject([{ name: "b-prometheus" }]);
-    });
-
-    test("can be installed by a user who may not list Prometheus objects", async () => {
-      const apiGroup = "rbac.authorization.k8s.io";
-      await cluster.raw.post(`${RBAC}/namespaces/shop/rolebindings`, {
-        metadata: { name: "owner" },
-        roleRef: { apiGroup, kind: "ClusterRole", name: "cluster-admin" },
-        subjects: [{ apiGroup, kind: "User", name: "owner" }],
-      });
-      const roles = { apiGroups: [apiGroup], resources: ["clusterroles", "clusterrolebindings"], verbs: ["get"] };
-      const kubeconfig = cluster.kubeconfig({ credentials: await cluster.user("owner", [roles]) });
-      await expect(dryRun("prometheus.lookup=true", kubeconfig)).rejects.toThrow(/lookup=false skips.*forbidden/s);
-      expect((await dryRun("prometheus.lookup=false", kubeconfig)).notes).toContain("did not look");
-      const args = ["-f", valuesOf("namespace"), "-n", "shop", `--kubeconfig=${kubeconfig}`];
-      const notes = await helm("install", "stalewatch", CHART, ...args);
-      onTestFinished(async () => void (await helmInShop("uninstall", "stalewatch")));
-      expect(notes).toMatch(/did not look.*set monitoring.labels/s);
-    });
-
-    test("can be installed in mode namespace by a user who has only the role admin there", async () => {
-      const where = ["-n", "team", `--kubeconfig=${await namespaceAdmin(cluster, "team")}`];
-      const args = ["stalewatch", CHART, "--set=mode=namespace", ...where];
-      await helm("install", ...args);
-      const token = await cluster.serviceAccountToken("team", "stalewatch", 3_600);
-      const own = `--kubeconfig=${cluster.kubeconfig({ credentials: { token } })}`;
-      const { code, stdout } = await stalewatch("doctor", "--namespace=team", own);
-      expect(stdout).toContain("can list and watch jobs.batch in namespace team");
-      expect(code).toBe(0);
-      await expect(helm("upgrade", ...args, "--set=rbac.apiGroups={argoproj.io}")).rejects.toThrow(
-        "not currently held",
-      );
-      await helm("uninstall", "stalewatch", ...where);
-    });
-
-    test("keeps the operators of a Role in an upgrade, also if they are not installed", async () => {
-      const args = ["stalewatch", CHART, "--set=mode=namespace"];
-      await helmInShop("install", ...args, "--set=rbac.apiGroups={argoproj.io}");
-      onTestFinished(async () => void (await helmInShop("uninstall", "stalewatch")));
-      await helmInShop("upgrade", ...args);
-      const rules = (await cluster.raw.get(`${RBAC}/namespaces/shop/roles/stalewatch`))["rules"] as Json[];
-      const groups = rules.flatMap((rule) => rule["apiGroups"] as string[]);
-      expect(groups).toContain("argoproj.io");
-      expect(groups).not.toContain("cert-manager.io");
-    });
-
-    test("names the setting for a Prometheus that overwrites the namespace, as doctor does", async () => {
-      await addPrometheus(cluster, "main", { ...stackSpec("stack"), overrideHonorLabels: true });
-      const setting = "monitoring.config.namespace-label=exported_namespace";
-      expect((await dryRun("image.tag=test")).notes).toContain(setting);
-      await install(CHART, "--set=monitoring.enabled=true");
-      const args = ["doctor", `--kubeconfig=${await kubeconfigOf("stalewatch")}`];
-      expect(await stalewatch(...args)).toMatchObject({ code: 1, stdout: expect.stringContaining(setting) as string });
-      const notes = await helmInShop("upgrade", "stalewatch", CHART, "--reuse-values", `--set=${setting}`);
-      expect(notes).not.toContain("Left to do");
-      expect((await stalewatch(...args)).code).toBe(0);
-    });
-
-    test("lets doctor name the labels of a later Prometheus, which an upgrade to a PodMonitor adds", async () => {
-      await install(CHART, "--set=monitoring.enabled=true");
-      await addPrometheus(cluster, "main", { ...stackSpec("stack"), arbitraryFSAccessThroughSMs: { deny: true } });
-      const args = ["doctor", "--metrics-secure", `--kubeconfig=${await kubeconfigOf("stalewatch")}`];
-      const before = await stalewatch(...args);
-      expect(before.code).toBe(1);
-      expect(before.stdout).toMatch(/FAIL +scrape .* to match release=stack \(monitoring.labels.*tokenSecret/);
-      expect(before.stdout).toMatch(/FAIL +rules .* to match release=stack \(monitoring.labels/);
-      const values = "--set=monitoring.podMonitor=true,monitoring.tokenSecret=scraper";
-      await helmInShop("upgrade", "stalewatch", CHART, "--reuse-values", values);
-      const after = await stalewatch(...args);
-      expect(after.code).toBe(0);
-      expect(after.stdout).toContain("Prometheus monitoring/main selects PodMonitor shop/stalewatch");
-      expect(after.stdout).toContain("Prometheus monitoring/main selects PrometheusRule shop/stalewatch");
-
-      const { spec } = await cluster.raw.get(`${MONITORING}/namespaces/shop/podmonitors/stalewatch`);
-      const { template: pod } = (await cluster.raw.get("/apis/apps/v1/namespaces/shop/deployments/stalewatch"))["spec"];
-      expect(pod.metadata.labels).toMatchObject(spec.selector.matchLabels as object);
-      expect(spec.podMetricsEndpoints).toMatchObject([
-        {
-          port: pod.spec.containers[0].ports[0].name as string,
-          authorization: { credentials: { name: "scraper", key: "token" } },
-        },
-      ]);
-      expect(JSON.stringify(pod)).not.toContain("scraper");
-      expect(JSON.stringify((await cluster.raw.get(`${RBAC}/clusterroles/stalewatch`))["rules"])).not.toMatch(
-        /"secrets"|\*/,
-      );
-    });
-
-    test.each(["cluster", "namespace"])(
-      "reads every type with the values that doctor prints in mode %s",
-      async (mode) => {
-        await install(CHART, `--set=mode=${mode}`);
-        const scope = mode === "namespace" ? ["--namespace=shop"] : [];
-        const args = ["doctor", ...scope, `--kubeconfig=${await kubeconfigOf("stalewatch")}`];
-        const { code, stdout } = await stalewatch(...args);
-        const [values = ""] = /^rbac:\n(?: .*\n)+/m.exec(stdout) ?? [];
-        expect(code).toBe(0);
-        expect(values).toMatch(/"monitoring\.coreos\.com".*"prometheuses"/);
-        await helmInShop("upgrade", "stalewatch", CHART, "--reuse-values", "-f", fileWith(values));
-        await eventually("doctor misses no type", async () =>
-          /^ok +coverage +can list/m.test((await stalewatch(...args)).stdout),
-        );
-      },
-    );
-
-    /** Returns the test's types that the role covers, and those that the notes name. */
-    async function coverageWith(values: string): Promise<readonly unknown[]> {
-      const { notes, objects } = await dryRun(`monitoring.enabled=false,${values}`);
-      const rules = objects.flatMap((object) => (object["rules"] ?? []) as Json[]);
-      const granted = rules.flatMap((rule) => (rule["apiGroups"]?.[0] === TYPES_GROUP ? rule["resources"] : []));
-      return [granted, /subresource: (.*)\. To check .* rbac.typesWithoutSubresource=true/.exec(notes)?.[1]];
-    }
-
-    test("covers types without the status subresource only with their value, and otherwise names them", async () => {
-      await addType(cluster, "subresources", { subresources: { status: {} } });
-      await addType(cluster, "fields", { root: { properties: { status: { type: "object" } } } });
-      await addType(cluster, "opens", { root: { "x-kubernetes-preserve-unknown-fields": true } });
-      await addType(cluster, "settings", { root: { properties: { spec: { type: "object" } } } });
-      await addType(cluster, "retireds", { root: { properties: { status: { type: "object" } } }, served: false });
-      const installed = "rbac.installedTypes=true,rbac.typesWithoutSubresource";
-      const omitted = [["subresources"], "fields.types.example.com, opens.types.example.com"];
-      expect(await coverageWith("rbac.installedTypes=true")).toEqual(omitted);
-      // After --reuse-values, the key is missing.
-      expect(await coverageWith(`${installed}=null`)).toEqual(omitted);
-      expect(await coverageWith(`${installed}=true`)).toEqual([["fields", "opens", "subresources"], undefined]);
-      expect(await coverageWith("rbac.typesWithoutSubresource=true")).toEqual([[], undefined]);
-      const rule = `rbac.extraRules[0].apiGroups={${TYPES_GROUP}},rbac.extraRules[0].resources={opens},rbac.extraRules[0].verbs={list,watch}`;
-      expect((await coverageWith(`${installed}=false,${rule}`))[1]).toBe("fields.types.example.com");
     });
 
     const NEEDED = '{apiGroups: ["example.com"], resources: ["backups"], verbs: [list, watch]}';
@@ -573,7 +420,7 @@ describeReal(
       async (group, resource, granted, verbs, rule) => {
         const profile = `controllers[0].group=${group},controllers[0].resource=${resource}`;
         const extra = `rbac.extraRules[0].apiGroups={example.com},rbac.extraRules[0].resources={${granted}},rbac.extraRules[0].verbs={${verbs}}`;
-        const { notes } = await dryRun(`monitoring.enabled=false,${profile},${extra}`);
+        const { notes } = await shop.dryRun(`monitoring.enabled=false,${profile},${extra}`);
         expect(/needs a permission\. Add to rbac.extraRules: (.*)/.exec(notes)?.[1]).toBe(rule);
       },
     );
@@ -599,7 +446,7 @@ describeReal(
     });
 
     test("without the role, the sidecar stays alive and names the missing rule", async () => {
-      await using sidecar = await Sidecar.start({ kubeconfig: await kubeconfigOf("unbound") });
+      await using sidecar = await Sidecar.start({ kubeconfig: await shop.kubeconfigOf("unbound") });
       // One line covers all resource types, with the error of whichever failed first.
       await eventually("the log has a rule", () => sidecar.log.includes("add to a ClusterRole"));
       await eventually("/readyz has the rule", async () =>

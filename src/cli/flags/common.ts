@@ -103,7 +103,7 @@ export function sidecarFlags(conflicts: readonly string[]): Flags<SidecarSetting
     requestTimeoutMs: flag(
       "--request-timeout DURATION",
       "maximum time to wait for the command's whole result. In tune and wait it limits each read " +
-        "instead, and with --watch only the wait for the first result; 0 means no limit",
+        "instead, and in a watch only the wait for the first result; 0 means no limit",
       requestTimeout,
       {
         defaultHelp: "30s, not counting a login by a credential plugin",

@@ -1,7 +1,12 @@
-// The faults of the tutorial's controller that test/real/node/installation.test.ts leaves out.
 import { beforeAll, describe, test } from "vitest";
 import { expectCopyToRecover, pushExample, UNTRUSTED_WEBHOOK } from "../../real/node/operators/example.ts";
-import { BAD_IMAGE, LOST_CRD, LOST_PERMISSION, OUT_OF_MEMORY } from "../../real/node/operators/scenarios.ts";
+import {
+  BAD_IMAGE,
+  FROZEN_WATCHES,
+  LOST_CRD,
+  LOST_PERMISSION,
+  OUT_OF_MEMORY,
+} from "../../real/node/operators/scenarios.ts";
 import { useSharedNode } from "./shared-node.ts";
 
 const node = useSharedNode();
@@ -9,6 +14,7 @@ beforeAll(() => pushExample(node()));
 
 describe("a copy of the controller of the tutorial", { timeout: 900_000 }, () => {
   test.concurrent.for([
+    { prefix: "first", scenario: FROZEN_WATCHES },
     { prefix: "second", scenario: BAD_IMAGE },
     { prefix: "third", scenario: LOST_PERMISSION },
     { prefix: "fourth", scenario: OUT_OF_MEMORY },

@@ -6,6 +6,11 @@ import { buildCache, type ClusterAccess, type Json, requireTool } from "../harne
 
 export const CHART = "charts/stalewatch";
 export const MONITORING = "/apis/monitoring.coreos.com/v1";
+export const RBAC = "/apis/rbac.authorization.k8s.io/v1";
+
+export function valuesOf(mode: string): string {
+  return `${CHART}/ci/${mode}-values.yaml`;
+}
 
 /** Returns the output. Rejects if the program fails, or if the API server warns about Pod Security or an unknown field. */
 export async function run(program: string, ...args: readonly string[]): Promise<string> {

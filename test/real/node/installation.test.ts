@@ -6,8 +6,7 @@ import { eventually, type Json, samplesOf } from "../harness/index.ts";
 import { BUSYBOX, crane, pushStalewatch, REGISTRIES, useNode } from "../harness/node/index.ts";
 import { endOf } from "../jobs.ts";
 import { NodeNamespace, PATIENCE } from "./node-namespace.ts";
-import { EXAMPLE, expectCopyToRecover, pushExample } from "./operators/example.ts";
-import { FROZEN_WATCHES } from "./operators/scenarios.ts";
+import { EXAMPLE, pushExample } from "./operators/example.ts";
 
 const RESTRICTED = { "pod-security.kubernetes.io/enforce": "restricted" };
 const PERIOD_SECONDS = 5;
@@ -81,11 +80,6 @@ describe("the controller of the tutorial as two pods", { timeout: 300_000 }, () 
     await deployed.kubectl("patch", "deploy/backup-controller", "--type=json", `--patch=${JSON.stringify(broken)}`);
   });
 });
-
-// test/long/node/example-faults.test.ts has the other faults.
-test("a copy of that controller gets the cause and the cure of frozen watches", { timeout: 600_000 }, () =>
-  expectCopyToRecover(node(), "first", FROZEN_WATCHES),
-);
 
 describe("the chart in a restricted namespace", { timeout: 300_000 }, () => {
   let installed: NodeNamespace;
