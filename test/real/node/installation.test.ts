@@ -10,6 +10,8 @@ import { EXAMPLE, pushExample } from "./operators/example.ts";
 
 const RESTRICTED = { "pod-security.kubernetes.io/enforce": "restricted" };
 const PERIOD_SECONDS = 5;
+/** The default threshold for a controller that has no ready pod. */
+const NO_ANSWER_MS = 120_000;
 
 const node = useNode();
 beforeAll(() => pushStalewatch(`${node().registry}/stalewatch:test`), 600_000);
@@ -164,7 +166,7 @@ describe("the chart in a restricted namespace", { timeout: 300_000 }, () => {
   });
 
   test("names the Deployment of a controller in CrashLoopBackOff, and never itself", async () => {
-    await expect.poll(rowOfBackups, { timeout: PATIENCE.timeoutMs, interval: 5_000 }).toMatchObject({
+    await expect.poll(rowOfBackups, { timeout: NO_ANSWER_MS + PATIENCE.timeoutMs, interval: 5_000 }).toMatchObject({
       name: "backup-controller",
       workload: { kind: "Deployment", namespace: "backup-controller", name: "backup-controller", isGuess: false },
       evidence: expect.arrayContaining([expect.stringContaining("This is its program: it may write")]),
