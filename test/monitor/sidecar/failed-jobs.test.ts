@@ -413,3 +413,18 @@ it("a Job is unknown while its finding waits for Events", async () => {
     unread: [],
   });
 });
+
+it.for([
+  { created: "before", afterMs: 0, unknown: 1, code: 1 },
+  { created: "after", afterMs: 2_000, unknown: 0, code: 0 },
+])("exits with $code while Events are read for a Job that was created $created the first evaluation", async (each) => {
+  addPod(cluster, "first", addJob(cluster, "first", { status: { startTime: time(), active: 1 } }).uid);
+  await cluster.settle({ advance: each.afterMs });
+  cluster.faults.slowRequests({ match: { resource: "events" }, ms: 5_000 });
+  addJob(cluster, "a", { status: { startTime: time(3_600_000) } });
+  await cluster.settle({ advance: 1_000 });
+  expect(await answer()).toMatchObject({ findings: [], counts: { unknown: each.unknown } });
+  expect(await jobs("--exit-code", `--sidecar=${sidecar.urls.status}`)).toMatchObject({ code: each.code });
+  await cluster.settle({ advance: 6_000 });
+  expect((await answer()).findings).toMatchObject([{ object: { name: "a" } }]);
+});

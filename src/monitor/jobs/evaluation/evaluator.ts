@@ -14,7 +14,14 @@ import {
 } from "../../../runtime/kube/index.ts";
 import { removedJobOrder } from "../../checks/index.ts";
 import { type Finding, nextAfter, OBSERVED, type ThresholdRules } from "../../findings/index.ts";
-import { type ClusterView, type ReadGap, type ObjectReader, typeOfOwner, waitingPods } from "../../objects/index.ts";
+import {
+  type ClusterView,
+  createdMs,
+  type ReadGap,
+  type ObjectReader,
+  typeOfOwner,
+  waitingPods,
+} from "../../objects/index.ts";
 import { Dependencies, type Dependency, isAboutSuspect } from "./dependencies.ts";
 import { evaluateObject, type ObjectResult } from "./evaluate-object.ts";
 import type { EvaluatedType } from "./evaluated-types.ts";
@@ -64,6 +71,8 @@ export class Evaluator {
   readonly #observed: Map<string, ObservedStates> = new Map();
   readonly #warnings: Map<string, Warnings> = new Map();
   readonly #heldBack: Map<string, DeepReadonly<KubeObject>> = new Map();
+  /** Wall time. */
+  #firstEvaluatedAt: number | undefined;
 
   constructor(type: EvaluatedType, options: EvaluatorOptions) {
     this.type = type;
@@ -77,6 +86,7 @@ export class Evaluator {
    * or undefined if time alone cannot change its finding. `now` is wall time in milliseconds.
    */
   evaluate(object: DeepReadonly<KubeObject>, now: number): number | undefined {
+    this.#firstEvaluatedAt ??= now;
     const key = keyOf(object.metadata);
     const before = this.#observed.get(key) ?? this.#options.earlierStates?.(object.metadata.uid);
     const { resource, order } = this.type;
@@ -167,10 +177,15 @@ export class Evaluator {
     return this.#findings.get(key) !== undefined || this.#heldBack.has(key);
   }
 
-  /** Objects that may be stuck, but have no finding that says so, because their evaluation waits for a lookup. */
+  /**
+   * Objects that may be stuck, but have no finding that says so, because their evaluation waits for a lookup. Leaves out those that
+   * were followed since their creation: their result is only seconds old, and in a busy cluster one of them always waits.
+   */
   heldBack(): readonly DeepReadonly<KubeObject>[] {
     const lacksFinding = (key: string): boolean => (this.#findings.get(key)?.state ?? "pending") === "pending";
-    return [...this.#heldBack].flatMap(([key, object]) => (lacksFinding(key) ? [object] : []));
+    const wasFollowed = (object: DeepReadonly<KubeObject>): boolean =>
+      createdMs(object) > (this.#firstEvaluatedAt ?? Infinity);
+    return [...this.#heldBack].flatMap(([key, object]) => (lacksFinding(key) && !wasFollowed(object) ? [object] : []));
   }
 
   /** States without an API timestamp, of all objects that have any. */
