@@ -5,10 +5,8 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
  * Suites on a node mostly wait, so each runs next to suites that need the processor.
  */
 const SLOWEST = [
-  "real/node/installation",
   "real/released",
   "real/node/faults",
-  "real/node/wait",
   "real/chart",
   "real/race",
   "real/status-page",
@@ -30,6 +28,7 @@ const SLOWEST = [
   "long/control-plane/chart-setups",
   "long/node/notification",
   "long/node/operators",
+  "long/node/installation",
   "long/node/slow-faults",
   "long/node/wait-faults",
   "long/node/chart-lifecycle",
