@@ -64,7 +64,7 @@ const config: ViteUserConfigFnObject = defineConfig(({ mode }) => ({
       NODE_COMPILE_CACHE: compileCache,
       GOGC: "400", // promtool is faster if it collects less garbage
     },
-    // The workers keep all cores busy. With these flags, they need an eighth less processor time.
+    // The workers keep all cores busy, so they collect garbage less often and in one thread.
     execArgv: ["--min-semi-space-size=64", "--max-semi-space-size=64", "--single-threaded-gc"],
     maxWorkers: availableParallelism() + 1, // some tests wait for timers or processes
     // Tests must pass on a busy machine. A test that hangs is the only reason to time out.
