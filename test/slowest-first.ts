@@ -5,9 +5,9 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
  * Suites on a node mostly wait, so each runs next to suites that need the processor.
  */
 const SLOWEST = [
-  "real/released",
-  "real/node/faults",
   "real/chart",
+  "real/node/faults",
+  "real/released",
   "real/race",
   "real/status-page",
   "real/runbooks",
@@ -49,6 +49,7 @@ const SLOWEST = [
   "long/packages/status-page-states",
   "long/packages/package-sources",
   "monitor/mixin/rules",
+  "race/find-races",
   "cli/sources/sources",
   "cli/planted-secrets",
   "docs/runtime-guide",

@@ -1,10 +1,10 @@
 // Both promises of docs/releases.md, for the folders in test/released.
-// test/long/packages/released.test.ts tests the files of the releases between the oldest and the newest.
+// test/long/packages/released.test.ts tests the programs, and the files of the releases between the oldest and the newest.
 import { describe, it } from "vitest";
 import { entryPointsWithoutProgram } from "../released/library.ts";
 import { lostNames, PARTS_WITHOUT_FILES } from "../released/parts.ts";
 import { type Release, releases } from "../released/releases.ts";
-import { isOldestOrNewest, storedParts, testStoredParts } from "../released/stored-parts.ts";
+import { isTestedInCi, storedParts, testStoredParts } from "../released/stored-parts.ts";
 import { productIn } from "../released/workspace.ts";
 import { packedProduct } from "./harness/packed-product.ts";
 
@@ -16,7 +16,7 @@ describe("the packed product, for the users of all releases", { timeout: 300_000
     expect(await lostNames(productIn(packedProduct().project), all, part)).toEqual([]);
   });
 
-  testStoredParts(storedParts.filter(isOldestOrNewest));
+  testStoredParts(storedParts.filter(isTestedInCi));
 
   it.for(releases())("is tested with a program for each entry point of release $name", (release, { expect }) => {
     expect(entryPointsWithoutProgram(release)).toEqual([]);

@@ -18,8 +18,9 @@ export const storedParts: readonly StoredPart[] = releases().flatMap((release) =
     .map((part) => ({ release, part })),
 );
 
-/** CI tests only these, so that it does not get slower with each release. */
-export function isOldestOrNewest(stored: StoredPart): boolean {
+/** CI tests only the oldest and the newest, so that it does not get slower with each release. Programs take too long to compile. */
+export function isTestedInCi(stored: StoredPart): boolean {
+  if (stored.part === "programs") return false;
   const ofPart = storedParts.filter(({ part }) => part === stored.part);
   return stored === ofPart[0] || stored === ofPart.at(-1);
 }
