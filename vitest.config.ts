@@ -2,7 +2,7 @@ import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { defineConfig, type TestProjectConfiguration, type ViteUserConfigFnObject } from "vitest/config";
 import { parseCLI } from "vitest/node";
-import { SLOW_FILES } from "./test/slow-files.ts";
+import { EXHAUSTIVE_FILES, SLOW_FILES } from "./test/slow-files.ts";
 import { SlowestFirst } from "./test/slowest-first.ts";
 import { isFullRun, trials } from "./test/trials.ts";
 
@@ -20,25 +20,30 @@ const ISOLATED = [
   "test/runtime/controller/stop-on-signals.test.ts",
 ];
 
-type Selection = "quick" | "slow" | "all";
+type Selection = "quick" | "slow" | "exhaustive" | "all";
+
+/** The selections that run only the files of a list. */
+const LISTS: Partial<Record<Selection, readonly string[]>> = { slow: SLOW_FILES, exhaustive: EXHAUSTIVE_FILES };
 
 /** `npm test` includes the slow files if it is given a path or the name of a test, or runs all trials. So does a plain `vitest`. */
 function selectionOf(mode: string): Selection {
-  if (mode === "slow") return "slow";
+  if (mode === "slow" || mode === "exhaustive") return mode;
   if (mode !== "quick" || isFullRun) return "all";
   const { filter, options } = parseCLI(["vitest", ...process.argv.slice(2)]);
   return filter.length > 0 || options.testNamePattern !== undefined ? "all" : "quick";
 }
 
 function projectsOf(selection: Selection): TestProjectConfiguration[] {
-  const include = selection === "slow" ? [...SLOW_FILES] : ["test/**/*.test.ts"];
-  const exclude = ["test/real/**", "test/long/**", "test/weekly/**", ...(selection === "quick" ? SLOW_FILES : [])];
-  const isolated = ISOLATED.filter((file) => selection !== "slow" || SLOW_FILES.includes(file));
+  const list = LISTS[selection];
+  const include = list ? [...list] : ["test/**/*.test.ts"];
+  const tooSlow = selection === "quick" ? [...SLOW_FILES, ...EXHAUSTIVE_FILES] : [];
+  const exclude = ["test/real/**", "test/long/**", "test/weekly/**", ...tooSlow];
+  const isolated = ISOLATED.filter((file) => list?.includes(file) ?? true);
   const projects: TestProjectConfiguration[] = [
     { extends: true, test: { name: "shared", include, exclude: [...exclude, ...ISOLATED], isolate: false } },
     { extends: true, test: { name: "isolated", include: isolated, exclude } },
   ];
-  if (selection === "quick") return projects;
+  if (selection === "quick" || selection === "exhaustive") return projects;
   const typecheck = {
     enabled: true,
     only: true,
@@ -64,8 +69,6 @@ const config: ViteUserConfigFnObject = defineConfig(({ mode }) => ({
       NODE_COMPILE_CACHE: compileCache,
       GOGC: "400", // promtool is faster if it collects less garbage
     },
-    // The workers keep all cores busy, so they collect garbage less often and in one thread.
-    execArgv: ["--min-semi-space-size=64", "--max-semi-space-size=64", "--single-threaded-gc"],
     maxWorkers: availableParallelism() + 1, // some tests wait for timers or processes
     // Tests must pass on a busy machine. A test that hangs is the only reason to time out.
     testTimeout: trials({ quick: 120_000, full: 1_200_000 }),

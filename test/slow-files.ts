@@ -1,7 +1,6 @@
-/**
- * `npm run test:slow` runs these files and the type tests, and `npm test` runs all others. A file belongs here if it takes over a second, and
- * quicker ones test the same part of the product.
- */
+// `npm test` leaves out the files of both lists. A file belongs here if it takes over a second, and quicker ones test the same part of the product.
+
+/** `npm run test:slow` runs these files and the type tests. */
 export const SLOW_FILES: readonly string[] = [
   // Static checks
   "docs/code-blocks",
@@ -27,7 +26,10 @@ export const SLOW_FILES: readonly string[] = [
   "race/pod-folders",
   "runtime/client-node/unrecorded-writes",
   "runtime/server/limits",
+].map(pathOf);
 
+/** `npm run test:long` runs these files. They try the same rules as the quick tests, on many more inputs. */
+export const EXHAUSTIVE_FILES: readonly string[] = [
   // Every combination of sources, commands or cases
   "cli/sources/sources",
   "cli/unread",
@@ -82,4 +84,8 @@ export const SLOW_FILES: readonly string[] = [
   "monitor/sources/linear-cost",
   "monitor/sources/recorded-controllers",
   "monitor/targets/stale-state",
-].map((name) => `test/${name}.test.ts`);
+].map(pathOf);
+
+function pathOf(name: string): string {
+  return `test/${name}.test.ts`;
+}
