@@ -36,7 +36,8 @@ describeReal(
     }
 
     async function monitor({ metricsAddress }: Sidecar): Promise<Monitoring> {
-      return stack.use(await startMonitoring({ config: scrapeJobs({ stalewatch: metricsAddress }) }));
+      const config = scrapeJobs({ stalewatch: metricsAddress });
+      return stack.use(await startMonitoring({ config, toleratesStalls: true }));
     }
 
     async function breakJobs(): Promise<void> {

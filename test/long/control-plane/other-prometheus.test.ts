@@ -21,13 +21,16 @@ import {
 } from "../../real/harness/index.ts";
 import { createJob, forEach, jobNames } from "../../real/jobs.ts";
 
-const WAIT = { timeoutMs: 120_000, everyMs: 500 };
+const WAIT = { timeoutMs: 400_000, everyMs: 500 };
+
+/** Slower than usual: on a busy machine, the samples of an agent can be so late that its cluster looks silent. */
+const SPEED = 5;
 
 /** Starts an agent with the configuration in docs/install.md. */
 function startAgent(cluster: string, sidecar: Sidecar, central: Prometheus): Promise<Prometheus> {
   const [, example = ""] = /## Many clusters.*?```yaml\n(.*?)```/s.exec(readFileSync("docs/install.md", "utf8")) ?? [];
   const config = parse(
-    shortened(example).replace("eu-1", cluster).replace("https://prometheus.example.com", central.url),
+    shortened(example, SPEED).replace("eu-1", cluster).replace("https://prometheus.example.com", central.url),
   ) as object;
   return Prometheus.start({ targets: [sidecar.metricsAddress], config, args: ["--enable-feature=agent"] });
 }
@@ -46,7 +49,7 @@ describeReal(
 
     test.concurrent(
       "tell two clusters in one Prometheus apart, and report one that falls silent",
-      { timeout: 400_000 },
+      { timeout: 1_200_000 },
       async () => {
         // Both agents scrape the same sidecar, so that only the label `cluster` distinguishes their series.
         await using sidecar = await Sidecar.start({
@@ -54,7 +57,10 @@ describeReal(
           args: [`--namespace=${namespace}`],
         });
         await using _kubelet = new Kubelet(cluster, { namespace, plan: () => ["running", "failed"] });
-        await using central = await startMonitoring({ args: ["--web.enable-remote-write-receiver"] });
+        await using central = await startMonitoring(
+          { args: ["--web.enable-remote-write-receiver"], toleratesStalls: true },
+          SPEED,
+        );
         const { prometheus, notifications } = central;
         await using _eu = await startAgent("eu-1", sidecar, prometheus);
         await using us = await startAgent("us-1", sidecar, prometheus);
@@ -80,8 +86,8 @@ describeReal(
           async () => (await prometheus.query(failed)).length === 0,
           WAIT,
         );
-        await pause(20_000);
-        expect(sent().slice(2).map(headOf)).toEqual(["firing on-call StalewatchDown"]);
+        await pause(400_000 / SPEED); // longer than the `group_interval`
+        expect(sent().slice(2).map(headOf), sent().map(textOf).join("\n")).toEqual(["firing on-call StalewatchDown"]);
         expect(sent().map(textOf).at(-1)).toMatch(/^\[us-1\] Stalewatch is not running/);
         expect(await firstRows(prometheus)).toContain("Silent clusters: 1");
       },

@@ -28,18 +28,27 @@ export interface Monitoring extends AsyncDisposable {
   readonly notifications: Notification[];
 }
 
+export interface MonitoringOptions extends PrometheusOptions {
+  /**
+   * Does not shorten Prometheus's resend delay. Alertmanager resolves an alert that it has not received for four such delays,
+   * and a busy machine can stall Prometheus for longer than four shortened ones. Annotations then change only once a minute.
+   */
+  readonly toleratesStalls?: boolean;
+}
+
 /** Starts a Prometheus with these or the shipped rules, an Alertmanager with the shipped configuration, and a webhook for all its receivers. */
-export async function startMonitoring(options: PrometheusOptions, speed: number = SPEED): Promise<Monitoring> {
+export async function startMonitoring(options: MonitoringOptions, speed: number = SPEED): Promise<Monitoring> {
   const scaled = (text: string): string => shortened(text, speed);
   const stack = new AsyncDisposableStack();
   const example = parse(scaled(readFileSync("alerts/alertmanager.yaml", "utf8"))) as { receivers: object[] };
   const { alertmanager, notifications } = stack.use(await startReceivers(example));
   const alerting = { alertmanagers: [{ static_configs: [{ targets: [new URL(alertmanager.url).host] }] }] };
+  const resendDelay = options.toleratesStalls ? "1m" : scaled("1m");
   const prometheus = await Prometheus.start({
     ...options,
     rules: JSON.parse(scaled(JSON.stringify(options.rules ?? ruleFile()))) as object,
     config: { alerting, ...options.config },
-    args: [...["--query.lookback-delta=5m", "--rules.alert.resend-delay=1m"].map(scaled), ...(options.args ?? [])],
+    args: [scaled("--query.lookback-delta=5m"), `--rules.alert.resend-delay=${resendDelay}`, ...(options.args ?? [])],
   });
   stack.use(prometheus);
   return { prometheus, notifications, [Symbol.asyncDispose]: () => stack.disposeAsync() };
