@@ -7,10 +7,10 @@ PATH="${STALEWATCH_TOOLS:-$HOME/.cache/stalewatch}/bin:$PWD/node_modules/.bin:$P
 
 texts="$(mktemp --suffix .md)"
 trap 'rm -f "$texts"' EXIT
+node scripts/ci/extract-text.ts >"$texts" || exit 1
 {
   vale --output line README.md docs &
   vale --output line src &
-  node scripts/ci/extract-text.ts >"$texts" || echo "scripts/ci/extract-text.ts has failed"
   # Replaces the position in the extracted texts by that in the source, which precedes each text.
   vale --config .vale.ini --output line "$texts" | while IFS=: read -r _ line _ alert; do
     echo "$(head -n "$line" "$texts" | grep '^`.*`$' | tail -n 1 | tr -d '\`'):$alert"
