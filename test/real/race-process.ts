@@ -10,6 +10,9 @@ import { packedProduct, requireTool, WITH_PACKED_LIBRARY } from "./harness/index
 /** The files that each project has. */
 export const TASK_FILES: readonly string[] = ["--crd", "crd.json", "--apply", "task.json"];
 
+/** The folder of the control plane in a project. With ".", envtest would look for etcd in PATH. */
+const ASSETS = "assets";
+
 /** Returns the words that run a file of the tests with the installed library. */
 export function nodeWith(file: string): readonly string[] {
   return [
@@ -53,8 +56,10 @@ export class RaceProject implements AsyncDisposable {
 
   /** Returns the variable for a real control plane. The harness has its two programs in different folders. */
   assets(): Record<string, string> {
-    for (const tool of ["etcd", "kube-apiserver"] as const) symlinkSync(requireTool(tool), join(this.folder, tool));
-    return { KUBEBUILDER_ASSETS: "." };
+    mkdirSync(join(this.folder, ASSETS));
+    for (const tool of ["etcd", "kube-apiserver"] as const)
+      symlinkSync(requireTool(tool), join(this.folder, ASSETS, tool));
+    return { KUBEBUILDER_ASSETS: ASSETS };
   }
 
   /** Resolves with the exit code, or with null if a signal has killed the command. */
