@@ -2,6 +2,7 @@ import { sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { inspect } from "node:util";
 import { oneLine, withoutCredentials } from "./safe-text.ts";
+import { withoutQuotedSecret } from "./secret-text.ts";
 
 /** The message of each `StalewatchError` without its remedy. */
 const problems: WeakMap<object, string> = new WeakMap();
@@ -26,6 +27,11 @@ export class StalewatchError extends Error {
 
 /** Returns the message of any thrown value on one line, followed by causes that add information. URLs lack credentials. */
 export function messageOf(thrown: unknown): string {
+  return withoutQuotedSecret(fullMessageOf(thrown));
+}
+
+/** Like `messageOf`, for a caller that redacts Secrets itself. */
+export function fullMessageOf(thrown: unknown): string {
   return withoutCredentials(messagesOf(thrown));
 }
 

@@ -126,25 +126,34 @@ export function spanFields(span: SpanContext | undefined): LogFields | undefined
 export class FieldsLog implements Log {
   readonly #log: Log;
   readonly #fields: LogFields;
+  readonly #redact: (value: unknown) => unknown;
 
-  constructor(log: Log, fields: LogFields) {
+  /** `redact` gets the message and each field of the caller. */
+  constructor(log: Log, fields: LogFields, redact: (value: unknown) => unknown = (value) => value) {
+    this.#redact = redact;
     this.#log = log;
     this.#fields = fields;
   }
 
   debug(message: string, fields?: LogFields): void {
-    this.#log.debug(message, { ...this.#fields, ...fields });
+    this.#write("debug", message, fields);
   }
 
   info(message: string, fields?: LogFields): void {
-    this.#log.info(message, { ...this.#fields, ...fields });
+    this.#write("info", message, fields);
   }
 
   warn(message: string, fields?: LogFields): void {
-    this.#log.warn(message, { ...this.#fields, ...fields });
+    this.#write("warn", message, fields);
   }
 
   error(message: string, fields?: LogFields): void {
-    this.#log.error(message, { ...this.#fields, ...fields });
+    this.#write("error", message, fields);
+  }
+
+  #write(level: keyof Log, message: string, fields: LogFields | undefined): void {
+    const all: Record<string, unknown> = { ...this.#fields };
+    for (const [name, value] of Object.entries(fields ?? {})) all[name] = this.#redact(value);
+    this.#log[level](this.#redact(message) as string, all);
   }
 }

@@ -1,8 +1,9 @@
 import { isRecord, StalewatchError } from "../base/index.ts";
 import type { ForeignWrite } from "../controller/index.ts";
-import { defineResource, type KubeObject, resourceName, statusError } from "../kube/index.ts";
+import { defineResource, type KubeObject, statusOf } from "../kube/index.ts";
 import type { ListedObject } from "./api.ts";
 import { recorderOf } from "./attribution.ts";
+import { rejectionOf } from "./rejection.ts";
 
 /** Describes one write of a client other than client-node. */
 export interface OtherWrite {
@@ -29,13 +30,12 @@ export async function recordWrite<R>(write: OtherWrite, send: () => PromiseLike<
   const foreign = foreignWrite(write, send);
   const recorder = recorderOf(foreign);
   if (!recorder) return send();
-  const subject = { verb: foreign.verb, name: resourceName(foreign.resource) };
   let sent: Promise<R> | undefined;
   const once = (): Promise<R> => (sent ??= (async () => send())());
   const answer = async (): Promise<KubeObject | undefined> => {
     const result = await once().catch((error: unknown) => {
       const code = statusOf(error);
-      throw code === undefined ? error : statusError({ code }, subject);
+      throw code === undefined ? error : rejectionOf(foreign, code, bodiesOf(error));
     });
     const stored = storedIn(result, foreign);
     if (stored || foreign.verb === "delete") return stored;
@@ -80,10 +80,8 @@ function storedIn(result: unknown, { ref }: ForeignWrite): KubeObject | undefine
   });
 }
 
-/** Returns the HTTP status in the error of a client, if it has one under a usual name. */
-function statusOf(error: unknown): number | undefined {
+/** Returns the usual places of the response in the error of a client. Some clients only copy its message. */
+function bodiesOf(error: unknown): readonly unknown[] {
   const holders = isRecord(error) ? [error, error["response"]].filter(isRecord) : [];
-  return holders
-    .flatMap((holder) => [holder["status"], holder["statusCode"], holder["code"]])
-    .find((code): code is number => typeof code === "number" && code >= 400 && code < 600);
+  return [...holders.flatMap((holder) => [holder["body"], holder["data"]]), error];
 }

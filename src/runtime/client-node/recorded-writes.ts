@@ -1,7 +1,8 @@
 import { type Env, isRecord, parseJson } from "../base/index.ts";
 import type { ForeignWrite } from "../controller/index.ts";
-import { type KubeObject, requestDurationSeconds, requestsTotal, resourceName, statusError } from "../kube/index.ts";
+import { type KubeObject, requestDurationSeconds, requestsTotal } from "../kube/index.ts";
 import { envOfContext, type Recorder, recorderOf } from "./attribution.ts";
+import { rejectionOf } from "./rejection.ts";
 import { type Answer, type InterceptableClient, observed } from "./version-0.ts";
 import { unsupportedVersion } from "./versions.ts";
 import { type HttpRequest, writeOf } from "./write-request.ts";
@@ -145,8 +146,8 @@ async function record(
 }
 
 /** Returns undefined if the response is not a stored object, such as the Status after a delete. Throws `ApiError`. */
-function objectIn(code: number, text: string, { verb, resource }: ForeignWrite): KubeObject | undefined {
-  if (code >= 300) throw statusError({ code }, { verb, name: resourceName(resource) });
+function objectIn(code: number, text: string, write: ForeignWrite): KubeObject | undefined {
+  if (code >= 300) throw rejectionOf(write, code, [text]);
   const body = parseJson(text);
   const { metadata } = isRecord(body) ? body : {};
   return isRecord(metadata) && metadata["resourceVersion"] && metadata["name"] ? (body as KubeObject) : undefined;

@@ -1,4 +1,4 @@
-import { formatTime, isRecord, StalewatchError } from "../base/index.ts";
+import { formatTime, isRecord, StalewatchError, withoutQuotedSecret } from "../base/index.ts";
 import type { Condition, DeepReadonly, KubeObject } from "../kube/index.ts";
 import type { ReconcileContext, StatusPatch } from "./api.ts";
 
@@ -55,7 +55,8 @@ function withCondition(
   time: string,
 ): readonly StatusCondition[] {
   requireCondition(update);
-  const { type, status, reason, message = "" } = update;
+  const { type, status, reason, message: given = "" } = update;
+  const message = withoutQuotedSecret(given);
   const old = conditions.find((condition) => condition.type === type);
   const since = old?.status === status ? old.lastTransitionTime : undefined;
   const isSame = old?.reason === reason && (old.message ?? "") === message;

@@ -8,6 +8,7 @@ import {
   recordOf,
   resolveEnv,
   whenAborted,
+  withoutQuotedSecret,
 } from "../base/index.ts";
 import {
   type DeepReadonly,
@@ -71,7 +72,7 @@ export class EventRecorder {
     reason: string,
     message: string,
   ): void {
-    const event = this.#correlator.add(regarding, type, reason, message);
+    const event = this.#correlator.add(regarding, type, reason, withoutQuotedSecret(message));
     if (!event) return this.#counters.rate_limited.inc();
     if (this.#backlog.size >= MAX_BACKLOG && !this.#backlog.has(event)) return this.#counters.dropped.inc();
     this.#backlog.add(event);

@@ -1,4 +1,5 @@
 import { type Env, errorFields, FieldsLog, inSpan, pause, spanFields } from "../base/index.ts";
+import { spanError } from "../kube/index.ts";
 import type { SweepContext } from "./api.ts";
 
 export interface SweeperOptions {
@@ -41,7 +42,7 @@ export class Sweeper {
     try {
       await inSpan(span, async () => sweep({ ...access, now: () => env.clock.now(), signal, span, log }));
     } catch (error) {
-      span.fail(error);
+      span.fail(spanError(error));
       log.error("Sweep failed", errorFields(error));
     } finally {
       this.#sweeping = false;

@@ -1,4 +1,4 @@
-import { isAbort, messageOf, oneLine, StalewatchError } from "../base/index.ts";
+import { base64Remedy, isAbort, messageOf, oneLine, redactSecretText, StalewatchError } from "../base/index.ts";
 import { admissionRemedy } from "./forbidden.ts";
 import { ruleToAdd } from "./permissions.ts";
 import { rbacNameOf, type Resource } from "./resource.ts";
@@ -18,7 +18,7 @@ export interface ApiErrorOptions {
 }
 
 /**
- * A request that the API server rejected or did not answer. The message never contains headers or tokens. `code` is `API_` plus the
+ * A request that the API server rejected or did not answer. The message never contains headers or tokens, or a value of a Secret. `code` is `API_` plus the
  * reason in capitals (docs/reference/errors.md).
  */
 export class ApiError extends StalewatchError {
@@ -131,6 +131,25 @@ const MAX_MESSAGE_LENGTH = 600;
 /** The status is 500, although the API server works. */
 const FAILED_WEBHOOK = /failed calling webhook |conversion webhook /;
 
+/** Enough of the API server's text to recognize it in another error. */
+export interface ServerText {
+  readonly firstWords: readonly string[];
+  /** Whether the message of the `ApiError` omits parts of it. */
+  readonly isRedacted: boolean;
+}
+
+const FIRST_WORDS = 5;
+const serverTexts: WeakMap<ApiError, ServerText> = new WeakMap();
+
+export function serverTextOf(error: ApiError): ServerText | undefined {
+  return serverTexts.get(error);
+}
+
+/** Whether an error or a warning about this request can quote a Secret. A read passes neither validation nor admission control. */
+export function writesSecret({ verb, resource }: Subject): boolean {
+  return resource?.group === "" && resource.resource === "secrets" && !["get", "list", "watch"].includes(verb);
+}
+
 /** Converts the Status in a response or in an ERROR event into an error. */
 export function statusError(
   status: Status,
@@ -140,18 +159,29 @@ export function statusError(
   const code = status.code ?? response.code ?? 500;
   const reason = reasonOf(status, code);
   const seconds = status.details?.retryAfterSeconds;
-  const text = oneLine(status.message || reason).slice(0, MAX_MESSAGE_LENGTH);
-  const remedy = code >= 500 && FAILED_WEBHOOK.test(text) ? "repair that webhook" : remedyFor(reason, subject);
-  return errorAbout(subject, {
+  const said = status.message ?? "";
+  const kept = writesSecret(subject) ? redactSecretText(said) : said;
+  const text = oneLine(kept || reason).slice(0, MAX_MESSAGE_LENGTH);
+  const error = errorAbout(subject, {
     status: code,
     reason,
     message: `${text} (${code} ${reason})`,
-    remedy: (code === 403 && admissionRemedy(subject.verb, text)) || remedy,
+    remedy: remedyInText(said, code, subject) ?? remedyFor(reason, subject),
     retryAfterMs: seconds ? seconds * 1_000 : response.retryAfterMs,
   });
+  const firstWords = said.slice(0, MAX_MESSAGE_LENGTH).match(/\w+/g)?.slice(0, FIRST_WORDS);
+  if (firstWords) serverTexts.set(error, { firstWords, isRedacted: kept !== said });
+  return error;
 }
 
-function reasonOf(status: Status, code: number): string {
+function remedyInText(text: string, code: number, subject: Subject): string | undefined {
+  if (code === 403) return admissionRemedy(subject.verb, text);
+  if (code >= 500 && FAILED_WEBHOOK.test(text)) return "repair that webhook";
+  if (code === 500 && text.startsWith("failed to create typed patch object")) return REMEDIES["Invalid"];
+  return writesSecret(subject) ? base64Remedy(text) : undefined;
+}
+
+export function reasonOf(status: Status, code: number): string {
   const causes = status.details?.causes?.map(({ reason }) => reason) ?? [];
   if (causes.includes("ResourceVersionTooLarge")) return "ResourceVersionTooLarge";
   if (causes.includes("FieldManagerConflict")) return "FieldManagerConflict";

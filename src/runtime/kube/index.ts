@@ -21,7 +21,10 @@ export {
   isVersionTooLarge,
   statusError,
   whyFailed,
+  type ServerText,
+  serverTextOf,
 } from "./errors.ts";
+export { spanError, statusOf } from "./span-error.ts";
 export { withFallbacks } from "./fallback.ts";
 export { isOfKubernetes } from "./groups.ts";
 export { intercepted } from "./intercept.ts";

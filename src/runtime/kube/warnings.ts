@@ -1,5 +1,5 @@
-import { type Env, oneLine, withoutCredentials } from "../base/index.ts";
-import type { Subject } from "./errors.ts";
+import { type Env, oneLine, redactSecretText, withoutCredentials } from "../base/index.ts";
+import { type Subject, writesSecret } from "./errors.ts";
 
 /** Groups: code and quoted text of one warning (RFC 7234, section 5.5). The transport joins several headers with commas. */
 const WARNING = /(?:^|,) ?(\d{3}) [^\s,]+ "((?:[^"\\]|\\.)*)"/g;
@@ -22,8 +22,10 @@ export class WarningLog {
     this.#env = env;
   }
 
-  record(header: string | undefined, { verb, name }: Subject): void {
-    for (const warning of parseWarnings(header)) this.#log(warning, `${verb} ${name}`);
+  record(header: string | undefined, subject: Subject): void {
+    for (const warning of parseWarnings(header)) {
+      this.#log(writesSecret(subject) ? redactSecretText(warning) : warning, `${subject.verb} ${subject.name}`);
+    }
   }
 
   #log(warning: string, request: string): void {

@@ -9,6 +9,7 @@ import {
   type SpanOptions,
   type Tracer,
 } from "../base/index.ts";
+import { spanError } from "../kube/index.ts";
 import { context as contexts, ROOT_CONTEXT, trace } from "./otel-api.ts";
 
 const kinds = { internal: SpanKind.INTERNAL, consumer: SpanKind.CONSUMER, client: SpanKind.CLIENT } as const;
@@ -156,7 +157,7 @@ class RecordedSpan implements Span {
 
   fail(error: unknown): void {
     if (this.#ended) return;
-    this.otel.setStatus({ code: SpanStatusCode.ERROR, message: messageOf(error) });
+    this.otel.setStatus({ code: SpanStatusCode.ERROR, message: messageOf(spanError(error)) });
     this.otel.setAttribute("error.type", error instanceof Error ? error.name : typeof error);
     this.tree.failed();
   }

@@ -10,21 +10,25 @@ import {
   rbacNameOf,
   requireArguments,
   type Resource,
+  spanError,
   type WatchEvent,
   type WatchOptions,
 } from "../../kube/index.ts";
+import type { Rejections } from "./rejections.ts";
 import { objectAttributes, versionKey } from "./tracing.ts";
 
 /** Shared state of the API calls of one reconcile: its signal, its span, and the versions that it has seen. */
 export class ReconcileCalls {
   readonly signal: AbortSignal;
   readonly span: Span;
+  readonly rejections: Rejections;
   readonly #owner: string;
   readonly #tracer: Tracer;
   #seen: Set<string> | undefined;
   #hasEnded = false;
 
-  constructor(options: { owner: string; tracer: Tracer; span: Span; signal: AbortSignal }) {
+  constructor(options: { owner: string; tracer: Tracer; span: Span; signal: AbortSignal; rejections: Rejections }) {
+    this.rejections = options.rejections;
     this.#owner = options.owner;
     this.#tracer = options.tracer;
     this.span = options.span;
@@ -75,7 +79,7 @@ export class ReconcileCalls {
     try {
       return await inSpan(span, run);
     } catch (error) {
-      span.fail(error);
+      span.fail(spanError(error));
       throw error;
     } finally {
       span.end();
@@ -115,7 +119,7 @@ export class ReconcileReader implements LiveReader {
     try {
       yield* this.#client.list(resource, this.#calls.options(options));
     } catch (error) {
-      span.fail(error);
+      span.fail(spanError(error));
       throw error;
     } finally {
       span.end();

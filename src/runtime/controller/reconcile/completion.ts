@@ -7,6 +7,7 @@ import {
   recordOf,
   type SpanContext,
 } from "../../base/index.ts";
+import type { ApiError } from "../../kube/index.ts";
 import type { StaleCache } from "../consistency/cache-waits.ts";
 import {
   activeWorkers,
@@ -43,6 +44,8 @@ export type ReconcileCompletion =
 export interface FailedReconcile {
   readonly outcome: "error" | "terminal_error";
   readonly error: unknown;
+  /** The rejected request whose text is in the error. */
+  readonly quoted?: ApiError | undefined;
 }
 
 /**

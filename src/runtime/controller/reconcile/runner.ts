@@ -31,6 +31,7 @@ import type { FallbackReconcile, LostTriggerDetector } from "../requeue/lost-tri
 import type { OwnChanges } from "../requeue/own-changes.ts";
 import { ReconcileCalls, ReconcileReader } from "./api-calls.ts";
 import type { ReconcileCompletion, ReconcileMetrics } from "./completion.ts";
+import { Rejections } from "./rejections.ts";
 import { ReconcileSpan, type TriggerLinks, type WriteSpans } from "./tracing.ts";
 import { RecordingWriter } from "./writer.ts";
 
@@ -52,6 +53,7 @@ export interface ReconcileRunnerOptions extends FieldManagerNames {
 }
 
 interface StartedReconcile {
+  readonly rejections: Rejections;
   readonly entry: QueueEntry;
   /** Undefined if the object was deleted. */
   readonly object: DeepReadonly<KubeObject> | undefined;
@@ -105,7 +107,9 @@ export class ReconcileRunner {
     let completion: ReconcileCompletion;
     if (failed) completion = failed;
     else if (isReady)
-      completion = await inSpan(trace.span, () => this.#reconcile({ entry, object, fallback, stop, trace }));
+      completion = await inSpan(trace.span, () =>
+        this.#reconcile({ entry, object, fallback, stop, trace, rejections: new Rejections() }),
+      );
     else {
       // The reconcile that follows the skipped one links to the same events.
       for (const link of links) triggerLinks.add(key, link.resource, link.version);
@@ -134,7 +138,7 @@ export class ReconcileRunner {
   }
 
   async #reconcile(started: StartedReconcile): Promise<ReconcileCompletion> {
-    const { object } = started;
+    const { object, rejections } = started;
     const { key } = started.entry;
     try {
       // It has only its metadata. The cache has logged why.
@@ -147,7 +151,8 @@ export class ReconcileRunner {
       return { outcome: "unchanged", requeue: undefined };
     } catch (error) {
       const isTerminal = [...errorTree(error)].some((one) => one instanceof TerminalError);
-      return { outcome: isTerminal ? "terminal_error" : "error", error };
+      const outcome = isTerminal ? "terminal_error" : "error";
+      return { outcome, error: rejections.redact(error), quoted: rejections.quotedBy(error) };
     }
   }
 
@@ -174,7 +179,7 @@ export class ReconcileRunner {
   }
 
   #contextFor(
-    { entry, object, fallback, trace }: FoundReconcile,
+    { entry, object, fallback, trace, rejections }: FoundReconcile,
     signal: AbortSignal,
   ): { calls: ReconcileCalls; write: RecordingWriter<KubeObject>; context: ReconcileContext } {
     const { controller, fieldManager, clientFieldManager, resource, client, caches, gate, recorder, env } =
@@ -182,7 +187,7 @@ export class ReconcileRunner {
     const { key, triggers } = entry;
     const { span } = trace;
     const owner = `controller ${controller} for ${key}`;
-    const calls = new ReconcileCalls({ owner, tracer: env.tracer, span, signal });
+    const calls = new ReconcileCalls({ owner, tracer: env.tracer, span, signal, rejections });
     const writeSpans = env.tracer.enabled ? this.#options.writeSpans : undefined;
     const write = new RecordingWriter({
       controller,
@@ -208,7 +213,9 @@ export class ReconcileRunner {
       event: (type, reason, message) => recorder.record({ resource, object }, type, reason, message),
       signal,
       span,
-      log: new FieldsLog(env.log, { controller, object: key, ...spanFields(span.context) }),
+      log: new FieldsLog(env.log, { controller, object: key, ...spanFields(span.context) }, (value) =>
+        rejections.redact(value),
+      ),
       meter: env.meter,
     };
     return { calls, write, context };

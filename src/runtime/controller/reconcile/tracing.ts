@@ -13,6 +13,7 @@ import {
   refOf,
   type Resource,
   resourceName,
+  spanError,
 } from "../../kube/index.ts";
 import { groupResourceOf } from "../caches.ts";
 import type { StaleCache } from "../consistency/cache-waits.ts";
@@ -81,7 +82,7 @@ export class ReconcileSpan {
     const links = this.#links;
     if (!links) return span.end();
     span.set(completionAttributes(completion));
-    if ("error" in completion) span.fail(completion.error);
+    if ("error" in completion) span.fail(spanError(completion.error, completion.quoted));
     const finish = (endTime?: number): void => {
       for (const link of links.next()) span.link(link);
       span.end(endTime);

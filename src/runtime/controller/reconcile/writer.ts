@@ -90,7 +90,13 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
       };
     return new RecordingWriter({
       ...this.#options,
-      calls: new ReconcileCalls({ owner: controller, tracer: noopTracer, span: calls.span, signal: calls.signal }),
+      calls: new ReconcileCalls({
+        owner: controller,
+        tracer: noopTracer,
+        span: calls.span,
+        signal: calls.signal,
+        rejections: calls.rejections,
+      }),
       gate: {
         wrote: whileRunning(gate.wrote.bind(gate)),
         deleted: whileRunning(gate.deleted.bind(gate)),
@@ -365,6 +371,7 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     try {
       return await calls.call(verb, resource, ref, () => send(calls.options({ ...options, beforeSend })));
     } catch (error) {
+      calls.rejections.add(error);
       // Only a rejected first attempt certainly changed nothing. A later one may be rejected because an earlier one succeeded.
       // A collection is deleted one object at a time, so its rejection may follow some deletes.
       const changedNothing = attempts === 0 || (attempts === 1 && isRejection(error) && verb !== "deletecollection");

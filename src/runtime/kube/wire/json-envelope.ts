@@ -1,4 +1,4 @@
-import { isRecord, messageOf } from "../../base/index.ts";
+import { isRecord } from "../../base/index.ts";
 import type { KubeObject } from "../objects.ts";
 import type { Raw, RawEvent } from "./codec.ts";
 import { DecodeError, type Span, tryDecode, whyUndecodable } from "./frames.ts";
@@ -69,8 +69,9 @@ function parse({ bytes, start, end }: Span): unknown {
   if (end - start > MAX_PARSED_VALUE) throw new DecodeError(`too large: ${end - start} bytes of JSON`);
   try {
     return JSON.parse(bytes.toString("utf8", start, end));
-  } catch (thrown) {
-    throw new DecodeError(`invalid JSON: ${messageOf(thrown)}`);
+  } catch {
+    // The parser's message quotes the text, which may be that of a Secret.
+    throw new DecodeError(`invalid JSON (${end - start} bytes)`);
   }
 }
 

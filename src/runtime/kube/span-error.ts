@@ -1,0 +1,33 @@
+import { errorTree, isRecord, messageOf } from "../base/index.ts";
+import { ApiError, reasonOf } from "./errors.ts";
+
+/** Groups: the status and the reason in the message of an `ApiError`, or the status in that of another client. */
+const IN_TEXT = /\(([45]\d\d) ([A-Z][A-Za-z]+)\)(?=:|$)|(?:HTTP-Code: |"kind\\*":\\*"Status\b.*"code\\*":)([45]\d\d)/;
+
+/** Returns the HTTP status in the error of any client, if it has one under a usual name. */
+export function statusOf(error: unknown): number | undefined {
+  const holders = isRecord(error) ? [error, error["response"]].filter(isRecord) : [];
+  return holders
+    .flatMap((holder) => [holder["status"], holder["statusCode"], holder["code"]])
+    .find((code): code is number => typeof code === "number" && code >= 400 && code < 600);
+}
+
+/**
+ * Returns what a span may know of an error. If it is an API error or wraps one, that is only the status and the reason, because the text
+ * of the API server can quote any object. `quoted` is an API error whose text it is known to contain.
+ */
+export function spanError(thrown: unknown, quoted?: ApiError): unknown {
+  const errors = [...errorTree(thrown), quoted];
+  const failure = errors.find((error) => error instanceof ApiError) ?? otherFailure(errors, messageOf(thrown));
+  if (!failure) return thrown;
+  const { status, reason } = failure;
+  const error = new ApiError({ status, reason, message: status === 0 ? reason : `${status} ${reason}` });
+  return Object.assign(error, { name: thrown instanceof Error ? thrown.name : typeof thrown });
+}
+
+function otherFailure(errors: readonly unknown[], text: string): Pick<ApiError, "status" | "reason"> | undefined {
+  const [, ownStatus, reason, otherStatus] = IN_TEXT.exec(text) ?? [];
+  if (reason) return { status: Number(ownStatus), reason };
+  const status = errors.map(statusOf).find(Boolean) ?? Number(otherStatus);
+  return status ? { status, reason: reasonOf({}, status) } : undefined;
+}
