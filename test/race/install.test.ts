@@ -163,6 +163,34 @@ describe("a workload that is not a Deployment", () => {
     expect((await read(objects, ["./bin/manager"], wanted)).workload?.title).toBe(title);
   });
 
+  const bound = (name: string) => [database, { ...binding, roleRef: { kind: "ClusterRole", name } }];
+  describe("with a role", () => {
+    const withRole = (fields: object) => [...bound("db"), { ...namespaced("ClusterRole", "db"), ...fields }];
+    const allowing = (verb: string, resource: string, group = "") =>
+      withRole({ rules: [{ verbs: [verb], resources: [resource], apiGroups: [group] }] });
+    const custom = convertedType("Task", ["v1"]);
+
+    it.each([
+      ["is cluster-admin", true, bound("cluster-admin")],
+      ["is view", false, bound("view")],
+      ["is aggregated", true, withRole({ aggregationRule: {} })],
+      ["writes pods", true, allowing("patch", "pods")],
+      ["reads pods", false, allowing("watch", "pods")],
+      ["writes Events", false, allowing("patch", "events")],
+      ["writes Leases", false, allowing("patch", "leases")],
+      ["lacks the custom types", false, [custom, ...allowing("patch", "*")]],
+      ["has the custom types", true, [custom, ...allowing("patch", "*", "example.com")]],
+      ["has all groups", true, [custom, ...allowing("patch", "*", "*")]],
+    ])("that %s is replaced: %s", async (_, isReplaced, objects) => {
+      expect((await read(objects)).workload !== undefined).toBe(isReplaced);
+    });
+
+    it("that lacks the types of --crd stays", async () => {
+      const settings = { installPaths: [fileOf(allowing("patch", "pods"))], typePaths: ["types.yaml"] };
+      expect((await readInstallation(settings, ["manager"], () => {})).workload).toBeUndefined();
+    });
+  });
+
   it("is offered in a note if none is replaced", async () => {
     const notes: string[] = [];
     await readInstallation({ installPaths: [fileOf([database, task])] }, ["manager"], (note) => notes.push(note));

@@ -19,7 +19,14 @@ import {
   type Webhook,
   webhooksIn,
 } from "./webhooks.ts";
-import { chooseWorkload, containerArguments, type OperatorPod, workloadAdvice, workloadsIn } from "./workload.ts";
+import {
+  chooseWorkload,
+  containerArguments,
+  type OperatorPod,
+  workloadAdvice,
+  type WorkloadHints,
+  workloadsIn,
+} from "./workload.ts";
 
 export interface Installation {
   /** The CustomResourceDefinitions. */
@@ -34,9 +41,15 @@ export interface Installation {
   readonly notTried: readonly NotTried[];
 }
 
+interface InstallSettings {
+  readonly installPaths: readonly string[];
+  readonly typePaths?: readonly string[];
+  readonly workload?: string;
+}
+
 /** Reads the manifests, and chooses the container to replace. Rejects with `RACE_SAMPLE` or `RACE_INSTALL`. */
 export async function readInstallation(
-  { installPaths, workload: wanted }: { readonly installPaths: readonly string[]; readonly workload?: string },
+  { installPaths, typePaths = [], workload: wanted }: InstallSettings,
   program: readonly string[],
   note: (message: string) => void,
 ): Promise<Installation> {
@@ -50,7 +63,8 @@ export async function readInstallation(
   }
   const hooks = [...byTitle.values()].filter(isLaterHook);
   const written = withBundles([...byTitle.values()].filter((object) => !hooks.includes(object)));
-  const workload = placedWorkload(written, program, wanted, note);
+  const hasCustomTypes = typePaths.length > 0 || written.some(isType);
+  const workload = placedWorkload(written, { program, wanted, hasCustomTypes }, note);
   const containers = workloadsIn(written, workload?.namespace ?? "default");
   for (const message of workloadNotes(workload, containers, program)) note(message);
   const isOwn = (webhook: Webhook): boolean => localTarget(addressOf(webhook), written, workload) !== undefined;
@@ -110,16 +124,15 @@ function isLaterHook(object: Json): boolean {
 /** Chooses the container, and puts its pod into the namespace that the installation refers to if it has none. */
 function placedWorkload(
   objects: readonly Json[],
-  program: readonly string[],
-  wanted: string | undefined,
+  hints: WorkloadHints,
   note: (message: string) => void,
 ): OperatorPod | undefined {
-  const workload = chooseWorkload(objects, program, wanted);
+  const workload = chooseWorkload(objects, hints);
   if (!workload || namespaceOf(workload.owner, "") !== "") return workload;
   const namespace = referencedNamespace(objects, workload) ?? workload.namespace;
   if (namespace === workload.namespace) return workload;
   note(`the objects of --install that have no namespace go into ${namespace}, because others refer to them there`);
-  return chooseWorkload(objects, program, wanted, namespace);
+  return chooseWorkload(objects, hints, namespace);
 }
 
 function workloadNotes(

@@ -2,8 +2,9 @@
 import { type Json, recordsIn } from "../../../runtime/base/index.ts";
 import { fieldsAt } from "../../trial/index.ts";
 import { namespaceOf, readName, textAt, valueAt, volumeSources } from "./objects.ts";
+import { subjectsFor } from "./roles.ts";
 import { webhooksIn } from "./webhooks.ts";
-import { type OperatorPod, subjectsFor } from "./workload.ts";
+import type { OperatorPod } from "./workload.ts";
 
 type Reference = readonly [kind: string, name: unknown];
 
@@ -19,7 +20,7 @@ export function referencedNamespace(objects: readonly Json[], workload: Operator
   const used = objectsUsedBy(workload).map(([kind, name]) => namespacesOf(kind, name));
   const ofUsed = used.filter((found) => found.length === 1).flat();
   // A binding has no effect in a trial, and a program that may watch only its own namespace would lose the samples.
-  const subjects = readsNamespace(workload) ? [] : subjectsFor(objects, workload);
+  const subjects = readsNamespace(workload) ? [] : subjectsFor(objects, workload.pod);
   return [...ofServices.map(namespaceIn), ...ofUsed, ...subjects.map(namespaceIn)].find(Boolean);
 }
 

@@ -5,6 +5,7 @@ import { fieldsAt } from "../../trial/index.ts";
 import { clusterFlagsIn } from "./cluster-flags.ts";
 import { badInstallation, readName, namespaceOf, textAt, valueAt, wordsAt } from "./objects.ts";
 import { isOfBundle } from "./olm.ts";
+import { mayBeController, subjectsFor } from "./roles.ts";
 
 export interface OperatorPod {
   /** `NAME/CONTAINER`, as `--workload` takes it. */
@@ -17,6 +18,14 @@ export interface OperatorPod {
   readonly container: Json;
 }
 
+/** What the trial knows about the container to replace. */
+export interface WorkloadHints {
+  readonly program: readonly string[];
+  /** The value of `--workload`. */
+  readonly wanted: string | undefined;
+  readonly hasCustomTypes: boolean;
+}
+
 const SHELL = /^(?:ba|da|a)?sh$/;
 
 /**
@@ -25,8 +34,7 @@ const SHELL = /^(?:ba|da|a)?sh$/;
  */
 export function chooseWorkload(
   objects: readonly Json[],
-  program: readonly string[],
-  wanted: string | undefined,
+  { program, wanted, hasCustomTypes }: WorkloadHints,
   namespace: string = "default",
 ): OperatorPod | undefined {
   const all = workloadsIn(objects, namespace);
@@ -35,14 +43,16 @@ export function chooseWorkload(
   const possible = wanted === undefined ? named.filter(keepsRunning) : named;
   const fitting = (some: readonly OperatorPod[]): readonly OperatorPod[] =>
     some.filter((workload) => fitsProgram(workload, program));
-  // The only StatefulSet may be a database, but that needs no permissions.
-  const withRole = possible.filter((each) => isOfBundle(each.owner) || subjectsFor(objects, each).length > 0);
+  const withRole = possible.filter(({ owner, pod }) => isOfBundle(owner) || subjectsFor(objects, pod).length > 0);
+  const areControllers = withRole.every(
+    ({ owner, pod }) => isOfBundle(owner) || mayBeController(objects, pod, hasCustomTypes),
+  );
   const rankings = [
     deployments,
     fitting(deployments),
     fitting(possible),
     wanted === undefined ? [] : named,
-    deployments.length === 0 ? withRole : [],
+    deployments.length === 0 && areControllers ? withRole : [],
   ];
   const [chosen] = rankings.find(({ length }) => length === 1) ?? [];
   if (chosen || (deployments.length === 0 && wanted === undefined)) return chosen;
@@ -69,13 +79,6 @@ export function workloadsIn(objects: readonly Json[], fallback: string): readonl
       });
     }),
   );
-}
-
-/** Returns the subjects of role bindings that name the account of the pod. */
-export function subjectsFor(objects: readonly Json[], { pod }: OperatorPod): readonly Json[] {
-  const account = valueAt(pod, "spec", "serviceAccountName");
-  const subjects = objects.flatMap((object) => recordsIn(object["subjects"]));
-  return subjects.filter(({ kind, name }) => kind === "ServiceAccount" && name === account);
 }
 
 function templatesIn(value: unknown): readonly Json[] {
