@@ -5,15 +5,16 @@ import { SecretValues } from "../../src/race/local/index.ts";
 import { memoryTerminal } from "../cli/memory-terminal.ts";
 
 const VALUE = "wq7Lm2xV9rT4";
-const TITLE = `created pods/${VALUE}`;
+const TITLE = "created pods/orders-db-*";
+const TEXT = `has logged ${VALUE}`;
 const RACE = {
   delayed: "pods",
   lateness: "late",
   scenario: "ending-pods",
-  differences: [{ kind: "created", title: TITLE, message: TITLE, resource: "pods", name: VALUE }],
-  timeline: [{ seconds: 0, text: TITLE }],
-  harm: TITLE,
-  cause: TITLE,
+  differences: [{ kind: "created", title: TITLE, message: TEXT, resource: "pods", name: "orders-db-*" }],
+  timeline: [{ seconds: 0, text: TEXT }],
+  harm: TEXT,
+  cause: TEXT,
   evidence: [VALUE],
   logged: [VALUE],
   cures: [],
@@ -24,19 +25,19 @@ const RESULT = {
   delaySeconds: 1,
   delayed: ["pods"],
   alsoTried: [],
-  unconfirmed: [TITLE],
+  unconfirmed: [TEXT],
   runs: 5,
   exercised: [],
   samples: [{ resource: "tasks", name: "a", status: ["phase=Failed"], message: VALUE, failed: true }],
   lastingErrors: [VALUE],
-  notTried: [{ what: TITLE, reason: VALUE }],
+  notTried: [{ what: TEXT, reason: VALUE }],
 };
 const unfinished = { reason: `the program has exited with ${VALUE}`, log: ["cannot start"] };
 
 async function print(result: object, flags: object = {}, env: Record<string, string> = {}) {
   const terminal = memoryTerminal(env);
   const secrets = new SecretValues();
-  for (const value of [VALUE, "ending-pods"]) secrets.add(Buffer.from(value));
+  for (const value of [VALUE, "ending-pods", "orders-db", "pods"]) secrets.add(Buffer.from(value));
   const paths = { installPaths: [], typePaths: [], samplePaths: ["a.yaml"] };
   const settings = { ...paths, delayMs: 1_000, accept: [], output: "table", ...flags };
   const started = { settings, program: ["manager", VALUE], variables: env, terminal, secrets };
@@ -54,8 +55,27 @@ describe.each(["table", "json"])("with -o %s", (output) => {
   ])("%j with the patterns %j exits with %i, and has no value of a Secret", async (result, accept, expected) => {
     const { code, stdout, stderr } = await print(result, { accept, output });
     expect(code).toBe(expected);
-    expect(stdout + stderr).toContain("created pods/***");
+    expect(stdout + stderr).toContain("has logged ***");
     expect(stdout + stderr).not.toContain(VALUE);
+  });
+});
+
+describe("a value of a Secret that is in a name", () => {
+  it("stays in the titles, the names and the flags that take them", async () => {
+    const { stdout } = await print({ unstable: [TITLE] }, { output: "json", workload: "orders-db" });
+    const { races, unstable } = JSON.parse(stdout);
+    expect(races[0].differences).toMatchObject([{ title: TITLE, name: "orders-db-*" }]);
+    expect(races[0].command).toContain("--workload orders-db --apply a.yaml --resource pods ");
+    expect(unstable).toEqual([TITLE]);
+    expect((await print({})).stdout).toContain(`--accept '${TITLE}'`);
+  });
+
+  it.each([
+    ["created pods/***-*", 0],
+    ["deleted pods/***-*", 10],
+  ])("may be masked in --accept: %s exits with %i", async (pattern, expected) => {
+    const { code, stderr } = await print({}, { accept: [pattern] });
+    expect([code, stderr.includes("matches no race")]).toEqual([expected, expected !== 0]);
   });
 });
 

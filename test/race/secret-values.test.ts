@@ -51,10 +51,33 @@ describe("the value of a Secret", () => {
     expect(secretsOf(value).mask(text)).toBe(text);
   });
 
-  it("is masked in the name of an object if it looks random", () => {
+  it("is masked outside the name of an object if it looks random", () => {
     const secrets = secretsOf("wq7lm2xv9rt4");
-    secrets.addName("wq7lm2xv9rt4");
-    expect(secrets.mask("created pods/wq7lm2xv9rt4")).toBe("created pods/***");
+    secrets.addNames("pods", { name: "wq7lm2xv9rt4" });
+    expect(secrets.mask("created pods/wq7lm2xv9rt4 with wq7lm2xv9rt4")).toBe("created pods/wq7lm2xv9rt4 with ***");
+  });
+
+  it.each([
+    ["orders-db-x7k2p", "created pods/orders-db-x7k2p."],
+    ["orders-db-x7k2p", "created pods/orders-db-*: 2 instead of 1"],
+    ["x7k2p-orders-db", "created pods/*-orders-db"],
+    ["orders-db", "cannot reach orders-db.shop.svc:5432"],
+    ["old-orders-db", "deleted pods/old-orders-db"],
+    ["shop:orders-db", "created roles/shop:orders-db"],
+    ["orders-db", "2 instead of 1 (extra: orders-db)"],
+  ])("stays in the name %s in %j, if an object has that name", (name, text) => {
+    const secrets = secretsOf("orders-db");
+    secrets.addNames("pods", { name: "other" });
+    expect(secrets.mask(text)).toBe(text.replace("orders-db", "***"));
+    secrets.addNames("pods", { name });
+    expect(secrets.mask(text)).toBe(text);
+    expect(secrets.mask("database=orders-db user:orders-db")).toBe("database=*** user:***");
+  });
+
+  it("stays in the name of a type", () => {
+    const secrets = secretsOf("example.com");
+    secrets.addNames("tasks.example.com", { name: "a" });
+    expect(secrets.mask("tasks.example.com/a calls example.com")).toBe("tasks.example.com/a calls ***");
   });
 
   it("does not hide the name behind which another credential is", () => {
@@ -104,7 +127,10 @@ describe("a trial", () => {
 
   it("still names an object that a Secret names too", async () => {
     const secrets = secretsOf("shop-db-rw", "shop-db-pw");
-    const mirror = { onChange: (listener) => listener({ object: { metadata: { name: "shop-db-rw" } } }) };
+    const mirror = {
+      onChange: (listener) =>
+        listener({ type: { group: "", resource: "services" }, object: { metadata: { name: "shop-db-rw" } } }),
+    };
     await keepingSecrets({ startProgram: () => Promise.resolve() }, secrets).startProgram({}, { mirror });
     expect(secrets.mask("created services/shop-db-rw with shop-db-pw")).toBe("created services/shop-db-rw with ***");
   });

@@ -62,6 +62,24 @@ async function report(result, accept = []) {
 const withEvents = (...events) => ({ ...FAILS, events: [event(1_000, 300), ...events] });
 
 describe("a failed test", () => {
+  it("has the value of a Secret in its title, but not in its message or the command", async () => {
+    const fails = failing({ ...failure(1_800, "TestOpen/orders-db"), message: "cannot open orders-db" });
+    const { result } = await play([{}, fails, fails]);
+    const terminal = memoryTerminal({});
+    const secrets = new SecretValues();
+    secrets.add(Buffer.from("orders-db"));
+    await reportSuite(result, {
+      settings: { accept: [], output: "table" },
+      words: ["make", "orders-db"],
+      terminal,
+      secrets,
+    });
+    expect(terminal.stdout()).toContain("--accept 'failed TestOpen/orders-db'");
+    expect(terminal.stdout()).toContain("cannot open ***");
+    expect(terminal.stdout()).toContain("-- make ***");
+    expect((await report(result, ["failed TestOpen/***"])).code).toBe(0);
+  });
+
   it.each([
     ["with a current cache in two runs", [{}, FAILS, FAILS], 4, undefined],
     ["just after an event", [{}, failing(failure(1_599))], 2, "events were still late"],

@@ -26,8 +26,21 @@ export interface RaceInvocation {
   readonly secrets: SecretValues;
 }
 
-/** The fields of a result that have one of a few fixed words. */
-const FIXED_FIELDS: ReadonlySet<string> = new Set(["kind", "lateness", "scenario"]);
+/** The fields of a result that quote nothing: fixed words, names of types, objects and tests, and titles for `--accept`. */
+const UNMASKED_FIELDS: ReadonlySet<string> = new Set([
+  "kind",
+  "lateness",
+  "scenario",
+  "delayed",
+  "unchanged",
+  "alsoTried",
+  "resource",
+  "name",
+  "test",
+  "failingAnyway",
+  "title",
+  "unstable",
+]);
 
 /** Prints the result, and what its exit code needs to be understood. Resolves with that code. */
 export async function report(result: RaceResult, place: TrialPlace, started: RaceInvocation): Promise<number> {
@@ -84,13 +97,13 @@ export function withMaskedTexts<T>(data: T, secrets: SecretValues): T {
   if (!isRecord(data)) return data;
   const fields = Object.entries(data).map(([name, value]) => [
     name,
-    FIXED_FIELDS.has(name) ? value : withMaskedTexts(value, secrets),
+    UNMASKED_FIELDS.has(name) ? value : withMaskedTexts(value, secrets),
   ]);
   return Object.fromEntries(fields) as T;
 }
 
 function commandToRepeat(race: Race, delayMs: number, started: RaceInvocation): string {
-  const { settings, program, terminal, secrets } = started;
+  const { settings, program, secrets } = started;
   const { context, settleMs } = settings;
   const values = {
     install: settings.installPaths,
@@ -105,11 +118,23 @@ function commandToRepeat(race: Race, delayMs: number, started: RaceInvocation): 
     delay: formatDuration(delayMs),
     settle: settleMs === undefined ? undefined : formatDuration(settleMs),
   };
-  const words = Object.entries(values).flatMap(([name, value]) =>
-    [value ?? []].flat().flatMap((one) => [`--${name}`, one]),
+  const flags = Object.entries(values).flatMap(([name, value]) =>
+    [value ?? []].flat().map((one) => {
+      const flag = `--${name} ${shellQuoted(one)}`;
+      return name === "workload" || name === "resource" ? flag : secrets.mask(flag);
+    }),
   );
-  const command = [...invocation(terminal.env), "race", ...words, "--", ...program].map(shellQuoted);
-  return [...assignments(started), secrets.mask(command.join(" "))].join(" ");
+  return [...assignments(started), raceCommand(flags, program, started)].join(" ");
+}
+
+/** Masks the program and its arguments. The `flags` must be quoted for a shell. */
+export function raceCommand(
+  flags: readonly string[],
+  program: readonly string[],
+  { terminal, secrets }: Pick<RaceInvocation, "terminal" | "secrets">,
+): string {
+  const ofProgram = secrets.mask(program.map(shellQuoted).join(" "));
+  return [...invocation(terminal.env).map(shellQuoted), "race", ...flags, "--", ofProgram].join(" ");
 }
 
 /** Only the paths that choose the cluster have their values. Any other variable may hold a credential. */

@@ -12,14 +12,13 @@ import {
 import { fitsGlob } from "../../race/trial/index.ts";
 import { formatDuration, oneLine } from "../../runtime/base/index.ts";
 import type { Context } from "../commands/definition.ts";
-import { invocation } from "../commands/installation.ts";
 import { EXIT } from "../errors.ts";
 import { print } from "../output.ts";
 import { renderSuite } from "../tables/race-suite.ts";
 import { note, type Terminal } from "../terminal.ts";
 import type { RaceSettings } from "./flags.ts";
 import { watchSignals } from "./interruption.ts";
-import { endOfLog, noteUnmatched, reportError, withMaskedTexts } from "./report.ts";
+import { endOfLog, noteUnmatched, raceCommand, reportError, withMaskedTexts } from "./report.ts";
 
 interface SuiteInvocation {
   readonly settings: RaceSettings;
@@ -73,10 +72,10 @@ async function printSuite(result: SuiteResult, started: SuiteInvocation): Promis
   const { settings, words, terminal, secrets } = started;
   const races = result.races.map((race) => {
     const flags = ["--tests", "--resource", race.delayed, "--delay", formatDuration(race.delaySeconds * 1_000)];
-    const command = [...invocation(terminal.env), "race", ...flags, "--", ...words].map(shellQuoted).join(" ");
-    return { ...race, command, accepted: isAccepted(race, settings.accept) };
+    const command = raceCommand(flags.map(shellQuoted), words, started);
+    return { ...withMaskedTexts(race, secrets), command, accepted: isAccepted(race, settings.accept) };
   });
-  const answer = withMaskedTexts({ ...result, races }, secrets);
+  const answer = { ...withMaskedTexts(result, secrets), races };
   await print(terminal, settings, answer, () => renderSuite(answer, terminal));
   for (const { delayed, failures } of answer.races.filter(({ accepted }) => accepted))
     note(terminal, `accepting a known race with ${delayed} delayed: ${failures[0]?.test}`);

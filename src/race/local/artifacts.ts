@@ -31,7 +31,7 @@ export function saveRun(
       actor,
       verb: refusal ? "refused" : verb,
       resource,
-      name: secrets.mask(name),
+      name,
       resourceVersion: version,
       fields: fields?.map((field) => secrets.mask(field)),
       ...(refusal && { status: 409, reason: refusal }),

@@ -1,6 +1,15 @@
 // Collects the values of each Secret that is sent to the cluster of a run, or read from it.
 import { type Json, parseJson, recordsIn, type Transport } from "../../runtime/base/index.ts";
-import { EventReader, fieldsAt, inJson, isWatch, jsonIn, parsePath, type TrialSetup } from "../trial/index.ts";
+import {
+  EventReader,
+  fieldsAt,
+  inJson,
+  isWatch,
+  jsonIn,
+  parsePath,
+  type TrialSetup,
+  typeName,
+} from "../trial/index.ts";
 import type { SecretValues } from "./secret-values.ts";
 
 /** Returns a setup whose runs add to `secrets`, and whose program and scenario have them masked in their output. */
@@ -14,9 +23,7 @@ export function keepingSecrets(setup: TrialSetup, secrets: SecretValues): TrialS
       return { ...cluster, transport: collectingSecrets(cluster.transport, secrets) };
     },
     startProgram(access, direct) {
-      direct.mirror.onChange(({ object: { metadata } }) => {
-        for (const name of [metadata.name, metadata.namespace ?? ""]) secrets.addName(name);
-      });
+      direct.mirror.onChange(({ type, object }) => secrets.addNames(typeName(type), object.metadata));
       return startProgram({ ...access, mask }, direct);
     },
     startScenario: startScenario && ((access) => startScenario({ ...access, mask })),

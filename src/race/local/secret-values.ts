@@ -7,14 +7,16 @@ const MIN_LENGTH = 4;
 const SETTING = /^(?:true|false|null|none)$/i;
 /** A value that a text may have by chance, such as `5432` or `postgres`. */
 const ORDINARY = /^(?:.{1,7}|[A-Za-z][a-z]{0,11}:?|[A-Z]{1,12})$/;
-/** What comes before a value: a name with `=` or `:`, a quote, or a flag. */
-const BEFORE_VALUE = /(?:[=:] ?|["'`]|(?:^|\s)--?\w[\w-]* )$/;
+/** What comes before a value: a name with `=` or `:`, a quote, or a flag. After `(extra:`, a report lists objects. */
+const BEFORE_VALUE = /(?:(?<!\(extra)[=:] ?|["'`]|(?:^|\s)--?\w[\w-]* )$/;
 const MAX_FLAG_LENGTH = 64;
 /** What shows that a word is only the start of a longer one, or the name of a field. */
 const AFTER_NAME = /^(?:[./-]?\w|\\*["']?[=:])/;
 /** A password in a file of settings or in a URL, which a program may print alone. */
 const PART = /[^\s"'=:,;@&?<>()[\]{}]{8,}/g;
-/** A program may name an object after a token. */
+const MAX_NAME_LENGTH = 253;
+const NAME_CHARACTER = /[\w.:-]/;
+/** A program may name an object after a token, and log the token too. */
 const RANDOM = /\d[a-z]+\d/;
 
 type Place = readonly [start: number, end: number];
@@ -40,14 +42,14 @@ export class SecretValues {
     }
   }
 
-  /** Adds the name of an object. A Secret often has that of a Service, and a report must still name it. */
-  addName(name: string): void {
-    if (!RANDOM.test(name)) this.#names.add(name);
+  /** Adds the names of an object and its type. A Secret often has a part of one, such as the name of a database or a domain. */
+  addNames(type: string, { name, namespace = "" }: { readonly name: string; readonly namespace?: string }): void {
+    for (const word of [type, namespace, name]) this.#names.add(word);
   }
 
   /**
    * Hides the values, and what is plainly a credential. Keeps the lines of the text.
-   * An ordinary word or the name of an object is hidden only where it stands as a value, as in `user=admin`.
+   * An ordinary word or the name of an object is hidden only where it stands as a value, as in `user=admin`. A part of a name stays.
    */
   mask(text: string): string {
     let result = "";
@@ -65,11 +67,34 @@ export class SecretValues {
       for (const value of this.#texts.get(text.slice(start, start + MIN_LENGTH)) ?? []) {
         if (!text.startsWith(value, start)) continue;
         const place = [start, start + value.length] as const;
-        const isOrdinary = ORDINARY.test(value) || this.#names.has(value);
-        if (!isOrdinary || standsAsValue(text, place)) yield place;
+        if (this.#mustHide(text, place)) yield place;
       }
     }
   }
+
+  #mustHide(text: string, place: Place): boolean {
+    const value = text.slice(...place);
+    const word = wordAround(text, place);
+    const standsAlone = text.slice(...word) === value && text[word[0] - 1] !== "/";
+    if (!standsAlone && this.#isName(text, word)) return false;
+    const isOrdinary = ORDINARY.test(value) || (this.#names.has(value) && !RANDOM.test(value));
+    return !isOrdinary || standsAsValue(text, place);
+  }
+
+  #isName(text: string, [start, end]: Place): boolean {
+    const word = text.slice(start, end);
+    // A report has `*` for the generated parts of a name.
+    const isPart = text[start - 1] === "*" || text[end] === "*";
+    return isPart ? this.#names.values().some((name) => name.includes(word)) : this.#names.has(word);
+  }
+}
+
+function wordAround(text: string, place: Place): Place {
+  let [start, end] = place;
+  while (end - start <= MAX_NAME_LENGTH && NAME_CHARACTER.test(text.charAt(start - 1))) start--;
+  while (end - start <= MAX_NAME_LENGTH && NAME_CHARACTER.test(text.charAt(end))) end++;
+  const endsClause = end > place[1] && /^[.:](?!\*)/.test(text.slice(end - 1, end + 1));
+  return [start, endsClause ? end - 1 : end];
 }
 
 function standsAsValue(text: string, [start, end]: Place): boolean {

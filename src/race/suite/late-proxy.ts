@@ -45,7 +45,7 @@ export interface LateProxyOptions {
   readonly onTime: ReadonlySet<string> | undefined;
   /** Gets each change. */
   readonly events: SuiteEvent[];
-  /** Gets the values of each Secret in a watch. */
+  /** Gets the values of each Secret in a watch, and the names of all objects. */
   readonly secrets: SecretValues;
   readonly clock: Clock;
 }
@@ -135,6 +135,7 @@ export class LateProxy implements AsyncDisposable {
         if (type === "BOOKMARK") isListing = false;
         if (verb === undefined || !isObject(object)) continue;
         if (resource === "secrets") addSecretValues(object, secrets);
+        secrets.addNames(resource, object.metadata);
         if (isListing) continue;
         const { name } = object.metadata;
         if (delay?.resource === resource && !onTime?.has(name)) deliveredAt = arrivedAt + delay.ms;
