@@ -40,15 +40,30 @@ function sharedFailure(kind: string, objects: readonly Digest[], now: number): s
     .toSorted((a, b) => (b.createdAt ?? 0) - (a.createdAt ?? 0));
   const [newest] = newestFirst;
   if (!newest?.failure) return undefined;
-  const other = newestFirst.findIndex((object) => generalFailureOf(object) !== generalFailureOf(newest));
+  const other = newestFirst.findIndex((object) => !failAlike(object, newest));
   const count = other < 0 ? newestFirst.length : other;
   if (count < MIN_OBJECTS) return undefined;
   return oneLine(`The ${count} newest ${kind} objects fail alike. ${objectText(kind, newest)} says: ${newest.failure}`);
 }
 
-/** Returns the message without the name of its object, and without the words that have a digit. */
-function generalFailureOf({ failure, metadata: { name } }: Digest): string | undefined {
-  return failure?.replaceAll(/[\w.-]+/g, (word) => (word.startsWith(name) || /\d/.test(word) ? "*" : word));
+/** Whether the messages differ only where each has the name of its object, or a word with a digit. */
+function failAlike(first: Digest, second: Digest): boolean {
+  const words = wordsOfFailure(first);
+  const others = wordsOfFailure(second);
+  if (words.length !== others.length) return false;
+  return words.every((word, index) => {
+    const other = others[index] ?? "";
+    return word === other || (mayVary(word, first) && mayVary(other, second));
+  });
+}
+
+/** Returns the words and the texts between them. */
+function wordsOfFailure({ failure }: Digest): readonly string[] {
+  return failure?.split(/([\w.-]+)/) ?? [];
+}
+
+function mayVary(word: string, { metadata }: Digest): boolean {
+  return word.startsWith(metadata.name) || /\d/.test(word);
 }
 
 /** Names the objects that are not finished although their pods have ended, if objects of this type do finish. */

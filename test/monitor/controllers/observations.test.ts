@@ -40,6 +40,14 @@ describe("objects that fail alike", () => {
     ]);
   });
 
+  it.each([
+    ["quota", "10m"],
+    ["quota", "40m"],
+    ["for", "10m"],
+  ])("are quoted if the message has the name %s of one by chance, which is %s old", async (name, created) => {
+    expect(await observed(...others, failing(name, created))).toEqual([expect.stringMatching(/^The 3 newest/)]);
+  });
+
   it("are quoted without a credential", async () => {
     const all = ["first", "second", "third"].map((name) => failing(name, "10m", "login: password=secret"));
     expect((await observed(...all))?.[0]).toMatch(/says: login: password=\*\*\*$/);
@@ -48,6 +56,7 @@ describe("objects that fail alike", () => {
   it.each([
     ["there are only two", []],
     ["one has another message", [failing("third", "10m", "the image is missing")]],
+    ["one has its name in place of a word", [failing("gpu", "10m", 'pods "gpu-0" is forbidden: exceeded quota: gpu')]],
     ["one is hours old", [failing("third", "4h")]],
     ["a newer one is ready", [failing("third", "10m"), widget("fourth", { created: "5m" })]],
   ])("are not quoted if %s", async (_, more) => {
