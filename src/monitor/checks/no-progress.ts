@@ -89,6 +89,7 @@ export const noProgress: Check<Job> = {
     PodNotCreated: "it gets no pod",
     SchedulingGated: "a scheduling gate holds its pod",
     PodNotScheduled: "its scheduler does not place its pod",
+    PodGroupNotScheduled: "its pod waits for its PodGroup",
     PodNotReported: "the kubelet does not report on its pod",
     SandboxNotReady: "its pod does not start",
     ImagePullNotFinished: "the pull of its image does not end",

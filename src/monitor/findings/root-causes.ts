@@ -114,7 +114,8 @@ function faultsThatExplain(finding: Finding): readonly string[] {
   if (CONTROLLERS.has(cause)) return [LEADER_OF_MANAGER, `silence of ${MANAGER}`];
   if (needsManager(finding)) return [LEADER_OF_MANAGER];
   if (check === "no-success") return [`failure of ${object.namespace}/${object.name}`];
-  if (cause === schedulerCause(DEFAULT_SCHEDULER)) return [LEADER_OF_SCHEDULER, cause];
+  if (cause === schedulerCause(DEFAULT_SCHEDULER) || reason === "PodGroupNotScheduled")
+    return [LEADER_OF_SCHEDULER, schedulerCause(DEFAULT_SCHEDULER)];
   if (blamesScheduler(cause)) return [cause];
   if (reason === "SandboxNotReady" && owner.kind === "CronJob") return [`volume of ${object.namespace}/${owner.name}`];
   return FOLLOWS_FROM_RUN.has(reason) ? [`run of ${object.namespace}/${object.name}`] : [];

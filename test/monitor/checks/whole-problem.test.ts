@@ -121,6 +121,16 @@ it.each([
   expect(findingAt({ job: object, pods: [pod] }, 20)?.message).toContain(`with a limit of ${limit}`);
 });
 
+it.each([
+  [{ schedulingGroup: {} }, "PodGroupNotScheduled", undefined],
+  [{}, "PodNotScheduled", "scheduler default-scheduler"],
+  [{ schedulingGroup: {}, schedulerName: "batch" }, "PodNotScheduled", "scheduler batch"],
+])("a pod with %j that no scheduler has answered is %s", (spec, reason, cause) => {
+  const pod = { ...podOf(), spec: { containers: [{ name: "main" }], ...spec }, status: { phase: "Pending" } };
+  const finding = findingAt({ job: job(), pods: [pod], events: [] }, 1_000);
+  expect([finding?.reason, finding?.cause]).toEqual([reason, cause]);
+});
+
 describe("an object that does not exist", () => {
   it.each([
     ["gadgets.example.com", /^If the pod names gadgets.example.com fast, create it/],

@@ -25,6 +25,11 @@ describe("a pod that is not scheduled", () => {
     expect(causesOf(leader, { cause: "scheduler default-scheduler" })).toEqual([undefined, "kube-scheduler"]);
     expect(causesOf(leader, { cause: "scheduler volcano" })).toEqual([undefined, undefined]);
   });
+
+  it("follows from that leader also if it has a PodGroup", () => {
+    expect(causesOf(leader, { reason: "PodGroupNotScheduled" })).toEqual([undefined, "kube-scheduler"]);
+    expect(causesOf(leader, { reason: "SchedulingGated" })).toEqual([undefined, undefined]);
+  });
 });
 
 describe("a finalizer that remains", () => {

@@ -5,6 +5,7 @@ import {
   describeObject,
   firstLines,
   nameOf,
+  type NextStep,
   printObject,
   quoted,
   type RawFinding,
@@ -15,7 +16,7 @@ import {
 import { memoryClause, uselessMemoryLimit } from "../causes/containers.ts";
 import { namesOwnFault } from "../causes/own-faults.ts";
 import { LACKS_OBJECT, missingObjectIn, stepForMissing } from "../causes/references.ts";
-import { atOrigin, printSpec } from "../causes/rule.ts";
+import { atOrigin, inNamespace, printSpec } from "../causes/rule.ts";
 import { type KubeMessage, stepsForCause } from "../causes/steps.ts";
 import type { TimelineEntry } from "./timeline-entries.ts";
 import { eventLine, gistOf } from "./events.ts";
@@ -70,6 +71,28 @@ function schedulerErrorText(pod: DeepReadonly<Pod>): StepText {
     next: [describeObject("pod", pod, text)],
     suspect: schedulerCause(scheduler),
   };
+}
+
+/** kube-scheduler writes nothing about a pod while its PodGroup is missing or has too few pods, so its silence is not a fault. */
+function groupText(pod: DeepReadonly<Pod>): StepText {
+  const text = "Check that this PodGroup exists, and that at least as many pods belong to it as its minCount.";
+  return {
+    reason: "PodGroupNotScheduled",
+    message: "The pod waits to be scheduled with its PodGroup, which may be missing or have too few pods",
+    next: [
+      printObject("pod", pod, "Read the name of the pod's PodGroup.", ".spec.schedulingGroup"),
+      { text, command: inNamespace({ pod })`get podgroups.scheduling.k8s.io -o yaml` },
+      checkScheduler(DEFAULT_SCHEDULER),
+    ],
+  };
+}
+
+function checkScheduler(scheduler: string): NextStep {
+  const command =
+    scheduler === DEFAULT_SCHEDULER
+      ? "kubectl -n kube-system get lease kube-scheduler -o yaml"
+      : "kubectl get deployments -A";
+  return { text: `Check that scheduler ${scheduler} runs.`, command };
 }
 
 function schedulerName({ spec }: DeepReadonly<Pod>): string {
@@ -185,14 +208,11 @@ const TEXTS: Readonly<Record<AwaitedStep, (pod: DeepReadonly<Pod>, container: st
   },
   scheduled(pod) {
     const scheduler = schedulerName(pod);
-    const command =
-      scheduler === DEFAULT_SCHEDULER
-        ? "kubectl -n kube-system get lease kube-scheduler -o yaml"
-        : "kubectl get deployments -A";
+    if (scheduler === DEFAULT_SCHEDULER && pod.spec.schedulingGroup) return groupText(pod);
     return {
       reason: "PodNotScheduled",
       message: `Scheduler ${scheduler} has not placed the pod`,
-      next: [{ text: `Check that scheduler ${scheduler} runs.`, command }, readEvents("Pod", pod)],
+      next: [checkScheduler(scheduler), readEvents("Pod", pod)],
       cause: schedulerCause(scheduler),
     };
   },
