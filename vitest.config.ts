@@ -2,7 +2,7 @@ import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { defineConfig, type TestProjectConfiguration, type ViteUserConfigFnObject } from "vitest/config";
 import { parseCLI } from "vitest/node";
-import { EXHAUSTIVE_FILES, SLOW_FILES } from "./test/slow-files.ts";
+import { SLOW_FILES } from "./test/slow-files.ts";
 import { SlowestFirst } from "./test/slowest-first.ts";
 import { isFullRun, trials } from "./test/trials.ts";
 
@@ -20,30 +20,27 @@ const ISOLATED = [
   "test/runtime/controller/stop-on-signals.test.ts",
 ];
 
-type Selection = "quick" | "slow" | "exhaustive" | "all";
-
-/** The selections that run only the files of a list. */
-const LISTS: Partial<Record<Selection, readonly string[]>> = { slow: SLOW_FILES, exhaustive: EXHAUSTIVE_FILES };
+type Selection = "quick" | "slow" | "all";
 
 /** `npm test` includes the slow files if it is given a path or the name of a test, or runs all trials. So does a plain `vitest`. */
 function selectionOf(mode: string): Selection {
-  if (mode === "slow" || mode === "exhaustive") return mode;
+  if (mode === "slow") return mode;
   if (mode !== "quick" || isFullRun) return "all";
   const { filter, options } = parseCLI(["vitest", ...process.argv.slice(2)]);
   return filter.length > 0 || options.testNamePattern !== undefined ? "all" : "quick";
 }
 
 function projectsOf(selection: Selection): TestProjectConfiguration[] {
-  const list = LISTS[selection];
+  const list = selection === "slow" ? SLOW_FILES : undefined;
   const include = list ? [...list] : ["test/**/*.test.ts"];
-  const tooSlow = selection === "quick" ? [...SLOW_FILES, ...EXHAUSTIVE_FILES] : [];
+  const tooSlow = selection === "quick" ? SLOW_FILES : [];
   const exclude = ["test/real/**", "test/long/**", "test/weekly/**", ...tooSlow];
   const isolated = ISOLATED.filter((file) => list?.includes(file) ?? true);
   const projects: TestProjectConfiguration[] = [
     { extends: true, test: { name: "shared", include, exclude: [...exclude, ...ISOLATED], isolate: false } },
     { extends: true, test: { name: "isolated", include: isolated, exclude } },
   ];
-  if (selection === "quick" || selection === "exhaustive") return projects;
+  if (selection === "quick") return projects;
   const typecheck = {
     enabled: true,
     only: true,

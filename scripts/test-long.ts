@@ -1,13 +1,9 @@
-// npm run test:long runs both lanes, and npm run test:long -- LANE runs one, or only `exhaustive`.
-// Other arguments go to Vitest, such as a folder or a suite.
+// npm run test:long runs both lanes, and npm run test:long -- LANE runs one. Other arguments go to Vitest, such as a folder or a suite.
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setup as installPackage } from "../test/real/harness/packed-product.ts";
-
-/** Runs like a folder, but consists of the `EXHAUSTIVE_FILES` of test/slow-files.ts. They need no cluster and no package. */
-const EXHAUSTIVE = "exhaustive";
 
 /**
  * Folders of test/long. Each gets its own Vitest, so that what its suites share runs only as long as they do.
@@ -15,29 +11,23 @@ const EXHAUSTIVE = "exhaustive";
  */
 const LANES: ReadonlyMap<string, readonly string[]> = new Map([
   ["timed", ["healthy", "faults", "delays"]],
-  ["patient", ["control-plane", EXHAUSTIVE, "packages", "node"]],
+  ["patient", ["control-plane", "packages", "node"]],
 ]);
 
-interface Stage {
-  /** Runs on every core. */
-  readonly folder: string;
-  /** They run at the same time as `folder`, one after the other and on half of the cores. */
-  readonly meanwhile?: readonly string[];
-}
-
-/** The order of the folders if both lanes run. Only `healthy` leaves room for other folders. */
-const STAGES: readonly Stage[] = [
-  { folder: "faults" },
-  { folder: "delays" },
-  { folder: "healthy", meanwhile: ["control-plane", EXHAUSTIVE] },
-  { folder: "packages" },
-  { folder: "node" },
+/**
+ * The order of the folders if both lanes run. The folders of a stage run at once: the first on every core, the second on half of them.
+ * Only `healthy` leaves room for another folder.
+ */
+const STAGES: readonly (readonly string[])[] = [
+  ["faults"],
+  ["delays"],
+  ["healthy", "control-plane"],
+  ["packages"],
+  ["node"],
 ];
 
 const ROOT = join(import.meta.dirname, "..");
-const VITEST = [join(ROOT, "node_modules/vitest/vitest.mjs"), "run"];
-const LONG_SUITES = ["--config", "vitest.long.config.ts"];
-const EXHAUSTIVE_TESTS = ["--mode", "exhaustive"];
+const VITEST = [join(ROOT, "node_modules/vitest/vitest.mjs"), "run", "--config", "vitest.long.config.ts"];
 
 interface Result {
   readonly folder: string;
@@ -47,11 +37,10 @@ interface Result {
 
 const args = process.argv.slice(2);
 const [first = ""] = args;
-const laneStages = LANES.get(first)?.map((folder) => ({ folder }));
+const laneStages = LANES.get(first)?.map((folder) => [folder]);
 if (args.length === 0) await runStages(STAGES, []);
 else if (laneStages) await runStages(laneStages, args.slice(1));
-else if (first === EXHAUSTIVE) await runVitest([...EXHAUSTIVE_TESTS, ...args.slice(1)]);
-else await runVitest([...LONG_SUITES, ...args]);
+else await runVitest(args);
 
 async function runVitest(vitestArgs: readonly string[]): Promise<void> {
   const child = spawn(process.execPath, [...VITEST, ...vitestArgs], { cwd: ROOT, stdio: "inherit" });
@@ -60,16 +49,15 @@ async function runVitest(vitestArgs: readonly string[]): Promise<void> {
 }
 
 /** Continues after a failure, and ends with the result of each folder. */
-async function runStages(stages: readonly Stage[], vitestArgs: readonly string[]): Promise<void> {
+async function runStages(stages: readonly (readonly string[])[], vitestArgs: readonly string[]): Promise<void> {
   const removePackage = await installPackage();
   const cores = ownCores();
   // A build would take every core, whatever the priority of the process that has started it.
   const half = cores.slice(Math.floor(cores.length / 2));
   const results: Result[] = [];
-  for (const { folder, meanwhile = [] } of stages) {
-    const running = runFolder(folder, cores, vitestArgs);
-    for (const other of meanwhile) results.push(await runFolder(other, half, vitestArgs));
-    results.push(await running);
+  for (const folders of stages) {
+    const running = folders.map((folder, index) => runFolder(folder, index === 0 ? cores : half, vitestArgs));
+    results.push(...(await Promise.all(running)));
   }
   removePackage();
   for (const { folder, minutes, hasPassed } of results) {
@@ -88,8 +76,7 @@ function ownCores(): number[] {
 
 async function runFolder(folder: string, cores: readonly number[], vitestArgs: readonly string[]): Promise<Result> {
   const start = performance.now();
-  const selection = folder === EXHAUSTIVE ? EXHAUSTIVE_TESTS : [...LONG_SUITES, `test/long/${folder}/`];
-  const command = [process.execPath, ...VITEST, ...selection, ...vitestArgs];
+  const command = [process.execPath, ...VITEST, `test/long/${folder}/`, ...vitestArgs];
   const child = spawn("taskset", ["--cpu-list", cores.join(), ...command], {
     cwd: ROOT,
     stdio: ["ignore", "pipe", "pipe"],

@@ -1,6 +1,7 @@
-// `npm test` leaves out the files of both lists. A file belongs here if it takes over a second, and quicker ones test the same part of the product.
-
-/** `npm run test:slow` runs these files and the type tests. */
+/**
+ * `npm test` leaves out these files, and `npm run test:slow` runs them with the type tests.
+ * A file belongs here if it takes over a second, and quicker ones test the same part of the product.
+ */
 export const SLOW_FILES: readonly string[] = [
   // Static checks
   "docs/code-blocks",
@@ -26,10 +27,7 @@ export const SLOW_FILES: readonly string[] = [
   "race/pod-folders",
   "runtime/client-node/unrecorded-writes",
   "runtime/server/limits",
-].map(pathOf);
 
-/** `npm run test:long` runs these files. They try the same rules as the quick tests, on many more inputs. */
-export const EXHAUSTIVE_FILES: readonly string[] = [
   // Every combination of sources, commands or cases
   "cli/sources/sources",
   "cli/unread",

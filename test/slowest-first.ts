@@ -5,10 +5,14 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
  * Suites on a node mostly wait, so each runs next to suites that need the processor.
  */
 const SLOWEST = [
-  "real/chart",
-  "real/node/faults",
   "real/released",
+  "real/node/faults",
+  "real/node/installation",
+  "real/chart",
   "real/race",
+  "real/race-tests",
+  "real/chart-setups",
+  "real/node/wait",
   "real/status-page",
   "real/runbooks",
   "real/node/failed-jobs",
@@ -25,10 +29,8 @@ const SLOWEST = [
   "long/control-plane/first-alert",
   "long/control-plane/target-sources",
   "long/control-plane/other-prometheus",
-  "long/control-plane/chart-setups",
   "long/node/notification",
   "long/node/operators",
-  "long/node/installation",
   "long/node/slow-faults",
   "long/node/wait-faults",
   "long/node/chart-lifecycle",

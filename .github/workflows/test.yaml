@@ -8,6 +8,11 @@ permissions:
   contents: read
 jobs:
   test:
+    name: ${{ matrix.part }}
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [quick, slow, static, real]
     runs-on: ubuntu-24.04
     # .ci/run needs Debian 12, root and cgroups.
     container:
@@ -32,4 +37,6 @@ jobs:
           key: tools-${{ hashFiles('tools/**', 'scripts/ci/build-tools.sh', 'scripts/install-kubernetes.sh', 'test/real/harness/versions.ts') }}
           restore-keys: tools-
       - run: scripts/ci/nest-cgroup.sh
-      - run: git config --global --add safe.directory "$PWD" && .ci/run
+      - run: git config --global --add safe.directory "$PWD" && .ci/run "$PART"
+        env:
+          PART: ${{ matrix.part }}

@@ -1,4 +1,4 @@
-// The usual values of the chart. test/long/packages/chart-values.test.ts renders the others.
+// The usual values of the chart. chart-values.test.ts renders the others.
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";

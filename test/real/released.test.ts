@@ -1,10 +1,8 @@
-// Both promises of docs/releases.md, for the folders in test/released.
-// test/long/packages/released.test.ts tests the programs, and the files of the releases between the oldest and the newest.
+// Both promises of docs/releases.md, for each folder in test/released.
 import { describe, it } from "vitest";
 import { entryPointsWithoutProgram } from "../released/library.ts";
-import { lostNames, PARTS_WITHOUT_FILES } from "../released/parts.ts";
+import { lostNames, PARTS_WITHOUT_FILES, repeatsPart } from "../released/parts.ts";
 import { type Release, releases } from "../released/releases.ts";
-import { isTestedInCi, storedParts, testStoredParts } from "../released/stored-parts.ts";
 import { productIn } from "../released/workspace.ts";
 import { packedProduct } from "./harness/packed-product.ts";
 
@@ -15,10 +13,18 @@ describe("the packed product, for the users of all releases", { timeout: 300_000
     const all = { ...(releases().at(-1) as Release), names: { [part]: [...promised] } };
     expect(await lostNames(productIn(packedProduct().project), all, part)).toEqual([]);
   });
+});
 
-  testStoredParts(storedParts.filter(isTestedInCi));
+describe.for(releases())("the packed product, for a user of release $name", { timeout: 300_000 }, (release) => {
+  const parts = Object.keys(release.names)
+    .filter((part) => !PARTS_WITHOUT_FILES.includes(part))
+    .filter((part) => !releases().some((later) => repeatsPart(later, release, part)));
 
-  it.for(releases())("is tested with a program for each entry point of release $name", (release, { expect }) => {
+  it.concurrent.for(parts)("keeps the %s", async (part, { expect }) => {
+    expect(await lostNames(productIn(packedProduct().project), release, part)).toEqual([]);
+  });
+
+  it("is tested with a program for each entry point", ({ expect }) => {
     expect(entryPointsWithoutProgram(release)).toEqual([]);
   });
 });

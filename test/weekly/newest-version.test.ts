@@ -14,7 +14,6 @@ describeReal("the newest Kubernetes", [...clusterTools, "kubectl"], () => {
 
   test("passes the suites of the commands on a real node", async () => {
     vi.stubEnv("KUBEBUILDER_ASSETS", join(buildCache, "bin"));
-    await expectToPass("real", ["node/failed-jobs", "node/report-cronjob", "node/sidecar"]);
-    await expectToPass("long", ["node/wait"]);
+    await expectToPass("real", ["node/failed-jobs", "node/report-cronjob", "node/sidecar", "node/wait"]);
   });
 });

@@ -1,4 +1,4 @@
-// Why a controller does not work. test/long/node/installation.test.ts has a CrashLoopBackOff on a real node.
+// Why a controller does not work. test/real/node/installation.test.ts has a CrashLoopBackOff on a real node.
 import { describe, expect, it } from "vitest";
 import { commandsOf, inspected, logOf, operator, POD, pod, running } from "./inspected.ts";
 import {

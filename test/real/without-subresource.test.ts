@@ -3,16 +3,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { ControllersAnswer, ControllerView } from "../../../src/monitor/controllers/index.ts";
-import {
-  clusterTools,
-  describeReal,
-  pause,
-  persistently,
-  RealCluster,
-  Sidecar,
-  stalewatch,
-} from "../../real/harness/index.ts";
+import type { ControllersAnswer, ControllerView } from "../../src/monitor/controllers/index.ts";
+import { clusterTools, describeReal, pause, persistently, RealCluster, Sidecar, stalewatch } from "./harness/index.ts";
 
 const RBAC = "/apis/rbac.authorization.k8s.io/v1";
 const DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments";

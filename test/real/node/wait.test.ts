@@ -1,11 +1,11 @@
 import { beforeAll, describe, test } from "vitest";
 import { parse } from "yaml";
 import { codeBlocks, read } from "../../docs/markdown.ts";
-import { eventually } from "../../real/harness/index.ts";
-import { BUSYBOX, type RealNode, useNode } from "../../real/harness/node/index.ts";
-import { FATAL } from "../../real/node/faults/fault.ts";
-import { type JobDraft, NodeNamespace, PATIENCE, WORKS } from "../../real/node/node-namespace.ts";
-import { installRelease, startWait as startWith } from "../../real/node/wait-process.ts";
+import { eventually } from "../harness/index.ts";
+import { BUSYBOX, type RealNode, useNode } from "../harness/node/index.ts";
+import { FATAL } from "./faults/fault.ts";
+import { type JobDraft, NodeNamespace, PATIENCE, WORKS } from "./node-namespace.ts";
+import { installRelease, startWait as startWith } from "./wait-process.ts";
 
 const USER = "pipeline";
 const RBAC = "rbac.authorization.k8s.io";

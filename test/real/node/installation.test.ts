@@ -1,12 +1,12 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { CHART, helm, kubectl } from "../../real/chart/tools.ts";
-import { eventually, type Json, samplesOf } from "../../real/harness/index.ts";
-import { BUSYBOX, crane, pushStalewatch, REGISTRIES, useNode } from "../../real/harness/node/index.ts";
-import { endOf } from "../../real/jobs.ts";
-import { NodeNamespace, PATIENCE } from "../../real/node/node-namespace.ts";
-import { EXAMPLE, pushExample } from "../../real/node/operators/example.ts";
+import { CHART, helm, kubectl } from "../chart/tools.ts";
+import { eventually, type Json, samplesOf } from "../harness/index.ts";
+import { BUSYBOX, crane, pushStalewatch, REGISTRIES, useNode } from "../harness/node/index.ts";
+import { endOf } from "../jobs.ts";
+import { NodeNamespace, PATIENCE } from "./node-namespace.ts";
+import { EXAMPLE, pushExample } from "./operators/example.ts";
 
 const RESTRICTED = { "pod-security.kubernetes.io/enforce": "restricted" };
 const PERIOD_SECONDS = 5;

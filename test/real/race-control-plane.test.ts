@@ -1,13 +1,13 @@
 // The control plane that the runs of a trial share.
 import { expect, onTestFinished, test, vi } from "vitest";
-import { ControlPlane } from "../../../src/race/local/control-plane.ts";
-import { UNROUTED_RANGE } from "../../../src/race/local/service-range.ts";
-import { Api } from "../../../src/race/trial/index.ts";
-import { Mirror } from "../../../src/race/trial/cluster/mirror.ts";
-import { simulate } from "../../../src/race/trial/simulation/index.ts";
-import { systemClock } from "../../../src/runtime/base/index.ts";
-import { definitionOf, TASK } from "../../race/controllers.ts";
-import { describeReal, requireTool } from "../../real/harness/index.ts";
+import { ControlPlane } from "../../src/race/local/control-plane.ts";
+import { UNROUTED_RANGE } from "../../src/race/local/service-range.ts";
+import { Api } from "../../src/race/trial/index.ts";
+import { Mirror } from "../../src/race/trial/cluster/mirror.ts";
+import { simulate } from "../../src/race/trial/simulation/index.ts";
+import { systemClock } from "../../src/runtime/base/index.ts";
+import { definitionOf, TASK } from "../race/controllers.ts";
+import { describeReal, requireTool } from "./harness/index.ts";
 
 const OPTIONS = { timeout: 600_000 };
 const WAIT = { timeout: 60_000, interval: 200 };

@@ -2,12 +2,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { eventually } from "../../real/harness/index.ts";
-import { RealNode, REGISTRIES, useNode } from "../../real/harness/node/index.ts";
-import { machineState, nodesOf } from "../../real/node/machine-state.ts";
-import { NodeNamespace, PATIENCE } from "../../real/node/node-namespace.ts";
-import { expectSameContainers } from "../../real/node/race-container.ts";
-import { describeSimulationContract } from "../../real/node/simulation-contract.ts";
+import { eventually } from "../harness/index.ts";
+import { RealNode, REGISTRIES, useNode } from "../harness/node/index.ts";
+import { machineState, nodesOf } from "./machine-state.ts";
+import { NodeNamespace, PATIENCE } from "./node-namespace.ts";
+import { expectSameContainers } from "./race-container.ts";
+import { describeSimulationContract } from "./simulation-contract.ts";
 
 const before = machineState();
 

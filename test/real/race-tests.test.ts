@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, test } from "vitest";
-import { describeReal, eventually } from "../../real/harness/index.ts";
-import { RaceProject } from "../../real/race-process.ts";
+import { describeReal, eventually } from "./harness/index.ts";
+import { RaceProject } from "./race-process.ts";
 
 const OPTIONS = { concurrent: true, timeout: 600_000 };
 const PATIENCE = { timeoutMs: 180_000 };
@@ -20,7 +20,7 @@ describeReal("stalewatch race --tests", ["etcd", "kube-apiserver"], () => {
     const flags = ["-race", "-gcflags=all=-N -l -dwarf=false", "-vet=off"];
     const source = join(import.meta.dirname, "race-tests/suite_test.go");
     execFileSync("go", ["test", "-c", ...flags, "-o", binary, source], {
-      cwd: join(import.meta.dirname, "../../../go/stalewatch"),
+      cwd: join(import.meta.dirname, "../../go/stalewatch"),
     });
     return () => rmSync(folder, { recursive: true });
   }, 1_200_000);

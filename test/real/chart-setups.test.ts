@@ -1,20 +1,13 @@
 // Installations of the chart that need other values or have fewer permissions. test/real/chart.test.ts has the usual ones.
 // The suite has its own cluster, because the chart looks up all types and each Prometheus.
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { fileOf } from "../../monitor/sources/files.ts";
-import { addType, TYPES_GROUP } from "../../real/chart/custom-types.ts";
-import { namespaceAdmin } from "../../real/chart/namespace-admin.ts";
-import { ShopCluster } from "../../real/chart/shop-cluster.ts";
-import { addPrometheus, stackSpec } from "../../real/chart/stack.ts";
-import { CHART, helm, MONITORING, RBAC, valuesOf } from "../../real/chart/tools.ts";
-import {
-  clusterTools,
-  describeReal,
-  eventually,
-  type Json,
-  type RealCluster,
-  stalewatch,
-} from "../../real/harness/index.ts";
+import { fileOf } from "../monitor/sources/files.ts";
+import { addType, TYPES_GROUP } from "./chart/custom-types.ts";
+import { namespaceAdmin } from "./chart/namespace-admin.ts";
+import { ShopCluster } from "./chart/shop-cluster.ts";
+import { addPrometheus, stackSpec } from "./chart/stack.ts";
+import { CHART, helm, MONITORING, RBAC, valuesOf } from "./chart/tools.ts";
+import { clusterTools, describeReal, eventually, type Json, type RealCluster, stalewatch } from "./harness/index.ts";
 
 describeReal("the chart", [...clusterTools, "helm", "kubectl"], () => {
   let cluster: RealCluster;

@@ -6,8 +6,8 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { Daemon, packedProduct } from "../../real/harness/index.ts";
-import { root, run } from "../../real/installed-package.ts";
+import { Daemon, packedProduct } from "./harness/index.ts";
+import { root, run } from "./installed-package.ts";
 
 describe("the npm package", () => {
   test("exports with grpc from the commands, which need no other package", async () => {
