@@ -1,13 +1,15 @@
-import { omitUndefined } from "../../runtime/base/index.ts";
+import { omitUndefined, systemClock } from "../../runtime/base/index.ts";
 import { isNarrow, type JobsAnswer, type JobsQuery } from "../../monitor/jobs/index.ts";
 import { type Finding, groupByCause, needsAttention, withoutTerminationMessage } from "../../monitor/findings/index.ts";
 import { resources } from "../../runtime/kube/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { EXIT, UsageError } from "../errors.ts";
+import { askUntilEvaluated } from "../evaluated-jobs.ts";
 import {
   checkFlags,
   type CheckSettings,
   clusterFlags,
+  DEFAULT_REQUEST_TIMEOUT_MS,
   namespacesOf,
   scopeFlags,
   sidecarFlags,
@@ -177,7 +179,13 @@ function exitCodeOf(answer: JobsAnswer, request: JobsSettings): number {
   return isUnknown || isPartial || mayHideFindings(unread) ? EXIT.failure : EXIT.success;
 }
 
-async function fromSidecar(settings: Request, { terminal, signal }: Context): Promise<JobsAnswer> {
+function fromSidecar(settings: Request, context: Context): Promise<JobsAnswer> {
+  const ask = (): Promise<JobsAnswer> => askSidecarOnce(settings, context);
+  const timeoutMs = settings.requestTimeoutMs ?? DEFAULT_REQUEST_TIMEOUT_MS;
+  return settings.exitCode ? askUntilEvaluated(ask, { clock: systemClock, timeoutMs, signal: context.signal }) : ask();
+}
+
+async function askSidecarOnce(settings: Request, { terminal, signal }: Context): Promise<JobsAnswer> {
   const sent = await querySidecar<SidecarAnswer<JobsAnswer>>(pathOf(settings), "findings", settings, signal);
   if (settings.name !== undefined) requireApplied(sent.jobs, "a Job by its name");
   if (settings.selector !== undefined) requireApplied(sent.selector, "by labels");

@@ -13,6 +13,8 @@ export interface JobsAnswer extends AnswerBase, JobCounts {
   readonly young?: Readonly<Record<string, number>>;
   /** The oldest 20 pending findings, with or without `?all`. Missing if there is none. */
   readonly youngProblems?: readonly YoungProblem[];
+  /** Only from a sidecar: the Jobs without a finding whose evaluation waits for a lookup. Missing if there is none. */
+  readonly evaluating?: readonly Pick<Finding["object"], "namespace" | "name" | "uid">[];
   /** Causes that several findings share, the most frequent first. */
   readonly groups: readonly FindingGroup[];
   /** The Jobs with the name or the owner in the request, if it had one. */

@@ -55,6 +55,7 @@ export class Jobs {
         findings,
         isUnread: hasReadAll ? () => false : isUnread,
         keptJobs: () => this.#evaluation.keptJobs(),
+        heldBack: this.#evaluation.heldBack?.() ?? [],
         cached: hasReadAll ? cached : undefined,
       },
       query,

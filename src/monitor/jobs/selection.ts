@@ -27,6 +27,8 @@ interface EvaluatedJobs {
   readonly findings: readonly Finding[];
   readonly isUnread: (job: DeepReadonly<Job>) => boolean;
   readonly keptJobs: JobsEvaluation["keptJobs"];
+  /** The Jobs whose evaluation waits for a lookup. */
+  readonly heldBack: readonly DeepReadonly<KubeObject>[];
   /** The counts of all Jobs. Set only if the source has caches, and no Job is unread. */
   readonly cached: CachedCounts | undefined;
 }
@@ -73,9 +75,26 @@ function selectAll(source: ObjectSource, evaluated: EvaluatedJobs, query: JobsQu
   const objects = countObjects(source, namespaces);
   const { cached, isUnread } = evaluated;
   const counts = namespaces.length === 0 ? cached?.count(findings) : undefined;
-  if (counts) return { objects, ...counts, findings };
+  if (counts) return { objects, ...counts, findings, ...evaluatingAmong(evaluated.heldBack, evaluated) };
   const jobs = source.list(resources.jobs).filter(({ metadata }) => isInNamespaces(namespaces, metadata.namespace));
-  return { objects, ...countJobs(jobs, findings, isUnread), findings, ...longRunning(jobs, source, evaluated, query) };
+  return {
+    objects,
+    ...countJobs(jobs, findings, isUnread),
+    findings,
+    ...longRunning(jobs, source, evaluated, query),
+    ...evaluatingAmong(jobs, evaluated),
+  };
+}
+
+function evaluatingAmong(
+  jobs: readonly DeepReadonly<KubeObject>[],
+  { heldBack }: EvaluatedJobs,
+): Pick<JobsAnswer, "evaluating"> {
+  const uids = uidsOf(heldBack);
+  const evaluating = jobs
+    .filter(({ metadata }) => uids.has(metadata.uid))
+    .map(({ metadata: { namespace = "", name, uid } }) => ({ namespace, name, uid }));
+  return evaluating.length > 0 ? { evaluating } : {};
 }
 
 /** As long as an init container may run. */
@@ -151,6 +170,7 @@ function selectObjects(source: ObjectSource, evaluated: EvaluatedJobs, query: Jo
     ...longRunning(jobs, source, evaluated, query),
     objects: counts.byPlural(),
     ...countJobs(jobs, findings, isUnread),
+    ...evaluatingAmong(jobs, evaluated),
     findings,
   };
 }
@@ -192,6 +212,7 @@ function selectOwners(
     jobs: jobs.map((job) => jobViewOf(job, source, findings, isUnread)),
     objects: { jobs: jobs.length, pods: pods.length },
     ...countJobs(jobs, findings, isUnread),
+    ...evaluatingAmong(jobs, evaluated),
     findings,
   };
 }

@@ -70,7 +70,7 @@ export class UnreadParts {
   }
 
   /** Records that the evaluation of a Job still waits for an uncached read. */
-  addHeldBack({ metadata }: DeepReadonly<KubeObject>): void {
+  addHeldBack(metadata: Pick<KubeObject["metadata"], "namespace" | "name" | "uid">): void {
     this.#jobs.add(metadata.uid);
     const message = oneLine(`Job ${keyOf(metadata)} is still being evaluated: try again in a few seconds`);
     this.add({ what: JOBS, namespace: metadata.namespace ?? null, required: true, message });

@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
+import { systemClock } from "../../../src/runtime/base/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { memoryTerminal } from "../../cli/memory-terminal.ts";
@@ -402,8 +403,7 @@ it("a Job is unknown while its finding waits for Events", async () => {
   addJob(cluster, "a", { status: { startTime: time(3_600_000) } });
   await cluster.settle({ advance: 1_000 });
   expect(await answer()).toMatchObject({ findings: [], healthy: 0, counts: { unknown: 1 } });
-  expect(await jobs("--exit-code", `--sidecar=${sidecar.urls.status}`)).toMatchObject({
-    code: 1,
+  expect(await jobs(`--sidecar=${sidecar.urls.status}`)).toMatchObject({
     err: expect.stringContaining("Job default/a is still being evaluated") as string,
   });
   await cluster.settle({ advance: 6_000 });
@@ -414,17 +414,64 @@ it("a Job is unknown while its finding waits for Events", async () => {
   });
 });
 
-it.for([
-  { created: "before", afterMs: 0, unknown: 1, code: 1 },
-  { created: "after", afterMs: 2_000, unknown: 0, code: 0 },
-])("exits with $code while Events are read for a Job that was created $created the first evaluation", async (each) => {
-  addPod(cluster, "first", addJob(cluster, "first", { status: { startTime: time(), active: 1 } }).uid);
-  await cluster.settle({ advance: each.afterMs });
-  cluster.faults.slowRequests({ match: { resource: "events" }, ms: 5_000 });
-  addJob(cluster, "a", { status: { startTime: time(3_600_000) } });
-  await cluster.settle({ advance: 1_000 });
-  expect(await answer()).toMatchObject({ findings: [], counts: { unknown: each.unknown } });
-  expect(await jobs("--exit-code", `--sidecar=${sidecar.urls.status}`)).toMatchObject({ code: each.code });
-  await cluster.settle({ advance: 6_000 });
-  expect((await answer()).findings).toMatchObject([{ object: { name: "a" } }]);
+/** Each pause of the command passes in the time of the cluster, after `meanwhile`. */
+async function jobsWithExitCode(argv: readonly string[] = [], meanwhile = (): void => {}) {
+  vi.spyOn(systemClock, "monotonic").mockImplementation(() => cluster.clock.monotonic());
+  vi.spyOn(systemClock, "setTimer").mockImplementation((run, advance) => {
+    meanwhile();
+    void cluster.settle({ advance }).then(run);
+    return cluster.clock.setTimer(() => {}, advance);
+  });
+  const from = cluster.clock.now();
+  const result = await jobs("--exit-code", `--sidecar=${sidecar.urls.status}`, ...argv);
+  return { ...result, hasWaited: cluster.clock.now() > from };
+}
+
+const addJobWithoutPod = (name: string) =>
+  addJob(cluster, name, { metadata: { ownerReferences }, status: { startTime: time(3_600_000) } });
+
+describe.for([
+  { created: "before", afterMs: 0, unknown: 1 },
+  { created: "after", afterMs: 2_000, unknown: 0 },
+])("while Events are read for a Job from $created the first evaluation, --exit-code", ({ afterMs, unknown }) => {
+  let uid: string;
+  beforeEach(async () => {
+    addPod(cluster, "first", addJob(cluster, "first", { status: { startTime: time(), active: 1 } }).uid);
+    await cluster.settle({ advance: afterMs });
+    cluster.faults.slowRequests({ match: { resource: "events" }, ms: 8_000 });
+    ({ uid } = addJobWithoutPod("a"));
+    await cluster.settle({ advance: 1_000 });
+  });
+
+  it.for([[], ["-n", "default"], ["a"], ["cronjob/export"]].map((argv) => ({ argv })))(
+    "waits for the finding with $argv",
+    async ({ argv }) => {
+      const evaluating = [{ namespace: "default", name: "a", uid }];
+      expect(await answer()).toMatchObject({ findings: [], counts: { unknown }, evaluating });
+      expect(await jobsWithExitCode(argv)).toMatchObject({ code: 10, hasWaited: true });
+      expect((await answer()).findings).toMatchObject([{ object: { name: "a" } }]);
+    },
+  );
+
+  it("exits with 0 if the Job recovers, although the lookup of another has begun", async () => {
+    const recover = vi.fn<() => void>().mockImplementationOnce(() => {
+      addPod(cluster, "a", uid);
+      cluster.objects.patch(resources.jobs, "a", { status: { active: 1 } });
+      addJobWithoutPod("b");
+    });
+    expect(await jobsWithExitCode([], recover)).toMatchObject({ code: 0, hasWaited: true });
+    expect((await answer()).evaluating).toMatchObject([{ name: "b" }]);
+  });
+
+  it("exits with 1 if the lookup outlasts the timeout", async () => {
+    expect(await jobsWithExitCode(["--request-timeout=8s"])).toMatchObject({
+      code: 1,
+      err: expect.stringContaining("Job default/a is still being evaluated") as string,
+    });
+  });
+
+  it("does not wait for a Job that is not selected", async () => {
+    expect(await jobsWithExitCode(["-n", "shop"])).toMatchObject({ code: 0, hasWaited: false });
+    expect(await jobsWithExitCode(["first"])).toMatchObject({ hasWaited: false });
+  });
 });

@@ -1,4 +1,4 @@
-import type { DeepReadonly, Job } from "../../../runtime/kube/index.ts";
+import type { DeepReadonly, Job, KubeObject } from "../../../runtime/kube/index.ts";
 import type { UnreadParts } from "../../sources/index.ts";
 import type { Findings } from "./open-findings.ts";
 
@@ -11,5 +11,7 @@ export interface JobsEvaluation {
   readonly isStarting?: boolean;
   /** Adds what the checks needed, and could not read. */
   addUnread?(unread: UnreadParts): void;
+  /** Returns the Jobs that have no finding, and whose evaluation waits for a lookup. */
+  heldBack?(): readonly DeepReadonly<KubeObject>[];
   notes?(): readonly string[];
 }

@@ -178,15 +178,17 @@ export class Evaluator {
     return this.#findings.get(key) !== undefined || this.#heldBack.has(key);
   }
 
-  /**
-   * Objects that may be stuck, but have no finding that says so, because their evaluation waits for a lookup. Leaves out those that
-   * were followed since their creation: their result is only seconds old, and in a busy cluster one of them always waits.
-   */
+  /** Objects that may be stuck, but have no finding that says so, because their evaluation waits for a lookup. */
   heldBack(): readonly DeepReadonly<KubeObject>[] {
     const lacksFinding = (key: string): boolean => (this.#findings.get(key)?.state ?? "pending") === "pending";
+    return [...this.#heldBack].flatMap(([key, object]) => (lacksFinding(key) ? [object] : []));
+  }
+
+  /** Those of `heldBack` that were not followed since their creation. The last result of the others is only seconds old. */
+  withoutResult(): readonly DeepReadonly<KubeObject>[] {
     const wasFollowed = (object: DeepReadonly<KubeObject>): boolean =>
       createdMs(object) > (this.#firstEvaluatedAt ?? Infinity);
-    return [...this.#heldBack].flatMap(([key, object]) => (lacksFinding(key) && !wasFollowed(object) ? [object] : []));
+    return this.heldBack().filter((object) => !wasFollowed(object));
   }
 
   /** States without an API timestamp, of all objects that have any. */

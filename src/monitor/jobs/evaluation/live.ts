@@ -1,6 +1,6 @@
 import { type Env, Supervisor } from "../../../runtime/base/index.ts";
 import type { ControllerStatus } from "../../../runtime/controller/index.ts";
-import type { DeepReadonly, Job } from "../../../runtime/kube/index.ts";
+import type { DeepReadonly, Job, KubeObject } from "../../../runtime/kube/index.ts";
 import type { OwnerDiscovery, SourceTask, UnreadParts, WatchedSource } from "../../sources/index.ts";
 import type { JobsEvaluation } from "./evaluation.ts";
 import type { Evaluator } from "./evaluator.ts";
@@ -73,7 +73,12 @@ export class LiveEvaluation implements JobsEvaluation {
   addUnread(unread: UnreadParts): void {
     this.#lookups.addUnread(unread);
     for (const note of this.#discoveries().flatMap((discovery) => discovery.notes())) unread.addOwners(note);
-    for (const job of this.#ofJobs().flatMap((evaluator) => evaluator.heldBack())) unread.addHeldBack(job);
+    for (const job of this.#ofJobs().flatMap((evaluator) => evaluator.withoutResult()))
+      unread.addHeldBack(job.metadata);
+  }
+
+  heldBack(): readonly DeepReadonly<KubeObject>[] {
+    return this.#ofJobs().flatMap((evaluator) => evaluator.heldBack());
   }
 
   notes(): readonly string[] {
@@ -91,7 +96,7 @@ export class LiveEvaluation implements JobsEvaluation {
     return this.#lookups.isIdle && !isDiscovering && this.#evaluators.every(hasEvaluatedFirstLists);
   }
 
-  #ofJobs(): readonly Pick<Evaluator, "heldBack" | "runs">[] {
+  #ofJobs(): readonly Pick<Evaluator, "heldBack" | "withoutResult" | "runs">[] {
     return this.#evaluators.flatMap(({ evaluation }) => evaluation.jobs ?? []);
   }
 

@@ -112,7 +112,7 @@ export class EvaluationControllers {
   }
 
   /** The evaluator of Jobs. */
-  get jobs(): Pick<Evaluator, "heldBack" | "runs"> | undefined {
+  get jobs(): Pick<Evaluator, "heldBack" | "withoutResult" | "runs"> | undefined {
     return this.#running.find(({ evaluator }) => evaluator.type.resource === resources.jobs)?.evaluator;
   }
 

@@ -1,0 +1,43 @@
+import { type Clock, sleep } from "../runtime/base/index.ts";
+import { needsAttention } from "../monitor/findings/index.ts";
+import type { JobsAnswer } from "../monitor/jobs/index.ts";
+import { UnreadParts } from "../monitor/sources/index.ts";
+import { mayHideFindings } from "./unread.ts";
+
+const POLL_MS = 500;
+/** The share of its timeout for which a command also waits for its own lookups. */
+const WAIT_SHARE = 0.8;
+
+interface WaitOptions {
+  readonly clock: Clock;
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal | undefined;
+}
+
+/**
+ * Asks a sidecar until it has evaluated the Jobs that waited for a lookup in its first answer, or until something needs attention.
+ * Jobs that begin to wait later do not count, because in a busy cluster one of them always waits.
+ */
+export async function askUntilEvaluated(
+  ask: () => Promise<JobsAnswer>,
+  { clock, timeoutMs, signal }: WaitOptions,
+): Promise<JobsAnswer> {
+  const deadline = clock.monotonic() + timeoutMs * WAIT_SHARE;
+  let answer = await ask();
+  let awaited = answer.evaluating ?? [];
+  while (awaited.length > 0 && !answer.findings.some(needsAttention)) {
+    if (clock.monotonic() + POLL_MS > deadline) return withUnread(answer, awaited);
+    await sleep(clock, POLL_MS, signal);
+    answer = await ask();
+    const evaluating = new Set(answer.evaluating?.map(({ uid }) => uid));
+    awaited = awaited.filter(({ uid }) => evaluating.has(uid));
+  }
+  return answer;
+}
+
+function withUnread(answer: JobsAnswer, jobs: NonNullable<JobsAnswer["evaluating"]>): JobsAnswer {
+  if (mayHideFindings(answer.unread)) return answer;
+  const unread = new UnreadParts();
+  for (const job of jobs) unread.addHeldBack(job);
+  return { ...answer, unread: [...answer.unread, ...unread.list()] };
+}
