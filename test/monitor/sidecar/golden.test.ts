@@ -1,3 +1,4 @@
+// The names, labels, help texts and buckets of all metrics, with placeholder values. whole-scrape.test.ts checks real values.
 import { describe, expect, it } from "vitest";
 import type { LabelValues, MetricDefinition, SpanContext } from "../../../src/runtime/base/index.ts";
 import { PrometheusMeter } from "../../../src/runtime/telemetry/index.ts";
