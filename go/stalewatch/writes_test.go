@@ -264,6 +264,11 @@ func TestNoReconcileWaitsFor(t *testing.T) {
 		"a dry run of an eviction":      {existing(pod()), evict(&metav1.DeleteOptions{DryRun: []string{metav1.DryRunAll}})},
 		"a patch that changes nothing":  {existing(configMap("a")), patch(`{}`)},
 		"a version that is no number":   {setup{answer: withOpaqueVersions}, create(unstructuredMap("a"))},
+		// Only the query says that it is a dry run, and the response is the same as for a real binding.
+		"a dry run of a binding": {existing(pod()), func(ctx context.Context, o *operator) error {
+			binding := &corev1.Binding{ObjectMeta: metav1.ObjectMeta{Name: "a"}, Target: corev1.ObjectReference{Name: "node"}}
+			return o.SubResource("binding").Create(ctx, pod(), binding, client.DryRunAll)
+		}},
 		"another server": {setup{}, func(ctx context.Context, o *operator) error {
 			config := rest.CopyConfig(o.manager.GetConfig())
 			config.Host = strings.Replace(config.Host, "127.0.0.1", "localhost", 1)

@@ -459,6 +459,19 @@ describe("the variables", () => {
     const { output } = await start([workload, { ...namespaced("Service", "my-db"), spec }], script);
     expect(await output()).toEqual([expected]);
   });
+
+  it("give the first port of a Service where they name none", async () => {
+    const spec = {
+      clusterIP: "192.0.2.7",
+      ports: [
+        { name: "web", port: 80 },
+        { name: "admin", port: 81 },
+      ],
+    };
+    const script = "echo $MY_DB_SERVICE_PORT $MY_DB_PORT $MY_DB_SERVICE_PORT_ADMIN";
+    const { output } = await start([deployment(), { ...namespaced("Service", "my-db"), spec }], script);
+    expect(await output()).toEqual(["80 tcp://192.0.2.7:80 81"]);
+  });
 });
 
 describe.for([false, true])("with a mount namespace: %s, the files", { timeout: 120_000 }, (inNamespace) => {
