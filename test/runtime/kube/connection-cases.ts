@@ -1,4 +1,4 @@
-// How kubectl connects. test/cli/connect.test.ts runs these cases with Stalewatch, and test/real/connect.test.ts also with kubectl.
+// How kubectl connects. test/cli/connect.test.ts runs these cases with Stalewatch, and test/long/control-plane/connect.test.ts also with kubectl.
 import { readFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { stringify } from "yaml";

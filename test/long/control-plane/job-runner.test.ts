@@ -4,9 +4,9 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { parse } from "yaml";
 import { Controller, loadCluster, Manager, removeFinalizer, resources } from "stalewatch";
 import { isFinishedJob } from "stalewatch/patterns";
-import { jobRunner } from "../../examples/job-runner/job-runner.ts";
-import { BLOCK_MOVE, FINALIZER, terraformRuns } from "../../examples/job-runner/terraform-run.ts";
-import { objectsOf } from "./chart/tools.ts";
+import { jobRunner } from "../../../examples/job-runner/job-runner.ts";
+import { BLOCK_MOVE, FINALIZER, terraformRuns } from "../../../examples/job-runner/terraform-run.ts";
+import { objectsOf } from "../../real/chart/tools.ts";
 import {
   type ClusterAccess,
   clusterTools,
@@ -18,9 +18,9 @@ import {
   pause,
   type Rule,
   sharedCluster,
-} from "./harness/index.ts";
+} from "../../real/harness/index.ts";
 
-const example = join(import.meta.dirname, "../../examples/job-runner");
+const example = join(import.meta.dirname, "../../../examples/job-runner");
 const DELAY_MS = 4_000;
 const UNGATED = "StaleControllerConsistencyTerraformRun=false";
 
