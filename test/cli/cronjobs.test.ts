@@ -83,6 +83,34 @@ describe("stalewatch cronjobs -f", () => {
     expect(await cronJobsOf(...objects)).toMatchObject([{ state: "failed", failedInARow: count }]);
   });
 
+  describe("with a success at 06:00 and a failure at 10:00", () => {
+    const succeeded = (hour: number) => wireRun("export", `2026-01-09T0${hour}:00:00Z`, "Complete");
+    const failed = wireRun("export", "2026-01-09T10:00:00Z", "Failed", 20);
+    const status = { lastSuccessfulTime: "2026-01-09T06:05:00Z" };
+    const roomy = { failedJobsHistoryLimit: 2 };
+    const withTtl = { ...roomy, jobTemplate: { spec: { ttlSecondsAfterFinished: 3_600 } } };
+
+    it.each<[number, string, object, readonly WireObject[], number?]>([
+      [4, "the history is full", {}, []],
+      [1, "the history has room", roomy, []],
+      [1, "the history has an older failure", roomy, [wireRun("export", "2026-01-09T05:00:00Z", "Failed")]],
+      [4, "the history has the failure before", roomy, [wireRun("export", "2026-01-09T09:00:00Z", "Failed")]],
+      [4, "a TTL deletes Jobs", withTtl, []],
+      [1, "the TTL has spared an older Job", withTtl, [succeeded(6)]],
+      [4, "runs replace each other", { ...roomy, concurrencyPolicy: "Replace" }, []],
+      [1, "the successes show another schedule", {}, [2, 4, 6].map(succeeded)],
+      [4, "two successes fit the schedule", {}, [3, 4, 6].map(succeeded)],
+      [4, "the schedule has never changed", {}, [2, 4, 6].map(succeeded), 1],
+      [16, "runs may overlap", { schedule: "*/15 * * * *" }, []],
+      [2, "a run blocks the next", { schedule: "*/15 * * * *", concurrencyPolicy: "Forbid" }, []],
+      [4, "a run ends before the next", { concurrencyPolicy: "Forbid" }, []],
+    ])("has a streak of %i if %s", async (failedInARow, _, spec, runs, generation = 2) => {
+      const cronJob = wireCronJob("export", spec, status);
+      const metadata = { ...cronJob.metadata, generation };
+      expect(await cronJobsOf({ ...cronJob, metadata }, ...runs, failed)).toMatchObject([{ failedInARow }]);
+    });
+  });
+
   it("prints a table, the most urgent CronJob first", async () => {
     const dump = jsonList([
       wireCronJob("backup", { suspend: true }),

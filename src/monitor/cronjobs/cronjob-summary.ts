@@ -104,10 +104,10 @@ export function cronJobSummary(facts: CronJobFacts, runs: readonly CronJobRun[],
   return { status: described, changesAt };
 }
 
-/** `failures` are the known runs since the last success, the newest first. */
+/** `failures` are the known runs since the last success, the oldest first. */
 function countStreak(failures: readonly CronJobRun[], facts: CronJobFacts): number {
-  const oldest = failures.at(-1);
-  return Math.max(failures.length, (oldest && failureStreak(oldest, facts)?.count) ?? 0);
+  const newest = failures.at(-1);
+  return Math.max(failures.length, (newest && failureStreak(newest, facts)?.count) ?? 0);
 }
 
 interface DueRuns {

@@ -50,6 +50,7 @@ export {
   lastRun,
   observedFacts,
   presentFacts,
+  DEFAULT_HISTORY_LIMITS,
 } from "./cronjob/cronjob.ts";
 export { failureStreak, ownerFailureStreak } from "./cronjob/failure-streak.ts";
 export {

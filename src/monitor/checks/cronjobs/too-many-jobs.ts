@@ -10,11 +10,8 @@ import {
   pickSince,
   warningAfter,
 } from "../../findings/index.ts";
-import { createdSince, finishedSince, isSuspended } from "../../objects/index.ts";
+import { createdSince, finishedSince, isSuspended, DEFAULT_HISTORY_LIMITS } from "../../objects/index.ts";
 import type { Check } from "../definition.ts";
-
-/** Kubernetes' defaults. */
-const DEFAULT_LIMITS = { successful: 3, failed: 1 };
 
 /** A CronJob may have this many times the sum of its history limits. */
 const FACTOR = 3;
@@ -44,8 +41,8 @@ export const tooManyJobs: Check<CronJob> = {
   },
   evaluate(cronJob, cluster) {
     const {
-      successfulJobsHistoryLimit: successful = DEFAULT_LIMITS.successful,
-      failedJobsHistoryLimit: failed = DEFAULT_LIMITS.failed,
+      successfulJobsHistoryLimit: successful = DEFAULT_HISTORY_LIMITS.successful,
+      failedJobsHistoryLimit: failed = DEFAULT_HISTORY_LIMITS.failed,
     } = cronJob.spec;
     const max = FACTOR * Math.max(1, successful + failed);
     const all = cluster.jobsOf(cronJob.metadata.uid);

@@ -19,6 +19,9 @@ import { guessZone, shiftedSchedule, type ZoneGuess } from "./cronjob-zone.ts";
 /** The CronJob controller starts a run within a second of its scheduled time. A delay or an old status of up to ten seconds is normal. */
 export const CONTROLLER_GRACE_MS = 10_000;
 
+/** How many finished Jobs Kubernetes keeps by default. */
+export const DEFAULT_HISTORY_LIMITS = { successful: 3, failed: 1 } as const;
+
 /** Returns the scheduled time of the last run, or else the creation time. The controller counts missed runs from here. */
 export function lastRun({ metadata, status }: DeepReadonly<CronJob>): Since | undefined {
   return (

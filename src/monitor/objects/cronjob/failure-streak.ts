@@ -1,7 +1,8 @@
 import type { Job, DeepReadonly } from "../../../runtime/kube/index.ts";
 import { type Since, sinceOf } from "../../findings/index.ts";
-import { CONTROLLER_GRACE_MS, type CronJobFacts, isUnchanged } from "./cronjob.ts";
+import { type CronJobFacts, forbidsOverlap } from "./cronjob.ts";
 import { type CronJobRun, latestMs, toRun, scheduledMs } from "./cronjob-run.ts";
+import { mayFollowDeletedRuns } from "./deleted-runs.ts";
 import type { ClusterView } from "../cluster/cluster-view.ts";
 import { ListMemo } from "../job/list-memo.ts";
 import { historyAround, historyOf } from "../job/run-history.ts";
@@ -11,9 +12,9 @@ import { hasOnlyRandomName } from "../job/series.ts";
 export interface FailureStreak {
   /** When the first one failed or, if its Job no longer exists, was due. */
   readonly since: Since;
-  /** Runs whose Jobs no longer exist are counted from the schedule. */
+  /** Runs whose Jobs no longer exist are counted from the schedule, if the remaining Jobs agree with it. */
   readonly count: number;
-  /** Such as "7 runs", or "over 100 runs". */
+  /** Such as "7 runs", "at least 2 runs" or "over 100 runs". */
   readonly runs: string;
   /** Wall time in milliseconds. -Infinity if no run has succeeded. */
   readonly lastSuccessMs: number;
@@ -28,7 +29,7 @@ export function failureStreak(own: CronJobRun, facts: CronJobFacts): FailureStre
   const [first = own] = failures;
   const fromMs = Math.max(lastSuccessMs, latestMs([cronJob.metadata.creationTimestamp]));
   const untilMs = Math.min(latestMs([own.createdAt]), latestMs([cronJob.status.lastScheduleTime]));
-  const isCountable = schedule && Number.isFinite(fromMs) && !mayFollowSuspension(first, facts);
+  const isCountable = schedule && Number.isFinite(fromMs) && mayFollowDeletedRuns(first, facts);
   const { times, more } = isCountable ? schedule.missed(fromMs, untilMs) : { times: [], more: false };
   const [dueMs = Number.NaN] = times;
   const firstDueMs = first.manual ? latestMs([first.createdAt]) : scheduledMs(first.job, cronJob);
@@ -39,12 +40,27 @@ export function failureStreak(own: CronJobRun, facts: CronJobFacts): FailureStre
         sinceSource: `${fromMs === lastSuccessMs ? "last success" : "CronJob metadata.creationTimestamp"} + spec.schedule`,
       }
     : sinceOf(first.finishedAt ?? undefined, "condition Failed of the first failed run");
+  if (!since) return undefined;
+  if (hasDeletedRuns && failures.some((run) => hasBlockedNextRun(run, facts))) {
+    const count = failures.length + 1;
+    return { since, count, runs: `at least ${count} runs`, lastSuccessMs };
+  }
   const count = Math.max(
     failures.length,
     hasDeletedRuns ? times.length + failures.filter(({ manual }) => manual).length : 0,
   );
-  if (!since || count < 2) return undefined;
+  if (count < 2) return undefined;
   return { since, count, runs: `${more && hasDeletedRuns ? `over ${times.length}` : count} runs`, lastSuccessMs };
+}
+
+/** If runs take that long, fewer have started than were due. */
+function hasBlockedNextRun(
+  { createdAt, finishedAt, manual }: CronJobRun,
+  { cronJob, schedule }: CronJobFacts,
+): boolean {
+  if (manual || createdAt === null || !forbidsOverlap(cronJob)) return false;
+  const nextMs = schedule?.next(Date.parse(createdAt));
+  return nextMs !== undefined && nextMs < latestMs([finishedAt]);
 }
 
 /** The failed runs with their end times, the newest first. Many Jobs that have failed concurrently need the same list. */
@@ -67,12 +83,4 @@ export function ownerFailureStreak(job: DeepReadonly<Job>, cluster: ClusterView)
   return since && count > 1 && !hasOnlyRandomName(job)
     ? { since, count, runs: `${count} runs`, lastSuccessMs }
     : undefined;
-}
-
-/** After a suspension, the controller starts the last missed run immediately. The runs before it were never due. */
-function mayFollowSuspension({ job, createdAt, manual }: CronJobRun, { cronJob }: CronJobFacts): boolean {
-  if (isUnchanged(cronJob)) return false;
-  if (manual) return cronJob.spec.suspend === true;
-  // A Job's name has only the minute in which it was due.
-  return latestMs([createdAt]) > scheduledMs(job, cronJob) + 60_000 + CONTROLLER_GRACE_MS;
 }
