@@ -19,3 +19,4 @@ export { FollowedLogs } from "./client-errors/followed-logs.ts";
 export type { LogFiles, LogSink, LogSource } from "./read-log.ts";
 export { loggerTime } from "./reading/line-times.ts";
 export { repeatedErrorIn, repeatsItself, withProgress } from "./progress.ts";
+export { isScopeCut } from "./client-errors/scope-lines.ts";

@@ -1,4 +1,5 @@
 import { kubectl } from "../../findings/index.ts";
+import { isScopeCut } from "../../logs/index.ts";
 import { namesSelection, type NamespaceScope, type Wait } from "../../profiles/index.ts";
 import { instancesOf } from "../process/processes.ts";
 import { settingThatExcludes } from "../process/scope.ts";
@@ -22,6 +23,7 @@ function limitInLog(waits: readonly Wait[], program: ProgramFacts, now: number):
   const { workload } = process;
   // Another instance may watch the other namespaces.
   if (typeof log !== "object" || !workload || waits.length === 0 || instancesOf(process).length > 1) return [];
+  if (log.coveredFrom !== 0 || isScopeCut(log.scope)) return [];
   const words = new Set(log.scope.flatMap((line) => line.words));
   if (words.size === 0 || words.values().some((word) => ALL.test(word))) return [];
   if (waits.some(({ object: { metadata } }) => metadata.namespace === undefined || words.has(metadata.namespace)))
@@ -29,13 +31,13 @@ function limitInLog(waits: readonly Wait[], program: ProgramFacts, now: number):
   if (lastAnswerIn(program, (namespace) => !words.has(namespace)) > (pods.startedAt ?? 0) + HANDOVER_MS) return [];
   const objects = [workload.object, ...byType.flatMap((one) => [...one.waits.objects()])];
   const known = new Set(objects.map(({ metadata }) => metadata.namespace));
-  const namespaces = [...words].filter((word) => known.has(word));
-  const said = log.scope.find((line) => line.words.some((word) => known.has(word)));
+  const said = log.scope.find((line) => line.namespaces.some((name) => known.has(name)));
   if (!said) return [];
-  const text = `its log says that it watches only ${namespacesText(namespaces)}`;
+  const listed = namespacesText(said.namespaces.filter((name) => known.has(name)));
+  const text = `its log lists ${listed} as watched, but no namespace in which an object waits`;
   const next = [
     { text: "Find the setting with its namespaces. It may be in a ConfigMap.", command: describeCommand(workload) },
-    { text: "Move the objects, or change that setting. A restart does not help." },
+    { text: "If that setting lacks their namespace, add it, or move the objects." },
   ];
   const evidence = stateEvidence("other-namespace", { cause: "other-namespace", text, next }, now);
   return [{ ...evidence, line: { text: said.text, isCause: true } }];

@@ -5,8 +5,12 @@ import type { TimedLine } from "./client-errors.ts";
 export interface ScopeLine {
   /** Masked and shortened. */
   readonly text: string;
-  /** The words that follow the statement. The namespaces are among them. */
+  /** The namespaces that it lists as watched. Empty unless the whole statement has a known form. */
+  readonly namespaces: readonly string[];
+  /** All words after "namespace". They can refute a limit, but never prove one. */
   readonly words: readonly string[];
+  /** The line is too long to be examined to its end. */
+  readonly isCut: boolean;
 }
 
 /** A program sets up its watches within this time after its start. */
@@ -19,7 +23,13 @@ const FILLER = "only|just|the|following|a|single|one|these|multiple|specified|in
 const WATCHES = String.raw`\bwatch(?:ing|ed|es)?(?: (?:${FILLER})){0,5}[ _.-]?`;
 /** The Java Operator SDK writes this for each of its controllers. */
 const REGISTERS = String.raw`\bRegistered reconciler: .{1,400} for `;
-const STATEMENT = new RegExp(String.raw`(?:${WATCHES}|${REGISTERS})namespaces?\b(.*)`, "i");
+const STATEMENT = new RegExp(String.raw`(?:${WATCHES}|${REGISTERS})namespaces?\b(?:\(s\))?(.*)`, "i");
+/** What may come before the statement: a logger's prefix or another field. Any other word may negate it. */
+const OPENING = /(?:^|["\t]|[\]):|-] +|\b(?:INFO|DEBUG) +|=\w+ |\bConfiguring operator to )$/;
+/** A structured logger puts the list into a field after the message. */
+const FIELD = /^\W+namespaces?"?[:=]/i;
+/** Names with commas between them, and no word after them. */
+const LIST = /^[\s:="'[]+([a-z\d-]+(?:["']?, ?["']?[a-z\d-]+)*)["'\]}.\s]*$/;
 
 /** Adds those of `lines` that name the watched namespaces. `startedAt` is undefined for a run that has ended. */
 export function withScopeLines(
@@ -32,9 +42,25 @@ export function withScopeLines(
   return [...known, ...found].slice(0, MAX_SCOPE_LINES);
 }
 
+/** Whether the program may have listed more namespaces than these lines have. */
+export function isScopeCut(lines: readonly ScopeLine[]): boolean {
+  return lines.length >= MAX_SCOPE_LINES || lines.some(({ isCut }) => isCut);
+}
+
 function scopeIn(line: string): ScopeLine | undefined {
-  const rest = STATEMENT.exec(line.slice(0, MAX_EXAMINED))?.[1];
-  if (rest === undefined) return undefined;
+  const statement = STATEMENT.exec(line.slice(0, MAX_EXAMINED));
+  if (!statement) return undefined;
+  const [, rest = ""] = statement;
+  const list = OPENING.test(line.slice(0, statement.index)) ? LIST.exec(rest.replace(FIELD, ":"))?.[1] : undefined;
   // The copy does not keep the whole response in memory.
-  return structuredClone({ text: asQuote(line), words: rest.split(/[^\w-]+/).filter(Boolean) });
+  return structuredClone({
+    text: asQuote(line),
+    namespaces: wordsOf(list ?? ""),
+    words: wordsOf(rest),
+    isCut: line.length > MAX_EXAMINED,
+  });
+}
+
+function wordsOf(text: string): readonly string[] {
+  return text.split(/[^\w-]+/).filter(Boolean);
 }
