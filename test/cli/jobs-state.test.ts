@@ -115,6 +115,7 @@ describe("the logs of Jobs without a finding", () => {
 
   it.each([
     ["repeats an error", () => REFUSED, true],
+    ["repeats the same words as information", () => REFUSED.replace("ERROR", "INFO"), false],
     ["repeats that it is idle", () => "waiting for messages", false],
     ["has an error now and then", (index: number) => (index === 20 ? REFUSED : tableLine(index)), false],
   ])("name a running Job in the list if its log %s: %s", async (_, line, isNamed) => {
@@ -143,6 +144,10 @@ describe("a Job that has failed to reach a server", () => {
     ["The connection to the server localhost:8080 was refused - did you specify the right host or port?", true],
     ["open /var/run/secrets/kubernetes.io/serviceaccount/token: no such file or directory", true],
     ["The connection to the server 10.0.0.1:6443 was refused - did you specify the right host or port?", false],
+    ['Get "http://localhost:8080/api?timeout=32s": connection refused', true],
+    ['Get "http://localhost:8080/openapi/v2?timeout=32s": connection refused', true],
+    ['Get "http://localhost:8080/api/orders?timeout=32s": connection refused', false],
+    ['Get "http://localhost:8080/api": connection refused', false],
     ['Get "http://localhost:8080/orders": connection refused', false],
   ])("with the line %s is told to check its token: %s", async (line, isTold) => {
     const ended = [{ name: "main", state: { terminated: { exitCode: 1, finishedAt: START } } }];

@@ -1,12 +1,15 @@
 import { type ContainerLog, type NextStep, shell } from "../findings/index.ts";
 
-/** Without a token, kubectl falls back to this address, and other clients miss the file. */
-const WITHOUT_TOKEN =
-  /\bThe connection to the server localhost:8080 was refused|"http:\/\/localhost:8080\/(?:api|version|openapi)|\/kubernetes\.io\/serviceaccount\/token'?: no such file/i;
+/** Without a token, kubectl falls back to localhost:8080, and other clients miss the file. Applications use that port too. */
+const WITHOUT_TOKEN: readonly RegExp[] = [
+  /\bThe connection to the server localhost:8080 was refused/,
+  /"http:\/\/localhost:8080\/(?:apis?|version|openapi\/v[23])\?timeout=32s\\?"/,
+  /\/kubernetes\.io\/serviceaccount\/token'?: no such file/i,
+];
 
 /** Returns the step for a container that has ended because it had no credentials for the API server. */
 export function stepsForMissingToken(namespace: string, { pod, line }: ContainerLog): readonly NextStep[] {
-  if (!line || !WITHOUT_TOKEN.test(line.text)) return [];
+  if (!line || !WITHOUT_TOKEN.some((pattern) => pattern.test(line.text))) return [];
   const fields = "jsonpath='{.spec.serviceAccountName} {.spec.automountServiceAccountToken}'";
   const text =
     "The pod seems to have no token. Check automountServiceAccountToken in the pod and in its ServiceAccount.";

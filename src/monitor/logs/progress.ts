@@ -40,7 +40,7 @@ export function repeatedErrorIn(log: ContainerLog | undefined): string | undefin
 
 function isComplaint(line: string): boolean {
   const { text, level } = parseLogLine(line);
-  return level === "error" || complaintInWords(text) !== undefined;
+  return level === "error" || (level !== "info" && complaintInWords(text) !== undefined);
 }
 
 /**

@@ -10,6 +10,12 @@ const CURL = "curl: (60) SSL certificate problem: self-signed certificate";
 
 describe("the cause in a log", () => {
   it.each([
+    ["an error with what a request has returned", "error: POST /a returned 403\nbye", "error: POST /a returned 403"],
+    [
+      "an error with the status of a request",
+      "error: GET ended with status 503\nbye",
+      "error: GET ended with status 503",
+    ],
     [
       "the line above the usage",
       `flag provided but not defined: -config\nUsage of /manager:\n${"  -port int\n    \tThe port.\n".repeat(30)}`,
@@ -168,8 +174,8 @@ describe("the cause in a log", () => {
     ["an error many lines ago", `error: slow disk\n${"copying\n".repeat(6)}copying`, "copying"],
     ["an error that is retried", "error: connection refused, retrying", "error: connection refused, retrying"],
     ["an error before a success", "ERROR: no lock\nmigration succeeded", "migration succeeded"],
-    ["the result of a wrapper", "Command ended with error: exit status 1", "row 2"],
-    ["what a build tool has returned", "build.xml:57: Java returned: 1\nThe installer ended with status 1", "row 2"],
+    ["the result of a wrapper", "Command ended with error: exit status 1", "Command ended with error: exit status 1"],
+    ["what a request has returned", "POST /invoices returned 403", "POST /invoices returned 403"],
     ["a number of rows that a query has returned", "the query returned 0 rows", "the query returned 0 rows"],
     ["a step with a number", "copy: (3/5) orders", "copy: (3/5) orders"],
     ["the line above a usage without flags", "memory is fine\nUsage: 40% of the disk", "Usage: 40% of the disk"],

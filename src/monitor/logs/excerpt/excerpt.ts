@@ -1,7 +1,7 @@
 // Picks up to five lines of a container's log for a finding. Errors score by their kind, and lose by distance from the end and repetition.
 import type { QuotedLogLine } from "../../findings/index.ts";
 import { fold, framesIn, MAX_EXAMINED, recordsOf, lineShape } from "./folding.ts";
-import { complaintInWords, classifyLine, isExitStatus, type LineKind, ONLY_EXCEPTION } from "./line-kinds.ts";
+import { complaintInWords, classifyLine, type LineKind, ONLY_EXCEPTION } from "./line-kinds.ts";
 import type { LogRecord } from "../../../formats/log-lines/index.ts";
 import { indexOfCause } from "./cause-line.ts";
 
@@ -48,9 +48,7 @@ export function excerptOf(log: readonly string[], hasFailed: boolean): Excerpt |
   const kinds = hasFailed ? records.map((_, index) => classifyLine(records, index, frames[index] === true)) : [];
   const cause = hasFailed ? indexOfCause(records, kinds) : undefined;
   const textOf = (index: number): string => whole[index]?.text.trim() ?? "";
-  // The finding has the exit code already.
-  const lastTelling = folded.findLast((index) => !hasFailed || !isExitStatus(textOf(index))) ?? last;
-  const quoted = cause === undefined ? [lastTelling] : withMessage(records, cause);
+  const quoted = cause === undefined ? [last] : withMessage(records, cause);
   const [first = last] = quoted;
   const line = { text: quoted.map(textOf).join(" "), isCause: cause !== undefined };
   const chosen = new Map([[first, line.text]]);

@@ -67,9 +67,7 @@ const SURVIVED = /\b(?:retrying|will retry|retry in|trying again|ignor(?:ed|ing)
 const HAS_REASON = /\w.{0,200}: \S|because|denied|refused|not found|no such|does not exist|not set|timed out/i;
 const NAMES_OBJECT = /["`]|\s'/;
 const LEVEL_PREFIX = /^.{0,100}?\b(?:error|fatal)\b\W{1,4}/i;
-/** How a program has ended, as its wrapper says it. */
-const EXIT_STATUS =
-  /(?:\b(?:exit(?:ed with)?|(?:ended|finished|terminated) with)(?: status| code| with code)?|\breturned|\] Error):? \d+\W*$/i;
+const ONLY_RESULT = /(?:\bexit(?:ed with)?(?: status| code| with code)?:? \d+|\] Error \d+|\bfailed)\W*$/i;
 const NAMES_OPERATION = /\b(?:failed|failure|exiting|aborting|giving up)\b/i;
 const ENDS_PROGRAM = /\b(?:aborting|giving up)\b/i;
 
@@ -141,11 +139,7 @@ function plainComplaintIn(text: string): LineKind | undefined {
 /** "authentication failed" is a reason, unlike "Job failed". */
 function isOnlyResult(message: string): boolean {
   const isReason = /\b(?:authentication|login|verif\w{1,9}|allocation|resolution|lookup|check) failed/i.test(message);
-  return (isExitStatus(message) || /\bfailed\W*$/i.test(message)) && !isReason;
-}
-
-export function isExitStatus(text: string): boolean {
-  return EXIT_STATUS.test(text);
+  return ONLY_RESULT.test(message) && !isReason;
 }
 
 function isCrash(records: readonly LogRecord[], index: number): boolean {
