@@ -96,9 +96,9 @@ export const noProgress: Check<Job> = {
     PostStartHookNotFinished: "the postStart hook of its container does not return",
     InitNotDone: "its pod does not get past an init container",
     ContainerNotStarted: "its container does not start",
-    PodNotFinished: "its pod does not finish after the end of its containers",
-    PodsNotKnown: "its pods are not ready for an unknown reason",
-    JobNotFinished: "it does not finish after the end of its pods",
+    PodNotFinished: "its containers have ended, but its pod does not finish",
+    PodsNotKnown: "its pods are not ready, and could not be read",
+    JobNotFinished: "its pods have finished, but it does not",
     StatusNotUpdated: "the controller in spec.managedBy reports no progress",
   },
   kubectlReasons: [

@@ -136,7 +136,6 @@ describe("every check", () => {
   it.each(named)("%s names the object, the facts, a command and the cause", (_, one) => {
     const found = findingAt(one.scene, one.since, one.since + (one.shownFrom ?? (one.lasts ?? 6 * 3_600) - 1));
     expect(found?.headline).toContain(found?.object.name);
-    expect(found?.headline).not.toMatch(/, (?:and|but|which|because) /);
     expect(found?.message).toMatch(/^[A-Z]/);
     expect(found?.evidence.length).toBeGreaterThan(0);
     expect(found?.next[0]?.command).toMatch(/^kubectl /);

@@ -38,7 +38,7 @@ export const noSuccess: Check<CronJob> = {
   sources: ["https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/"],
   reasons: {
     RunsReplaced: "each run is replaced before it finishes",
-    RunsDeleted: "its runs are deleted without a success",
+    RunsDeleted: "its runs do not succeed, and their Jobs are deleted",
   },
   evaluate(cronJob, cluster, now) {
     const runs = unsuccessfulRuns(observedFacts(cronJob, cluster, now));

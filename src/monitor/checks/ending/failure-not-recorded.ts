@@ -66,10 +66,10 @@ export function endingCheck(
     thresholds: criticalAfter(GRACE_MS),
     severity: "critical after 5m, but only a warning if a pod that has not terminated delays the condition",
     reasons: {
-      PodsTerminating: `a pod does not terminate after the Job has ${result}`,
-      ...(result === "failed" && { PodsEnding: "a pod of the failed Job is still within its grace period" }),
-      UncountedPods: `its finished pods are not counted after it has ${result}`,
-      ConditionNotUpdated: `it never gets the condition ${terminal}`,
+      PodsTerminating: `it has ${result}, but a pod does not terminate`,
+      ...(result === "failed" && { PodsEnding: "it has failed, but a pod is still within its grace period" }),
+      UncountedPods: `it has ${result}, but its finished pods are not counted`,
+      ConditionNotUpdated: `it has ${result}, but never gets the condition ${terminal}`,
     },
     startsAt: (job, cluster, now) => nextNodeCheck(cluster.podsOf(job.metadata.uid), now),
     evaluate(job, cluster, now) {

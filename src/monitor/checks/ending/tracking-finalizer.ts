@@ -45,7 +45,7 @@ const info: CheckInfo = {
   ],
   reasons: {
     JobFinished: "its pods keep their Job finalizer",
-    JobNotFound: "a finalizer keeps it without a Job",
+    JobNotFound: "its Job was not found, but a finalizer keeps it",
   },
   kubectlReasons: ["Terminating"],
 };

@@ -41,8 +41,8 @@ export function ownerDeletionBlocked(rules: OwnerRules): Check<OwnerObject> {
     ],
     reasons: {
       DestroyJobFailed: "its destroy Job has failed",
-      FinalizerNotRemoved: "a finalizer remains after its destroy Job",
-      DestroyJobNotFound: "its deletion has no destroy Job",
+      FinalizerNotRemoved: "its destroy Job has completed, but a finalizer remains",
+      DestroyJobNotFound: "it is being deleted, but has no destroy Job",
       NamespaceTerminating: "its destroy Job cannot be created in a terminating namespace",
     },
     kubectlReasons: ["Terminating"],

@@ -78,8 +78,8 @@ export const crashLoop: Check<Job> = {
   reasons: {
     CrashLoop: "its container keeps crashing",
     PodsFailing: "its pods keep failing",
-    FailuresIgnored: "its podFailurePolicy ignores the repeated failures of its pods",
-    Retrying: "it is tried again after a failure",
+    FailuresIgnored: "its pods keep failing, and its podFailurePolicy ignores that",
+    Retrying: "it has failed, and is tried again",
   },
   kubectlReasons: ["CrashLoopBackOff", "BackOff", "Error", "OOMKilled", "RunContainerError", "StartError", "Evicted"],
   evaluate(job, cluster, now) {

@@ -53,9 +53,9 @@ export const sidecarNotExiting: Check<Job> = {
     "https://github.com/istio/istio/issues/51883",
   ],
   reasons: {
-    SidecarRunning: "a sidecar outlives its main container",
-    ContainerRunning: "its first container outlives another one",
-    ContainerFailed: "a container keeps its pod running after the failure of another",
+    SidecarRunning: "its main container has finished, but a sidecar still runs",
+    ContainerRunning: "one container has finished, and its first one still runs",
+    ContainerFailed: "a container has failed, but another one keeps its pod running",
   },
   kubectlReasons: ["NotReady"],
   evaluate(job, cluster) {

@@ -51,7 +51,7 @@ export const imagePull: Check<Job> = {
     ImagePullBackOff: "its image cannot be pulled",
     ImageInspectError: "the container runtime rejects its image or its name",
     InvalidImageName: "its image name is invalid",
-    ErrImageNeverPull: "imagePullPolicy Never keeps its missing image from being pulled",
+    ErrImageNeverPull: "its image is not on the node, and imagePullPolicy is Never",
   },
   kubectlReasons: ["ErrImagePull", "BackOff", "RegistryUnavailable", "SignatureValidationFailed"],
   evaluate(job, cluster, now) {

@@ -32,7 +32,7 @@ export const kueueSuspended: Check<Job> = {
     "https://github.com/kubernetes-sigs/kueue/issues/3936",
     "https://github.com/kubernetes-sigs/kueue/issues/3140",
   ],
-  reasons: { AdmittedNotStarted: "it is still suspended after its admission by Kueue" },
+  reasons: { AdmittedNotStarted: "Kueue admitted it, but it is still suspended" },
   startsAt: workloadFrom,
   evaluate(job, cluster, now) {
     const { held, workload } = kueueWaitOf(job, cluster, now) ?? {};

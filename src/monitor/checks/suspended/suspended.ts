@@ -31,7 +31,7 @@ export const suspended: Check<Job> = {
     "https://github.com/kubernetes/kube-state-metrics/issues/2511",
     "https://github.com/giantswarm/prometheus-rules",
   ],
-  reasons: { Suspended: "it is suspended", SuspendedByKueue: "no queue will end its suspension by Kueue" },
+  reasons: { Suspended: "it is suspended", SuspendedByKueue: "Kueue has suspended it, and no queue will resume it" },
   kubectlReasons: ["JobSuspended"],
   evaluate(job, cluster, now) {
     const byKueue = suspendedByKueue(job, cluster, now);
