@@ -86,15 +86,25 @@ describe("differencesOf", () => {
 });
 
 describe("withoutCorrected", () => {
-  const entry = { reason: "Alerts reached no receiver", line: /^doctor/, difference: /^exit code 0 became 1$/ };
-  const found = { line: "doctor -o json", difference: "exit code 0 became 1" };
+  const found = { line: "jobs -f a.yaml", difference: "exit code 0 became 1" };
+  const entry = { reason: "An unread Job passed", lines: [found.line], difference: found.difference };
 
   it("accepts a difference that an entry names", () => {
     expect(withoutCorrected([found], [entry])).toEqual({ breaks: [], unused: [] });
   });
 
-  it.each([{ line: "jobs -o json" }, { difference: "lost .checks" }])("reports both if they differ in %o", (more) => {
+  it.each([
+    { line: "jobs -f b.yaml" },
+    { line: "jobs -f a.yaml -f b.yaml" },
+    { difference: "exit code 10 became 1" },
+    { difference: "exit code 0 became 10" },
+  ])("reports both if they differ in %o", (more) => {
     const other = { ...found, ...more };
-    expect(withoutCorrected([other], [entry])).toEqual({ breaks: [other], unused: [entry] });
+    expect(withoutCorrected([other], [entry])).toEqual({ breaks: [other], unused: [found] });
+  });
+
+  it("reports each line of an entry that lacks the difference", () => {
+    const { unused } = withoutCorrected([found], [{ ...entry, lines: [found.line, "jobs"] }]);
+    expect(unused).toEqual([{ ...found, line: "jobs" }]);
   });
 });

@@ -14,10 +14,10 @@ export interface Outcome {
 export interface CorrectedResult {
   /** What was wrong. */
   readonly reason: string;
-  /** Matches the command lines, as the suite prints them. */
-  readonly line: RegExp;
-  /** Matches their differences. */
-  readonly difference: RegExp;
+  /** The whole command lines with their input, as the suite prints them. Each must have the difference. */
+  readonly lines: readonly string[];
+  /** The whole difference with both values, as the suite prints it. */
+  readonly difference: string;
 }
 
 export interface Difference {
@@ -43,19 +43,20 @@ export function differencesOf(before: Outcome, after: Outcome): readonly string[
   return [...new Set(differences)];
 }
 
-/** Returns the differences that no entry names, and the entries that name no difference. */
+/** Returns the differences that no entry names, and those that an entry names but that were not found. */
 export function withoutCorrected(
   differences: readonly Difference[],
   corrected: readonly CorrectedResult[],
-): { readonly breaks: readonly Difference[]; readonly unused: readonly CorrectedResult[] } {
+): { readonly breaks: readonly Difference[]; readonly unused: readonly Difference[] } {
+  const named = corrected.flatMap(({ lines, difference }) => lines.map((line) => ({ line, difference })));
   return {
-    breaks: differences.filter((found) => !corrected.some((entry) => names(entry, found))),
-    unused: corrected.filter((entry) => !differences.some((found) => names(entry, found))),
+    breaks: differences.filter((one) => !isAmong(named, one)),
+    unused: named.filter((one) => !isAmong(differences, one)),
   };
 }
 
-function names(entry: CorrectedResult, { line, difference }: Difference): boolean {
-  return entry.line.test(line) && entry.difference.test(difference);
+function isAmong(all: readonly Difference[], { line, difference }: Difference): boolean {
+  return all.some((other) => other.line === line && other.difference === difference);
 }
 
 /** Numbers the cells of each row from 1. Only a sentence has single spaces. */
