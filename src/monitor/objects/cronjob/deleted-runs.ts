@@ -1,4 +1,4 @@
-// Decides whether the schedule of a CronJob may stand in for runs whose Jobs do not exist.
+// Decides whether runs whose Jobs do not exist may be counted from the schedule of their CronJob.
 import { CONTROLLER_GRACE_MS, type CronJobFacts, DEFAULT_HISTORY_LIMITS, isUnchanged } from "./cronjob.ts";
 import { type CronJobRun, latestMs, scheduledMs } from "./cronjob-run.ts";
 import { ttlOf } from "./unsuccessful-runs.ts";

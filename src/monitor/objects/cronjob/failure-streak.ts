@@ -34,23 +34,20 @@ export function failureStreak(own: CronJobRun, facts: CronJobFacts): FailureStre
   const [dueMs = Number.NaN] = times;
   const firstDueMs = first.manual ? latestMs([first.createdAt]) : scheduledMs(first.job, cronJob);
   const hasDeletedRuns = dueMs < firstDueMs;
-  const since = hasDeletedRuns
-    ? {
-        sinceMs: dueMs,
-        sinceSource: `${fromMs === lastSuccessMs ? "last success" : "CronJob metadata.creationTimestamp"} + spec.schedule`,
-      }
-    : sinceOf(first.finishedAt ?? undefined, "condition Failed of the first failed run");
-  if (!since) return undefined;
-  if (hasDeletedRuns && failures.some((run) => hasBlockedNextRun(run, facts))) {
+  if (!hasDeletedRuns) {
+    const since = sinceOf(first.finishedAt ?? undefined, "condition Failed of the first failed run");
+    const count = failures.length;
+    return since && count > 1 ? { since, count, runs: `${count} runs`, lastSuccessMs } : undefined;
+  }
+  const source = fromMs === lastSuccessMs ? "last success" : "CronJob metadata.creationTimestamp";
+  const since = { sinceMs: dueMs, sinceSource: `${source} + spec.schedule` };
+  if (failures.some((run) => hasBlockedNextRun(run, facts))) {
     const count = failures.length + 1;
     return { since, count, runs: `at least ${count} runs`, lastSuccessMs };
   }
-  const count = Math.max(
-    failures.length,
-    hasDeletedRuns ? times.length + failures.filter(({ manual }) => manual).length : 0,
-  );
+  const count = Math.max(failures.length, times.length + failures.filter(({ manual }) => manual).length);
   if (count < 2) return undefined;
-  return { since, count, runs: `${more && hasDeletedRuns ? `over ${times.length}` : count} runs`, lastSuccessMs };
+  return { since, count, runs: `${more ? `over ${times.length}` : count} runs`, lastSuccessMs };
 }
 
 /** If runs take that long, fewer have started than were due. */
