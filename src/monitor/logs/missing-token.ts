@@ -3,6 +3,7 @@ import { type ContainerLog, type NextStep, shell } from "../findings/index.ts";
 /** Without a token, kubectl falls back to localhost:8080, and other clients miss the file. Applications use that port too. */
 const WITHOUT_TOKEN: readonly RegExp[] = [
   /\bThe connection to the server localhost:8080 was refused/,
+  /\bKubernetes cluster unreachable: Get \\?"http:\/\/localhost:8080\//i,
   /"http:\/\/localhost:8080\/(?:apis?|version|openapi\/v[23])\?timeout=32s\\?"/,
   /\/kubernetes\.io\/serviceaccount\/token'?: no such file/i,
 ];
