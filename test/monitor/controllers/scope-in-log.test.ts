@@ -12,6 +12,10 @@ async function rowWith(line: string, age = "72h") {
 
 it.each([
   "Watching namespace ops",
+  "Only watching namespace ops",
+  "2024/01/02 03:04:05 Watching namespace ops",
+  "INFO:root:Watching namespace ops",
+  '{"level":"info","msg":"Watching namespace ops","time":"2024-01-02T03:04:05Z"}',
   "Watching namespaces: ops, billing",
   "I0102 03:04:05.000000 1 main.go:7] Watching namespace ops",
   "Configuring operator to watch the following namespaces: [ops].",
@@ -32,6 +36,9 @@ it.each([
   ["is about its settings", "Watching ConfigMap changes in namespace ops"],
   ["names nothing that the cluster has", "Watching namespaces: password"],
   ["is negated", "Not watching namespace ops"],
+  ["negates its limit", "Not only watching namespace ops"],
+  ["is negated after a time", "2024/01/02 03:04:05 Not watching namespace ops"],
+  ["has a field of its own", '{"level":"info","msg":"Watching namespace ops","for":"settings"}'],
   ["ends a watch", "Stopped watching namespace ops"],
   ["names an exception", "Watching namespaces except ops"],
   ["goes on after the name", "Watching namespace ops for its settings"],

@@ -25,9 +25,12 @@ const WATCHES = String.raw`\bwatch(?:ing|ed|es)?(?: (?:${FILLER})){0,5}[ _.-]?`;
 const REGISTERS = String.raw`\bRegistered reconciler: .{1,400} for `;
 const STATEMENT = new RegExp(String.raw`(?:${WATCHES}|${REGISTERS})namespaces?\b(?:\(s\))?(.*)`, "i");
 /** What may come before the statement: a logger's prefix or another field. Any other word may negate it. */
-const OPENING = /(?:^|["\t]|[\]):|-] +|\b(?:INFO|DEBUG) +|=\w+ |\bConfiguring operator to )$/;
+const OPENING =
+  /(?:^|["\t]|[\]):|-] +|\b(?:INFO|DEBUG)(?: +|:[\w.]+:)|:\d\d[\d.,]*Z? +|=\w+ |\bConfiguring operator to )(?:[Oo]nly )?$/;
 /** A structured logger puts the list into a field after the message. */
 const FIELD = /^\W+namespaces?"?[:=]/i;
+/** The fields that a JSON logger adds to each line. */
+const LOGGER_FIELDS = /,"(?:time|timestamp|ts|level|logger|caller)":(?:"[^"]*"|[\d.]+)/g;
 /** Names with commas between them, and no word after them. */
 const LIST = /^[\s:="'[]+([a-z\d-]+(?:["']?, ?["']?[a-z\d-]+)*)["'\]}.\s]*$/;
 
@@ -51,7 +54,9 @@ function scopeIn(line: string): ScopeLine | undefined {
   const statement = STATEMENT.exec(line.slice(0, MAX_EXAMINED));
   if (!statement) return undefined;
   const [, rest = ""] = statement;
-  const list = OPENING.test(line.slice(0, statement.index)) ? LIST.exec(rest.replace(FIELD, ":"))?.[1] : undefined;
+  const list = OPENING.test(line.slice(0, statement.index))
+    ? LIST.exec(rest.replace(LOGGER_FIELDS, "").replace(FIELD, ":"))?.[1]
+    : undefined;
   // The copy does not keep the whole response in memory.
   return structuredClone({
     text: asQuote(line),
