@@ -50,7 +50,9 @@ export function base64Remedy(text: string): string | undefined {
 
 /** The start of an `ApiException` of client-node, or of a quoted patch. */
 const RESPONSE = /HTTP-Code: \d{3}|patch: Invalid value: \\*"/;
-const NAMES_SECRET = /kind\\*":\\*"(?:Secret|secrets)\b|Kind=Secret\b|as a Secret\b|map\[(?:data|stringData):/;
+/** In a quoted object, a kind with a name after it is only a reference. */
+const NAMES_SECRET =
+  /kind\\*":\\*"(?:Secret|secrets)\b(?!\\+",\\+"name\\)|Kind=Secret\b|as a Secret\b|map\[(?:data|stringData):/;
 
 /** Redacts a response that another client has put into a text, if the response itself shows that it is about a Secret. */
 export function withoutQuotedSecret(text: string): string {

@@ -39,7 +39,17 @@ export async function setConditions<T extends ObjectWithConditions>(
   const before = status?.conditions ?? [];
   const time = formatTime(now());
   let conditions = before;
-  for (const update of updates) conditions = withCondition(conditions, update, reconciled.metadata.generation, time);
+  for (const update of updates) {
+    requireCondition(update);
+    const { type, status: value, reason, message: given = "" } = update;
+    const message = (write as { redact?(text: string): string }).redact?.(given) ?? withoutQuotedSecret(given);
+    conditions = withCondition(
+      conditions,
+      { type, status: value, reason, message },
+      reconciled.metadata.generation,
+      time,
+    );
+  }
   if (conditions === before) return false;
   // A patch replaces the whole list, so without the version it could undo the change of another controller.
   const { resourceVersion } = metadata;
@@ -54,9 +64,7 @@ function withCondition(
   observedGeneration: number | undefined,
   time: string,
 ): readonly StatusCondition[] {
-  requireCondition(update);
-  const { type, status, reason, message: given = "" } = update;
-  const message = withoutQuotedSecret(given);
+  const { type, status, reason, message = "" } = update;
   const old = conditions.find((condition) => condition.type === type);
   const since = old?.status === status ? old.lastTransitionTime : undefined;
   const isSame = old?.reason === reason && (old.message ?? "") === message;

@@ -1,6 +1,7 @@
 import { type Env, errorFields, FieldsLog, inSpan, pause, spanFields } from "../base/index.ts";
 import { spanError } from "../kube/index.ts";
 import type { SweepContext } from "./api.ts";
+import { Rejections } from "./reconcile/rejections.ts";
 
 export interface SweeperOptions {
   readonly controller: string;
@@ -37,7 +38,10 @@ export class Sweeper {
   async #sweep(signal: AbortSignal): Promise<void> {
     const { controller, sweep, access, env } = this.#options;
     const span = env.tracer.startSpan(`${controller} sweep`);
-    const log = new FieldsLog(env.log, { controller, ...spanFields(span.context) });
+    const rejections = new Rejections();
+    const log = new FieldsLog(env.log, { controller, ...spanFields(span.context) }, (value) =>
+      rejections.redact(value),
+    );
     this.#sweeping = true;
     try {
       await inSpan(span, async () => sweep({ ...access, now: () => env.clock.now(), signal, span, log }));

@@ -5,8 +5,11 @@ import {
   defineResource,
   type ObjectWithConditions,
   type ReconcileContext,
+  resources,
   setConditions,
 } from "stalewatch";
+import type { RecordingWriter } from "../../../src/runtime/controller/reconcile/writer.ts";
+import { rejectionOf } from "../../../src/runtime/client-node/rejection.ts";
 import { Rig } from "./rig.ts";
 
 const runs = defineResource<ObjectWithConditions>({
@@ -98,3 +101,19 @@ test.each([{ ...READY, status: true }, { ...READY, reason: "" }, [READY]].map((b
     expect(conditions()).toBeUndefined();
   },
 );
+
+test("a condition and an Event omit what a webhook has told another client about a Secret", async () => {
+  await using rig = await Rig.make();
+  const message = 'admission webhook "a" denied the request: made-up-value is weak';
+  const resource = defineResource({ group: "", version: "v1", kind: "Secret", resource: "secrets" });
+  const write = { verb: "patch", resource, ref: { namespace: "shop", name: "a" } } as const;
+  const { conditions } = await start(rig, async (context) => {
+    const send = () => Promise.reject(rejectionOf(write, 403, [{ message }]));
+    await Promise.allSettled([(context.write as RecordingWriter<ObjectWithConditions>).record(write, () => {}, send)]);
+    context.event("Warning", "NotSaved", message);
+    await setConditions(context, { ...READY, message });
+  });
+  await rig.settle();
+  expect(conditions()?.[0]?.message).toContain("denied the request [redacted] (403");
+  expect(rig.cluster.objects.list(resources.events)[0]?.message).toContain("denied the request [redacted] (403");
+});

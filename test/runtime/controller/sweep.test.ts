@@ -33,6 +33,13 @@ describe("a sweep", () => {
     expect(at.length).toBeGreaterThan(0.95 * periods);
   });
 
+  test("does not log a Secret that the error of another client quotes", async () => {
+    const error = 'HTTP-Code: 422 Body: {"kind":"Secret","data":"made-up-value"}';
+    await using rig = await sweeping(({ log }) => log.warn("Cannot save", { error }));
+    await rig.settle(1.1 * PERIOD_MS);
+    expect(JSON.stringify(rig.lines)).toContain('"HTTP-Code: 422 [redacted]"');
+  });
+
   test("can delete objects whose owner no longer exists", async () => {
     await using rig = await sweeping(async ({ cached, write }) => {
       const owners = new Set(

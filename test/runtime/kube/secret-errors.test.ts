@@ -1,3 +1,4 @@
+import { inspect } from "node:util";
 import { ApiException } from "@kubernetes/client-node";
 import { describe, expect, test } from "vitest";
 import { setConditions } from "../../../src/index.ts";
@@ -75,6 +76,27 @@ describe("the error of another client", () => {
     expect(messageOf(exception(invalidPatch("Secret")))).not.toContain(VALUE);
     expect(messageOf(exception(invalidPatch("Secret")))).toContain("encode data[host] in base64");
     expect(messageOf(exception(invalidPatch("ConfigMap")))).toContain(VALUE);
+  });
+
+  test.each([
+    ["name", true],
+    ["metadata", false],
+  ])("with the kind Secret before %s in another object keeps its text: %s", (field, isKept) => {
+    const object = JSON.stringify({ kind: "Gateway", spec: { tls: { kind: "Secret", [field]: VALUE } } });
+    expect(messageOf(exception(`patch: Invalid value: ${JSON.stringify(object)}`)).includes(VALUE)).toBe(isKept);
+  });
+
+  test.each<[string, (message: string) => unknown]>([
+    ["a parsed Status", (message) => ({ kind: "Status", message })],
+    ["settled promises", (message) => [{ reason: exception(message) }]],
+    ["an AggregateError", (message) => new AggregateError([exception(message)], "cannot save")],
+    ["the body of an error", (message) => Object.assign(new Error("HTTP request failed"), { body: { message } })],
+  ])("is redacted in %s", (_, wrap) => {
+    const rejections = new Rejections();
+    rejections.add(rejected(DENIAL));
+    expect(inspect(rejections.redact(wrap(DENIAL)), { depth: 9 })).not.toContain(VALUE);
+    const own = wrap("database is down");
+    expect(rejections.redact(own)).toBe(own);
   });
 
   test("is redacted in a condition and in an Event", async () => {

@@ -1,5 +1,8 @@
-import { fullMessageOf, messageOf, stackOf, withoutQuotedSecret } from "../../base/index.ts";
+import { fullMessageOf, isRecord, messageOf, stackOf, withoutQuotedSecret } from "../../base/index.ts";
 import { ApiError, type ServerText, serverTextOf } from "../../kube/index.ts";
+
+/** A log field may have a cycle. */
+const MAX_DEPTH = 4;
 
 /** Matches between two words, however often their text was escaped as JSON. */
 const BETWEEN_WORDS: string = String.raw`(?:\\[nrt]|\\u[\da-f]{4}|\W)+`;
@@ -23,13 +26,28 @@ export class Rejections {
     return this.#rejections.findLast(({ text }) => startOf(text, message) >= 0)?.error;
   }
 
-  /** Returns a text or an error without what the API server has said about a Secret. Any other value is returned as it is. */
-  redact(value: unknown): unknown {
+  /** Returns a text, an error or data without what the API server has said about a Secret. Copies only what it changes. */
+  redact(value: unknown, depth: number = 0): unknown {
     if (typeof value === "string") return this.#redactText(value);
-    if (!(value instanceof Error)) return value;
-    const message = fullMessageOf(value);
-    const redacted = this.#redactText(message);
-    return redacted === message ? value : withMessage(value, redacted);
+    const fields = this.#redactedFields(value, depth);
+    if (value instanceof Error) {
+      const message = fullMessageOf(value);
+      const redacted = this.#redactText(message);
+      return redacted === message && !fields ? value : withMessage(value, redacted);
+    }
+    return fields ? Object.assign(Array.isArray(value) ? [] : {}, value, fields) : value;
+  }
+
+  /** Returns the fields that change, such as the message of a parsed Status, or undefined if none does. */
+  #redactedFields(value: unknown, depth: number): object | undefined {
+    if (depth >= MAX_DEPTH || !this.#rejections.some(({ text }) => text.isRedacted)) return undefined;
+    if (!(isRecord(value) || Array.isArray(value)) || ArrayBuffer.isView(value)) return undefined;
+    if (value instanceof ApiError) return undefined;
+    const changed = Object.entries(Object.getOwnPropertyDescriptors(value)).flatMap(([name, field]) => {
+      const redacted = this.redact(field.value, depth + 1);
+      return Object.is(redacted, field.value) ? [] : [[name, redacted] as const];
+    });
+    return changed.length > 0 ? Object.fromEntries(changed) : undefined;
   }
 
   #redactText(message: string): string {

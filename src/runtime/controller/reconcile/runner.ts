@@ -210,7 +210,7 @@ export class ReconcileRunner {
       live: new ReconcileReader(client, calls),
       write,
       requeue: this.#requeue,
-      event: (type, reason, message) => recorder.record({ resource, object }, type, reason, message),
+      event: (type, reason, message) => recorder.record({ resource, object }, type, reason, write.redact(message)),
       signal,
       span,
       log: new FieldsLog(env.log, { controller, object: key, ...spanFields(span.context) }, (value) =>

@@ -50,6 +50,8 @@ type Call = Pick<ForeignWrite, "verb" | "resource" | "ref">;
 export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T> {
   /** The last response to a write of the reconciled object. It has the fields that the cache keeps. */
   latest: KubeObject | undefined;
+  /** Returns the message of an Event or a condition without what the API server has said about a Secret. */
+  readonly redact = (message: string): string => this.#options.calls.rejections.redact(message) as string;
   readonly #options: RecordingWriterOptions<T>;
   /** Metadata of the objects that this reconcile has written. */
   readonly #written: Map<string, ObjectMeta> = new Map();
