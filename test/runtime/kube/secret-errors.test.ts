@@ -118,6 +118,8 @@ describe("the error of another client", () => {
     const redacted = rejections.redact(new Error(`cannot save: ${DENIAL}`)) as Error;
     expect(redacted.message).toMatch(/^cannot save: patch secrets.v1 a: admission .* the request \[redacted\] \(403/);
     expect(redacted.stack).not.toContain(VALUE);
+    expect(rejections.redact(redacted)).toBe(redacted);
+    expect(rejections.redact(`${redacted.message}; ${DENIAL}`)).not.toContain(VALUE);
     const own = new Error("cannot save: database is down");
     expect(rejections.redact(own)).toBe(own);
     expect(rejections.quotedBy(own)).toBeUndefined();

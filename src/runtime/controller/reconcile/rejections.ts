@@ -53,10 +53,12 @@ export class Rejections {
   #redactText(message: string): string {
     let redacted = message;
     let firstStart = Number.POSITIVE_INFINITY;
-    for (const { error, text } of this.#rejections) {
-      if (!text.isRedacted) continue;
-      if (message.includes(error.message)) return withoutQuotedSecret(message);
-      const start = startOf(text, message);
+    const ofSecrets = this.#rejections.filter(({ text }) => text.isRedacted);
+    // A redacted message can start with the same words as the text that it replaces.
+    let foreign = message;
+    for (const { error } of ofSecrets) foreign = foreign.replaceAll(error.message, "_".repeat(error.message.length));
+    for (const { error, text } of ofSecrets) {
+      const start = startOf(text, foreign);
       if (start < 0 || start > firstStart) continue;
       firstStart = start;
       const ownText = message.slice(0, start).replace(/HTTP-Code: .*| "" $/s, "");
