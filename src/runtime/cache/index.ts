@@ -26,6 +26,9 @@ export {
   type HeadRestartReason,
   listFailures,
   reasonOf,
+  STALE_REASONS,
+  type StaleReason,
+  watchRenewalsTotal,
 } from "./metrics.ts";
 export type { RelayingClient } from "./served-scope.ts";
 export { Reflector } from "./reflector.ts";

@@ -61,6 +61,25 @@ const RELISTS = ["expired", "rewind", "decode_error", "watch_failed", "verificat
 
 export type RelistReason = (typeof RELISTS)[number];
 
+/** Why a cache is not `ok`. The package for Go has the same list. */
+export const STALE_REASONS = [
+  "forbidden",
+  "unauthorized",
+  "not_served",
+  "undecodable",
+  "conversion",
+  "throttled",
+  "server_error",
+  "unreachable",
+  "silent",
+  "rewound",
+  "stopped",
+  "late",
+  "listing",
+] as const;
+
+export type StaleReason = (typeof STALE_REASONS)[number];
+
 /** Purpose of a request: a cache, or the latest resourceVersion of a type (head). */
 const PURPOSES = ["cache", "head"] as const;
 
@@ -126,6 +145,14 @@ const watchRestartsTotal: MetricDefinition<ResourceLabel | "reason" | "purpose">
   stability: "BETA",
 };
 
+export const watchRenewalsTotal: MetricDefinition<ResourceLabel | "result"> = {
+  name: "stalewatch_watch_renewals_total",
+  type: "counter",
+  help: "Total watches that were replaced because they were quiet, by whether the next watch delivered changes that they had missed.",
+  labels: { ...resourceLabels, result: ["quiet", "missed_changes"] },
+  stability: "ALPHA",
+};
+
 const listFailuresTotal: MetricDefinition<ResourceLabel | "reason" | "purpose"> = {
   name: "stalewatch_list_failures_total",
   type: "counter",
@@ -165,6 +192,7 @@ export const cacheMetrics: readonly MetricDefinition[] = [
   informerQueuedItems,
   informerProcessingLatencySeconds,
   watchRestartsTotal,
+  watchRenewalsTotal,
   listFailuresTotal,
   relistsTotal,
   relistDifferencesTotal,

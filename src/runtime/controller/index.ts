@@ -56,6 +56,7 @@ export {
   controllerMetrics,
   electionMetrics,
   unattributedWrites,
+  ownCacheStaleInfo,
   ownCacheState,
   writeMetrics,
 } from "./metrics.ts";

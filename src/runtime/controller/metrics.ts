@@ -1,4 +1,5 @@
 import type { MetricDefinition } from "../base/index.ts";
+import { STALE_REASONS } from "../cache/index.ts";
 import type { TriggerType } from "./queue/triggers.ts";
 
 const controllerLabel = { controller: "open" } as const;
@@ -62,8 +63,16 @@ export const OWN_CACHE_STATES = ["ok", "lagging", "stalled", "never_synced"] as 
 export const ownCacheState: MetricDefinition<WrittenCacheLabel | "state"> = {
   name: "stalewatch_own_cache_state",
   type: "gauge",
-  help: "1 for the state that the program's own writes show for its cache, 0 for all other states.",
+  help: "1 for the state that the program's own watches and writes show for its cache, 0 for all other states.",
   labels: { ...writtenCacheLabels, state: OWN_CACHE_STATES },
+  stability: "ALPHA",
+};
+
+export const ownCacheStaleInfo: MetricDefinition<WrittenCacheLabel | "state" | "reason"> = {
+  name: "stalewatch_own_cache_stale_info",
+  type: "gauge",
+  help: "State and reason of a cache that is not ok, always 1. Absent while the cache is ok.",
+  labels: { ...writtenCacheLabels, state: OWN_CACHE_STATES.filter((state) => state !== "ok"), reason: STALE_REASONS },
   stability: "ALPHA",
 };
 
@@ -264,6 +273,7 @@ export const writeMetrics: readonly MetricDefinition[] = [
   cacheMissingWrite,
   cacheLateWrite,
   ownCacheState,
+  ownCacheStaleInfo,
   recoveredTriggers,
   eventsTotal,
 ];
@@ -278,6 +288,7 @@ export const controllerMetrics: readonly MetricDefinition[] = [
   cacheMissingWrite,
   cacheLateWrite,
   ownCacheState,
+  ownCacheStaleInfo,
   reconcileTotal,
   reconcileErrors,
   terminalErrors,
