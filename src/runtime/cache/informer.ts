@@ -3,6 +3,8 @@ import {
   type Env,
   errorFields,
   isAbort,
+  noopLog,
+  noopMeter,
   resolveEnv,
   StalewatchError,
   withAliases,
@@ -40,12 +42,14 @@ import {
   informerProcessingLatencySeconds,
   publishGauges,
   publishScope,
+  renewalCounters,
 } from "./metrics.ts";
 import { Reflector } from "./reflector.ts";
 import { resyncPeriodically } from "./resync.ts";
 import { cacheSink } from "./sink.ts";
-import { servedScope } from "./served-scope.ts";
+import { type RelayingClient, servedScope } from "./served-scope.ts";
 import { Store } from "./store.ts";
+import type { WatchSource } from "./watch-evidence.ts";
 
 export interface InformerOptions<T extends KubeObject> {
   client: ListerWatcher;
@@ -86,6 +90,7 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
   readonly #resyncPeriodMs: number;
   readonly #counters: CacheCounters;
   readonly #reflector: Reflector<T>;
+  readonly #relayed: WatchSource | undefined;
   readonly #deltas: DeltaQueue<T>;
   readonly #store: Store<T> = new Store([], (index, { metadata }, thrown) => {
     this.#counters.handlerErrors.inc();
@@ -123,7 +128,10 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
       latency: env.meter.histogram(informerProcessingLatencySeconds).labels(cacheLabels(name, resource)),
       clock: env.clock,
     });
-    this.#reflector = new Reflector({ ...options, scope, env, sink: cacheSink(store, this.#deltas) });
+    this.#relayed = (options.client as Partial<RelayingClient>).relayedWatches?.(resource);
+    // Behind another reflector, this one would count and log each failure and each list again.
+    const ownEnv = this.#relayed?.relist ? { ...env, meter: noopMeter, log: noopLog } : env;
+    this.#reflector = new Reflector({ ...options, scope, env: ownEnv, sink: cacheSink(store, this.#deltas) });
   }
 
   get lister(): Lister<T> {
@@ -201,6 +209,13 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
   /** @internal Shows `observer` the events of each watch when they arrive, before the cache changes. */
   observeWatches(observer: WatchObserver): void {
     this.#reflector.observers.add(observer);
+  }
+
+  /** @internal Renews quiet watches, unless the cache follows another informer. Call it once, before the first list ends. */
+  superviseWatches(): WatchSource {
+    // Alert rules know by these series that the program decides the state itself.
+    renewalCounters(this.#env.meter, this.resource);
+    return this.#relayed ?? this.#reflector.supervise(() => this.#store.size);
   }
 
   /** @internal Calls `publish` as soon as the informer runs, and its result when the informer stops. */

@@ -80,6 +80,8 @@ export const STALE_REASONS = [
 
 export type StaleReason = (typeof STALE_REASONS)[number];
 
+const RENEWALS = ["quiet", "missed_changes"] as const;
+
 /** Purpose of a request: a cache, or the latest resourceVersion of a type (head). */
 const PURPOSES = ["cache", "head"] as const;
 
@@ -149,7 +151,7 @@ export const watchRenewalsTotal: MetricDefinition<ResourceLabel | "result"> = {
   name: "stalewatch_watch_renewals_total",
   type: "counter",
   help: "Total watches that were replaced because they were quiet, by whether the next watch delivered changes that they had missed.",
-  labels: { ...resourceLabels, result: ["quiet", "missed_changes"] },
+  labels: { ...resourceLabels, result: RENEWALS },
   stability: "ALPHA",
 };
 
@@ -221,6 +223,15 @@ export function listFailures(
 ): Readonly<Record<FailureReason, Counter>> {
   const family = meter.counter(listFailuresTotal);
   return recordOf(FAILURES, (reason) => family.labels({ group, version, resource, reason, purpose: "cache" }));
+}
+
+/** Counters of renewed watches of a resource type by result. Only the caches of controllers have them. */
+export function renewalCounters(
+  meter: Meter,
+  { group, version, resource }: Resource,
+): Readonly<Record<(typeof RENEWALS)[number], Counter>> {
+  const family = meter.counter(watchRenewalsTotal);
+  return recordOf(RENEWALS, (result) => family.labels({ group, version, resource, result }));
 }
 
 export function cacheCounters(meter: Meter, { group, version, resource }: Resource): CacheCounters {

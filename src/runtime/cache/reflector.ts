@@ -13,10 +13,13 @@ import { type CompleteList, listByWatch, listPages, type ListSource, readError, 
 import { type CacheCounters, cacheCounters, reasonOf, type RelistReason } from "./metrics.ts";
 import { ObjectValidator, type ObjectValidatorOptions } from "./object-validator.ts";
 import { requestedDelay, Retries, type RetriesOptions } from "./retries.ts";
+import type { WatchSource } from "./watch-evidence.ts";
+import { WatchFailures } from "./watch-failures.ts";
 import { WatchLog } from "./watch-log.ts";
+import { type Silence, WatchRenewals } from "./watch-renewals.ts";
 import { type Restart, WatchRestarts } from "./watch-restarts.ts";
 
-/** The API server sends about one bookmark per minute. After three missing ones, the connection is considered dead. */
+/** The API server sends about one bookmark per minute. Without `supervise`, a watch is replaced after three missing ones. */
 const MAX_IDLE_MS = 200_000;
 
 /** A healthy API server may ask a watch to wait this long. Each replica does so at its first request for a custom resource type. */
@@ -96,6 +99,8 @@ export class Reflector<T extends KubeObject> {
   readonly #retries: Retries;
   readonly #restarts: WatchRestarts;
   readonly #log: WatchLog;
+  readonly #failures: WatchFailures;
+  #renewals: WatchRenewals | undefined;
   /** Only `run` changes it. */
   #state: State<T> | { readonly name: "starting" | "stopped" } = { name: "starting" };
   /** Ends the current step. */
@@ -125,6 +130,7 @@ export class Reflector<T extends KubeObject> {
     this.#retries = new Retries(options);
     this.#restarts = new WatchRestarts(this.#retries, env);
     this.#log = WatchLog.of(options.client, env);
+    this.#failures = new WatchFailures(env.clock);
   }
 
   get validator(): ObjectValidator<T> {
@@ -143,6 +149,17 @@ export class Reflector<T extends KubeObject> {
     return this.#lastContactAt;
   }
 
+  /** Renews quiet watches, and collects evidence of a stale sink. `size` returns the number of its objects. */
+  supervise(size: () => number): WatchSource {
+    const renewals = new WatchRenewals({ ...this.#options, size });
+    this.#renewals = renewals;
+    return {
+      evidence: () => ({ ...renewals.evidence(), ...this.#failures.current }),
+      // A slow list must not be followed by another one for the same proof.
+      relist: (reason) => this.state !== "listing" && this.relist(reason),
+    };
+  }
+
   /** Resolves after the abort. */
   async run(signal: AbortSignal): Promise<void> {
     const stop = (): void => this.#attempt.abort(signal.reason);
@@ -157,6 +174,7 @@ export class Reflector<T extends KubeObject> {
     }
     signal.removeEventListener("abort", stop);
     this.#state = { name: "stopped" };
+    this.#renewals?.stop();
     this.#log.stopped(this, this.#options.resource);
   }
 
@@ -207,6 +225,7 @@ export class Reflector<T extends KubeObject> {
     const list =
       (await this.#listByWatch()) ?? (await listPages(this.#options, this.#attempt.signal, () => this.#succeeded()));
     await this.#replace(list, state);
+    this.#renewals?.listed(list.version);
     return { name: "watching", version: list.version, stream: list.watch };
   }
 
@@ -256,6 +275,8 @@ export class Reflector<T extends KubeObject> {
   async #awaitType({ version }: Listing | Checking, thrown: unknown): Promise<State<T>> {
     const { sink, resource } = this.#options;
     this.#succeeded();
+    this.#failures.clear();
+    this.#renewals?.absent();
     if (!this.#isAbsent) {
       this.#isAbsent = true;
       this.#log.note("info", "Optional resource type is not served, continuing without it", resource, {});
@@ -268,6 +289,7 @@ export class Reflector<T extends KubeObject> {
     if (this.#attempt.signal.aborted) return state;
     if (this.#showsAbsence(thrown)) return this.#awaitType(state, thrown);
     this.#countListFailure(thrown);
+    this.#failures.add(thrown);
     const { labelSelector, fieldSelector } = this.#options.scope;
     const isBadRequest = thrown instanceof ApiError && thrown.status === 400;
     if (isBadRequest && (labelSelector || fieldSelector)) this.selectorRejected.resolve();
@@ -281,16 +303,22 @@ export class Reflector<T extends KubeObject> {
 
   /** Starts a watch from a resourceVersion. "" requests all objects as initial events. */
   #openWatch(resourceVersion: string, signal = this.#attempt.signal): AsyncIterable<readonly WatchEvent<T>[]> {
-    const { client, resource, scope, env } = this.#options;
+    const { client, resource, scope, sink, env } = this.#options;
+    const isList = resourceVersion === "";
     this.#opened = { openedAt: env.clock.monotonic() };
     return client.watch(resource, {
       ...scope,
       resourceVersion,
-      sendInitialEvents: resourceVersion === "",
+      sendInitialEvents: isList,
       // Random, so that watches that start together do not end together.
       timeoutSeconds: 300 + Math.floor(env.random() * 300),
+      ...(!isList && this.#renewals?.trial),
       ...(this.scan && { scan: this.scan }),
-      onOpen: () => this.#succeeded(),
+      onOpen: () => {
+        this.#succeeded();
+        if (!isList) this.#failures.opened();
+        sink.opened?.();
+      },
       signal,
     });
   }
@@ -303,26 +331,26 @@ export class Reflector<T extends KubeObject> {
     const startedAt = env.clock.monotonic();
     const elapsedMs = (): number => env.clock.monotonic() - startedAt;
     let isSilent = true;
-    let isIdle = false;
+    let silence: Silence | undefined;
     let failure: unknown;
-    const timer = new IdleTimer(env.clock, MAX_IDLE_MS, () => {
-      isIdle = this.#sendsBookmarks;
-      if (!isIdle) return;
+    const isTrial = this.#renewals?.trial !== undefined;
+    if (stream) this.#failures.opened();
+    const timer = this.#endIfSilent((found) => {
+      silence = found;
       this.#attempt.abort();
-      sink.interrupted?.(
-        readError("watch", resource, "IdleTimeout", `no event or bookmark for ${MAX_IDLE_MS / 1_000}s`),
-      );
     });
     try {
       for await (const chunk of watch) {
-        timer.reset();
+        timer?.reset();
+        const { events, isComplete } = this.#accept(chunk, progress);
         if (chunk.length > 0) {
           isSilent = false;
           this.#restarts.receivedEvents();
           this.#throttledAt = undefined;
           this.#succeeded();
+          this.#failures.clear();
+          this.#renewals?.received(events, progress.version);
         }
-        const { events, isComplete } = this.#accept(chunk, progress);
         const applied = sink.push(events);
         if (applied) await applied;
         if (!isComplete) {
@@ -333,19 +361,46 @@ export class Reflector<T extends KubeObject> {
     } catch (thrown) {
       if (!signal.aborted) {
         failure = thrown;
+        this.#failures.add(thrown);
         this.#failed(thrown);
         return this.#restart(progress, this.#restarts.afterFailure(progress.version, elapsedMs(), thrown), false);
       }
     } finally {
-      timer.stop();
+      timer?.stop();
+      if (silence && isTrial && isSilent && !this.#failures.isOpen)
+        this.#failures.add(readError("watch", resource, "Unreachable", "no response"));
+      this.#failures.closed();
+      this.#renewals?.ended(!signal.aborted && failure === undefined, failure);
       for (const observer of this.observers) observer.ended(this.#opened, failure);
       if (!signal.aborted) sink.interrupted?.(failure);
     }
-    if (isIdle) return this.#restart(progress, { reason: "idle_timeout" }, true);
-    if (!signal.aborted) {
-      return this.#restart(progress, this.#restarts.afterEnd(progress.version, elapsedMs(), isSilent), isSilent);
-    }
+    // A renewal has its own check of the version.
+    if (silence)
+      return this.#restart(progress, { reason: silence === "dead" ? "idle_timeout" : "ended" }, !this.#renewals);
+    if (!signal.aborted)
+      return this.#restart(progress, this.#afterEnd(progress, elapsedMs(), isSilent), isSilent && !isTrial);
     return this.#request ? this.#restart(progress, { reason: "relist" }, false) : { name: "watching", ...progress };
+  }
+
+  /** Calls `end` if the current watch must be replaced. Each delivery must reset the result, if there is one. */
+  #endIfSilent(end: (silence: Silence) => void): IdleTimer | undefined {
+    const { sink, resource, env } = this.#options;
+    if (this.#renewals) return void this.#renewals.started(end);
+    return new IdleTimer(env.clock, MAX_IDLE_MS, () => {
+      if (!this.#sendsBookmarks) return;
+      end("dead");
+      sink.interrupted?.(
+        readError("watch", resource, "IdleTimeout", `no event or bookmark for ${MAX_IDLE_MS / 1_000}s`),
+      );
+    });
+  }
+
+  /** A watch that the API server has ended has worked, unless it ended immediately and empty. */
+  #afterEnd({ version }: Progress, durationMs: number, isSilent: boolean): Restart {
+    const restart = this.#restarts.afterEnd(version, durationMs, isSilent);
+    if (restart.reason === "ended" || !isSilent) this.#failures.clear();
+    else this.#failures.add(readError("watch", this.#options.resource, "Unreachable", "the watch ended immediately"));
+    return restart;
   }
 
   /** Returns the state after a watch. `wasSilent`: it has stopped sending or never began, as a watch from a future version does. */

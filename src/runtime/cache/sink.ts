@@ -8,6 +8,8 @@ export interface Sink<T extends KubeObject> {
   draft(): Draft<T>;
   /** Receives the changes and bookmarks after a list. Each change has an object. */
   push(events: readonly WatchEvent<T>[]): Promise<void> | undefined;
+  /** The API server has accepted a watch. Must not throw. */
+  opened?(): void;
   /** A watch has ended, or a request has failed with `thrown`. Not called after an abort. Must not throw. */
   interrupted?(thrown?: unknown): void;
 }

@@ -17,7 +17,7 @@ export interface ClientNodeInformer<T> {
 /** An informer of the application, which also starts it and restarts it after an error. */
 export interface InformerSource<T extends ListedObject = ListedObject> {
   readonly informer: ClientNodeInformer<T>;
-  /** The list function that you passed to `makeInformer`. Called only after a write without a response, or a long wait for the informer. */
+  /** The list function that you passed to `makeInformer`. Called only after a write without a response, a long wait for the informer, or repeated errors. */
   readonly list: () => Promise<{ items: readonly T[]; metadata?: { resourceVersion?: string } }>;
   /** Its resource type, such as `resources.jobs`. `resource` is the plural, and `namespaced` follows from its objects. */
   readonly resource: {

@@ -1,5 +1,6 @@
 import { EventEmitter } from "node:events";
-import { Backoff, type Env, pause, requireKnownOptions, StalewatchError } from "../base/index.ts";
+import { type Env, requireKnownOptions, StalewatchError } from "../base/index.ts";
+import { Reflector, type Sink, type WatchSource } from "../cache/index.ts";
 import {
   apiVersionOf,
   defineResource,
@@ -13,11 +14,9 @@ import {
   loadCluster,
   type Resource,
   type Scope,
+  type WatchEvent,
 } from "../kube/index.ts";
 import type { BuiltSource, InformerSource, ListedObject } from "./api.ts";
-
-const WATCH_TIMEOUT_SECONDS = 300;
-const BACKOFF = { baseMs: 800, maxMs: 30_000, jitter: 1, resetAfterMs: 120_000 };
 
 /** Opens a connection to the API server. */
 type Connect = (env: Env) => Promise<{ readonly client: ListerWatcher; close(): Promise<void> }>;
@@ -51,6 +50,10 @@ export function informerSource<T extends ListedObject = ListedObject>(
 
 /** Has the methods and events of an informer of client-node, but uses the library's client, so it is the same with each version. */
 export class BuiltInformer<T extends ListedObject> {
+  readonly watches: WatchSource = {
+    evidence: () => this.#reflected?.evidence() ?? { confirmedAt: 0 },
+    relist: (reason) => this.#reflected?.relist?.(reason) ?? false,
+  };
   readonly #resource: Resource;
   readonly #scope: Scope;
   readonly #connect: Connect;
@@ -58,6 +61,7 @@ export class BuiltInformer<T extends ListedObject> {
   #objects: Map<string, KubeObject> = new Map();
   /** Empty while it has not listed. */
   #version = "";
+  #reflected: WatchSource | undefined;
   #users = 0;
   #running:
     | { readonly stop: AbortController; readonly connection: ReturnType<Connect>; readonly ended: Promise<void> }
@@ -152,7 +156,6 @@ export class BuiltInformer<T extends ListedObject> {
   }
 
   async #follow(client: ListerWatcher, env: Env, signal: AbortSignal): Promise<void> {
-    const backoff = new Backoff(BACKOFF, env);
     const emit = (verb: string, value?: unknown): void => {
       // Unlike `emit` of Node, this needs no listener for errors, and a listener that throws keeps no other one from its event.
       for (const listener of this.#events.listeners(verb)) {
@@ -163,29 +166,48 @@ export class BuiltInformer<T extends ListedObject> {
         }
       }
     };
-    let mustList = true;
+    const sink = this.#sink(signal, emit);
+    const reflector = new Reflector({
+      client,
+      resource: this.#resource,
+      scope: this.#scope,
+      sink,
+      usesWatchList: false,
+      env,
+    });
+    this.#reflected = reflector.supervise(() => this.#objects.size);
     emit("connect");
-    while (!signal.aborted) {
-      try {
-        if (mustList) {
-          const listed = await this.#read(client, signal);
-          signal.throwIfAborted();
-          this.#replace(listed, emit);
-        }
-        mustList = false;
-        const startedAt = env.clock.monotonic();
-        await this.#watch(client, signal, emit);
-        if (env.clock.monotonic() - startedAt >= BACKOFF.baseMs) continue;
-      } catch (error) {
-        if (signal.aborted) return;
-        if (isExpired(error) || isVersionTooLarge(error)) mustList = true;
-        else emit("error", error);
-      }
-      await pause(env.clock, backoff.next(), signal);
-    }
+    await reflector.run(signal);
   }
 
-  #replace({ items, version }: { items: KubeObject[]; version: string }, emit: Emit): void {
+  /** Changes nothing after the abort, because the next controller may already run. */
+  #sink(signal: AbortSignal, emit: Emit): Sink<KubeObject> {
+    return {
+      draft: () => {
+        const items: KubeObject[] = [];
+        return {
+          add: (events) => {
+            for (const event of events) if (event.type === "ADDED") items.push(this.#typed(event.object as KubeObject));
+          },
+          commit: (version, rewind) => {
+            if (!signal.aborted) this.#replace(items, version, rewind, emit);
+            return Promise.resolve();
+          },
+        };
+      },
+      push: (events) => {
+        if (!signal.aborted) for (const event of events) this.#receive(event, emit);
+        return undefined;
+      },
+      opened: () => emit("connect"),
+      interrupted(thrown) {
+        if (thrown !== undefined && !isExpired(thrown) && !isVersionTooLarge(thrown)) emit("error", thrown);
+      },
+    };
+  }
+
+  /** After a `rewind`, an equal resourceVersion does not mean an equal object. */
+  #replace(items: readonly KubeObject[], version: string, rewind: boolean, emit: Emit): void {
     const before = this.#objects;
     // As in client-node, a connection without a version announces a list.
     this.#version = "";
@@ -195,25 +217,15 @@ export class BuiltInformer<T extends ListedObject> {
     for (const [key, object] of this.#objects) {
       const old = before.get(key)?.metadata;
       if (!old || old.uid !== object.metadata.uid) emit("add", object);
-      else if (old.resourceVersion !== object.metadata.resourceVersion) emit("update", object);
+      else if (rewind || old.resourceVersion !== object.metadata.resourceVersion) emit("update", object);
     }
     this.#version = version;
   }
 
-  async #watch(client: ListerWatcher, signal: AbortSignal, emit: Emit): Promise<void> {
-    const options = {
-      resourceVersion: this.#version,
-      timeoutSeconds: WATCH_TIMEOUT_SECONDS,
-      onOpen: () => emit("connect"),
-    };
-    for await (const events of client.watch(this.#resource, { ...this.#scope, ...options, signal })) {
-      signal.throwIfAborted();
-      for (const event of events) {
-        if (event.type === "BOOKMARK") this.#version = event.resourceVersion;
-        // Without a shape, only an object with invalid metadata is undecodable, and the client has logged it.
-        else if (event.type !== "UNDECODABLE") this.#apply(event.type, this.#typed(event.object as KubeObject), emit);
-      }
-    }
+  #receive(event: WatchEvent<KubeObject>, emit: Emit): void {
+    if (event.type === "BOOKMARK") this.#version = event.resourceVersion;
+    // Without a shape, only an object with invalid metadata is undecodable, and the client has logged it.
+    else if (event.type !== "UNDECODABLE") this.#apply(event.type, this.#typed(event.object as KubeObject), emit);
   }
 
   #apply(type: "ADDED" | "MODIFIED" | "DELETED", object: KubeObject, emit: Emit): void {
@@ -226,4 +238,4 @@ export class BuiltInformer<T extends ListedObject> {
   }
 }
 
-type Emit = (verb: "add" | "update" | "delete" | "connect", object?: KubeObject) => void;
+type Emit = (verb: "add" | "update" | "delete" | "connect" | "error", value?: unknown) => void;

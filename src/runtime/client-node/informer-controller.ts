@@ -185,6 +185,7 @@ export class InformerController<T extends ListedObject, N extends string = never
       },
       watch: (resource: Resource, options) => feedOf(resource).watch(options),
       relayedScope: (resource: Resource) => feedOf(resource).provenScope,
+      relayedWatches: (resource: Resource) => feedOf(resource).watches,
     } as RelayingClient;
   }
 }

@@ -8,6 +8,7 @@ import {
   StalewatchError,
   unlessAborted,
 } from "../base/index.ts";
+import type { WatchSource } from "../cache/index.ts";
 import {
   ApiError,
   compareVersions,
@@ -22,6 +23,7 @@ import {
 import type { InformerSource, ListedObject } from "./api.ts";
 import { BuiltInformer } from "./built-informer.ts";
 import { DeclaredResource } from "./declared-resource.ts";
+import { InformerWatches } from "./informer-watches.ts";
 import { LiveList } from "./live-list.ts";
 import { unsupportedVersion } from "./versions.ts";
 
@@ -47,6 +49,9 @@ interface Change {
 export class InformerFeed {
   readonly resource: Resource;
   readonly declared: DeclaredResource;
+  readonly watches: WatchSource;
+  /** Undefined for a built informer, whose reflector knows more than its events show. */
+  readonly #observed: InformerWatches | undefined;
   readonly #source: InformerSource;
   readonly #latestVersion: () => string;
   readonly #live: LiveList;
@@ -70,6 +75,12 @@ export class InformerFeed {
     this.#latestVersion = () => informer.latestResourceVersion();
     this.#live = new LiveList(source, this.#latestVersion, env);
     this.#clock = env.clock;
+    const built: unknown = informer;
+    if (built instanceof BuiltInformer) this.watches = built.watches;
+    else {
+      this.#observed = new InformerWatches(this.resource, this.#latestVersion, this.#live, env.clock);
+      this.watches = this.#observed;
+    }
     for (const [verb, type] of [
       ["add", "ADDED"],
       ["update", "MODIFIED"],
@@ -93,6 +104,7 @@ export class InformerFeed {
   }
 
   close(): void {
+    this.#observed?.close();
     for (const remove of this.#removeListeners.splice(0)) remove();
   }
 
@@ -177,6 +189,7 @@ export class InformerFeed {
   }
 
   #changed(event: Change): void {
+    this.#observed?.changed();
     this.#failure = undefined;
     // An object that has left the selectors arrives as a deletion.
     if (event.type !== "DELETED") this.declared.arrived(event.object);
@@ -186,6 +199,7 @@ export class InformerFeed {
 
   /** The events of a list have no order, and its deletions have old versions. */
   #connected(): void {
+    this.#observed?.connected();
     if (this.#hasConnected) this.#lateAbortUntil = this.#clock.monotonic() + LATE_ABORT_MS;
     this.#hasConnected = true;
     this.#failure = undefined;
@@ -199,6 +213,7 @@ export class InformerFeed {
     const mayBeLate = this.#clock.monotonic() < this.#lateAbortUntil;
     this.#lateAbortUntil = Number.NEGATIVE_INFINITY;
     if (mayBeLate && isRecord(error) && error["name"] === "AbortError") return;
+    this.#observed?.failed(error);
     // The message of an ApiException continues with the headers and the body of the response.
     const stopped = `has stopped (${messageOf(error).split("\n").slice(0, 2).join(" ")})`;
     // Only a built informer has errors of the library. It starts again by itself.

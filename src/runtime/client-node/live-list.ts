@@ -29,12 +29,18 @@ export class LiveList {
   /** The last list, until the informer has reached it. */
   #awaited: Listed | undefined;
   #reached: string | undefined;
+  #isRewound = false;
 
   constructor(source: InformerSource, informerVersion: () => string, { clock, log }: Pick<Env, "clock" | "log">) {
     this.#log = log;
     this.#clock = clock;
     this.#source = source;
     this.#informerVersion = informerVersion;
+  }
+
+  /** A list was older than the informer, which has not listed since. */
+  get isRewound(): boolean {
+    return this.#isRewound;
   }
 
   doubt(): void {
@@ -62,15 +68,25 @@ export class LiveList {
   /** Call it when the informer lists. That list is newer, unless etcd was restored. */
   forget(): void {
     this.#current = this.#awaited = this.#reached = undefined;
+    this.#isRewound = false;
   }
 
-  async #list(): Promise<string> {
+  /** Calls the list function. */
+  async read(): ReturnType<InformerSource["list"]> {
+    const before = this.#informerVersion();
     const listing = this.#source.list();
     if (!(await endsWithin(listing, LIST_TIMEOUT_MS, this.#clock))) {
       const message = `the list function of ${this.#source.resource.resource} has not returned in ${formatDuration(LIST_TIMEOUT_MS)}`;
       throw new ApiError({ status: 0, reason: "IdleTimeout", message });
     }
-    const { items, metadata } = await listing;
+    const list = await listing;
+    const isOlder = compareVersions(list.metadata?.resourceVersion ?? "", before) === -1;
+    this.#isRewound ||= isOlder && this.#informerVersion() === before;
+    return list;
+  }
+
+  async #list(): Promise<string> {
+    const { items, metadata } = await this.read();
     const versions = items.map((item) => item.metadata?.resourceVersion ?? "0");
     const newest = versions.reduce((a, b) => (compareVersions(b, a) === 1 ? b : a), "1");
     if (!metadata?.resourceVersion) this.#warnOfMissingVersion();

@@ -61,6 +61,8 @@ export interface ControllerGroupOptions extends BaseManagerOptions {
   startWhen?: (resource: Resource, signal: AbortSignal) => Promise<void> | undefined;
   /** Returns the `transform` for the caches of a type, or undefined. */
   transformOf?: InformerSetOptions["transformOf"];
+  /** False if the caller measures the caches itself. They then have no own state, and renew no quiet watch. Defaults to true. */
+  supervisesCaches?: boolean;
   /** Called whenever a controller asks for a cache, before that cache has objects if it is new. */
   onCache?: (informer: Informer) => void;
 }
@@ -235,7 +237,7 @@ export class ControllerGroup {
       writeSpans: new WriteSpans(),
       cacheOf: (resource, scope) => {
         const informer = informers.get(resource, scope);
-        OwnCacheState.follow(informer, env);
+        if (this.#options.supervisesCaches !== false) OwnCacheState.follow(informer, env);
         this.#options.onCache?.(informer);
         return informer;
       },

@@ -87,6 +87,7 @@ export function namespaceEvaluators(
       controllers: evaluation.controllers,
       cacheName: cacheName(namespaces, namespace),
       independent: true,
+      supervisesCaches: false,
       startWhen,
       transformOf: cacheTransformOf,
       onCache(informer) {

@@ -6,13 +6,12 @@ import {
   type ObjectMeta,
   type ObjectRef,
   type Resource,
-  resourceName,
 } from "../../kube/index.ts";
 import { type CachedResource, type ControllerCaches, groupResourceOf } from "../caches.ts";
 import { staleSyncSkips, staleSyncWait } from "../metrics.ts";
 import { CacheWaits, type CaughtUpListener, type Skip, type StaleCache } from "./cache-waits.ts";
 import { MissingWrites } from "./missing-writes.ts";
-import { countWaits } from "./own-cache-state.ts";
+import { countWaits, relistStale } from "./own-cache-state.ts";
 import {
   ConsistencyStore,
   type DeletionStage,
@@ -62,7 +61,6 @@ export class ConsistencyGate {
   readonly #deletes: PendingDeletes = new PendingDeletes();
   readonly #unconfirmed: UnconfirmedWrites = new UnconfirmedWrites();
   readonly #waits: CacheWaits;
-  readonly #relistedAt: Map<CachedResource, number> = new Map();
   readonly #gated: Map<string, GatedCache> = new Map();
   readonly #skipCounts: Map<string, number> = new Map();
 
@@ -143,7 +141,8 @@ export class ConsistencyGate {
       const since = this.#waits.since(key, groupResource);
       gated?.skips.inc(1, skip.span);
       this.#skipCounts.set(groupResource, (this.#skipCounts.get(groupResource) ?? 0) + 1);
-      if (gated && since !== undefined) this.#relistIfOverdue(gated.cached, since);
+      const isOverdue = since !== undefined && this.#env.clock.monotonic() - since >= RELIST_AFTER_MS;
+      if (gated && isOverdue) relistStale(gated.cached.cache);
     }
   }
 
@@ -206,19 +205,6 @@ export class ConsistencyGate {
     this.#writes.clearAll();
     this.#deletes.clearAll();
     this.#unconfirmed.clearAll();
-  }
-
-  /** Relists a cache at most once per 90 s, however many keys wait for it. */
-  #relistIfOverdue(cached: CachedResource, since: number): void {
-    const now = this.#env.clock.monotonic();
-    const relistedAt = this.#relistedAt.get(cached) ?? Number.NEGATIVE_INFINITY;
-    if (now - Math.max(since, relistedAt) < RELIST_AFTER_MS) return;
-    this.#relistedAt.set(cached, now);
-    if (!cached.cache.relist("verification")) return;
-    this.#env.log.warn("Relisting stale cache", {
-      resource: resourceName(cached.resource),
-      storeVersion: cached.cache.lastStoreSyncResourceVersion(),
-    });
   }
 }
 

@@ -1,20 +1,49 @@
-import { type Env, formatDuration, getOrCreate } from "../../base/index.ts";
-import { cacheLabels, CLIENT_NODE_PREFIX, type Informer, type ObservedWatch } from "../../cache/index.ts";
-import type { KubeObject, WatchEvent } from "../../kube/index.ts";
-import { OWN_CACHE_STATES, ownCacheState } from "../metrics.ts";
+import {
+  type Clock,
+  type Env,
+  formatDuration,
+  getOrCreate,
+  omitUndefined,
+  type Timer,
+  TokenBucket,
+  untilTick,
+} from "../../base/index.ts";
+import {
+  cacheLabels,
+  CLIENT_NODE_PREFIX,
+  type Informer,
+  type RelistRequest,
+  type WatchEvidence,
+  type WatchSource,
+} from "../../cache/index.ts";
+import { resourceName } from "../../kube/index.ts";
+import { OWN_CACHE_STATES, ownCacheStaleInfo, ownCacheState } from "../metrics.ts";
+import { type CacheEvidence, type Staleness, stalenessOf, staysMissing } from "./cache-state.ts";
 import { writeEvidenceOf } from "./missing-writes.ts";
-import { LAG_BUDGET_MS, STALLED_AFTER_MS, type StaleState, stateOfWrites } from "./stale-state.ts";
+import { REASON_TEXTS } from "./stale-reasons.ts";
+import { LAG_BUDGET_MS, STALLED_AFTER_MS, stateOfWrites } from "./stale-state.ts";
 
-/** One silent watch may be a broken connection. A second one shows that a new watch does not help. */
-const SILENT_WATCHES = 2;
-/** Longer than a cache needs to replace its next silent watch. Without bookmarks, no further evidence may ever come. */
+const EVALUATE_EVERY_MS = 5_000;
+/** Longer than a cache needs to prove the next missing change. Without bookmarks, no further evidence may ever come. */
 const STALL_HOLDS_MS = 240_000;
+/** For all caches together, because one fault of the API server can stall them all. */
+const RELIST_EVERY_MS = 10_000;
+const RELIST_BURST = 5;
 
 const byCache: WeakMap<Informer, OwnCacheState> = new WeakMap();
+/** A process has one clock. */
+const relistLimits: WeakMap<Clock, TokenBucket> = new WeakMap();
+
+type ExplainedStaleness = Staleness & { readonly message: string; readonly remedy: string };
 
 /** Returns undefined unless the writes of this process, or the watches of a controller's cache, show that it is stale. */
-export function staleStateOf(cache: Informer): StaleState | undefined {
-  return byCache.get(cache)?.staleState();
+export function staleStateOf(cache: Informer): ExplainedStaleness | undefined {
+  return byCache.get(cache)?.explain();
+}
+
+/** Lists a cache again, unless that exceeds the limit of the cache or of the process. */
+export function relistStale(cache: Informer): void {
+  byCache.get(cache)?.relist();
 }
 
 /**
@@ -25,87 +54,123 @@ export function countWaits(cache: Informer, longestWaitMs: () => number): void {
   if (cache.name.startsWith(CLIENT_NODE_PREFIX)) byCache.get(cache)?.waits.push(longestWaitMs);
 }
 
-/**
- * Decides and exports the state of a cache from what its own process sees.
- *
- * A list brings a cache up to date even if its watches are dead, so a stalled cache stays stalled until a watch delivers something.
- */
+/** Exports and logs the state of a cache from what its own process sees, and lists again if that proves a list necessary. */
 export class OwnCacheState {
   readonly waits: (() => number)[] = [];
   readonly #cache: Informer;
+  readonly #source: WatchSource;
   readonly #env: Env;
-  #receivesBookmarks = false;
   /** Times are monotonic milliseconds. */
-  #deliveredAt: number;
+  #startedAt: number | undefined;
   #stalledAt = Number.NEGATIVE_INFINITY;
-  /** Since the last delivery. */
-  #silentWatches = 0;
+  #relistedAt = Number.NEGATIVE_INFINITY;
+  #reported: Staleness | undefined;
+  #timer: Timer | undefined;
 
-  /** Exports the state until the cache stops. Controllers that share a cache share its series. */
+  /** Follows the cache until it stops. Controllers that share a cache share its series. */
   static follow(cache: Informer, env: Env): void {
     getOrCreate(byCache, cache, () => new OwnCacheState(cache, env));
   }
 
   private constructor(cache: Informer, env: Env) {
     this.#cache = cache;
+    this.#source = cache.superviseWatches();
     this.#env = env;
-    this.#deliveredAt = env.clock.monotonic();
-    cache.observeWatches({
-      received: (_watch, _after, events) => this.#received(events),
-      ended: (watch, thrown) => this.#ended(watch, thrown),
-    });
-    cache.whileRunning(() => this.#publish());
+    cache.whileRunning(() => this.#start());
   }
 
-  staleState(): StaleState | undefined {
-    const ofWrites = this.#stateOfWrites() ?? this.#stateOfWaits();
-    const now = this.#env.clock.monotonic();
-    if (ofWrites?.state === "stalled" || now - this.#stalledAt > STALL_HOLDS_MS) return ofWrites;
-    const silentMs = Math.floor((now - this.#deliveredAt) / 1_000) * 1_000;
-    return { state: "stalled", message: `its watches have delivered nothing for ${formatDuration(silentMs)}` };
-  }
-
-  #stateOfWrites(): StaleState | undefined {
+  explain(): ExplainedStaleness | undefined {
+    const evidence = this.#evidence();
+    const stale = stalenessOf(evidence);
+    if (!stale) return undefined;
+    const explained = { ...stale, ...REASON_TEXTS[stale.reason] };
+    if (stale.reason !== "silent" && stale.reason !== "late") return explained;
     const writes = writeEvidenceOf(this.#cache);
-    return writes && stateOfWrites(writes, LAG_BUDGET_MS);
+    const ofWrites = writes && stateOfWrites(writes, LAG_BUDGET_MS);
+    if (ofWrites?.state === stale.state) return { ...explained, ...ofWrites };
+    if (stale.reason === "late") return explained;
+    const silentMs = Math.floor((this.#env.clock.monotonic() - evidence.confirmedAt) / 1_000) * 1_000;
+    return { ...explained, message: `${explained.message} for ${formatDuration(silentMs)}` };
   }
 
-  #stateOfWaits(): StaleState | undefined {
-    const isLate = this.waits.some((longestWaitMs) => longestWaitMs() > LAG_BUDGET_MS);
-    return isLate ? { state: "lagging", message: "a reconcile keeps waiting for a write" } : undefined;
+  relist(): void {
+    const { clock, log } = this.#env;
+    const now = clock.monotonic();
+    const limit = getOrCreate(relistLimits, clock, () => new TokenBucket(RELIST_EVERY_MS, RELIST_BURST));
+    if (now - this.#relistedAt < STALLED_AFTER_MS || !limit.tryTake(now)) return;
+    this.#relistedAt = now;
+    const evidence = this.#evidence();
+    if (staysMissing(evidence) && !evidence.failure) this.#stalledAt = now;
+    const reason: RelistRequest = evidence.isRewound ? "rewind" : "verification";
+    if (!(this.#source.relist?.(reason) ?? this.#cache.relist(reason))) return;
+    log.warn("Relisting stale cache", {
+      resource: resourceName(this.#cache.resource),
+      storeVersion: this.#cache.lastStoreSyncResourceVersion(),
+    });
   }
 
-  #received(events: readonly WatchEvent<KubeObject>[]): void {
-    this.#receivesBookmarks ||= events.some(({ type }) => type === "BOOKMARK");
-    this.#deliveredAt = this.#env.clock.monotonic();
-    this.#stalledAt = Number.NEGATIVE_INFINITY;
-    this.#silentWatches = 0;
-  }
-
-  #ended({ openedAt }: ObservedWatch, thrown: unknown): void {
-    // A watch that fails is not silent: it is counted and logged.
-    if (thrown !== undefined) return;
+  #evidence(): CacheEvidence & WatchEvidence {
     const now = this.#env.clock.monotonic();
-    const wasSilent = this.#receivesBookmarks && now - Math.max(openedAt, this.#deliveredAt) >= STALLED_AFTER_MS;
-    if (wasSilent) this.#silentWatches += 1;
-    const staysSilent = wasSilent && this.#silentWatches >= SILENT_WATCHES;
-    if (staysSilent || this.#stateOfWrites()?.state === "stalled") this.#stalledAt = now;
+    const watches = this.#source.evidence();
+    const writes = writeEvidenceOf(this.#cache);
+    return {
+      ...watches,
+      ...(!this.#cache.hasSynced() && { unsyncedMs: now - (this.#startedAt ?? now) }),
+      missingMs: Math.max(watches.missingMs ?? 0, writes?.missingMs ?? 0),
+      unchangedMs: Math.max(watches.missingMs ?? 0, writes?.unchangedMs ?? 0),
+      lateMs: Math.max(writes?.lateMs ?? 0, ...this.waits.map((longestWaitMs) => longestWaitMs())),
+      hasStalled: this.#stalledAt > watches.confirmedAt && now - this.#stalledAt <= STALL_HOLDS_MS,
+    };
   }
 
-  /** Returns a function that removes the series. */
-  #publish(): () => void {
+  /** Returns a function that stops it and removes the series. */
+  #start(): () => void {
     const { clock, meter } = this.#env;
-    const startedAt = clock.monotonic();
+    this.#startedAt = clock.monotonic();
+    this.#evaluateLater();
     const labels = cacheLabels(this.#cache.name, this.#cache.resource);
-    const gauge = meter.gauge(ownCacheState);
+    const states = meter.gauge(ownCacheState);
+    const info = meter.gauge(ownCacheStaleInfo);
+    let exported: Staleness | undefined;
     const stop = meter.onCollect(() => {
-      const hasNeverSynced = !this.#cache.hasSynced() && clock.monotonic() - startedAt > STALLED_AFTER_MS;
-      const current = hasNeverSynced ? "never_synced" : (this.staleState()?.state ?? "ok");
-      for (const state of OWN_CACHE_STATES) gauge.labels({ ...labels, state }).set(state === current ? 1 : 0);
+      if (exported) info.remove({ ...labels, ...exported });
+      exported = this.#report(this.#evidence());
+      if (exported) info.labels({ ...labels, ...exported }).set(1);
+      const current = exported?.state ?? "ok";
+      for (const state of OWN_CACHE_STATES) states.labels({ ...labels, state }).set(state === current ? 1 : 0);
     });
     return () => {
       stop();
-      for (const state of OWN_CACHE_STATES) gauge.remove({ ...labels, state });
+      this.#timer?.cancel();
+      if (exported) info.remove({ ...labels, ...exported });
+      for (const state of OWN_CACHE_STATES) states.remove({ ...labels, state });
     };
+  }
+
+  #evaluateLater(): void {
+    const { clock } = this.#env;
+    this.#timer = clock.setTimer(() => this.#evaluate(), untilTick(clock, EVALUATE_EVERY_MS), { unref: true });
+  }
+
+  #evaluate(): void {
+    this.#evaluateLater();
+    const evidence = this.#evidence();
+    this.#report(evidence);
+    // A watch that fails loses nothing: it resumes when its cause is fixed.
+    const canHelp = this.#source.relist !== undefined && !evidence.failure;
+    if (canHelp && (evidence.isRewound || staysMissing(evidence))) this.relist();
+  }
+
+  /** Returns the state, and logs it if it has changed. */
+  #report(evidence: CacheEvidence & WatchEvidence): Staleness | undefined {
+    const stale = stalenessOf(evidence);
+    if (stale?.reason === this.#reported?.reason) return stale;
+    this.#reported = stale;
+    const { log } = this.#env;
+    const cache = { resource: resourceName(this.#cache.resource), name: this.#cache.name };
+    const error = omitUndefined({ error: evidence.error });
+    if (stale) log.warn("Cache is stale", { ...cache, ...stale, ...error, remedy: REASON_TEXTS[stale.reason].remedy });
+    else log.info("Cache has recovered", cache);
+    return stale;
   }
 }

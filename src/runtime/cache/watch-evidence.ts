@@ -1,0 +1,25 @@
+import type { RelistRequest } from "./api.ts";
+import type { StaleReason } from "./metrics.ts";
+
+/** What the requests behind a cache show about it. Times are monotonic milliseconds. */
+export interface WatchEvidence {
+  /** The latest failure since the last working watch. */
+  readonly failure?: StaleReason;
+  readonly error?: string;
+  /** From the first to the latest of these failures, so that a backoff after a short outage does not count. */
+  readonly failingMs?: number;
+  /** Watches in a row that have delivered nothing and outlived their timeouts. */
+  readonly deadWatches?: number;
+  readonly isRewound?: boolean;
+  /** For how long the cache has not moved since a consistent read showed a change that it lacks. */
+  readonly missingMs?: number;
+  /** When a watch last delivered something, or a list showed that the watches had missed nothing. */
+  readonly confirmedAt: number;
+}
+
+/** What lists and watches the API server for a cache: its own reflector, or the informer that it follows. */
+export interface WatchSource {
+  evidence(): WatchEvidence;
+  /** Like `Informer.relist`. Only a reflector has it: an informer of client-node cannot be made to list. */
+  readonly relist?: (reason: RelistRequest) => boolean;
+}

@@ -1,0 +1,92 @@
+import { type Clock, messageOf } from "../base/index.ts";
+import { ApiError } from "../kube/index.ts";
+import { type FailureReason, reasonOf, type StaleReason } from "./metrics.ts";
+import type { WatchEvidence } from "./watch-evidence.ts";
+
+/** The API server can accept a watch, and reject it with an ERROR event 3 s later. */
+const WORKS_AFTER_MS = 5_000;
+
+const FAILED_CONVERSION = /\bconversion webhook for /;
+const WITHOUT_CREDENTIALS: ReadonlySet<string> = new Set(["CredentialsUnavailable", "TlsClientCertificate"]);
+
+const REASONS: Readonly<Record<FailureReason, StaleReason | undefined>> = {
+  unreachable: "unreachable",
+  idle_timeout: "unreachable",
+  internal: "unreachable",
+  throttled: "throttled",
+  server_error: "server_error",
+  version_too_large: "server_error",
+  rejected: "server_error",
+  expired: undefined,
+  unauthorized: "unauthorized",
+  forbidden: "forbidden",
+  not_found: "not_served",
+  decode_error: "undecodable",
+};
+
+/** Returns undefined for an expired version, which is not a failure. */
+function staleReasonOf(thrown: unknown): StaleReason | undefined {
+  if (thrown instanceof ApiError && WITHOUT_CREDENTIALS.has(thrown.reason)) return "unauthorized";
+  return FAILED_CONVERSION.test(messageOf(thrown)) ? "conversion" : REASONS[reasonOf(thrown)];
+}
+
+/** The API server does not name a broken conversion webhook in each error that it causes. */
+export function mayHideConversion(reason: StaleReason | undefined): boolean {
+  return reason === "throttled" || reason === "server_error";
+}
+
+type Failures = Required<Pick<WatchEvidence, "failure" | "error" | "failingMs">>;
+
+/** The failed lists and watches of a cache since its last working watch. A successful list does not end them. */
+export class WatchFailures {
+  readonly #clock: Clock;
+  readonly #works: (openMs: number) => boolean;
+  #failures: Failures | undefined;
+  #firstAt = 0;
+  #openedAt: number | undefined;
+
+  constructor(clock: Clock, works: (openMs: number) => boolean = (openMs) => openMs >= WORKS_AFTER_MS) {
+    this.#clock = clock;
+    this.#works = works;
+  }
+
+  get current(): Failures | undefined {
+    if (this.#openedAt !== undefined && this.#works(this.#clock.monotonic() - this.#openedAt)) this.clear();
+    return this.#failures;
+  }
+
+  get isOpen(): boolean {
+    return this.#openedAt !== undefined;
+  }
+
+  opened(): void {
+    this.#openedAt ??= this.#clock.monotonic();
+  }
+
+  closed(): void {
+    this.#failures = this.current;
+    this.#openedAt = undefined;
+  }
+
+  clear(): void {
+    this.#failures = undefined;
+  }
+
+  /** Names the cause of the failures, if the error of another request shows it. */
+  explain(thrown: unknown): void {
+    if (this.#failures && staleReasonOf(thrown) === "conversion")
+      this.#failures = { ...this.#failures, failure: "conversion", error: messageOf(thrown) };
+  }
+
+  add(thrown: unknown): void {
+    this.closed();
+    const failure = staleReasonOf(thrown);
+    if (!failure) return;
+    const now = this.#clock.monotonic();
+    const before = this.#failures;
+    if (!before) this.#firstAt = now;
+    const isExplained = before?.failure === "conversion" && mayHideConversion(failure);
+    const cause = isExplained ? before : { failure, error: messageOf(thrown) };
+    this.#failures = { ...cause, failingMs: now - this.#firstAt };
+  }
+}
