@@ -35,6 +35,6 @@ export { Reflector } from "./reflector.ts";
 export { Retries } from "./retries.ts";
 export type { Draft, Sink } from "./sink.ts";
 export { StuckVersion } from "./stuck-version.ts";
-export type { WatchEvidence, WatchSource } from "./watch-evidence.ts";
+export { DEAD_WATCHES, type WatchEvidence, type WatchSource } from "./watch-evidence.ts";
 export { mayHideConversion, WatchFailures } from "./watch-failures.ts";
 export { type WatchFailure, WatchLog } from "./watch-log.ts";

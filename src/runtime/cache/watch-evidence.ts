@@ -1,6 +1,9 @@
 import type { RelistRequest } from "./api.ts";
 import type { StaleReason } from "./metrics.ts";
 
+/** One dead watch may be a broken connection. A second one shows that a new watch does not help. */
+export const DEAD_WATCHES = 2;
+
 /** What the requests behind a cache show about it. Times are monotonic milliseconds. */
 export interface WatchEvidence {
   /** The latest failure since the last working watch. */

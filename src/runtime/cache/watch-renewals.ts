@@ -2,7 +2,7 @@ import { IdleTimer, type Timer } from "../base/index.ts";
 import { compareVersions, isExpired, type KubeObject, type WatchEvent, type WatchOptions } from "../kube/index.ts";
 import { type CheckedCache, ContentCheck } from "./content-check.ts";
 import { renewalCounters } from "./metrics.ts";
-import type { WatchEvidence } from "./watch-evidence.ts";
+import { DEAD_WATCHES, type WatchEvidence } from "./watch-evidence.ts";
 
 /** Longer than the usual minute between two bookmarks. */
 const QUIET_MS = 70_000;
@@ -10,9 +10,10 @@ const JITTER_MS = 20_000;
 /** A younger watch is left for the next time, which still comes within two minutes of its start. */
 const MIN_AGE_MS = 20_000;
 
-const TRIAL_TIMEOUT_SECONDS = 20;
-/** When the first and the second trial in a row count as dead. Later ones get much longer, so that a slow watch can still deliver. */
-const TRIAL_LIMITS_MS: readonly number[] = [35_000, 65_000];
+const TRIAL_TIMEOUT_SECONDS = 5;
+/** When a trial counts as dead. One that is only 45 s late ends before that. */
+const TRIAL_LIMIT_MS = 55_000;
+/** Once the cache has stalled, a trial gets much longer, so that a very slow watch can still deliver. */
 const LAST_TRIAL_LIMIT_MS = 200_000;
 
 /** The changes that a watch has missed are the first events of the next one. */
@@ -95,7 +96,7 @@ export class WatchRenewals {
     const { clock, random } = this.#cache.env;
     this.#timer ??= new IdleTimer(clock, QUIET_MS + Math.floor(random() * JITTER_MS), () => void this.#onQuiet());
     const canProve = this.#needsTrial && (this.#sendsBookmarks || this.#endsWatches);
-    const limitMs = TRIAL_LIMITS_MS[this.#deadWatches] ?? LAST_TRIAL_LIMIT_MS;
+    const limitMs = this.#deadWatches < DEAD_WATCHES ? TRIAL_LIMIT_MS : LAST_TRIAL_LIMIT_MS;
     const deadline = canProve ? clock.setTimer(() => this.#end("dead"), limitMs) : undefined;
     this.#needsTrial = false;
     this.#watch = { startedAt: this.#now, end, deadline };

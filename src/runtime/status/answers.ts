@@ -49,6 +49,9 @@ export interface CacheView {
   readonly confirmedSecondsAgo: number | null;
   /** Explains the states "unknown" and "never_synced", and others if the bounds do not. */
   readonly message: string | null;
+  /** Only for a stale cache of a Manager: the label `reason` of its metric, and the first step that helps. */
+  readonly reason?: string;
+  readonly remedy?: string;
   /** The bounds every 30 seconds for the last 30 minutes, oldest first. */
   readonly history: readonly {
     readonly at: string;

@@ -50,7 +50,7 @@ async function startScene({
   const meter = new PrometheusMeter({ processMetrics: false, clock });
   const commits: { at: number; version: number }[] = [];
   const done = new Set<string>();
-  const scene = { delayMs: 0 };
+  const scene = { delayMs: 0, canList: true };
   const controller = new Controller("runner", {
     for: resources.leases,
     watches: [{ on: { resource: resources.configMaps, scope }, map: () => [] }],
@@ -67,8 +67,10 @@ async function startScene({
   const delayed = delayCacheWatches(direct, clock, () => scene.delayMs);
   const transport = {
     ...delayed,
-    exchange: (request: Parameters<typeof direct.exchange>[0]) =>
-      (request.path.includes("configmaps") ? delayed : direct).exchange(request),
+    exchange: (request: Parameters<typeof direct.exchange>[0]) => {
+      if (!scene.canList && request.path.includes("limit=")) return Promise.reject(new Error("connection refused"));
+      return (request.path.includes("configmaps") ? delayed : direct).exchange(request);
+    },
   };
   const env = { clock, meter, log: noopLog, random: seededRandom(seed) };
   const connection = { ...cluster.connect(), transport };
@@ -179,8 +181,9 @@ describe("the state of a cache in a Manager and in the sidecar", () => {
     expect(staleShares(await scene.run(60, every))).toEqual(NEVER);
   });
 
-  it("is lagging and then stalled if the watch is frozen", async () => {
+  it("is lagging and then stalled if the watch is frozen, and no list helps", async () => {
     await using scene = await startScene({ scope: SELECTED });
+    scene.canList = false;
     scene.delayMs = 3_600_000;
     await scene.run(46, 30);
     expect(staleShares(await scene.run(74, 30))).toEqual(ALWAYS);

@@ -61,7 +61,7 @@ export function informerOf<T extends KubernetesObject>(
     watch(_, { resourceVersion }, onEvent, onEnd) {
       const stop = new AbortController();
       const follow = async (): Promise<void> => {
-        const { body } = await transport.exchange({
+        const { status, body } = await transport.exchange({
           method: "GET",
           path: `${path}?watch=true&resourceVersion=${resourceVersion}`,
           headers: HEADERS,
@@ -69,6 +69,7 @@ export function informerOf<T extends KubernetesObject>(
           idleTimeoutMs: 7_200_000,
           signal: stop.signal,
         });
+        if (status !== 200) throw Object.assign(new Error("Rejected"), { statusCode: status });
         for await (const chunk of body) {
           for (const line of Buffer.from(chunk).toString().split("\n").filter(Boolean)) {
             const { type, object } = JSON.parse(line);

@@ -274,6 +274,7 @@ describe("one message is logged, and reconciles continue,", () => {
     await advance(300_000);
     expect(app.warnings).toEqual([
       expect.stringMatching(/informer of jobs.v1.batch has not listed its objects.*call its start\(\)/),
+      expect.stringMatching(/^Cache is stale .*"never_synced","reason":"stopped"/),
     ]);
     expect(jobCount()).toBe(0);
     await Promise.all([app.jobs.start(), advance(30_000)]);

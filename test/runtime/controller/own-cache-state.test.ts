@@ -113,7 +113,7 @@ describe("the state that a controller exports for its cache", () => {
     scene.delayMs = FROZEN;
     await scene.write({ waits });
     expect(await scene.run(1_500)).toEqual(["ok", "lagging", "stalled"]);
-    expect(scene.cache.lists).toBe(waits ? 2 : 1);
+    expect(scene.cache.lists).toBe(2);
     expect(scene.view()).toMatchObject({ state: "stalled" });
     scene.delayMs = 0;
     expect((await scene.run(300)).at(-1)).toBe("ok");
@@ -139,9 +139,9 @@ describe("the state that a controller exports for its cache", () => {
   });
 
   it.each([
-    [150, ["ok"]],
-    [250, ["ok", "stalled", "ok"]],
-  ])("needs two silent watches without a write, in a freeze of %i s", async (seconds, states) => {
+    [100, ["ok"]],
+    [150, ["ok", "stalled", "ok"]],
+  ])("needs two dead watches without a write, in a freeze of %i s", async (seconds, states) => {
     await using scene = await startScene();
     await scene.run(130);
     scene.delayMs = FROZEN;

@@ -90,6 +90,9 @@ describe("a key with a stale cache", () => {
     };
     await rig.settle(600_000);
     expect(longest()).toBe(0);
+    // The watch of a quiet cache would be renewed, and the delay would start again.
+    rig.createRun("earlier");
+    await rig.settle(10_000);
     rig.cluster.faults.delay(jobs, 60_000);
     rig.createRun("first");
     await rig.settle(20_000);

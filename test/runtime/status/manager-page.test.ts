@@ -127,6 +127,17 @@ describe("the page of a Manager", () => {
     ]);
   });
 
+  it("names the reason and the remedy of a cache whose watches fail", async () => {
+    const read = await start(0);
+    cluster.faults.failRequests({ match: { resource: "jobs" }, status: 403 });
+    cluster.faults.breakWatches();
+    await cluster.settle({ advance: 120_000 });
+    const page = await read();
+    expect(headlineOf(page)).toBe("The cache of jobs.batch has stalled: its requests are forbidden");
+    expect(sectionOf(page, "answer")).toContain("Allow list and watch");
+    expect(sectionOf(page, "caches")).toContain("Reason: forbidden.");
+  });
+
   it("names a stalled cache", async () => {
     const read = await start(600_000);
     await cluster.settle({ advance: 91_000 });

@@ -1,8 +1,5 @@
-import type { StaleReason, WatchEvidence } from "../../cache/index.ts";
+import { DEAD_WATCHES, type StaleReason, type WatchEvidence } from "../../cache/index.ts";
 import { LAG_BUDGET_MS, STALLED_AFTER_MS, type WriteEvidence } from "./stale-state.ts";
-
-/** One dead watch may be a broken connection. A second one shows that a new watch does not help. */
-const DEAD_WATCHES = 2;
 
 export interface CacheEvidence
   extends Partial<WriteEvidence>, Pick<WatchEvidence, "failure" | "failingMs" | "deadWatches" | "isRewound"> {

@@ -24,7 +24,7 @@ import { REASON_TEXTS } from "./stale-reasons.ts";
 import { LAG_BUDGET_MS, STALLED_AFTER_MS, stateOfWrites } from "./stale-state.ts";
 
 const EVALUATE_EVERY_MS = 5_000;
-/** Longer than a cache needs to prove the next missing change. Without bookmarks, no further evidence may ever come. */
+/** A stall ends if no change goes missing for this long after its list. Without bookmarks, no further evidence may ever come. */
 const STALL_HOLDS_MS = 240_000;
 /** For all caches together, because one fault of the API server can stall them all. */
 const RELIST_EVERY_MS = 10_000;
@@ -113,13 +113,14 @@ export class OwnCacheState {
     const now = this.#env.clock.monotonic();
     const watches = this.#source.evidence();
     const writes = writeEvidenceOf(this.#cache);
+    const missingMs = Math.max(watches.missingMs ?? 0, writes?.missingMs ?? 0);
     return {
       ...watches,
       ...(!this.#cache.hasSynced() && { unsyncedMs: now - (this.#startedAt ?? now) }),
-      missingMs: Math.max(watches.missingMs ?? 0, writes?.missingMs ?? 0),
+      missingMs,
       unchangedMs: Math.max(watches.missingMs ?? 0, writes?.unchangedMs ?? 0),
       lateMs: Math.max(writes?.lateMs ?? 0, ...this.waits.map((longestWaitMs) => longestWaitMs())),
-      hasStalled: this.#stalledAt > watches.confirmedAt && now - this.#stalledAt <= STALL_HOLDS_MS,
+      hasStalled: this.#stalledAt > watches.confirmedAt && now - missingMs - this.#stalledAt <= STALL_HOLDS_MS,
     };
   }
 

@@ -107,6 +107,7 @@ export class QueueMetrics {
   constructor(labels: { name: string; controller: string }, meter: Meter, running: () => RunningWork) {
     this.#labels = labels;
     this.#depth = meter.gauge(workqueueDepth);
+    this.#depthOf(0);
     this.#adds = meter.counter(workqueueAdds).labels(labels);
     this.#queueDuration = meter.histogram(workqueueQueueDuration).labels(labels);
     this.#workDuration = meter.histogram(workqueueWorkDuration).labels(labels);

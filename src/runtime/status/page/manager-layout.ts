@@ -18,7 +18,7 @@ export const managerLayout: Layout<ManagerState> = {
     const checked = `${pluralize(queues.length, "controller")} with ${pluralize(queued, "queued object")} and ${pluralize(caches.length, "synced cache")}`;
     const sentences = [
       `This covers ${checked}.`,
-      "The process notices a stale cache only when one of its own writes arrives late.",
+      "The process notices a stale cache only when its watches fail or fall silent, or one of its own writes arrives late.",
       "To measure how late other changes arrive, add it to the sidecar with --target.",
     ];
     return { headline: "No cache is known to be stale, and no requeue is late", why: sentences.join(" ") };

@@ -28,7 +28,10 @@ export interface ProcessInfo {
   readonly scrapeNotes: readonly string[];
 }
 
-export interface PageCache extends Pick<CacheView, "target" | "resource" | "state" | "message" | "history"> {
+export interface PageCache extends Pick<
+  CacheView,
+  "target" | "resource" | "state" | "message" | "reason" | "remedy" | "history"
+> {
   readonly lower: number | null;
   readonly upper: number | null;
   /** The API server's watch cache, which is listed only while it is behind etcd. */
@@ -80,12 +83,13 @@ export function resourceText({ group, resource }: Pick<CacheView, "group" | "res
 }
 
 export function pageCache(cache: CacheView): PageCache {
-  const { target, state, message, informer, storeResourceVersion: version } = cache;
+  const { target, state, message, reason, remedy, informer, storeResourceVersion: version } = cache;
   return {
     target,
     resource: resourceText(cache),
     state,
     message,
+    ...(reason && remedy && { reason, remedy }),
     lower: cache.lagLowerBoundSeconds,
     upper: cache.lagUpperBoundSeconds,
     history: state === "lagging" || state === "stalled" ? cache.history : [],

@@ -8,7 +8,7 @@ import { sentence, type StaleCache, staleCaches } from "./caches.ts";
 /** A controller has a cache per type and namespace. More healthy ones would push the other sections off the screen. */
 const SHOWN_HEALTHY = 8;
 
-/** The caches of a Manager. Its only evidence of lag is an own write that arrives late. */
+/** The caches of a Manager. Its only evidence is its own watches and writes. */
 export const ownCachesSection: Section<ManagerState> = {
   place: "wide",
   render: renderCaches,
@@ -20,18 +20,20 @@ export const ownCachesSection: Section<ManagerState> = {
   },
 };
 
-function answerFor({ tone, resource, verb, message, lower }: StaleCache, state: ManagerState): Answer {
-  const wait = longWaitText(resource, lower ?? 0, state);
+function answerFor(cache: StaleCache, state: ManagerState): Answer {
+  const { tone, resource, verb, message, lower, reason = "late", remedy } = cache;
+  // Any other reason names the cause, which says more than a wait.
+  const wait = reason === "late" || reason === "silent" ? longWaitText(resource, lower ?? 0, state) : undefined;
   const evidence = wait ?? message;
   const why = wait
     ? "The controller skips the reconcile of an object until the cache contains its last write for that object."
-    : "Controllers of this process see changes late.";
+    : `Controllers of this process ${reason === "late" ? "see changes late" : "miss changes"}.`;
   return {
     tone,
     headline: `The cache of ${resource} ${verb}${evidence ? `: ${evidence}` : ""}`,
-    why,
+    why: remedy ? `${why} ${sentence(remedy)}` : why,
     // The runbooks about caches need a sidecar.
-    next: runbook("StalewatchStaleSkips"),
+    next: runbook(reason === "late" ? "StalewatchStaleSkips" : "StalewatchWatchStalled"),
   };
 }
 
@@ -75,8 +77,8 @@ function renderCaches(page: Page): Content {
   );
 }
 
-function row({ resource, own }: PageCache, status: Html, explanation?: string | null): Html {
-  const lines = [explanation && sentence(explanation), own?.lastError].filter(Boolean);
+function row({ resource, own, reason }: PageCache, status: Html, explanation?: string | null): Html {
+  const lines = [reason && `Reason: ${reason}.`, explanation && sentence(explanation), own?.lastError].filter(Boolean);
   return html`<tr><td><b>${resource}</b></td><td data-label="State">${status}</td>
     <td class="num" data-label="Objects">${own?.objects}</td><td class="num" data-label="resourceVersion">${own?.version || "none"}</td></tr>
     ${lines.length > 0 && html`<tr class="tell"><td colspan="4" class="wide">${lines.join(" ")}</td></tr>`}`;

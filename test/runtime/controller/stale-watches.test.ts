@@ -1,0 +1,276 @@
+// Faults of the watch of a type that a controller only reads, with each kind of cache.
+import { Registry } from "prom-client";
+import { describe, expect, it } from "vitest";
+import { InformerController } from "../../../src/client-node.ts";
+import { type LogFields, noopLog, type Transport } from "../../../src/runtime/base/index.ts";
+import { BuiltInformer } from "../../../src/runtime/client-node/built-informer.ts";
+import { Controller, ControllerGroup } from "../../../src/runtime/controller/index.ts";
+import { KubeClient, type Resource, resources } from "../../../src/runtime/kube/index.ts";
+import { ApplicationMeter } from "../../../src/runtime/telemetry/index.ts";
+import { EmbeddedCluster } from "../../../src/testing/index.ts";
+import { batchOf, informerOf } from "../client-node/application.ts";
+
+const { jobs } = resources;
+const CONVERSION = "storage is (re)initializing: conversion webhook for batch/v1, Kind=Job failed: EOF";
+const spec = { suspend: true, template: { spec: { restartPolicy: "Never", containers: [{ name: "a", image: "a" }] } } };
+
+type Kind = "Manager" | "informerSource" | "makeInformer" | "sidecar";
+
+async function start(kind: Kind, { resource = jobs as Resource, namespaces = ["shop"] } = {}) {
+  const cluster = await EmbeddedCluster.start();
+  const { clock, faults } = cluster;
+  const registry = new Registry();
+  const lines: LogFields[] = [];
+  const note = (message: string, fields?: LogFields): void => {
+    if (message.startsWith("Cache ")) lines.push({ message, ...fields });
+  };
+  const env = { clock, random: () => 0.5, log: { ...noopLog, info: note, warn: note } };
+  const scene = { lists: 0, requests: 0, restarts: true, seen: new Set<string>(), rewrite: (path: string) => path };
+  const direct = cluster.transport();
+  const transport: Transport = {
+    close: () => direct.close(),
+    exchange(request) {
+      scene.requests += 1;
+      if (/limit=500|sendInitialEvents/.test(request.path)) scene.lists += 1;
+      return direct.exchange({ ...request, path: scene.rewrite(request.path) });
+    },
+  };
+  const client = new KubeClient({ transport, env });
+  const reconcile = ({ key }: { key: string }): undefined => void scene.seen.add(key);
+  const stop = new AbortController();
+  const { signal } = stop;
+  const run = async (): Promise<void> => {
+    if (kind === "informerSource") {
+      const informer = new BuiltInformer(resource, {}, async () => ({ client, async close() {} }));
+      const source = { informer, resource, list: () => informer.listLive() };
+      return new InformerController("a", { for: source, reconcile, registry, env }).run({ signal });
+    }
+    if (kind === "makeInformer") {
+      const list = () => ((scene.lists += 1), batchOf(cluster).listJobForAllNamespaces());
+      const informer = informerOf(cluster, "/apis/batch/v1/jobs", list);
+      const controller = new InformerController("a", { for: { informer, resource, list }, reconcile, registry, env });
+      informer.on("error", () => scene.restarts && clock.setTimer(() => void informer.start(), 5_000));
+      void informer.start();
+      return controller.run({ signal });
+    }
+    const controllers = namespaces.map(
+      (namespace) => new Controller(namespace, { for: { resource, scope: { namespace } }, reconcile }),
+    );
+    const group = new ControllerGroup({ controllers, supervisesCaches: kind === "Manager" });
+    return group.run({ signal, client, env: { ...env, meter: ApplicationMeter.of(registry, env) } });
+  };
+  const create = (name: string, namespace = "shop"): void =>
+    void cluster.objects.create(resource, { metadata: { name, namespace }, spec } as never);
+  const advance = (seconds: number): Promise<void> => cluster.settle({ advance: seconds * 1_000 });
+  const find = async (pattern: RegExp): Promise<string> =>
+    Array.from((await registry.metrics()).matchAll(pattern), (match) => match.slice(1).join(" ")).join();
+  create("first");
+  const running = run();
+  await advance(10);
+  return Object.assign(scene, {
+    lists: 0,
+    requests: 0,
+    cluster,
+    faults,
+    lines,
+    create,
+    advance,
+    find,
+    stale: () => find(/^stalewatch_own_cache_stale_info.*state="(\w+)",reason="(\w+)"\} 1/gm),
+    renewals: () => find(/^stalewatch_watch_renewals_total.*result="(\w+)"\} (\d+)/gm),
+    async [Symbol.asyncDispose](): Promise<void> {
+      stop.abort();
+      await Promise.all([running, advance(1)]);
+      await cluster[Symbol.asyncDispose]();
+    },
+  });
+}
+
+/** Takes 20 s. A restore undoes the last Jobs. */
+async function outage(scene: Awaited<ReturnType<typeof start>>, restores: boolean): Promise<void> {
+  const snapshot = scene.cluster.currentVersion();
+  for (const name of "abcdef") scene.create(`undone-${name}`);
+  await scene.advance(1);
+  scene.faults.unreachable(true);
+  if (restores) scene.faults.rollback(snapshot);
+  await scene.advance(20);
+  scene.faults.unreachable(false);
+}
+
+describe.each(["Manager", "informerSource", "makeInformer"] as const)("a cache of %s", (kind) => {
+  it.each([
+    ["forbidden", 403, "no"],
+    ["unauthorized", 401, "no"],
+    ["not_served", 404, "no"],
+    ["throttled", 429, "storage is (re)initializing"],
+    ["conversion", 429, CONVERSION],
+    ["server_error", 500, "failed calling webhook conversion"],
+  ])("is stalled as %s until that is repaired, and logs it without a scrape", async (reason, status, message) => {
+    await using scene = await start(kind);
+    const fault = scene.faults.failRequests({ status, message });
+    scene.faults.breakWatches();
+    await scene.advance(85);
+    expect(scene.lines).toEqual([]);
+    await scene.advance(100);
+    expect(scene.lines).toMatchObject([{ message: "Cache is stale", reason, remedy: expect.any(String) }]);
+    expect(await scene.stale()).toBe(`stalled ${reason}`);
+    fault.stop();
+    await scene.advance(35);
+    expect(scene.lines.slice(1)).toMatchObject([{ message: "Cache has recovered" }]);
+    expect(await scene.stale()).toBe("");
+  });
+
+  it("is stalled if lists work, but no watch does", async () => {
+    await using scene = await start(kind);
+    scene.faults.failRequests({ match: { verb: "watch" }, status: 500 });
+    scene.faults.breakWatches();
+    await scene.advance(180);
+    expect(await scene.stale()).toBe("stalled server_error");
+  });
+
+  it("stays ok in a short outage, but not in a long one", async () => {
+    await using scene = await start(kind);
+    await outage(scene, false);
+    await scene.advance(300);
+    expect(scene.lines).toEqual([]);
+    scene.faults.unreachable(true);
+    await scene.advance(120);
+    expect(await scene.stale()).toBe("stalled unreachable");
+  });
+
+  it("stays ok and lists nothing if its bookmarks stop", async () => {
+    await using scene = await start(kind);
+    expect(await scene.renewals()).toBe("quiet 0,missed_changes 0");
+    scene.cluster.objects.create(resources.namespaces, { metadata: { name: "other" } });
+    await scene.advance(120);
+    scene.faults.withholdBookmarks(jobs);
+    await scene.advance(1_680);
+    expect(scene).toMatchObject({ lines: [], lists: 0 });
+    expect(await scene.find(/^stalewatch_watch_restarts_total.*reason="(?!ended")(\w+)".* [1-9]/gm)).toBe("");
+    expect(scene.requests).toBeLessThanOrEqual(3 * (1_800 / 80));
+  });
+});
+
+describe.each(["Manager", "informerSource"] as const)("the reflector of %s", (kind) => {
+  it.each([
+    [69, "quiet 0,missed_changes 1"],
+    [71, "quiet 1,missed_changes 0"],
+  ])("renews a frozen watch 70 s later, and counts a change after %i s as %s", async (seconds, renewals) => {
+    await using scene = await start(kind);
+    scene.faults.halfOpen();
+    await scene.advance(seconds);
+    scene.create("missed");
+    await scene.advance(10);
+    expect(scene.seen).toContain("shop/missed");
+    expect(await scene.renewals()).toBe(renewals);
+    expect(scene).toMatchObject({ lines: [], lists: 0 });
+  });
+
+  it.each([
+    [45, ""],
+    [3_600, "stalled silent"],
+  ])("takes empty watches that end %i s late as '%s'", async (seconds, stale) => {
+    await using scene = await start(kind);
+    await scene.advance(80);
+    scene.faults.delay(jobs, seconds * 1_000);
+    await scene.advance(200);
+    expect([await scene.stale(), scene.lists]).toEqual([stale, 0]);
+  });
+
+  it("does not accuse a server that has never sent a bookmark or ended a watch", async () => {
+    await using scene = await start(kind);
+    scene.faults.delay(jobs, 3_600_000);
+    await scene.advance(600);
+    expect(scene.lines).toEqual([]);
+  });
+
+  it.each(["create", "patch"])(
+    "lists for a %s that no watch delivers, and is stalled until one delivers",
+    async (verb) => {
+      await using scene = await start(kind);
+      scene.faults.withholdBookmarks(jobs);
+      scene.faults.dropNext(jobs, 1);
+      if (verb === "create") scene.create("missed");
+      else scene.cluster.objects.patch(jobs, "shop/first", { metadata: { labels: { a: "b" } } });
+      await scene.advance(155);
+      expect([await scene.stale(), scene.lists]).toEqual(["lagging late", 0]);
+      await scene.advance(60);
+      expect([await scene.stale(), scene.lists]).toEqual(["stalled silent", 1]);
+      scene.create("next");
+      await scene.advance(1);
+      expect(await scene.stale()).toBe("");
+    },
+  );
+
+  it("lists only once for a count that is wrong", async () => {
+    await using scene = await start(kind);
+    scene.faults.withholdBookmarks(jobs);
+    scene.rewrite = (path) => (path.endsWith("limit=1") ? `${path}&labelSelector=none` : path);
+    for (const name of "abc") {
+      scene.cluster.objects.create(resources.namespaces, { metadata: { name } });
+      await scene.advance(200);
+      expect([await scene.stale(), scene.lists]).toEqual(["", 1]);
+    }
+  });
+
+  it("recovers from a restore of etcd", async () => {
+    await using scene = await start(kind);
+    await outage(scene, true);
+    scene.create("missed");
+    await scene.advance(30);
+    expect(scene.seen).toContain("shop/missed");
+    expect(await scene.find(/^store_resource_version.* (\d+)/gm)).toBe(scene.cluster.currentVersion());
+    expect(await scene.find(/^stalewatch_missed_watch_events_total.*"deleted"\} (\d+)/gm)).toBe("6");
+    expect(await scene.find(/^stalewatch_relists_total.*reason="(\w+)"\} ([1-9])/gm)).toBe("rewind 1");
+    expect(scene.lines).toEqual([]);
+  });
+});
+
+it("a process spreads the lists of caches that stall together", async () => {
+  const namespaces = "abcdefgh".split("");
+  await using scene = await start("Manager", { namespaces });
+  scene.faults.withholdBookmarks(jobs);
+  scene.faults.dropNext(jobs, namespaces.length);
+  for (const namespace of namespaces) scene.create("missed", namespace);
+  await scene.advance(167);
+  expect(scene.lists).toBe(5);
+  await scene.advance(30);
+  expect(scene.lists).toBe(8);
+});
+
+it("a watch of Events is renewed only with proof once its version may have expired", async () => {
+  await using scene = await start("Manager", { resource: resources.events });
+  scene.faults.withholdBookmarks(resources.events);
+  await scene.advance(450);
+  expect(await scene.renewals()).toBe("quiet 3,missed_changes 0");
+  scene.faults.halfOpen();
+  scene.create("missed");
+  await scene.advance(80);
+  expect(scene.seen).toContain("shop/missed");
+});
+
+it("the sidecar neither renews nor checks a quiet watch, and exports no own state", async () => {
+  await using scene = await start("sidecar");
+  await scene.advance(190);
+  expect([scene.requests, await scene.find(/^stalewatch_(own_cache|watch_renewals)/gm)]).toEqual([0, ""]);
+});
+
+describe("an informer of makeInformer", () => {
+  it("is rewound after a restore of etcd, at the cost of one list", async () => {
+    await using scene = await start("makeInformer");
+    await outage(scene, true);
+    await scene.advance(600);
+    expect([await scene.stale(), scene.lists]).toEqual(["stalled rewound", 1]);
+  });
+
+  it.each([
+    [true, ""],
+    [false, "stalled stopped"],
+  ])("that is started again after one error (%s) is '%s'", async (restarts, stale) => {
+    await using scene = await start("makeInformer");
+    scene.restarts = restarts;
+    scene.faults.breakWatches();
+    await scene.advance(95);
+    expect([await scene.stale(), scene.lists]).toEqual([stale, 0]);
+  });
+});
