@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/go-logr/logr"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	toolscache "k8s.io/client-go/tools/cache"
@@ -20,6 +21,10 @@ type cluster struct {
 	pathPrefix  string
 	syncPeriod  time.Duration
 	limits      limits
+	timing      watchTiming
+	renews      bool
+	relists     bool
+	logger      logr.Logger
 	scheme      *runtime.Scheme
 	exempt      map[schema.GroupKind]bool
 	hasInformer atomic.Bool

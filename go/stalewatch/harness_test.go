@@ -162,6 +162,8 @@ type setup struct {
 	measureOnly bool
 	form        form
 	exempt      []client.Object
+	settings    Settings
+	timing      watchTiming
 	// wrap goes between the package and the network.
 	wrap    func(http.RoundTripper) http.RoundTripper
 	options func(*manager.Options)
@@ -214,9 +216,11 @@ func (o *operator) createManager(with setup) {
 	if with.options != nil {
 		with.options(&options)
 	}
+	with.settings.Exempt = with.exempt
 	var err error
-	o.manager, err = newManager(o.name, config, options, with.limits, with.exempt)
+	o.manager, err = with.settings.newManager(o.name, config, options, with.limits)
 	o.must(err)
+	clusterOf(o.manager).timing = cmp.Or(with.timing, defaultTiming)
 	o.Client = client.NewNamespacedClient(o.manager.GetClient(), o.name)
 }
 

@@ -3,6 +3,7 @@
 package stalewatch
 
 import (
+	"net"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -39,6 +40,13 @@ type informer struct {
 	// isUnserved means that its requests get 404, as after the removal of a version from a CRD. It keeps running then.
 	isUnserved atomic.Bool
 	isStopped  atomic.Bool
+	isSynced   atomic.Bool
+	// connection is that of the last watch, or nil.
+	connection atomic.Pointer[net.Conn]
+
+	health       health
+	progress     progress
+	loggedReason string
 
 	mu sync.Mutex
 	// missing has the writes of each key that the store lacks, the oldest first. They end in that order: while a create
@@ -96,13 +104,20 @@ func (i *informer) poll() {
 	} else {
 		defer time.AfterFunc(i.cluster.limits.check, i.poll)
 	}
+	i.isSynced.Store(i.hasSynced())
 	// An informer that has synced without a call of its source has another one.
-	if !i.hasAnswer.Load() && i.shared.HasSynced() {
+	if !i.hasAnswer.Load() && i.isSynced.Load() {
 		i.revealing.Do(func() { go i.source.revealScope() })
 	}
 	for _, key := range i.advance(parseVersion(i.shared.LastSyncResourceVersion()), time.Now()) {
 		i.check(key, 0)
 	}
+	i.logState(time.Now())
+}
+
+// hasSynced asks client-go only until a poll has seen it synced, because a blocked Transform also blocks HasSynced.
+func (i *informer) hasSynced() bool {
+	return i.isSynced.Load() || i.shared.HasSynced()
 }
 
 // advance starts the next period, and returns the keys of which the store lacks a write.

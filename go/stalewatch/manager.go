@@ -14,19 +14,20 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 )
 
 // NewManager is manager.New for a program with a [Gate]. It follows each write until the manager's cache contains it.
 // That covers the manager's client, and any client that is built from GetConfig. It starts no informer, and sends no
-// request of its own.
+// request of its own. It ends a quiet watch, so that client-go replaces one that is frozen.
 //
 // The name, such as that of the program, is the label "name" of the metrics about caches.
 func NewManager(name string, config *rest.Config, options manager.Options) (manager.Manager, error) {
 	return Settings{}.NewManager(name, config, options)
 }
 
-// Settings change what the gates of a manager wait for. The zero value has the defaults.
+// Settings change what the gates of a manager wait for, and how its caches heal. The zero value has the defaults.
 type Settings struct {
 	// MaxWait is the longest time for which a write delays the reconciles of its object. After that they run, although
 	// the cache is stale. The default is 5 minutes.
@@ -35,6 +36,13 @@ type Settings struct {
 	// reconcile, and make no cache count as stale. Use it for a type that is never read from the cache, or whose cache
 	// drops events for a reason that its requests do not show.
 	Exempt []client.Object
+	// Relist lets an informer list again when its cache is proven stale: a change has been missing for 90 seconds, or
+	// the API server's version has gone back, as after a restore of etcd. To find such proof, the package lists one
+	// object of each informer that has been quiet for 70 to 90 seconds. It needs no further permission.
+	Relist bool
+	// DisableWatchRenewal leaves quiet watches and their connections open. By default, the package ends a watch that
+	// has been quiet for 70 to 90 seconds, and client-go resumes it without a list.
+	DisableWatchRenewal bool
 }
 
 // NewManager is [NewManager] with these settings.
@@ -44,7 +52,7 @@ func (s Settings) NewManager(name string, config *rest.Config, options manager.O
 	}
 	wait := cmp.Or(s.MaxWait, defaultMaxWait)
 	limits := limits{wait: wait, doubt: min(wait, maxDoubt), check: time.Second}
-	return newManager(name, config, options, limits, s.Exempt)
+	return s.newManager(name, config, options, limits)
 }
 
 const (
@@ -54,8 +62,8 @@ const (
 	defaultSyncPeriod = 10 * time.Hour
 )
 
-func newManager(
-	name string, config *rest.Config, options manager.Options, limits limits, exempt []client.Object,
+func (s Settings) newManager(
+	name string, config *rest.Config, options manager.Options, limits limits,
 ) (manager.Manager, error) {
 	if name == "" || config == nil {
 		return nil, fmt.Errorf("cannot create the manager %q: pass a name and a rest.Config", name)
@@ -70,13 +78,20 @@ func newManager(
 		pathPrefix: strings.TrimSuffix(server.Path, "/"),
 		syncPeriod: defaultSyncPeriod,
 		limits:     limits,
+		timing:     defaultTiming,
+		renews:     !s.DisableWatchRenewal,
+		relists:    s.Relist,
+		logger:     options.Logger,
 		scheme:     cmp.Or(options.Cache.Scheme, options.Scheme, scheme.Scheme),
 		exempt:     map[schema.GroupKind]bool{},
+	}
+	if cluster.logger.GetSink() == nil {
+		cluster.logger = log.Log
 	}
 	if options.Cache.SyncPeriod != nil {
 		cluster.syncPeriod = *options.Cache.SyncPeriod
 	}
-	for _, object := range exempt {
+	for _, object := range s.Exempt {
 		kind, err := apiutil.GVKForObject(object, cluster.scheme)
 		if err != nil {
 			return nil, fmt.Errorf("cannot create the manager %q: add the exempt type to its scheme: %w", name, err)

@@ -55,8 +55,11 @@ var (
 		"Last delay above 30 s of a write on its way to the cache, while the cache counts as lagging. Otherwise 0.",
 		byCache, nil)
 	cacheState = prometheus.NewDesc("stalewatch_own_cache_state",
-		"1 for the state that the program's own writes show for its cache, 0 for all other states.",
+		"1 for the state of the program's cache, 0 for all other states.",
 		[]string{"name", "group", "version", "resource", "state"}, nil)
+	staleInfo = prometheus.NewDesc("stalewatch_own_cache_stale_info",
+		"State and reason of a cache that is not ok, always 1.",
+		[]string{"name", "group", "version", "resource", "state", "reason"}, nil)
 	cacheVersion = prometheus.NewDesc("store_resource_version",
 		"Last 15 digits of the cache's resourceVersion.", byCache, nil)
 	scopeInfo = prometheus.NewDesc("stalewatch_cache_scope_info",
@@ -88,10 +91,11 @@ var registerMetrics = sync.OnceFunc(func() {
 	for _, each := range []prometheus.Collector{
 		skips, waitSeconds, timeouts, unattributedWrites, reconciles, packageInfo, syncPeriod,
 		requeues, requeueInterval, requeueDelay, requeueLateness,
+		watchRenewals, watchRestarts, listFailures, relists,
 		collector{[]*prometheus.Desc{longestWait}, collectWaits},
 		collector{[]*prometheus.Desc{missingSeconds, lateSeconds}, collectLag},
 		collector{[]*prometheus.Desc{cacheVersion, scopeInfo}, collectVersions},
-		collector{[]*prometheus.Desc{cacheState}, collectStates},
+		collector{[]*prometheus.Desc{cacheState, staleInfo}, collectStates},
 		resyncCollector,
 	} {
 		if err := metrics.Registry.Register(each); err != nil {
@@ -177,7 +181,10 @@ func collectLag(out chan<- prometheus.Metric) {
 
 func collectStates(out chan<- prometheus.Metric) {
 	for each, labels := range runningCaches {
-		current := each.state(time.Now())
+		current, reason := each.evidence(time.Now()).decide()
+		if current != stateOK {
+			out <- gaugeValue(staleInfo, 1, append(labels, current, reason)...)
+		}
 		for _, state := range cacheStates {
 			value := 0.0
 			if state == current {
@@ -191,7 +198,7 @@ func collectStates(out chan<- prometheus.Metric) {
 func collectVersions(out chan<- prometheus.Metric) {
 	for each, labels := range runningCaches {
 		version := storeVersion(each.shared.GetStore())
-		if version == "" && each.shared.HasSynced() {
+		if version == "" && each.hasSynced() {
 			version = each.shared.LastSyncResourceVersion()
 		}
 		// The version is empty before the first list, which gives 0. A float holds 15 digits exactly.

@@ -172,7 +172,7 @@ func (i *informer) endWaits(key string, seen uint64, now time.Time) []func() {
 			if missing.isCertain {
 				i.lateness.arrived(age, now)
 			}
-		case i.isDead():
+		case i.isDead(), missing.since.Before(i.listedUntil):
 		case age < i.cluster.limits.of(missing):
 			remaining = append(remaining, missing)
 			continue

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -25,6 +26,12 @@ type observedSource struct {
 	next     contextSource
 	// dropsContext is true with controller-runtime 0.20.
 	dropsContext bool
+	// hasWatched stays false if a custom informer only lists with this source.
+	hasWatched atomic.Bool
+	// hasRenewed is true from the end of a quiet watch until the next one.
+	hasRenewed atomic.Bool
+	// hasExpired means that a renewal has found its version expired, and that no bookmark has come since.
+	hasExpired atomic.Bool
 }
 
 func observeSource(informer *informer, source toolscache.ListerWatcher) toolscache.ListerWatcher {
@@ -42,7 +49,8 @@ const scopeOnlyVersion = "stalewatch-scope"
 // revealScope is for a NewInformer that lists and watches by itself, and never calls this source. The package then
 // assumes the namespace and the selectors of the cache's options, which a watch of this source shows to the transport.
 func (s *observedSource) revealScope() {
-	events, err := s.WatchWithContext(context.Background(), metav1.ListOptions{ResourceVersion: scopeOnlyVersion})
+	options := metav1.ListOptions{ResourceVersion: scopeOnlyVersion}
+	events, err := observeCall(context.Background(), s, options, s.next.WatchWithContext)
 	if err != nil {
 		log.Log.Error(err, "No reconcile waits for an informer, because Stalewatch does not see its requests: "+
 			"let NewInformer use the ListerWatcher that it gets", "type", s.informer.kind)
@@ -52,11 +60,58 @@ func (s *observedSource) revealScope() {
 }
 
 func (s *observedSource) ListWithContext(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
-	return observeCall(ctx, s, options, s.next.ListWithContext)
+	informer := s.informer
+	if _, isPending := informer.progress.lastRelist(); isPending && options.ResourceVersion != "" {
+		return nil, errRelist
+	}
+	if s.hasWatched.Load() {
+		informer.health.expectStep(reasonUnreachable, time.Now())
+		defer func() { informer.health.expectStep(reasonStopped, time.Now()) }()
+	}
+	page, err := observeCall(ctx, s, options, s.next.ListWithContext)
+	if err != nil {
+		failed := failureOf(err)
+		informer.health.fail(failed, time.Now())
+		informer.count(listFailures, failed.label, purposeCache)
+		return page, err
+	}
+	if options.Continue == "" {
+		informer.progress.beginList()
+	}
+	informer.progress.notePage(page, time.Now())
+	return page, nil
 }
 
 func (s *observedSource) WatchWithContext(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
-	return observeCall(ctx, s, options, s.next.WatchWithContext)
+	informer := s.informer
+	if !informer.isFollowed.Load() {
+		return observeCall(ctx, s, options, s.next.WatchWithContext)
+	}
+	s.hasWatched.Store(true)
+	observed := s.planWatch(options, time.Now())
+	if _, isPending := informer.progress.lastRelist(); isPending && observed.isListing {
+		return nil, errNoWatchList
+	}
+	// A proxy may keep the headers back until the first event.
+	informer.health.expectStep(reasonUnreachable, observed.openedAt.Add(observed.timeout()))
+	inner, err := observeCall(ctx, s, observed.options, s.next.WatchWithContext)
+	if err != nil {
+		observed.noteError(err)
+		observed.countRenewal(renewalQuiet)
+		informer.health.expectStep(reasonStopped, time.Now())
+		return nil, err
+	}
+	// The time of failed attempts is not part of the watch.
+	if informer.health.hasFailedSince(observed.openedAt) {
+		observed.openedAt = time.Now()
+		observed.movedAt = observed.openedAt
+	}
+	if observed.isListing {
+		informer.progress.beginList()
+	}
+	ctx, observed.cancel = context.WithCancel(ctx)
+	go observed.run(ctx, inner)
+	return observed, nil
 }
 
 func observeCall[result any](
@@ -67,7 +122,8 @@ func observeCall[result any](
 ) (result, error) {
 	informer := source.informer
 	informer.noteRunning()
-	if source.dropsContext && !informer.hasAnswer.Load() {
+	bypassesTransport := informer.hasAnswer.Load() && informer.scope.Load() == nil
+	if source.dropsContext && !bypassesTransport {
 		unmark := markPageSize(informer, &options)
 		defer unmark()
 	}

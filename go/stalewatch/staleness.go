@@ -4,30 +4,15 @@ package stalewatch
 
 import "time"
 
-const (
-	// lagBudget is the delay up to which a cache counts as fresh.
-	lagBudget = 30 * time.Second
-	// stalledAfter allows for the bookmark that even an idle watch receives about once a minute.
-	stalledAfter = 90 * time.Second
-)
-
-// The values of the label "state" of stalewatch_own_cache_state.
-const (
-	stateOK          = "ok"
-	stateLagging     = "lagging"
-	stateStalled     = "stalled"
-	stateNeverSynced = "never_synced"
-)
-
-var cacheStates = []string{stateOK, stateLagging, stateStalled, stateNeverSynced}
-
 // staleness is what the program's own writes show about how far an informer is behind. The informer's mutex guards it.
 type staleness struct {
 	// overdue has the oldest write of each key that the store must receive, and for which no reconcile waits any more.
 	// Giving up does not make the cache any fresher.
 	overdue map[string]*missingWrite
 	// receivedUntil is the time of the newest write whose event has arrived.
-	receivedUntil  time.Time
+	receivedUntil time.Time
+	// listedUntil is a time before the last consistent list that the package has asked for.
+	listedUntil    time.Time
 	highestWritten uint64
 	lateness       lateness
 	startedAt      time.Time
@@ -65,12 +50,12 @@ func (i *informer) checkOverdue(key string, view cacheView, now time.Time) {
 	case overdue.isShownBy(view):
 		i.lateness.arrived(now.Sub(overdue.since), now)
 		delete(i.overdue, key)
-	case i.isDead() || overdue.since.Before(i.receivedUntil):
+	case i.isDead() || overdue.since.Before(i.receivedUntil) || overdue.since.Before(i.listedUntil):
 		delete(i.overdue, key)
 	}
 }
 
-// cacheLag is the evidence for the state of a cache.
+// cacheLag is the part of the evidence that comes from the program's writes.
 type cacheLag struct {
 	// hasWrites is false until the program has written something that concerns the cache.
 	hasWrites bool
@@ -106,20 +91,4 @@ func (i *informer) lag(now time.Time) cacheLag {
 		lag.running = now.Sub(i.startedAt)
 	}
 	return lag
-}
-
-// state is for a scrape, because HasSynced may take the informer's lock.
-func (i *informer) state(now time.Time) string {
-	switch lag := i.lag(now); {
-	case i.isUnserved.Load():
-		return stateOK
-	case lag.running > stalledAfter && !i.shared.HasSynced():
-		return stateNeverSynced
-	case min(lag.missing, lag.unchanged) >= stalledAfter:
-		return stateStalled
-	case max(lag.missing, lag.late) > lagBudget:
-		return stateLagging
-	default:
-		return stateOK
-	}
 }

@@ -14,7 +14,7 @@ import (
 
 func expectState(t *testing.T, of *informer, now time.Time, expected string) {
 	t.Helper()
-	if actual := of.state(now); actual != expected {
+	if actual, _ := of.evidence(now).decide(); actual != expected {
 		t.Errorf("the state is %s, expected %s", actual, expected)
 	}
 }
@@ -90,7 +90,7 @@ func TestAnInformerWithoutItsFirstListHasNeverSynced(t *testing.T) {
 	expectState(t, idle, idle.startedAt.Add(stalledAfter), stateOK)
 	expectState(t, idle, late, stateNeverSynced)
 	idle.isUnserved.Store(true)
-	expectState(t, idle, late, stateOK)
+	expectState(t, idle, late, stateNeverSynced)
 }
 
 func TestTheMetricsShowAStaleCacheAfterTheGateHasGivenUp(t *testing.T) {

@@ -56,13 +56,15 @@ func (t *transport) RoundTrip(request *http.Request) (*http.Response, error) {
 func (t *transport) sendForInformer(request *http.Request, sender *informer) (*http.Response, error) {
 	// An informer that keeps no scope is not followed, which observeCall logs.
 	if scope, err := t.cluster.parseScope(request.URL); err == nil && request.URL.Host == t.cluster.host {
-		sender.scope.Store(scope)
+		if isFirst := sender.scope.Swap(scope) == nil; isFirst {
+			t.cluster.createCacheSeries(scope)
+		}
 	}
 	if request.URL.Query().Get("resourceVersion") == scopeOnlyVersion {
 		header := http.Header{"Content-Type": {"application/json"}}
 		return &http.Response{StatusCode: http.StatusOK, Header: header, Body: http.NoBody, Request: request}, nil
 	}
-	response, err := t.next.RoundTrip(request)
+	response, err := sender.attempt(request, t.next)
 	if err == nil {
 		sender.server.Store(serverOf(answeredURL(request, response)))
 	}

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package stalewatch
+
+import (
+	"errors"
+	"net"
+	"net/http"
+	"regexp"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// failure is what an error of a list or a watch means.
+type failure struct {
+	// reason is that of a stale cache. It is empty if the error is part of the protocol.
+	reason string
+	// label is the value of "reason" in the counters of failed lists and restarted watches.
+	label   string
+	message string
+}
+
+var failureLabels = []string{
+	"unreachable", "throttled", "server_error", "version_too_large", "expired", "unauthorized", "forbidden",
+	"not_found", "rejected", "decode_error",
+}
+
+var (
+	// client-go reports a response that breaks off like one that it cannot decode, and keeps only the error's text.
+	brokenResponse = regexp.MustCompile(
+		`watch stream: (http2?: |net/http: |stream error|connection error|read tcp|context |(local|remote) error)` +
+			`|error when reading response body`)
+	conversionError = regexp.MustCompile(`conversion webhook for \S+`)
+)
+
+func failureOf(err error) failure {
+	reason, label := classify(err)
+	return failure{reason: reason, label: label, message: err.Error()}
+}
+
+func classify(err error) (reason, label string) {
+	var status apierrors.APIStatus
+	var network net.Error
+	switch text := err.Error(); {
+	case errors.As(err, &network), brokenResponse.MatchString(text):
+		return reasonUnreachable, "unreachable"
+	case !errors.As(err, &status), strings.Contains(text, "unable to decode an event from the watch stream"):
+		return reasonUndecodable, "decode_error"
+	case conversionError.MatchString(text):
+		return reasonConversion, "server_error"
+	case apierrors.HasStatusCause(err, metav1.CauseTypeResourceVersionTooLarge):
+		return reasonServerError, "version_too_large"
+	}
+	switch code := status.Status().Code; {
+	case code == http.StatusGone:
+		return "", "expired"
+	case code == http.StatusUnauthorized:
+		return reasonUnauthorized, "unauthorized"
+	case code == http.StatusForbidden:
+		return reasonForbidden, "forbidden"
+	case code == http.StatusNotFound:
+		return reasonNotServed, "not_found"
+	case code == http.StatusTooManyRequests:
+		return reasonThrottled, "throttled"
+	case code < http.StatusInternalServerError:
+		return reasonServerError, "rejected"
+	default:
+		return reasonServerError, "server_error"
+	}
+}
+
+// mayRefuseWatchList is true for the answers of an API server that sends no initial events. client-go lists instead.
+func (f failure) mayRefuseWatchList() bool {
+	return f.reason == reasonServerError && f.label != "version_too_large"
+}

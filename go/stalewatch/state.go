@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package stalewatch
+
+import (
+	"cmp"
+	"errors"
+	"time"
+)
+
+const (
+	// lagBudget is the delay up to which a cache counts as fresh.
+	lagBudget = 30 * time.Second
+	// stalledAfter outlasts a restart of the API server, and client-go's longest backoff of one minute.
+	stalledAfter = 90 * time.Second
+	// stalledDeadWatches gives a new connection one chance.
+	stalledDeadWatches = 2
+)
+
+// The values of the label "state" of stalewatch_own_cache_state.
+const (
+	stateOK          = "ok"
+	stateLagging     = "lagging"
+	stateStalled     = "stalled"
+	stateNeverSynced = "never_synced"
+)
+
+var cacheStates = []string{stateOK, stateLagging, stateStalled, stateNeverSynced}
+
+// The values of the label "reason" of stalewatch_own_cache_stale_info.
+const (
+	reasonForbidden    = "forbidden"
+	reasonUnauthorized = "unauthorized"
+	reasonNotServed    = "not_served"
+	reasonUndecodable  = "undecodable"
+	reasonConversion   = "conversion"
+	reasonThrottled    = "throttled"
+	reasonServerError  = "server_error"
+	reasonUnreachable  = "unreachable"
+	reasonSilent       = "silent"
+	reasonRewound      = "rewound"
+	reasonStopped      = "stopped"
+	reasonLate         = "late"
+	reasonListing      = "listing"
+)
+
+var remedies = map[string]string{
+	reasonForbidden:    "Grant the program's ServiceAccount list and watch on this type. A restart does not help.",
+	reasonUnauthorized: "Check that the ServiceAccount exists, then replace the pod so that it gets a new token.",
+	reasonNotServed:    "Serve this version in the CRD again, or stop watching it. A restart does not help.",
+	reasonUndecodable:  "Correct the object that does not fit the program's Go type. A restart does not help.",
+	reasonConversion:   "Repair the conversion webhook that the CRD names.",
+	reasonThrottled:    "Raise the rate limit of the API server, or of the gateway in front of it.",
+	reasonServerError:  "Look for this error in the log of the API server.",
+	reasonUnreachable:  "Check that the API server is up, and that the pod can reach it.",
+	reasonSilent:       "Check each proxy in front of the API server. If other watches are silent too, restart the API server.",
+	reasonRewound:      "The API server has lost changes, as after a restore of etcd. If this lasts, restart the program.",
+	reasonStopped:      "Look for a blocked Transform or index function in a goroutine dump, then restart the program.",
+	reasonLate:         "Check the CPU limit of the program and the load of the API server.",
+	reasonListing:      "Check the load of the API server, or cache fewer objects with a selector.",
+}
+
+// evidence is all that the state of a cache depends on.
+type evidence struct {
+	cacheLag
+	// unsynced is the time for which the informer has run without completing its first list.
+	unsynced time.Duration
+	// failure is the reason why no watch works, or empty. failing is the time for which that is proven.
+	failure string
+	failing time.Duration
+	// message is the text of the last error, for the log.
+	message     string
+	deadWatches int
+	isRewound   bool
+}
+
+// decide is the same rule as in the TypeScript library. The tests of both read testdata/cache-states.json.
+func (e evidence) decide() (state, reason string) {
+	switch {
+	case e.unsynced > stalledAfter:
+		return stateNeverSynced, cmp.Or(e.failure, reasonListing)
+	case e.failing >= stalledAfter:
+		return stateStalled, e.failure
+	case e.isRewound:
+		return stateStalled, reasonRewound
+	case e.deadWatches >= stalledDeadWatches, min(e.missing, e.unchanged) >= stalledAfter:
+		return stateStalled, cmp.Or(e.failure, reasonSilent)
+	case max(e.missing, e.late) > lagBudget:
+		return stateLagging, reasonLate
+	default:
+		return stateOK, ""
+	}
+}
+
+// evidence is for a poll or a scrape, because hasSynced may take the informer's lock.
+func (i *informer) evidence(now time.Time) evidence {
+	found := evidence{cacheLag: i.lag(now)}
+	i.health.addTo(&found, now)
+	i.progress.addTo(&found, now)
+	if found.running > stalledAfter && !i.hasSynced() {
+		found.unsynced = found.running
+		found.failure = i.health.lastReason()
+	}
+	return found
+}
+
+// logState writes one line for each change of the reason. Only poll calls it.
+func (i *informer) logState(now time.Time) {
+	found := i.evidence(now)
+	state, reason := found.decide()
+	scope := i.scope.Load()
+	if reason == i.loggedReason || scope == nil || i.isStopped.Load() {
+		return
+	}
+	i.loggedReason = reason
+	logger := i.cluster.logger.WithValues("resource", resourceName(scope.GroupVersionResource))
+	if scope.namespace != "" {
+		logger = logger.WithValues("namespace", scope.namespace)
+	}
+	if state == stateOK {
+		logger.Info("Cache has recovered")
+		return
+	}
+	var err error
+	// The error of a decoder or of the storage can quote the object.
+	if found.message != "" && scope.Resource != "secrets" {
+		err = errors.New(found.message)
+	}
+	logger.Error(err, "Cache is stale", "state", state, "reason", reason, "remedy", remedies[reason])
+}
