@@ -104,7 +104,7 @@ func (p *progress) noteCheck(before position, isRewound, isBehind bool, now time
 }
 
 // claimRelist returns the reason for a list, or nothing if there is no proof or the rate forbids it.
-func (p *progress) claimRelist(found evidence, now time.Time) string {
+func (p *progress) claimRelist(found evidence, watchAge time.Duration, now time.Time) string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	isDue := found.isRewound || (found.missing >= stalledAfter && now.Sub(p.relistedAt) >= relistGap)
@@ -116,7 +116,8 @@ func (p *progress) claimRelist(found evidence, now time.Time) string {
 	if found.isRewound {
 		return relistRewind
 	}
-	if found.unchanged >= stalledAfter {
+	// If even a new watch has not delivered the change, the one after the list is unlikely to work.
+	if found.unchanged >= stalledAfter && watchAge < found.missing {
 		p.silentUntil = now.Add(silenceHolds)
 	}
 	return relistVerification

@@ -200,7 +200,7 @@ func (w *observedWatch) relist(ctx context.Context, now time.Time) bool {
 	if !found.isRewound && w.isProbe && informer.health.deadInARow() < stalledDeadWatches {
 		return false
 	}
-	reason := informer.progress.claimRelist(found, now)
+	reason := informer.progress.claimRelist(found, now.Sub(w.openedAt), now)
 	if reason == "" {
 		return false
 	}
