@@ -4,6 +4,7 @@ package stalewatch
 
 import (
 	"net/http"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -16,18 +17,21 @@ import (
 
 // cluster is what the clients and the informers of one manager share.
 type cluster struct {
-	name        string
-	host        string
-	pathPrefix  string
-	syncPeriod  time.Duration
-	limits      limits
-	timing      watchTiming
-	renews      bool
-	relists     bool
-	logger      logr.Logger
-	scheme      *runtime.Scheme
-	exempt      map[schema.GroupKind]bool
-	hasInformer atomic.Bool
+	name           string
+	host           string
+	pathPrefix     string
+	syncPeriod     time.Duration
+	specialPeriods []time.Duration
+	limits         limits
+	timing         watchTiming
+	renews         bool
+	relists        bool
+	logger         logr.Logger
+	scheme         *runtime.Scheme
+	exempt         map[schema.GroupKind]bool
+	hasInformer    atomic.Bool
+	// controllers has the name of each running gate as a key.
+	controllers sync.Map
 }
 
 // limits end each wait.
@@ -80,6 +84,7 @@ func (c *cluster) wrapNewInformer(create newInformerFunc) newInformerFunc {
 		// The cache has just looked up the same type. If it has used another scheme, the type is not exempt.
 		kind, _ := apiutil.GVKForObject(example, c.scheme)
 		followed := &informer{cluster: c, kind: kind.GroupKind().String(), isExempt: c.exempt[kind.GroupKind()]}
+		followed.syncPeriod = c.withoutJitter(resync)
 		created := create(observeSource(followed, source), example, resync, indexers)
 		followed.follow(created)
 		c.hasInformer.Store(true)

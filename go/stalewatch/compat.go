@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"reflect"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -101,6 +102,16 @@ func toListWatch(source contextSource) *toolscache.ListWatch {
 		fields.FieldByName("WatchFuncWithContext").Set(reflect.ValueOf(source.WatchWithContext))
 	}
 	return converted
+}
+
+// appendSyncPeriod adds the period of a cache.ByObject or a cache.Config. In controller-runtime 0.20, they have none.
+func appendSyncPeriod(periods []time.Duration, options any) []time.Duration {
+	if field := reflect.ValueOf(options).FieldByName("SyncPeriod"); field.IsValid() {
+		if period, _ := field.Interface().(*time.Duration); period != nil {
+			return append(periods, *period)
+		}
+	}
+	return periods
 }
 
 // storeVersion returns the resourceVersion up to which a store has all changes. It is empty before client-go 0.36.

@@ -20,6 +20,9 @@
 // source.go and scope.go know which informers must receive it, and missing.go notices when they have. Until then,
 // queue.go and hold.go keep the object from the workers, and staleness.go reports how far the cache is behind.
 //
+// Then follow a watch. watch.go passes on its events, and renewal.go replaces it when it is quiet. health.go and
+// progress.go keep the evidence, from which state.go decides whether the cache is stale, and relist.go whether to list.
+//
 // The package is meant to be copied into a program, together with the file LICENSE. [Version] names the release of
 // Stalewatch that a copy comes from.
 package stalewatch

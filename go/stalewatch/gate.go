@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"go.opentelemetry.io/otel/trace"
@@ -30,6 +31,8 @@ type Gate[request comparable] struct {
 	intervals  intervals
 	resyncs    resyncEstimate
 	checkSetup sync.Once
+	// expectsCall is true from the creation of its queue until the first reconcile.
+	expectsCall atomic.Bool
 
 	mu sync.Mutex
 	// queue is that of the controller. It is nil if the controller has neither the gate's options nor its Source.
@@ -84,14 +87,24 @@ func (g *Gate[request]) errShared() error {
 // nil unless the manager is known to come from NewManager.
 func (g *Gate[request]) attach(cluster *cluster) {
 	if cluster != nil {
-		syncPeriod.WithLabelValues(g.name).Set(cluster.syncPeriod.Seconds())
+		g.resyncs.exportPeriod(g.name, cluster)
+		cluster.controllers.Store(g.name, true)
+		for _, each := range allInformers.list() {
+			if each.cluster == cluster {
+				each.createGateCounters()
+			}
+		}
 	}
-	g.intervals.createCounters(rangeOf(time.Minute))
+	for _, each := range ranges {
+		g.intervals.createCounters(each.name)
+	}
+	g.intervals.createCounters(lastRange)
 }
 
 // Reconcile implements reconcile.TypedReconciler.
 func (g *Gate[request]) Reconcile(ctx context.Context, req request) (result reconcile.Result, err error) {
 	g.checkSetup.Do(func() {
+		g.expectsCall.Store(false)
 		g.attach(clusterFrom(ctx))
 		g.logMissingSetup(ctx)
 	})

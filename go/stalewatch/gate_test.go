@@ -241,6 +241,7 @@ func TestSkipsOfASourceAddAtMostOneAttempt(t *testing.T) {
 
 func TestRenewalsOfALeaseAreNoUnattributedWrites(t *testing.T) {
 	o := start(t, setup{cached: []client.Object{&coordinationv1.Lease{}, &corev1.ConfigMap{}}})
+	unattributedWrites.Reset()
 	o.must(o.Create(context.Background(), &coordinationv1.Lease{ObjectMeta: configMap("a").ObjectMeta}))
 	o.must(o.Create(context.Background(), configMap("a")))
 	if unattributedWrites.DeleteLabelValues("", leases.Group, leases.Resource) {

@@ -22,9 +22,10 @@ import (
 type informer struct {
 	cluster *cluster
 	// kind names the type in the log.
-	kind     string
-	isExempt bool
-	source   *observedSource
+	kind       string
+	isExempt   bool
+	syncPeriod time.Duration
+	source     *observedSource
 	// shared is set before isFollowed.
 	shared     toolscache.SharedIndexInformer
 	isFollowed atomic.Bool

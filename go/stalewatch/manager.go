@@ -33,7 +33,7 @@ type Settings struct {
 	// the cache is stale. The default is 5 minutes.
 	MaxWait time.Duration
 	// Exempt has an empty object of each type whose writes are not followed, in any version and form. They delay no
-	// reconcile, and make no cache count as stale. Use it for a type that is never read from the cache, or whose cache
+	// reconcile, and are no evidence of a stale cache. Use it for a type in the client's DisableFor, or whose cache
 	// drops events for a reason that its requests do not show.
 	Exempt []client.Object
 	// Relist lets an informer list again when its cache is proven stale: a change has been missing for 90 seconds, or
@@ -73,17 +73,18 @@ func (s Settings) newManager(
 		return nil, fmt.Errorf("cannot create the manager %q: %w", name, err)
 	}
 	cluster := &cluster{
-		name:       name,
-		host:       server.Host,
-		pathPrefix: strings.TrimSuffix(server.Path, "/"),
-		syncPeriod: defaultSyncPeriod,
-		limits:     limits,
-		timing:     defaultTiming,
-		renews:     !s.DisableWatchRenewal,
-		relists:    s.Relist,
-		logger:     options.Logger,
-		scheme:     cmp.Or(options.Cache.Scheme, options.Scheme, scheme.Scheme),
-		exempt:     map[schema.GroupKind]bool{},
+		name:           name,
+		host:           server.Host,
+		pathPrefix:     strings.TrimSuffix(server.Path, "/"),
+		syncPeriod:     defaultSyncPeriod,
+		specialPeriods: specialPeriods(options.Cache),
+		limits:         limits,
+		timing:         defaultTiming,
+		renews:         !s.DisableWatchRenewal,
+		relists:        s.Relist,
+		logger:         options.Logger,
+		scheme:         cmp.Or(options.Cache.Scheme, options.Scheme, scheme.Scheme),
+		exempt:         map[schema.GroupKind]bool{},
 	}
 	if cluster.logger.GetSink() == nil {
 		cluster.logger = log.Log

@@ -33,7 +33,8 @@ var (
 	reconciles = counter("stalewatch_reconciles_total",
 		"Total reconciles by result: whether they changed an object, were skipped or failed.", "controller", "result")
 	packageInfo = gauge("stalewatch_go_package_info", "Version of the package go/stalewatch, always 1.", "version")
-	syncPeriod  = gauge("stalewatch_sync_period_seconds", "Configured sync period. 0 if resyncs are off.", "controller")
+	syncPeriod  = prometheus.NewDesc("stalewatch_sync_period_seconds",
+		"Configured sync period. 0 if resyncs are off.", []string{"controller"}, nil)
 
 	requeues = counter("requeues_total",
 		"Total requeues by result: fired on time, superseded by an earlier event, or dropped at shutdown.",
@@ -89,13 +90,14 @@ func histogram(name, help string, labels []string, buckets ...float64) *promethe
 var registerMetrics = sync.OnceFunc(func() {
 	packageInfo.WithLabelValues(Version).Set(1)
 	for _, each := range []prometheus.Collector{
-		skips, waitSeconds, timeouts, unattributedWrites, reconciles, packageInfo, syncPeriod,
+		skips, waitSeconds, timeouts, unattributedWrites, reconciles, packageInfo,
 		requeues, requeueInterval, requeueDelay, requeueLateness,
 		watchRenewals, watchRestarts, listFailures, relists,
 		collector{[]*prometheus.Desc{longestWait}, collectWaits},
 		collector{[]*prometheus.Desc{missingSeconds, lateSeconds}, collectLag},
 		collector{[]*prometheus.Desc{cacheVersion, scopeInfo}, collectVersions},
 		collector{[]*prometheus.Desc{cacheState, staleInfo}, collectStates},
+		collector{[]*prometheus.Desc{syncPeriod}, collectPeriods},
 		resyncCollector,
 	} {
 		if err := metrics.Registry.Register(each); err != nil {
@@ -132,11 +134,27 @@ type waitKey struct {
 // longestWaits maps a waitKey to a function of the last gate with that name.
 var longestWaits sync.Map
 
-// createWaitSeries lets the series of a type start at 0, because a rate misses the first increase of a new series.
+// createGateCounters lets the counters of each controller start at 0 for the informer's type, because a rate misses the
+// first increase of a new series.
+func (i *informer) createGateCounters() {
+	cached := i.scope.Load()
+	if cached == nil || i.isExempt {
+		return
+	}
+	if cached.GroupResource() != leases {
+		unattributedWrites.WithLabelValues("", cached.Group, cached.Resource)
+	}
+	for key := range i.cluster.controllers.Range {
+		controller := key.(string)
+		skips.WithLabelValues(controller, cached.Group, cached.Resource)
+		timeouts.WithLabelValues(controller, cached.Group, cached.Resource, writeMissing)
+		timeouts.WithLabelValues(controller, cached.Group, cached.Resource, writeInDoubt)
+		unattributedWrites.WithLabelValues(controller, cached.Group, cached.Resource)
+	}
+}
+
+// createWaitSeries is for the first write of a type. A histogram for each type that is only read would be a waste.
 func createWaitSeries(controller string, resource schema.GroupResource, longest func() time.Duration) {
-	skips.WithLabelValues(controller, resource.Group, resource.Resource)
-	timeouts.WithLabelValues(controller, resource.Group, resource.Resource, writeMissing)
-	timeouts.WithLabelValues(controller, resource.Group, resource.Resource, writeInDoubt)
 	waitSeconds.WithLabelValues(controller, resource.Group, resource.Resource)
 	longestWaits.Store(waitKey{controller, resource}, longest)
 }

@@ -5,6 +5,7 @@ package stalewatch
 import (
 	"context"
 
+	"github.com/go-logr/logr"
 	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
@@ -50,8 +51,9 @@ func (g *Gate[request]) wrapQueue(
 		return queue
 	}
 	g.queue = queue
+	g.expectsCall.Store(true)
 	g.attach(clusterOf(mgr))
-	gated := gatedQueue[request]{TypedRateLimitingInterface: queue, gate: g}
+	gated := gatedQueue[request]{TypedRateLimitingInterface: queue, gate: g, logger: mgr.GetLogger()}
 	if prioritized, ok := queue.(priorityqueue.PriorityQueue[request]); ok {
 		return &gatedPriorityQueue[request]{gatedQueue: gated, prioritized: prioritized}
 	}
@@ -61,7 +63,8 @@ func (g *Gate[request]) wrapQueue(
 // gatedQueue hands out only the requests that need not wait.
 type gatedQueue[request comparable] struct {
 	workqueue.TypedRateLimitingInterface[request]
-	gate *Gate[request]
+	gate   *Gate[request]
+	logger logr.Logger
 }
 
 func (q *gatedQueue[request]) Get() (request, bool) {
@@ -84,6 +87,15 @@ func (q *gatedQueue[request]) next(get func() (request, int, bool)) (request, in
 		}
 		q.Done(req)
 	}
+}
+
+// Done notices a controller that has finished a request without the gate.
+func (q *gatedQueue[request]) Done(req request) {
+	if q.gate.expectsCall.CompareAndSwap(true, false) {
+		q.logger.Error(nil, "The gate was not called, and protects nothing: pass it to Complete",
+			"controller", q.gate.name)
+	}
+	q.TypedRateLimitingInterface.Done(req)
 }
 
 func (q *gatedQueue[request]) ShutDown() {

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
@@ -115,4 +116,22 @@ func TestAGateBelongsToOneController(t *testing.T) {
 		t.Error("the gate has two queues")
 	}
 	o.expectLog("already belongs to a controller")
+}
+
+func TestAGateThatIsNeverCalledLogsAnError(t *testing.T) {
+	o := start(t, setup{})
+	o.reconcileEach("a")
+	queue := NewGate("bypassed", reconcile.Func(nil)).Options(o.manager).NewQueue("", workqueue.DefaultTypedControllerRateLimiter[reconcile.Request]())
+	defer queue.ShutDown()
+	for _, name := range []string{"a", "b"} {
+		queue.Add(o.request(name))
+		request, _ := queue.Get()
+		queue.Done(request)
+	}
+	o.expectLog("bypassed")
+	o.logMu.Lock()
+	defer o.logMu.Unlock()
+	if strings.Count(strings.Join(o.log, "\n"), "The gate was not called") != 1 {
+		t.Errorf("the log is %q", o.log)
+	}
 }

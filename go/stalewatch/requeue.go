@@ -36,13 +36,15 @@ var ranges = []struct {
 	{"UpTo1h", time.Hour},
 }
 
+const lastRange = "Over1h"
+
 func rangeOf(after time.Duration) string {
 	for _, each := range ranges {
 		if after <= each.upTo {
 			return each.name
 		}
 	}
-	return "Over1h"
+	return lastRange
 }
 
 type requeue struct {

@@ -67,7 +67,7 @@ func (e *resyncEstimate) workload(now time.Time) (workload, bool) {
 		return workload{}, false
 	}
 	history := now.Sub(e.since).Seconds()
-	period := e.cluster.syncPeriod.Seconds()
+	period := e.period(e.cluster).Seconds()
 	// The first list takes the place of the first resync, which controller-runtime skips.
 	rounds := 1.0
 	if period > 0 {

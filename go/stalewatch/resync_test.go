@@ -101,7 +101,7 @@ func TestTheEstimateHasTheLastReconcileOfEachObject(t *testing.T) {
 	o.expectMetric(2, secondsMetric)
 
 	for period, changeLoad := range map[time.Duration]float64{time.Hour: 0.1, 0: 0.1, 100 * time.Second: 0.064} {
-		estimate.cluster.syncPeriod = period
+		o.informer().syncPeriod = period
 		measured, _ := estimate.workload(estimate.since.Add(1000 * time.Second))
 		if measured.ChangeLoad < changeLoad || measured.ChangeLoad > changeLoad+0.01 || measured.ErrorShare != 0.2 {
 			t.Errorf("at a period of %v: %+v, expected a load of %v", period, measured, changeLoad)

@@ -58,15 +58,17 @@ func (t *transport) sendForInformer(request *http.Request, sender *informer) (*h
 	if scope, err := t.cluster.parseScope(request.URL); err == nil && request.URL.Host == t.cluster.host {
 		if isFirst := sender.scope.Swap(scope) == nil; isFirst {
 			t.cluster.createCacheSeries(scope)
+			sender.createGateCounters()
 		}
 	}
 	if request.URL.Query().Get("resourceVersion") == scopeOnlyVersion {
 		header := http.Header{"Content-Type": {"application/json"}}
 		return &http.Response{StatusCode: http.StatusOK, Header: header, Body: http.NoBody, Request: request}, nil
 	}
+	apiPath := strings.TrimPrefix(request.URL.Path, t.cluster.pathPrefix)
 	response, err := sender.attempt(request, t.next)
 	if err == nil {
-		sender.server.Store(serverOf(answeredURL(request, response)))
+		sender.server.Store(serverOf(answeredURL(request, response), apiPath))
 	}
 	return response, err
 }
@@ -91,13 +93,14 @@ func (t *transport) send(request *http.Request, written target) (*http.Response,
 		recipients = append(recipients, recipient{informer: informer, before: informer.get(written.key())})
 	}
 
-	addressed := serverOf(request.URL)
+	apiPath := strings.TrimPrefix(request.URL.Path, t.cluster.pathPrefix)
+	addressed := serverOf(request.URL, apiPath)
 	response, err := t.next.RoundTrip(request)
 	if err == nil && isRefusal(request, written, response.StatusCode) {
 		return response, nil
 	}
 	// A wrapper in the rest.Config may have sent the write elsewhere. It may do the same with the informers' requests.
-	if server := serverOf(answeredURL(request, response)); server != addressed {
+	if server := serverOf(answeredURL(request, response), apiPath); server != addressed {
 		recipients = slices.DeleteFunc(recipients, func(each recipient) bool { return each.server.Load() != server })
 	}
 
@@ -176,9 +179,13 @@ func answeredURL(request *http.Request, response *http.Response) *url.URL {
 }
 
 // serverOf returns the host, and the path before that of the API, by which a gateway may select a cluster.
-func serverOf(address *url.URL) string {
-	prefix, _, _ := strings.Cut(address.Path, "/apis/")
-	prefix, _, _ = strings.Cut(prefix, "/api/")
+// That prefix may itself contain /apis/. apiPath is the path that the client has asked for, without any prefix.
+func serverOf(address *url.URL, apiPath string) string {
+	prefix, isIntact := strings.CutSuffix(address.Path, apiPath)
+	if !isIntact {
+		// A wrapper has also changed the rest, such as the namespace.
+		prefix = prefix[:max(0, strings.LastIndex(prefix, "/apis/"), strings.LastIndex(prefix, "/api/v1/"))]
+	}
 	return address.Host + prefix
 }
 

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package stalewatch
+
+import (
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
+)
+
+// specialPeriods returns the sync periods that the options set for single types or namespaces.
+func specialPeriods(options cache.Options) []time.Duration {
+	var periods []time.Duration
+	for _, ofNamespace := range options.DefaultNamespaces {
+		periods = appendSyncPeriod(periods, ofNamespace)
+	}
+	for _, ofType := range options.ByObject {
+		periods = appendSyncPeriod(periods, ofType)
+		for _, ofNamespace := range ofType.Namespaces {
+			periods = appendSyncPeriod(periods, ofNamespace)
+		}
+	}
+	slices.Sort(periods)
+	return periods
+}
+
+// withoutJitter returns the configured period from which controller-runtime has derived that of an informer. A custom
+// NewCache may have set another one.
+func (c *cluster) withoutJitter(period time.Duration) time.Duration {
+	for _, configured := range append([]time.Duration{c.syncPeriod}, c.specialPeriods...) {
+		if (period - configured).Abs() <= configured/10 {
+			return configured
+		}
+	}
+	return period
+}
+
+// period returns the sync period of the controller's type. While that could be one of several, it prefers the cache's
+// default, and then the shortest. The caller holds the mutex.
+func (e *resyncEstimate) period(of *cluster) time.Duration {
+	byVotes := map[int][]time.Duration{}
+	most := 0
+	for _, each := range allInformers.list() {
+		if scope := each.scope.Load(); each.cluster == of && scope != nil {
+			votes := e.votes[scope.GroupResource()]
+			byVotes[votes] = append(byVotes[votes], each.syncPeriod)
+			most = max(most, votes)
+		}
+	}
+	if periods := byVotes[most]; len(periods) > 0 && !slices.Contains(periods, of.syncPeriod) {
+		return slices.Min(periods)
+	}
+	return of.syncPeriod
+}
+
+// syncPeriods maps the name of a controller to a function of the last gate with that name.
+var syncPeriods sync.Map
+
+func (e *resyncEstimate) exportPeriod(controller string, of *cluster) {
+	syncPeriods.Store(controller, func() time.Duration {
+		e.mu.Lock()
+		defer e.mu.Unlock()
+		return e.period(of)
+	})
+}
+
+func collectPeriods(out chan<- prometheus.Metric) {
+	for controller, period := range syncPeriods.Range {
+		out <- gaugeValue(syncPeriod, period.(func() time.Duration)().Seconds(), controller.(string))
+	}
+}
