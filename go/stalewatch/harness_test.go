@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"os"
 	"slices"
@@ -209,6 +210,10 @@ func (o *operator) createManager(with setup) {
 		with.limits = never
 	}
 	config := rest.CopyConfig(serverConfig)
+	if with.timing == hasty {
+		// The operator may close its connection, and so gets one of its own.
+		config.Dial = (&net.Dialer{}).DialContext
+	}
 	config.Wrap(o.wrap)
 	config.Wrap(with.wrap)
 	// The workers of the priority queue of controller-runtime 0.20 never end.

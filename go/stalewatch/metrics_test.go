@@ -3,6 +3,7 @@ package stalewatch
 import (
 	"context"
 	"encoding/json"
+	"net/url"
 	"os"
 	"reflect"
 	"slices"
@@ -29,6 +30,7 @@ func TestMetricsAreThoseOfTheLibrary(t *testing.T) {
 	o.reconcile(func(ctx context.Context) (reconcile.Result, error) {
 		return RequeueAfter(ctx, "Poll", time.Hour), o.createChild(ctx)
 	})
+	o.informer().progress.noteRewound()
 	text, err := os.ReadFile("testdata/library-metrics.json")
 	o.must(err)
 	var expected map[string]family
@@ -132,6 +134,45 @@ func TestTargets(t *testing.T) {
 		}
 		if actual != expected {
 			t.Errorf("%s: %q, expected %q", path, actual, expected)
+		}
+	}
+}
+
+func TestCountersStartAtZeroBeforeAnyWrite(t *testing.T) {
+	o := start(t, setup{})
+	o.expectMetric(0, "stale_sync_skips_total", "configmaps")
+	o.expectMetric(0, "stalewatch_unattributed_writes_total", "configmaps")
+	o.expectMetric(0, "requeues_total", "Over1h")
+}
+
+func TestThePeriodIsThatOfTheReconciledType(t *testing.T) {
+	var ofType cache.ByObject
+	field := reflect.ValueOf(&ofType).Elem().FieldByName("SyncPeriod")
+	if !field.IsValid() {
+		t.Skip("this controller-runtime has one period for all types")
+	}
+	period := time.Minute
+	field.Set(reflect.ValueOf(&period))
+	for name, expected := range map[string]float64{"map": 60, "secret": 10 * hour} {
+		o := start(t, setup{
+			existing: []client.Object{configMap("map"), secret("secret")},
+			cached:   []client.Object{&corev1.ConfigMap{}, &corev1.Secret{}},
+			cache: func(string) cache.Options {
+				return cache.Options{ByObject: map[client.Object]cache.ByObject{&corev1.ConfigMap{}: ofType}}
+			},
+		})
+		o.reconcileEach(name)
+		o.expectMetric(expected, "stalewatch_sync_period_seconds")
+	}
+}
+
+func TestAServerKeepsItsWholePrefix(t *testing.T) {
+	const asked = "/api/v1/namespaces/apis/pods"
+	for _, prefix := range []string{"", "/clusters/a", "/apis/fleet.example.com/v1/clusters/a/proxy"} {
+		for _, sent := range []string{asked, "/api/v1/namespaces/other/pods"} {
+			if actual := serverOf(&url.URL{Host: "host", Path: prefix + sent}, asked); actual != "host"+prefix {
+				t.Errorf("%s gives %s", prefix+sent, actual)
+			}
 		}
 	}
 }

@@ -13,12 +13,17 @@ const SHARED: readonly string[] = [
   "stalewatch_cache_late_write_seconds",
   "stalewatch_cache_missing_write_seconds",
   "stalewatch_cache_scope_info",
+  "stalewatch_list_failures_total",
   "stalewatch_longest_stale_sync_wait_seconds",
+  "stalewatch_own_cache_stale_info",
   "stalewatch_own_cache_state",
   "stalewatch_reconciles_total",
+  "stalewatch_relists_total",
   "stalewatch_sync_period_recommended_seconds",
   "stalewatch_sync_period_seconds",
   "stalewatch_unattributed_writes_total",
+  "stalewatch_watch_renewals_total",
+  "stalewatch_watch_restarts_total",
   "store_resource_version",
 ];
 

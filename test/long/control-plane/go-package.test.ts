@@ -6,16 +6,19 @@ import { expect, test } from "vitest";
 import { describeReal, requireTool } from "../../real/harness/index.ts";
 
 const MODULE = join(import.meta.dirname, "../../../tools/real-components");
+// build-tools.sh has compiled the dependencies with this flag.
+const TOOL_FLAGS = ["-gcflags=all=-dwarf=false"];
+// check-go.sh has compiled the standard library with these.
+const RACE_FLAGS = ["-race", "-gcflags=all=-N -l -dwarf=false"];
 
 describeReal("go/stalewatch with the newest controller-runtime", ["etcd", "kube-apiserver"], () => {
   test.each([
-    ["passes its tests", "stalewatch.dev/go/stalewatch"],
-    ["keeps nothing of a million objects", "stalewatch.dev/go/stalewatch/cost"],
-    ["works beside cacheversions.go", "./cmd/job-operator"],
-  ])("%s", async (_, name) => {
+    ["passes its tests with the race detector", "stalewatch.dev/go/stalewatch", RACE_FLAGS],
+    ["keeps nothing of a million objects", "stalewatch.dev/go/stalewatch/cost", TOOL_FLAGS],
+    ["works beside cacheversions.go", "./cmd/job-operator", TOOL_FLAGS],
+  ])("%s", async (_, name, flags) => {
     const env = { ...process.env, KUBEBUILDER_ASSETS: dirname(requireTool("kube-apiserver")) };
-    // build-tools.sh has compiled the dependencies with this flag.
-    const args = ["test", "-gcflags=all=-dwarf=false", "-vet=off", "-count=1", name];
+    const args = ["test", ...flags, "-vet=off", "-count=1", name];
     const { stdout } = await promisify(execFile)("go", args, { cwd: MODULE, env }).catch((error) => error);
     expect(stdout).toMatch(/^ok\s+\S+\s+[\d.]+s\n$/);
   });
