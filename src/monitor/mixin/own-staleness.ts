@@ -1,12 +1,20 @@
 // PromQL that finds stale caches in programs of the library from their own metrics, without a sidecar. A resourceVersion that does not
 // change proves nothing, because the cluster may be quiet. Only what must arrive does: the controller's own writes, and bookmarks.
 import { CLIENT_NODE_PREFIX } from "../../runtime/cache/index.ts";
-import { cacheLateWrite, cacheMissingWrite, LAG_BUDGET_MS, ownCacheState } from "../../runtime/controller/index.ts";
+import {
+  cacheLateWrite,
+  cacheMissingWrite,
+  LAG_BUDGET_MS,
+  ownCacheStaleInfo,
+  ownCacheState,
+} from "../../runtime/controller/index.ts";
 
 export const BUDGET_SECONDS: number = LAG_BUDGET_MS / 1_000;
 
 /** Metric: the state of a cache according to its own program, in TypeScript or Go. */
 export const OWN_STATE: string = ownCacheState.name;
+/** Metric: the state and the reason of each cache that is not ok. A library up to 0.6.0 lacks it. */
+export const STALE_INFO: string = ownCacheStaleInfo.name;
 /** Metric: for how long a cache has lacked a write of its own program, which is a lower bound of its lag. */
 export const MISSING_WRITE: string = cacheMissingWrite.name;
 /** Metric: the last delay of such a write. Above 0 while such writes show that the cache is lagging or stalled. */

@@ -34,10 +34,10 @@ export const inhibitions: readonly Inhibition[] = [
   },
   // A controller skips reconciles or waits while its cache is stale.
   { source: [alertNamed("Cache(Lagging|Stalled)")], target: [alertNamed("Stale(Skips|Reads)")] },
-  // The watch also fails, or the list that repairs the cache finds what it has missed.
+  // The watch also fails or was late, or the list that repairs the cache finds what it has missed.
   {
     source: [alertNamed("WatchStalled")],
-    target: [alertNamed("(WatchFailing|EventsLost)")],
+    target: [alertNamed("(WatchFailing|WatchLagging|EventsLost)")],
     equal: ["namespace", "job"],
   },
   // A process that has crashed has neither a leader nor metrics.

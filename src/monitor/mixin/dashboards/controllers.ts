@@ -21,7 +21,7 @@ const failures: PanelSpec = {
   type: "graph",
   title: "Failed watches and requests",
   description:
-    "After a failed watch or list, the cache is stale until a retry succeeds. Lost events are changes that a relist found and the watch had not delivered. After a timeout, a Go controller stops waiting for its write. A number is the status code of requests other than 404, and <error> means no response.",
+    "After a failed watch or list, the cache is stale until a retry succeeds. Lost events are changes that a relist found and the watch had not delivered. A frozen watch had missed changes, which its renewal delivered. After a timeout, a Go controller stops waiting for its write. A number is the status code of requests other than 404, and <error> means no response.",
   unit: "ops",
   ranksLegend: true,
   noValue: "No request has failed, or no program counts them",
@@ -29,6 +29,10 @@ const failures: PanelSpec = {
     { name: "watch", expr: rateOf("stalewatch_watch_restarts_total", `${PROCESS}, reason!~"ended|relist"`, CACHE) },
     { name: "list", expr: rateOf("stalewatch_list_failures_total", PROCESS, CACHE) },
     { name: "lost events", expr: rateOf("stalewatch_missed_watch_events_total", PROCESS, CACHE) },
+    {
+      name: "frozen, renewed",
+      expr: rateOf("stalewatch_watch_renewals_total", `${PROCESS}, result="missed_changes"`, CACHE),
+    },
     { name: "timeouts", expr: rateOf("stalewatch_stale_sync_timeouts_total", PROCESS, CACHE) },
     { expr: rateOf("rest_client_requests_total", `${PROCESS}, code!~"2..|3..|404"`, "job, code") },
   ],

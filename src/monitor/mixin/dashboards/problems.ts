@@ -1,5 +1,6 @@
 // The counts at the top, and the table of problems. Both use the same conditions, so that they agree.
 import { withLabel } from "../promql.ts";
+import { ADVICE } from "../stale-reasons.ts";
 import {
   CLUSTER,
   type Color,
@@ -54,7 +55,8 @@ const PROBLEMS = {
   ],
   // These need a long history, so they come from the alerts if the rules are installed.
   StalewatchApiServerStale: ["red", "API server stale", "Its watch cache lags, or differs from etcd."],
-  StalewatchWatchStalled: ["red", "Watch stalled", "Its own writes do not reach its cache. Restart the process."],
+  StalewatchWatchStalled: ["red", "Watch stalled", "A cache has had no working watch. The alert has the first step."],
+  StalewatchWatchLagging: ["orange", "Watch late", ADVICE.late.join(" ")],
   StalewatchWatchFailing: [
     "orange",
     "Watch fails",
@@ -88,6 +90,12 @@ function rows(seconds: string, { problem, stateFrom, programFrom, partFrom }: Pr
   const named = copied(partFrom, "resource", copied(programFrom, "target", seconds));
   const withState = problem ? withLabel("state", problem, named) : copied(stateFrom, "state", named);
   return byRow(copied("state", "message", withState));
+}
+
+/** Like `rows`, for a program's own caches. A reason gets a prefix, because some problems have the same names. */
+function ownCacheRows(seconds: string): string {
+  const named = copied("state", "message", copied("job", "target", seconds));
+  return byRow(`label_replace(${named}, "message", "reason $1", "reason", "(.+)")`);
 }
 
 function byRow(series: string): string {
@@ -135,12 +143,18 @@ const MEASURED = `max by (cluster, target) (stalewatch_target_measurement_status
 
 const ALERT_NAMES = Object.keys(PROBLEMS).flatMap((name) => /^Stalewatch(.+)/.exec(name)?.slice(1) ?? []);
 const ALERTED = `ALERTS{${CLUSTER}, alertstate="firing", alertname=~"Stalewatch(${ALERT_NAMES.join("|")})"}`;
-/** The row of a stalled cache says the same as the alert about its watch. */
-const STALLED = withLabel(
-  "alertname",
-  "StalewatchWatchStalled",
-  `stalewatch_own_cache_state{${CLUSTER}, state="stalled"} == 1`,
-);
+/** The row of a stale cache says the same as the alert about its watch. */
+const REPEATED = Object.entries({ StalewatchWatchStalled: "stalled|never_synced", StalewatchWatchLagging: "lagging" })
+  .map(([alert, states]) =>
+    withLabel("alertname", alert, `stalewatch_own_cache_state{${CLUSTER}, state=~"${states}"} == 1`),
+  )
+  .join(" or ");
+
+/** The column "Why", by the value of the label `message`. */
+const EXPLANATIONS: readonly (readonly [message: string, text: string])[] = [
+  ...Object.entries(PROBLEMS).map(([state, [, , text]]) => [state, text] as const),
+  ...Object.entries(ADVICE).map(([reason, advice]) => [`reason ${reason}`, `${reason}: ${advice.join(" ")}`] as const),
+];
 
 const QUEUES = `workqueue_adds_total{${PROCESS}}`;
 const IN_QUEUE: ProblemRow = { programFrom: "job", partFrom: "name" };
@@ -152,7 +166,7 @@ const ROWS: readonly string[] = [
   rows(lasting(WITHOUT_LEADER, LEADERS, "> 0"), { problem: "leaderless", ...IN_QUEUE }),
   rows(lasting(DOWN, UP, "> 0"), { problem: "down", programFrom: "job" }),
   rows(`topk by (cluster, target) (1, ${LAG_IN_SIDECAR})`),
-  rows(`topk by (cluster, job) (1, ${LAG_IN_PROGRAMS})`, { programFrom: "job" }),
+  ownCacheRows(`topk by (cluster, job) (1, ${LAG_IN_PROGRAMS})`),
   rows(STOPPED, { problem: "stopped", ...IN_QUEUE }),
   byRow(
     copied(
@@ -164,7 +178,7 @@ const ROWS: readonly string[] = [
   rows(`${LONGEST} > 300 unless ${STOPPED}`, { problem: "hung", ...IN_QUEUE }),
   rows(lasting(FAILING, ERRORS, "== 0"), { problem: "failing", programFrom: "job", partFrom: "controller" }),
   rows(
-    `time() - ALERTS_FOR_STATE{${CLUSTER}} and ignoring (alertstate) ${ALERTED} unless on (cluster, job, alertname) ${STALLED}`,
+    `time() - ALERTS_FOR_STATE{${CLUSTER}} and ignoring (alertstate) ${ALERTED} unless on (cluster, job, alertname) (${REPEATED})`,
     { stateFrom: "alertname", programFrom: "job", partFrom: "controller" },
   ),
   rows(lasting(`${LOWEST_DEPTH} > ${BACKLOG}`, DEPTH, `<= ${BACKLOG}`), { problem: "backlog", ...IN_QUEUE }),
@@ -179,7 +193,7 @@ const ROWS: readonly string[] = [
   ),
   // The other caches of a program must not push other problems off the screen. Grafana merges the repeated rows.
   rows(LAG_IN_SIDECAR),
-  rows(LAG_IN_PROGRAMS, { programFrom: "job" }),
+  ownCacheRows(LAG_IN_PROGRAMS),
   rows(`${NO_AGE} * absent(${QUEUES} or stalewatch_build_info{${CLUSTER}})`, { problem: "absent" }),
 ];
 
@@ -214,9 +228,7 @@ export const problems: PanelSpec = {
       label: "message",
       width: 400,
       grows: true,
-      verdicts: Object.fromEntries(
-        Object.entries(PROBLEMS).map(([state, [, , text]]) => [state, { color: "text", text }]),
-      ),
+      verdicts: Object.fromEntries(EXPLANATIONS.map(([message, text]) => [message, { color: "text", text }])),
     },
     { heading: "For at least", width: 110, verdicts: { [NO_AGE]: { color: "text", text: "–" } } },
   ],

@@ -1,5 +1,5 @@
 // Queries and graphs about stale caches. The state of a cache comes from the sidecar, or else from its own program.
-import { LATE_WRITE, LONGEST_WAIT, MISSING_WRITE, OWN_STATE, withoutLateWrites } from "../own-staleness.ts";
+import { LATE_WRITE, LONGEST_WAIT, MISSING_WRITE, OWN_STATE, STALE_INFO, withoutLateWrites } from "../own-staleness.ts";
 import { withLabel } from "../promql.ts";
 import { CLUSTER, CONTROLLER, exceptSidecar, type PanelSpec, PROCESS, quantileOf } from "./panels.ts";
 import { MEAN_QUEUE_WAIT } from "./queues.ts";
@@ -35,15 +35,18 @@ function withSidecarNamed(caches: string): string {
 
 /** Gives each stale cache its lag, or 0 if it has none, as after a restore of etcd (state `rewind`). */
 function withLag(stale: string, lags: string): string {
-  return `(${stale}) * ignoring (state) group_left () (${lags}) or 0 * (${stale})`;
+  return `(${stale}) * ignoring (state, reason) group_left () (${lags}) or 0 * (${stale})`;
 }
 
 export const LAG_IN_SIDECAR: string = withSidecarNamed(
   withLag(STALE, `${LOWER_BOUND} or stalewatch_cache_unsynced_seconds{${CLUSTER}}`),
 );
 
+/** The same caches, with the label `reason` if their library exports it. */
+const WITH_REASON = `${STALE_INFO}{${PROCESS}} or ignoring (reason) ${OWN_STALE}`;
+
 export const LAG_IN_PROGRAMS: string = unlessInSidecar(
-  `${withLag(OWN_STALE, MISSING)} or ${withLabel("state", "lagging", `${LATE} unless ignoring (state) ${OWN_STALE}`)}`,
+  `${withLag(WITH_REASON, MISSING)} or ignoring (state, reason) ${withLabel("state", "lagging", LATE)}`,
 );
 
 export const lag: PanelSpec = {

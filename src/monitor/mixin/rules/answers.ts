@@ -12,6 +12,7 @@ import {
   PROCESS,
   PROGRAM_ALERTS,
   PROGRAM_OF_CAUSE,
+  WATCH_LAGGING,
   WATCH_STALLED,
   withSeverity,
 } from "./programs.ts";
@@ -20,7 +21,7 @@ const FINDING = "stalewatch_controller_finding_since_timestamp_seconds";
 const SINCE = "program:stalewatch_no_answer_since:min";
 const OTHERS = "program:stalewatch_other_alerts:group";
 const ACTIVE = "controller:stalewatch_active_alerts:group";
-const ABOUT_PROGRAMS = `StalewatchJobsBlocked|StalewatchCacheLagging|StalewatchCacheStalled|StalewatchStaleReads|${WATCH_STALLED}`;
+const ABOUT_PROGRAMS = `StalewatchJobsBlocked|StalewatchCacheLagging|StalewatchCacheStalled|StalewatchStaleReads|${WATCH_STALLED}|${WATCH_LAGGING}`;
 const UNANSWERED = "controller:stalewatch_no_answer_since:min";
 
 /** The command to run next. It omits a name that a shell would not take as one plain word, and then lists all controllers. */

@@ -5,6 +5,7 @@ import { BUDGET_SECONDS, LATE_WRITE, LONGEST_WAIT, withoutLateWrites } from "../
 import { promql, relabel, withLabel } from "../promql.ts";
 import { ofResource, type RuleGroup } from "./definition.ts";
 import { orNative } from "./histograms.ts";
+import { SUSPECT, SUSPECT_MINUTES, watchLagging } from "./own-caches.ts";
 import {
   ALERTED,
   CONTROLLER,
@@ -147,6 +148,7 @@ group by (${PROCESS}) (
   (${RECENT_SHARE} or ${RECENT_READ_WAIT})
     and on (cluster) ALERTS{alertname="StalewatchCacheLagging", alertstate="pending"}
   or ALERTS{alertname="${WATCH_STALLED}", alertstate="pending"}
+  or ${SUSPECT} unless ${SUSPECT} offset ${SUSPECT_MINUTES}m
 )`,
   },
   alerts: [
@@ -193,5 +195,6 @@ ${aboveThresholdFor(SKIPPED_SHARE, 15)}\nand ${UNMEASURED}`,
       description:
         "A read waits {{ $value | humanizeDuration }} on average until the cache contains the program's latest writes. Its work is delayed.",
     },
+    watchLagging,
   ],
 };

@@ -3,7 +3,8 @@ import { WATCH_CACHE } from "../../../runtime/status/index.ts";
 import { relabel } from "../promql.ts";
 import { API_SERVER_UNREACHABLE, LAGGING_API_SERVER } from "./api-server.ts";
 import { listTemplate, type RuleGroup } from "./definition.ts";
-import { firing, IN_JOB, NOT_ANSWERING, WATCH_STALLED } from "./programs.ts";
+import { pagedWithReason } from "./own-caches.ts";
+import { firing, IN_JOB, NOT_ANSWERING, PROCESS, WATCH_LAGGING, WATCH_STALLED } from "./programs.ts";
 
 const TARGET = '{{ reReplaceAll "^self$" "Stalewatch" $labels.target }}';
 const LAG = "stalewatch_cache_lag_lower_bound_seconds";
@@ -21,11 +22,16 @@ function ofCaches(states: string, range: string): string {
   return listTemplate(`group by (resource) (${recent} == 1)`, "resource", { before: " of " });
 }
 
-/** Selects the targets that do not answer with such a severity, or that report a stalled watch themselves. */
+/** Selects the targets that report a stale cache themselves, with such a severity. */
+function selfReported(severity: "critical" | "warning|critical"): string {
+  const alerts = severity === "critical" ? WATCH_STALLED : (`${WATCH_STALLED}|${WATCH_LAGGING}` as const);
+  return relabel(firing(alerts, severity), ["target", "$1", "job", IN_JOB]);
+}
+
+/** Also selects the targets that do not answer. */
 function reportedTargets(severity: "critical" | "warning|critical"): string {
   const silent = relabel(firing(NOT_ANSWERING, severity), ["target", "$1", "program", "(.+)"]);
-  const stalled = relabel(firing(WATCH_STALLED, "critical"), ["target", "$1", "job", IN_JOB]);
-  return `(${silent}\nor ${stalled})`;
+  return `(${silent}\nor ${selfReported(severity)})`;
 }
 
 /** Alerts for stale caches and failing watches. One alert covers all caches of a process, because they share their connection. */
@@ -54,7 +60,7 @@ unless on (cluster, target) ${firing("StalewatchCacheLagging")}`,
       // Longer than a dead watch needs to raise StalewatchCacheStalled. The notification still arrives within 10 minutes.
       for: "6m",
       when: "the lag of a cache exceeds `--lag-budget`, all the time or again and again",
-      why: "It stays silent if the program has first been reported for not answering, or for a stalled watch.",
+      why: "It stays silent if the program has first been reported for not answering, or for a late or stalled watch.",
       summary: `${TARGET} has a stale cache${ofCaches("lagging|stalled", "5m")}`,
       description:
         "Changes arrive at least {{ $value | humanizeDuration }} late. Its controllers act on old objects, and may create a Job twice.",
@@ -96,9 +102,10 @@ group by (cluster, target, resource) (
       name: "StalewatchCacheNeverSynced",
       severity: "critical",
       expr: `group by (cluster, target) (stalewatch_cache_state{target!="self", state="never_synced"} == 1)`,
+      coveredBy: [selfReported("critical"), "cluster, target"],
       for: "5m",
       when: "a cache cannot complete its first list",
-      why: "It leaves the caches of Stalewatch itself to StalewatchWatchFailing.",
+      why: "It leaves the caches of Stalewatch itself to StalewatchWatchFailing, and stays silent if StalewatchWatchStalled has fired first.",
       summary: `{{ $labels.target }} has never synced its cache${ofCaches("never_synced", "2m")}`,
       description: "Controllers that need the cache do nothing, often without an error.",
       next: "stalewatch doctor",
@@ -111,11 +118,12 @@ group by (cluster, target, resource) (
   sum without (reason) (increase(stalewatch_list_failures_total{purpose="cache"}[10m])) > $threshold
   or sum without (reason) (increase(stalewatch_watch_restarts_total{purpose="cache", reason!~"ended|relist"}[10m])) > $threshold
 )
-unless on (cluster) ${firing(API_SERVER_UNREACHABLE, "critical")}`,
+unless on (cluster) ${firing(API_SERVER_UNREACHABLE, "critical")}
+unless on (${PROCESS}) ${pagedWithReason("10m")}`,
       threshold: { value: 5, unit: "count" },
       for: "15m",
       when: "more lists or watches of a cache fail in 10 minutes than the threshold",
-      why: "It waits for longer than that range, so that one restart of the API server raises no alert.",
+      why: "It waits for longer than that range, so that one restart of the API server raises no alert, and does not repeat a reason that has paged.",
       summary: "{{ $labels.job }} cannot list or watch its resources",
       description:
         '{{ $value | printf "%.0f" }} requests of one cache have failed in 10 minutes. The cache is stale or empty. The log of the process has the error.',
@@ -126,10 +134,11 @@ unless on (cluster) ${firing(API_SERVER_UNREACHABLE, "critical")}`,
       expr: `sum by (cluster, namespace, job) (
   increase(stalewatch_missed_watch_events_total[1h]) > 0
   and ignoring (change, reason) increase(stalewatch_relists_total{reason="verification"}[1h]) > 0
-)`,
+)
+unless on (${PROCESS}) ${pagedWithReason("1h")}`,
       for: "1m",
       when: "a watch that looked healthy has missed changes",
-      why: "Only a relist for verification counts, because any other follows a known gap.",
+      why: "Only a relist for verification counts, because any other follows a known gap, and it does not repeat a reason that has paged.",
       summary: "Watches of {{ $labels.job }} have lost events",
       description:
         'A relist found {{ $value | printf "%.0f" }} changes that an open watch had not delivered. The cache is correct again. Other controllers may have lost events too, without noticing.',

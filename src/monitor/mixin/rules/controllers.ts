@@ -1,14 +1,14 @@
 import { THROTTLED_SHARE } from "../../../runtime/tuning/index.ts";
-import { LONGEST_WAIT, MISSING_WRITE, OWN_STATE, silentWatches, withSilentWatches } from "../own-staleness.ts";
 import { promql, withLabel } from "../promql.ts";
 import { API_SERVER_STALE } from "./api-server.ts";
-import { lookUp, ofResource, type RuleGroup } from "./definition.ts";
+import { lookUp, type RuleGroup } from "./definition.ts";
 import { orNative } from "./histograms.ts";
 import {
   ALERTED,
   CAUSES,
   CONTROLLER,
   controllerAsProgram,
+  CRITICAL,
   firing,
   increaseOf,
   queueAsController,
@@ -18,8 +18,8 @@ import {
   RECONCILES,
   REPORTED,
   unlessCovered,
-  WATCH_STALLED,
 } from "./programs.ts";
+import { watchStalled } from "./own-caches.ts";
 
 /** Names the controller in a summary. It omits the program if that has the same name, as is usual with only one controller. */
 const NAME =
@@ -34,13 +34,7 @@ const ALL_RECONCILES = "controller:reconciles:increase15m";
 const ONLY_ERRORS = "controller:reconcile_errors:only18m";
 const PROGRAMS = "controller:workqueue_program:group";
 const THROTTLED = "job:workqueue_throttled:ratio2h";
-const FROZEN = "job:stalewatch_frozen_cache:group";
-const SILENT = "job:stalewatch_silent_watches:group";
-const WORST_WATCH = "job:stalewatch_worst_watch:max";
 const WORK = "workqueue_work_duration_seconds";
-const STALLED = `${OWN_STATE}{state="stalled"}`;
-const STALLED_SECONDS = 300;
-const CRITICAL = `${REPORTED}{severity="critical"}`;
 
 /** Alerts for stopped, hung, overloaded or failing controllers: of the library, controller-runtime or client-go. */
 export const controllerRules: RuleGroup = {
@@ -97,43 +91,7 @@ and (
       summary: `${NAME} has stopped working`,
       description: "{{ $value }} objects are waiting, and no reconcile finishes. The controller ignores all changes.",
     },
-    {
-      name: WATCH_STALLED,
-      severity: "critical",
-      records: {
-        [FROZEN]: `# The processes with a cache that stays stalled although it lacks no old write. The range ends when a missing write
-# would have reached the default threshold, so such a write alone never counts here.
-group by (${PROCESS}) (
-  min_over_time(${STALLED}[270s]) == 1
-  unless ignoring (state) ${MISSING_WRITE} > ${STALLED_SECONDS}
-)`,
-        [SILENT]: promql`# The processes in which three watches of a cache have fallen silent, so that a new one does not help. Relists
-# may already have reported that as lost events.
-${unlessCovered(WATCH_STALLED, `group by (${PROCESS}) (\n  ${withSilentWatches(LONGEST_WAIT).replace(" and", "\n  and")}\n)`, PROCESS, firing("StalewatchEventsLost"))}`,
-        [WORST_WATCH]: `# The cache that the summary of the next alert names: one that calls itself stalled, or else the one with the
-# longest wait, or else the one with the most silent watches.
-topk by (${PROCESS}) (1, max by (${PROCESS}, resource) (
-  (max_over_time(${STALLED}[2m]) == 1) * Inf
-  or max_over_time(${LONGEST_WAIT}[2m]) > $threshold
-  or ${silentWatches()} > 0
-))`,
-      },
-      expr: `max by (${PROCESS}) (
-  ${LONGEST_WAIT} > $threshold
-  or ${MISSING_WRITE} > $threshold and ignoring (state) ${STALLED} == 1
-  or ${FROZEN}
-  or ${SILENT}
-)`,
-      coveredBy: [CRITICAL, PROCESS],
-      // A wait is never longer than the lag, so a sidecar that watches this cache raises StalewatchCacheStalled first.
-      threshold: { value: STALLED_SECONDS, unit: "seconds" },
-      for: "5m",
-      when: "a cache has lacked a write of its own program for longer than the threshold, or its watches keep falling silent",
-      why: "There is one alert for each process, whose controllers share their caches, and its value is the wait, or 1 without one.",
-      summary: `{{ $labels.job }} has a stalled watch${ofResource(`${WORST_WATCH}{${ALERTED}}`)}`,
-      description:
-        "{{ if gt $value 1.0 }}A write of the controller has not reached its cache for {{ $value | humanizeDuration }}. The controller waits for it, or acts on old objects.{{ else }}One watch after another has received neither events nor bookmarks. The controller sees changes minutes late, or never.{{ end }}",
-    },
+    watchStalled,
     {
       name: "StalewatchWorkerHung",
       severity: "warning",

@@ -29,11 +29,11 @@ export interface AlertRule {
   readonly when: string;
   /** The second sentence of that comment: why the rule is as it is. */
   readonly why: string;
-  /** The problem in one line. A template, like `description` and `next`. Together they have at most one `lookUp`. */
+  /** The problem in one line. A template, like `description` and `next`. Each `lookUp` in them costs a query. */
   readonly summary: string;
   /** The effects of the problem. */
   readonly description: string;
-  /** The command to run next. Defaults to the one that prints the runbook. */
+  /** The next step. Defaults to the command that prints the runbook. */
   readonly next?: string;
   /** Defaults to `controllers`. */
   readonly dashboard?: DashboardName;

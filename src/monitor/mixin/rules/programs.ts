@@ -14,6 +14,7 @@ import type { AlertRule } from "./definition.ts";
 
 export const NOT_ANSWERING = "StalewatchControllerNotAnswering";
 export const WATCH_STALLED = "StalewatchWatchStalled";
+export const WATCH_LAGGING = "StalewatchWatchLagging";
 export const CONTROLLER_DOWN = "StalewatchControllerDown";
 
 /** The program behind the `cause` of blocked Jobs. A later step overrides an earlier one. */
@@ -56,6 +57,7 @@ export function queueAsController(expr: string): string {
 /** Recorded series: the alerts about a whole program, and the alerts that cover each controller. */
 export const PROGRAM_ALERTS = "program:stalewatch_alerts:group";
 export const REPORTED = "controller:stalewatch_reported:group";
+export const CRITICAL: string = `${REPORTED}{severity="critical"}`;
 
 /** Recorded series: the controllers of each process with the names of their program, also while it is down. */
 export const KNOWN_PROGRAMS = "controller:stalewatch_known_program:group";
