@@ -163,7 +163,7 @@ inhibit_rules:
   - source_matchers:
       - alertname="StalewatchWatchStalled"
     target_matchers:
-      - alertname=~"Stalewatch(WatchFailing|EventsLost)"
+      - alertname=~"Stalewatch(WatchFailing|WatchLagging|EventsLost)"
     equal:
       - cluster
       - namespace

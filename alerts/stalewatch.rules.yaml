@@ -303,7 +303,7 @@ groups:
           and on (cluster, target) resets(target:stalewatch_cache_lagging:max[30m] offset 5m) > 1
           unless on (cluster, target) ALERTS{alertname="StalewatchCacheLagging", alertstate="firing"}
       # Fires if the lag of a cache exceeds `--lag-budget`, all the time or again and again. It stays silent if
-      # the program has first been reported for not answering, or for a stalled watch.
+      # the program has first been reported for not answering, or for a late or stalled watch.
       - alert: StalewatchCacheLagging
         expr: |-
           max by (cluster, target) (
@@ -317,6 +317,9 @@ groups:
               "target", "$1", "program", "(.+)")
             or label_replace(
               ALERTS{alertname="StalewatchWatchStalled", alertstate="firing", severity="critical"},
+              "target", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
+            or label_replace(
+              ALERTS{alertname="StalewatchWatchLagging", alertstate="firing", severity=~"warning|critical"},
               "target", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?"))
             unless on (cluster, target) ALERTS{alertname="StalewatchCacheLagging", alertstate="firing"}
           )
@@ -383,10 +386,16 @@ groups:
             {{ $value | humanizeDuration }}{{ else }}has stopped moving{{ end }}. Controllers act on old objects,
             usually until a restart. Next: stalewatch explain StalewatchCacheStalled
       # Fires if a cache cannot complete its first list. It leaves the caches of Stalewatch itself to
-      # StalewatchWatchFailing.
+      # StalewatchWatchFailing, and stays silent if StalewatchWatchStalled has fired first.
       - alert: StalewatchCacheNeverSynced
         expr: |-
           group by (cluster, target) (stalewatch_cache_state{target!="self", state="never_synced"} == 1)
+          unless on (cluster, target) (
+            label_replace(
+              ALERTS{alertname="StalewatchWatchStalled", alertstate="firing", severity="critical"},
+              "target", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
+            unless on (cluster, target) ALERTS{alertname="StalewatchCacheNeverSynced", alertstate="firing"}
+          )
         for: 5m
         keep_firing_for: 10m
         labels:
@@ -401,7 +410,8 @@ groups:
             printf "%.16s" }} UTC){{ end }}
           description: "Controllers that need the cache do nothing, often without an error. Next: stalewatch doctor"
       # Fires if more lists or watches of a cache fail in 10 minutes than the threshold. It waits for longer than
-      # that range, so that one restart of the API server raises no alert.
+      # that range, so that one restart of the API server raises no alert, and does not repeat a reason that has
+      # paged.
       - alert: StalewatchWatchFailing
         expr: |-
           max by (cluster, namespace, job) (
@@ -409,6 +419,10 @@ groups:
             or sum without (reason) (increase(stalewatch_watch_restarts_total{purpose="cache", reason!~"ended|relist"}[10m])) > 5
           )
           unless on (cluster) ALERTS{alertname="StalewatchApiServerUnreachable", alertstate="firing", severity="critical"}
+          unless on (cluster, namespace, job) (
+            last_over_time(ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}[10m])
+            and on (cluster, namespace, job) last_over_time(stalewatch_own_cache_stale_info[10m])
+          )
         for: 15m
         keep_firing_for: 10m
         labels:
@@ -421,12 +435,16 @@ groups:
             {{ $value | printf "%.0f" }} requests of one cache have failed in 10 minutes. The cache is stale or empty.
             The log of the process has the error. Next: stalewatch explain StalewatchWatchFailing
       # Fires if a watch that looked healthy has missed changes. Only a relist for verification counts, because
-      # any other follows a known gap.
+      # any other follows a known gap, and it does not repeat a reason that has paged.
       - alert: StalewatchEventsLost
         expr: |-
           sum by (cluster, namespace, job) (
             increase(stalewatch_missed_watch_events_total[1h]) > 0
             and ignoring (change, reason) increase(stalewatch_relists_total{reason="verification"}[1h]) > 0
+          )
+          unless on (cluster, namespace, job) (
+            last_over_time(ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}[1h])
+            and on (cluster, namespace, job) last_over_time(stalewatch_own_cache_stale_info[1h])
           )
         for: 1m
         keep_firing_for: 10m
@@ -466,7 +484,7 @@ groups:
       - record: program:stalewatch_alerts:group
         expr: |-
           group by (cluster, program, severity) (label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(
-            ALERTS{alertname=~"StalewatchJobsBlocked|StalewatchCacheLagging|StalewatchCacheStalled|StalewatchStaleReads|StalewatchWatchStalled", alertstate="firing"},
+            ALERTS{alertname=~"StalewatchJobsBlocked|StalewatchCacheLagging|StalewatchCacheStalled|StalewatchStaleReads|StalewatchWatchStalled|StalewatchWatchLagging", alertstate="firing"},
             "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?"),
             "program", "$1", "target", "(.+)"),
             "program", "$1", "cause", "scheduler (.+)"),
@@ -702,8 +720,8 @@ groups:
             ALERTS{alertname="StalewatchEventsLost", alertstate="firing"}
             unless on (cluster, namespace, job) ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}
           )
-      # The cache that the summary of the next alert names: one that calls itself stalled, or else the one with
-      # the longest wait, or else the one with the most silent watches.
+      # The worst cache of each process: one that calls itself stalled, or else the one with the longest wait, or
+      # else the one with the most silent watches.
       - record: job:stalewatch_worst_watch:max
         expr: |-
           topk by (cluster, namespace, job) (1, max by (cluster, namespace, job, resource) (
@@ -711,36 +729,102 @@ groups:
             or max_over_time(stalewatch_longest_stale_sync_wait_seconds[2m]) > 300
             or increase(stalewatch_watch_restarts_total{purpose="cache", reason="idle_timeout"}[15m]) > 0
           ))
-      # Fires if a cache has lacked a write of its own program for longer than the threshold, or its watches keep
-      # falling silent. There is one alert for each process, whose controllers share their caches, and its value
-      # is the wait, or 1 without one.
-      - alert: StalewatchWatchStalled
+      # Internal. The processes with any sign of a broken watch, with or without a reason. The value is how long a
+      # write has been missing, or 1.
+      - record: job:stalewatch_internal_suspect_watch:max
         expr: |-
           max by (cluster, namespace, job) (
             stalewatch_longest_stale_sync_wait_seconds > 300
             or stalewatch_cache_missing_write_seconds > 300 and ignoring (state) stalewatch_own_cache_state{state="stalled"} == 1
+            or stalewatch_own_cache_state{state="never_synced"} == 1
             or job:stalewatch_frozen_cache:group
             or job:stalewatch_silent_watches:group
           )
           unless on (cluster, namespace, job) (
-            controller:stalewatch_reported:group{severity="critical"}
+            (
+              controller:stalewatch_reported:group{severity="critical"}
+              or label_replace(
+                stalewatch_own_cache_state{state="never_synced"},
+                "target", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
+                and on (cluster, target) ALERTS{alertname="StalewatchCacheNeverSynced", alertstate="firing", severity="critical"}
+            )
             unless on (cluster, namespace, job) ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}
           )
-        for: 5m
+      # Internal. The cache that the texts of the next alert name, with its latest reason. As a label of the
+      # alert, a new reason would page again.
+      - record: job:stalewatch_internal_named_cache:max
+        expr: |-
+          topk by (cluster, namespace, job) (1, max by (cluster, namespace, job, resource, state, reason) (
+            stalewatch_own_cache_stale_info{state!="lagging"}
+            or on (cluster, namespace, job) last_over_time(stalewatch_own_cache_stale_info{state!="lagging"}[2m])
+            or on (cluster, namespace, job) max_over_time(stalewatch_own_cache_state{state="never_synced"}[2m]) == 1
+            or on (cluster, namespace, job) job:stalewatch_worst_watch:max
+          ))
+      # Fires if a program reports a cache as stalled or never synced, or has waited for its own write for longer
+      # than the threshold. It waits at least 4 more minutes without a reason, for a reason that often ends by
+      # itself, while the API server is suspected, or if a raised threshold allows for the missing write.
+      - alert: StalewatchWatchStalled
+        expr: |-
+          max by (cluster, namespace, job) (
+            stalewatch_own_cache_stale_info{state!="lagging"}
+              unless ignoring (state, reason) last_over_time(stalewatch_own_cache_stale_info{reason=~"unreachable|server_error|listing"}[2m])
+              unless on (cluster) ALERTS{alertname="StalewatchApiServerStale"}
+              unless (
+                stalewatch_own_cache_stale_info{reason="silent"}
+                and ignoring (state, reason) stalewatch_cache_missing_write_seconds > 0
+                and on () vector(300) > 300
+              )
+            or job:stalewatch_internal_suspect_watch:max and on (cluster, namespace, job) (
+              job:stalewatch_internal_suspect_watch:max offset 1m
+              and job:stalewatch_internal_suspect_watch:max offset 2m
+              and job:stalewatch_internal_suspect_watch:max offset 3m
+              and job:stalewatch_internal_suspect_watch:max offset 4m
+              or ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}
+            )
+          )
+          unless on (cluster, namespace, job) (
+            (
+              controller:stalewatch_reported:group{severity="critical"}
+              or label_replace(
+                stalewatch_own_cache_state{state="never_synced"},
+                "target", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
+                and on (cluster, target) ALERTS{alertname="StalewatchCacheNeverSynced", alertstate="firing", severity="critical"}
+            )
+            unless on (cluster, namespace, job) ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}
+          )
+        for: 1m
         keep_firing_for: 10m
         labels:
           severity: critical
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} has a stalled watch{{ range printf
-            `job:stalewatch_worst_watch:max{cluster=%q, namespace=%q, job=%q}` (or $labels.cluster "") (or
-            $labels.namespace "") (or $labels.job "") | query }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ end
-            }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} has {{ range printf
+            `job:stalewatch_internal_named_cache:max{cluster=%q, namespace=%q, job=%q}` (or $labels.cluster "") (or
+            $labels.namespace "") (or $labels.job "") | query }}{{ if eq (or .Labels.state "") "never_synced" }}never
+            synced its cache{{ else }}a stalled watch{{ end }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ with
+            .Labels.reason }}: {{ . }}{{ end }}{{ else }}a stalled watch{{ end }}{{ range query "vector(time())" }} (as
+            of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
-            {{ if gt $value 1.0 }}A write of the controller has not reached its cache for {{ $value | humanizeDuration
-            }}. The controller waits for it, or acts on old objects.{{ else }}One watch after another has received
-            neither events nor bookmarks. The controller sees changes minutes late, or never.{{ end }} Next: stalewatch
-            explain StalewatchWatchStalled
+            {{ $reason := "" }}{{ $type := "" }}{{ range printf `job:stalewatch_internal_named_cache:max{cluster=%q,
+            namespace=%q, job=%q}` (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") | query }}{{
+            $reason = or .Labels.reason "" }}{{ $type = .Labels.resource }}{{ end }}{{ if gt $value 1.0 }}A write of the
+            controller has not reached its cache for {{ $value | humanizeDuration }}. The controller waits for it, or
+            acts on old objects.{{ else }}The controller sees changes minutes late, or never.{{ end }} Next: {{ if eq
+            $reason "forbidden" }}It may not read the type. Grant list and watch to its ServiceAccount.{{ else if eq
+            $reason "unauthorized" }}Its token is rejected. Check that its ServiceAccount exists, then replace the
+            pod.{{ else if eq $reason "not_served" }}The type is not served. Install the CRD, or serve this version
+            again.{{ else if eq $reason "undecodable" }}It cannot decode an object. Find the error in its log, and
+            correct that object.{{ else if eq $reason "conversion" }}Objects cannot be converted. Repair the conversion
+            webhook of the type.{{ else if eq $reason "throttled" }}Its requests get status 429. Raise the limit of its
+            priority level, or of the proxy.{{ else if eq $reason "server_error" }}Its requests fail. Find the error in
+            its log, and check the API server.{{ else if eq $reason "unreachable" }}Its requests get no response. Check
+            the API server, DNS and NetworkPolicies.{{ else if eq $reason "silent" }}Its watches deliver nothing.
+            Restart it, unless the API server's own cache is stuck. To tell, run kubectl get {{ $type }} -A --watch and
+            change an object. If kubectl misses the change too, restart the API server instead.{{ else if eq $reason
+            "rewound" }}The cache predates a restore of etcd. Restart the process.{{ else if eq $reason "stopped" }}Its
+            informer has stopped. Save its log, and restart the process.{{ else if eq $reason "listing" }}The first list
+            does not end. Check the number of objects, its CPU and the API server.{{ else }}Read its log. If lists or
+            watches fail, fix that error. Otherwise restart the process.{{ end }}
       # Fires if one reconcile has run for longer than the threshold. It waits for longer than the last worker
       # needs to raise StalewatchControllerStopped.
       - alert: StalewatchWorkerHung
@@ -976,6 +1060,7 @@ groups:
             (controller:stale_sync_skips:ratio3m or job:consistency_wait_seconds:usual3m)
               and on (cluster) ALERTS{alertname="StalewatchCacheLagging", alertstate="pending"}
             or ALERTS{alertname="StalewatchWatchStalled", alertstate="pending"}
+            or job:stalewatch_internal_suspect_watch:max unless job:stalewatch_internal_suspect_watch:max offset 4m
           )
       # The controllers without a measured cache whose share has been high for 15 minutes. This finds recurring
       # waits.
@@ -1045,6 +1130,33 @@ groups:
           description: >-
             A read waits {{ $value | humanizeDuration }} on average until the cache contains the program's latest
             writes. Its work is delayed. Next: stalewatch explain StalewatchStaleReads
+      # Fires if a program reports a cache as lagging. It waits for longer than StalewatchCacheLagging and
+      # StalewatchStaleSkips, and stays silent if another alert has reported the program first.
+      - alert: StalewatchWatchLagging
+        expr: |-
+          group by (cluster, namespace, job) (
+            max_over_time(stalewatch_own_cache_state{state="lagging"}[2m]) == 1
+            and ignoring (state) stalewatch_own_cache_state{state!="ok"} == 1
+          )
+          unless on (cluster, namespace, job) (
+            (controller:stalewatch_reported:group or ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"})
+            unless on (cluster, namespace, job) ALERTS{alertname="StalewatchWatchLagging", alertstate="firing"}
+          )
+        for: 7m
+        keep_firing_for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} has a late watch{{ with printf `group by
+            (resource) (max_over_time(stalewatch_own_cache_state{cluster=%q, namespace=%q, job=%q, state="lagging"}[3m])
+            == 1)` (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") | query }} of {{ range $i, $_
+            := sortByLabel "resource" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.resource }}{{ else if eq $i 8
+            }} and more{{ end }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value |
+            humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            Changes reach the cache late. The controller waits for them, or acts on old objects. Next: Check its CPU,
+            its network and the API server.
   - name: stalewatch.self
     rules:
       # Fires if no metrics of a cluster's sidecar have arrived for 3 minutes. It does not read `up`, because a

@@ -6,5 +6,9 @@ export const LAST_RELEASE = "48c2bb1b8527a9b23745e7eb8f3fa882a496f6a4";
 /** What that release got wrong. */
 export const CORRECTED_RESULTS: readonly CorrectedResult[] = [];
 
-/** Metrics from which only the rules of the checkout raise alerts. The scenarios of `rules-side-by-side` leave them out. */
-export const NEW_EVIDENCE: readonly string[] = [];
+/** Metrics, or single states of them, from which only the rules of the checkout raise alerts. The scenarios of `rules-side-by-side` leave them out. */
+export const NEW_EVIDENCE: readonly string[] = [
+  "stalewatch_own_cache_stale_info",
+  'stalewatch_own_cache_state{state="lagging"}',
+  'stalewatch_own_cache_state{state="never_synced"}',
+];

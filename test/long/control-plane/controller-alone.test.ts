@@ -154,7 +154,9 @@ describeReal("a controller without a sidecar", TOOLS, () => {
     proxy.delayMs = 3_600_000;
     await createReport("costs");
     const first = await eventually("a notification", () => notifications[0], WAIT);
-    expect(textOf(first)).toMatch(/^reports has a stalled watch of jobs\nA write of the controller has not reached /);
+    expect(textOf(first)).toMatch(
+      /^reports has a stalled watch of jobs(?:: silent)?\nA write of the controller has not reached /,
+    );
     await expectFirstRow({
       "Stale caches": "1",
       Problems: expect.stringMatching(/^Cache (lagging|stalled) \| reports \| jobs \| .* \| For at least: \d/),

@@ -4,6 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { PrometheusRule, RuleFile } from "../../../src/monitor/mixin/index.ts";
+import { STALE_REASONS } from "../../../src/runtime/cache/index.ts";
+import { CACHE, staleCache, stateOf } from "../../monitor/mixin/cases/own-caches.ts";
 import type { Series } from "../../monitor/mixin/evaluate.ts";
 import { cases, disruptionsOf, seriesOf, variantsOf } from "../../monitor/mixin/scenarios.ts";
 import { describeReal } from "../../real/harness/index.ts";
@@ -44,12 +46,16 @@ function withTeam(series: Series): Series[] {
   return [series, { ...info, value: series.value === undefined ? undefined : 1 }];
 }
 
+function isNewEvidence({ metric, labels }: Series): boolean {
+  return NEW_EVIDENCE.includes(metric) || NEW_EVIDENCE.includes(`${metric}{state="${labels["state"]}"}`);
+}
+
 function scenariosOf(group: typeof cases): NamedSeries[] {
   return group
     .flatMap((one) => [...variantsOf(one), ...disruptionsOf(one)])
     .map(({ name, series }) => ({
       name,
-      series: series.filter(({ metric }) => !NEW_EVIDENCE.includes(metric)).flatMap(withTeam),
+      series: series.filter((one) => !isNewEvidence(one)).flatMap(withTeam),
     }));
 }
 
@@ -84,6 +90,35 @@ describeReal("the rules of the checkout", ["promtool"], () => {
   it("read each metric that is left out of the scenarios, unlike those of the release", async () => {
     expect(await newEvidenceOf(root)).toEqual(NEW_EVIDENCE);
     expect(await newEvidenceOf(release)).toEqual([]);
+  });
+
+  it("are not needed for a page about a stalled cache of the checkout's libraries", async () => {
+    const reasons = STALE_REASONS.filter((reason) => stateOf(reason) === "stalled");
+    const renewals: Series = {
+      metric: "stalewatch_watch_renewals_total",
+      labels: { ...CACHE, result: "quiet" },
+      value: 1,
+      healthy: 1,
+    };
+    const missing: Series = {
+      metric: "stalewatch_cache_missing_write_seconds",
+      labels: CACHE,
+      value: undefined,
+      samples: "0x3 30+60x20",
+    };
+    const stale = reasons.flatMap((reason) => {
+      const series = [renewals, ...Object.values(staleCache(reason))];
+      return [
+        { name: `${reason} reader`, series },
+        { name: `${reason} writer`, series: [...series, missing] },
+      ];
+    });
+    const healthy = { name: "healthy", series: [renewals, ...Object.values(staleCache("silent", { until: 0 }))] };
+    const lines = alertLines(await rulesIn(release, ["--controller-only"]), [...stale, healthy], 20);
+    const paged = lines.map(
+      (line) => /^(.+): from 14 until 21 .*"StalewatchWatchStalled".*"critical"/.exec(line)?.[1] ?? line,
+    );
+    expect(paged.toSorted()).toEqual(stale.map(({ name }) => name).toSorted());
   });
 
   describe("the comparison", () => {

@@ -48,6 +48,7 @@ describe("the rules for a controller without a sidecar", () => {
       "ReconcileErrors",
       "StaleSkips",
       "StaleReads",
+      "WatchLagging",
     ]);
     expect(ruleFile().groups.flatMap((group) => group.rules)).toEqual(expect.arrayContaining(rules));
   });

@@ -414,6 +414,17 @@ describe.skipIf(promtoolMissing)("the counts at the top and the table of problem
       expect(shown(title, silent)).toEqual([]);
   });
 
+  it.each([
+    ["stalled", "forbidden", "StalewatchWatchStalled", /^forbidden: .* list and watch/],
+    ["never_synced", "unreachable", "StalewatchWatchStalled", /^unreachable: .* NetworkPolicies/],
+    ["lagging", "late", "StalewatchWatchLagging", /^late: /],
+  ])("have one row for a cache that is %s, with the reason %s", (state, reason, name, why) => {
+    const info = steady("stalewatch_own_cache_stale_info", { ...WRITTEN, state, reason }, 1);
+    const series = [queue("runner"), ...own(state), ...writes(95, 40), info, ...alert(name, "firing")];
+    expect(table("Problems", series)).toMatchObject([{ Why: expect.stringMatching(why) }]);
+    expect(problems(series)).toEqual([expect.stringContaining("runner | jobs | 95")]);
+  });
+
   it("show the message of a finding as it is, and else the words for the problem", () => {
     const labels = { ...OWN, controller: "backup", check: "no-answer", message: "<b>$1</b> has no ready pod" };
     const series = [...withSidecar, finding("no-answer", "critical"), ...own("stalled")];
@@ -422,6 +433,13 @@ describe.skipIf(promtoolMissing)("the counts at the top and the table of problem
       { Why: labels.message },
     ]);
   });
+});
+
+it.skipIf(promtoolMissing)("shows only the renewals that have found missed changes", () => {
+  const renewals = ["quiet", "missed_changes"].map((result) => {
+    return steady("stalewatch_watch_renewals_total", { job: "runner", resource: "jobs", result }, 6);
+  });
+  expect(shown("Failed watches and requests", renewals)).toEqual(["runner jobs frozen, renewed: 0.1"]);
 });
 
 describe.skipIf(promtoolMissing)("the graphs of the first screen", () => {

@@ -10,7 +10,7 @@ const THAW = 25;
 const CACHE = { ...OPERATOR, instance: "a", name: "operator", group: "batch", resource: "jobs" };
 
 /** Returns the alerts for a watch that freezes in minute 0. `missingAt` gets the seconds since then. No reconcile waits. */
-function alertsOf(missingAt: (seconds: number) => number, settings: RuleSettings = {}): string[] {
+function alertsOf(missingAt: (seconds: number) => number, settings: RuleSettings = {}, reason?: string): string[] {
   const sampled = (metric: string, labels: object, valueAt: (seconds: number) => number): Series => {
     const values = Array.from({ length: MINUTES + 1 }, (_, minute) => (minute < THAW ? valueAt(minute * 60 + 1) : 0));
     return { metric, labels: { ...CACHE, ...labels }, value: undefined, samples: values.join(" ") };
@@ -19,6 +19,10 @@ function alertsOf(missingAt: (seconds: number) => number, settings: RuleSettings
     sampled("stalewatch_cache_missing_write_seconds", {}, missingAt),
     sampled("stalewatch_own_cache_state", { state: "stalled" }, (seconds) => Number(seconds >= 90)),
   ];
+  if (reason) {
+    const info = seriesNamed("stalewatch_own_cache_stale_info", { ...CACHE, state: "stalled", reason }, 1);
+    series.push({ ...info, from: 2, until: THAW });
+  }
   const fired = firedAlerts(ruleFile({ controllerOnly: true, ...settings }), series, MINUTES);
   return fired.map(({ labels, from, until, wasInterrupted }) => {
     return `${labels["alertname"]} from ${from} until ${until}${wasInterrupted ? " with an interruption" : ""}`;
@@ -33,6 +37,19 @@ describe.skipIf(promtoolMissing)("a watch that is frozen for 25 minutes, without
   it("pages as late as the threshold says", () => {
     expect(alertsOf((seconds) => seconds, { thresholds: [[ALERT, 900]] })).toEqual([`${ALERT} from 20 until 35`]);
   });
+
+  it.each([
+    [3, "silent", 300, 1],
+    [20, "silent", 900, 1],
+    [3, "silent", 900, 0],
+    [3, "forbidden", 900, 1],
+  ])(
+    "pages in minute %i for the reason %s, a threshold of %i s and %i missing writes",
+    (minute, reason, threshold, writes) => {
+      const fired = alertsOf((seconds) => writes * seconds, { thresholds: [[ALERT, threshold]] }, reason);
+      expect(fired).toEqual([`${ALERT} from ${minute} until 35`]);
+    },
+  );
 
   it("pages although a list brings the missing write every two minutes", () => {
     expect(alertsOf((seconds) => seconds % 120)).toEqual([`${ALERT} from 11 until 35`]);

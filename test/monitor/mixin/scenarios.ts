@@ -5,6 +5,7 @@ import { downCase } from "./cases/availability.ts";
 import { cacheCases } from "./cases/caches.ts";
 import { controllerCases } from "./cases/controllers.ts";
 import { jobCases } from "./cases/jobs.ts";
+import { laggingWatchCase } from "./cases/own-caches.ts";
 import { selfCases } from "./cases/self.ts";
 import { stalledWatchCase } from "./cases/stalled-watch.ts";
 import { type FiredAlert, firedAlerts, type Labels, type Series } from "./evaluate.ts";
@@ -18,6 +19,7 @@ export const cases: readonly RuleCase[] = [
   downCase,
   ...controllerCases,
   stalledWatchCase,
+  laggingWatchCase,
   ...selfCases,
 ];
 

@@ -34,6 +34,7 @@ const WITH_OUTAGE = [
   "StalewatchStaleReads",
   "StalewatchReconcileErrors",
   "StalewatchWatchStalled",
+  "StalewatchWatchLagging",
   "StalewatchTargetDown",
   "StalewatchSeriesDropped",
   "StalewatchQueueNotDraining",

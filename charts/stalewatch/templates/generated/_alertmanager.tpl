@@ -76,7 +76,7 @@ generated: {
     },
     {
       "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchWatchStalled"}],
-      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(WatchFailing|EventsLost)"}],
+      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(WatchFailing|WatchLagging|EventsLost)"}],
       "equal": ["{{ $.clusterLabel }}","namespace","job"],
     },
     {

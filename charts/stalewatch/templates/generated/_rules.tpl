@@ -583,7 +583,7 @@ generated: {
         },
         {
           "alert": "StalewatchCacheLagging",
-          "expr": "max by ({{ $.clusterLabel }}, target) (\n  floor(max_over_time(stalewatch_cache_lag_lower_bound_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[5m]))\n    and ignoring (state) stalewatch_cache_state{name!=\"watch-cache\", state=\"lagging\"{{ with $.selector }}, {{ . }}{{ end }}} == 1\n  or target:stalewatch_recurring_lag_seconds:max\n)\nunless on ({{ $.clusterLabel }}, target) (\n  (label_replace(\n    ALERTS{alertname=\"StalewatchControllerNotAnswering\", alertstate=\"firing\", severity=~\"warning|critical\"},\n    \"target\", \"$1\", \"program\", \"(.+)\")\n  or label_replace(\n    ALERTS{alertname=\"StalewatchWatchStalled\", alertstate=\"firing\", severity=\"critical\"},\n    \"target\", \"$1\", \"job\", \"(?:.+/)?(.+?)(?:-metrics)?\"))\n  unless on ({{ $.clusterLabel }}, target) ALERTS{alertname=\"StalewatchCacheLagging\", alertstate=\"firing\"}\n)",
+          "expr": "max by ({{ $.clusterLabel }}, target) (\n  floor(max_over_time(stalewatch_cache_lag_lower_bound_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[5m]))\n    and ignoring (state) stalewatch_cache_state{name!=\"watch-cache\", state=\"lagging\"{{ with $.selector }}, {{ . }}{{ end }}} == 1\n  or target:stalewatch_recurring_lag_seconds:max\n)\nunless on ({{ $.clusterLabel }}, target) (\n  (label_replace(\n    ALERTS{alertname=\"StalewatchControllerNotAnswering\", alertstate=\"firing\", severity=~\"warning|critical\"},\n    \"target\", \"$1\", \"program\", \"(.+)\")\n  or label_replace(\n    ALERTS{alertname=\"StalewatchWatchStalled\", alertstate=\"firing\", severity=\"critical\"},\n    \"target\", \"$1\", \"job\", \"(?:.+/)?(.+?)(?:-metrics)?\")\n  or label_replace(\n    ALERTS{alertname=\"StalewatchWatchLagging\", alertstate=\"firing\", severity=~\"warning|critical\"},\n    \"target\", \"$1\", \"job\", \"(?:.+/)?(.+?)(?:-metrics)?\"))\n  unless on ({{ $.clusterLabel }}, target) ALERTS{alertname=\"StalewatchCacheLagging\", alertstate=\"firing\"}\n)",
           "for": "6m",
           {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
@@ -659,7 +659,7 @@ generated: {
         },
         {
           "alert": "StalewatchCacheNeverSynced",
-          "expr": "group by ({{ $.clusterLabel }}, target) (stalewatch_cache_state{target!=\"self\", state=\"never_synced\"{{ with $.selector }}, {{ . }}{{ end }}} == 1)",
+          "expr": "group by ({{ $.clusterLabel }}, target) (stalewatch_cache_state{target!=\"self\", state=\"never_synced\"{{ with $.selector }}, {{ . }}{{ end }}} == 1)\nunless on ({{ $.clusterLabel }}, target) (\n  label_replace(\n    ALERTS{alertname=\"StalewatchWatchStalled\", alertstate=\"firing\", severity=\"critical\"},\n    \"target\", \"$1\", \"job\", \"(?:.+/)?(.+?)(?:-metrics)?\")\n  unless on ({{ $.clusterLabel }}, target) ALERTS{alertname=\"StalewatchCacheNeverSynced\", alertstate=\"firing\"}\n)",
           "for": "5m",
           {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
@@ -693,7 +693,7 @@ generated: {
         },
         {
           "alert": "StalewatchWatchFailing",
-          "expr": "max by ({{ $.clusterLabel }}, namespace, job) (\n  sum without (reason) (increase(stalewatch_list_failures_total{purpose=\"cache\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[10m])) > 5\n  or sum without (reason) (increase(stalewatch_watch_restarts_total{purpose=\"cache\", reason!~\"ended|relist\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[10m])) > 5\n)\nunless on ({{ $.clusterLabel }}) ALERTS{alertname=\"StalewatchApiServerUnreachable\", alertstate=\"firing\", severity=\"critical\"}",
+          "expr": "max by ({{ $.clusterLabel }}, namespace, job) (\n  sum without (reason) (increase(stalewatch_list_failures_total{purpose=\"cache\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[10m])) > 5\n  or sum without (reason) (increase(stalewatch_watch_restarts_total{purpose=\"cache\", reason!~\"ended|relist\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[10m])) > 5\n)\nunless on ({{ $.clusterLabel }}) ALERTS{alertname=\"StalewatchApiServerUnreachable\", alertstate=\"firing\", severity=\"critical\"}\nunless on ({{ $.clusterLabel }}, namespace, job) (\n  last_over_time(ALERTS{alertname=\"StalewatchWatchStalled\", alertstate=\"firing\"}[10m])\n  and on ({{ $.clusterLabel }}, namespace, job) last_over_time(stalewatch_own_cache_stale_info{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[10m])\n)",
           "for": "15m",
           {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
@@ -716,7 +716,7 @@ generated: {
         },
         {
           "alert": "StalewatchEventsLost",
-          "expr": "sum by ({{ $.clusterLabel }}, namespace, job) (\n  increase(stalewatch_missed_watch_events_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[1h]) > 0\n  and ignoring (change, reason) increase(stalewatch_relists_total{reason=\"verification\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[1h]) > 0\n)",
+          "expr": "sum by ({{ $.clusterLabel }}, namespace, job) (\n  increase(stalewatch_missed_watch_events_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[1h]) > 0\n  and ignoring (change, reason) increase(stalewatch_relists_total{reason=\"verification\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[1h]) > 0\n)\nunless on ({{ $.clusterLabel }}, namespace, job) (\n  last_over_time(ALERTS{alertname=\"StalewatchWatchStalled\", alertstate=\"firing\"}[1h])\n  and on ({{ $.clusterLabel }}, namespace, job) last_over_time(stalewatch_own_cache_stale_info{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[1h])\n)",
           "for": "1m",
           {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
@@ -752,7 +752,7 @@ generated: {
         },
         {
           "record": "program:stalewatch_alerts:group",
-          "expr": "group by ({{ $.clusterLabel }}, program, severity) (label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(\n  ALERTS{alertname=~\"StalewatchJobsBlocked|StalewatchCacheLagging|StalewatchCacheStalled|StalewatchStaleReads|StalewatchWatchStalled\", alertstate=\"firing\"},\n  \"program\", \"$1\", \"job\", \"(?:.+/)?(.+?)(?:-metrics)?\"),\n  \"program\", \"$1\", \"target\", \"(.+)\"),\n  \"program\", \"$1\", \"cause\", \"scheduler (.+)\"),\n  \"program\", \"kube-scheduler\", \"cause\", \"scheduler default-scheduler\"),\n  \"program\", \"kube-controller-manager\", \"cause\", \"Job controller|CronJob controller|TTL controller\"),\n  \"program\", \"kueue\", \"cause\", \"manager Kueue\")\n)",
+          "expr": "group by ({{ $.clusterLabel }}, program, severity) (label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(\n  ALERTS{alertname=~\"StalewatchJobsBlocked|StalewatchCacheLagging|StalewatchCacheStalled|StalewatchStaleReads|StalewatchWatchStalled|StalewatchWatchLagging\", alertstate=\"firing\"},\n  \"program\", \"$1\", \"job\", \"(?:.+/)?(.+?)(?:-metrics)?\"),\n  \"program\", \"$1\", \"target\", \"(.+)\"),\n  \"program\", \"$1\", \"cause\", \"scheduler (.+)\"),\n  \"program\", \"kube-scheduler\", \"cause\", \"scheduler default-scheduler\"),\n  \"program\", \"kube-controller-manager\", \"cause\", \"Job controller|CronJob controller|TTL controller\"),\n  \"program\", \"kueue\", \"cause\", \"manager Kueue\")\n)",
         },
         {
           "record": "controller:stalewatch_active_alerts:group",
@@ -931,19 +931,27 @@ generated: {
           "expr": "topk by ({{ $.clusterLabel }}, namespace, job) (1, max by ({{ $.clusterLabel }}, namespace, job, resource) (\n  (max_over_time(stalewatch_own_cache_state{state=\"stalled\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[2m]) == 1) * Inf\n  or max_over_time(stalewatch_longest_stale_sync_wait_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[2m]) > 300\n  or increase(stalewatch_watch_restarts_total{purpose=\"cache\", reason=\"idle_timeout\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m]) > 0\n))",
         },
         {
+          "record": "job:stalewatch_internal_suspect_watch:max",
+          "expr": "max by ({{ $.clusterLabel }}, namespace, job) (\n  stalewatch_longest_stale_sync_wait_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} > 300\n  or stalewatch_cache_missing_write_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} > 300 and ignoring (state) stalewatch_own_cache_state{state=\"stalled\"{{ with $.controllerSelector }}, {{ . }}{{ end }}} == 1\n  or stalewatch_own_cache_state{state=\"never_synced\"{{ with $.controllerSelector }}, {{ . }}{{ end }}} == 1\n  or job:stalewatch_frozen_cache:group\n  or job:stalewatch_silent_watches:group\n)\nunless on ({{ $.clusterLabel }}, namespace, job) (\n  (\n    controller:stalewatch_reported:group{severity=\"critical\"}\n    or label_replace(\n      stalewatch_own_cache_state{state=\"never_synced\"{{ with $.controllerSelector }}, {{ . }}{{ end }}},\n      \"target\", \"$1\", \"job\", \"(?:.+/)?(.+?)(?:-metrics)?\")\n      and on ({{ $.clusterLabel }}, target) ALERTS{alertname=\"StalewatchCacheNeverSynced\", alertstate=\"firing\", severity=\"critical\"}\n  )\n  unless on ({{ $.clusterLabel }}, namespace, job) ALERTS{alertname=\"StalewatchWatchStalled\", alertstate=\"firing\"}\n)",
+        },
+        {
+          "record": "job:stalewatch_internal_named_cache:max",
+          "expr": "topk by ({{ $.clusterLabel }}, namespace, job) (1, max by ({{ $.clusterLabel }}, namespace, job, resource, state, reason) (\n  stalewatch_own_cache_stale_info{state!=\"lagging\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}\n  or on ({{ $.clusterLabel }}, namespace, job) last_over_time(stalewatch_own_cache_stale_info{state!=\"lagging\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[2m])\n  or on ({{ $.clusterLabel }}, namespace, job) max_over_time(stalewatch_own_cache_state{state=\"never_synced\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[2m]) == 1\n  or on ({{ $.clusterLabel }}, namespace, job) job:stalewatch_worst_watch:max\n))",
+        },
+        {
           "alert": "StalewatchWatchStalled",
-          "expr": "max by ({{ $.clusterLabel }}, namespace, job) (\n  stalewatch_longest_stale_sync_wait_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} > 300\n  or stalewatch_cache_missing_write_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} > 300 and ignoring (state) stalewatch_own_cache_state{state=\"stalled\"{{ with $.controllerSelector }}, {{ . }}{{ end }}} == 1\n  or job:stalewatch_frozen_cache:group\n  or job:stalewatch_silent_watches:group\n)\nunless on ({{ $.clusterLabel }}, namespace, job) (\n  controller:stalewatch_reported:group{severity=\"critical\"}\n  unless on ({{ $.clusterLabel }}, namespace, job) ALERTS{alertname=\"StalewatchWatchStalled\", alertstate=\"firing\"}\n)",
-          "for": "5m",
+          "expr": "max by ({{ $.clusterLabel }}, namespace, job) (\n  stalewatch_own_cache_stale_info{state!=\"lagging\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}\n    unless ignoring (state, reason) last_over_time(stalewatch_own_cache_stale_info{reason=~\"unreachable|server_error|listing\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[2m])\n    unless on ({{ $.clusterLabel }}) ALERTS{alertname=\"StalewatchApiServerStale\"}\n    unless (\n      stalewatch_own_cache_stale_info{reason=\"silent\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}\n      and ignoring (state, reason) stalewatch_cache_missing_write_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} > 0\n      and on () vector(300) > 300\n    )\n  or job:stalewatch_internal_suspect_watch:max and on ({{ $.clusterLabel }}, namespace, job) (\n    job:stalewatch_internal_suspect_watch:max offset 1m\n    and job:stalewatch_internal_suspect_watch:max offset 2m\n    and job:stalewatch_internal_suspect_watch:max offset 3m\n    and job:stalewatch_internal_suspect_watch:max offset 4m\n    or ALERTS{alertname=\"StalewatchWatchStalled\", alertstate=\"firing\"}\n  )\n)\nunless on ({{ $.clusterLabel }}, namespace, job) (\n  (\n    controller:stalewatch_reported:group{severity=\"critical\"}\n    or label_replace(\n      stalewatch_own_cache_state{state=\"never_synced\"{{ with $.controllerSelector }}, {{ . }}{{ end }}},\n      \"target\", \"$1\", \"job\", \"(?:.+/)?(.+?)(?:-metrics)?\")\n      and on ({{ $.clusterLabel }}, target) ALERTS{alertname=\"StalewatchCacheNeverSynced\", alertstate=\"firing\", severity=\"critical\"}\n  )\n  unless on ({{ $.clusterLabel }}, namespace, job) ALERTS{alertname=\"StalewatchWatchStalled\", alertstate=\"firing\"}\n)",
+          "for": "1m",
           {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
           {{- end }}
           "labels": {"severity":"critical"},
           "annotations": {
-            "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.job }} has a stalled watch{{ "{{" }} range printf `job:stalewatch_worst_watch:max{{ "{" }}{{ $.clusterLabel }}=%q, namespace=%q, job=%q}` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.namespace \"\") (or $labels.job \"\") | query }}{{ "{{" }} with .Labels.resource }} of {{ "{{" }} . }}{{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
+            "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.job }} has {{ "{{" }} range printf `job:stalewatch_internal_named_cache:max{{ "{" }}{{ $.clusterLabel }}=%q, namespace=%q, job=%q}` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.namespace \"\") (or $labels.job \"\") | query }}{{ "{{" }} if eq (or .Labels.state \"\") \"never_synced\" }}never synced its cache{{ "{{" }} else }}a stalled watch{{ "{{" }} end }}{{ "{{" }} with .Labels.resource }} of {{ "{{" }} . }}{{ "{{" }} end }}{{ "{{" }} with .Labels.reason }}: {{ "{{" }} . }}{{ "{{" }} end }}{{ "{{" }} else }}a stalled watch{{ "{{" }} end }}{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
             {{- if $.runbookUrl }}
-            "description": "{{ "{{" }} if gt $value 1.0 }}A write of the controller has not reached its cache for {{ "{{" }} $value | humanizeDuration }}. The controller waits for it, or acts on old objects.{{ "{{" }} else }}One watch after another has received neither events nor bookmarks. The controller sees changes minutes late, or never.{{ "{{" }} end }} Next: stalewatch explain StalewatchWatchStalled\nRunbook: {{ $.runbookUrl }}/StalewatchWatchStalled.md",
+            "description": "{{ "{{" }} $reason := \"\" }}{{ "{{" }} $type := \"\" }}{{ "{{" }} range printf `job:stalewatch_internal_named_cache:max{{ "{" }}{{ $.clusterLabel }}=%q, namespace=%q, job=%q}` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.namespace \"\") (or $labels.job \"\") | query }}{{ "{{" }} $reason = or .Labels.reason \"\" }}{{ "{{" }} $type = .Labels.resource }}{{ "{{" }} end }}{{ "{{" }} if gt $value 1.0 }}A write of the controller has not reached its cache for {{ "{{" }} $value | humanizeDuration }}. The controller waits for it, or acts on old objects.{{ "{{" }} else }}The controller sees changes minutes late, or never.{{ "{{" }} end }} Next: {{ "{{" }} if eq $reason \"forbidden\" }}It may not read the type. Grant list and watch to its ServiceAccount.{{ "{{" }} else if eq $reason \"unauthorized\" }}Its token is rejected. Check that its ServiceAccount exists, then replace the pod.{{ "{{" }} else if eq $reason \"not_served\" }}The type is not served. Install the CRD, or serve this version again.{{ "{{" }} else if eq $reason \"undecodable\" }}It cannot decode an object. Find the error in its log, and correct that object.{{ "{{" }} else if eq $reason \"conversion\" }}Objects cannot be converted. Repair the conversion webhook of the type.{{ "{{" }} else if eq $reason \"throttled\" }}Its requests get status 429. Raise the limit of its priority level, or of the proxy.{{ "{{" }} else if eq $reason \"server_error\" }}Its requests fail. Find the error in its log, and check the API server.{{ "{{" }} else if eq $reason \"unreachable\" }}Its requests get no response. Check the API server, DNS and NetworkPolicies.{{ "{{" }} else if eq $reason \"silent\" }}Its watches deliver nothing. Restart it, unless the API server's own cache is stuck. To tell, run kubectl get {{ "{{" }} $type }} -A --watch and change an object. If kubectl misses the change too, restart the API server instead.{{ "{{" }} else if eq $reason \"rewound\" }}The cache predates a restore of etcd. Restart the process.{{ "{{" }} else if eq $reason \"stopped\" }}Its informer has stopped. Save its log, and restart the process.{{ "{{" }} else if eq $reason \"listing\" }}The first list does not end. Check the number of objects, its CPU and the API server.{{ "{{" }} else }}Read its log. If lists or watches fail, fix that error. Otherwise restart the process.{{ "{{" }} end }}\nRunbook: {{ $.runbookUrl }}/StalewatchWatchStalled.md",
             {{- else }}
-            "description": "{{ "{{" }} if gt $value 1.0 }}A write of the controller has not reached its cache for {{ "{{" }} $value | humanizeDuration }}. The controller waits for it, or acts on old objects.{{ "{{" }} else }}One watch after another has received neither events nor bookmarks. The controller sees changes minutes late, or never.{{ "{{" }} end }} Next: stalewatch explain StalewatchWatchStalled",
+            "description": "{{ "{{" }} $reason := \"\" }}{{ "{{" }} $type := \"\" }}{{ "{{" }} range printf `job:stalewatch_internal_named_cache:max{{ "{" }}{{ $.clusterLabel }}=%q, namespace=%q, job=%q}` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.namespace \"\") (or $labels.job \"\") | query }}{{ "{{" }} $reason = or .Labels.reason \"\" }}{{ "{{" }} $type = .Labels.resource }}{{ "{{" }} end }}{{ "{{" }} if gt $value 1.0 }}A write of the controller has not reached its cache for {{ "{{" }} $value | humanizeDuration }}. The controller waits for it, or acts on old objects.{{ "{{" }} else }}The controller sees changes minutes late, or never.{{ "{{" }} end }} Next: {{ "{{" }} if eq $reason \"forbidden\" }}It may not read the type. Grant list and watch to its ServiceAccount.{{ "{{" }} else if eq $reason \"unauthorized\" }}Its token is rejected. Check that its ServiceAccount exists, then replace the pod.{{ "{{" }} else if eq $reason \"not_served\" }}The type is not served. Install the CRD, or serve this version again.{{ "{{" }} else if eq $reason \"undecodable\" }}It cannot decode an object. Find the error in its log, and correct that object.{{ "{{" }} else if eq $reason \"conversion\" }}Objects cannot be converted. Repair the conversion webhook of the type.{{ "{{" }} else if eq $reason \"throttled\" }}Its requests get status 429. Raise the limit of its priority level, or of the proxy.{{ "{{" }} else if eq $reason \"server_error\" }}Its requests fail. Find the error in its log, and check the API server.{{ "{{" }} else if eq $reason \"unreachable\" }}Its requests get no response. Check the API server, DNS and NetworkPolicies.{{ "{{" }} else if eq $reason \"silent\" }}Its watches deliver nothing. Restart it, unless the API server's own cache is stuck. To tell, run kubectl get {{ "{{" }} $type }} -A --watch and change an object. If kubectl misses the change too, restart the API server instead.{{ "{{" }} else if eq $reason \"rewound\" }}The cache predates a restore of etcd. Restart the process.{{ "{{" }} else if eq $reason \"stopped\" }}Its informer has stopped. Save its log, and restart the process.{{ "{{" }} else if eq $reason \"listing\" }}The first list does not end. Check the number of objects, its CPU and the API server.{{ "{{" }} else }}Read its log. If lists or watches fail, fix that error. Otherwise restart the process.{{ "{{" }} end }}",
             {{- end }}
             {{- if $.runbookUrl }}
             "runbook_url": "{{ $.runbookUrl }}/StalewatchWatchStalled.md",
@@ -1105,7 +1113,7 @@ generated: {
         },
         {
           "record": "job:stalewatch_cause_pending:group",
-          "expr": "group by ({{ $.clusterLabel }}, namespace, job) (\n  (controller:stale_sync_skips:ratio3m or job:consistency_wait_seconds:usual3m)\n    and on ({{ $.clusterLabel }}) ALERTS{alertname=\"StalewatchCacheLagging\", alertstate=\"pending\"}\n  or ALERTS{alertname=\"StalewatchWatchStalled\", alertstate=\"pending\"}\n)",
+          "expr": "group by ({{ $.clusterLabel }}, namespace, job) (\n  (controller:stale_sync_skips:ratio3m or job:consistency_wait_seconds:usual3m)\n    and on ({{ $.clusterLabel }}) ALERTS{alertname=\"StalewatchCacheLagging\", alertstate=\"pending\"}\n  or ALERTS{alertname=\"StalewatchWatchStalled\", alertstate=\"pending\"}\n  or job:stalewatch_internal_suspect_watch:max unless job:stalewatch_internal_suspect_watch:max offset 4m\n)",
         },
         {"record":"controller:stale_sync_skips:lasting","expr":"count_over_time((controller:stale_sync_skips:ratio15m > 0.55)[15m:1m]) >= 15\nand controller:stalewatch_lag_unmeasured:group"},
         {
@@ -1148,6 +1156,29 @@ generated: {
             {{- end }}
             {{- if $.runbookUrl }}
             "runbook_url": "{{ $.runbookUrl }}/StalewatchStaleReads.md",
+            {{- end }}
+            {{- if $.grafanaUrl }}
+            "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-controllers?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.controller }}&var-controller={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
+            {{- end }}
+          },
+        },
+        {
+          "alert": "StalewatchWatchLagging",
+          "expr": "group by ({{ $.clusterLabel }}, namespace, job) (\n  max_over_time(stalewatch_own_cache_state{state=\"lagging\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[2m]) == 1\n  and ignoring (state) stalewatch_own_cache_state{state!=\"ok\"{{ with $.controllerSelector }}, {{ . }}{{ end }}} == 1\n)\nunless on ({{ $.clusterLabel }}, namespace, job) (\n  (controller:stalewatch_reported:group or ALERTS{alertname=\"StalewatchWatchStalled\", alertstate=\"firing\"})\n  unless on ({{ $.clusterLabel }}, namespace, job) ALERTS{alertname=\"StalewatchWatchLagging\", alertstate=\"firing\"}\n)",
+          "for": "7m",
+          {{- if not $.noKeepFiringFor }}
+          "keep_firing_for": "10m",
+          {{- end }}
+          "labels": {"severity":"warning"},
+          "annotations": {
+            "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.job }} has a late watch{{ "{{" }} with printf `group by (resource) (max_over_time(stalewatch_own_cache_state{{ "{" }}{{ $.clusterLabel }}=%q, namespace=%q, job=%q, state=\"lagging\"}[3m]) == 1)` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.namespace \"\") (or $labels.job \"\") | query }} of {{ "{{" }} range $i, $_ := sortByLabel \"resource\" . }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} .Labels.resource }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
+            {{- if $.runbookUrl }}
+            "description": "Changes reach the cache late. The controller waits for them, or acts on old objects. Next: Check its CPU, its network and the API server.\nRunbook: {{ $.runbookUrl }}/StalewatchWatchLagging.md",
+            {{- else }}
+            "description": "Changes reach the cache late. The controller waits for them, or acts on old objects. Next: Check its CPU, its network and the API server.",
+            {{- end }}
+            {{- if $.runbookUrl }}
+            "runbook_url": "{{ $.runbookUrl }}/StalewatchWatchLagging.md",
             {{- end }}
             {{- if $.grafanaUrl }}
             "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-controllers?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.controller }}&var-controller={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
@@ -1258,23 +1289,27 @@ generated: {
   "StalewatchOldFindings": ["# Fires if Jobs were stuck or had failed before Stalewatch was installed. They share one warning, so that an","# installation causes no flood of alerts."],
   "StalewatchApiServerStale": ["# Fires if the watch cache of the API server lags, or differs from etcd. That cache feeds all others, so","# there is one alert for the cluster, whose value is the lag, or 1 if that is not known."],
   "StalewatchApiServerUnreachable": ["# Fires if the sidecar gets no answers from the API server, or only server errors. One replica of the","# sidecar that gets answers is enough to keep it silent."],
-  "StalewatchCacheLagging": ["# Fires if the lag of a cache exceeds `--lag-budget`, all the time or again and again. It stays silent if","# the program has first been reported for not answering, or for a stalled watch."],
+  "StalewatchCacheLagging": ["# Fires if the lag of a cache exceeds `--lag-budget`, all the time or again and again. It stays silent if","# the program has first been reported for not answering, or for a late or stalled watch."],
   "StalewatchCacheStalled": [
     "# Fires if a cache receives no changes, lags by more than the threshold, or is from before a restore of",
     "# etcd. Its value is the lag, or -1 after a restore, and it stays silent if a critical alert has reported",
     "# the program first.",
   ],
-  "StalewatchCacheNeverSynced": ["# Fires if a cache cannot complete its first list. It leaves the caches of Stalewatch itself to","# StalewatchWatchFailing."],
-  "StalewatchWatchFailing": ["# Fires if more lists or watches of a cache fail in 10 minutes than the threshold. It waits for longer than","# that range, so that one restart of the API server raises no alert."],
-  "StalewatchEventsLost": ["# Fires if a watch that looked healthy has missed changes. Only a relist for verification counts, because","# any other follows a known gap."],
+  "StalewatchCacheNeverSynced": ["# Fires if a cache cannot complete its first list. It leaves the caches of Stalewatch itself to","# StalewatchWatchFailing, and stays silent if StalewatchWatchStalled has fired first."],
+  "StalewatchWatchFailing": [
+    "# Fires if more lists or watches of a cache fail in 10 minutes than the threshold. It waits for longer than",
+    "# that range, so that one restart of the API server raises no alert, and does not repeat a reason that has",
+    "# paged.",
+  ],
+  "StalewatchEventsLost": ["# Fires if a watch that looked healthy has missed changes. Only a relist for verification counts, because","# any other follows a known gap, and it does not repeat a reason that has paged."],
   "StalewatchControllerNotAnswering": ["# Fires if a controller has no leader or no ready pod, or objects wait for it. It stays silent if an alert","# of at least the same severity has reported the program first."],
   "StalewatchWriteLoop": ["# Fires if an object is rewritten every second or more often. There is one alert for each program, because a","# loop often affects many objects."],
   "StalewatchControllerDown": ["# Fires if Prometheus can scrape no replica of a controller, or none is the leader. It stays silent if even","# a warning has reported the program first, because that one knows the cause."],
   "StalewatchControllerStopped": ["# Fires if objects wait, and no reconcile has finished for 10 minutes. A queue of client-go counts only once","# it has finished something, because some never get a worker."],
   "StalewatchWatchStalled": [
-    "# Fires if a cache has lacked a write of its own program for longer than the threshold, or its watches keep",
-    "# falling silent. There is one alert for each process, whose controllers share their caches, and its value",
-    "# is the wait, or 1 without one.",
+    "# Fires if a program reports a cache as stalled or never synced, or has waited for its own write for longer",
+    "# than the threshold. It waits at least 4 more minutes without a reason, for a reason that often ends by",
+    "# itself, while the API server is suspected, or if a raised threshold allows for the missing write.",
   ],
   "StalewatchWorkerHung": ["# Fires if one reconcile has run for longer than the threshold. It waits for longer than the last worker","# needs to raise StalewatchControllerStopped."],
   "StalewatchQueueNotDraining": [
@@ -1291,6 +1326,7 @@ generated: {
     "# Fires if reads of controller-runtime wait longer for their cache than the threshold, on average. The long",
     "# range needs 16 minutes: longer than one slow moment lasts in it, but before StalewatchReconcileErrors.",
   ],
+  "StalewatchWatchLagging": ["# Fires if a program reports a cache as lagging. It waits for longer than StalewatchCacheLagging and","# StalewatchStaleSkips, and stays silent if another alert has reported the program first."],
   "StalewatchDown": ["# Fires if no metrics of a cluster's sidecar have arrived for 3 minutes. It does not read `up`, because a","# cluster that writes to a remote Prometheus may send nothing at all."],
   "StalewatchTargetDown": ["# Fires if the sidecar cannot scrape a target. If the sidecar itself ends, the last value bridges the time","# until StalewatchDown fires."],
   "StalewatchSeriesDropped": ["# Fires if there are more findings or CronJobs than `--max-series`. It waits for less than the range,","# because the counter increases only once for a dropped finding."],
@@ -1353,7 +1389,9 @@ generated: {
     "# missing write would have reached the default threshold, so such a write alone never counts here.",
   ],
   "job:stalewatch_silent_watches:group": ["# The processes in which three watches of a cache have fallen silent, so that a new one does not help.","# Relists may already have reported that as lost events."],
-  "job:stalewatch_worst_watch:max": ["# The cache that the summary of the next alert names: one that calls itself stalled, or else the one with","# the longest wait, or else the one with the most silent watches."],
+  "job:stalewatch_worst_watch:max": ["# The worst cache of each process: one that calls itself stalled, or else the one with the longest wait, or","# else the one with the most silent watches."],
+  "job:stalewatch_internal_suspect_watch:max": ["# Internal. The processes with any sign of a broken watch, with or without a reason. The value is how long a","# write has been missing, or 1."],
+  "job:stalewatch_internal_named_cache:max": ["# Internal. The cache that the texts of the next alert name, with its latest reason. As a label of the","# alert, a new reason would page again."],
   "job:workqueue_throttled:ratio2h": ["# The programs whose workers spend much of their time in the client's rate limiter, where more workers would","# only wait. The next alert then names that as the cause."],
   "job:rest_client_conflicts:increase15m": ["# The conflicts of each process. controller-runtime counts them as errors, but they are normal."],
   "controller:reconcile_errors:increase15m": ["# The failed reconciles of each controller, including conflicts."],

@@ -22,16 +22,13 @@ function ofCaches(states: string, range: string): string {
   return listTemplate(`group by (resource) (${recent} == 1)`, "resource", { before: " of " });
 }
 
-/** Selects the targets that report a stale cache themselves, with such a severity. */
-function selfReported(severity: "critical" | "warning|critical"): string {
-  const alerts = severity === "critical" ? WATCH_STALLED : (`${WATCH_STALLED}|${WATCH_LAGGING}` as const);
-  return relabel(firing(alerts, severity), ["target", "$1", "job", IN_JOB]);
-}
+const STALLED_TARGETS = relabel(firing(WATCH_STALLED, "critical"), ["target", "$1", "job", IN_JOB]);
+const LATE_TARGETS = relabel(firing(WATCH_LAGGING, "warning|critical"), ["target", "$1", "job", IN_JOB]);
 
-/** Also selects the targets that do not answer. */
+/** Selects the targets that do not answer with such a severity, or that report a stale cache themselves. */
 function reportedTargets(severity: "critical" | "warning|critical"): string {
   const silent = relabel(firing(NOT_ANSWERING, severity), ["target", "$1", "program", "(.+)"]);
-  return `(${silent}\nor ${selfReported(severity)})`;
+  return `(${silent}\nor ${STALLED_TARGETS}${severity === "critical" ? "" : `\nor ${LATE_TARGETS}`})`;
 }
 
 /** Alerts for stale caches and failing watches. One alert covers all caches of a process, because they share their connection. */
@@ -102,7 +99,7 @@ group by (cluster, target, resource) (
       name: "StalewatchCacheNeverSynced",
       severity: "critical",
       expr: `group by (cluster, target) (stalewatch_cache_state{target!="self", state="never_synced"} == 1)`,
-      coveredBy: [selfReported("critical"), "cluster, target"],
+      coveredBy: [STALLED_TARGETS, "cluster, target"],
       for: "5m",
       when: "a cache cannot complete its first list",
       why: "It leaves the caches of Stalewatch itself to StalewatchWatchFailing, and stays silent if StalewatchWatchStalled has fired first.",

@@ -1,6 +1,7 @@
 import { type Changes, OPERATOR, type RuleCase, series } from "../rule-case.ts";
 import { watchCache, watchCacheLag } from "./api-server.ts";
 import { cacheState } from "./caches.ts";
+import { CACHE, staleCache, staleInfo } from "./own-caches.ts";
 import { given, noAnswer, NOT_ANSWERING, RUNNER } from "./rivals.ts";
 
 const ALERT = "StalewatchWatchStalled";
@@ -17,7 +18,6 @@ function silentWatches(changes: Changes[string] = {}): Changes {
   };
 }
 
-const CACHE = { ...OPERATOR, ...JOBS, name: "operator" };
 const stalled = series("stalewatch_own_cache_state", { ...CACHE, state: "stalled" }, 1, 0);
 const fresh = { ...stalled, labels: { ...CACHE, state: "fresh" } };
 const missing = series("stalewatch_cache_missing_write_seconds", CACHE, 301, 0);
@@ -42,6 +42,14 @@ function seenBySidecar(target: string, from: number): Changes {
   return { state, lag: { ...lag, from } };
 }
 
+/** The library exports a reason, and nothing waits. */
+function reported(...args: Parameters<typeof staleCache>): Changes {
+  return { wait: { value: 0 }, ...staleCache(...args) };
+}
+
+const neverSynced: Changes = { ...reported("forbidden", {}, "never_synced"), depth: { isScraped: () => false } };
+const unsyncedInSidecar = cacheState({ target: "operator", state: "never_synced" });
+
 export const stalledWatchCase: RuleCase = {
   alert: ALERT,
   series: {
@@ -52,8 +60,18 @@ export const stalledWatchCase: RuleCase = {
   minutes: [10, 35, 45],
   labels: { severity: "critical", ...OPERATOR },
   summary: "operator has a stalled watch of jobs",
-  description: `A write of the controller has not reached its cache for 5m 1s. The controller waits for it, or acts on old objects. Next: stalewatch explain ${ALERT}`,
+  description:
+    "A write of the controller has not reached its cache for 5m 1s. The controller waits for it, or acts on old objects. Next: Read its log. If lists or watches fail, fix that error. Otherwise restart the process.",
   silent: {
+    "the cache heals after one scrape": reported("silent", { until: 6 }),
+    "the API server is away for 8 minutes": reported("unreachable", { until: 13 }),
+    "a proxy answers in its place": reported("server_error", { until: 13 }),
+    "it refuses the first requests after its start": {
+      ...reported("unreachable", { until: 10 }),
+      info: staleInfo("unreachable", { until: 8 }),
+      later: staleInfo("forbidden", { from: 8, until: 10 }),
+    },
+    "the first list takes 5 more minutes": reported("listing", { until: 10 }),
     "the wait is 300 s": { wait: { value: 300 } },
     "the write arrives after 4 more minutes": { wait: { until: 9 } },
     "a late cache still receives changes": { ...missingWrite, stalled: { ...stalled, value: 0 } },
@@ -67,6 +85,21 @@ export const stalledWatchCase: RuleCase = {
     "the silent watches are those of the sidecar": silentWatches({ labels: { ...RESTARTS, job: "stalewatch" } }),
   },
   firing: {
+    "the reason changes": {
+      ...reported("silent"),
+      info: staleInfo("silent", { until: 15 }),
+      later: staleInfo("unreachable", { from: 15 }),
+    },
+    "a restart turns the stalled cache into one that never syncs": {
+      ...reported("forbidden", { from: 15 }, "never_synced"),
+      before: staleInfo("forbidden", { until: 12 }),
+    },
+    "the failed lists are counted too": {
+      ...reported("forbidden"),
+      lists: series("stalewatch_list_failures_total", { ...RESTARTS, reason: "forbidden" }, 2, 0),
+    },
+    "relists find what the silent watches miss": { ...reported("silent"), ...lostEvents(7) },
+    "the sidecar also sees that the first list fails": { ...neverSynced, unsyncedInSidecar },
     "two controllers wait for the cache": { second: { ...wait, labels: { ...wait.labels, controller: "second" } } },
     "no reconcile waits for the missing write": missingWrite,
     "lists bring the writes, and no watch does": relisted,
@@ -86,6 +119,14 @@ export const stalledWatchCase: RuleCase = {
     },
   },
   others: {
+    "the sidecar has reported the first list": [
+      { ...neverSynced, info: staleInfo("listing"), unsyncedInSidecar },
+      "StalewatchCacheNeverSynced",
+    ],
+    "a stale API server explains the silence": [
+      { ...reported("silent"), watchCache, watchCacheLag },
+      "StalewatchApiServerStale",
+    ],
     "the sidecar watches the cache": [seenBySidecar("operator", 5), "StalewatchCacheStalled"],
     "the sidecar watches a cache that reports its own stall": [
       { ...missingWrite, ...seenBySidecar("operator", 5) },
@@ -116,6 +157,16 @@ export const stalledWatchCase: RuleCase = {
     ],
   },
   timed: {
+    "lists are forbidden": [reported("forbidden"), 6, 45],
+    "the first list is forbidden": [neverSynced, 6, 45],
+    "silent watches miss a write": [{ ...relisted, ...reported("silent") }, 6, 45],
+    "the API server stays away": [reported("unreachable"), 14, 45],
+    "the first list does not end": [reported("listing"), 10, 45],
+    "a cache has never synced, without a reason": [
+      { ...neverSynced, info: staleInfo("listing", { value: undefined }) },
+      10,
+      45,
+    ],
     "a write is missing for 300 s, so that only the state counts": [
       { ...missingWrite, missing: { ...missing, value: 300 } },
       14,

@@ -1,0 +1,71 @@
+import type { StaleReason } from "../../../../src/runtime/cache/index.ts";
+import { OWN_CACHE_STATES } from "../../../../src/runtime/controller/metrics.ts";
+import type { Labels, Series } from "../evaluate.ts";
+import { OPERATOR, type RuleCase, series } from "../rule-case.ts";
+import { cacheState } from "./caches.ts";
+import { given, noAnswer, NOT_ANSWERING, RUNNER } from "./rivals.ts";
+
+export const CACHE: Labels = { ...OPERATOR, name: "operator", group: "batch", resource: "jobs" };
+
+/** Returns what either library exports for a stale cache: each state by its name, and `info`. */
+export function staleCache(
+  reason: StaleReason,
+  changes: Partial<Series> = {},
+  current: string = stateOf(reason),
+): Record<string, Series> {
+  const states = OWN_CACHE_STATES.map((state) => {
+    const one = series(
+      "stalewatch_own_cache_state",
+      { ...CACHE, state },
+      Number(state === current),
+      Number(state === "ok"),
+    );
+    return [state, { ...one, ...changes }] as const;
+  });
+  return { ...Object.fromEntries(states), info: staleInfo(reason, changes, current) };
+}
+
+export function staleInfo(reason: StaleReason, changes: Partial<Series> = {}, state: string = stateOf(reason)): Series {
+  return { ...series("stalewatch_own_cache_stale_info", { ...CACHE, state, reason }, 1), ...changes };
+}
+
+export function stateOf(reason: StaleReason): string {
+  if (reason === "late") return "lagging";
+  return reason === "listing" ? "never_synced" : "stalled";
+}
+
+const ALERT = "StalewatchWatchLagging";
+
+function seenBySidecar(from: number): Record<string, Series> {
+  const state = { ...cacheState({ target: "operator" }), from };
+  return { state, lag: series("stalewatch_cache_lag_lower_bound_seconds", { ...state.labels, state: "" }, 45, 0) };
+}
+
+export const laggingWatchCase: RuleCase = {
+  alert: ALERT,
+  series: { ...staleCache("late"), depth: series("workqueue_depth", { ...RUNNER, name: "runner" }, 0, 0) },
+  minutes: [12, 35, 45],
+  labels: { severity: "warning", ...OPERATOR },
+  summary: "operator has a late watch of jobs",
+  description:
+    "Changes reach the cache late. The controller waits for them, or acts on old objects. Next: Check its CPU, its network and the API server.",
+  silent: { "the state holds for 7 minutes": staleCache("late", { until: 12 }) },
+  firing: {
+    "the library exports no reason": { info: { value: undefined } },
+    "the cache is stalled between two changes": {
+      lagging: { isScraped: (minute) => minute % 4 !== 0 },
+      stalled: { samples: `0 0 0 0 0 ${"0 0 0 1 ".repeat(7)}0x50` },
+    },
+    "the sidecar notices it later": seenBySidecar(9),
+    "its program stops answering later": { finding: noAnswer("operator", "warning", 16) },
+  },
+  others: {
+    "the sidecar watches the cache": [seenBySidecar(5), "StalewatchCacheLagging"],
+    "its skips are reported": [{ skips: given("StalewatchStaleSkips", "firing", "warning") }, "StalewatchStaleSkips"],
+    "its program has stopped answering before": [{ finding: noAnswer("operator", "warning", 5) }, NOT_ANSWERING],
+    "another cache keeps its controllers from starting": [
+      { depth: { isScraped: () => false }, page: given("StalewatchWatchStalled", "firing", "critical") },
+      "StalewatchWatchStalled",
+    ],
+  },
+};
