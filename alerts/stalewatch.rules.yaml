@@ -743,22 +743,20 @@ groups:
           unless on (cluster, namespace, job) (
             (
               controller:stalewatch_reported:group{severity="critical"}
-              or label_replace(
-                stalewatch_own_cache_state{state="never_synced"},
-                "target", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
+              or label_replace(stalewatch_own_cache_state{state="never_synced"} == 1, "target", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
                 and on (cluster, target) ALERTS{alertname="StalewatchCacheNeverSynced", alertstate="firing", severity="critical"}
             )
             unless on (cluster, namespace, job) ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}
           )
       # Internal. The cache that the texts of the next alert name, with its latest reason. As a label of the
-      # alert, a new reason would page again.
+      # alert, a new reason would page again. The value is a rank.
       - record: job:stalewatch_internal_named_cache:max
         expr: |-
           topk by (cluster, namespace, job) (1, max by (cluster, namespace, job, resource, state, reason) (
-            stalewatch_own_cache_stale_info{state!="lagging"}
-            or on (cluster, namespace, job) last_over_time(stalewatch_own_cache_stale_info{state!="lagging"}[2m])
-            or on (cluster, namespace, job) max_over_time(stalewatch_own_cache_state{state="never_synced"}[2m]) == 1
-            or on (cluster, namespace, job) job:stalewatch_worst_watch:max
+            3 * stalewatch_own_cache_stale_info{state!="lagging"}
+            or 2 * last_over_time(stalewatch_own_cache_stale_info{state!="lagging"}[2m])
+            or max_over_time(stalewatch_own_cache_state{state="never_synced"}[2m]) == 1
+            or clamp_max(job:stalewatch_worst_watch:max, 0)
           ))
       # Fires if a program reports a cache as stalled or never synced, or has waited for its own write for longer
       # than the threshold. It waits at least 4 more minutes without a reason, for a reason that often ends by
@@ -775,8 +773,7 @@ groups:
                 and on () vector(300) > 300
               )
             or job:stalewatch_internal_suspect_watch:max and on (cluster, namespace, job) (
-              job:stalewatch_internal_suspect_watch:max offset 1m
-              and job:stalewatch_internal_suspect_watch:max offset 2m
+              job:stalewatch_internal_suspect_watch:max offset 2m
               and job:stalewatch_internal_suspect_watch:max offset 3m
               and job:stalewatch_internal_suspect_watch:max offset 4m
               or ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}
@@ -785,9 +782,7 @@ groups:
           unless on (cluster, namespace, job) (
             (
               controller:stalewatch_reported:group{severity="critical"}
-              or label_replace(
-                stalewatch_own_cache_state{state="never_synced"},
-                "target", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
+              or label_replace(stalewatch_own_cache_state{state="never_synced"} == 1, "target", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
                 and on (cluster, target) ALERTS{alertname="StalewatchCacheNeverSynced", alertstate="firing", severity="critical"}
             )
             unless on (cluster, namespace, job) ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}

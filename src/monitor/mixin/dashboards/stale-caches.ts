@@ -35,18 +35,21 @@ function withSidecarNamed(caches: string): string {
 
 /** Gives each stale cache its lag, or 0 if it has none, as after a restore of etcd (state `rewind`). */
 function withLag(stale: string, lags: string): string {
-  return `(${stale}) * ignoring (state, reason) group_left () (${lags}) or 0 * (${stale})`;
+  return `(${stale}) * ignoring (state) group_left () (${lags}) or 0 * (${stale})`;
 }
 
 export const LAG_IN_SIDECAR: string = withSidecarNamed(
   withLag(STALE, `${LOWER_BOUND} or stalewatch_cache_unsynced_seconds{${CLUSTER}}`),
 );
 
-/** The same caches, with the label `reason` if their library exports it. */
-const WITH_REASON = `${STALE_INFO}{${PROCESS}} or ignoring (reason) ${OWN_STALE}`;
+/** A program's stale caches, with the label `reason` if their library exports it. */
+const WITH_REASON = `${STALE_INFO}{${PROCESS}} or ${OWN_STALE} unless ignoring (reason) ${STALE_INFO}{${CLUSTER}}`;
+
+/** A cache has no missing write until its program writes the type. */
+const MISSING_OR_ZERO = `${MISSING_WRITE}{${CLUSTER}} or 0 * group without (state) (${OWN_STATE}{${CLUSTER}})`;
 
 export const LAG_IN_PROGRAMS: string = unlessInSidecar(
-  `${withLag(WITH_REASON, MISSING)} or ignoring (state, reason) ${withLabel("state", "lagging", LATE)}`,
+  `(${WITH_REASON}) * ignoring (state, reason) group_left () (${MISSING_OR_ZERO}) or ${withLabel("state", "lagging", `${LATE} unless ignoring (state) ${OWN_STATE}{${CLUSTER}, state!="ok"} == 1`)}`,
 );
 
 export const lag: PanelSpec = {

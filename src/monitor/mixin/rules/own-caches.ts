@@ -7,7 +7,7 @@ import {
   STALE_INFO,
   withSilentWatches,
 } from "../own-staleness.ts";
-import { promql, relabel } from "../promql.ts";
+import { promql } from "../promql.ts";
 import { ADVICE } from "../stale-reasons.ts";
 import { API_SERVER_STALE } from "./api-server.ts";
 import { type AlertRule, listTemplate, lookUp } from "./definition.ts";
@@ -40,9 +40,9 @@ const WITHOUT_WATCH = `${STALE_INFO}{state!="lagging"}`;
 const TRANSIENT = "unreachable|server_error|listing";
 
 /** A program that has never synced may have no work queue yet, which `CRITICAL` needs. */
-const PAGED = promql`(
+const PAGED = `(
   ${CRITICAL}
-  or ${relabel(NEVER_SYNCED, ["target", "$1", "job", IN_JOB])}
+  or label_replace(${NEVER_SYNCED} == 1, "target", "$1", "job", "${IN_JOB}")
     and on (cluster, target) ${firing("StalewatchCacheNeverSynced", "critical")}
 )`;
 
@@ -54,8 +54,8 @@ const SIGNS = `max by (${PROCESS}) (
   or ${SILENT}
 )`;
 
-/** Offsets depend neither on the evaluation interval nor on whether a range includes its start. */
-const SUSPECT_BEFORE = Array.from({ length: SUSPECT_MINUTES }, (_, index) => `${SUSPECT} offset ${index + 1}m`);
+/** Offsets depend neither on the evaluation interval nor on whether a range includes its start. `for` covers the last minute. */
+const SUSPECT_BEFORE = [2, 3, SUSPECT_MINUTES].map((minutes) => `${SUSPECT} offset ${minutes}m`);
 
 const CACHE_OF_ALERT = lookUp(`${NAMED_CACHE}{${ALERTED}}`);
 const SET_VARIABLES = `{{ $reason := "" }}{{ $type := "" }}{{ range ${CACHE_OF_ALERT} }}{{ $reason = or .Labels.reason "" }}{{ $type = .Labels.resource }}{{ end }}`;
@@ -94,12 +94,12 @@ topk by (${PROCESS}) (1, max by (${PROCESS}, resource) (
 # has been missing, or 1.
 ${unlessCovered(WATCH_STALLED, SIGNS, PROCESS, PAGED)}`,
     [NAMED_CACHE]: `# Internal. The cache that the texts of the next alert name, with its latest reason. As a label of the alert, a new
-# reason would page again.
+# reason would page again. The value is a rank.
 topk by (${PROCESS}) (1, max by (${PROCESS}, resource, state, reason) (
-  ${WITHOUT_WATCH}
-  or on (${PROCESS}) last_over_time(${WITHOUT_WATCH}[2m])
-  or on (${PROCESS}) max_over_time(${NEVER_SYNCED}[2m]) == 1
-  or on (${PROCESS}) ${WORST_WATCH}
+  3 * ${WITHOUT_WATCH}
+  or 2 * last_over_time(${WITHOUT_WATCH}[2m])
+  or max_over_time(${NEVER_SYNCED}[2m]) == 1
+  or clamp_max(${WORST_WATCH}, 0)
 ))`,
   },
   // An API server that has just started may answer with 403 or 429, so a transient reason counts for 2 more minutes.
