@@ -157,8 +157,26 @@ export const KNOWN_DIFFERENCES: readonly KnownDifferences[] = [
         "adds StalewatchControllerStopped (critical) for 16 min",
         "lacks StalewatchControllerNotAnswering (critical)",
       ],
+      "StalewatchWatchStalled differs if the sidecar has reported the first list": [
+        "adds StalewatchWatchStalled (critical) for 26 min",
+      ],
+      "StalewatchWatchStalled differs if a stale API server explains the silence": [
+        "adds StalewatchWatchStalled (critical) for 1 min",
+      ],
+      "StalewatchWatchLagging differs if the sidecar watches the cache": [
+        "adds StalewatchWatchLagging (warning) for 23 min",
+      ],
       "StalewatchStaleReads differs if its program has stopped answering before": [
         "StalewatchStaleReads (warning) starts 35 min earlier",
+      ],
+    },
+  },
+  {
+    reason: "a recorded sign ends an interval later, so a state of exactly 5 minutes is just long enough",
+    orders: ["vmalert"],
+    scenarios: {
+      "StalewatchWatchStalled does not fire if the first list takes 5 more minutes": [
+        "adds StalewatchWatchStalled (critical) for 1 min",
       ],
     },
   },
