@@ -21,7 +21,10 @@ interface Watch {
   readonly resource: string;
   /** False if it receives only metadata or tables. */
   readonly isOfObjects: boolean;
+  readonly connection: object;
   freeze(): void;
+  /** What it has missed meanwhile is lost. */
+  thaw(): void;
 }
 
 /**
@@ -30,6 +33,11 @@ interface Watch {
  */
 export class FreezingProxy implements AsyncDisposable {
   readonly isReady = true;
+  /** Set, it rejects each new GET with this status, as a gateway does. */
+  statusOfReads: number | undefined;
+  /** Applies to new watches. */
+  allowsBookmarks = true;
+  readonly #frozenConnections = new WeakSet<object>();
   readonly #server: Http2SecureServer;
   readonly #connect: () => ClientHttp2Session;
   readonly #upstreams = new WeakMap<object, ClientHttp2Session>();
@@ -62,6 +70,14 @@ export class FreezingProxy implements AsyncDisposable {
     return [...this.#watches].filter((watch) => watch.resource === resource && userAgent.test(watch.userAgent));
   }
 
+  /** Freezes each open watch, and each later watch on its connection. Other requests and new connections work. */
+  freezeConnections(): void {
+    for (const watch of this.#watches) {
+      this.#frozenConnections.add(watch.connection);
+      watch.freeze();
+    }
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     this.#server.close();
     for (const socket of this.#sockets) socket.destroy();
@@ -69,9 +85,11 @@ export class FreezingProxy implements AsyncDisposable {
   }
 
   #pass(incoming: Http2ServerRequest, outgoing: Http2ServerResponse): void {
+    if (this.statusOfReads && incoming.method === "GET") return void outgoing.writeHead(this.statusOfReads).end();
     const upstream = this.#upstreamOf(incoming);
     if (upstream.closed || upstream.destroyed) return void outgoing.destroy();
-    const headers = { ...passed(incoming.headers), ":method": incoming.method, ":path": incoming.url };
+    const path = this.allowsBookmarks ? incoming.url : incoming.url.replace("Bookmarks=true", "Bookmarks=false");
+    const headers = { ...passed(incoming.headers), ":method": incoming.method, ":path": path };
     const request = upstream.request(headers, { endStream: false });
     incoming.pipe(request);
     request.on("error", () => outgoing.destroy());
@@ -87,7 +105,10 @@ export class FreezingProxy implements AsyncDisposable {
         resource: pathname.split("/").at(-1) ?? "",
         isOfObjects: !incoming.headers.accept?.includes(";as="),
         freeze: () => void request.unpipe(outgoing).resume(),
+        thaw: () => void request.unpipe(outgoing).pipe(outgoing),
+        connection: upstream,
       };
+      if (this.#frozenConnections.has(upstream)) watch.freeze();
       this.#watches.add(watch);
       outgoing.on("close", () => this.#watches.delete(watch));
     });

@@ -49,6 +49,7 @@ export type Tool =
   | "job-operator"
   | "fleet-operator"
   | "gated-peer"
+  | "widget-operator"
   | "promtool"
   | "git"
   | "unshare"
