@@ -165,7 +165,7 @@ describeReal("a stale watch without a sidecar", TOOLS, () => {
         expect.soft(text, fault).toContain("widgets");
         expect.soft(text, fault).toMatch(all[fault]?.advice ?? /^$/);
         expect.soft(/Cache is stale.*remedy/.test(program.log), `the log has a remedy for ${fault}`).toBe(true);
-        expect.soft(isRepaired, `the advice repairs ${fault}`).toBe(true);
+        expect.soft(isRepaired, `the advice repairs ${fault}\n${program.log.slice(-3_000)}`).toBe(true);
       }
     });
   });

@@ -4,6 +4,7 @@ import {
   compareVersions,
   isNotFound,
   isTooManyRequests,
+  isVersionTooLarge,
   type KubeObject,
   type WatchEvent,
   type WatchOptions,
@@ -236,6 +237,8 @@ export class Reflector<T extends KubeObject> {
     try {
       return await listByWatch(this.#options, (limited) => this.#openWatch("", limited), signal);
     } catch (thrown) {
+      // Initial events come from the API server's own cache. If that is behind, a paged list can still read etcd.
+      if (this.#renewals && isVersionTooLarge(thrown)) return undefined;
       if (signal.aborted || isTooManyRequests(thrown) || requestedDelay(thrown) > 0) throw thrown;
       if (this.#showsAbsence(thrown)) throw thrown;
       if (!isWatchListRefused(thrown)) this.#countListFailure(thrown);

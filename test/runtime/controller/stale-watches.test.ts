@@ -5,7 +5,7 @@ import { InformerController } from "../../../src/client-node.ts";
 import { type LogFields, noopLog, type Transport } from "../../../src/runtime/base/index.ts";
 import { BuiltInformer } from "../../../src/runtime/client-node/built-informer.ts";
 import { Controller, ControllerGroup } from "../../../src/runtime/controller/index.ts";
-import { KubeClient, type Resource, resources } from "../../../src/runtime/kube/index.ts";
+import { ApiError, KubeClient, type Resource, resources } from "../../../src/runtime/kube/index.ts";
 import { ApplicationMeter } from "../../../src/runtime/telemetry/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { batchOf, informerOf } from "../client-node/application.ts";
@@ -201,6 +201,19 @@ describe.each(["Manager", "informerSource"] as const)("the reflector of %s", (ki
       expect(await scene.stale()).toBe("");
     },
   );
+
+  it("lists from etcd if the API server's own cache is stuck", async () => {
+    await using scene = await start(kind);
+    scene.faults.delay(jobs, 3_600_000);
+    scene.rewrite = (path) => {
+      if (!path.includes("sendInitialEvents")) return path;
+      throw new ApiError({ status: 504, reason: "ResourceVersionTooLarge", message: "Timeout", retryAfterMs: 1_000 });
+    };
+    scene.create("missed");
+    await scene.advance(240);
+    expect(scene.seen).toContain("shop/missed");
+    expect(await scene.stale()).toBe("stalled silent");
+  });
 
   it("lists only once for a count that is wrong", async () => {
     await using scene = await start(kind);
