@@ -18,16 +18,17 @@ export function statusOf(error: unknown): number | undefined {
  */
 export function spanError(thrown: unknown, quoted?: ApiError): unknown {
   const errors = [...errorTree(thrown), quoted];
-  const failure = errors.find((error) => error instanceof ApiError) ?? otherFailure(errors, messageOf(thrown));
-  if (!failure) return thrown;
-  const { status, reason } = failure;
-  const error = new ApiError({ status, reason, message: status === 0 ? reason : `${status} ${reason}` });
+  const own = errors.find((error) => error instanceof ApiError);
+  const status = own ? { code: own.status, reason: own.reason } : otherStatus(errors, messageOf(thrown));
+  if (!status) return thrown;
+  const message = status.code === 0 ? status.reason : `${status.code} ${status.reason}`;
+  const error = new ApiError({ status: status.code, reason: status.reason, message });
   return Object.assign(error, { name: thrown instanceof Error ? thrown.name : typeof thrown });
 }
 
-function otherFailure(errors: readonly unknown[], text: string): Pick<ApiError, "status" | "reason"> | undefined {
-  const [, ownStatus, reason, otherStatus] = IN_TEXT.exec(text) ?? [];
-  if (reason) return { status: Number(ownStatus), reason };
-  const status = errors.map(statusOf).find(Boolean) ?? Number(otherStatus);
-  return status ? { status, reason: reasonOf({}, status) } : undefined;
+function otherStatus(errors: readonly unknown[], text: string): { code: number; reason: string } | undefined {
+  const [, ownCode, reason, otherCode] = IN_TEXT.exec(text) ?? [];
+  if (reason) return { code: Number(ownCode), reason };
+  const code = errors.map(statusOf).find(Boolean) ?? Number(otherCode);
+  return code ? { code, reason: reasonOf({}, code) } : undefined;
 }
