@@ -131,7 +131,12 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
     this.#relayed = (options.client as Partial<RelayingClient>).relayedWatches?.(resource);
     // Behind another reflector, this one would count and log each failure and each list again.
     const ownEnv = this.#relayed?.relist ? { ...env, meter: noopMeter, log: noopLog } : env;
-    this.#reflector = new Reflector({ ...options, scope, env: ownEnv, sink: cacheSink(store, this.#deltas) });
+    this.#reflector = new Reflector({
+      ...options,
+      scope,
+      env: ownEnv,
+      sink: cacheSink(store, this.#deltas, this.#relayed),
+    });
   }
 
   get lister(): Lister<T> {

@@ -11,11 +11,12 @@ import {
 } from "../kube/index.ts";
 import type { InformerState, ObservedWatch, RelistRequest, WatchObserver } from "./api.ts";
 import { type CompleteList, listByWatch, listPages, type ListSource, readError, readVersion } from "./list.ts";
-import { type CacheCounters, cacheCounters, reasonOf, type RelistReason } from "./metrics.ts";
+import { type CacheCounters, cacheCounters, reasonOf } from "./metrics.ts";
 import { ObjectValidator, type ObjectValidatorOptions } from "./object-validator.ts";
+import type { BackingOff, Checking, Listing, Outcome, Progress, State, Watching } from "./reflector-states.ts";
 import { requestedDelay, Retries, type RetriesOptions } from "./retries.ts";
 import type { WatchSource } from "./watch-evidence.ts";
-import { WatchFailures } from "./watch-failures.ts";
+import { isWatchListRefused, WatchFailures } from "./watch-failures.ts";
 import { WatchLog } from "./watch-log.ts";
 import { type Silence, WatchRenewals } from "./watch-renewals.ts";
 import { type Restart, WatchRestarts } from "./watch-restarts.ts";
@@ -34,50 +35,6 @@ export interface ReflectorOptions<T extends KubeObject>
   readonly transform?: ObjectValidatorOptions<T>["transform"];
   /** False for a sink that cannot merge the changes among the initial events of a WatchList. Defaults to true. */
   readonly usesWatchList?: boolean;
-}
-
-/** What the reflector is doing. In each state, `version` is the last resourceVersion received. */
-type State<T extends KubeObject> = Listing | Watching<T> | Checking | BackingOff;
-
-/** Replaces the contents of the cache. Leads to `Watching`. */
-interface Listing {
-  readonly name: "listing";
-  readonly version: string;
-  readonly reason: RelistReason | "first";
-}
-
-/** Follows the changes until the watch ends. Leads to any state: see `#restart`. */
-interface Watching<T extends KubeObject> {
-  readonly name: "watching";
-  readonly version: string;
-  /** The rest of a WatchList. Without it, a new watch starts. */
-  readonly stream?: CompleteList<T>["watch"];
-  /** An earlier watch has skipped a damaged event, so a list must follow this one. */
-  readonly hasSkipped?: boolean;
-}
-
-/**
- * Reads the version of the API server. Leads to `Listing` if it is older, otherwise to `Watching`. A watch does not show such a
- * regression, because the API server silently accepts a version from the future.
- */
-interface Checking {
-  readonly name: "checking";
-  readonly version: string;
-  /** The status still shows this state. */
-  readonly after: "watching" | "backing-off";
-}
-
-/** Never leads directly to `Watching`: meanwhile, the API server may be restored, or a replica with an older state may take over. */
-interface BackingOff {
-  readonly name: "backing-off";
-  readonly delayMs: number;
-  readonly next: Listing | Checking;
-}
-
-/** How far a running watch has come. */
-interface Progress {
-  version: string;
-  hasSkipped: boolean;
 }
 
 /**
@@ -327,33 +284,23 @@ export class Reflector<T extends KubeObject> {
   }
 
   async #watch({ version, stream, hasSkipped = false }: Watching<T>): Promise<State<T>> {
-    const { counters, sink, resource, env } = this.#options;
+    const { counters, sink, env } = this.#options;
     const { signal } = this.#attempt;
     const watch = stream ?? this.#openWatch(version);
     const progress: Progress = { version, hasSkipped };
     const startedAt = env.clock.monotonic();
     const elapsedMs = (): number => env.clock.monotonic() - startedAt;
-    let isSilent = true;
-    let silence: Silence | undefined;
-    let failure: unknown;
-    const isTrial = this.#renewals?.trial !== undefined;
+    const outcome: Outcome = { isTrial: this.#renewals?.trial !== undefined, isEmpty: true };
     if (stream) this.#failures.opened();
-    const timer = this.#endIfSilent((found) => {
-      silence = found;
+    const timer = this.#endIfSilent((silence) => {
+      outcome.silence = silence;
       this.#attempt.abort();
     });
     try {
       for await (const chunk of watch) {
         timer?.reset();
         const { events, isComplete } = this.#accept(chunk, progress);
-        if (chunk.length > 0) {
-          isSilent = false;
-          this.#restarts.receivedEvents();
-          this.#throttledAt = undefined;
-          this.#succeeded();
-          this.#failures.clear();
-          this.#renewals?.received(events, progress.version);
-        }
+        if (chunk.length > 0) this.#delivered(events, progress, outcome);
         const applied = sink.push(events);
         if (applied) await applied;
         if (!isComplete) {
@@ -363,32 +310,48 @@ export class Reflector<T extends KubeObject> {
       }
     } catch (thrown) {
       if (!signal.aborted) {
-        failure = thrown;
+        outcome.failure = thrown;
         this.#failures.add(thrown);
         this.#failed(thrown);
         return this.#restart(progress, this.#restarts.afterFailure(progress.version, elapsedMs(), thrown), false);
       }
     } finally {
       timer?.stop();
-      if (silence && isTrial && isSilent && !this.#failures.isOpen)
-        this.#failures.add(readError("watch", resource, "Unreachable", "no response"));
-      this.#failures.closed();
-      this.#renewals?.ended(!signal.aborted && failure === undefined, failure);
-      for (const observer of this.observers) observer.ended(this.#opened, failure);
-      if (!signal.aborted) sink.interrupted?.(failure);
+      this.#closed(outcome, signal.aborted);
     }
-    // A renewal has its own check of the version.
-    if (silence)
-      return this.#restart(progress, { reason: silence === "dead" ? "idle_timeout" : "ended" }, !this.#renewals);
-    if (!signal.aborted)
-      return this.#restart(progress, this.#afterEnd(progress, elapsedMs(), isSilent), isSilent && !isTrial);
+    if (outcome.silence || !signal.aborted) return this.#afterEnd(progress, outcome, elapsedMs());
+    return this.#afterAbort(progress);
+  }
+
+  #afterAbort(progress: Progress): State<T> {
     return this.#request ? this.#restart(progress, { reason: "relist" }, false) : { name: "watching", ...progress };
+  }
+
+  #delivered(events: readonly WatchEvent<T>[], { version }: Progress, outcome: Outcome): void {
+    outcome.isEmpty = false;
+    this.#restarts.receivedEvents();
+    this.#throttledAt = undefined;
+    this.#succeeded();
+    this.#failures.clear();
+    this.#renewals?.received(events, version);
+  }
+
+  #closed({ isTrial, isEmpty, silence, failure }: Outcome, isAborted: boolean): void {
+    const { sink, resource } = this.#options;
+    // A proxy may hold back the headers of a quiet watch, but not beyond its timeout.
+    if (silence && isTrial && isEmpty && !this.#failures.isOpen)
+      this.#failures.add(readError("watch", resource, "Unreachable", "no response"));
+    this.#failures.closed();
+    this.#renewals?.ended(!isAborted && failure === undefined, failure);
+    for (const observer of this.observers) observer.ended(this.#opened, failure);
+    if (!isAborted) sink.interrupted?.(failure);
   }
 
   /** Calls `end` if the current watch must be replaced. Each delivery must reset the result, if there is one. */
   #endIfSilent(end: (silence: Silence) => void): IdleTimer | undefined {
     const { sink, resource, env } = this.#options;
-    if (this.#renewals) return void this.#renewals.started(end);
+    this.#renewals?.started(end);
+    if (this.#renewals) return undefined;
     return new IdleTimer(env.clock, MAX_IDLE_MS, () => {
       if (!this.#sendsBookmarks) return;
       end("dead");
@@ -398,12 +361,14 @@ export class Reflector<T extends KubeObject> {
     });
   }
 
-  /** A watch that the API server has ended has worked, unless it ended immediately and empty. */
-  #afterEnd({ version }: Progress, durationMs: number, isSilent: boolean): Restart {
-    const restart = this.#restarts.afterEnd(version, durationMs, isSilent);
-    if (restart.reason === "ended" || !isSilent) this.#failures.clear();
+  /** Returns the state after a watch without an error. One that the API server has ended has worked, unless it was short and empty. */
+  #afterEnd(progress: Progress, { isTrial, isEmpty, silence }: Outcome, durationMs: number): State<T> {
+    if (silence)
+      return this.#restart(progress, { reason: silence === "dead" ? "idle_timeout" : "ended" }, !this.#renewals);
+    const restart = this.#restarts.afterEnd(progress.version, durationMs, isEmpty);
+    if (restart.reason === "ended" || !isEmpty) this.#failures.clear();
     else this.#failures.add(readError("watch", this.#options.resource, "Unreachable", "the watch ended immediately"));
-    return restart;
+    return this.#restart(progress, restart, isEmpty && !isTrial);
   }
 
   /** Returns the state after a watch. `wasSilent`: it has stopped sending or never began, as a watch from a future version does. */
@@ -473,9 +438,4 @@ export class Reflector<T extends KubeObject> {
 
 function delayed(next: Listing | Checking, delayMs: number): Listing | Checking | BackingOff {
   return delayMs > 0 ? { name: "backing-off", delayMs, next } : next;
-}
-
-/** Returns true if the API server rejects the parameters of WatchList, as it does without that feature. */
-function isWatchListRefused(thrown: unknown): boolean {
-  return thrown instanceof ApiError && [400, 405, 422].includes(thrown.status);
 }

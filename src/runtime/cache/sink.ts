@@ -1,6 +1,7 @@
 import type { DeepReadonly, KubeObject, WatchEvent } from "../kube/index.ts";
 import type { DeltaQueue } from "./delta-queue.ts";
 import type { Store } from "./store.ts";
+import type { WatchSource } from "./watch-evidence.ts";
 
 /** Receives what a reflector reads. The reflector keeps no objects, and reads no more until each promise has resolved (backpressure). */
 export interface Sink<T extends KubeObject> {
@@ -22,8 +23,13 @@ export interface Draft<T extends KubeObject> {
   commit(version: string, rewind: boolean): Promise<void>;
 }
 
-/** Returns the sink that fills a cache. */
-export function cacheSink<T extends KubeObject>(store: Store<T>, deltas: DeltaQueue<T>): Sink<T> {
+/** Returns the sink that fills a cache. `relayed` is the informer that the cache follows, if any. */
+export function cacheSink<T extends KubeObject>(
+  store: Store<T>,
+  deltas: DeltaQueue<T>,
+  relayed?: WatchSource,
+): Sink<T> {
+  let rewinds = relayed?.rewinds?.();
   return {
     draft() {
       const draft = store.draft();
@@ -32,7 +38,9 @@ export function cacheSink<T extends KubeObject>(store: Store<T>, deltas: DeltaQu
           for (const event of events) apply(event, draft);
         },
         commit(version, rewind) {
-          deltas.push([{ type: "REPLACED", draft, version, rewind }]);
+          const before = rewinds;
+          rewinds = relayed?.rewinds?.();
+          deltas.push([{ type: "REPLACED", draft, version, rewind: rewind || rewinds !== before }]);
           return deltas.drained();
         },
       };

@@ -25,4 +25,6 @@ export interface WatchSource {
   evidence(): WatchEvidence;
   /** Like `Informer.relist`. Only a reflector has it: an informer of client-node cannot be made to list. */
   readonly relist?: (reason: RelistRequest) => boolean;
+  /** Returns how often its version has gone back. A cache that follows it gets no bookmarks, so its own version may not show that. */
+  readonly rewinds?: () => number;
 }

@@ -35,6 +35,11 @@ export function mayHideConversion(reason: StaleReason | undefined): boolean {
   return reason === "throttled" || reason === "server_error";
 }
 
+/** Returns true if the API server rejects the parameters of WatchList, as it does without that feature. */
+export function isWatchListRefused(thrown: unknown): boolean {
+  return thrown instanceof ApiError && [400, 405, 422].includes(thrown.status);
+}
+
 type Failures = Required<Pick<WatchEvidence, "failure" | "error" | "failingMs">>;
 
 /** The failed lists and watches of a cache since its last working watch. A successful list does not end them. */

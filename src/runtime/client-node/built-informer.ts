@@ -53,6 +53,7 @@ export class BuiltInformer<T extends ListedObject> {
   readonly watches: WatchSource = {
     evidence: () => this.#reflected?.evidence() ?? { confirmedAt: 0 },
     relist: (reason) => this.#reflected?.relist?.(reason) ?? false,
+    rewinds: () => this.#rewinds,
   };
   readonly #resource: Resource;
   readonly #scope: Scope;
@@ -62,6 +63,7 @@ export class BuiltInformer<T extends ListedObject> {
   /** Empty while it has not listed. */
   #version = "";
   #reflected: WatchSource | undefined;
+  #rewinds = 0;
   #users = 0;
   #running:
     | { readonly stop: AbortController; readonly connection: ReturnType<Connect>; readonly ended: Promise<void> }
@@ -209,6 +211,7 @@ export class BuiltInformer<T extends ListedObject> {
   /** After a `rewind`, an equal resourceVersion does not mean an equal object. */
   #replace(items: readonly KubeObject[], version: string, rewind: boolean, emit: Emit): void {
     const before = this.#objects;
+    if (rewind) this.#rewinds += 1;
     // As in client-node, a connection without a version announces a list.
     this.#version = "";
     emit("connect");

@@ -247,6 +247,29 @@ describe("a built informer", () => {
     expect(events.toSorted()).toEqual(["add new", "delete gone", "update changed"]);
   });
 
+  it("stops waiting for a write that a restore of etcd has undone", async () => {
+    await using app = await application((created) => recordWrite(creation(created), async () => store(created)));
+    const blocker = job("blocker");
+    await advance(1_000);
+    cluster.objects.create(resources.cronJobs, { metadata: { name: "a", namespace }, spec: { schedule: "@daily" } });
+    await advance(1_000);
+    cluster.objects.delete(resources.jobs, blocker.metadata);
+    const snapshot = cluster.currentVersion();
+    // Only bookmarks take the informers beyond the snapshot.
+    for (const name of "abcdef") cluster.objects.create(resources.namespaces, { metadata: { name } });
+    await advance(65_000);
+    cluster.faults.halfOpen(resources.jobs);
+    app.controller.enqueue({ namespace, name: "a" });
+    await advance(1_000);
+    expect(jobCount()).toBe(1);
+    cluster.faults.rollback(snapshot);
+    cluster.faults.breakWatches();
+    expect(jobCount()).toBe(0);
+    app.controller.enqueue({ namespace, name: "a" });
+    await advance(30_000);
+    expect(jobCount()).toBe(1);
+  });
+
   it("names the missing permission, and starts again by itself", async () => {
     job("a");
     cluster.faults.failRequests({ match: { resource: "jobs" }, status: 403, times: 3 });

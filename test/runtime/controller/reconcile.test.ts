@@ -372,7 +372,7 @@ describe("a resync", () => {
       rig.meter.value("stalewatch_reconcile_triggers_total", { ...own, trigger: "resync" }),
     ).toBeGreaterThanOrEqual(9_900);
     // Except for the consistent reads of the caches.
-    expect(rig.takeRequests().filter((request) => !request.includes("?limit=1&"))).toEqual([]);
+    expect(rig.takeRequests().filter((request) => !/\?limit=1\b/.test(request))).toEqual([]);
   });
 });
 

@@ -35,6 +35,7 @@ test("a CRD that is removed and installed again affects only its own controller"
   expect(cache()).toMatchObject({ state: "backing-off", lastError: expect.stringContaining(message) as string });
   expect(rig.lines.filter(({ level, error }) => level !== "debug" && String(error).includes(message))).toEqual([
     expect.objectContaining({ message: "Cannot watch resource types", resources: ["runs.v1.example.com"] }),
+    expect.objectContaining({ message: "Cache is stale", reason: "not_served" }),
   ]);
 
   rig.cluster.objects.create(configMaps, { metadata: { name: "other", namespace: "shop" } });

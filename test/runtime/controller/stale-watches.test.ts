@@ -16,7 +16,10 @@ const spec = { suspend: true, template: { spec: { restartPolicy: "Never", contai
 
 type Kind = "Manager" | "informerSource" | "makeInformer" | "sidecar";
 
-async function start(kind: Kind, { resource = jobs as Resource, namespaces = ["shop"] } = {}) {
+async function start(
+  kind: Kind,
+  { resource = jobs, namespaces = ["shop"] }: { resource?: Resource; namespaces?: string[] } = {},
+) {
   const cluster = await EmbeddedCluster.start();
   const { clock, faults } = cluster;
   const registry = new Registry();
@@ -60,7 +63,7 @@ async function start(kind: Kind, { resource = jobs as Resource, namespaces = ["s
     return group.run({ signal, client, env: { ...env, meter: ApplicationMeter.of(registry, env) } });
   };
   const create = (name: string, namespace = "shop"): void =>
-    void cluster.objects.create(resource, { metadata: { name, namespace }, spec } as never);
+    void cluster.objects.create(resource, { metadata: { name, namespace }, spec });
   const advance = (seconds: number): Promise<void> => cluster.settle({ advance: seconds * 1_000 });
   const find = async (pattern: RegExp): Promise<string> =>
     Array.from((await registry.metrics()).matchAll(pattern), (match) => match.slice(1).join(" ")).join();

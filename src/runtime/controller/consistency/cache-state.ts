@@ -16,14 +16,17 @@ export interface Staleness {
 
 /** Returns undefined for a cache that is ok. go/stalewatch/testdata/cache-states.json tests this and the package for Go. */
 export function stalenessOf(evidence: CacheEvidence): Staleness | undefined {
-  const { unsyncedMs, failure, failingMs = 0, deadWatches = 0, missingMs = 0, lateMs = 0 } = evidence;
+  const { unsyncedMs, failure, failingMs = 0, missingMs = 0, lateMs = 0 } = evidence;
   if (unsyncedMs !== undefined)
     return unsyncedMs > STALLED_AFTER_MS ? { state: "never_synced", reason: failure ?? "listing" } : undefined;
   if (failure && failingMs >= STALLED_AFTER_MS) return { state: "stalled", reason: failure };
   if (evidence.isRewound) return { state: "stalled", reason: "rewound" };
-  if (staysMissing(evidence) || evidence.hasStalled || deadWatches >= DEAD_WATCHES)
-    return { state: "stalled", reason: failure ?? "silent" };
+  if (staysMissing(evidence) || hasSilentWatches(evidence)) return { state: "stalled", reason: failure ?? "silent" };
   return Math.max(missingMs, lateMs) > LAG_BUDGET_MS ? { state: "lagging", reason: "late" } : undefined;
+}
+
+function hasSilentWatches({ hasStalled = false, deadWatches = 0 }: CacheEvidence): boolean {
+  return hasStalled || deadWatches >= DEAD_WATCHES;
 }
 
 /** Whether a cache lacks a change, and has not moved for as long. */
