@@ -1,7 +1,7 @@
 import type { KubeObject } from "../kube/index.ts";
 import type { CompleteList } from "./list.ts";
 import type { RelistReason } from "./metrics.ts";
-import type { Silence } from "./watch-renewals.ts";
+import type { WatchSilence } from "./watch-renewals.ts";
 
 /** What the reflector is doing. In each state, `version` is the last resourceVersion received. */
 export type State<T extends KubeObject> = Listing | Watching<T> | Checking | BackingOff;
@@ -53,6 +53,6 @@ export interface Outcome {
   readonly isTrial: boolean;
   isEmpty: boolean;
   /** Set if this reflector has ended it for silence. */
-  silence?: Silence;
+  silence?: WatchSilence;
   failure?: unknown;
 }

@@ -18,7 +18,7 @@ import { requestedDelay, Retries, type RetriesOptions } from "./retries.ts";
 import type { WatchSource } from "./watch-evidence.ts";
 import { isWatchListRefused, WatchFailures } from "./watch-failures.ts";
 import { WatchLog } from "./watch-log.ts";
-import { type Silence, WatchRenewals } from "./watch-renewals.ts";
+import { type WatchSilence, WatchRenewals } from "./watch-renewals.ts";
 import { type Restart, WatchRestarts } from "./watch-restarts.ts";
 
 /** The API server sends about one bookmark per minute. Without `supervise`, a watch is replaced after three missing ones. */
@@ -348,7 +348,7 @@ export class Reflector<T extends KubeObject> {
   }
 
   /** Calls `end` if the current watch must be replaced. Each delivery must reset the result, if there is one. */
-  #endIfSilent(end: (silence: Silence) => void): IdleTimer | undefined {
+  #endIfSilent(end: (silence: WatchSilence) => void): IdleTimer | undefined {
     const { sink, resource, env } = this.#options;
     this.#renewals?.started(end);
     if (this.#renewals) return undefined;

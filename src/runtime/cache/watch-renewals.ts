@@ -22,11 +22,11 @@ const REPLAY_MS = 5_000;
 const RESUMABLE_MS = 240_000;
 
 /** `quiet` accuses nobody. `dead`: the watch has delivered nothing, and has outlived its timeout. */
-export type Silence = "quiet" | "dead";
+export type WatchSilence = "quiet" | "dead";
 
 interface RunningWatch {
   readonly startedAt: number;
-  readonly end: (silence: Silence) => void;
+  readonly end: (silence: WatchSilence) => void;
   /** Set for a trial until it delivers something. */
   deadline: Timer | undefined;
 }
@@ -154,7 +154,7 @@ export class WatchRenewals {
     this.#end("quiet", version);
   }
 
-  #end(silence: Silence, version: Promise<string> = Promise.resolve("")): void {
+  #end(silence: WatchSilence, version: Promise<string> = Promise.resolve("")): void {
     this.#watch?.end(silence);
     this.ended(false);
     if (silence === "dead") this.#deadWatches += 1;
