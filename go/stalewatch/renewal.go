@@ -94,6 +94,9 @@ func (w *observedWatch) renew(now time.Time) bool {
 // canResume is false if a new watch could cost a list. A type without a watch cache, such as Events, gets no bookmarks,
 // so its version expires although the open watch works.
 func (s *observedSource) canResume(now time.Time) bool {
+	if s.hasExpired.Load() && s.hasShortHistory.Load() {
+		return false
+	}
 	scope := s.informer.scope.Load()
 	isEvent := scope != nil && scope.Resource == "events" && (scope.Group == "" || scope.Group == "events.k8s.io")
 	expires := isEvent || s.hasExpired.Load()

@@ -32,6 +32,8 @@ type observedSource struct {
 	hasRenewed atomic.Bool
 	// hasExpired means that a renewal has found its version expired, and that no bookmark has come since.
 	hasExpired atomic.Bool
+	// hasShortHistory means that this version was younger than resumableFor.
+	hasShortHistory atomic.Bool
 }
 
 func observeSource(informer *informer, source toolscache.ListerWatcher) toolscache.ListerWatcher {

@@ -150,6 +150,7 @@ func (w *observedWatch) noteError(err error) {
 	}
 	if w.isRenewal && failed.label == "expired" {
 		w.source.hasExpired.Store(true)
+		w.source.hasShortHistory.Store(w.openedAt.Sub(w.informer.progress.current().movedAt) < resumableFor)
 	}
 	w.informer.health.fail(failed, time.Now())
 	w.informer.count(watchRestarts, failed.label, purposeCache)

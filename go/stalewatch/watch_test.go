@@ -54,6 +54,12 @@ func TestWhenAWatchIsRenewed(t *testing.T) {
 		"recent Events":  {ofEvents, resumableFor - time.Second, true},
 		"old Events":     {ofEvents, resumableFor, false},
 		"expired before": {expire, resumableFor, false},
+		"expired early":  {expire, 90 * time.Second, false},
+		"expired late": {func(w *observedWatch) {
+			w.informer.progress.endList("9", now.Add(-resumableFor))
+			expire(w)
+			w.informer.progress.endList("10", now)
+		}, 90 * time.Second, true},
 		"a bookmark since": {func(w *observedWatch) {
 			expire(w)
 			w.noteEvent(watch.Event{Type: watch.Bookmark, Object: withVersion("", "10")}, now)

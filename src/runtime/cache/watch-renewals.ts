@@ -54,6 +54,8 @@ export class WatchRenewals {
   #endsWatches = false;
   /** The API server has no watch cache for this type, so a compaction of etcd expires the version of a quiet cache. */
   #expires: boolean;
+  /** 0 if even a recent version has expired, as with an aggregated API that keeps no history. */
+  #resumableMs: number = RESUMABLE_MS;
 
   constructor(cache: CheckedCache) {
     const { resource, env } = cache;
@@ -120,7 +122,10 @@ export class WatchRenewals {
     if (!this.#watch) return;
     this.#watch.deadline?.cancel();
     this.#watch = undefined;
-    this.#expires ||= this.#renewalVersion !== undefined && isExpired(thrown);
+    if (this.#renewalVersion && isExpired(thrown)) {
+      this.#expires = true;
+      if (this.#now - this.#movedAt <= RESUMABLE_MS) this.#resumableMs = 0;
+    }
     void this.#count([]);
     if (!isRegular) return;
     this.#endsWatches = true;
@@ -147,7 +152,7 @@ export class WatchRenewals {
     const version = this.#check.run(this.#stopped.signal);
     if (watch.deadline || this.#now - watch.startedAt < MIN_AGE_MS) return;
     // Such a renewal can cost a list, so it needs proof.
-    if (this.#expires && !this.#sendsBookmarks && this.#now - this.#movedAt > RESUMABLE_MS) {
+    if (this.#expires && !this.#sendsBookmarks && this.#now - this.#movedAt > this.#resumableMs) {
       await version;
       if (this.#watch !== watch || !this.#check.hasProof) return;
     }

@@ -20,6 +20,8 @@ export class InformerWatches implements WatchSource {
   #deliveredAt: number;
   /** Set while the informer waits for a call of its `start`. */
   #stoppedAt: number | undefined;
+  /** True only within the call stack of the event "connect". */
+  #hasJustConnected = false;
   #hasAskedForCause = false;
   #rewindCheck: Timer | undefined;
 
@@ -42,6 +44,8 @@ export class InformerWatches implements WatchSource {
   }
 
   connected(): void {
+    this.#hasJustConnected = true;
+    void Promise.resolve().then(() => (this.#hasJustConnected = false));
     const followsOutage = this.#stoppedAt !== undefined && (this.#failures.current?.failingMs ?? 0) > 0;
     this.#stoppedAt = undefined;
     this.#failures.opened();
@@ -71,6 +75,8 @@ export class InformerWatches implements WatchSource {
       this.#hasAskedForCause = true;
       void this.#list();
     }
+    // An earlier listener of this error has already called `start`.
+    if (this.#hasJustConnected) this.connected();
   }
 
   close(): void {

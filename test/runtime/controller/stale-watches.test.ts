@@ -16,10 +16,13 @@ const spec = { suspend: true, template: { spec: { restartPolicy: "Never", contai
 
 type Kind = "Manager" | "informerSource" | "makeInformer" | "sidecar";
 
-async function start(
-  kind: Kind,
-  { resource = jobs, namespaces = ["shop"] }: { resource?: Resource; namespaces?: string[] } = {},
-) {
+interface Options {
+  readonly resource?: Resource;
+  readonly namespaces?: string[];
+  readonly restartsAtOnce?: boolean;
+}
+
+async function start(kind: Kind, { resource = jobs, namespaces = ["shop"], restartsAtOnce = false }: Options = {}) {
   const cluster = await EmbeddedCluster.start();
   const { clock, faults } = cluster;
   const registry = new Registry();
@@ -51,6 +54,7 @@ async function start(
     if (kind === "makeInformer") {
       const list = () => ((scene.lists += 1), batchOf(cluster).listJobForAllNamespaces());
       const informer = informerOf(cluster, "/apis/batch/v1/jobs", list);
+      if (restartsAtOnce) informer.on("error", () => !signal.aborted && void informer.start());
       const controller = new InformerController("a", { for: { informer, resource, list }, reconcile, registry, env });
       informer.on("error", () => scene.restarts && clock.setTimer(() => void informer.start(), 5_000));
       void informer.start();
@@ -229,6 +233,17 @@ describe.each(["Manager", "informerSource"] as const)("the reflector of %s", (ki
     }
   });
 
+  it("lists only once if the API server cannot resume even a recent watch", async () => {
+    await using scene = await start(kind);
+    scene.faults.withholdBookmarks(jobs);
+    for (let round = 0; round < 4; round += 1) {
+      const fault = scene.faults.failRequests({ match: { verb: "watch" }, status: 410, times: 1 });
+      await scene.advance(80);
+      fault.stop();
+    }
+    expect(scene).toMatchObject({ lines: [], lists: 1 });
+  });
+
   it("recovers from a restore of etcd", async () => {
     await using scene = await start(kind);
     await outage(scene, true);
@@ -272,6 +287,17 @@ it("the sidecar neither renews nor checks a quiet watch, and exports no own stat
 });
 
 describe("an informer of makeInformer", () => {
+  it("is ok if an earlier listener starts it again before the controller sees the error", async () => {
+    await using scene = await start("makeInformer", { restartsAtOnce: true });
+    scene.restarts = false;
+    scene.faults.breakWatches();
+    await scene.advance(95);
+    expect(await scene.stale()).toBe("");
+    scene.create("next");
+    await scene.advance(5);
+    expect(scene.seen).toContain("shop/next");
+  });
+
   it("is rewound after a restore of etcd, at the cost of one list", async () => {
     await using scene = await start("makeInformer");
     await outage(scene, true);
