@@ -21,6 +21,8 @@ type progress struct {
 	// behindSince is the time at which a check has found a change that is still missing, or zero.
 	behindSince time.Time
 	isRewound   bool
+	// disputedCount is the number of objects that a check has contradicted, until the next list.
+	disputedCount *int
 	// relistedAt is the time at which the package has last asked for a list. needsList is true until that has come.
 	relistedAt time.Time
 	needsList  bool
@@ -32,6 +34,8 @@ type position struct {
 	version string
 	objects int
 	movedAt time.Time
+	// ignoresCounts means that a list has refuted the count of a check.
+	ignoresCounts bool
 }
 
 func (p *progress) current() position {
@@ -68,6 +72,11 @@ func (p *progress) endList(version string, now time.Time) {
 	p.movedAt = now
 	p.behindSince = time.Time{}
 	p.isRewound = false
+	if p.needsList && p.disputedCount != nil && *p.disputedCount == p.objects {
+		p.ignoresCounts = true
+		p.silentUntil = time.Time{}
+	}
+	p.disputedCount = nil
 	p.needsList = false
 }
 

@@ -66,6 +66,18 @@ func (s *observedSource) check(ctx context.Context, watched metav1.ListOptions) 
 	}
 	isRewound, isBehind := before.compare(page)
 	s.informer.progress.noteCheck(before, isRewound, isBehind && !s.informer.isExempt, time.Now())
+	withoutCount := before
+	withoutCount.ignoresCounts = true
+	if _, isCertain := withoutCount.compare(page); isBehind && !isCertain {
+		s.informer.progress.noteOtherCount(before)
+	}
+}
+
+// noteOtherCount is for a check whose only evidence is the number of objects, which an API server may estimate.
+func (p *progress) noteOtherCount(before position) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.disputedCount = &before.objects
 }
 
 // compare does not take a newer version of the list as proof, because a change of any other type raises it too.
@@ -85,7 +97,7 @@ func (p position) compare(page runtime.Object) (isRewound, isBehind bool) {
 		}
 	}
 	// A list with a selector has no count.
-	if remaining := list.GetRemainingItemCount(); remaining != nil {
+	if remaining := list.GetRemainingItemCount(); remaining != nil && !p.ignoresCounts {
 		return false, len(items)+int(*remaining) != p.objects
 	}
 	return false, list.GetContinue() == "" && len(items) != p.objects

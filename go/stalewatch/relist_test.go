@@ -74,6 +74,26 @@ func TestACacheThatOnlyListsFeedStaysStalled(t *testing.T) {
 	}
 }
 
+func TestAListRefutesAnEstimatedCount(t *testing.T) {
+	allowRelists(t, 2)
+	for listed, expected := range []string{"", reasonSilent} {
+		idle := idleInformer()
+		idle.progress.noteCheck(position{}, false, true, time.Now())
+		idle.progress.noteOtherCount(position{})
+		now := time.Now().Add(stalledAfter)
+		idle.progress.claimRelist(idle.evidence(now), time.Minute, now)
+		list := metav1.ListMeta{ResourceVersion: "20"}
+		idle.progress.notePage(&corev1.ConfigMapList{ListMeta: list, Items: make([]corev1.ConfigMap, listed)}, now)
+		expectReason(t, idle, now, expected)
+
+		remaining := int64(7)
+		check := metav1.ListMeta{ResourceVersion: "30", Continue: "more", RemainingItemCount: &remaining}
+		if _, isBehind := idle.progress.current().compare(&corev1.ConfigMapList{ListMeta: check}); isBehind != (listed > 0) {
+			t.Errorf("after a list of %d objects: behind %v", listed, isBehind)
+		}
+	}
+}
+
 func TestRelistsNeedProofAndAreBounded(t *testing.T) {
 	allowRelists(t, 2)
 	at := time.Now().Add

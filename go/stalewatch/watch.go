@@ -63,8 +63,13 @@ func (w *observedWatch) run(ctx context.Context, inner watch.Interface) {
 	close(w.out)
 	close(w.ended)
 	inner.Stop()
-	// The goroutine of a watch.Filter ends only when its last event is taken.
-	for range inner.ResultChan() {
+	// The goroutine of a watch.Filter ends only when its last event is taken. A ProxyWatcher never closes its channel.
+	for isOpen := true; isOpen; {
+		select {
+		case _, isOpen = <-inner.ResultChan():
+		case <-time.After(w.timing.settle):
+			return
+		}
 	}
 }
 
