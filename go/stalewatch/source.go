@@ -84,7 +84,7 @@ func (s *observedSource) ListWithContext(ctx context.Context, options metav1.Lis
 	return page, nil
 }
 
-func (s *observedSource) WatchWithContext(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
+func (s *observedSource) openWatch(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
 	informer := s.informer
 	if !informer.isFollowed.Load() {
 		return observeCall(ctx, s, options, s.next.WatchWithContext)

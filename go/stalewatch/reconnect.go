@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package stalewatch
+
+import (
+	"context"
+	"math"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	utilnet "k8s.io/apimachinery/pkg/util/net"
+	utilwait "k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/apimachinery/pkg/watch"
+)
+
+const (
+	// client-go's backoff. Jitter can double each delay.
+	firstReconnectDelay = 800 * time.Millisecond
+	maxReconnectDelay   = 30 * time.Second
+	// maxDelayWithoutContext is for controller-runtime 0.20, where only the next attempt notices a shutdown.
+	maxDelayWithoutContext = 3 * time.Second
+)
+
+// WatchWithContext repeats a watch whose connection is refused, as client-go would. Unlike client-go's backoff, this
+// one ends when a write shows that the API server is back. The gate would otherwise hold that object for a minute.
+func (s *observedSource) WatchWithContext(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
+	backoff := utilwait.Backoff{Duration: firstReconnectDelay, Cap: maxReconnectDelay, Factor: 2, Jitter: 1, Steps: math.MaxInt}
+	if ctx.Done() == nil {
+		backoff.Cap = maxDelayWithoutContext
+	}
+	for {
+		opened, err := s.openWatch(ctx, options)
+		if !utilnet.IsConnectionRefused(err) || !s.informer.cluster.renews || !s.informer.isSynced.Load() {
+			return opened, err
+		}
+		s.informer.awaitWrite(ctx, backoff.Step())
+		if ctx.Err() != nil {
+			return nil, err
+		}
+	}
+}
+
+// awaitWrite returns when the API server has accepted a write of the informer's type, or after the limit.
+func (i *informer) awaitWrite(ctx context.Context, limit time.Duration) {
+	before := i.lastWritten()
+	hasWritten := func(context.Context) (bool, error) { return i.lastWritten() != before, nil }
+	_ = utilwait.PollUntilContextTimeout(ctx, i.cluster.timing.tick, limit, false, hasWritten)
+}
+
+func (i *informer) lastWritten() uint64 {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	return i.highestWritten
+}
