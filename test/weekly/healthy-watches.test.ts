@@ -118,7 +118,12 @@ describeReal("healthy watches", TOOLS, () => {
       const states = await monitoring.prometheus.query(
         'min by (job) (min_over_time(stalewatch_own_cache_state{state="ok"}[1h]))',
       );
-      expect(states.map(({ value }) => value[1])).toEqual(Array(6).fill("1"));
+      expect
+        .soft(
+          states.map(({ value }) => value[1]),
+          JSON.stringify(states),
+        )
+        .toEqual(Array(6).fill("1"));
       expect(programs.flatMap(({ log }) => log.match(/.*Cache is stale.*/) ?? [])).toEqual([]);
     });
 

@@ -117,7 +117,8 @@ export class FreezingProxy implements AsyncDisposable {
   #upstreamOf(incoming: Http2ServerRequest): ClientHttp2Session {
     const connection = (incoming.httpVersionMajor === 2 && incoming.stream.session) || incoming.socket;
     const known = this.#upstreams.get(connection);
-    if (known) return known;
+    // The API server closes a connection that stays idle.
+    if (known && !known.destroyed) return known;
     const upstream = this.#connect();
     upstream.on("error", () => connection.destroy());
     connection.once("close", () => upstream.destroy());

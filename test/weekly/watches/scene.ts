@@ -21,6 +21,7 @@ export class Scene {
   network!: TcpProxy;
   /** Only programs that start `behindProxy` use it. */
   proxy!: FreezingProxy;
+  #server = "";
 
   constructor(name: string, cluster: RealCluster) {
     this.name = name;
@@ -35,11 +36,13 @@ export class Scene {
     return `${CRDS}/widgets.${this.group}`;
   }
 
-  async install(stack: AsyncDisposableStack, behindProxy: boolean): Promise<void> {
+  async install(stack: AsyncDisposableStack, { behindProxy = false, hasOwnCluster = false }): Promise<void> {
     const { cluster, group } = this;
     this.proxy = stack.use(await FreezingProxy.start(cluster, cluster.server));
     const server = behindProxy ? `https://127.0.0.1:${this.proxy.port}` : cluster.server;
     this.network = stack.use(await TcpProxy.start({ server }));
+    // A proxy would turn a refused connection into a broken one, after which client-go lists anyway.
+    this.#server = hasOwnCluster ? cluster.server : this.network.server;
     await installWidgets(cluster, group);
     await this.grant();
     for (const [kind, flags] of Object.entries(PROGRAMS)) {
@@ -52,7 +55,7 @@ export class Scene {
   /** Like a new pod, the program gets a new token. */
   async start(program: Program): Promise<void> {
     const token = await this.cluster.serviceAccountToken("default", this.name, 7_200);
-    await program.start(this.cluster.kubeconfig({ server: this.network.server, credentials: { token } }));
+    await program.start(this.cluster.kubeconfig({ server: this.#server, credentials: { token } }));
   }
 
   async each(act: (program: Program) => Promise<unknown>): Promise<void> {
