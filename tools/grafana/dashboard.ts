@@ -24,6 +24,8 @@ export interface Annotation {
   readonly expr: string;
   readonly iconColor: string;
   readonly step?: string;
+  /** The panels that show it. Defaults to all. */
+  readonly filter?: { readonly ids: readonly number[] };
 }
 
 export interface GridPosition {
@@ -34,6 +36,7 @@ export interface GridPosition {
 }
 
 export interface Panel {
+  readonly id?: number;
   readonly type: string;
   readonly title?: string;
   readonly description?: string;
@@ -100,8 +103,8 @@ export interface Reading {
   /** Beyond the edge of the table, or in a frame that it does not show. */
   readonly hiddenColumns: readonly string[];
   readonly legends: readonly string[];
-  /** The entries of the legend that end in an ellipsis. */
-  readonly shortenedLegends: readonly string[];
+  /** What fits of each entry of the legend. One that is cut ends in "…". */
+  readonly visibleLegends: readonly string[];
   /** The rows of a table, or the entries of a legend. */
   readonly rows: number;
   readonly rowsInView: number;

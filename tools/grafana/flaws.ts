@@ -3,13 +3,19 @@ import type { Reading } from "./dashboard.ts";
 
 const EXAMPLES = 3;
 
-/** Returns the cut texts, the hidden columns, and the legends that repeat a word, each in one line per panel. */
+/** Returns the cut texts, the hidden columns, and the legends that are cut, read alike or repeat a word, each in one line per panel. */
 export function flawsOf(readings: readonly Reading[]): string[] {
-  return readings.flatMap(({ title, cutTexts, hiddenColumns, legends }) => [
+  return readings.flatMap(({ title, cutTexts, hiddenColumns, legends, visibleLegends }) => [
     ...lineOf(`${title}: cuts`, cutTexts),
     ...lineOf(`${title}: hides the column`, hiddenColumns),
+    ...lineOf(`${title}: cuts the legend`, visibleLegends.filter((text) => text.endsWith("…"))),
+    ...lineOf(`${title}: has several legends that read`, repeatedIn(visibleLegends)),
     ...lineOf(`${title}: repeats a word in`, legends.filter(repeatsWord)),
   ]);
+}
+
+function repeatedIn(texts: readonly string[]): string[] {
+  return [...new Set(texts.filter((text, index) => texts.indexOf(text) < index))];
 }
 
 function lineOf(flaw: string, texts: readonly string[]): string[] {
@@ -23,14 +29,13 @@ export function emptyShareOf(firstScreen: readonly Reading[]): number {
   return firstScreen.reduce((rest, { isEmpty, shareOfScreen }) => (isEmpty ? rest : rest - shareOfScreen), 1);
 }
 
-/** The flaws, and what is none but worth a look: empty panels, shortened legends, and rows that need scrolling. */
+/** The flaws, and what is none but worth a look: empty panels, and rows that need scrolling. */
 export function reportOf(readings: readonly Reading[]): string {
   const empty = readings.filter(({ isEmpty }) => isEmpty);
   const scrolling = readings.filter(({ rows, rowsInView }) => rowsInView < rows);
   return [
     ...flawsOf(readings).map((flaw) => `flaw   ${flaw}`),
     ...empty.map(({ text }) => `empty  ${text.trim().replaceAll(/\n+/g, ": ")}`),
-    ...readings.flatMap(({ title, shortenedLegends }) => lineOf(`legend ${title}: shortens`, shortenedLegends)),
     ...scrolling.map(({ title, rows, rowsInView }) => `scroll ${title}: shows ${rowsInView} of ${rows} rows`),
     `${Math.round(100 * emptyShareOf(readings))}% of the first screen has no data`,
   ].join("\n");

@@ -1,4 +1,4 @@
-// Usage: node tools/grafana/main.ts PROMETHEUS_URL DASHBOARD.json PICTURE.png [--all] [--minutes 15] [--var NAME=VALUE]...
+// Usage: node tools/grafana/main.ts PROMETHEUS_URL DASHBOARD.json PICTURE.png [--all] [--minutes 15] [--to UNIX_SECONDS] [--var NAME=VALUE]...
 // Draws the first screen, or with --all the whole dashboard. Prints what a reader cannot see, and exits with 1 if there is a flaw.
 import { readFileSync, writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
@@ -12,6 +12,7 @@ const { values, positionals } = parseArgs({
   options: {
     all: { type: "boolean", default: false },
     minutes: { type: "string", default: "15" },
+    to: { type: "string" },
     var: { type: "string", multiple: true, default: [] },
   },
 });
@@ -25,7 +26,8 @@ for (const setting of values.var) {
 }
 const dashboard = JSON.parse(readFileSync(file, "utf8")) as Dashboard;
 await using easel = await Easel.open({ chromium: requireTool("chromium"), libraries: requireTool("grafana-data") });
-const options = { prometheus, choices, minutes: Number(values.minutes), isUnfolded: values.all };
+const end = values.to === undefined ? {} : { to: Number(values.to) };
+const options = { ...end, prometheus, choices, minutes: Number(values.minutes), isUnfolded: values.all };
 const { png, readings } = await easel.draw(dashboard, options);
 writeFileSync(picture, png);
 console.log(reportOf(readings));

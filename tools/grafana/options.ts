@@ -16,7 +16,7 @@ const DASHBOARD: Known = [
   ...below("templating.list", "sort skipUrlSync auto=false auto_min auto_count"),
   ...below(
     "annotations.list",
-    "name enable hide iconColor builtIn=0 datasource expr step titleFormat textFormat tagKeys",
+    "name enable hide iconColor builtIn=0 datasource expr step titleFormat textFormat tagKeys filter.ids filter.exclude=false",
   ),
 ];
 

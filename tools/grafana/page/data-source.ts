@@ -11,6 +11,7 @@ export interface Region {
   readonly from: number;
   readonly to: number;
   readonly color: string;
+  readonly filter: Annotation["filter"];
 }
 
 export function timeRangeOf(view: View): TimeRange {
@@ -35,20 +36,22 @@ export async function queryPanel(panel: Panel, width: number, view: View): Promi
   return (await Promise.all(answers)).flat();
 }
 
-export async function queryAnnotation({ expr, step, iconColor }: Annotation, view: View): Promise<Region[]> {
+export async function queryAnnotation({ expr, step, iconColor, filter }: Annotation, view: View): Promise<Region[]> {
   const stepSeconds = rangeUtil.intervalToSeconds(step || "60s");
   const answer = await ask({ refId: "annotation", expr }, stepSeconds, view);
   return answer.flatMap((series) => {
     const times = pointsOf(series).flatMap(([time, value]) => (Number(value) === 0 ? [] : [time]));
     const starts = times.filter((time) => !times.includes(time - stepSeconds));
     const ends = times.filter((time) => !times.includes(time + stepSeconds));
-    return starts.map((start, at) => ({ from: start * 1_000, to: (ends[at] ?? start) * 1_000, color: iconColor }));
+    return starts.map((start, at) => ({ from: start * 1_000, to: (ends[at] ?? start) * 1_000, color: iconColor, filter }));
   });
 }
 
-function ask({ refId, expr, instant, range }: Target, step: number, view: View): Promise<readonly Series[]> {
+function ask({ refId, expr, instant, range, interval }: Target, step: number, view: View): Promise<readonly Series[]> {
   if (instant && range) throw new Error(`the query ${refId} is both instant and a range: choose one`);
-  const { from, to, scrapeSeconds } = view;
+  const { from, to } = view;
+  // The minimum step of a query replaces the setting of the data source.
+  const scrapeSeconds = interval ? rangeUtil.intervalToSeconds(interval) : view.scrapeSeconds;
   const query = fillQuery(expr, view, {
     __interval: `${step}s`,
     __interval_ms: String(step * 1_000),

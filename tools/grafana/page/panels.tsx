@@ -117,9 +117,10 @@ function Table({ panel, frames: [frame], width, height }: BodyProps): ReactNode 
 function Graph({ panel, frames, regions, timeRange, width, height }: BodyProps): ReactNode {
   const { legend } = panel.options as { legend: VizLegendOptions };
   const lines = frames.filter((frame) => frame.length > 0).map(withGaps);
+  const shown = regions.filter(({ filter }) => !filter || filter.ids.some((id) => id === panel.id));
   return (
     <TimeSeries {...{ width, height, timeRange, legend }} frames={lines} timeZone="utc" structureRev={1}>
-      {(plot) => <Annotations plot={plot} regions={regions} />}
+      {(plot) => <Annotations plot={plot} regions={shown} />}
     </TimeSeries>
   );
 }

@@ -27,7 +27,7 @@ export function readPanel(element: HTMLElement, { panel, box }: PlacedPanel, fra
     cutTexts: [...new Set(all(TEXTS).filter(isCut).map(textOf))],
     hiddenColumns: [...beyondEdge.map(textOf), ...otherFrames.flatMap(namesOf)],
     legends: panel.type === "timeseries" ? frames.flatMap(namesOf) : [],
-    shortenedLegends: isTable ? [] : rows.filter(hasEllipsis).map(textOf),
+    visibleLegends: isTable ? [] : rows.map((row) => visibleNameOf(row, element)),
     rows: rows.length,
     rowsInView: rows.filter((row) => bottomOf(row) <= edges.bottom + TOLERANCE).length,
     links: [...new Set(all("a[href]").map((link) => link.getAttribute("href") ?? ""))],
@@ -50,6 +50,24 @@ function bottomOf(row: HTMLElement): number {
 
 function textOf(element: HTMLElement): string {
   return element.innerText.trim().replaceAll(/\s+/g, " ");
+}
+
+/** A legend in a table ends in an ellipsis, and one in a list runs past the edge of its panel. */
+function visibleNameOf(entry: HTMLElement, panel: HTMLElement): string {
+  const name = document.createTreeWalker(entry, NodeFilter.SHOW_TEXT).nextNode();
+  if (!name) return "";
+  let edge = panel.getBoundingClientRect().right;
+  for (let box = name.parentElement; box && box !== panel; box = box.parentElement) {
+    if (getComputedStyle(box).overflowX !== "visible") edge = Math.min(edge, box.getBoundingClientRect().right);
+  }
+  const range = document.createRange();
+  range.selectNodeContents(name);
+  const whole = range.toString();
+  while (range.endOffset > 0 && range.getBoundingClientRect().right > edge + TOLERANCE) {
+    range.setEnd(name, range.endOffset - 1);
+  }
+  const visible = range.toString().trim();
+  return visible.replaceAll(/\s+/g, " ") + (visible === whole.trim() ? "" : "…");
 }
 
 /** Whether a text reaches beyond the element, or ends in an ellipsis. */
