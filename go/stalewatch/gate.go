@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"go.opentelemetry.io/otel/trace"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/util/workqueue"
@@ -28,6 +29,7 @@ type Gate[request comparable] struct {
 	name       string
 	reconciler reconcile.TypedReconciler[request]
 	outcomes   outcomeCounters
+	conflicts  prometheus.Counter
 	intervals  intervals
 	resyncs    resyncEstimate
 	checkSetup sync.Once
@@ -52,6 +54,7 @@ func NewGate[request comparable](name string, reconciler reconcile.TypedReconcil
 		name:       name,
 		reconciler: reconciler,
 		outcomes:   newOutcomeCounters(name),
+		conflicts:  conflicts.WithLabelValues(name),
 		intervals:  intervals{controller: name},
 		objects:    map[request]*object{},
 		written:    map[schema.GroupResource]bool{},
@@ -179,7 +182,14 @@ func (g *Gate[request]) finish(
 		next = g.intervals.start(ended.intervalOf(result.RequeueAfter), result.RequeueAfter)
 		setRequeue(span, next.interval, result.RequeueAfter)
 		retries = backoff{}
-	case outcome == outcomeError || (err == nil && result.Requeue):
+	case outcome == outcomeError:
+		if isPassingConflict(err, retries.errors) {
+			g.conflicts.Inc()
+		}
+		retries.errors++
+		retries.fail()
+	case err == nil && result.Requeue:
+		retries.errors = 0
 		retries.fail()
 	default:
 		// No further reconcile is certain to come, so nothing would remove what is kept here.

@@ -22,7 +22,8 @@ import (
 // That covers the manager's client, and any client that is built from GetConfig. It starts no informer, and sends no
 // request of its own. It ends a quiet watch, so that client-go replaces one that is frozen.
 //
-// The name, such as that of the program, is the label "name" of the metrics about caches.
+// The name is the label "name" of the metrics about caches. That of the first manager also names the program in alerts
+// and dashboards.
 func NewManager(name string, config *rest.Config, options manager.Options) (manager.Manager, error) {
 	return Settings{}.NewManager(name, config, options)
 }
@@ -100,6 +101,7 @@ func (s Settings) newManager(
 		cluster.exempt[kind.GroupKind()] = true
 	}
 	registerMetrics()
+	exportProgram(name)
 
 	config = rest.CopyConfig(config)
 	config.Wrap(cluster.wrapTransport)

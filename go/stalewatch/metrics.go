@@ -4,6 +4,7 @@ package stalewatch
 
 import (
 	"fmt"
+	"strings"
 	"sync"
 	"time"
 
@@ -32,6 +33,10 @@ var (
 		byType...)
 	reconciles = counter("stalewatch_reconciles_total",
 		"Total reconciles by result: whether they changed an object, were skipped or failed.", "controller", "result")
+	conflicts = counter("stalewatch_reconcile_conflicts_total",
+		"Total reconciles that failed with a conflict and are retried, "+
+			"unless the object had already failed 5 times in a row.", "controller")
+	programInfo = gauge("stalewatch_program_info", "Name of the program in alerts and dashboards, always 1.", "program")
 	packageInfo = gauge("stalewatch_go_package_info", "Version of the package go/stalewatch, always 1.", "version")
 	syncPeriod  = prometheus.NewDesc("stalewatch_sync_period_seconds",
 		"Configured sync period. 0 if resyncs are off.", []string{"controller"}, nil)
@@ -90,7 +95,7 @@ func histogram(name, help string, labels []string, buckets ...float64) *promethe
 var registerMetrics = sync.OnceFunc(func() {
 	packageInfo.WithLabelValues(Version).Set(1)
 	for _, each := range []prometheus.Collector{
-		skips, waitSeconds, timeouts, unattributedWrites, reconciles, packageInfo,
+		skips, waitSeconds, timeouts, unattributedWrites, reconciles, conflicts, programInfo, packageInfo,
 		requeues, requeueInterval, requeueDelay, requeueLateness,
 		watchRenewals, watchRestarts, listFailures, relists,
 		collector{[]*prometheus.Desc{longestWait}, collectWaits},
@@ -106,6 +111,13 @@ var registerMetrics = sync.OnceFunc(func() {
 		}
 	}
 })
+
+var programOnce sync.Once
+
+// exportProgram keeps the first name, because a process is one program however many managers it has.
+func exportProgram(name string) {
+	programOnce.Do(func() { programInfo.WithLabelValues(strings.ToValidUTF8(name, "?")).Set(1) })
+}
 
 type collector struct {
 	descriptions []*prometheus.Desc

@@ -3,6 +3,8 @@ package stalewatch
 import (
 	"context"
 	"encoding/json"
+	"errors"
+	"fmt"
 	"net/url"
 	"os"
 	"reflect"
@@ -11,7 +13,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	utilerrors "k8s.io/apimachinery/pkg/util/errors"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
@@ -92,6 +97,45 @@ func TestTheVersionIsAMetric(t *testing.T) {
 		}
 	}
 	t.Fatal("no metric has the version")
+}
+
+func TestTheFirstManagerNamesTheProgram(t *testing.T) {
+	start(t, setup{})
+	second := start(t, setup{})
+	second.expectMetric(-1, "stalewatch_program_info")
+	series := make(chan prometheus.Metric, 1000)
+	programInfo.Collect(series)
+	if len(series) != 1 {
+		t.Fatalf("the program has %d names", len(series))
+	}
+}
+
+func TestOnlyPassingConflictsAreCounted(t *testing.T) {
+	resource := corev1.Resource("configmaps")
+	conflict := apierrors.NewConflict(resource, "owner", errors.New("modified"))
+	exists := apierrors.NewAlreadyExists(resource, "owner")
+	o := start(t, setup{})
+	for _, step := range []struct {
+		times    int
+		result   reconcile.Result
+		err      error
+		expected float64
+	}{
+		{times: 1, err: exists, expected: 0},
+		{times: 1, err: utilerrors.NewAggregate([]error{exists}), expected: 0},
+		{times: 1, err: reconcile.TerminalError(conflict), expected: 0},
+		{times: 7, err: conflict, expected: 5},
+		{times: 1, expected: 5},
+		{times: 7, err: fmt.Errorf("cannot update: %w", conflict), expected: 10},
+		{times: 6, result: reconcile.Result{Requeue: true}, expected: 10},
+		{times: 1, err: utilerrors.NewAggregate([]error{conflict}), expected: 11},
+	} {
+		for range step.times {
+			o.reconcile(func(context.Context) (reconcile.Result, error) { return step.result, step.err })
+		}
+		o.expectMetric(step.expected, "stalewatch_reconcile_conflicts_total")
+	}
+	o.expectMetric(17, "stalewatch_reconciles_total", outcomeError)
 }
 
 func TestLatenessHoldsOnlyAPattern(t *testing.T) {

@@ -4,9 +4,12 @@ package stalewatch
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"go.opentelemetry.io/otel/trace"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	utilerrors "k8s.io/apimachinery/pkg/util/errors"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
@@ -30,6 +33,19 @@ func outcomeOf(err error, hasChanged bool) string {
 	default:
 		return outcomeUnchanged
 	}
+}
+
+// maxPassingConflicts is the number of errors of an object in a row, after which a conflict is an error like any other.
+const maxPassingConflicts = 5
+
+func isPassingConflict(err error, earlierErrors int) bool {
+	return earlierErrors < maxPassingConflicts && hasConflict(err)
+}
+
+// hasConflict also looks into an Aggregate, which patch helpers return, and which errors.As does not unwrap.
+func hasConflict(err error) bool {
+	var aggregate utilerrors.Aggregate
+	return apierrors.IsConflict(err) || errors.As(err, &aggregate) && slices.ContainsFunc(aggregate.Errors(), hasConflict)
 }
 
 type outcomeCounters map[string]prometheus.Counter

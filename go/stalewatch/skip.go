@@ -20,6 +20,8 @@ type backoff struct {
 	failures int
 	// attempts is what the rate limiter has counted, which includes skips.
 	attempts int
+	// errors counts the reconciles in a row that have failed.
+	errors int
 }
 
 func (b *backoff) fail() {

@@ -17,6 +17,8 @@ const SHARED: readonly string[] = [
   "stalewatch_longest_stale_sync_wait_seconds",
   "stalewatch_own_cache_stale_info",
   "stalewatch_own_cache_state",
+  "stalewatch_program_info",
+  "stalewatch_reconcile_conflicts_total",
   "stalewatch_reconciles_total",
   "stalewatch_relists_total",
   "stalewatch_sync_period_recommended_seconds",

@@ -12,7 +12,7 @@ import {
   type SourceOptions,
 } from "../controller/index.ts";
 import type { KubeObject, ListerWatcher, LiveReader, ObjectRef, Resource, Writer } from "../kube/index.ts";
-import { ApplicationMeter, type ApplicationRegistry, createLog } from "../telemetry/index.ts";
+import { ApplicationMeter, type ApplicationRegistry, createLog, publishProgram } from "../telemetry/index.ts";
 import { publishSyncPeriods } from "../tuning/index.ts";
 import type { InformerSource, InformerSourceV0, ListedObject, SourceByKind } from "./api.ts";
 import { Reconciles } from "./attribution.ts";
@@ -48,6 +48,8 @@ export interface InformerControllerOptions<T extends ListedObject, N extends str
   reconcile: (context: InformerReconcileContext<T, N>) => unknown;
   /** Your registry of prom-client, such as `register`. It gets the metrics of the controller. Without it, only OTLP can export them. */
   registry?: ApplicationRegistry;
+  /** Name of the program in alerts and dashboards. Defaults to `OTEL_SERVICE_NAME`, or else to the name of the registry's first controller. */
+  program?: string;
   /** Your own logger or tracer, instead of the defaults. */
   env?: Partial<Omit<Env, "meter">>;
 }
@@ -59,6 +61,7 @@ const OPTIONS: Readonly<Record<keyof InformerControllerOptions<ListedObject, nev
   owns: true,
   reconcile: true,
   registry: true,
+  program: true,
   intervals: true,
   concurrency: true,
   rateLimiter: true,
@@ -78,6 +81,7 @@ const CACHE_BACKOFF = { maxMs: 2_000 };
  */
 export class InformerController<T extends ListedObject, N extends string = never> {
   readonly #name: string;
+  readonly #serviceName: string;
   readonly #env: Env & { readonly meter: ApplicationMeter };
   readonly #hasOwnTracer: boolean;
   readonly #built: readonly BuiltInformer<ListedObject>[];
@@ -91,10 +95,21 @@ export class InformerController<T extends ListedObject, N extends string = never
   /** Create it before you start the informers, so that it notices their errors. Throws `BAD_CONTROLLER`, `BAD_INTERVAL` or `UNSUPPORTED_VERSION`. */
   constructor(name: string, options: InformerControllerOptions<T, N>) {
     requireOptions(name, options);
-    const { for: own, owns = [], reconcile: _, registry, env, syncPeriod, shutdownTimeoutMs, ...rest } = options;
+    const {
+      for: own,
+      owns = [],
+      reconcile: _,
+      registry,
+      program,
+      env,
+      syncPeriod,
+      shutdownTimeoutMs,
+      ...rest
+    } = options;
     const log = createLog({ level: "info", format: process.stderr.isTTY ? "text" : "json" });
     const base = resolveEnv({ log, ...env });
     this.#name = name;
+    this.#serviceName = program || name;
     this.#env = { ...base, meter: ApplicationMeter.of(registry, base) };
     this.#hasOwnTracer = env?.tracer !== undefined;
     this.#reconciles = new Reconciles(name, this.#feeds, this.#env);
@@ -130,6 +145,7 @@ export class InformerController<T extends ListedObject, N extends string = never
       ...omitUndefined({ syncPeriod, shutdownTimeoutMs }),
     });
     reserveMetrics(this.#env.meter);
+    publishProgram(this.#env.meter, program, name);
   }
 
   /** Triggers a reconcile of one object, for example from an event handler of another informer. See `Controller.enqueue`. */
@@ -146,7 +162,7 @@ export class InformerController<T extends ListedObject, N extends string = never
     this.#hasRun = true;
     const { meter } = this.#env;
     const { tracer, ...rest } = this.#env;
-    const telemetry = await shareTelemetry(this.#name, this.#hasOwnTracer ? { ...rest, tracer } : rest);
+    const telemetry = await shareTelemetry(this.#serviceName, this.#hasOwnTracer ? { ...rest, tracer } : rest);
     const env = { ...rest, tracer: telemetry.tracer };
     const unpublish = publishSyncPeriods(meter, () => this.#group.status().controllers);
     this.#reconciles.open();

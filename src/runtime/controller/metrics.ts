@@ -191,6 +191,14 @@ export const reconcilesTotal: MetricDefinition<"controller" | "result"> = {
   stability: "ALPHA",
 };
 
+export const reconcileConflicts: MetricDefinition<"controller"> = {
+  name: "stalewatch_reconcile_conflicts_total",
+  type: "counter",
+  help: "Total reconciles that failed with a conflict and are retried, unless the object had already failed 5 times in a row.",
+  labels: controllerLabel,
+  stability: "ALPHA",
+};
+
 export const eventResults = ["created", "updated", "rate_limited", "dropped", "failed"] as const;
 
 /** Result of recording a Kubernetes Event. */
@@ -300,6 +308,7 @@ export const controllerMetrics: readonly MetricDefinition[] = [
   reconcileTriggers,
   recoveredTriggers,
   reconcilesTotal,
+  reconcileConflicts,
   eventsTotal,
   requeuesTotal,
   requeueIntervalSeconds,

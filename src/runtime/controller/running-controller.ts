@@ -283,7 +283,7 @@ export class RunningController {
     if (entry.requeue) this.#requeues.fired(entry.requeue, startedAt);
     try {
       const { completion, span } = await partition.runner.run(entry, this.#stop.signal);
-      this.#metrics.completed(entry.key, completion, clock.now());
+      this.#metrics.completed(entry.key, completion, clock.now(), this.#queue.failures(entry.key));
       this.#addAgain(entry, completion, span);
     } finally {
       this.#countWork(entry, clock.monotonic() - startedAt);

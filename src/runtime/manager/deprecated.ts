@@ -7,6 +7,7 @@ export type DeprecatedOption = "client" | "cacheName" | "independent" | "startWh
 
 /** A Manager with a `client` opens no listeners, so these would have no effect. */
 const NEED_CLUSTER = [
+  "program",
   "cluster",
   "kubeconfig",
   "metricsBindAddress",

@@ -154,6 +154,7 @@ const NO_LISTENERS: ListenerUrls = { metrics: undefined, health: undefined, stat
 
 const knownOptions: Readonly<Record<Exclude<keyof ManagerOptions, DeprecatedOption>, true>> = {
   controllers: true,
+  program: true,
   cluster: true,
   kubeconfig: true,
   leaderElection: true,

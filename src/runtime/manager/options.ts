@@ -5,6 +5,8 @@ import type { MetricsSecurity } from "../server/index.ts";
 import type { AttachedRegistry } from "../telemetry/index.ts";
 
 export interface ManagerOptions extends BaseManagerOptions, MetricsSecurity {
+  /** Name of the program in alerts and dashboards. Defaults to `OTEL_SERVICE_NAME`, or else to the name of the first controller. */
+  program?: string;
   /** Defaults to the cluster of the kubeconfig, or of the pod. */
   cluster?: Cluster;
   /** Instead of `cluster`: the path of a kubeconfig, or a loaded `KubeConfig` of `@kubernetes/client-node`. See `loadCluster`. */

@@ -11,7 +11,7 @@ import {
   ownCacheView,
   pageAssets,
 } from "../status/index.ts";
-import { createLog, PrometheusMeter } from "../telemetry/index.ts";
+import { createLog, PrometheusMeter, publishProgram } from "../telemetry/index.ts";
 import { publishSyncPeriods } from "../tuning/index.ts";
 import { guardTelemetry } from "./guard.ts";
 import { healthChecks } from "./health.ts";
@@ -40,10 +40,11 @@ export async function withTelemetry(telemetry: TelemetryOptions, run: (env: Env)
   const env = guardTelemetry({ log, ...options.env });
   const metrics = new PrometheusMeter({ version, ...env });
   for (const registry of registries) metrics.attach(registry);
+  publishProgram(env.meter ?? metrics, options.program, options.controllers[0]?.name);
   const settings = { ...options, metricsBindAddress, healthProbeBindAddress, statusBindAddress };
   const tracing = {
     version,
-    ...omitUndefined({ serviceName: options.controllers[0]?.name, keepNoop: options.traceNoop }),
+    ...omitUndefined({ serviceName: options.program || options.controllers[0]?.name, keepNoop: options.traceNoop }),
   };
   await runProcess(
     { settings, nameOf: (option) => option, client: { transport }, metrics, tracing, env, signal, onListening },

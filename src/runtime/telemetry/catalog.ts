@@ -13,6 +13,14 @@ export const buildInfo: MetricDefinition<"version" | "node_version"> = {
   stability: "ALPHA",
 };
 
+export const programInfo: MetricDefinition<"program"> = {
+  name: "stalewatch_program_info",
+  type: "gauge",
+  help: "Name of the program in alerts and dashboards, always 1. The sidecar has no such series.",
+  labels: { program: "open" },
+  stability: "ALPHA",
+};
+
 export const seriesDropped: MetricDefinition<"family"> = {
   name: "stalewatch_series_dropped_total",
   type: "counter",
@@ -24,6 +32,7 @@ export const seriesDropped: MetricDefinition<"family"> = {
 /** The metric families of the library. Each folder declares those that it records. */
 export const libraryMetrics: readonly MetricDefinition[] = [
   buildInfo,
+  programInfo,
   seriesDropped,
   ...kubeMetrics,
   ...cacheMetrics,

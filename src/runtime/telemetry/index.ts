@@ -4,6 +4,7 @@ export { ApplicationMeter, type ApplicationRegistry } from "./application-meter.
 export type { AttachedRegistry } from "./attached-registries.ts";
 export { libraryMetrics } from "./catalog.ts";
 export { createLog, type LogFormat, type LogLevel } from "./log.ts";
+export { publishProgram } from "./program.ts";
 export { PrometheusMeter, type PrometheusMeterOptions } from "./prometheus-meter.ts";
 export { type OpenTelemetry, type OpenTelemetryOptions, startOpenTelemetry } from "./otel.ts";
 export { type EnvironmentVariables, type InvalidSetting, otlpSettings } from "./otel-settings.ts";

@@ -12,6 +12,7 @@ import type { StaleCache } from "../consistency/cache-waits.ts";
 import {
   activeWorkers,
   maxConcurrentReconciles,
+  reconcileConflicts,
   reconcileErrors,
   type ReconcileOutcome,
   reconcileOutcomes,
@@ -30,6 +31,7 @@ import {
 import type { Trigger, TriggerType } from "../queue/triggers.ts";
 import type { Requeue } from "../requeue/intervals.ts";
 import { type FallbackType, fallbackTypes, type RecoveredTrigger } from "../requeue/lost-triggers.ts";
+import { MAX_PASSING_CONFLICTS } from "./conflicts.ts";
 
 /** How a reconcile ended. */
 export type ReconcileCompletion =
@@ -46,6 +48,7 @@ export interface FailedReconcile {
   readonly error: unknown;
   /** The rejected request whose text is in the error. */
   readonly quoted?: ApiError | undefined;
+  readonly isConflict?: boolean;
 }
 
 /**
@@ -69,6 +72,7 @@ export class ReconcileMetrics {
   readonly #recoveredTriggers: Readonly<Record<FallbackType, Counter>>;
   readonly #errors: Counter;
   readonly #terminalErrors: Counter;
+  readonly #conflicts: Counter;
   readonly #panics: Counter;
   readonly #timeouts: Counter;
   readonly #time: Histogram;
@@ -86,6 +90,7 @@ export class ReconcileMetrics {
     this.#recoveredTriggers = recordOf(fallbackTypes, (trigger) => recovered.labels({ controller, trigger }));
     this.#errors = meter.counter(reconcileErrors).labels(labels);
     this.#terminalErrors = meter.counter(terminalErrors).labels(labels);
+    this.#conflicts = meter.counter(reconcileConflicts).labels(labels);
     this.#panics = meter.counter(reconcilePanics).labels(labels);
     this.#timeouts = meter.counter(reconcileTimeouts).labels(labels);
     this.#time = meter.histogram(reconcileTime).labels(labels);
@@ -111,8 +116,8 @@ export class ReconcileMetrics {
     this.#time.observe(ms / 1_000, span);
   }
 
-  /** `now` is wall time in milliseconds. */
-  completed(key: string, completion: ReconcileCompletion, now: number): void {
+  /** `now` is wall time in milliseconds. `failures` counts the earlier failures of the key in a row. */
+  completed(key: string, completion: ReconcileCompletion, now: number, failures: number): void {
     const { outcome } = completion;
     this.outcomes[outcome] += 1;
     this.#outcomes[outcome].inc();
@@ -124,6 +129,7 @@ export class ReconcileMetrics {
     this.#results.error.inc();
     this.#errors.inc();
     if (outcome === "terminal_error") this.#terminalErrors.inc();
+    else if (completion.isConflict && failures < MAX_PASSING_CONFLICTS) this.#conflicts.inc();
     if (isPanic(completion.error)) this.#panics.inc();
     this.lastError = { key, message: messageOf(completion.error), at: now };
   }

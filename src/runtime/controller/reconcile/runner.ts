@@ -31,6 +31,7 @@ import type { FallbackReconcile, LostTriggerDetector } from "../requeue/lost-tri
 import type { OwnChanges } from "../requeue/own-changes.ts";
 import { ReconcileCalls, ReconcileReader } from "./api-calls.ts";
 import type { ReconcileCompletion, ReconcileMetrics } from "./completion.ts";
+import { hasConflict } from "./conflicts.ts";
 import { Rejections } from "./rejections.ts";
 import { ReconcileSpan, type TriggerLinks, type WriteSpans } from "./tracing.ts";
 import { RecordingWriter } from "./writer.ts";
@@ -152,7 +153,8 @@ export class ReconcileRunner {
     } catch (error) {
       const isTerminal = [...errorTree(error)].some((one) => one instanceof TerminalError);
       const outcome = isTerminal ? "terminal_error" : "error";
-      return { outcome, error: rejections.redact(error), quoted: rejections.quotedBy(error) };
+      const quoted = rejections.quotedBy(error);
+      return { outcome, error: rejections.redact(error), quoted, isConflict: [error, quoted].some(hasConflict) };
     }
   }
 
