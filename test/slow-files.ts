@@ -14,6 +14,7 @@ export const SLOW_FILES: readonly string[] = [
   "cli/rules-promtool",
   "monitor/mixin/controller-only",
   "monitor/mixin/controllers-dashboard",
+  "monitor/mixin/dashboard-stacks",
   "monitor/mixin/rules",
 
   // Processes and real time

@@ -7,6 +7,7 @@ import {
   ruleComments,
   ruleFile,
   type RuleSettings,
+  SELECTOR_VARIABLES,
   testAlertGroup,
 } from "../../src/monitor/mixin/index.ts";
 
@@ -42,9 +43,15 @@ export function rulesTemplate(): string {
 }
 
 export function dashboardsTemplate(): string {
-  return template("dashboards", SHARED, (settings) =>
+  let merged = template("dashboards", SHARED, (settings) =>
     Object.fromEntries(Object.entries(dashboardFiles(settings)).map(([name, text]) => [name, JSON.parse(text)])),
   );
+  // Without a selector, its variable is neither defined nor used.
+  for (const [key, name] of SELECTOR_VARIABLES) {
+    const uses = new RegExp(String.raw`, \$\{${name}:raw\}|\{"type":"constant","name":"${name}".*`, "g");
+    merged = merged.replaceAll(uses, (use) => `{{ if $.${key} }}${use}{{ end }}`);
+  }
+  return merged;
 }
 
 export function testAlertTemplate(): string {

@@ -174,9 +174,11 @@ describe("stalewatch dashboards", () => {
 
   it("reads the same file as stalewatch rules", async () => {
     const { out } = await stalewatch("dashboards", "jobs", "--config", fileOf(CONFIG));
-    expect(out.replaceAll("\\", "")).toContain(
-      '{site=~"$cluster", exported_namespace=~"$namespace", job="stalewatch", env=~"a|b"}',
-    );
+    expect(out.replaceAll("\\", "")).toContain('{site=~"$cluster", exported_namespace=~"$namespace", ${sidecars:raw}}');
+    expect(JSON.parse(out).templating.list.slice(-2)).toMatchObject([
+      { type: "constant", name: "sidecars", query: 'job="stalewatch", env=~"a|b"' },
+      { type: "constant", name: "programs", query: 'job="operator"' },
+    ]);
     expect(out).not.toMatch(/object_namespace|[({]cluster\b(?!:queryparam)/);
   });
 

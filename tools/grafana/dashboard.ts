@@ -12,6 +12,8 @@ export interface Variable {
   readonly name: string;
   readonly type: string;
   readonly label?: string;
+  /** The value of a constant. */
+  readonly query?: unknown;
   readonly hide?: number;
   readonly multi?: boolean;
   readonly includeAll?: boolean;

@@ -8,7 +8,10 @@ export function flawsOf(readings: readonly Reading[]): string[] {
   return readings.flatMap(({ title, cutTexts, hiddenColumns, legends, visibleLegends }) => [
     ...lineOf(`${title}: cuts`, cutTexts),
     ...lineOf(`${title}: hides the column`, hiddenColumns),
-    ...lineOf(`${title}: cuts the legend`, visibleLegends.filter((text) => text.endsWith("…"))),
+    ...lineOf(
+      `${title}: cuts the legend`,
+      visibleLegends.filter((text) => text.endsWith("…")),
+    ),
     ...lineOf(`${title}: has several legends that read`, repeatedIn(visibleLegends)),
     ...lineOf(`${title}: repeats a word in`, legends.filter(repeatsWord)),
   ]);

@@ -11,7 +11,10 @@ const below = (prefix: string, text: string): string[] => words(text).map((path)
 const DASHBOARD: Known = [
   ...words("uid title description tags editable graphTooltip fiscalYearStartMonth schemaVersion version refresh"),
   ...words("time timepicker links panels timezone=utc timezone=browser"),
-  ...below("templating.list", "type=datasource type=query type=custom name label description hide query definition"),
+  ...below(
+    "templating.list",
+    "type=datasource type=query type=custom type=constant name label description hide query definition",
+  ),
   ...below("templating.list", "datasource current options multi includeAll allValue allowCustomValue regex refresh"),
   ...below("templating.list", "sort skipUrlSync auto=false auto_min auto_count"),
   ...below(

@@ -26,7 +26,7 @@ export function adaptQuery(query: string, settings: MixinSettings): string {
   for (const { from, to } of nodesOf(parsable, "VectorSelector").toReversed()) {
     const [, name = "", matchers] = /^([\w:]*)(?:\{(.*)\})?$/s.exec(adapted.slice(from, to)) ?? [];
     const selector = SIDECAR_METRIC.test(name) ? settings.selector : settings.controllerSelector;
-    const isFromRule = name.includes(":") || name === "ALERTS";
+    const isFromRule = name.includes(":") || name.startsWith("ALERTS");
     if (selector === undefined || isFromRule) continue;
     adapted = `${adapted.slice(0, from)}${name}{${matchers ? `${matchers}, ` : ""}${selector}}${adapted.slice(to)}`;
   }

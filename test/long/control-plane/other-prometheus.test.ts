@@ -139,7 +139,7 @@ describeReal(
         const quantiles = dashboards
           .flatMap(panelsOf)
           .flatMap(({ targets = [] }) => targets.map(({ expr }) => expr))
-          .filter((query) => /^histogram_quantile.*(queue_duration|reconcile_time)_seconds/.test(query));
+          .filter((query) => /histogram_quantile.*(queue_duration|reconcile_time)_seconds/.test(query));
         expect(quantiles).toHaveLength(3);
         for (const query of quantiles) expect(await resultsOf(prometheus, query), query).not.toEqual([]);
       },

@@ -34,9 +34,9 @@ const SETUPS = {
 } as const satisfies Record<string, readonly Name[]>;
 type Setup = keyof typeof SETUPS;
 
-/** Long enough for two resyncs, two runs of a CronJob, and the verdict on a silent controller. */
-const MINUTES = 3;
-const SCRAPE_SECONDS = 10;
+/** A graph has one point per minute, and a rate needs four of them to settle. */
+const MINUTES = 8;
+const SCRAPE_SECONDS = 15;
 const MOSTLY = 0.5;
 const PATIENCE = { timeoutMs: 600_000, everyMs: 5_000 };
 
@@ -64,6 +64,11 @@ function sample(type: string, labels: Readonly<Record<string, string>>, more: Pa
   const gridPos = { x: 0, y: 0, w: 12, h: 8 };
   const panel = { type, title: "Sample", gridPos, options, targets: [{ refId: "A", expr, ...target }], ...more };
   return { uid: "sample", title: "Sample", panels: [panel] };
+}
+
+function twoLines(legendOf: (name: string) => string): Dashboard {
+  const targets = ["A", "B"].map((refId) => ({ refId, expr: "vector(1)", legendFormat: legendOf(refId) }));
+  return sample("timeseries", {}, { targets });
 }
 
 function tableOfWidth(width: number): Dashboard {
@@ -111,7 +116,7 @@ describeReal("drawn dashboards", [...clusterTools, "prometheus", "fleet-operator
 
   function draw(dashboard: Dashboard, setup: Setup, more: Partial<DrawOptions> = {}): Promise<Drawing> {
     const prometheus = servers.get(setup)?.url ?? "";
-    return easel.draw(dashboard, { prometheus, to, minutes: MINUTES, scrapeSeconds: SCRAPE_SECONDS, ...more });
+    return easel.draw(dashboard, { prometheus, to, minutes: MINUTES, ...more });
   }
 
   async function endOfCleanMinute(): Promise<number | undefined> {
@@ -119,6 +124,14 @@ describeReal("drawn dashboards", [...clusterTools, "prometheus", "fleet-operator
     const failed = `min_over_time(up[1m] @ ${end}) == 0`;
     const answers = await Promise.all(Array.from(servers.values(), (server) => server.query(failed)));
     return answers.flat().length === 0 ? end : undefined;
+  }
+
+  /** An older kube-controller-manager exports nothing about its caches. */
+  async function hasCaches(setup: Setup): Promise<boolean> {
+    const versions = await servers
+      .get(setup)
+      ?.query(`store_resource_version @ ${to} or informer_store_resource_version @ ${to}`);
+    return versions?.length !== 0;
   }
 
   async function sumInCrowd(selector: string): Promise<number> {
@@ -163,10 +176,20 @@ describeReal("drawn dashboards", [...clusterTools, "prometheus", "fleet-operator
       const firstScreen = await draw(dashboardOf(name), setup);
       keep("DRAWINGS", `${setup}-${name}.png`, firstScreen);
       const { readings } = await draw(dashboardOf(name), setup, { isUnfolded: true });
-      expect.soft(flawsOf(readings)).toEqual([]);
-      const applies = SETUPS[setup].some((other) => other === name);
+      // The crowd's names fit no narrow graph. Its legends must still differ in what is visible.
+      const flaws = flawsOf(readings).filter((flaw) => setup !== "crowd" || !flaw.includes("cuts the legend"));
+      expect.soft(flaws).toEqual([]);
+      const applies =
+        SETUPS[setup].some((other) => other === name) && (name !== "controllers" || (await hasCaches(setup)));
       expect(emptyShareOf(firstScreen.readings) > MOSTLY, "the first screen is mostly empty").toBe(!applies);
     });
+  });
+
+  test.each(SETUPS.go)("%s names the program, and neither its scrape job nor the API server", async (name) => {
+    const { readings } = await draw(dashboardOf(name), "go");
+    const shown = readings.flatMap(({ text, legends }) => [text, ...legends]).join("\n");
+    expect(shown).toContain("fleet fleet-system");
+    expect(shown).not.toMatch(/apiserver|metrics-service/);
   });
 
   test("the crowd has its size", async () => {
@@ -204,6 +227,19 @@ describeReal("drawn dashboards", [...clusterTools, "prometheus", "fleet-operator
       const repeats = ['Sample: repeats a word in "orders orders"'];
       expect(await flawsIn(sample("timeseries", { a: "orders", b: "orders" }))).toEqual(repeats);
       expect(await flawsIn(sample("timeseries", { a: "orders", b: "orders-eu" }))).toEqual([]);
+    });
+
+    test.each(["list", "table"])("a cut legend in a %s", async (displayMode) => {
+      const options = { legend: { showLegend: true, displayMode, calcs: [] } };
+      const cut = [expect.stringMatching(/^Sample: cuts the legend "jobs x+…"$/)];
+      expect(await flawsIn(sample("timeseries", { a: "jobs", b: "x".repeat(150) }, { options }))).toEqual(cut);
+      expect(await flawsIn(sample("timeseries", { a: "jobs", b: "x".repeat(50) }, { options }))).toEqual([]);
+    });
+
+    test("legends that differ only in what is cut", async () => {
+      const alike = expect.stringContaining("several legends that read");
+      expect(await flawsIn(twoLines((name) => "x".repeat(150) + name))).toContainEqual(alike);
+      expect(await flawsIn(twoLines((name) => name + "x".repeat(150)))).not.toContainEqual(alike);
     });
 
     test("an empty first screen", async () => {

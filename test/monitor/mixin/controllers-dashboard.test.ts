@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { WORKERS } from "../../../src/monitor/mixin/definitions.ts";
 import { dashboardFiles } from "../../../src/monitor/mixin/index.ts";
 import { OWN_CACHE_STATES, requeueDelaySeconds } from "../../../src/runtime/controller/metrics.ts";
 import { panelsOf } from "./dashboard-panels.ts";
@@ -15,11 +16,22 @@ interface Panel {
 
 const panels = panelsOf(JSON.parse(dashboardFiles()["stalewatch-controllers.json"] ?? "") as { panels: Panel[] });
 
+/** Gives each process a work queue, by which the dashboards know a controller. */
+function withQueues(series: readonly Series[]): Series[] {
+  const processes = series.map(({ labels: { namespace, job, instance } }) =>
+    JSON.stringify({ namespace, job, instance }),
+  );
+  const queues = Array.from(new Set(processes), (labels) =>
+    steady("workqueue_adds_total", JSON.parse(labels) as Labels, 0),
+  );
+  return [...series, ...queues];
+}
+
 /** Returns the lines that a graph or a stat shows in minute 20, as "LEGEND: VALUE". */
 function shown(title: string, series: readonly Series[], controller = ".*"): string[] {
   const { targets } = panels.find((panel) => panel.title === title) as Panel;
   const queries = targets.map(({ expr }) => filledIn(expr.replaceAll("$controller", controller)));
-  return labelledResults(queries, series, 20).flatMap((results, index) =>
+  return labelledResults(queries, withQueues(series), 20).flatMap((results, index) =>
     results.map(({ labels, value }) => {
       const { legendFormat = "" } = targets[index] ?? {};
       const legend = legendFormat.replaceAll(/\{\{(\w+)\}\}/g, (_, name: string) => labels[name] ?? "");
@@ -36,9 +48,15 @@ function table(title: string, series: readonly Series[]): ReturnType<typeof rows
 /** Returns the rows of the table of problems, as "PROBLEM | PROGRAM | PART | SECONDS". */
 function problems(series: readonly Series[]): string[] {
   return table("Problems", series).map((row) => {
-    const cells = ["Problem", "Program", "Cache or controller", "For at least"].map((heading) => row[heading]);
+    const cells = ["Problem", "Program", "Namespace", "Cache or controller", "For at least"].map(
+      (heading) => row[heading],
+    );
     return cells.filter((cell) => cell !== undefined).join(" | ");
   });
+}
+
+function withoutLastCell(rows: readonly string[]): string[] {
+  return rows.map((row) => row.slice(0, row.lastIndexOf(" | "))).toSorted();
 }
 
 /** The value of a counter is per minute. */
@@ -137,7 +155,7 @@ describe.skipIf(promtoolMissing)("the panels of queues", () => {
   it("show the depth of a queue without the label controller", () => {
     expect(shown("Deepest queue", depths)).toEqual(["889"]);
     expect(shown("Deepest queue", depths, "machine")).toEqual(["6"]);
-    expect(shown("Queued objects", depths)).toEqual(["kcm deployment: 889", "kcm job: 0", "runner machine: 6"]);
+    expect(shown("Queued objects", depths)).toEqual(["deployment kcm: 889", "job kcm: 0", "machine runner: 6"]);
   });
 
   it("show the time in such a queue, and omit an idle one", () => {
@@ -145,9 +163,9 @@ describe.skipIf(promtoolMissing)("the panels of queues", () => {
       ...histogram("workqueue_queue_duration_seconds", deployments, [10, 100], [50]),
       ...histogram("workqueue_queue_duration_seconds", { ...MANAGER, name: "job" }, [10, 100], []),
     ];
-    expect(shown("Time in the queue", series)).toEqual(["kcm deployment mean: 50"]);
-    expect(shown("Lag", series)).toEqual(["queue of deployment: 50"]);
-    expect(shown("Lag", [...series, waiting(0)])).toEqual(["runner at least: 0"]);
+    expect(shown("Time in the queue", series)).toEqual(["deployment mean kcm: 50"]);
+    expect(shown("Lag, at least", series)).toEqual([]);
+    expect(shown("Lag, at least", [...series, waiting(0)])).toEqual(["runner: 0"]);
   });
 
   it("keep the sidecar's queues apart, also from a program in the same scrape job", () => {
@@ -158,14 +176,14 @@ describe.skipIf(promtoolMissing)("the panels of queues", () => {
     ];
     expect(shown("Deepest queue", series)).toEqual(["3"]);
     expect(table("Queues (sidecar)", series)).toEqual([{ Queue: "jobs", Queued: 500 }]);
-    expect(rowsOf(panelNamed("sync-period", "Controllers"), series)).toMatchObject([{ Queued: 3 }]);
+    expect(rowsOf(panelNamed("sync-period", "Controllers"), withQueues(series))).toMatchObject([{ Queued: 3 }]);
   });
 });
 
 describe.skipIf(promtoolMissing)("the panel Skipped reconciles", () => {
   const direct = [scraped("replicaset", 120), scraped("horizontal_pod_autoscaler", 30)];
   const ofSidecar = [sidecar, relayed("replicaset", 120), relayed("horizontal_pod_autoscaler", 30)];
-  const lines = ["kcm horizontalpodautoscaler pods: 0.5", "kcm replicaset pods: 2"];
+  const lines = ["horizontalpodautoscaler pods kcm: 30", "replicaset pods kcm: 120"];
 
   it("shows the counters of Kubernetes without a sidecar", () => {
     expect(shown("Skipped reconciles", direct)).toEqual(lines);
@@ -177,8 +195,8 @@ describe.skipIf(promtoolMissing)("the panel Skipped reconciles", () => {
 
   it("shows those that only the sidecar scrapes", () => {
     expect(shown("Skipped reconciles", ofSidecar)).toEqual([
-      "manager horizontal_pod_autoscaler pods: 0.5",
-      "manager replicaset pods: 2",
+      "horizontal_pod_autoscaler pods manager: 30",
+      "replicaset pods manager: 120",
     ]);
   });
 
@@ -186,7 +204,7 @@ describe.skipIf(promtoolMissing)("the panel Skipped reconciles", () => {
     const queues = ["replicaset", "horizontalpodautoscaler"].map((name) =>
       steady("workqueue_adds_total", { ...MANAGER, name }, 1),
     );
-    expect(shown("Skipped reconciles", [...direct, ...queues], "replicaset")).toEqual(["kcm replicaset pods: 2"]);
+    expect(shown("Skipped reconciles", [...direct, ...queues], "replicaset")).toEqual(["replicaset pods kcm: 120"]);
   });
 
   it("shows the library and Cluster API", () => {
@@ -194,7 +212,7 @@ describe.skipIf(promtoolMissing)("the panel Skipped reconciles", () => {
       steady("stale_sync_skips_total", RUNNER, 60),
       steady("capi_reconcile_stale_cache_skips_total", { job: "capi", controller: "set", cached_kind: "Machine" }, 6),
     ];
-    expect(shown("Skipped reconciles", series)).toEqual(["runner machine jobs: 1", "capi set Machine: 0.1"]);
+    expect(shown("Skipped reconciles", series)).toEqual(["machine jobs runner: 60", "set Machine capi: 6"]);
   });
 });
 
@@ -203,7 +221,7 @@ it.skipIf(promtoolMissing)("the panel Intervals shows a fixed delay as it is", (
     const labels = { job: "runner", controller: "machine", interval };
     return histogram("requeue_delay_seconds", labels, requeueDelaySeconds.buckets ?? [], [seconds, seconds]);
   });
-  expect(table("Intervals", series)).toMatchObject([
+  expect(table("Intervals", withQueues(series))).toMatchObject([
     { Controller: "machine", Interval: "ActiveJobRequeue", "Mean requested": 60 },
     { Controller: "machine", Interval: "LagRequeue", "Mean requested": 5 },
   ]);
@@ -212,13 +230,13 @@ it.skipIf(promtoolMissing)("the panel Intervals shows a fixed delay as it is", (
 describe.skipIf(promtoolMissing)("the waits of controller-runtime's reads", () => {
   it.each([[[0.005, 1, 10]], [["0.005", "1.0", "10.0"]]])("show beyond the last of the buckets %j", (bounds) => {
     expect(shown("Wait for a stale cache", reads(45, bounds))).toEqual([
-      "operator slow reads: 44.98",
-      "operator mean of all reads: 9",
+      "mean of all reads operator: 9",
+      "slow reads operator: 44.98",
     ]);
   });
 
   it("show only as a mean while they are short", () => {
-    expect(shown("Wait for a stale cache", reads(2))).toEqual(["operator mean of all reads: 0.4"]);
+    expect(shown("Wait for a stale cache", reads(2))).toEqual(["mean of all reads operator: 0.4"]);
   });
 
   it("are not an all-clear for its caches", () => {
@@ -232,24 +250,24 @@ describe.skipIf(promtoolMissing)("the state of a cache", () => {
   it.each<[string, Series[], string[]]>([
     ["the sidecar says lagging", measured("kcm", "lagging", 12), ["Cache lagging | kcm | jobs | 12"]],
     ["the sidecar says fresh", measured("kcm", "fresh", 12), []],
-    ["the sidecar says rewind, which has no lag", measured("kcm", "rewind"), ["Cache rewound | kcm | jobs | 0"]],
-    ["the program says lagging", [...own("lagging"), ...writes(5, 45)], ["Cache lagging | runner | jobs | 5"]],
+    ["the sidecar says rewind, which has no lag", measured("kcm", "rewind"), ["Cache rewound | kcm | jobs | –"]],
+    ["the program says lagging", [...own("lagging"), ...writes(5, 45)], ["Cache lagging | runner | jobs | 45"]],
     ["the program says stalled", [...own("stalled"), ...writes(900, 900)], ["Cache stalled | runner | jobs | 900"]],
-    ["the program says stalled, and has never written", own("stalled"), ["Cache stalled | runner | jobs | 0"]],
-    ["the program says never_synced", own("never_synced"), ["Cache not synced | runner | jobs | 0"]],
+    ["the program says stalled, and has never written", own("stalled"), ["Cache stalled | runner | jobs | –"]],
+    ["the program says never_synced", own("never_synced"), ["Cache not synced | runner | jobs | –"]],
     ["the program says ok", own("ok"), []],
     ["the program says ok, and a key waits for a bookmark", [...own("ok"), ...writes(0, 0)], []],
     ["the library 0.5.0 has a late write", writes(31, 31), ["Cache lagging | runner | jobs | 31"]],
     ["the library 0.5.0 has no late write", writes(30, 0), []],
     [
-      "both report it",
+      "the sidecar reports the same type under another name",
       [...lagging, ...measured("other-name", "stalled", 44)],
-      ["Cache stalled | other-name | jobs | 44"],
+      ["Cache stalled | other-name | jobs | 44", "Cache lagging | runner | jobs | 40"],
     ],
     [
       "a list has made a cache fresh whose watches are dead",
       [...own("stalled"), ...measured("runner", "fresh", 0)],
-      ["Cache stalled | runner | jobs | 0"],
+      ["Cache stalled | runner | jobs | –"],
     ],
     [
       "the sidecar cannot measure it",
@@ -262,13 +280,17 @@ describe.skipIf(promtoolMissing)("the state of a cache", () => {
       ["Cache lagging | runner | jobs | 40"],
     ],
   ])("when %s", (_name, series, rows) => {
-    expect(problems([queue("runner"), ...series])).toEqual(rows);
+    const lags = table("All stale caches", series).map((row) =>
+      [row.State, row.Program, row.Cache, row.Lag].join(" | "),
+    );
+    expect(lags).toEqual(rows);
+    expect(withoutLastCell(problems([queue("runner"), ...series]))).toEqual(withoutLastCell(rows));
     expect(shown("Stale caches", series)).toEqual([String(rows.length)]);
   });
 
   it("has the missing write as its lag, and the wait only if nothing better is exported", () => {
-    expect(shown("Lag", writes(3, 0))).toEqual(["runner at least: 3"]);
-    expect(shown("Lag", [waiting(55)])).toEqual(["runner at least: 55"]);
+    expect(shown("Lag, at least", writes(3, 0))).toEqual(["runner: 3"]);
+    expect(shown("Lag, at least", [waiting(55)])).toEqual(["runner: 55"]);
   });
 
   it("is not an all-clear without a sidecar or waits", () => {
@@ -293,7 +315,7 @@ describe.skipIf(promtoolMissing)("the panel Targets down", () => {
 });
 
 /** Has the value `healthy` until minute 10. */
-function since10(metric: string, labels: Labels, healthy: number, value: number): Series {
+function since10(metric: string, labels: Labels, healthy: number, value: number | undefined): Series {
   return { metric, labels, healthy, value, from: 10 };
 }
 
@@ -310,7 +332,7 @@ describe.skipIf(promtoolMissing)("the counts at the top and the table of problem
   const withSidecar = [sidecar, steady("stalewatch_build_info", OWN, 1)];
   const healthy = running(1, 1, 60);
   const leader = (value: number): Series =>
-    since10("leader_election_master_status", { ...PROGRAM, name: "lock" }, 1, value);
+    since10("leader_election_master_status", { ...PROGRAM, namespace: "ops", name: "lock" }, 1, value);
   const expired = steady(
     "stalewatch_stuck_since_timestamp_seconds",
     { ...OWN, namespace: "ops", name: "lock", reason: "LeaseNotRenewed" },
@@ -325,8 +347,8 @@ describe.skipIf(promtoolMissing)("the counts at the top and the table of problem
     steady("controller_runtime_reconcile_total", { ...PROGRAM, controller: "machine", result: "success" }, 10),
   ];
   const alert = (alertname: string, alertstate: string): Series[] => [
-    steady("ALERTS", { job: "runner", alertname, alertstate }, 1),
-    steady("ALERTS_FOR_STATE", { job: "runner", alertname }, 300),
+    steady("ALERTS", { job: "runner", program: "runner", alertname, alertstate }, 1),
+    steady("ALERTS_FOR_STATE", { job: "runner", program: "runner", alertname }, 300),
   ];
   const target = (metric: string, value: number): Series => since10(metric, { ...OWN, target: "kcm" }, 1, value);
 
@@ -337,11 +359,16 @@ describe.skipIf(promtoolMissing)("the counts at the top and the table of problem
     ["a reconcile is long, and nothing waits", running(200, 0, 0), [], 0],
     ["the queue has a backlog", running(1, 21, 60), ["Queue backlog | runner | machine | 615"], 0],
     ["the queue is nearly as long", running(1, 20, 60), [], 0],
-    ["most reconciles fail", [...healthy, ...results(11)], ["Reconciles fail | runner | machine | 615"], 0],
+    ["most reconciles fail", [...healthy, ...results(11)], ["Reconciles fail | runner | machine | –"], 0],
     ["fewer reconciles fail", [...healthy, ...results(9)], [], 0],
-    ["the program is down", [...healthy, since10("up", PROGRAM, 1, 0)], ["Process down | runner | 615"], 1],
+    [
+      "the program is down",
+      [...healthy, since10("up", PROGRAM, 1, 0), since10(WORKERS, PROGRAM, 1, undefined)],
+      ["Program down | runner | –"],
+      1,
+    ],
     ["another program is down", [...healthy, since10("up", { job: "web" }, 1, 0)], [], 0],
-    ["no replica leads", [...healthy, leader(0)], ["No leader | runner | lock | 615"], 0, 1],
+    ["no replica leads", [...healthy, leader(0)], ["No leader | runner | ops | 615"], 0, 1],
     ["the sidecar sees that too", [...healthy, leader(0), sidecar, expired], ["No leader | lock | ops | 900"], 0, 1],
     [
       "a controller does not answer",
@@ -363,7 +390,7 @@ describe.skipIf(promtoolMissing)("the counts at the top and the table of problem
     [
       "an alert repeats a stalled cache",
       [...healthy.slice(OWN_CACHE_STATES.length), ...own("stalled"), ...alert("StalewatchWatchStalled", "firing")],
-      ["Cache stalled | runner | jobs | 0"],
+      ["Cache stalled | runner | jobs | 1215"],
       0,
     ],
     [
@@ -394,7 +421,7 @@ describe.skipIf(promtoolMissing)("the counts at the top and the table of problem
     expect(shown("Missing leaders", series)).toEqual(leaders === undefined ? [] : [String(leaders)]);
   });
 
-  it("list the worst cache of each program before its other caches", () => {
+  it("list one of the caches of a program that have the same problem", () => {
     const pods = measured("kcm", "stalled", 200).slice(1);
     const series = [
       ...measured("kcm", "stalled", 300),
@@ -402,8 +429,8 @@ describe.skipIf(promtoolMissing)("the counts at the top and the table of problem
       ...measured("runner", "lagging", 40).slice(1),
       queue("runner"),
     ];
-    expect(problems(series).at(-1)).toBe("Cache stalled | kcm | pods | 200");
-    expect(problems(series)).toHaveLength(3);
+    expect(table("Problems", series).map((row) => row.Program)).toEqual(["runner", "kcm"]);
+    expect(table("All stale caches", series).map((row) => row.Lag)).toEqual([300, 200, 40]);
   });
 
   it("give no all-clear without metrics, or after the sidecar has fallen silent", () => {
@@ -422,7 +449,7 @@ describe.skipIf(promtoolMissing)("the counts at the top and the table of problem
     const info = steady("stalewatch_own_cache_stale_info", { ...WRITTEN, state, reason }, 1);
     const series = [queue("runner"), ...own(state), ...writes(95, 40), info, ...alert(name, "firing")];
     expect(table("Problems", series)).toMatchObject([{ Why: expect.stringMatching(why) }]);
-    expect(problems(series)).toEqual([expect.stringContaining("runner | jobs | 95")]);
+    expect(problems(series)).toEqual([expect.stringContaining("runner | jobs | 1215")]);
   });
 
   it("show the message of a finding as it is, and else the words for the problem", () => {
@@ -439,7 +466,7 @@ it.skipIf(promtoolMissing)("shows only the renewals that have found missed chang
   const renewals = ["quiet", "missed_changes"].map((result) => {
     return steady("stalewatch_watch_renewals_total", { job: "runner", resource: "jobs", result }, 6);
   });
-  expect(shown("Failed watches and requests", renewals)).toEqual(["runner jobs frozen, renewed: 0.1"]);
+  expect(shown("Failed watches and requests", renewals)).toEqual(["jobs frozen, renewed runner: 6"]);
 });
 
 describe.skipIf(promtoolMissing)("the graphs of the first screen", () => {
@@ -454,16 +481,27 @@ describe.skipIf(promtoolMissing)("the graphs of the first screen", () => {
   );
 
   it("show the increase of a version, and with the sidecar its distance from the head", () => {
-    expect(shown("Cache versions", [version])).toEqual(["per minute: runner jobs: 60"]);
-    expect(shown("Cache versions", [version, head])).toEqual(["behind: runner jobs: 200"]);
+    expect(shown("Progress of cache versions", [version])).toEqual(["jobs runner: 60"]);
+    expect(shown("Progress of cache versions", [version, head])).toEqual(["jobs runner: 60"]);
+    expect(shown("Versions behind the head", [version, head])).toEqual(["jobs runner: 200"]);
   });
 
-  it("show requeues by interval, and else the retries of queues", () => {
-    expect(shown("Requeues by interval", [retries, fired])).toEqual(["machine Poll runner: 0.5"]);
-    expect(shown("Requeues by interval", [retries])).toEqual(["machine (all retries): 1"]);
+  it("show requeues by interval, and not the retries of queues", () => {
+    expect(shown("Requeues by interval", [retries, fired])).toEqual(["Poll machine runner: 30"]);
+    expect(shown("Requeues by interval", [retries])).toEqual([]);
+  });
+
+  it("show a steady lag in full, whenever it is scraped, and a stall between two steps", () => {
+    expect(shown("Lag, at least", writes(12, 45))).toEqual(["runner: 45"]);
+    const stall = { ...since10("stalewatch_cache_missing_write_seconds", WRITTEN, 0, 400), until: 18 };
+    expect(shown("Lag, at least", [stall])).toEqual(["runner: 400"]);
+  });
+
+  it("show a wait that has not ended", () => {
+    expect(shown("Wait for a stale cache", [waiting(600)])).toEqual(["machine jobs running runner: 600"]);
   });
 
   it("call the sidecar by that name", () => {
-    expect(shown("Lag", measured("self", "lagging", 45))).toEqual(["sidecar at least: 45"]);
+    expect(shown("Lag, at least", measured("self", "lagging", 45))).toEqual(["sidecar: 45"]);
   });
 });

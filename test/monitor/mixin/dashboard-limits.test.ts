@@ -58,8 +58,19 @@ describe.each(Object.entries(files))("%s", (_file, json) => {
     for (const row of dashboard.panels.slice(open.length)) expect(row).toMatchObject({ collapsed: true });
   });
 
-  it("has no query of over 1,000 characters", () => {
-    expect(titlesWhere(({ targets }) => targets.some(({ expr }) => expr.length > 1_000))).toEqual([]);
+  // The name of the program takes about 600 characters.
+  it("has no query of over 3,000 characters, except for the definition of an outage and the list of verdicts", () => {
+    const long = panels.flatMap(({ title, targets }) =>
+      targets.filter(({ expr }) => expr.length > 3_000).map(() => title),
+    );
+    expect(long).toEqual(titlesWhere(({ title }) => title === "Problems" || title === "Controllers"));
+  });
+
+  it("has plain seconds, counts per minute and a soft maximum on the axes", () => {
+    for (const { fieldConfig } of panels.filter(({ type }) => type === "timeseries")) {
+      const unit = expect.stringMatching(/^(suffix:s|suffix:\/min|short|percentunit)$/);
+      expect(fieldConfig.defaults).toMatchObject({ unit, custom: { axisSoftMax: expect.any(Number) } });
+    }
   });
 
   it("needs no recording rule", () => {

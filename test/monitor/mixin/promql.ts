@@ -99,7 +99,10 @@ export const foreignFamilies: readonly (readonly [string, MetricDefinition["labe
 
 /** Replaces the Grafana variables of a query. */
 export function filledIn(query: string, range = "5m"): string {
-  return query.replaceAll(/\$__(?:rate_interval|range)\b/g, range).replaceAll(/"\$[a-z]+"/g, '".*"');
+  return query
+    .replaceAll(/\$__(?:rate_interval|range)\b/g, range)
+    .replaceAll("$__interval", "1m")
+    .replaceAll(/"\$[a-z]+\|?"/g, '".*"');
 }
 
 /** Returns the PromQL that selects the values of a Grafana variable. */

@@ -12,7 +12,8 @@ interface Target {
   readonly expr: string;
   readonly legendFormat?: string;
   readonly exemplar?: boolean;
-  readonly datasource: { uid: string };
+  readonly interval?: string;
+  readonly datasource?: { uid: string };
 }
 
 let families: ReadonlyMap<string, MetricDefinition["labels"]>;
@@ -106,9 +107,8 @@ describe.each(Object.entries(dashboardFiles()))("%s", (file, json) => {
 
   it("uses the selected data source for all queries", () => {
     for (const panel of panels) {
-      for (const { datasource } of [panel as { datasource?: { uid?: string } }, ...targetsOf(panel)]) {
-        expect(datasource?.uid).toBe("${datasource}");
-      }
+      expect(panel.datasource?.uid).toBe("${datasource}");
+      expect(targetsOf(panel).filter(({ datasource }) => datasource)).toEqual([]);
     }
     expect(dashboard.templating?.list?.[0]).toMatchObject({
       name: "datasource",
@@ -131,13 +131,30 @@ describe.each(Object.entries(dashboardFiles()))("%s", (file, json) => {
     const withStatusPage = dashboardFiles({ statusUrl: "https://status.test" })[file] ?? "";
     const { links = [], annotations } = JSON.parse(withStatusPage) as Dashboard;
     const controls = [...links, ...(annotations?.list ?? [])];
-    expect(controls.map(({ placement }) => placement)).toEqual([undefined, undefined, undefined]);
+    expect(new Set(controls.map(({ placement }) => placement))).toEqual(new Set([undefined]));
   });
 
   it("uses only the label that every alert has in the text of annotations, and others as tags", () => {
-    const [{ titleFormat, textFormat, tagKeys } = {}] = dashboard.annotations?.list ?? [];
-    expect(new Set(`${titleFormat} ${textFormat}`.match(/\{\{.*?\}\}/g))).toEqual(new Set(["{{alertname}}"]));
-    expect(tagKeys?.split(",")).toEqual(expect.arrayContaining(["cluster", "owner_name", "cause", "target"]));
+    for (const { titleFormat, textFormat, tagKeys } of dashboard.annotations?.list ?? []) {
+      expect(new Set(`${titleFormat} ${textFormat}`.match(/\{\{.*?\}\}/g))).toEqual(new Set(["{{alertname}}"]));
+      expect(tagKeys).toBe("cluster,namespace,program,target");
+    }
+  });
+
+  it("paints only the graph of the lag red during an alert", () => {
+    const lag = panels.filter(({ title }) => title === "Lag, at least").map(({ id }) => [id]);
+    expect((dashboard.annotations?.list ?? []).map(({ filter }) => filter?.ids)).toEqual(lag);
+  });
+
+  it("has a step of at least a minute in graphs, and nothing else that depends on the zoom", () => {
+    for (const panel of panels) {
+      for (const { expr, interval } of targetsOf(panel)) {
+        if (panel.type === "timeseries") expect(interval).toBe("1m");
+        else expect(expr).not.toContain("$__");
+        // A shorter range may hold only one scrape.
+        expect(expr).not.toMatch(/\[(\d+s|[1-4]m)\]/);
+      }
+    }
   });
 
   it("asks for exemplars only in the first query of a panel, because Grafana ignores those of a repeated histogram", () => {
@@ -165,7 +182,7 @@ describe.each(Object.entries(dashboardFiles()))("%s", (file, json) => {
       else expect(defaults?.unit).toBeTruthy();
       expect(new Set(targets.map(({ refId }) => refId)).size).toBe(targets.length);
       for (const { expr, legendFormat = "" } of targets) {
-        expect(expr).not.toMatch(/(rate|irate)\([^[]+\[(?!\$__rate_interval\])/);
+        if (panel.type === "timeseries") expect(expr).not.toMatch(/(rate|irate)\([^[]+\[(?!\$__rate_interval\])/);
         const { grouping, selectors } = parseQuery(filledIn(expr));
         expect(expr.match(/cluster=~"\$cluster"/g)).toHaveLength(selectors.length);
         if (panel.type === "timeseries") expect(legendFormat).toContain("{{cluster}}");

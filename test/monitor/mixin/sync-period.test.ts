@@ -84,7 +84,7 @@ describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
       return recommend("orders", { inputs: inputsFrom("controller", values), missing: [] });
     });
     const series = answers.flatMap(({ syncPeriodSeconds: period, recommendedSeconds }) => {
-      return resyncs(`${period}`, period ?? 0, recommendedSeconds ?? undefined);
+      return [...queue(`${period}`, 0), ...resyncs(`${period}`, period ?? 0, recommendedSeconds ?? undefined)];
     });
     const shown = verdicts(series);
     expect(
@@ -154,7 +154,10 @@ describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
 
   it("keeps the line of a queue that has drained", () => {
     const labels = { job: "a", name: "orders" };
-    const series = [{ metric: "workqueue_depth", labels, value: 0, healthy: 90, from: NOW - 2 }];
+    const series = [
+      { metric: "workqueue_depth", labels, value: 0, healthy: 90, from: NOW - 2 },
+      ...steady(labels, { workqueue_adds_total: 1 }),
+    ];
     expect(graph("Queued objects", series)).toEqual([[0], [0]]);
   });
 
@@ -172,10 +175,10 @@ describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
     const expected = {
       "Queued objects": [[270], []],
       "Busy workers": [[5], []],
-      "Time of the workers": [[5], [4.8], [4.5], [0.1]],
-      "Failed requests": [[3], [], []],
-      "Errors and retries": [[1], []],
-      "Triggers of reconciles": [[10], [], []],
+      "Time of the workers": [[0.1, 4.5, 4.8, 5]],
+      "Failed requests": [[180]],
+      "Errors and retries": [[60], []],
+      "Triggers of reconciles": [[600], [], []],
     };
     expect(Object.fromEntries(Object.keys(expected).map((title) => [title, graph(title, series)]))).toEqual(expected);
   });

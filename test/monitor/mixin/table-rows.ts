@@ -34,8 +34,10 @@ export function rowsOf(table: Table, series: readonly Series[], namespace: strin
   const queries = table.targets.map(({ expr }) => filledIn(expr.replaceAll("$namespace", namespace)));
   const merged: Row[] = [];
   for (const [index, samples] of labelledResults(queries, series, NOW).entries()) {
+    // In one answer, a label that only some series have is empty in the others.
+    const empty = Object.fromEntries(samples.flatMap(({ labels }) => Object.keys(labels).map((name) => [name, ""])));
     for (const { labels, value } of samples)
-      merge(merged, { ...labels, [`Value #${table.targets[index]?.refId}`]: value });
+      merge(merged, { ...empty, ...labels, [`Value #${table.targets[index]?.refId}`]: value });
   }
   return merged
     .map((row) => withHeadings(table, row))
@@ -58,7 +60,7 @@ function withHeadings({ transformations }: Table, row: Row): Row {
     const sources = (reduce?.include ?? []).map((field) => [field, alias ?? ""] as const);
     for (const [field, heading] of [...sources, ...Object.entries(renameByName)]) {
       const cell = row[field];
-      if (cell !== undefined) cells[heading] = cell;
+      if (cell !== undefined && cell !== "") cells[heading] = cell;
     }
   }
   return cells;

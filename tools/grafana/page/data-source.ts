@@ -43,7 +43,12 @@ export async function queryAnnotation({ expr, step, iconColor, filter }: Annotat
     const times = pointsOf(series).flatMap(([time, value]) => (Number(value) === 0 ? [] : [time]));
     const starts = times.filter((time) => !times.includes(time - stepSeconds));
     const ends = times.filter((time) => !times.includes(time + stepSeconds));
-    return starts.map((start, at) => ({ from: start * 1_000, to: (ends[at] ?? start) * 1_000, color: iconColor, filter }));
+    return starts.map((start, at) => ({
+      from: start * 1_000,
+      to: (ends[at] ?? start) * 1_000,
+      color: iconColor,
+      filter,
+    }));
   });
 }
 

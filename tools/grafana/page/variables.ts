@@ -28,7 +28,7 @@ export function fillQuery(query: string, view: View, builtIn: Readonly<Record<st
     if (!variable) return builtIn[name] ?? timeOf(name, format, view);
     const values = valuesOf(variable, view);
     if (values.includes(ALL)) return variable.allValue;
-    if (format !== undefined) return undefined;
+    if (format !== undefined) return format === "raw" ? values.join() : undefined;
     if (!variable.multi && !variable.includeAll) return values[0];
     const escaped = values.map((value) => value.replaceAll(/[$^*{}[\]+?.()|]/g, "\\\\$&"));
     return escaped.length === 1 ? escaped[0] : `(${escaped.join("|")})`;
@@ -63,6 +63,7 @@ function replace(text: string, valueOf: (name: string, format?: string) => strin
 }
 
 function valuesOf(variable: Variable, { choices }: View): readonly string[] {
+  if (variable.type === "constant") return [String(variable.query)];
   const value = choices[variable.name] ?? variable.current?.value ?? (variable.includeAll ? ALL : undefined);
   if (value === undefined) throw new Error(`the variable ${variable.name} has no default: choose a value`);
   return [value].flat();

@@ -4,23 +4,23 @@ import { CLUSTER, histogramQuantile, type PanelSpec } from "./panels.ts";
 const ROW = "cluster, controller";
 const WAITING = `max by (${ROW}) (stalewatch_controller_waiting_objects{${CLUSTER}})`;
 
-/** The median over the time range of the dashboard, because answers and runs can be rare. */
-export function medianInRange(histogram: string, by: string): string {
+/** The median of three hours, because answers and runs can be rare. */
+export function recentMedian(histogram: string, by: string): string {
   return histogramQuantile(
     0.5,
-    (suffix, le) => `sum by (${by}${le}) (increase(${histogram}${suffix}{${CLUSTER}}[$__range]))`,
+    (suffix, le) => `sum by (${by}${le}) (increase(${histogram}${suffix}{${CLUSTER}}[3h]))`,
   );
 }
 
-const responses = medianInRange("stalewatch_controller_response_seconds", ROW);
-const jobStarts = medianInRange("stalewatch_job_start_delay_seconds", "cluster");
+const responses = recentMedian("stalewatch_controller_response_seconds", ROW);
+const jobStarts = recentMedian("stalewatch_job_start_delay_seconds", "cluster");
 
 /** A table of the controllers: how many objects wait for each one's reaction, since when, and how fast it usually reacts. */
 export const answers: PanelSpec = {
   type: "table",
   title: "Do the controllers answer?",
   description:
-    "An idle controller had nothing to answer. The response time is the median in the time range, estimated from buckets. For details, run: stalewatch controllers",
+    "An idle controller had nothing to answer. The response time is the median of the last 3 hours, estimated from buckets. For details, run: stalewatch controllers",
   unit: "s",
   queries: [
     {
@@ -48,7 +48,7 @@ export const answers: PanelSpec = {
       verdicts: { critical: { color: "red" }, warning: { color: "orange" }, ok: { color: "green" } },
     },
     { heading: "Waiting objects", width: 140, unit: "short" },
-    { heading: "Longest wait", width: 140 },
+    { heading: "Longest wait", width: 140, unit: "dtdurations" },
     { heading: "Response time", width: 140 },
   ],
   sortBy: { "Waiting objects": "descending" },

@@ -1,44 +1,57 @@
 import { answers } from "./answers.ts";
 import {
+  CLUSTER,
   controllerVariables,
   type DashboardSpec,
-  meanOf,
-  quantileOf,
   needsSidecar,
   type PanelSpec,
+  PER_MINUTE,
   PROCESS,
-  rateOf,
 } from "./panels.ts";
 import { problems, verdicts } from "./problems.ts";
+import { highestOf, labeled, meanOf, peakOf, perMinute, quantileOf, rateOf } from "./programs.ts";
 import { queuePanels, sidecarQueues } from "./queues.ts";
 import { intervals, latenessOfRequeues, requeues } from "./requeues.ts";
 import { skippedReconciles } from "./skips.ts";
-import { cacheVersions, lag, waitForCache } from "./stale-caches.ts";
+import { cacheVersions, lag, staleCaches, versionsBehind, waitForCache } from "./stale-caches.ts";
 
-const CACHE = "job, resource";
+/** Includes the sidecar. */
+const CLIENTS = `workqueue_adds_total{${PROCESS}}`;
+
+const CACHE_FAILURES = labeled("line", {
+  watch: rateOf(
+    "stalewatch_watch_restarts_total",
+    `${CLUSTER}, reason!~"ended|relist"`,
+    "group, version, reason, purpose",
+  ),
+  list: rateOf("stalewatch_list_failures_total", CLUSTER, "group, version, reason, purpose"),
+  "lost events": rateOf("stalewatch_missed_watch_events_total", CLUSTER, "group, version, change"),
+  "frozen, renewed": rateOf("stalewatch_watch_renewals_total", `${CLUSTER}, result="missed_changes"`, "group, version"),
+  timeouts: rateOf("stalewatch_stale_sync_timeouts_total", CLUSTER, "group, controller, write"),
+});
+const FAILED_REQUESTS = rateOf("rest_client_requests_total", `${CLUSTER}, code!~"2..|3..|404"`, "method, host");
 
 const failures: PanelSpec = {
   type: "graph",
   title: "Failed watches and requests",
   description:
     "After a failed watch or list, the cache is stale until a retry succeeds. Lost events are changes that a relist found and the watch had not delivered. A frozen watch had missed changes, which its renewal delivered. After a timeout, a Go controller stops waiting for its write. A number is the status code of requests other than 404, and <error> means no response.",
-  unit: "ops",
-  ranksLegend: true,
+  unit: PER_MINUTE,
+  height: 9,
+  quietUpTo: 0,
   noValue: "No request has failed, or no program counts them",
   queries: [
-    { name: "watch", expr: rateOf("stalewatch_watch_restarts_total", `${PROCESS}, reason!~"ended|relist"`, CACHE) },
-    { name: "list", expr: rateOf("stalewatch_list_failures_total", PROCESS, CACHE) },
-    { name: "lost events", expr: rateOf("stalewatch_missed_watch_events_total", PROCESS, CACHE) },
-    {
-      name: "frozen, renewed",
-      expr: rateOf("stalewatch_watch_renewals_total", `${PROCESS}, result="missed_changes"`, CACHE),
-    },
-    { name: "timeouts", expr: rateOf("stalewatch_stale_sync_timeouts_total", PROCESS, CACHE) },
-    { expr: rateOf("rest_client_requests_total", `${PROCESS}, code!~"2..|3..|404"`, "job, code") },
+    { expr: perMinute(CACHE_FAILURES, "resource, line", CLIENTS) },
+    { expr: perMinute(FAILED_REQUESTS, "code", CLIENTS) },
   ],
 };
 
 const REQUESTS = "rest_client_request_duration_seconds";
+const LATENCIES = labeled("line", {
+  p99: quantileOf(0.99, REQUESTS, CLUSTER, "verb, host"),
+  mean: meanOf(REQUESTS, CLUSTER, "verb, host"),
+  "event loop": peakOf(`nodejs_eventloop_lag_p99_seconds{${CLUSTER}}`),
+});
 
 const latency: PanelSpec = {
   type: "graph",
@@ -48,14 +61,7 @@ const latency: PanelSpec = {
   unit: "s",
   ranksLegend: true,
   noValue: "No program exports the duration of its requests",
-  queries: [
-    quantileOf(0.99, REQUESTS, PROCESS, "job"),
-    { name: "mean", expr: meanOf(REQUESTS, PROCESS, "job") },
-    {
-      name: "event loop",
-      expr: `max by (cluster, job) (nodejs_eventloop_lag_p99_seconds{${PROCESS}} and on (cluster, instance) stalewatch_build_info{${PROCESS}})`,
-    },
-  ],
+  queries: [{ expr: highestOf(LATENCIES, "line", CLIENTS) }],
 };
 
 export const controllersDashboard: DashboardSpec = {
@@ -66,11 +72,18 @@ export const controllersDashboard: DashboardSpec = {
   firstScreen: [
     ...verdicts,
     problems,
-    ...[lag, skippedReconciles, cacheVersions, requeues].map((graph) => ({ ...graph, width: 6, ranksLegend: true })),
+    ...[lag, skippedReconciles, cacheVersions, requeues].map((graph) => ({ ...graph, width: 6 })),
   ],
   rows: {
-    "Why is a cache stale?": [waitForCache, failures, latency],
-    "Do the controllers answer, and on time?": [{ ...needsSidecar(answers), width: 16 }, latenessOfRequeues, intervals],
+    "Why is a cache stale?": [
+      staleCaches,
+      ...[waitForCache, versionsBehind, failures, latency].map((graph) => ({ ...graph, width: 12 })),
+    ],
+    "Do the controllers answer, and on time?": [
+      { ...needsSidecar(answers), width: 15, height: 9 },
+      latenessOfRequeues,
+      intervals,
+    ],
     "Do the queues drain?": queuePanels,
     "Does the sidecar keep up?": [needsSidecar(sidecarQueues)],
   },

@@ -3,11 +3,19 @@ import { adaptQuery, type MixinSettings, renameLabels } from "../settings.ts";
 import { controllersDashboard } from "./controllers.ts";
 import { jobsDashboard } from "./jobs.ts";
 import { DATASOURCE, panelOf } from "./panel-json.ts";
-import { CLUSTER, type DashboardSpec, type DashboardVariable } from "./panels.ts";
+import { type DashboardSpec, type DashboardVariable, FIRING } from "./panels.ts";
 import { syncPeriodDashboard } from "./sync-period.ts";
 
 /** Options that the builders write, although Grafana assumes them. */
-const DEFAULTS: Readonly<Record<string, unknown>> = { transparent: false, repeatDirection: "h", exemplar: false };
+const DEFAULTS: Readonly<Record<string, unknown>> = {
+  transparent: false,
+  repeatDirection: "h",
+  exemplar: false,
+  auto: false,
+  auto_min: "10s",
+  auto_count: 30,
+  skipUrlSync: false,
+};
 
 /** Small, because `kubectl apply` keeps the ConfigMap with all dashboards in an annotation of at most 256 KiB. */
 function compactJson(dashboard: grafana.Dashboard): string {
@@ -25,7 +33,15 @@ export function dashboardFiles(settings: MixinSettings = {}): Readonly<Record<st
   );
 }
 
-function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dashboard {
+/** The hidden variable that holds each selector of the settings. Hundreds of copies of a long one would not fit the ConfigMap. */
+export const SELECTOR_VARIABLES = [
+  ["selector", "sidecars"],
+  ["controllerSelector", "programs"],
+] as const;
+
+function dashboardOf(spec: DashboardSpec, given: MixinSettings): grafana.Dashboard {
+  const selectors = SELECTOR_VARIABLES.filter(([key]) => given[key] !== undefined);
+  const settings = { ...given, ...Object.fromEntries(selectors.map(([key, name]) => [key, `\${${name}:raw}`])) };
   const builder = new grafana.DashboardBuilder(`Stalewatch / ${spec.title}`)
     .uid(`stalewatch-${spec.name}`)
     .description(spec.question)
@@ -42,23 +58,6 @@ function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dash
         .includeVars(true)
         .keepTime(true),
     )
-    .annotation(
-      new grafana.AnnotationQueryBuilder()
-        .name("Critical alerts")
-        .datasource(DATASOURCE)
-        .enable(true)
-        .iconColor("red")
-        .expr(
-          adaptQuery(
-            `ALERTS{alertname=~"Stalewatch.+", alertstate="firing", severity="critical", ${CLUSTER}}`,
-            settings,
-          ),
-        )
-        .titleFormat("{{alertname}}")
-        .textFormat("For the runbook, run: stalewatch explain {{alertname}}")
-        // A text would show the name of each label that an alert lacks.
-        .tagKeys(renameLabels("cluster,namespace,program,controller,target,resource,owner_name,cause", settings)),
-    )
     .withVariable(
       new grafana.DatasourceVariableBuilder("datasource")
         .label("Data source")
@@ -66,6 +65,8 @@ function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dash
         // Otherwise Grafana selects the first data source by name.
         .current({ text: "default", value: "default" }),
     );
+  const marked = spec.firstScreen.flatMap(({ showsAlerts }, index) => (showsAlerts ? index + 1 : []));
+  if (marked.length > 0) builder.annotation(alertsOn(marked, settings));
   if (settings.statusUrl) {
     builder.link(
       new grafana.DashboardLinkBuilder("Status page")
@@ -83,12 +84,33 @@ function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dash
     builder.withRow(row.collapsed(true));
   }
   const dashboard = builder.build();
+  for (const [key, name] of selectors) {
+    const hidden = { hide: grafana.VariableHide.HideVariable, skipUrlSync: true };
+    dashboard.templating?.list?.push({ type: grafana.VariableType.Constant, name, query: given[key] ?? "", ...hidden });
+  }
   // The builders would hide these in an overflow menu.
   for (const control of [...(dashboard.links ?? []), ...(dashboard.annotations?.list ?? [])]) delete control.placement;
   // Links to a panel need its id.
   const panels = (dashboard.panels ?? []).flatMap((panel) => ("panels" in panel ? [panel, ...panel.panels] : [panel]));
   for (const [index, panel] of panels.entries()) panel.id = index + 1;
   return dashboard;
+}
+
+function alertsOn(panelIds: number[], settings: MixinSettings): grafana.AnnotationQueryBuilder {
+  const alerts = `ALERTS{${FIRING}, alertname=~"Stalewatch(Cache|Watch|ApiServer).+", severity="critical"}`;
+  return (
+    new grafana.AnnotationQueryBuilder()
+      .name("Critical alerts about caches")
+      .datasource(DATASOURCE)
+      .enable(true)
+      .iconColor("red")
+      .filter(new grafana.AnnotationPanelFilterBuilder().ids(panelIds))
+      .expr(adaptQuery(alerts, settings))
+      .titleFormat("{{alertname}}")
+      .textFormat("For the runbook, run: stalewatch explain {{alertname}}")
+      // A text would show the name of each label that an alert lacks.
+      .tagKeys(renameLabels("cluster,namespace,program,target", settings))
+  );
 }
 
 /** Selects all values by default, also of series without the label, because many users have no cluster label. */

@@ -11,12 +11,12 @@ import {
 import {
   CLUSTER,
   type DashboardSpec,
-  durationGraph,
   type PanelQuery,
   type PanelSpec,
   problemCount,
   silentClusters,
 } from "./panels.ts";
+import { durationGraph, peakOf } from "./programs.ts";
 
 const CRONJOB = "cluster, object_namespace, name";
 const NAMESPACE = "cluster, object_namespace";
@@ -26,10 +26,11 @@ function ofCronJobs(metric: string): string {
 }
 
 const MISSED = ofCronJobs("missed_runs");
-const DURATION = ofCronJobs("last_duration_seconds");
+const DURATION = `max by (${CRONJOB}) ${peakOf(`stalewatch_cronjob_last_duration_seconds{${OBJECTS}}`)}`;
 
 /** `max` counts each Job once if there are several sidecars. */
 const RUNNING = `max by (${NAMESPACE}) (stalewatch_running_jobs{${OBJECTS}})`;
+const MOST_RUNNING = `max by (${NAMESPACE}) ${peakOf(`stalewatch_running_jobs{${OBJECTS}}`)}`;
 
 function finished(how: "increase" | "rate", result: string, range: string): string {
   return `max by (${NAMESPACE}) (${how}(stalewatch_finished_jobs_total{${OBJECTS}, result="${result}"}[${range}]))`;
@@ -107,8 +108,7 @@ const cronJobs: PanelSpec = {
 
 /** A graph of a histogram without labels. Its quantiles are NaN while nothing happens. */
 function delays(histogram: string): Pick<PanelSpec, "type" | "unit" | "queries"> {
-  const { queries, ...graph } = durationGraph(histogram, CLUSTER, "job");
-  return { ...graph, queries: queries.map((query) => ({ ...query, expr: `(${query.expr}) >= 0` })) };
+  return durationGraph(histogram, CLUSTER, (quantiles) => `max by (cluster) (${quantiles}) >= 0`);
 }
 
 export const jobsDashboard: DashboardSpec = {
@@ -175,7 +175,7 @@ export const jobsDashboard: DashboardSpec = {
       queries: [
         { ...perMinute("succeeded"), color: "green" },
         { ...perMinute("failed"), color: "red" },
-        { name: "unfinished", color: "blue", expr: `sum by (cluster) (${RUNNING})` },
+        { name: "unfinished", color: "blue", expr: `sum by (cluster) (${MOST_RUNNING})` },
       ],
     },
   ],
@@ -191,7 +191,7 @@ export const jobsDashboard: DashboardSpec = {
         noValue: "Nothing was stuck in this time range, or no sidecar is scraped",
         queries: [
           {
-            expr: `sum by (cluster, check) (max by (${NAMESPACE}, check, reason) (stalewatch_stuck_objects{${OBJECTS}}))`,
+            expr: `sum by (cluster, check) (max by (${NAMESPACE}, check, reason) ${peakOf(`stalewatch_stuck_objects{${OBJECTS}}`)})`,
           },
         ],
       },

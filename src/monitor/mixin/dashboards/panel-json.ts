@@ -17,16 +17,20 @@ const WITHOUT_REPEATED_WORD = {
   options: { regex: String.raw`/(^| )(\S+)((?: +\S+)*?)(?: +\2)+(?= |$)/`, renamePattern: "$1$2$3" },
 };
 
+/** Makes `$__rate_interval` at least 4 minutes, which hold two scrapes, whatever the data source takes for the scrape interval. */
+const MIN_STEP = "1m";
+
+/** The end of each legend, which most lines share. Grafana cuts a long legend there. */
+const ORIGIN = ["program", "target", "job", "namespace", "cluster"];
+
 export function panelOf(spec: PanelSpec, settings: MixinSettings): StatBuilder | TableBuilder | TimeseriesBuilder {
   const targets = spec.queries.map((query, index) => {
-    const target = new DataqueryBuilder()
-      .datasource(DATASOURCE)
-      .refId(refIdOf(index))
-      .expr(adaptQuery(query.expr, settings));
+    const target = new DataqueryBuilder().refId(refIdOf(index)).expr(adaptQuery(expressionOf(query, spec), settings));
     if (spec.type === "table") return target.instant().format(PromQueryFormat.Table);
     if (spec.type === "stat") return target.instant();
     return target
       .range()
+      .interval(MIN_STEP)
       .exemplar(query.exemplars ?? false)
       .legendFormat(legendOf(query, settings));
   });
@@ -42,10 +46,18 @@ export function panelOf(spec: PanelSpec, settings: MixinSettings): StatBuilder |
   return spec.type === "stat" ? builder : builder.overrideByRegexp("/.*/", [{ id: "noValue", value: "" }]);
 }
 
+/** Only a graph depends on the zoom. */
+function expressionOf({ expr }: PanelQuery, { type }: PanelSpec): string {
+  const line = expr.replaceAll(/(?<=\()\n *|\n *(?=\))/g, "").replaceAll(/\n +/g, " ");
+  return type === "graph" ? line : line.replaceAll("$__rate_interval", "5m");
+}
+
 function legendOf(query: PanelQuery, settings: MixinSettings): string {
-  const labels = groupingLabels(query).flatMap((label) => (label === "cluster" ? [] : `{{${label}}}`));
-  // Grafana shortens a long legend at its end, and most lines have the same cluster.
-  return [...(query.legend ? [query.legend] : [...labels, query.name ?? []].flat()), "{{cluster}}"]
+  const labels = groupingLabels(query);
+  const words = labels.flatMap((label) => (ORIGIN.includes(label) ? [] : `{{${label}}}`));
+  const origin = ORIGIN.flatMap((label) => (labels.includes(label) ? `{{${label}}}` : []));
+  return [query.legend ?? words, query.name || [], origin]
+    .flat()
     .join(" ")
     .trim()
     .replaceAll(/\{\{\w+\}\}/g, (label) => renameLabels(label, settings));
@@ -75,16 +87,20 @@ function statPanel({ width = 4, height = 3, redFrom, unit }: PanelSpec): StatBui
   );
 }
 
-function graphPanel({ width = 8, height = 8, unit, redFrom, ranksLegend, queries }: PanelSpec): TimeseriesBuilder {
+function graphPanel(spec: PanelSpec): TimeseriesBuilder {
+  const { width = 8, unit, redFrom, ranksLegend, quietUpTo, softMax = 1, queries } = spec;
+  // A ranked legend needs this height for three whole lines.
+  const { height = ranksLegend ? 9 : 8 } = spec;
   const legend = new common.VizLegendOptionsBuilder().showLegend(true).placement(common.LegendPlacement.Bottom);
   if (ranksLegend)
     legend.displayMode(common.LegendDisplayMode.Table).calcs(["lastNotNull"]).sortBy("Last *").sortDesc(true);
   const builder = new TimeseriesBuilder()
     .span(width)
     .height(height)
-    .unit(unit)
-    .lineWidth(1)
-    .fillOpacity(5)
+    // Grafana would mark the axis with 3.33 and 6.67 mins.
+    .unit(unit === "s" ? "suffix:s" : unit)
+    .axisSoftMax(softMax)
+    .lineWidth(2)
     .withTransformation(WITHOUT_REPEATED_WORD)
     .legend(legend)
     .tooltip(
@@ -92,6 +108,12 @@ function graphPanel({ width = 8, height = 8, unit, redFrom, ranksLegend, queries
     );
   for (const [index, { color }] of queries.entries()) {
     if (color) builder.overrideByQuery(refIdOf(index), [{ id: "color", value: { mode: "fixed", fixedColor: color } }]);
+  }
+  if (quietUpTo !== undefined) {
+    builder.withOverride({
+      matcher: { id: "byValue", options: { reducer: "max", op: "lte", value: quietUpTo } },
+      properties: [{ id: "custom.hideFrom", value: { legend: true, tooltip: false, viz: false } }],
+    });
   }
   if (redFrom === undefined) return builder;
   return builder

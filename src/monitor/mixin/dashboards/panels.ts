@@ -27,7 +27,7 @@ export interface PanelSpec {
   readonly title: string;
   /** Describes the panel and which values are a problem. */
   readonly description: string;
-  /** A Grafana unit such as "s", "ops" or "short". */
+  /** A Grafana unit such as "s", "short" or `PER_MINUTE`. */
   readonly unit: string;
   /** Number of the grid's 24 columns. */
   readonly width?: number;
@@ -37,6 +37,12 @@ export interface PanelSpec {
   readonly redFrom?: number;
   /** The legend of a graph has the last values, the highest first, so that it names the worst of many lines. */
   readonly ranksLegend?: boolean;
+  /** The legend of a graph omits the lines that never exceed this value, so that it has room for the others. */
+  readonly quietUpTo?: number;
+  /** The axis of a graph reaches at least this value. Defaults to 1. */
+  readonly softMax?: number;
+  /** A graph is red while a critical alert about a cache fires. */
+  readonly showsAlerts?: boolean;
   /** What the panel shows without data: whether that is healthy, or what is missing. */
   readonly noValue?: string;
   readonly queries: readonly PanelQuery[];
@@ -48,9 +54,9 @@ export interface PanelSpec {
 
 export interface PanelQuery {
   readonly expr: string;
-  /** The heading of its column in a table. Several queries may fill one column. In a graph, the end of the legend. */
+  /** The heading of its column in a table. Several queries may fill one column. In a graph, a word of the legend. */
   readonly name?: string;
-  /** Such as "{{controller}} waits". The cluster follows it. Defaults to the labels of the first `by`. */
+  /** Such as "{{controller}} waits". The program, its namespace and the cluster follow it. Defaults to the other labels of the first `by`. */
   readonly legend?: string;
   /** The color of its lines in a graph. */
   readonly color?: Color;
@@ -91,13 +97,19 @@ export type Link =
       readonly statusPath: string;
     };
 
+export const PER_MINUTE = "suffix:/min";
+
 export const CLUSTER = 'cluster=~"$cluster"';
 
 /** Matchers for the processes and controllers that the user has selected in the dashboard's variables. */
-export const PROCESS: string = `${CLUSTER}, job=~"$job"`;
-export const CONTROLLER: string = `${PROCESS}, controller=~"$controller"`;
+export const PROCESS: string = `${CLUSTER}, namespace=~"$namespace", job=~"$job"`;
+export const CONTROLLER: string = `${CLUSTER}, controller=~"$controller"`;
+
+/** Matchers for the alerts of the selected processes, and for those of the sidecar, which name none. */
+export const FIRING: string = `${CLUSTER}, namespace=~"$namespace|", job=~"$job|", alertstate="firing"`;
 
 export const controllerVariables: readonly DashboardVariable[] = [
+  { name: "namespace", title: "Namespace", series: `workqueue_adds_total{${CLUSTER}}`, label: "namespace" },
   { name: "job", title: "Scrape job", series: `workqueue_adds_total{${CLUSTER}}`, label: "job" },
   { name: "controller", title: "Controller", series: `workqueue_adds_total{${PROCESS}}`, label: "name" },
 ];
@@ -105,57 +117,9 @@ export const controllerVariables: readonly DashboardVariable[] = [
 /** Selects one series per sidecar. */
 export const SIDECAR: string = `stalewatch_check_threshold_seconds{${CLUSTER}, check="job-failed"}`;
 
-/** Keeps some of the series of an expression, before they are aggregated. */
-export type SeriesFilter = (series: string) => string;
-
-/** Matches series to the sidecar by instance, as a scrape job may cover other programs too. The range is for rates, which outlast it. */
-const OF_SIDECAR = `on (cluster, job, instance) last_over_time(stalewatch_check_threshold_seconds{${CLUSTER}}[$__rate_interval])`;
-
-/** Filters that separate the user's controllers from those with which the sidecar itself evaluates objects. */
-export const exceptSidecar: SeriesFilter = (series) => `(${series} unless ${OF_SIDECAR})`;
-export const onlySidecar: SeriesFilter = (series) => `(${series} and ${OF_SIDECAR})`;
-
-export function rateOf(counter: string, selector: string, by: string, filter?: SeriesFilter): string {
-  const rate = `rate(${counter}{${selector}}[$__rate_interval])`;
-  return `sum by (cluster, ${by}) (${filter?.(rate) ?? rate})`;
-}
-
 /** A quantile of a histogram, whether Prometheus stores its native or its classic form. `sumOf` aggregates one form. */
 export function histogramQuantile(quantile: number, sumOf: (suffix: string, moreLabels: string) => string): string {
   return [sumOf("", ""), sumOf("_bucket", ", le")].map((sum) => `histogram_quantile(${quantile}, ${sum})`).join(" or ");
-}
-
-export function quantileOf(
-  quantile: number,
-  histogram: string,
-  selector: string,
-  by: string,
-  filter?: SeriesFilter,
-): PanelQuery {
-  const expr = histogramQuantile(quantile, (suffix, le) => rateOf(histogram + suffix, selector, by + le, filter));
-  return { expr, name: `p${quantile * 100}` };
-}
-
-/** The mean of a histogram in its classic form. It is exact, and omits what has observed nothing. */
-export function meanOf(histogram: string, selector: string, by: string, filter?: SeriesFilter): string {
-  return `${rateOf(`${histogram}_sum`, selector, by, filter)} / (${rateOf(`${histogram}_count`, selector, by)} > 0)`;
-}
-
-/** A graph of the 99th percentile and the median of a duration. Grafana asks for exemplars only with the first query of a histogram. */
-export function durationGraph(
-  histogram: string,
-  selector: string,
-  by: string,
-  filter?: SeriesFilter,
-): Pick<PanelSpec, "type" | "unit" | "queries"> {
-  return {
-    type: "graph",
-    unit: "s",
-    queries: [
-      { ...quantileOf(0.99, histogram, selector, by, filter), exemplars: true },
-      quantileOf(0.5, histogram, selector, by, filter),
-    ],
-  };
 }
 
 /** A stat that counts `series`. It is 0 only while one of the observers, by default a sidecar, is scraped, and otherwise unknown. */

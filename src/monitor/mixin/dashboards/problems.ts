@@ -1,135 +1,110 @@
 // The counts at the top, and the table of problems. Both use the same conditions, so that they agree.
-import { withLabel } from "../promql.ts";
-import { ADVICE } from "../stale-reasons.ts";
 import {
-  CLUSTER,
-  type Color,
-  exceptSidecar,
-  needsSidecar,
-  type PanelSpec,
-  problemCount,
-  PROCESS,
-  SIDECAR,
-} from "./panels.ts";
+  allReconciles,
+  crashLoops,
+  downPrograms,
+  errorsWithoutConflicts,
+  INSTANCE,
+  LEADER,
+  PROGRAM,
+  queueAsController,
+  scraped,
+  type Source,
+  WORKERS,
+} from "../definitions.ts";
+import { relabel, withLabel } from "../promql.ts";
+import { CLUSTER, CONTROLLER, FIRING, needsSidecar, type PanelSpec, problemCount, PROCESS, SIDECAR } from "./panels.ts";
+import { EXPLANATIONS, wordsFor } from "./problem-words.ts";
+import { exceptStandbys, highestOf, IN_CLUSTER, labeled, WITH_CONTROLLERS, withProgram } from "./programs.ts";
 import { BACKLOG, QUEUE } from "./queues.ts";
-import { CACHE_OBSERVERS, LAG_IN_PROGRAMS, LAG_IN_SIDECAR, STALE_CACHES } from "./stale-caches.ts";
+import {
+  CACHE_OBSERVERS,
+  LATE_WITHOUT_STATE,
+  ofOwnCaches,
+  OWN_STALE,
+  OWN_STALE_STATES,
+  programAsTarget,
+  STALE_CACHES,
+  STALE_STATES,
+  WITH_REASON,
+  withSidecarNamed,
+} from "./stale-caches.ts";
 
 /** For a row without a time. VictoriaMetrics would drop a series with NaN. */
 const NO_AGE = -1;
 
-/** By the value of the label `state`. The table has the words, so that its queries stay short. */
-const PROBLEMS = {
-  unreachable: ["red", "API server down", "The sidecar gets no answer from it, or only server errors."],
-  leaderless: ["red", "No leader", "No replica holds its Lease, so none of its controllers runs. Check its pods."],
-  down: ["red", "Process down", "Prometheus cannot scrape any of its replicas. Check its pods."],
-  stalled: ["red", "Cache stalled", "Its watch is dead, so it acts on old objects. Restart the process."],
-  rewind: [
-    "red",
-    "Cache rewound",
-    "The cache may have changes that a restore of etcd has removed. Restart the process.",
-  ],
-  never_synced: ["red", "Cache not synced", "The first list has never ended. Check its permissions and its log."],
-  lagging: ["red", "Cache lagging", "Changes reach the cache late. Check its CPU, its network and the API server."],
-  stopped: ["red", "Stopped", "A reconcile hangs and no other finishes, while objects wait in the queue."],
-  "no-answer": ["red", "No answer", "For the reason, run: stalewatch controllers"],
-  "write-loop": ["orange", "Write loop", "For the object, run: stalewatch controllers"],
-  hung: ["orange", "Reconcile hangs", "One reconcile has not returned, and blocks its object and its worker."],
-  failing: ["orange", "Reconciles fail", "Most of its reconciles return an error. Read its log."],
-  backlog: [
-    "red",
-    "Queue backlog",
-    `Over ${BACKLOG} objects keep waiting for a worker. The dashboard Sync period shows why.`,
-  ],
-  silent: ["red", "Sidecar silent", "It has stopped sending metrics, so its findings are missing here."],
-  unscraped: ["red", "Target down", "The sidecar cannot scrape it. For the reason, run: stalewatch lag"],
-  unmeasured: [
-    "red",
-    "Not measured",
-    "The sidecar cannot tell the state of its caches. For the reason, run: stalewatch lag",
-  ],
-  unobserved: ["blue", "Lag unknown", "It exports no state of its caches. To measure them, add the sidecar."],
-  absent: [
-    "blue",
-    "No metrics",
-    "Prometheus has none of a controller or the sidecar. Check the data source and the filters.",
-  ],
-  // These need a long history, so they come from the alerts if the rules are installed.
-  StalewatchApiServerStale: ["red", "API server stale", "Its watch cache lags, or differs from etcd."],
-  StalewatchWatchStalled: ["red", "Watch stalled", "A cache has had no working watch. The alert has the first step."],
-  StalewatchWatchLagging: ["orange", "Watch late", ADVICE.late.join(" ")],
-  StalewatchWatchFailing: [
-    "orange",
-    "Watch fails",
-    "Its lists or watches keep failing. Check its permissions and its log.",
-  ],
-  StalewatchEventsLost: ["orange", "Events lost", "A relist has found changes that its watch had not delivered."],
-  StalewatchStaleSkips: ["orange", "Skips reconciles", "It keeps waiting for its own writes to reach its cache."],
-  StalewatchStaleReads: ["orange", "Slow reads", "Its reads keep waiting for its own writes to reach its cache."],
-  StalewatchReconcileErrors: [
-    "orange",
-    "Many errors",
-    "Over a tenth of its reconciles have failed for a long time. Read its log.",
-  ],
-} as const satisfies Readonly<Record<string, readonly [color: Color, what: string, why: string]>>;
-
-/** The labels of a series that become the cells of its row. */
-interface ProblemRow {
-  /** Sets the label `state`, if the series do not have it. */
-  readonly problem?: keyof typeof PROBLEMS;
-  readonly stateFrom?: string;
-  readonly programFrom?: string;
-  readonly partFrom?: string;
+function copied(from: string, to: string, expr: string): string {
+  return `label_replace(${expr}, "${to}", "$1", "${from}", "(.+)")`;
 }
 
-function copied(from: string | undefined, to: string, expr: string): string {
-  return from ? `label_replace(${expr}, "${to}", "$1", "${from}", "(.+)")` : expr;
-}
-
-/** Turns series whose value is the age of a problem into rows. Without a message, they get their state in its place. */
-function rows(seconds: string, { problem, stateFrom, programFrom, partFrom }: ProblemRow = {}): string {
-  const named = copied(partFrom, "resource", copied(programFrom, "target", seconds));
-  const withState = problem ? withLabel("state", problem, named) : copied(stateFrom, "state", named);
-  return byRow(copied("state", "message", withState));
-}
-
-/** Like `rows`, for a program's own caches. A reason gets a prefix, because some problems have the same names. */
-function ownCacheRows(seconds: string): string {
-  const named = copied("state", "message", copied("job", "target", seconds));
-  return byRow(`label_replace(${named}, "message", "reason $1", "reason", "(.+)")`);
+/** Turns series whose value is the age of a problem into rows. Their `state` also selects the text of "Why". */
+function rows(seconds: string): string {
+  return byRow(copied("state", "message", seconds));
 }
 
 function byRow(series: string): string {
-  return `sort_desc(max by (cluster, state, target, resource, message) (${series}))`;
+  return `sort_desc(max by (cluster, namespace, state, target, resource, message) (${series}))`;
 }
 
-/** For the series of `affected`, returns the time since `value` was last healthy, or else for how long it has existed, up to an hour. */
-function lasting(affected: string, value: string, isHealthy: string): string {
-  const sinceHealthy = `time() - max_over_time(timestamp(${value} ${isHealthy})[1h:15s])`;
-  return `(${sinceHealthy} or 15 * count_over_time(${value}[1h:15s])) and ${affected}`;
+function ofControllers(series: string): string {
+  return copied("controller", "resource", programAsTarget(series));
 }
 
-const OF_QUEUE = "cluster, job, name";
+/** Returns the time since `value` was last healthy, or else for how long it has existed, up to an hour. */
+function ageOf(value: string, isHealthy: string): string {
+  return `(time() - max_over_time(timestamp(${value} ${isHealthy})[1h:15s]) or 15 * count_over_time(${value}[1h:15s]))`;
+}
+
 const RECENT_SIDECAR = `last_over_time(${SIDECAR}[1d])`;
 
 const EXPIRED_LEASES = `min by (cluster, object_namespace, name) (stalewatch_stuck_since_timestamp_seconds{${CLUSTER}, reason="LeaseNotRenewed"})`;
-const LEADERS = `max by (${OF_QUEUE}) (leader_election_master_status{${PROCESS}})`;
-const WITHOUT_LEADER = `(${LEADERS} == 0 unless on (cluster, name) ${EXPIRED_LEASES})`;
+const LEASES = copied("object_namespace", "namespace", EXPIRED_LEASES);
+const CANDIDATES = `${LEADER}{${PROCESS}}`;
+const LEASE = "cluster, namespace, name";
+const LEADERS = `max by (${LEASE}) (${CANDIDATES})`;
+const WITHOUT_LEADER = `(${highestOf(CANDIDATES, "name", CANDIDATES)} == 0 unless on (${LEASE}) ${LEASES})`;
 
-const UP = `max by (cluster, job) (up{${PROCESS}})`;
-const DOWN = `(${UP} == 0 and on (cluster, job) last_over_time(workqueue_adds_total{${CLUSTER}}[1d]) unless on (cluster, job) ${RECENT_SIDECAR})`;
+const OUTAGES = labeled("state", {
+  ApiServerUnreachable: `max by (cluster) (stalewatch_api_server_unreachable_seconds{${CLUSTER}}) > 0`,
+  LeaderMissing: `${copied("name", "target", `time() - ${LEASES}`)} or ${programAsTarget(`${WITHOUT_LEADER} + on (${LEASE}) group_left () ${ageOf(LEADERS, "> 0")}`)}`,
+});
 
-const LONGEST = `max by (${OF_QUEUE}) (workqueue_longest_running_processor_seconds{${QUEUE}})`;
-const STOPPED = `(${LONGEST} > 120 and on (${OF_QUEUE}) workqueue_depth{${CLUSTER}} > 0 unless on (${OF_QUEUE}) increase(workqueue_work_duration_seconds_count{${CLUSTER}}[2m]) > 0)`;
+/** A process that is down exports nothing, so its name comes from the last day. */
+const LAST_DAY: Source = {
+  ...IN_CLUSTER,
+  withProgram: (expr) => `(${withProgram(expr, `last_over_time(${WORKERS}{${PROCESS}}[1d])`, "1d")})`,
+};
+/** A program with live replicas has the row "No leader" instead. */
+const DOWN = `group by (${PROGRAM}) ((${downPrograms(LAST_DAY)}) <= 0)`;
 
-const DEPTH = `sum by (${OF_QUEUE}) (workqueue_depth{${QUEUE}})`;
-const LOWEST_DEPTH = `sum by (${OF_QUEUE}) (${exceptSidecar(`min_over_time(workqueue_depth{${QUEUE}}[$__rate_interval])`)})`;
-
-function reconciles(matchers: string): string {
-  return `sum by (cluster, job, controller) (increase(controller_runtime_reconcile_total{${matchers}}[2m]))`;
+function staleFor(caches: string, states: string): string {
+  return `(${caches}) * ignoring (state, reason) group_left () ${ageOf(`max without (state) (${states})`, "== 0")}`;
 }
 
-const ERRORS = reconciles(`${PROCESS}, result="error"`);
-const FAILING = `${reconciles(`${CLUSTER}, result="error"`)} > 2 > ${reconciles(`${CLUSTER}, controller=~"$controller"`)} / 2`;
+const OWN_CACHES = programAsTarget(ofOwnCaches(`${staleFor(WITH_REASON, OWN_STALE_STATES)} or ${LATE_WITHOUT_STATE}`));
+/** The namespace of these series is that of the sidecar. */
+const MEASURED_CACHES = `max by (cluster, target, resource, state) (${withSidecarNamed(staleFor(`${STALE_STATES} == 1`, STALE_STATES))})`;
+/** The many caches of one program must not push other problems off the screen. */
+const OLDEST_CACHES = `topk by (cluster, namespace, target, state, reason) (1, ${OWN_CACHES}\nor ${MEASURED_CACHES})`;
+
+const DEPTH = `sum without (priority) (workqueue_depth{${QUEUE}})`;
+const LOWEST_DEPTH = exceptStandbys(
+  `sum without (priority) (min_over_time(workqueue_depth{${QUEUE}}[5m])) and ${DEPTH}`,
+);
+const LONGEST = `workqueue_longest_running_processor_seconds{${QUEUE}}`;
+const STOPPED = `(${LONGEST} > 120 and ${DEPTH} > 0 unless increase(workqueue_work_duration_seconds_count{${CLUSTER}}[5m]) > 0)`;
+
+const QUEUE_PROBLEMS = labeled("state", {
+  ControllerStopped: STOPPED,
+  WorkerHung: `${LONGEST} > 300 unless ${STOPPED}`,
+  QueueNotDraining: `${ageOf(DEPTH, `<= ${BACKLOG}`)} and ${LOWEST_DEPTH} > ${BACKLOG}`,
+});
+
+function increaseOf(counter: string): string {
+  return `increase(${counter}[5m])`;
+}
+
+const FAILING = `${errorsWithoutConflicts(IN_CLUSTER, increaseOf)} > 2 > ${allReconciles(scraped(CONTROLLER), increaseOf)} / 2`;
 
 const FINDING_SINCE = "stalewatch_controller_finding_since_timestamp_seconds";
 const FINDINGS = `${FINDING_SINCE}{${CLUSTER}, severity!="info"}`;
@@ -141,67 +116,53 @@ const WITH_MESSAGES = `${FINDINGS} * on (${OF_FINDING}) group_left (message) ${M
 const TARGET_UP = `max by (cluster, target) (stalewatch_target_up{${CLUSTER}})`;
 const MEASURED = `max by (cluster, target) (stalewatch_target_measurement_status{${CLUSTER}})`;
 
-const ALERT_NAMES = Object.keys(PROBLEMS).flatMap((name) => /^Stalewatch(.+)/.exec(name)?.slice(1) ?? []);
-const ALERTED = `ALERTS{${CLUSTER}, alertstate="firing", alertname=~"Stalewatch(${ALERT_NAMES.join("|")})"}`;
-/** The row of a stale cache says the same as the alert about its watch. */
-const REPEATED = Object.entries({ StalewatchWatchStalled: "stalled|never_synced", StalewatchWatchLagging: "lagging" })
-  .map(([alert, states]) =>
-    withLabel("alertname", alert, `stalewatch_own_cache_state{${CLUSTER}, state=~"${states}"} == 1`),
-  )
-  .join(" or ");
-
-/** The column "Why", by the value of the label `message`. */
-const EXPLANATIONS: readonly (readonly [message: string, text: string])[] = [
-  ...Object.entries(PROBLEMS).map(([state, [, , text]]) => [state, text] as const),
-  ...Object.entries(ADVICE).map(([reason, advice]) => [`reason ${reason}`, `${reason}: ${advice.join(" ")}`] as const),
-];
-
 const QUEUES = `workqueue_adds_total{${PROCESS}}`;
-const IN_QUEUE: ProblemRow = { programFrom: "job", partFrom: "name" };
+const UNOBSERVED = `${NO_AGE} * group by (${INSTANCE}) (${QUEUES}) unless on (${INSTANCE}) (${CACHE_OBSERVERS}) unless on (cluster) ${RECENT_SIDECAR}`;
 
-/** Causes come before their effects. */
+const BLIND_SPOTS = labeled("state", {
+  Down: `time() - max by (cluster) (max_over_time(timestamp(${SIDECAR})[1d:15s])) unless on (cluster) ${SIDECAR}`,
+  TargetDown: `${ageOf(TARGET_UP, "> 0")} and ${TARGET_UP} == 0`,
+  unmeasured: `${ageOf(MEASURED, "> 0")} and ${MEASURED} == 0 unless ${TARGET_UP} == 0`,
+  unobserved: programAsTarget(withProgram(UNOBSERVED, WITH_CONTROLLERS)),
+  absent: `${NO_AGE} * absent(${QUEUES} or stalewatch_build_info{${CLUSTER}})`,
+});
+
+function alerts(names: string): string {
+  return `ALERTS{${CLUSTER}, alertname=~"Stalewatch(${names})"}`;
+}
+
+/** The alerts for which the same program has a row that says more. */
+const EXPLAINED = [
+  `${alerts("WatchStalled|WatchLagging")} and on (${PROGRAM}) ${OWN_STALE}`,
+  `${alerts("Cache.+")} and on (cluster, target) ${STALE_STATES} == 1`,
+  `${alerts("ControllerNotAnswering|WriteLoop")} and on (cluster, program) ${FINDINGS}`,
+].join(" or ");
+const ABOUT_PROGRAMS = `ALERTS{${FIRING}, alertname=~"Stalewatch.+", alertname!~"Stalewatch(Job.+|OldFindings|SeriesDropped|Test.*)"}`;
+const ALERT_AGES = relabel(
+  `time() - ALERTS_FOR_STATE{${CLUSTER}} and ignoring (alertstate) (${ABOUT_PROGRAMS} unless (${EXPLAINED}))`,
+  ["state", "$1", "alertname", "Stalewatch(.+)"],
+  ["target", "$1", "job", "(.+)"],
+  ["target", "$1", "owner_name", "(.+)"],
+);
+
+/** Causes come before their effects. Grafana merges the row of an alert into an equal one, which then has the age of the alert. */
 const ROWS: readonly string[] = [
-  rows(`stalewatch_api_server_unreachable_seconds{${CLUSTER}} > 0`, { problem: "unreachable" }),
-  rows(`time() - ${EXPIRED_LEASES}`, { problem: "leaderless", programFrom: "name", partFrom: "object_namespace" }),
-  rows(lasting(WITHOUT_LEADER, LEADERS, "> 0"), { problem: "leaderless", ...IN_QUEUE }),
-  rows(lasting(DOWN, UP, "> 0"), { problem: "down", programFrom: "job" }),
-  rows(`topk by (cluster, target) (1, ${LAG_IN_SIDECAR})`),
-  ownCacheRows(`topk by (cluster, job) (1, ${LAG_IN_PROGRAMS})`),
-  rows(STOPPED, { problem: "stopped", ...IN_QUEUE }),
-  byRow(
-    copied(
-      "check",
-      "state",
-      copied("controller", "resource", copied("program", "target", `time() - (${WITH_MESSAGES})`)),
-    ),
-  ),
-  rows(`${LONGEST} > 300 unless ${STOPPED}`, { problem: "hung", ...IN_QUEUE }),
-  rows(lasting(FAILING, ERRORS, "== 0"), { problem: "failing", programFrom: "job", partFrom: "controller" }),
-  rows(
-    `time() - ALERTS_FOR_STATE{${CLUSTER}} and ignoring (alertstate) ${ALERTED} unless on (cluster, job, alertname) (${REPEATED})`,
-    { stateFrom: "alertname", programFrom: "job", partFrom: "controller" },
-  ),
-  rows(lasting(`${LOWEST_DEPTH} > ${BACKLOG}`, DEPTH, `<= ${BACKLOG}`), { problem: "backlog", ...IN_QUEUE }),
-  rows(`time() - max by (cluster) (max_over_time(timestamp(${SIDECAR})[1d:15s])) unless on (cluster) ${SIDECAR}`, {
-    problem: "silent",
-  }),
-  rows(lasting(`${TARGET_UP} == 0`, TARGET_UP, "> 0"), { problem: "unscraped" }),
-  rows(lasting(`(${MEASURED} == 0 unless ${TARGET_UP} == 0)`, MEASURED, "> 0"), { problem: "unmeasured" }),
-  rows(
-    `${NO_AGE} * group by (cluster, job) (${QUEUES}) unless on (cluster, job) (${CACHE_OBSERVERS}) unless on (cluster) ${RECENT_SIDECAR}`,
-    { problem: "unobserved", programFrom: "job" },
-  ),
-  // The other caches of a program must not push other problems off the screen. Grafana merges the repeated rows.
-  rows(LAG_IN_SIDECAR),
-  ownCacheRows(LAG_IN_PROGRAMS),
-  rows(`${NO_AGE} * absent(${QUEUES} or stalewatch_build_info{${CLUSTER}})`, { problem: "absent" }),
+  rows(OUTAGES),
+  rows(withLabel("state", "ControllerDown", programAsTarget(`${NO_AGE} * ${DOWN}`))),
+  // A reason gets a prefix, because it may have the name of a problem.
+  byRow(relabel(OLDEST_CACHES, ["message", "$1", "state", "(.+)"], ["message", "reason $1", "reason", "(.+)"])),
+  byRow(copied("check", "state", ofControllers(`time() - min without (namespace) (${WITH_MESSAGES})`))),
+  rows(withLabel("state", "ReconcileErrors", ofControllers(withProgram(`0 * (${FAILING}) + ${NO_AGE}`)))),
+  rows(ofControllers(withProgram(queueAsController(QUEUE_PROBLEMS), WITH_CONTROLLERS))),
+  rows(withSidecarNamed(ofControllers(ALERT_AGES))),
+  rows(BLIND_SPOTS),
 ];
 
 export const problems: PanelSpec = {
   type: "table",
   title: "Problems",
   description:
-    "Causes come before their effects, and the other stale caches of a program come last. For a cache, the time is its lag. A program that reports for itself has the name of its scrape job.",
+    "What the metrics show now, and each firing alert about a program. Causes come before their effects. Of a program's caches with the same problem, it lists the oldest, and the folded row below has all. The sidecar's rows are filtered only by cluster.",
   unit: "s",
   height: 6,
   noValue: "No problem found in the caches, controllers, leaders and queues that report",
@@ -211,16 +172,19 @@ export const problems: PanelSpec = {
       heading: "Problem",
       label: "state",
       width: 150,
-      verdicts: Object.fromEntries(Object.entries(PROBLEMS).map(([state, [color, text]]) => [state, { color, text }])),
+      verdicts: wordsFor(),
     },
     {
       heading: "Program",
       label: "target",
       width: 200,
-      links: [
-        { title: "Show only the scrape job of this name", dashboard: "controllers", variables: { job: "target" } },
-        { title: "Open the status page", statusPath: "/" },
-      ],
+      links: [{ title: "Open the status page", statusPath: "/" }],
+    },
+    {
+      heading: "Namespace",
+      label: "namespace",
+      width: 150,
+      links: [{ title: "Show only this namespace", dashboard: "controllers", variables: { namespace: "namespace" } }],
     },
     { heading: "Cache or controller", label: "resource", width: 190 },
     {
@@ -228,9 +192,9 @@ export const problems: PanelSpec = {
       label: "message",
       width: 400,
       grows: true,
-      verdicts: Object.fromEntries(EXPLANATIONS.map(([message, text]) => [message, { color: "text", text }])),
+      verdicts: EXPLANATIONS,
     },
-    { heading: "For at least", width: 110, verdicts: { [NO_AGE]: { color: "text", text: "–" } } },
+    { heading: "For at least", width: 110, unit: "dtdurations", verdicts: { [NO_AGE]: { color: "text", text: "–" } } },
   ],
 };
 
@@ -238,6 +202,10 @@ export const problems: PanelSpec = {
 function sidecarOr(programs: string): string {
   return `${SIDECAR} or (${programs}) unless on (cluster) ${RECENT_SIDECAR}`;
 }
+
+const UP = `(up{${CLUSTER}} unless on (${INSTANCE}) ${crashLoops(IN_CLUSTER)} or 0 * up{${CLUSTER}}) unless on (cluster, instance) ${RECENT_SIDECAR}`;
+/** A short form of `DOWN`. A program whose targets are gone counts only with its alert. */
+const NOT_UP = `max by (${PROGRAM}) ${LAST_DAY.withProgram(UP)} == 0 or group by (${PROGRAM}) (ALERTS{${FIRING}, alertname="StalewatchControllerDown"})`;
 
 export const verdicts: readonly PanelSpec[] = [
   {
@@ -250,10 +218,10 @@ export const verdicts: readonly PanelSpec[] = [
   {
     title: "Stopped controllers",
     description:
-      "Controllers that do not answer changes, which needs the sidecar, or that have finished no reconcile for two minutes while objects wait. A program that is down counts as one.",
+      "Controllers that do not answer changes, which needs the sidecar, or that have finished no reconcile for 5 minutes while objects wait. A program that is down counts as one.",
     width: 5,
     ...problemCount(
-      `group by (cluster, controller) (${FINDING_SINCE}{${CLUSTER}, severity!="info", check="no-answer"}) or ${STOPPED} or ${DOWN}`,
+      `group by (cluster, controller) (${FINDING_SINCE}{${CLUSTER}, severity!="info", check="no-answer"}) or ${highestOf(STOPPED, "name", WITH_CONTROLLERS)} or ${NOT_UP}`,
       sidecarOr(`workqueue_depth{${CLUSTER}}`),
     ),
   },
@@ -269,11 +237,11 @@ export const verdicts: readonly PanelSpec[] = [
     type: "stat",
     title: "Deepest queue",
     description:
-      "Objects that wait for a worker of one controller, at the lowest point of the last few scrapes, so that a short resync does not count.",
+      "Objects that wait for a worker of one controller, at the lowest point of the last 5 minutes, so that a short resync does not count.",
     unit: "short",
     width: 5,
     redFrom: BACKLOG + 1,
-    queries: [{ expr: `max(${LOWEST_DEPTH})` }],
+    queries: [{ expr: `max(${LOWEST_DEPTH} and on (${INSTANCE}) (${WITH_CONTROLLERS}))` }],
   },
   needsSidecar({
     title: "Targets down",

@@ -1,46 +1,50 @@
-import { queueAsController } from "../rules/programs.ts";
+import { queueAsController } from "../definitions.ts";
+import { CLUSTER, CONTROLLER, type PanelSpec, PER_MINUTE } from "./panels.ts";
 import {
-  CLUSTER,
-  CONTROLLER,
   durationGraph,
-  exceptSidecar,
+  exceptStandbys,
+  highestOf,
+  labeled,
   meanOf,
-  onlySidecar,
-  type PanelSpec,
-  PROCESS,
+  peakOf,
+  perMinute,
   rateOf,
-} from "./panels.ts";
-
-const BY = "job, controller";
+  SIDECARS,
+  totalOf,
+} from "./programs.ts";
 
 /** A queue with more objects has a backlog, as for StalewatchQueueNotDraining. */
 export const BACKLOG = 20;
 
 /** Selects work queues by their name: those of kube-controller-manager and old controller-runtime have no label `controller`. */
-export const QUEUE: string = `${PROCESS}, name=~"$controller"`;
+export const QUEUE: string = `${CLUSTER}, name=~"$controller"`;
 
-const DEPTHS = queueAsController(exceptSidecar(`workqueue_depth{${QUEUE}}`));
+const DEPTHS = queueAsController(exceptStandbys(peakOf(`workqueue_depth{${QUEUE}}`)));
 const BY_PRIORITY = `label_replace(label_replace(${DEPTHS}, "priority", "changes", "priority", "0"), "priority", "resyncs", "priority", "-100")`;
 
 const WAIT = "workqueue_queue_duration_seconds";
-const OF_QUEUE = "job, name";
 
 /** The buckets of work queues are tenfold, so a quantile would show waits of 2 s as 5 s or 10 s. */
-export const MEAN_QUEUE_WAIT: string = meanOf(WAIT, QUEUE, OF_QUEUE, exceptSidecar);
+const WAITS = labeled("line", {
+  mean: meanOf(WAIT, QUEUE),
+  p50: `histogram_quantile(0.5, ${rateOf(WAIT, QUEUE)}) >= 0 unless ${WAIT}_count{${CLUSTER}}`,
+});
 
-const durations = durationGraph("controller_runtime_reconcile_time_seconds", CONTROLLER, BY, exceptSidecar);
+const durations = durationGraph("controller_runtime_reconcile_time_seconds", CONTROLLER, (series) =>
+  highestOf(series, "controller"),
+);
 
 export const queuePanels: readonly PanelSpec[] = [
   {
     type: "graph",
     title: "Queued objects",
     description:
-      "Resyncs include the first list, and wait until no change is queued. A queue that never returns to 0 does not drain.",
+      "The maximum of each step, without standbys. Resyncs include the first list, and wait until no change is queued.",
     unit: "short",
     width: 12,
     ranksLegend: true,
     noValue: "No program exports workqueue_depth",
-    queries: [{ expr: `sum by (cluster, ${BY}, priority) (${BY_PRIORITY})` }],
+    queries: [{ expr: totalOf(BY_PRIORITY, "controller, priority") }],
   },
   {
     type: "graph",
@@ -51,29 +55,24 @@ export const queuePanels: readonly PanelSpec[] = [
     width: 12,
     ranksLegend: true,
     noValue: "No object has left a queue, or no program exports its queues",
-    queries: [
-      { name: "mean", expr: MEAN_QUEUE_WAIT },
-      {
-        name: "p50",
-        expr: `histogram_quantile(0.5, ${rateOf(WAIT, QUEUE, OF_QUEUE, exceptSidecar)}) >= 0 unless on (cluster, job) ${WAIT}_count{${CLUSTER}}`,
-      },
-    ],
+    queries: [{ expr: highestOf(WAITS, "name, line") }],
   },
   {
     type: "graph",
     title: "Reconciles by result",
     description:
       "Errors are retried with backoff. Skipped reconciles count as requeue_after, and in Go as success or requeue.",
-    unit: "ops",
+    unit: PER_MINUTE,
     width: 12,
     ranksLegend: true,
     noValue: "Needs controller-runtime or the library",
-    queries: [{ expr: rateOf("controller_runtime_reconcile_total", CONTROLLER, `${BY}, result`, exceptSidecar) }],
+    queries: [{ expr: perMinute(rateOf("controller_runtime_reconcile_total", CONTROLLER), "controller, result") }],
   },
   {
     ...durations,
     title: "Duration of reconciles",
-    description: "If the longest in progress grows steadily, it hangs. The dots link to traces of single reconciles.",
+    description:
+      "If the longest in progress grows steadily, it hangs. With the TypeScript library, dots link to traces of single reconciles.",
     width: 12,
     ranksLegend: true,
     noValue: "No reconcile has run, or no program exports their duration",
@@ -81,14 +80,14 @@ export const queuePanels: readonly PanelSpec[] = [
       ...durations.queries,
       {
         name: "in progress",
-        expr: `max by (cluster, ${OF_QUEUE}) (${exceptSidecar(`workqueue_longest_running_processor_seconds{${QUEUE}}`)})`,
+        expr: highestOf(peakOf(`workqueue_longest_running_processor_seconds{${QUEUE}}`), "name"),
       },
     ],
   },
 ];
 
-function ofSidecar(aggregation: string, series: string): string {
-  return `${aggregation} by (cluster, job, name) (${onlySidecar(series)})`;
+function ofSidecar(series: string): string {
+  return `max by (cluster, name) (${series} and on (cluster, instance) ${SIDECARS})`;
 }
 
 export const sidecarQueues: PanelSpec = {
@@ -97,14 +96,16 @@ export const sidecarQueues: PanelSpec = {
   description: "The sidecar checks objects with controllers of its own. If they fall behind, its findings are late.",
   unit: "s",
   queries: [
-    { name: "Queued", expr: ofSidecar("sum", `workqueue_depth{${CLUSTER}}`) },
-    { name: "Mean wait", expr: meanOf(WAIT, CLUSTER, "job, name", onlySidecar) },
-    { name: "Mean duration", expr: meanOf("workqueue_work_duration_seconds", CLUSTER, "job, name", onlySidecar) },
-    { name: "Longest in progress", expr: ofSidecar("max", `workqueue_longest_running_processor_seconds{${CLUSTER}}`) },
-    { name: "Reconciles", expr: rateOf("workqueue_work_duration_seconds_count", CLUSTER, "job, name", onlySidecar) },
+    { name: "Queued", expr: ofSidecar(`sum without (priority) (workqueue_depth{${CLUSTER}})`) },
+    { name: "Mean wait", expr: ofSidecar(meanOf(WAIT, CLUSTER)) },
+    { name: "Mean duration", expr: ofSidecar(meanOf("workqueue_work_duration_seconds", CLUSTER)) },
+    { name: "Longest in progress", expr: ofSidecar(`workqueue_longest_running_processor_seconds{${CLUSTER}}`) },
+    { name: "Reconciles", expr: ofSidecar(`60 * ${rateOf("workqueue_work_duration_seconds_count", CLUSTER)}`) },
     {
       name: "Errors",
-      expr: `sum by (cluster, job, name) (label_replace(${onlySidecar(`rate(controller_runtime_reconcile_errors_total{${CLUSTER}}[$__rate_interval])`)}, "name", "$1", "controller", "(.+)"))`,
+      expr: ofSidecar(
+        `60 * label_replace(${rateOf("controller_runtime_reconcile_errors_total", CLUSTER)}, "name", "$1", "controller", "(.+)")`,
+      ),
     },
   ],
   columns: [
@@ -113,8 +114,8 @@ export const sidecarQueues: PanelSpec = {
     { heading: "Mean wait", width: 150 },
     { heading: "Mean duration", width: 150 },
     { heading: "Longest in progress", width: 170 },
-    { heading: "Reconciles", width: 150, unit: "ops" },
-    { heading: "Errors", width: 150, unit: "ops" },
+    { heading: "Reconciles", width: 150, unit: PER_MINUTE },
+    { heading: "Errors", width: 150, unit: PER_MINUTE },
   ],
   sortBy: { Queued: "descending" },
 };

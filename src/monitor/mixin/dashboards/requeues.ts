@@ -1,54 +1,50 @@
 import { withLabel } from "../promql.ts";
-import { medianInRange } from "./answers.ts";
-import { CLUSTER, CONTROLLER, durationGraph, exceptSidecar, meanOf, type PanelSpec, rateOf } from "./panels.ts";
-import { QUEUE } from "./queues.ts";
+import { recentMedian } from "./answers.ts";
+import { CLUSTER, CONTROLLER, type PanelSpec, PER_MINUTE } from "./panels.ts";
+import { durationGraph, highestOf, meanOf, perMinute, rateOf } from "./programs.ts";
 
-const BY = "job, controller, interval";
+const BY = "controller, interval";
 const LATENESS = "requeue_lateness_seconds";
 
 export const requeues: PanelSpec = {
   type: "graph",
   title: "Requeues by interval",
   description:
-    "Requeues that have fired, or that an earlier event has superseded. For a program that does not name its intervals, it shows what each queue counts as retries, which includes requeues.",
-  unit: "ops",
-  noValue: "No program exports requeues_total, and no queue has had a retry",
-  queries: [
-    { legend: "{{controller}} {{interval}} {{job}}", expr: rateOf("requeues_total", CONTROLLER, BY, exceptSidecar) },
-    {
-      legend: "{{name}} (all retries)",
-      expr: `${rateOf("workqueue_retries_total", QUEUE, "job, name", exceptSidecar)} unless on (cluster, job) requeues_total{${CLUSTER}}`,
-    },
-  ],
+    "Requeues that have fired, or that an earlier event has superseded. The legend omits intervals without any.",
+  unit: PER_MINUTE,
+  quietUpTo: 0,
+  noValue: "Needs a program that exports requeues_total",
+  queries: [{ expr: perMinute(rateOf("requeues_total", CONTROLLER, "outcome"), "interval, controller") }],
 };
 
 export const latenessOfRequeues: PanelSpec = {
   title: "Lateness of requeues",
   description:
-    "Time from when a requeue was due until its reconcile started. The dots link to traces of the reconciles that requested the requeues.",
+    "Time from when a requeue was due until its reconcile started. With the TypeScript library, dots link to traces of the reconciles that requested the requeues.",
+  width: 9,
   ranksLegend: true,
   noValue: "No requeue has fired, or no program exports their lateness",
-  ...durationGraph(LATENESS, CONTROLLER, BY, exceptSidecar),
+  ...durationGraph(LATENESS, CONTROLLER, (series) => highestOf(series, BY)),
 };
 
 /** The sidecar sees a run only in the object's status, which is later. So it speaks only for controllers that export no lateness. */
-const LATE_RUNS = `(${medianInRange("stalewatch_controller_run_lateness_seconds", "cluster, controller, interval")}) unless on (cluster, controller) requeues_total{${CLUSTER}}`;
+const LATE_RUNS = `(${recentMedian("stalewatch_controller_run_lateness_seconds", "cluster, controller, interval")}) unless on (cluster, controller) requeues_total{${CLUSTER}}`;
 /** The CronJob controller has a histogram of its own, without these labels. */
 const LATE_CRONJOBS = withLabel(
   "interval",
   "schedule",
-  withLabel("controller", "cronjob", medianInRange("stalewatch_cronjob_schedule_delay_seconds", "cluster")),
+  withLabel("controller", "cronjob", recentMedian("stalewatch_cronjob_schedule_delay_seconds", "cluster")),
 );
 
 function withOutcome(outcome: string): string {
-  return rateOf("requeues_total", `${CONTROLLER}, outcome="${outcome}"`, BY, exceptSidecar);
+  return perMinute(rateOf("requeues_total", `${CONTROLLER}, outcome="${outcome}"`), BY);
 }
 
 export const intervals: PanelSpec = {
   type: "table",
   title: "Intervals",
   description:
-    "If most requeues are superseded by an earlier event, the interval can be longer. For controllers that export no requeues, the sidecar measures how late their periodic runs are: the median in the time range, estimated from buckets.",
+    "If most requeues are superseded by an earlier event, the interval can be longer. For controllers that export no requeues, the sidecar measures how late their periodic runs are: the median of the last 3 hours, estimated from buckets.",
   unit: "s",
   noValue: "Needs a controller with Stalewatch that requeues, or the sidecar and a periodic run",
   queries: [
@@ -56,17 +52,18 @@ export const intervals: PanelSpec = {
     { name: "Superseded", expr: withOutcome("superseded") },
     {
       name: "Configured",
-      expr: `max by (cluster, ${BY}) (${exceptSidecar(`requeue_interval_seconds{${CONTROLLER}}`)})`,
+      expr: highestOf(`requeue_interval_seconds{${CONTROLLER}}`, BY),
     },
-    { name: "Mean requested", expr: meanOf("requeue_delay_seconds", CONTROLLER, BY, exceptSidecar) },
+    { name: "Mean requested", expr: highestOf(meanOf("requeue_delay_seconds", CONTROLLER), BY) },
     { name: "Runs are late by", expr: `${LATE_RUNS} or ${LATE_CRONJOBS}` },
   ],
   columns: [
-    { heading: "Program", label: "job", width: 160, grows: true },
+    { heading: "Program", label: "program", width: 160, grows: true },
+    { heading: "Namespace", label: "namespace", width: 140 },
     {
       heading: "Controller",
       label: "controller",
-      width: 160,
+      width: 195,
       grows: true,
       links: [
         { title: "Show its queue and workers", dashboard: "sync-period", variables: { controller: "controller" } },
@@ -75,8 +72,8 @@ export const intervals: PanelSpec = {
     { heading: "Interval", label: "interval", width: 160, grows: true },
     { heading: "Configured", width: 120 },
     { heading: "Mean requested", width: 140 },
-    { heading: "Fired", width: 130, unit: "ops" },
-    { heading: "Superseded", width: 130, unit: "ops" },
+    { heading: "Fired", width: 110, unit: PER_MINUTE },
+    { heading: "Superseded", width: 110, unit: PER_MINUTE },
     { heading: "Runs are late by", width: 150, redFrom: 30 },
   ],
   sortBy: { Fired: "descending" },

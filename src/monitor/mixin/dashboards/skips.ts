@@ -1,18 +1,18 @@
 import { SKIPPING_CONTROLLERS } from "../../targets/index.ts";
+import { queueAsController } from "../definitions.ts";
 import { withLabel } from "../promql.ts";
-import { CLUSTER, CONTROLLER, exceptSidecar, type PanelQuery, type PanelSpec, PROCESS, rateOf } from "./panels.ts";
+import { CLUSTER, CONTROLLER, type PanelSpec, PER_MINUTE } from "./panels.ts";
+import { labeled, perMinute, rateOf } from "./programs.ts";
 
 const OF_LIBRARY = "stale_sync_skips_total";
 const OF_CLUSTER_API = "capi_reconcile_stale_cache_skips_total";
 
 /** kube-controller-manager has the controller in the name of the metric, so only its queue shows whether the user has selected it. */
-function ofKubernetes([queue, counter]: readonly [string, string]): PanelQuery {
-  const notSelected = `workqueue_adds_total{${CLUSTER}, name="${queue}", name!~"$controller"}`;
-  return {
-    legend: `{{job}} ${queue} {{resource}}`,
-    expr: `${rateOf(counter, PROCESS, "job, resource")} unless on (cluster, job) ${notSelected}`,
-  };
-}
+const NOT_SELECTED = queueAsController(`workqueue_adds_total{${CLUSTER}, name!~"$controller"}`);
+const OF_KUBERNETES = labeled(
+  "controller",
+  Object.fromEntries(Object.entries(SKIPPING_CONTROLLERS).map(([queue, counter]) => [queue, rateOf(counter, CLUSTER)])),
+);
 
 /** The controllers whose skips Prometheus scrapes itself. */
 const SCRAPED = [
@@ -29,20 +29,21 @@ export const skippedReconciles: PanelSpec = {
   type: "graph",
   title: "Skipped reconciles",
   description:
-    "By the cache that did not yet contain the controller's latest writes. Some are normal after many writes, a steady rate is not. The sidecar adds the controllers that Prometheus does not scrape. The dots link to traces of skipped reconciles.",
-  unit: "ops",
+    "By the cache that did not yet contain the controller's latest writes. Some are normal after many writes, a steady rate is not. The sidecar adds the controllers that Prometheus does not scrape. The legend omits controllers without skips. With the TypeScript library, dots link to traces of skipped reconciles.",
+  unit: PER_MINUTE,
+  quietUpTo: 0,
   noValue: "Needs a program that exports stale_sync_skips_total",
   queries: [
+    { expr: perMinute(rateOf(OF_LIBRARY, CONTROLLER, "group"), "controller, resource"), exemplars: true },
+    { expr: perMinute(rateOf(OF_CLUSTER_API, CONTROLLER), "controller, cached_kind") },
     {
-      expr: rateOf(OF_LIBRARY, CONTROLLER, "job, controller, resource", exceptSidecar),
-      exemplars: true,
+      expr: perMinute(
+        `(${OF_KUBERNETES}) unless on (cluster, job, controller) ${NOT_SELECTED}`,
+        "controller, resource",
+      ),
     },
     {
-      expr: rateOf(OF_CLUSTER_API, CONTROLLER, "job, controller, cached_kind"),
-    },
-    ...Object.entries(SKIPPING_CONTROLLERS).map(ofKubernetes),
-    {
-      expr: `max by (cluster, target, controller, resource) (${RELAYED}) unless on (cluster, controller) (${SCRAPED})`,
+      expr: `60 * max by (cluster, target, controller, resource) (${RELAYED}) unless on (cluster, controller) (${SCRAPED})`,
     },
   ],
 };

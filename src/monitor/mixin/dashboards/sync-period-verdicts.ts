@@ -1,10 +1,9 @@
 // The rating of each controller. It follows the limits of `stalewatch tune`, as far as a short query can.
 import { MAX_ERROR_SHARE, MAX_RESYNC_SHARE, REJECTED_SHARE, THROTTLED_SHARE } from "../../../runtime/tuning/index.ts";
-import { queueAsController } from "../rules/programs.ts";
-import { type Color, type ColumnSpec, CONTROLLER, exceptSidecar, type PanelQuery, PROCESS } from "./panels.ts";
+import { allReconciles, errorsWithoutConflicts, INSTANCE, queueAsController, scraped } from "../definitions.ts";
+import { CLUSTER, type Color, type ColumnSpec, CONTROLLER } from "./panels.ts";
+import { exceptStandbys, IN_CLUSTER } from "./programs.ts";
 import { QUEUE } from "./queues.ts";
-
-export const BY = "cluster, job, controller";
 
 function gauge(name: string): string {
   return `${name}{${CONTROLLER}}`;
@@ -23,14 +22,13 @@ export function ofResyncs(name: string): string {
 export const RESYNC: string = `${ofResyncs("objects")} * ${ofResyncs("reconcile_seconds")} / ${WORKERS}`;
 export const RESYNC_SHARE: string = `${RESYNC} / (${PERIOD} > 0)`;
 
-const OF_PROCESS = "cluster, job, instance";
-const OF_QUEUE = `${OF_PROCESS}, name`;
+const OF_QUEUE = `${INSTANCE}, name`;
 
 function lowestDepth(range: string): string {
   return `min_over_time(sum by (${OF_QUEUE}) (workqueue_depth{${QUEUE}})[${range}:15s])`;
 }
 
-function increase(counter: string, matchers: string, by: string = OF_PROCESS): string {
+function increase(counter: string, matchers: string, by: string = INSTANCE): string {
   return `sum by (${by}) (increase(${counter}{${matchers}}[10m]))`;
 }
 
@@ -42,14 +40,14 @@ const DRAINING = `${increase("workqueue_adds_total", QUEUE, OF_QUEUE)} < ${incre
 
 /** Selects the standing queues of a process in which this condition holds. The client's metrics name no controller. */
 function standingWith(condition: string): string {
-  return queueAsController(`${STANDING} and on (${OF_PROCESS}) ${condition}`);
+  return queueAsController(`${STANDING} and on (${INSTANCE}) ${condition}`);
 }
 
-function reconciles(matcher: string = ""): string {
-  return increase("controller_runtime_reconcile_total", CONTROLLER + matcher, `${OF_PROCESS}, controller`);
+function growthOf(counter: string): string {
+  return `increase(${counter}[10m])`;
 }
 
-const SKIPS = increase("stale_sync_skips_total", CONTROLLER, `${OF_PROCESS}, controller`);
+const SKIPS = increase("stale_sync_skips_total", CONTROLLER, `${INSTANCE}, controller`);
 
 interface PeriodVerdict {
   readonly text: string;
@@ -82,25 +80,25 @@ const verdicts: readonly PeriodVerdict[] = [
     text: "Rate-limited: raise QPS and burst",
     color: "red",
     when: standingWith(
-      `${increase("rest_client_rate_limiter_duration_seconds_sum", PROCESS)} > ${THROTTLED_SHARE} * ${increase("workqueue_work_duration_seconds_sum", PROCESS)}`,
+      `${increase("rest_client_rate_limiter_duration_seconds_sum", CLUSTER)} > ${THROTTLED_SHARE} * ${increase("workqueue_work_duration_seconds_sum", CLUSTER)}`,
     ),
   },
   {
     text: "Reconciles fail: fix the errors first",
     color: "red",
-    when: `${reconciles(', result="error"')} > ${MAX_ERROR_SHARE} * ${reconciles()}`,
+    when: `${errorsWithoutConflicts(IN_CLUSTER, growthOf)} > ${MAX_ERROR_SHARE} * ${allReconciles(scraped(CONTROLLER), growthOf)}`,
   },
   {
     text: "Gets 429: check its priority level",
     color: "red",
     when: standingWith(
-      `${increase("rest_client_requests_total", `${PROCESS}, code="429"`)} > ${REJECTED_SHARE} * ${increase("rest_client_requests_total", PROCESS)}`,
+      `${increase("rest_client_requests_total", `${CLUSTER}, code="429"`)} > ${REJECTED_SHARE} * ${increase("rest_client_requests_total", CLUSTER)}`,
     ),
   },
   {
     text: "Stale cache: check its lag first",
     color: "red",
-    when: `${SKIPS} > 0 and on (${OF_PROCESS}) stalewatch_own_cache_state{${PROCESS}, state=~"lagging|stalled"} == 1`,
+    when: `${SKIPS} > 0 and on (${INSTANCE}) stalewatch_own_cache_state{${CLUSTER}, state=~"lagging|stalled"} == 1`,
   },
   {
     text: "A reconcile takes over 5 minutes",
@@ -109,11 +107,10 @@ const verdicts: readonly PeriodVerdict[] = [
   },
 ];
 
-/** Each rating is a query with its rank as the value. The column shows the words, and sorts by the rank. */
-export const verdictQueries: readonly PanelQuery[] = verdicts.map(({ when }, rank) => ({
-  name: "Verdict",
-  expr: `${rank} * group by (${BY}) (${exceptSidecar(`(${when})`)})`,
-}));
+const RANKS = verdicts.map(({ when }, rank) => `${rank} * group by (${INSTANCE}, controller) (${when})`);
+
+/** The rank of each controller's worst rating, with one line of PromQL per rating. The column shows the words, and sorts by the rank. */
+export const VERDICTS: string = exceptStandbys(`(${RANKS.toReversed().join("\nor ")})`);
 
 export const verdictColumn: ColumnSpec = {
   heading: "Verdict",

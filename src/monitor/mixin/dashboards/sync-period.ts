@@ -1,24 +1,32 @@
-import { queueAsController } from "../rules/programs.ts";
+import { queueAsController } from "../definitions.ts";
 import {
+  CLUSTER,
   CONTROLLER,
   controllerVariables,
   type DashboardSpec,
-  exceptSidecar,
   type PanelQuery,
   type PanelSpec,
-  PROCESS,
-  rateOf,
+  PER_MINUTE,
 } from "./panels.ts";
+import {
+  exceptStandbys,
+  highestOf,
+  labeled,
+  peakOf,
+  perMinute,
+  rateOf,
+  totalOf,
+  WITH_CONTROLLERS,
+} from "./programs.ts";
 import { QUEUE } from "./queues.ts";
 import {
-  BY,
   ofResyncs,
   PERIOD,
   RECOMMENDED,
   RESYNC,
   RESYNC_SHARE,
   verdictColumn,
-  verdictQueries,
+  VERDICTS,
   WORKERS,
 } from "./sync-period-verdicts.ts";
 
@@ -41,7 +49,7 @@ function quietLine(expr: string, floor: number): PanelQuery {
 }
 
 function perController(expr: string): string {
-  return `max by (${BY}) (${exceptSidecar(expr)})`;
+  return highestOf(expr, "controller");
 }
 
 function activeWorkers(selector: string): string {
@@ -49,22 +57,33 @@ function activeWorkers(selector: string): string {
 }
 
 function queueRate(counter: string): string {
-  return rateOf(counter, QUEUE, "job, controller", (series) => queueAsController(exceptSidecar(series)));
+  return queueAsController(rateOf(counter, QUEUE));
 }
 
+function depthOf(series: string): string {
+  return queueAsController(exceptStandbys(`sum without (priority) (${series})`));
+}
+
+/** The worst replica, because the workers and the period are also those of one replica. */
 function perQueue(series: string): string {
-  return `sum by (${BY}) (${queueAsController(exceptSidecar(series))})`;
+  return highestOf(series, "controller", WITH_CONTROLLERS);
 }
 
 const DEPTH = `workqueue_depth{${QUEUE}}`;
-const QUEUED = perQueue(DEPTH);
+const QUEUED = perQueue(depthOf(DEPTH));
 /** A queue that has had objects keeps its line at 0. Otherwise two peaks would look like one long backlog. */
-const ONCE_QUEUED = perQueue(`(${DEPTH} and max_over_time(${DEPTH}[$__range]) > 0)`);
-
-const ACTIVE = `sum by (${BY}) (${exceptSidecar(activeWorkers(CONTROLLER))})`;
+const ONCE_QUEUED = perQueue(depthOf(`${peakOf(DEPTH)} and max_over_time(${DEPTH}[$__range]) > 0`));
 
 /** The seconds of work per second. The gauge misses short reconciles, so the histogram comes first. */
-const BUSY = `${queueRate("workqueue_work_duration_seconds_sum")} or ${ACTIVE}`;
+const BUSY = perQueue(
+  `sum without (name) (${queueRate("workqueue_work_duration_seconds_sum")}) or ${activeWorkers(CONTROLLER)}`,
+);
+
+/** The table has no room for another column, so the namespace follows the name of the program. */
+function withNamespace(query: PanelQuery): PanelQuery {
+  const joined = `label_join(${query.expr}, "program", " ", "program", "namespace")`;
+  return { ...query, expr: `label_replace(${joined}, "program", "$1", "program", "(.+) ")` };
+}
 
 const controllers: PanelSpec = {
   type: "table",
@@ -75,7 +94,7 @@ const controllers: PanelSpec = {
   height: 9,
   noValue: NO_QUEUES,
   queries: [
-    ...verdictQueries,
+    { name: "Verdict", expr: perQueue(VERDICTS) },
     { name: "Period", expr: perController(PERIOD) },
     { name: "Work per resync", expr: perController(RESYNC) },
     { name: "Recommended", expr: perController(RECOMMENDED) },
@@ -83,9 +102,9 @@ const controllers: PanelSpec = {
     { name: "Workers", expr: perController(WORKERS) },
     { name: "Busy", expr: `round(${BUSY}, 0.01)` },
     { name: "Queued", expr: QUEUED },
-  ],
+  ].map(withNamespace),
   columns: [
-    { heading: "Program", label: "job", width: 120, grows: true },
+    { heading: "Program", label: "program", width: 120, grows: true },
     {
       heading: "Controller",
       label: "controller",
@@ -94,12 +113,12 @@ const controllers: PanelSpec = {
         {
           title: "Show only this controller",
           dashboard: "sync-period",
-          variables: { job: "job", controller: "controller" },
+          variables: { controller: "controller" },
         },
         {
           title: "Show its lag and errors",
           dashboard: "controllers",
-          variables: { job: "job", controller: "controller" },
+          variables: { controller: "controller" },
         },
       ],
     },
@@ -116,18 +135,19 @@ const controllers: PanelSpec = {
 };
 
 /** How long the queued objects take at the current rate of reconciles. */
-const DRAIN = `${QUEUED} / (${queueRate("workqueue_work_duration_seconds_count")} > 0)`;
+const DRAIN = `sum without (name) (${depthOf(peakOf(DEPTH))} / (${queueRate("workqueue_work_duration_seconds_count")} > 0))`;
 
-function controllerRate(counter: string, matcher: string): string {
-  return rateOf(counter, `${CONTROLLER}, ${matcher}`, "job, controller", exceptSidecar);
-}
+const TIME_SPENT = labeled("line", {
+  "in reconciles": `${rateOf("workqueue_work_duration_seconds_sum", CLUSTER, "name, controller")} or sum without (controller) (${activeWorkers(CLUSTER)})`,
+  "in API requests": rateOf("rest_client_request_duration_seconds_sum", CLUSTER, "verb, host"),
+  "in the rate limiter": rateOf("rest_client_rate_limiter_duration_seconds_sum", CLUSTER, "verb, host"),
+  "on the CPU": rateOf("process_cpu_seconds_total", CLUSTER),
+});
 
-function processRate(counter: string): string {
-  return rateOf(counter, PROCESS, "job", exceptSidecar);
-}
+const FAILED_REQUESTS = rateOf("rest_client_requests_total", `${CLUSTER}, code=~"409|429|5..|<error>"`, "method, host");
 
-function responses(codes: string): string {
-  return highest(rateOf("rest_client_requests_total", `${PROCESS}, code=~"${codes}"`, "job", exceptSidecar));
+function mostFrequent(rates: string, by: string = "controller"): string {
+  return highest(perMinute(rates, by));
 }
 
 export const syncPeriodDashboard: DashboardSpec = {
@@ -148,14 +168,13 @@ export const syncPeriodDashboard: DashboardSpec = {
       noValue: "No resync is known yet. Only Stalewatch's libraries measure it",
       queries: [
         ...linesOf(perController(RESYNC_SHARE), 0.1, "resync"),
-        { name: "queue", expr: highest(`${DRAIN} / max by (${BY}) (${PERIOD} > 0)`, 0.1) },
+        { name: "queue", expr: highest(perController(`${DRAIN} / (${PERIOD} > 0)`), 0.1) },
       ],
     },
     {
       type: "graph",
       title: "Queued objects",
-      description:
-        "The five longest queues. One that never returns to 0 does not drain. Quiet controllers have an empty queue.",
+      description: "The five longest queues, at their maximum in each step. Quiet controllers have an empty queue.",
       unit: "short",
       noValue: NO_QUEUES,
       queries: [{ name: "", expr: `topk(5, ${ONCE_QUEUED})` }, quietLine(QUEUED, 0)],
@@ -179,44 +198,29 @@ export const syncPeriodDashboard: DashboardSpec = {
           "Seconds per second, for all controllers of a program. API requests include the rate limiter. If the rate limiter is near the reconciles, raise the client's rate limit: more workers would only wait. If only the requests are, the API server is slow. A missing line is not ruled out: controller-runtime exports neither by default.",
         unit: "short",
         noValue: NO_QUEUES,
-        queries: [
-          {
-            name: "in reconciles",
-            expr: `${processRate("workqueue_work_duration_seconds_sum")} or sum by (cluster, job) (${exceptSidecar(activeWorkers(PROCESS))})`,
-          },
-          { name: "in API requests", expr: processRate("rest_client_request_duration_seconds_sum") },
-          { name: "in the rate limiter", expr: processRate("rest_client_rate_limiter_duration_seconds_sum") },
-          {
-            name: "on the CPU",
-            expr: `${processRate("process_cpu_seconds_total")} and on (cluster, job) workqueue_adds_total{${PROCESS}}`,
-          },
-        ],
+        queries: [{ expr: totalOf(TIME_SPENT, "line", WITH_CONTROLLERS) }],
       },
       {
         type: "graph",
         title: "Failed requests",
         description:
-          "With 429, the API server throttles the program, and more workers make it worse. 409 is a conflict, or an object that exists already.",
-        unit: "reqps",
+          "With 429, the API server throttles the program, and more workers make it worse. 409 is a conflict, or an object that exists already. <error> means no response.",
+        unit: PER_MINUTE,
         noValue: "No request has failed, or none is counted",
-        queries: [
-          { name: "429", expr: responses("429") },
-          { name: "409", expr: responses("409") },
-          { name: "5xx or no response", expr: responses("5..|<error>") },
-        ],
+        queries: [{ expr: mostFrequent(FAILED_REQUESTS, "code") }],
       },
       {
         type: "graph",
         title: "Errors and retries",
         description:
           "Each retry is one more reconcile. A work queue also counts planned requeues as retries, and client-go counts no errors.",
-        unit: "ops",
+        unit: PER_MINUTE,
         noValue: "No errors or retries, or no work queue is scraped",
         queries: [
-          { name: "retries", expr: highest(queueRate("workqueue_retries_total")) },
+          { name: "retries", expr: mostFrequent(queueRate("workqueue_retries_total")) },
           {
             name: "errors",
-            expr: highest(controllerRate("controller_runtime_reconcile_total", 'result="error"')),
+            expr: mostFrequent(rateOf("controller_runtime_reconcile_total", `${CONTROLLER}, result="error"`)),
           },
         ],
       },
@@ -227,19 +231,17 @@ export const syncPeriodDashboard: DashboardSpec = {
         title: "Triggers of reconciles",
         description:
           "Regular peaks are resyncs. If they are most of the work, a longer period saves it. Stalewatch's library also tells the triggers apart, and counts resyncs that recovered a lost event: without any, a longer period loses nothing.",
-        unit: "ops",
+        unit: PER_MINUTE,
         width: 24,
         noValue: "Nothing was enqueued, or no work queue is scraped",
         queries: [
-          { name: "enqueued", expr: highest(queueRate("workqueue_adds_total")) },
+          { name: "enqueued", expr: mostFrequent(queueRate("workqueue_adds_total")) },
           {
-            expr: highest(
-              rateOf("stalewatch_reconcile_triggers_total", CONTROLLER, "job, controller, trigger", exceptSidecar),
-            ),
+            expr: mostFrequent(rateOf("stalewatch_reconcile_triggers_total", CONTROLLER), "controller, trigger"),
           },
           {
             name: "recovered by a resync",
-            expr: highest(controllerRate("stalewatch_recovered_triggers_total", 'trigger="resync"')),
+            expr: mostFrequent(rateOf("stalewatch_recovered_triggers_total", `${CONTROLLER}, trigger="resync"`)),
           },
         ],
       },

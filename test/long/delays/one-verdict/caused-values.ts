@@ -35,9 +35,9 @@ export const LONGEST_LAG_SECONDS = 92;
  * resync. One to three new Machines wait, and up to eight old ones. That gives 8 to 143 skips. The suite also compares the
  * panel with the spans of the skips that did happen.
  */
-const SKIPS_OF_MACHINES = [0.17, 3.2] as const;
+const SKIPS_OF_MACHINES = [10.2, 192] as const;
 
-const ONE_PER_SECOND = [0.85, 1.05] as const;
+const ONE_PER_SECOND = [51, 63] as const;
 const LATE_INVOICES = "each run of invoice starts 25 s late";
 const JOB_CONTROLLER = "the Job controller sees each Job 3 s late";
 const QUEUED = "of twelve beats, one runs and five wait for their requeue";
@@ -48,7 +48,7 @@ const FREEZE = "the watch has delivered nothing that is younger than three minut
 const NOTHING = "nothing is wrong yet";
 
 const NO_METRONOME = "the sidecar has little to do, unlike the metronome";
-const QUEUED_OBJECTS = [value("quiet", /^metronome beat/, [5, 7], QUEUED)];
+const QUEUED_OBJECTS = [value("quiet", /^beat (\w+ )?metronome/, [5, 7], QUEUED)];
 const FINDINGS = [
   value("quiet", /^Critical Stuck kube-system Lease kube-scheduler .*For$/, [135, 170], "it has expired after 15 s"),
   value("healthy", /^Warning Failed shop Job migrate .*For$/, [125, 155], "it has failed at the start of the phase"),
@@ -84,52 +84,51 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     "Stopped controllers": [stat("healthy", 0, NOTHING)],
     "Deepest queue": [value("quiet", undefined, [5, 7], QUEUED)],
     "Skipped reconciles": [
-      value("late", /^machines machine jobs/, SKIPS_OF_MACHINES, "1 to 11 Machines wait for their Jobs"),
-      value("late", /^kube-controller-manager job pods/, [0.02, 5], "the Job controller waits for its pods"),
-      value(
-        "late",
-        /^fleet jobs/,
-        [0.02, 0.5],
-        "each of 1 to 7 new Jobs is followed by a skip, and a resync adds some",
-      ),
-      value("quiet", /^machines machine jobs/, [0, 0], "nothing is written"),
+      value("late", /^machine jobs machines/, SKIPS_OF_MACHINES, "1 to 11 Machines wait for their Jobs"),
+      value("late", /^job pods kube-controller-manager/, [1.2, 300], "the Job controller waits for its pods"),
+      value("late", /^fleet jobs/, [1.2, 30], "each of 1 to 7 new Jobs is followed by a skip, and a resync adds some"),
+      value("quiet", /^machine jobs machines/, [0, 0], "nothing is written"),
       value("quiet", /^fleet jobs/, [0, 0], "nothing is written"),
     ],
-    "Cache versions": [
-      value("frozen", /^behind: reports jobs/, [20, 2_000], FREEZE),
-      value("quiet", /^behind: reports jobs/, [0, 0], "no Job changes"),
+    "Progress of cache versions": [value("frozen", /^jobs reports/, [0, 0], FREEZE)],
+    "Versions behind the head": [
+      value("frozen", /^jobs reports/, [20, 2_000], FREEZE),
+      value("quiet", /^jobs reports/, [0, 0], "no Job changes"),
     ],
-    "Requeues by interval": [value("quiet", /^beat Beat metronome$/, ONE_PER_SECOND, BEATS)],
+    "Requeues by interval": [value("quiet", /^Beat beat metronome$/, ONE_PER_SECOND, BEATS)],
     "Lateness of requeues": [
-      value("quiet", /^metronome beat Beat p99$/, [6, 10], QUEUE_TIME),
-      value("quiet", /^metronome beat Beat p50$/, [5, 10], QUEUE_TIME),
+      value("quiet", /^beat Beat p99 metronome$/, [6, 10], QUEUE_TIME),
+      value("quiet", /^beat Beat p50 metronome$/, [5, 10], QUEUE_TIME),
       value("healthy", /^fleet DriftCheck p50$/, [0, 0.5], "its worker is idle"),
     ],
     "Do the controllers answer?": [value("late", /^job .*Response time$/, [2, 5], JOB_CONTROLLER)],
     Problems: [
-      value("frozen", /^Cache \w+ reports jobs /, [120, 230], FREEZE),
-      value("frozen", /^Cache \w+ fleet jobs /, [120, 230], FREEZE),
+      value("frozen", /^Cache \w+ reports jobs /, [120, 720], "the watch is frozen, after 8 late minutes"),
       value("quiet", /^No leader kube-scheduler /, [135, 170], "its Lease has expired after 15 s"),
       value("no sidecar", /^Sidecar silent /, [0, 300], "the sidecar has just stopped"),
     ],
-    Lag: [
-      value("late", /^reports at least$/, [15, LONGEST_LAG_SECONDS], DELAY),
-      value("frozen", /^reports at least$/, [120, 230], FREEZE),
-      value("frozen", /^gold-reports at least$/, [0, 2], "the twin is not delayed"),
+    "All stale caches": [
+      value("frozen", /^Cache \w+ reports jobs /, [120, 230], FREEZE),
+      value("frozen", /^Cache \w+ fleet jobs /, [120, 230], FREEZE),
+    ],
+    "Lag, at least": [
+      value("late", /^reports$/, [15, LONGEST_LAG_SECONDS], DELAY),
+      value("frozen", /^reports$/, [120, 230], FREEZE),
+      value("frozen", /^gold-reports$/, [0, 2], "the twin is not delayed"),
     ],
     "Wait for a stale cache": [
-      value("reports waited", /^reports slow reads$/, [30, LONGEST_LAG_SECONDS], DELAY),
-      value("machines waited", /^machines machine jobs p99$/, [30, 120], DELAY),
+      value("reports waited", /^slow reads reports$/, [30, LONGEST_LAG_SECONDS], DELAY),
+      value("machines waited", /^machine jobs p99 machines$/, [30, 120], DELAY),
       value("fleet waited", /^fleet jobs p99$/, [30, 120], DELAY),
     ],
     "Failed watches and requests": [
-      value("cut", /^machines jobs watch$/, [0.01, 0.05], "one watch was cut"),
-      value("relisted", /^machines jobs lost events$/, [0.01, 2], "the gate relists the frozen cache"),
-      value("quiet", /^metronome 409$/, ONE_PER_SECOND, "each beat has one conflict"),
+      value("cut", /^jobs watch machines$/, [0.6, 3], "one watch was cut"),
+      value("relisted", /^jobs lost events machines$/, [0.6, 120], "the gate relists the frozen cache"),
+      value("quiet", /^409 metronome$/, ONE_PER_SECOND, "each beat has one conflict"),
     ],
     "Latency of requests and the event loop": [
-      value("quiet", /^metronome mean$/, [0.25, 0.6], "each answer is 300 ms late"),
-      value("no twin", /^metronome event loop$/, [0.9, 3.5], "it is halted for 3 s, and sampled every 2 s"),
+      value("quiet", /^mean metronome$/, [0.25, 0.6], "each answer is 300 ms late"),
+      value("no twin", /^event loop metronome$/, [0.9, 3.5], "it is halted for 3 s, and sampled every 2 s"),
     ],
     Intervals: [
       value("invoiced", /^cronjob schedule Runs are late by$/, [20, 30], LATE_INVOICES),
@@ -137,7 +136,7 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
       value(
         "healthy",
         /^fleet fleet DriftCheck Fired$/,
-        [0.08, 0.19],
+        [4.8, 11.4],
         "each of four Machines drifts once or twice in 45 s",
       ),
       value("quiet", /^metronome beat Beat Mean requested$/, [4.99, 5.01], "the interval is 5 s"),
@@ -145,10 +144,10 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
       value("healthy", /^fleet fleet ActiveJobRequeue Mean requested$/, [59.9, 60.1], "the interval is 60 s"),
     ],
     "Queued objects": QUEUED_OBJECTS,
-    "Time in the queue": [value("quiet", /^metronome beat mean$/, [1, 10], QUEUE_TIME)],
-    "Reconciles by result": [value("quiet", /^metronome beat requeue_after$/, ONE_PER_SECOND, BEATS)],
+    "Time in the queue": [value("quiet", /^beat mean metronome$/, [1, 10], QUEUE_TIME)],
+    "Reconciles by result": [value("quiet", /^beat requeue_after metronome$/, ONE_PER_SECOND, BEATS)],
     "Duration of reconciles": [
-      value("quiet", /^metronome beat p50$/, [0.9, 1.25], "a beat takes a second"),
+      value("quiet", /^beat p50 metronome$/, [0.9, 1.25], "a beat takes a second"),
       value("frozen", /^reports in progress$/, [115, 230], "its read waits for the cache"),
     ],
     "Queues (sidecar)": [
@@ -156,7 +155,7 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
       value("reconciled", /^(jobs|beat) Mean wait$/, [0, 1], NO_METRONOME),
       value("reconciled", /^(jobs|beat) Mean duration$/, [0, 0.1], NO_METRONOME),
       value("frozen", /Longest in progress$/, [0, 1], "the Go operator hangs, not the sidecar"),
-      value("reconciled", /^jobs Reconciles$/, [0.01, 2], "only a Job with a problem needs a reconcile"),
+      value("reconciled", /^jobs Reconciles$/, [0.6, 120], "only a Job with a problem needs a reconcile"),
     ],
   },
   "Sync period": {
@@ -167,22 +166,22 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
       value("healthy", /^fleet fleet Period$/, [120, 120], "its period is two minutes"),
     ],
     "Time of the workers": [
-      value("quiet", /^metronome in reconciles$/, [0.9, 1.05], "its only worker never rests"),
-      value("quiet", /^metronome in API requests$/, [0.28, 0.58], "each beat waits for the server and 300 ms, once"),
+      value("quiet", /^in reconciles metronome$/, [0.9, 1.05], "its only worker never rests"),
+      value("quiet", /^in API requests metronome$/, [0.28, 0.58], "each beat waits for the server and 300 ms, once"),
     ],
     // A line that is 0 is left out, so these match only one line each.
     "Failed requests": [
-      value("quiet", /^metronome (409|429)$/, ONE_PER_SECOND, "each beat has one conflict, and no 429"),
+      value("quiet", /^(409|429) metronome$/, ONE_PER_SECOND, "each beat has one conflict, and no 429"),
     ],
     "Errors and retries": [
-      value("quiet", /^metronome beat (retries|errors)$/, ONE_PER_SECOND, "each beat is requeued, and none fails"),
+      value("quiet", /^beat (retries|errors) metronome$/, ONE_PER_SECOND, "each beat is requeued, and none fails"),
     ],
     "Queued objects": QUEUED_OBJECTS,
-    "Busy workers": [value("quiet", /^metronome beat$/, [0.9, 1.05], "its only worker never rests")],
+    "Busy workers": [value("quiet", /^beat metronome$/, [0.9, 1.05], "its only worker never rests")],
     "Share of its own period": [
       value("quiet", /^quiet controllers$/, [0, 0.1], "the Machines need little of two minutes"),
     ],
-    "Triggers of reconciles": [value("quiet", /^metronome beat enqueued$/, ONE_PER_SECOND, BEATS)],
+    "Triggers of reconciles": [value("quiet", /^beat enqueued metronome$/, ONE_PER_SECOND, BEATS)],
   },
 };
 

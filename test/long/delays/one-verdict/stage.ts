@@ -136,6 +136,7 @@ async function startLibrary(
     args: [WITH_PACKED_LIBRARY, join(import.meta.dirname, file)],
     env: {
       KUBECONFIG: cluster.kubeconfig({ server }),
+      OTEL_SERVICE_NAME: name,
       METRICS: metrics,
       STATUS: status,
       SCOPE: JSON.stringify(scope),

@@ -149,6 +149,7 @@ export class MonitoredCluster implements AsyncDisposable {
     });
     const metricsBindAddress = `127.0.0.1:${this.#ports.orders}`;
     const manager = new Manager({
+      program: "shop-operator",
       controllers: [orders],
       cluster,
       syncPeriod,

@@ -14,9 +14,8 @@ export const dashboards: readonly Dashboard[] = Object.values(dashboardFiles({ s
   (text) => JSON.parse(text) as Dashboard,
 );
 
-/** Matches the queries that stand in for a missing metric, or need one that only some programs have. Quick tests cover them. */
-const OF_OTHER_PROGRAMS =
-  /consistency_wait|_controller_stale_sync|capi_|_timeouts_total|_period_objects.* <= | unless on \(cluster(?:, job)?\) \(?(?:stalewatch_cache_lag|requeues_total|workqueue_queue)/;
+/** Matches the queries that need a metric that only some programs have. Quick tests cover them. */
+const OF_OTHER_PROGRAMS = /consistency_wait|_controller_stale_sync|capi_|_period_objects.* <= /;
 
 /** Matches the queries that show a line only for failures. */
 const OF_FAILURES = /rest_client_requests_total\{[^}]*code|^topk.*(?:result="error"|_recovered_)/;
@@ -38,18 +37,19 @@ export function queriesOf(title: RegExp, alone = false): readonly string[] {
     .filter(({ description }) => !alone || !description?.startsWith("Needs the sidecar."))
     .flatMap(measurementsOf)
     .filter((expr) => !OF_OTHER_PROGRAMS.test(expr) && !OF_FAILURES.test(expr) && !OF_QUIET_CONTROLLERS.test(expr))
-    .filter((expr) => !alone || !/cache_lag_upper|^clamp_min.*_head_|run_lateness|LeaseNotRenewed/.test(expr));
+    .filter((expr) => !alone || !/cache_lag_upper|run_lateness|LeaseNotRenewed/.test(expr));
 }
 
 /** The panels that are empty, and say so, while nothing fails. */
-const EMPTY_IF_HEALTHY = new Set(["Failed requests", "Errors and retries"]);
+const EMPTY_IF_HEALTHY = new Set(["Failed requests", "Errors and retries", "All stale caches"]);
 
 export const panelQueries: readonly string[] = queriesOf(/./);
 
-/** Selects all values of each variable, or one cluster or job. All ranges are a minute. */
+/** Selects all values of each variable, or one cluster or job. Rates and medians span a minute. */
 function filledIn(expr: string, cluster = ".*", job = ".*"): string {
   return expr
     .replaceAll(/\$__\w+/g, "1m")
+    .replaceAll(/\[(5m|3h)\]/g, "[1m]")
     .replaceAll("$cluster", cluster)
     .replaceAll("$job", job)
     .replaceAll(/\$[a-z]+/g, ".*");

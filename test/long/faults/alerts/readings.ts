@@ -8,12 +8,12 @@ type Patterns = Readonly<Record<string, string>>;
 
 const NUMBER = String.raw`-?[\d.]+(?:e-\d+)?`;
 const PARTS: Patterns = {
-  TIME: `${NUMBER} (?:ns|µs|ms|s|mins?|hours?|days?)`,
+  TIME: `${NUMBER} (?:ns|µs|ms|s|(?:milli)?seconds?|minutes?|mins?|hours?|days?)`,
   COUNT: `${NUMBER}(?: K)?`,
   SHARE: `${NUMBER}%`,
-  RATE: `${NUMBER}K? ops/s`,
+  RATE: `${NUMBER} /min`,
   WORD: String.raw`[\w./-]+`,
-  LEGEND: String.raw`[\w./<>() -]+`,
+  LEGEND: String.raw`[\w./<>(), -]+`,
   TEXT: "[^|\\n]+",
   ROWS: String.raw`(?:.*\n)*`,
 };
@@ -52,21 +52,27 @@ const ROWS: Patterns = {
   [WORST]: `${FINDING}${optional({ "Same reason": "TEXT", "Spread over": "TEXT" })}|(Healthy|Not known|Warning)( | For: –)? | TEXT`,
   [FINDINGS]: String.raw`${FINDING} | \4`,
   CronJobs: `WORD | WORD( | [A-Z][a-z ]+)?${optional({ "Last result": "TEXT", Missed: "COUNT", "Succeeded ago": "TIME", "Next run in": "(TIME|due now)" })}`,
-  Problems: "TEXT( | WORD){0,2} | TEXT | For at least: (TIME|–)",
+  Problems: "TEXT( | WORD){0,3} | TEXT | For at least: (TIME|–)",
+  "All stale caches": "TEXT( | WORD){2,3} | Lag: (TIME|–)",
   "Do the controllers answer?": `WORD( | WORD | Waiting objects: COUNT | Longest wait: TIME)?${optional({ "Response time": "(TIME|none)" })}`,
   Intervals: `(WORD | )?WORD | WORD${optional({ Configured: "TIME", "Mean requested": "TIME", Fired: "RATE", Superseded: "RATE", "Runs are late by": "(TIME|none)" })}`,
   "Queues (sidecar)": `WORD${optional({ Queued: "COUNT", "Mean wait": "TIME", "Mean duration": "TIME", "Longest in progress": "TIME", Reconciles: "RATE", Errors: "RATE" })}`,
   Controllers: `WORD | WORD${optional({ Verdict: "TEXT", Period: "(TIME|off)", "Work per resync": "TIME", Recommended: "TIME", Objects: "COUNT", Workers: "COUNT", Busy: "COUNT", Queued: "COUNT" })}`,
-  ...each("LEGEND p(99|50): TIME", ["Delay of scheduled runs", "Delay of the Job controller", "Lateness of requeues"]),
+  ...each("(LEGEND )?p(99|50)( LEGEND)?: TIME", [
+    "Delay of scheduled runs",
+    "Delay of the Job controller",
+    "Lateness of requeues",
+  ]),
   ...each("LEGEND: TIME", [
     "Duration of successful runs",
-    "Lag",
+    "Lag, at least",
     "Wait for a stale cache",
     "Time in the queue",
     "Duration of reconciles",
     "Latency of requests and the event loop",
   ]),
-  "Cache versions": "(behind|per minute): LEGEND: COUNT",
+  "Progress of cache versions": "LEGEND: RATE",
+  "Versions behind the head": "LEGEND: COUNT",
   "Share of its own period": "LEGEND: SHARE",
   ...each("LEGEND: COUNT", [
     "Jobs that run and finish",
@@ -83,7 +89,7 @@ const ROWS: Patterns = {
     "Triggers of reconciles",
     "Errors and retries",
   ]),
-  "Failed requests": `LEGEND: ${NUMBER} req/s`,
+  "Failed requests": "LEGEND: RATE",
 };
 
 /** One of the rows. */
@@ -110,15 +116,16 @@ const HEALTHY: Patterns = {
   ...each("COUNT\n", ["Unfinished Jobs", "Succeeded in 1 hour", "Deepest queue"]),
   [WORST]: "Healthy | .*\n",
   [FINDINGS]: "",
+  "All stale caches": "",
   // A resync may be in the queue.
   Problems: "(Queue backlog | shop-operator | .*\n)?",
   CronJobs: among(
     "steady | heartbeat | WORD | Last result: Succeeded | Missed: 0 | Succeeded ago: TIME | Next run in: TEXT",
   ),
-  "Skipped reconciles": among("shop-operator orders configmaps: RATE"),
-  "Cache versions": among(String.raw`behind: kube-controller-manager pods: [12]?\d`),
-  "Requeues by interval": among("orders Tick shop-operator: RATE"),
-  "Lateness of requeues": among("shop-operator orders Tick p99: TIME"),
+  "Skipped reconciles": among("orders configmaps shop-operator: RATE"),
+  "Versions behind the head": among(String.raw`pods kube-controller-manager: [12]?\d`),
+  "Requeues by interval": among("Tick orders shop-operator: RATE"),
+  "Lateness of requeues": among("orders Tick p99 shop-operator: TIME"),
   "Do the controllers answer?": "(WORD | (ok|idle|pending|unknown) | Waiting objects: .*\n){7,8}",
   Intervals: among("cronjob | schedule | .*"),
   "Queues (sidecar)": "ROWS",
@@ -126,14 +133,15 @@ const HEALTHY: Patterns = {
 };
 
 const IMAGE = "Image example.test/main cannot be pulled | image-pull";
-const PODS_BEHIND = among(String.raw`behind: kube-controller-manager pods: ([3-9]\d|\d{3}|[\d.]+ K)`);
+const PODS_BEHIND = among(String.raw`pods kube-controller-manager: ([3-9]\d|\d{3}|[\d.]+ K)`);
 
 /** The one stale cache, and what may follow from it. */
 function staleCache(state: string, lag: string): Patterns {
   return {
     "Stale caches": "1 in red\n",
-    Problems: `Cache ${state} | kube-controller-manager | pods | TEXT | For at least: ${lag}\n((?!Cache).*\n)*`,
-    "Cache versions": PODS_BEHIND,
+    Problems: `Cache ${state} | kube-controller-manager | pods | TEXT | For at least: TIME\n((?!Cache).*\n)*`,
+    "All stale caches": `Cache ${state} | kube-controller-manager | pods | Lag: ${lag}\n`,
+    "Versions behind the head": PODS_BEHIND,
   };
 }
 
@@ -184,7 +192,7 @@ const FAULTS: Readonly<Record<string, Patterns>> = {
     Stuck: "COUNT in red\n",
     [FINDINGS]: among("Critical | Stuck | kube-system | Lease | kube-controller-manager <TEXT> | .* | stale-lock"),
     Problems: `No leader | kube-controller-manager | kube-system | .*\n${among("Target down | kube-controller-manager | .*")}`,
-    "Cache versions": "(?!ROWSbehind: kube-controller-manager)ROWS",
+    "Versions behind the head": "(?!ROWSWORD kube-controller-manager)ROWS",
   },
   "short sync period": {
     // Resyncs supersede the requeues.
@@ -211,7 +219,7 @@ const FAULTS: Readonly<Record<string, Patterns>> = {
     "Missing leaders": "no Lease seen\n",
     "Silent clusters": "1 in red\n",
     Problems: among("Sidecar silent | .*"),
-    "Cache versions": "(per minute: .*\n)*",
+    "Versions behind the head": "",
     // Only what covers the time range remains.
     "Do the controllers answer?": "(WORD | Response time: TEXT\n)*",
     Intervals: "ROWS",
@@ -230,6 +238,7 @@ const FACTORS: Readonly<Record<string, number>> = {
   ns: 1e-9,
   µs: 1e-6,
   ms: 1e-3,
+  milliseconds: 1e-3,
   min: 60,
   mins: 60,
   hour: 3_600,
@@ -246,6 +255,8 @@ function isTrue({ isLabel, isReworded, value, text }: Cell): boolean {
   if (isLabel) return text === (value ?? "");
   if (typeof value !== "number" || Number.isNaN(value)) return !/\d/.test(text);
   const [, number, unit = ""] = new RegExp(`^(${NUMBER}) ?(\\S*)`).exec(text) ?? [];
+  // A duration in words is rounded down.
+  if (/^(second|minute)s?$/.test(unit)) return Number(number) === Math.floor(value / (unit.startsWith("m") ? 60 : 1));
   return Math.abs(Number(number) * (FACTORS[unit] ?? 1) - value) <= Math.abs(value) * 0.02 + 1e-9;
 }
 

@@ -107,6 +107,7 @@ async function startProgram(
   const connection = cluster.connect();
   const events = new DelayedEvents(connection.transport);
   const manager = new Manager({
+    program: name,
     controllers: types.map((type) => controllerOf(type, name)),
     cluster: { ...connection, transport: events },
     syncPeriod: "1m",

@@ -33,7 +33,7 @@ export async function startHealthy(stack: AsyncDisposableStack): Promise<{ sidec
   return startWork(stack, stack.use(await openStage(noopLog)), GOOD_PERIOD_MS);
 }
 
-/** A controller with the Go package runs Jobs on a real control plane, whose kube-controller-manager has its own scrape job. */
+/** A controller with the Go package and Kubebuilder's names runs Jobs on a real control plane, which is scraped too. */
 export async function startControlPlane(stack: AsyncDisposableStack): Promise<{ go: object[]; manager: object[] }> {
   const cluster = stack.use(await RealCluster.start());
   await createObjects(cluster);
@@ -47,7 +47,12 @@ export async function startControlPlane(stack: AsyncDisposableStack): Promise<{ 
   const { certFile, keyFile } = cluster.admin;
   const tls = { ca_file: cluster.authority.ca.certFile, cert_file: certFile, key_file: keyFile };
   const manager = { ...scrapeJob("kube-controller-manager", cluster.controllerManagerUrl), tls_config: tls };
-  return { go: [scrapeJob("fleet", `http://${address}`)], manager: [manager] };
+  const apiServer = { ...scrapeJob("apiserver", cluster.server), tls_config: tls };
+  const operator = {
+    ...scrapeJob("fleet-controller-manager-metrics-service", `http://${address}`),
+    relabel_configs: [{ target_label: "namespace", replacement: "fleet-system" }],
+  };
+  return { go: [operator, apiServer], manager: [manager] };
 }
 
 async function startWork(
