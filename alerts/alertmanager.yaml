@@ -11,7 +11,6 @@ route:
     - cause
     - program
     - target
-    - job
     - controller
   group_wait: 1m
   group_interval: 5m
@@ -35,7 +34,6 @@ route:
             - cause
             - program
             - target
-            - job
             - controller
             - owner_name
         - matchers:
@@ -66,7 +64,6 @@ route:
             - cause
             - program
             - target
-            - job
     - matchers:
         - namespace=~"data|data-.+"
       receiver: team-data
@@ -81,7 +78,6 @@ route:
             - cause
             - program
             - target
-            - job
     - matchers:
         - alertname="StalewatchLeaderMissing"
       group_by:
@@ -92,7 +88,6 @@ route:
         - cause
         - program
         - target
-        - job
         - controller
         - owner_name
     - matchers:
@@ -105,7 +100,6 @@ route:
         - cause
         - program
         - target
-        - job
 inhibit_rules:
   - source_matchers:
       - alertname="StalewatchDown"
@@ -155,12 +149,6 @@ inhibit_rules:
       - cluster
       - program
   - source_matchers:
-      - alertname=~"StalewatchCache(Lagging|Stalled)"
-    target_matchers:
-      - alertname=~"StalewatchStale(Skips|Reads)"
-    equal:
-      - cluster
-  - source_matchers:
       - alertname="StalewatchWatchStalled"
     target_matchers:
       - alertname=~"Stalewatch(WatchFailing|WatchLagging|EventsLost)"
@@ -168,10 +156,21 @@ inhibit_rules:
       - cluster
       - namespace
       - job
+      - program
   - source_matchers:
       - alertname="StalewatchLeaderMissing"
+      - owner_name="kube-controller-manager"
     target_matchers:
       - alertname="StalewatchTargetDown"
+      - target="kube-controller-manager"
+    equal:
+      - cluster
+  - source_matchers:
+      - alertname="StalewatchLeaderMissing"
+      - owner_name="kube-scheduler"
+    target_matchers:
+      - alertname="StalewatchTargetDown"
+      - target="kube-scheduler"
     equal:
       - cluster
   - source_matchers:
@@ -182,6 +181,7 @@ inhibit_rules:
       - cluster
       - namespace
       - job
+      - program
       - controller
   - source_matchers:
       - severity="critical"

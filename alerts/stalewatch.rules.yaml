@@ -1,5 +1,64 @@
 # Generated from src/monitor/mixin: npm run generate. Changes made here are lost.
 groups:
+  - name: stalewatch.programs
+    rules:
+      # Internal. The program of each process: the name that it exports, or else its scrape job. The value is when
+      # that was last seen. The name stays while the target is down, and otherwise for an hour.
+      - record: instance:stalewatch_internal_program:timestamp
+        expr: |-
+          topk by (cluster, namespace, job, instance) (1, max by (cluster, namespace, job, instance, program) (
+            (time() + 1) * group by (cluster, namespace, job, instance, program) (
+              label_replace(stalewatch_program_info, "program", "$1", "exported_program", "(.+)")
+            )
+            or (time() + 1) * label_replace(group by (cluster, namespace, job, instance) (
+              controller_runtime_max_concurrent_reconciles
+              or controller_runtime_reconcile_total
+              or leader_election_master_status
+              or workqueue_depth
+              or workqueue_adds_total
+              or workqueue_work_duration_seconds_count
+              or workqueue_longest_running_processor_seconds
+              or controller_runtime_client_consistency_wait_duration_seconds_count
+              or stale_sync_skips_total
+              or stalewatch_own_cache_state
+              or stalewatch_longest_stale_sync_wait_seconds
+              or stalewatch_reconciles_total
+              or stalewatch_list_failures_total
+              or stalewatch_watch_restarts_total
+              or stalewatch_relists_total
+            ), "program", "$1", "job", "(.*)")
+              unless on (cluster, namespace, job, instance) stalewatch_program_info
+            or last_over_time(instance:stalewatch_internal_program:timestamp[1h]) > time() - 3900
+            or last_over_time(instance:stalewatch_internal_program:timestamp[1h]) and on (cluster, namespace, job, instance) up == 0
+          ))
+      # Internal. In "target", the names that the sidecar may have for each program: its own, that of its job, its
+      # lease, or with a lower rank one of its controllers. They stay while the program is down.
+      - record: program:stalewatch_internal_alias:rank
+        expr: |-
+          max by (cluster, namespace, program, controller, target) (
+            2 * group by (cluster, namespace, program, target) (
+              label_replace(
+                instance:stalewatch_internal_program:timestamp > time() - 300,
+                "target", "$1", "program", "(.+)")
+              or label_replace(
+                instance:stalewatch_internal_program:timestamp > time() - 300,
+                "target", "$1", "job", "(?:.+/)?(.+?)(?:-metrics(?:-service)?)?")
+              or label_replace(
+                instance:stalewatch_internal_program:timestamp > time() - 300,
+                "target", "$1", "job", "(.+)-controller-manager-metrics-service")
+              or label_replace(leader_election_master_status, "target", "Lease $1", "name", "(.+)")
+                * on (cluster, namespace, job, instance) group_left (program)
+                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+            )
+            or group by (cluster, namespace, program, controller, target) (
+              label_replace(
+                controller_runtime_max_concurrent_reconciles or label_replace(workqueue_depth, "controller", "$1", "name", "(.+)"),
+                "target", "$1", "controller", "(.+)")
+                * on (cluster, namespace, job, instance) group_left (program)
+                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+            )
+            or last_over_time(program:stalewatch_internal_alias:rank[15m]) and on (cluster, namespace, program) program:stalewatch_internal_expected:group
+          )
   - name: stalewatch.jobs
     rules:
       # When the first sidecar started, for as long as one is scraped. The rule reads its own last value to
@@ -224,8 +283,14 @@ groups:
       - record: resource:apiserver_late_reads:group
         expr: |-
           group by (cluster, resource) (
-            (sum by (cluster, instance, resource) (increase(apiserver_watch_cache_consistent_read_total{fallback=~"true|skipped"}[2m])) > 5)
-            / sum by (cluster, instance, resource) (increase(apiserver_watch_cache_consistent_read_total[2m]))
+            (max by (cluster, instance, resource) (sum without (group, success, fallback) (
+              increase(apiserver_watch_cache_consistent_read_total{fallback=~"true|skipped"}[2m])
+              or 120 * rate(apiserver_watch_cache_consistent_read_total{fallback=~"true|skipped"}[5m]) and apiserver_watch_cache_consistent_read_total{fallback=~"true|skipped"}
+            )) > 5)
+            / max by (cluster, instance, resource) (sum without (group, success, fallback) (
+              increase(apiserver_watch_cache_consistent_read_total[2m])
+              or 120 * rate(apiserver_watch_cache_consistent_read_total[5m]) and apiserver_watch_cache_consistent_read_total
+            ))
             > 0.5
           )
       # The types whose watch cache has failed a comparison with etcd. The counter appears with the value 1, which
@@ -315,12 +380,14 @@ groups:
             (label_replace(
               ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity=~"warning|critical"},
               "target", "$1", "program", "(.+)")
-            or label_replace(
-              ALERTS{alertname="StalewatchWatchStalled", alertstate="firing", severity="critical"},
-              "target", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
-            or label_replace(
-              ALERTS{alertname="StalewatchWatchLagging", alertstate="firing", severity=~"warning|critical"},
-              "target", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?"))
+            or (
+              program:stalewatch_internal_alias:rank{target!=""}
+              unless on (cluster, target) count by (cluster, target) (group by (cluster, namespace, program, target) (program:stalewatch_internal_alias:rank)) > 1
+              and on (cluster, namespace, program) (
+                ALERTS{alertname="StalewatchWatchStalled", alertstate="firing", severity="critical"}
+                or ALERTS{alertname="StalewatchWatchLagging", alertstate="firing", severity=~"warning|critical"}
+              )
+            ))
             unless on (cluster, target) ALERTS{alertname="StalewatchCacheLagging", alertstate="firing"}
           )
         for: 6m
@@ -365,9 +432,11 @@ groups:
             (label_replace(
               ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"},
               "target", "$1", "program", "(.+)")
-            or label_replace(
-              ALERTS{alertname="StalewatchWatchStalled", alertstate="firing", severity="critical"},
-              "target", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?"))
+            or (
+              program:stalewatch_internal_alias:rank{target!=""}
+              unless on (cluster, target) count by (cluster, target) (group by (cluster, namespace, program, target) (program:stalewatch_internal_alias:rank)) > 1
+              and on (cluster, namespace, program) ALERTS{alertname="StalewatchWatchStalled", alertstate="firing", severity="critical"}
+            ))
             unless on (cluster, target) ALERTS{alertname="StalewatchCacheStalled", alertstate="firing"}
           )
         for: 1m
@@ -391,9 +460,11 @@ groups:
         expr: |-
           group by (cluster, target) (stalewatch_cache_state{target!="self", state="never_synced"} == 1)
           unless on (cluster, target) (
-            label_replace(
-              ALERTS{alertname="StalewatchWatchStalled", alertstate="firing", severity="critical"},
-              "target", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
+            (
+              program:stalewatch_internal_alias:rank{target!=""}
+              unless on (cluster, target) count by (cluster, target) (group by (cluster, namespace, program, target) (program:stalewatch_internal_alias:rank)) > 1
+              and on (cluster, namespace, program) ALERTS{alertname="StalewatchWatchStalled", alertstate="firing", severity="critical"}
+            )
             unless on (cluster, target) ALERTS{alertname="StalewatchCacheNeverSynced", alertstate="firing"}
           )
         for: 5m
@@ -414,14 +485,18 @@ groups:
       # paged.
       - alert: StalewatchWatchFailing
         expr: |-
-          max by (cluster, namespace, job) (
-            sum without (reason) (increase(stalewatch_list_failures_total{purpose="cache"}[10m])) > 5
-            or sum without (reason) (increase(stalewatch_watch_restarts_total{purpose="cache", reason!~"ended|relist"}[10m])) > 5
+          max by (cluster, namespace, job, program) (
+            (
+              sum without (reason) (increase(stalewatch_list_failures_total{purpose="cache"}[10m])) > 5
+              or sum without (reason) (increase(stalewatch_watch_restarts_total{purpose="cache", reason!~"ended|relist"}[10m])) > 5
+            )
+              * on (cluster, namespace, job, instance) group_left (program)
+              (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
           )
           unless on (cluster) ALERTS{alertname="StalewatchApiServerUnreachable", alertstate="firing", severity="critical"}
-          unless on (cluster, namespace, job) (
+          unless on (cluster, namespace, program) (
             last_over_time(ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}[10m])
-            and on (cluster, namespace, job) last_over_time(stalewatch_own_cache_stale_info[10m])
+            and on (cluster, namespace, program) (instance:stalewatch_internal_program:timestamp and on (cluster, namespace, job, instance) last_over_time(stalewatch_own_cache_stale_info[10m]))
           )
         for: 15m
         keep_firing_for: 10m
@@ -429,22 +504,27 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} cannot list or watch its resources{{ range
-            query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ . }}{{
+            end }} cannot list or watch its resources{{ range query "vector(time())" }} (as of {{ .Value |
+            humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
             {{ $value | printf "%.0f" }} requests of one cache have failed in 10 minutes. The cache is stale or empty.
-            The log of the process has the error. Next: stalewatch explain StalewatchWatchFailing
+            Next: Find the error in its log. If it is Forbidden, grant list and watch to its ServiceAccount.
       # Fires if a watch that looked healthy has missed changes. Only a relist for verification counts, because
       # any other follows a known gap, and it does not repeat a reason that has paged.
       - alert: StalewatchEventsLost
         expr: |-
-          sum by (cluster, namespace, job) (
-            increase(stalewatch_missed_watch_events_total[1h]) > 0
-            and ignoring (change, reason) increase(stalewatch_relists_total{reason="verification"}[1h]) > 0
+          sum by (cluster, namespace, job, program) (
+            max by (cluster, namespace, job, instance, group, version, resource, change) (
+              increase(stalewatch_missed_watch_events_total[1h]) > 0
+              and ignoring (change, reason) increase(stalewatch_relists_total{reason="verification"}[1h]) > 0
+            )
+              * on (cluster, namespace, job, instance) group_left (program)
+              (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
           )
-          unless on (cluster, namespace, job) (
+          unless on (cluster, namespace, program) (
             last_over_time(ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}[1h])
-            and on (cluster, namespace, job) last_over_time(stalewatch_own_cache_stale_info[1h])
+            and on (cluster, namespace, program) (instance:stalewatch_internal_program:timestamp and on (cluster, namespace, job, instance) last_over_time(stalewatch_own_cache_stale_info[1h]))
           )
         for: 1m
         keep_firing_for: 10m
@@ -452,12 +532,13 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}Watches of {{ $labels.job }} have lost events{{ range query
-            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}Watches of {{ $labels.program }}{{ with $labels.namespace }} in
+            {{ . }}{{ end }} have lost events{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp |
+            printf "%.16s" }} UTC){{ end }}
           description: >-
             A relist found {{ $value | printf "%.0f" }} changes that an open watch had not delivered. The cache is
-            correct again. Other controllers may have lost events too, without noticing. Next: stalewatch explain
-            StalewatchEventsLost
+            correct again. Other controllers may have lost events too, without noticing. Next: Check the API server, and
+            each proxy before it.
   - name: stalewatch.answers
     rules:
       # Since when each controller has not answered, unless that is the effect of another finding.
@@ -479,44 +560,39 @@ groups:
               "severity", "critical", "", "")
             or controller:stalewatch_no_answer_since:min
           )
-      # The alerts that fire for a program as a whole, so that no second alert reports it. Each names the program
-      # in its scrape job, its target or its cause.
-      - record: program:stalewatch_alerts:group
+      # Internal. The severities of the other alerts for a program or one of its controllers, by the sidecar's
+      # name for it.
+      - record: target:stalewatch_internal_other_alerts:group
         expr: |-
-          group by (cluster, program, severity) (label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(
-            ALERTS{alertname=~"StalewatchJobsBlocked|StalewatchCacheLagging|StalewatchCacheStalled|StalewatchStaleReads|StalewatchWatchStalled|StalewatchWatchLagging", alertstate="firing"},
-            "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?"),
+          group by (cluster, program, severity) (label_replace(label_replace(label_replace(label_replace(label_replace(
+            group by (cluster, target, cause, severity) (ALERTS{alertname=~"StalewatchJobsBlocked|StalewatchCacheLagging|StalewatchCacheStalled", alertstate="firing"})
+            or label_replace(
+              group by (cluster, target) (
+                program:stalewatch_internal_alias:rank{target!=""}
+                unless on (cluster, target) count by (cluster, target) (group by (cluster, namespace, program, target) (program:stalewatch_internal_alias:rank)) > 1
+                and (
+                  program:stalewatch_internal_alias:rank and on (cluster, namespace, program) ALERTS{alertname=~"StalewatchControllerDown|StalewatchStaleReads|StalewatchWatchStalled|StalewatchWatchLagging", alertstate="firing", severity="critical"}
+                  or program:stalewatch_internal_alias:rank == 2 and on (cluster, namespace, program) ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining", alertstate="firing", severity="critical"}
+                  or program:stalewatch_internal_alias:rank and on (cluster, namespace, program, controller) ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining", alertstate="firing", severity="critical"}
+                )
+              ),
+              "severity", "critical", "", "")
+            or label_replace(
+              group by (cluster, target) (
+                program:stalewatch_internal_alias:rank{target!=""}
+                unless on (cluster, target) count by (cluster, target) (group by (cluster, namespace, program, target) (program:stalewatch_internal_alias:rank)) > 1
+                and (
+                  program:stalewatch_internal_alias:rank and on (cluster, namespace, program) ALERTS{alertname=~"StalewatchControllerDown|StalewatchStaleReads|StalewatchWatchStalled|StalewatchWatchLagging", alertstate="firing", severity="warning"}
+                  or program:stalewatch_internal_alias:rank == 2 and on (cluster, namespace, program) ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining", alertstate="firing", severity="warning"}
+                  or program:stalewatch_internal_alias:rank and on (cluster, namespace, program, controller) ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining", alertstate="firing", severity="warning"}
+                )
+              ),
+              "severity", "warning", "", ""),
             "program", "$1", "target", "(.+)"),
             "program", "$1", "cause", "scheduler (.+)"),
             "program", "kube-scheduler", "cause", "scheduler default-scheduler"),
             "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller"),
             "program", "kueue", "cause", "manager Kueue")
-          )
-      # The pending and firing alerts about one controller. Its program may be named after the job or the
-      # controller.
-      - record: controller:stalewatch_active_alerts:group
-        expr: |-
-          group by (alertname, cluster, namespace, job, controller, program, severity) (
-            label_replace(
-              ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining"},
-              "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
-            or label_replace(
-              ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining"},
-              "program", "$1", "controller", "(.+)")
-          )
-      # All alerts that fire for a program or one of its controllers, apart from the next one.
-      - record: program:stalewatch_other_alerts:group
-        expr: |-
-          group by (cluster, program, severity) (
-            program:stalewatch_alerts:group
-            or controller:stalewatch_active_alerts:group
-              and on (alertname, cluster, namespace, job, controller) ALERTS{alertstate="firing"}
-            or label_replace(
-              min by (cluster, program) (
-                controller:stalewatch_known_program:group
-                and on (cluster, namespace, job) ALERTS{alertname="StalewatchControllerDown", alertstate="firing", severity="critical"}
-              ),
-              "severity", "critical", "", "")
           )
       # Fires if a controller has no leader or no ready pod, or objects wait for it. It stays silent if an alert
       # of at least the same severity has reported the program first.
@@ -528,8 +604,8 @@ groups:
               or program:stalewatch_no_answer_since:min unless on (cluster, program) program:stalewatch_no_answer_since:min{severity="critical"}
             )
             unless on (cluster, program, severity) (
-              (program:stalewatch_other_alerts:group or label_replace(
-                min by (cluster, program) (program:stalewatch_other_alerts:group{severity="critical"}),
+              (target:stalewatch_internal_other_alerts:group or label_replace(
+                min by (cluster, program) (target:stalewatch_internal_other_alerts:group{severity="critical"}),
                 "severity", "warning", "", ""))
               unless on (cluster, program, severity) ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing"}
             )
@@ -544,11 +620,11 @@ groups:
             "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
             {{ with printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q,
-            check="no-answer"})` (or $labels.cluster "") $labels.program | query }}{{ range $i, $_ := sortByLabel
-            "controller" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.controller }}: {{ .Labels.message }}{{
-            else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}This has lasted for {{ $value | humanizeDuration }}
-            or more. Next: stalewatch controllers{{ if match "^[0-9A-Za-z][-./:\\w]*$" $labels.program }} {{
-            $labels.program }}{{ end }}
+            check="no-answer"})` (or $labels.cluster "") (or $labels.program "") | query }}{{ range $i, $_ :=
+            sortByLabel "controller" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.controller }}: {{
+            .Labels.message }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}This has lasted for {{ $value |
+            humanizeDuration }} or more. Next: stalewatch controllers{{ if match "^[0-9A-Za-z][-./:\\w]*$"
+            $labels.program }} {{ $labels.program }}{{ end }}
       # Fires if an object is rewritten every second or more often. There is one alert for each program, because a
       # loop often affects many objects.
       - alert: StalewatchWriteLoop
@@ -566,55 +642,129 @@ groups:
             range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
             {{ with printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q,
-            check="write-loop"})` (or $labels.cluster "") $labels.program | query }}{{ range $i, $_ := sortByLabel
-            "controller" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.controller }}: {{ .Labels.message }}{{
-            else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}This began {{ $value | humanizeDuration }} ago. Each
-            write loads etcd and its watchers. Next: stalewatch controllers{{ if match "^[0-9A-Za-z][-./:\\w]*$"
-            $labels.program }} {{ $labels.program }}{{ end }}
+            check="write-loop"})` (or $labels.cluster "") (or $labels.program "") | query }}{{ range $i, $_ :=
+            sortByLabel "controller" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.controller }}: {{
+            .Labels.message }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}This began {{ $value |
+            humanizeDuration }} ago. Each write loads etcd and its watchers. Next: stalewatch controllers{{ if match
+            "^[0-9A-Za-z][-./:\\w]*$" $labels.program }} {{ $labels.program }}{{ end }}
   - name: stalewatch.availability
     rules:
-      # The controllers and leases of each process but the sidecar. A process that is down exports nothing, so the
-      # rule reads its own last value for as long as the job has targets.
-      - record: controller:stalewatch_known:group
+      # Internal. The alerts that name a cause, for each program or controller. One of the sidecar counts only if
+      # its name fits exactly one program of the cluster. The first alert keeps the others silent, unless they are
+      # more severe.
+      - record: program:stalewatch_internal_alerts:group
         expr: |-
-          group by (cluster, namespace, job, controller, name) (
-            (controller_runtime_max_concurrent_reconciles unless on (cluster, job, instance) stalewatch_check_threshold_seconds)
-            or leader_election_master_status and on (cluster, job, instance)
-              (controller_runtime_max_concurrent_reconciles unless on (cluster, job, instance) stalewatch_check_threshold_seconds)
-            or last_over_time(controller:stalewatch_known:group[1d]) and on (cluster, namespace, job) up
+          group by (cluster, namespace, program, controller, alertname, alertstate, severity) (
+            ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors", severity!="info"}
+            or group by (cluster, namespace, program, alertname, alertstate, severity) (
+              ALERTS{alertname=~"StalewatchStaleReads|StalewatchWatchStalled|StalewatchWatchLagging", severity!="info"}
+            )
+            or group by (cluster, target, alertname, alertstate, severity) (label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(
+              ALERTS{alertname=~"StalewatchJobsBlocked|StalewatchCacheLagging|StalewatchCacheStalled|StalewatchCacheNeverSynced|StalewatchControllerNotAnswering", severity!="info"},
+              "program", "$1", "target", "(.+)"),
+              "program", "$1", "cause", "scheduler (.+)"),
+              "program", "kube-scheduler", "cause", "scheduler default-scheduler"),
+              "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller"),
+              "program", "kueue", "cause", "manager Kueue"),
+              "target", "$1", "program", "(.+)")
+            ) * on (cluster, target) group_left (namespace, program, controller) topk by (cluster, target) (1,
+              program:stalewatch_internal_alias:rank{target!=""}
+              unless on (cluster, target) count by (cluster, target) (group by (cluster, namespace, program, target) (program:stalewatch_internal_alias:rank)) > 1
+            )
+            or group by (cluster, namespace, program) (instance:stalewatch_internal_program:timestamp) * on (cluster) group_left (alertname, alertstate, severity) group by (cluster, alertname, alertstate, severity) (
+              ALERTS{alertname="StalewatchApiServerStale", alertstate="firing", severity="critical"}
+            )
           )
-      # The names that other alerts may have for the program of each controller: its job, or the controller
-      # itself.
-      - record: controller:stalewatch_known_program:group
+      # Internal. The programs that should run. One stays while it has a target, while its whole job is down, or
+      # while a new target that has never answered may be its pod. One that pushes its metrics stays for 60
+      # minutes.
+      - record: program:stalewatch_internal_expected:group
         expr: |-
-          group by (cluster, namespace, job, controller, program) (
-            label_replace(
-              controller:stalewatch_known:group,
-              "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
-            or label_replace(controller:stalewatch_known:group, "program", "$1", "controller", "(.+)")
+          group by (cluster, namespace, job, program) (
+            group by (cluster, namespace, job, instance) (
+              stalewatch_program_info
+              or controller_runtime_max_concurrent_reconciles
+                unless on (cluster, job, instance) stalewatch_check_threshold_seconds
+            )
+              * on (cluster, namespace, job, instance) group_left (program)
+              (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+            or last_over_time(program:stalewatch_internal_expected:group[1d])
+              and on (cluster, namespace, job, program) (instance:stalewatch_internal_program:timestamp and on (cluster, namespace, job, instance) up)
+            or last_over_time(program:stalewatch_internal_expected:group[1d])
+              and on (cluster, namespace, job) max by (cluster, namespace, job) (up) == 0
+              unless on (cluster, namespace, job) (instance:stalewatch_internal_program:timestamp and on (cluster, namespace, job, instance) up)
+            or last_over_time(program:stalewatch_internal_expected:group[15m])
+              and on (cluster, namespace, job) (up == 0 unless on (cluster, namespace, job, instance) instance:stalewatch_internal_program:timestamp unless up offset 1h)
+            or ALERTS{alertname="StalewatchControllerDown", alertstate="firing"}
+              and on (cluster, namespace, job) (up == 0 unless on (cluster, namespace, job, instance) instance:stalewatch_internal_program:timestamp)
+            or group by (cluster, namespace, job, instance) (
+              last_over_time(stalewatch_program_info[60m])
+              or last_over_time(controller_runtime_max_concurrent_reconciles[60m])
+                unless on (cluster, job, instance) last_over_time(stalewatch_check_threshold_seconds[60m])
+            )
+              * on (cluster, namespace, job, instance) group_left (program)
+              (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+              unless on (cluster, namespace, job) last_over_time(up[65m])
+              unless on (cluster, namespace, job, program) (
+                label_replace(group by (cluster, namespace, job) (stalewatch_program_info), "program", "$1", "job", "(.*)")
+                unless on (cluster, namespace, job, program) last_over_time(stalewatch_program_info[60m])
+              )
           )
-      # The processes whose outage would be no news, because their lease or the API server has an alert.
-      - record: job:stalewatch_outage_explained:group
+      # Internal. The processes of those programs whose metrics arrive.
+      - record: instance:stalewatch_internal_live:group
         expr: |-
-          group by (cluster, namespace, job) (
-            controller:stalewatch_known:group and on (cluster, name) label_replace(
-              ALERTS{alertname="StalewatchLeaderMissing", alertstate="firing"},
-              "name", "$1", "owner_name", "(.+)")
-            or controller:stalewatch_known:group
-              and on (cluster) ALERTS{alertname="StalewatchApiServerUnreachable", alertstate="firing", severity="critical"}
+          (group by (cluster, namespace, job, instance, program) (
+            label_replace(stalewatch_program_info, "program", "$1", "exported_program", "(.+)")
           )
-      # Fires if Prometheus can scrape no replica of a controller, or none is the leader. It stays silent if even
-      # a warning has reported the program first, because that one knows the cause.
+          or label_replace(group by (cluster, namespace, job, instance) (
+            (up == 1 or controller_runtime_max_concurrent_reconciles or leader_election_master_status)
+            unless on (cluster, namespace, job, instance) stalewatch_program_info
+          ), "program", "$1", "job", "(.*)"))
+          and on (cluster, namespace, job) instance:stalewatch_internal_program:timestamp
+      # Internal. The processes that have restarted twice in 20 minutes, last within 5. Without a start time, each
+      # series of failed scrapes counts as a restart.
+      - record: instance:stalewatch_internal_crash_loop:group
+        expr: |-
+          group by (cluster, namespace, job, instance) (
+            changes(process_start_time_seconds[20m]) > 1 and time() - process_start_time_seconds < 300
+            or resets(up[20m]) > 1 and min_over_time(up[5m]) == 0
+              unless on (cluster, namespace, job, instance) process_start_time_seconds
+          )
+            * on (cluster, namespace, job, instance) group_left (program)
+            (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+      # Fires if each replica of a program is down, in a crash loop, or not the leader. Its value is the number of
+      # live replicas, or -1 in a crash loop, and it stays silent if even a warning has named the cause first.
       - alert: StalewatchControllerDown
         expr: |-
-          sum by (cluster, namespace, job) (up and on (cluster, namespace, job) controller:stalewatch_known:group)
-          and (max by (cluster, namespace, job) (leader_election_master_status) or max by (cluster, namespace, job) (up)) == 0
-          unless on (cluster, namespace, job) (
-            (job:stalewatch_outage_explained:group or controller:stalewatch_known_program:group and on (cluster, program) (
-              ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity=~"warning|critical"}
-              or program:stalewatch_alerts:group{severity!="info"}
-            ))
-            unless on (cluster, namespace, job) ALERTS{alertname="StalewatchControllerDown", alertstate="firing"}
+          (
+            -group by (cluster, namespace, job, program) (instance:stalewatch_internal_crash_loop:group)
+            or count by (cluster, namespace, job, program) (instance:stalewatch_internal_live:group)
+            or 0 * group by (cluster, namespace, job, program) (program:stalewatch_internal_expected:group)
+          )
+          and on (cluster, namespace, job, program) (program:stalewatch_internal_expected:group)
+          unless on (cluster, namespace, job, program) (
+            (
+              instance:stalewatch_internal_live:group and on (cluster, namespace, job, instance) leader_election_master_status == 1
+              or instance:stalewatch_internal_live:group unless on (cluster, namespace, job, program)
+                (instance:stalewatch_internal_live:group and on (cluster, namespace, job, instance) leader_election_master_status)
+            )
+            unless on (cluster, namespace, job, instance) instance:stalewatch_internal_crash_loop:group
+          )
+          unless on (cluster, namespace, program) (
+            (
+              program:stalewatch_internal_alerts:group{alertstate="firing", alertname!~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchApiServerStale"}
+              or program:stalewatch_internal_expected:group and on (cluster) ALERTS{alertname="StalewatchApiServerUnreachable", alertstate="firing", severity="critical"}
+              or program:stalewatch_internal_alias:rank and on (cluster, namespace, target) label_replace(
+                ALERTS{alertname="StalewatchLeaderMissing", alertstate="firing"},
+                "target", "Lease $1", "owner_name", "(.+)")
+              or program:stalewatch_internal_alias:rank and on (cluster, target) label_replace(
+                ALERTS{alertname="StalewatchLeaderMissing", alertstate="firing", namespace="kube-system"},
+                "target", "Lease $1", "owner_name", "(.+)")
+              or program:stalewatch_internal_alias:rank{namespace=""} and on (cluster, target) label_replace(
+                ALERTS{alertname="StalewatchLeaderMissing", alertstate="firing"},
+                "target", "Lease $1", "owner_name", "(.+)")
+            )
+            unless on (cluster, namespace, program) ALERTS{alertname="StalewatchControllerDown", alertstate="firing"}
           )
         for: 10m
         keep_firing_for: 10m
@@ -622,13 +772,14 @@ groups:
           severity: critical
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} {{ if gt $value 0.0 }}has no leader{{ else
-            }}is down{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s"
-            }} UTC){{ end }}
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ . }}{{
+            end }} {{ if gt $value 0.0 }}has no leader{{ else if lt $value 0.0 }}keeps crashing{{ else }}is down{{ end
+            }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
-            {{ if gt $value 0.0 }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus can scrape
-            none of its replicas.{{ end }} Changes to its objects have no effect until one works again. Next: kubectl
-            get pods {{ with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}
+            {{ if gt $value 0.0 }}No replica that Prometheus can scrape holds the lease.{{ else if lt $value 0.0 }}No
+            replica stays up. Read why with kubectl logs --previous.{{ else }}Prometheus gets metrics from none of its
+            replicas.{{ end }} Changes to its objects have no effect until one works again. Next: kubectl get pods {{
+            with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}
   - name: stalewatch.controllers
     rules:
       # The finished reconciles of each queue. With a native histogram, it counts the objects that workers have
@@ -639,54 +790,46 @@ groups:
           or (histogram_quantile(1, workqueue_work_duration_seconds) * 0
             + workqueue_adds_total - sum without (priority) (workqueue_depth) >= 0)
           or (histogram_quantile(1, workqueue_work_duration_seconds) < bool 0)
-      # The objects that wait for each controller, except in a standby, which may fill its queue and not drain it.
-      # Without metrics of its lease, a standby is a replica that has finished nothing while another has.
-      - record: controller:workqueue_depth:sum
+      # Internal. The objects that wait for each controller, except in a standby, which may fill its queue and not
+      # drain it. Without metrics of its lease, a standby is a replica that has finished nothing while another
+      # has.
+      - record: controller:stalewatch_internal_queue_depth:sum
         expr: |-
-          sum by (cluster, namespace, job, controller) (
-            label_replace(workqueue_depth, "controller", "$1", "name", "(.+)")
-            unless on (cluster, job, instance) max without (name) (leader_election_master_status) == 0
-            unless on (cluster, job, instance, name)
-              (queue:workqueue_finished:total == 0 and on (cluster, namespace, job, name) queue:workqueue_finished:total > 0)
-          )
-      # The names that other alerts may have for the program of each queue: its job, or the controller itself.
-      # Each comes with both severities, so that the next rule can match them.
-      - record: controller:workqueue_program:group
-        expr: |-
-          group by (cluster, namespace, job, controller, program, severity) (
-            label_replace(
-              label_replace(controller:workqueue_depth:sum, "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
-              or label_replace(controller:workqueue_depth:sum, "program", "$1", "controller", "(.+)"), "severity", "critical", "", "")
-            or label_replace(
-              label_replace(controller:workqueue_depth:sum, "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
-              or label_replace(controller:workqueue_depth:sum, "program", "$1", "controller", "(.+)"), "severity", "warning", "", "")
-          )
-      # The severities of the alerts that fire for a controller, its program or the API server. The first alert
-      # keeps the others silent, unless they are more severe.
-      - record: controller:stalewatch_reported:group
-        expr: |-
-          group by (cluster, namespace, job, controller, severity) (
-            ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors", alertstate="firing"}
-              unless ALERTS{severity="info"}
-            or controller:workqueue_program:group and on (cluster, program, severity)
-              (ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing"} or program:stalewatch_alerts:group)
-            or controller:workqueue_program:group{severity="critical"}
-              and on (cluster) ALERTS{alertname="StalewatchApiServerStale", alertstate="firing", severity="critical"}
-          )
+          sum by (cluster, namespace, job, program, controller) (max by (cluster, namespace, job, instance, program, controller) (
+            sum without (priority) (label_replace(workqueue_depth, "controller", "$1", "name", "(.+)"))
+              * on (cluster, namespace, job, instance) group_left (program)
+              (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+            unless on (cluster, namespace, job, instance) max by (cluster, namespace, job, instance) (leader_election_master_status) == 0
+            unless on (cluster, namespace, job, instance, name) (
+              (queue:workqueue_finished:total == 0)
+                * on (cluster, namespace, job, instance) group_left (program)
+                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+              and on (cluster, namespace, program, name) (queue:workqueue_finished:total > 0)
+                * on (cluster, namespace, job, instance) group_left (program)
+                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+            )
+          ))
       # Fires if objects wait, and no reconcile has finished for 10 minutes. A queue of client-go counts only once
       # it has finished something, because some never get a worker.
       - alert: StalewatchControllerStopped
         expr: |-
-          controller:workqueue_depth:sum > 0
-          and (
-            sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total[10m]))
-            or sum by (cluster, namespace, job, controller) (
-              label_replace(increase(queue:workqueue_finished:total[10m]) and queue:workqueue_finished:total > 0, "controller", "$1", "name", "(.+)")
+          controller:stalewatch_internal_queue_depth:sum > 0
+          and max by (cluster, namespace, job, program, controller) (
+            (
+              increase(controller_runtime_reconcile_total[10m])
+              or label_replace(increase(queue:workqueue_finished:total[10m]) and queue:workqueue_finished:total > 0, "controller", "$1", "name", "(.+)")
+                unless on (cluster, namespace, job, instance, controller) controller_runtime_reconcile_total
             )
+              * on (cluster, namespace, job, instance) group_left (program)
+              (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
           ) == 0
-          unless on (cluster, namespace, job, controller) (
-            controller:stalewatch_reported:group{severity="critical"}
-            unless on (cluster, namespace, job, controller) ALERTS{alertname="StalewatchControllerStopped", alertstate="firing"}
+          unless on (cluster, namespace, program, controller) (
+            program:stalewatch_internal_alerts:group{alertstate="firing", severity="critical"}
+            unless on (cluster, namespace, program, controller) ALERTS{alertname="StalewatchControllerStopped", alertstate="firing"}
+          )
+          unless on (cluster, namespace, program) (
+            program:stalewatch_internal_alerts:group{alertstate="firing", severity="critical", controller=""}
+            unless on (cluster, namespace, program) ALERTS{alertname="StalewatchControllerStopped", alertstate="firing"}
           )
         for: 10m
         keep_firing_for: 10m
@@ -694,98 +837,69 @@ groups:
           severity: critical
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }}{{ if ne (or $labels.job "")
-            (or $labels.controller "") }} of {{ $labels.job }}{{ end }} has stopped working{{ range query
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ if ne (or $labels.program "") (or
+            $labels.controller "") }}{{ $labels.controller }}{{ if $labels.program }} of {{ end }}{{ end }}{{
+            $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} has stopped working{{ range query
             "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
-            {{ $value }} objects are waiting, and no reconcile finishes. The controller ignores all changes. Next:
-            stalewatch explain StalewatchControllerStopped
-      # The processes with a cache that stays stalled although it lacks no old write. The range ends when a
-      # missing write would have reached the default threshold, so such a write alone never counts here.
-      - record: job:stalewatch_frozen_cache:group
+            {{ $value }} objects are waiting, and no reconcile finishes. The controller ignores all changes. Next: Save
+            its log, and restart the process.
+      # Internal. Signs of a broken watch that need no reason from the library: how long a write has been missing,
+      # or 1 if three watches have fallen silent, unless relists have already reported that as lost events.
+      - record: cache:stalewatch_internal_watch_symptoms:max
         expr: |-
-          group by (cluster, namespace, job) (
-            min_over_time(stalewatch_own_cache_state{state="stalled"}[270s]) == 1
-            unless ignoring (state) stalewatch_cache_missing_write_seconds > 300
-          )
-      # The processes in which three watches of a cache have fallen silent, so that a new one does not help.
-      # Relists may already have reported that as lost events.
-      - record: job:stalewatch_silent_watches:group
-        expr: |-
-          group by (cluster, namespace, job) (
-            stalewatch_longest_stale_sync_wait_seconds
-            and on (cluster, job, instance, group, resource) increase(stalewatch_watch_restarts_total{purpose="cache", reason="idle_timeout"}[15m]) > 2.5
-          )
-          unless on (cluster, namespace, job) (
-            ALERTS{alertname="StalewatchEventsLost", alertstate="firing"}
-            unless on (cluster, namespace, job) ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}
-          )
-      # The worst cache of each process: one that calls itself stalled, or else the one with the longest wait, or
-      # else the one with the most silent watches.
-      - record: job:stalewatch_worst_watch:max
-        expr: |-
-          topk by (cluster, namespace, job) (1, max by (cluster, namespace, job, resource) (
-            (max_over_time(stalewatch_own_cache_state{state="stalled"}[2m]) == 1) * Inf
-            or max_over_time(stalewatch_longest_stale_sync_wait_seconds[2m]) > 300
-            or increase(stalewatch_watch_restarts_total{purpose="cache", reason="idle_timeout"}[15m]) > 0
-          ))
-      # Internal. The processes with any sign of a broken watch, with or without a reason. The value is how long a
-      # write has been missing, or 1.
-      - record: job:stalewatch_internal_suspect_watch:max
-        expr: |-
-          max by (cluster, namespace, job) (
+          max by (cluster, namespace, job, instance, group, resource) (
             stalewatch_longest_stale_sync_wait_seconds > 300
             or stalewatch_cache_missing_write_seconds > 300 and ignoring (state) stalewatch_own_cache_state{state="stalled"} == 1
-            or stalewatch_own_cache_state{state="never_synced"} == 1
-            or job:stalewatch_frozen_cache:group
-            or job:stalewatch_silent_watches:group
-          )
-          unless on (cluster, namespace, job) (
-            (
-              controller:stalewatch_reported:group{severity="critical"}
-              or label_replace(stalewatch_own_cache_state{state="never_synced"} == 1, "target", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
-                and on (cluster, target) ALERTS{alertname="StalewatchCacheNeverSynced", alertstate="firing", severity="critical"}
-            )
-            unless on (cluster, namespace, job) ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}
+            or group by (cluster, namespace, job, instance, group, resource) (stalewatch_longest_stale_sync_wait_seconds)
+              and on (cluster, job, instance, group, resource) increase(stalewatch_watch_restarts_total{purpose="cache", reason="idle_timeout"}[15m]) > 2.5
+              unless on (cluster, namespace, job, instance) (instance:stalewatch_internal_program:timestamp and on (cluster, namespace, program) (
+                ALERTS{alertname="StalewatchEventsLost", alertstate="firing"}
+                unless on (cluster, namespace, program) ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}
+              ))
           )
       # Internal. The cache that the texts of the next alert name, with its latest reason. As a label of the
-      # alert, a new reason would page again. The value is a rank.
-      - record: job:stalewatch_internal_named_cache:max
+      # alert, a new reason would page again.
+      - record: program:stalewatch_internal_named_cache:rank
         expr: |-
-          topk by (cluster, namespace, job) (1, max by (cluster, namespace, job, resource, state, reason) (
-            3 * stalewatch_own_cache_stale_info{state!="lagging"}
-            or 2 * last_over_time(stalewatch_own_cache_stale_info{state!="lagging"}[2m])
-            or max_over_time(stalewatch_own_cache_state{state="never_synced"}[2m]) == 1
-            or clamp_max(job:stalewatch_worst_watch:max, 0)
+          topk by (cluster, namespace, program) (1, max by (cluster, namespace, job, program, resource, state, reason) (
+            (
+              4 * stalewatch_own_cache_stale_info{state!="lagging"}
+              or 3 * last_over_time(stalewatch_own_cache_stale_info{state!="lagging"}[2m])
+              or 2 * (max_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[2m]) == 1)
+              or 1 - 1 / max_over_time(cache:stalewatch_internal_watch_symptoms:max[2m])
+            )
+              * on (cluster, namespace, job, instance) group_left (program)
+              (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
           ))
       # Fires if a program reports a cache as stalled or never synced, or has waited for its own write for longer
-      # than the threshold. It waits at least 4 more minutes without a reason, for a reason that often ends by
-      # itself, while the API server is suspected, or if a raised threshold allows for the missing write.
+      # than the threshold. A state without a reason, or with one that often ends by itself, must have lasted for
+      # minutes.
       - alert: StalewatchWatchStalled
         expr: |-
-          max by (cluster, namespace, job) (
-            stalewatch_own_cache_stale_info{state!="lagging"}
-              unless ignoring (state, reason) last_over_time(stalewatch_own_cache_stale_info{reason=~"unreachable|server_error|listing"}[2m])
-              unless on (cluster) ALERTS{alertname="StalewatchApiServerStale"}
-              unless (
-                stalewatch_own_cache_stale_info{reason="silent"}
-                and ignoring (state, reason) stalewatch_cache_missing_write_seconds > 0
-                and on () vector(300) > 300
-              )
-            or job:stalewatch_internal_suspect_watch:max and on (cluster, namespace, job) (
-              job:stalewatch_internal_suspect_watch:max offset 2m
-              and job:stalewatch_internal_suspect_watch:max offset 3m
-              and job:stalewatch_internal_suspect_watch:max offset 4m
-              or ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}
-            )
-          )
-          unless on (cluster, namespace, job) (
+          max by (cluster, namespace, job, program) (
             (
-              controller:stalewatch_reported:group{severity="critical"}
-              or label_replace(stalewatch_own_cache_state{state="never_synced"} == 1, "target", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
-                and on (cluster, target) ALERTS{alertname="StalewatchCacheNeverSynced", alertstate="firing", severity="critical"}
+              (
+                stalewatch_own_cache_stale_info{state!="lagging"}
+                  and (last_over_time(stalewatch_own_cache_stale_info[59s]) or count_over_time(stalewatch_own_cache_stale_info[5m]) > 1)
+                  unless (
+                    stalewatch_own_cache_stale_info{reason="silent"} and on (cluster, namespace, job, instance, group, resource) stalewatch_cache_missing_write_seconds > 0
+                    and on () vector(300) > 300
+                  )
+                or cache:stalewatch_internal_watch_symptoms:max
+              ) unless on (cluster, namespace, job, instance, group, resource) last_over_time(stalewatch_own_cache_stale_info{reason=~"unreachable|server_error|listing"}[2m])
+              or stalewatch_own_cache_state{state="stalled"} == 1 and min_over_time(stalewatch_own_cache_state{state="stalled"}[510s]) == 1
+                unless ignoring (state) stalewatch_cache_missing_write_seconds > 300 <= 300
+              or stalewatch_own_cache_state{state="never_synced"} == 1 and stalewatch_own_cache_state{state="never_synced"} offset 4m == 1
             )
-            unless on (cluster, namespace, job) ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}
+              * on (cluster, namespace, job, instance) group_left (program)
+              (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+          )
+          unless on (cluster, namespace, program) (
+            (program:stalewatch_internal_alerts:group{alertstate="firing", severity="critical"}
+            or ALERTS{alertname="StalewatchControllerDown", alertstate="firing", severity="critical"}
+            or instance:stalewatch_internal_program:timestamp and on (cluster) ALERTS{alertname="StalewatchApiServerStale", severity="critical"})
+            unless on (cluster, namespace, program) ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}
           )
         for: 1m
         keep_firing_for: 10m
@@ -793,43 +907,51 @@ groups:
           severity: critical
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} has {{ range printf
-            `job:stalewatch_internal_named_cache:max{cluster=%q, namespace=%q, job=%q}` (or $labels.cluster "") (or
-            $labels.namespace "") (or $labels.job "") | query }}{{ if eq (or .Labels.state "") "never_synced" }}never
-            synced its cache{{ else }}a stalled watch{{ end }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ with
-            .Labels.reason }}: {{ . }}{{ end }}{{ else }}a stalled watch{{ end }}{{ range query "vector(time())" }} (as
-            of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ . }}{{
+            end }} has {{ range printf `program:stalewatch_internal_named_cache:rank{cluster=%q, namespace=%q,
+            program=%q}` (or $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query }}{{ if eq
+            (or .Labels.state "") "never_synced" }}never synced its cache{{ else }}a stalled watch{{ end }}{{ with
+            .Labels.resource }} of {{ . }}{{ end }}{{ with .Labels.reason }}: {{ . }}{{ end }}{{ else }}a stalled
+            watch{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }}
+            UTC){{ end }}
           description: >-
-            {{ $reason := "" }}{{ $type := "" }}{{ range printf `job:stalewatch_internal_named_cache:max{cluster=%q,
-            namespace=%q, job=%q}` (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") | query }}{{
-            $reason = or .Labels.reason "" }}{{ $type = .Labels.resource }}{{ end }}{{ if gt $value 1.0 }}A write of the
-            controller has not reached its cache for {{ $value | humanizeDuration }}. The controller waits for it, or
-            acts on old objects.{{ else }}The controller sees changes minutes late, or never.{{ end }} Next: {{ if eq
-            $reason "forbidden" }}It may not read the type. Grant list and watch to its ServiceAccount.{{ else if eq
-            $reason "unauthorized" }}Its token is rejected. Check that its ServiceAccount exists, then replace the
-            pod.{{ else if eq $reason "not_served" }}The type is not served. Install the CRD, or serve this version
-            again.{{ else if eq $reason "undecodable" }}It cannot decode an object. Find the error in its log, and
-            correct that object.{{ else if eq $reason "conversion" }}Objects cannot be converted. Repair the conversion
-            webhook of the type.{{ else if eq $reason "throttled" }}Its requests get status 429. Raise the limit of its
-            priority level, or of the proxy.{{ else if eq $reason "server_error" }}Its requests fail. Find the error in
-            its log, and check the API server.{{ else if eq $reason "unreachable" }}Its requests get no response. Check
-            the API server, DNS and NetworkPolicies.{{ else if eq $reason "silent" }}Its watches deliver nothing.
-            Restart it, unless the API server's own cache is stuck. To tell, run kubectl get {{ $type }} -A --watch and
-            change an object. If kubectl misses the change too, restart the API server instead.{{ else if eq $reason
-            "rewound" }}The cache predates a restore of etcd. Restart the process.{{ else if eq $reason "stopped" }}Its
-            informer has stopped. Save its log, and restart the process.{{ else if eq $reason "listing" }}The first list
-            does not end. Check the number of objects, its CPU and the API server.{{ else }}Read its log. If lists or
-            watches fail, fix that error. Otherwise restart the process.{{ end }}
+            {{ $reason := "" }}{{ $type := "" }}{{ range printf
+            `program:stalewatch_internal_named_cache:rank{cluster=%q, namespace=%q, program=%q}` (or $labels.cluster "")
+            (or $labels.namespace "") (or $labels.program "") | query }}{{ $reason = or .Labels.reason "" }}{{ $type =
+            .Labels.resource }}{{ end }}{{ if gt $value 1.0 }}A write of the controller has not reached its cache for {{
+            $value | humanizeDuration }}. The controller waits for it, or acts on old objects.{{ else }}The controller
+            sees changes minutes late, or never.{{ end }} Next: {{ if eq $reason "forbidden" }}It may not read the type.
+            Grant list and watch to its ServiceAccount.{{ else if eq $reason "unauthorized" }}Its token is rejected.
+            Check that its ServiceAccount exists, then replace the pod.{{ else if eq $reason "not_served" }}The type is
+            not served. Install the CRD, or serve this version again.{{ else if eq $reason "undecodable" }}It cannot
+            decode an object. Find the error in its log, and correct that object.{{ else if eq $reason "conversion"
+            }}Objects cannot be converted. Repair the conversion webhook of the type.{{ else if eq $reason "throttled"
+            }}Its requests get status 429. Raise the limit of its priority level, or of the proxy.{{ else if eq $reason
+            "server_error" }}Its requests fail. Find the error in its log, and check the API server.{{ else if eq
+            $reason "unreachable" }}Its requests get no response. Check the API server, DNS and NetworkPolicies.{{ else
+            if eq $reason "silent" }}Its watches deliver nothing. Restart it, unless the API server's own cache is
+            stuck. To tell, run kubectl get {{ $type }} -A --watch and change an object. If kubectl misses the change
+            too, restart the API server instead.{{ else if eq $reason "rewound" }}The cache predates a restore of etcd.
+            Restart the process.{{ else if eq $reason "stopped" }}Its informer has stopped. Save its log, and restart
+            the process.{{ else if eq $reason "listing" }}The first list does not end. Check the number of objects, its
+            CPU and the API server.{{ else }}Read its log. If lists or watches fail, fix that error. Otherwise restart
+            the process.{{ end }}
       # Fires if one reconcile has run for longer than the threshold. It waits for longer than the last worker
       # needs to raise StalewatchControllerStopped.
       - alert: StalewatchWorkerHung
         expr: |-
-          max by (cluster, namespace, job, controller) (
+          max by (cluster, namespace, job, program, controller) (
             label_replace(workqueue_longest_running_processor_seconds > 900, "controller", "$1", "name", "(.+)")
+              * on (cluster, namespace, job, instance) group_left (program)
+              (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
           )
-          unless on (cluster, namespace, job, controller) (
-            controller:stalewatch_reported:group
-            unless on (cluster, namespace, job, controller) ALERTS{alertname="StalewatchWorkerHung", alertstate="firing"}
+          unless on (cluster, namespace, program, controller) (
+            program:stalewatch_internal_alerts:group{alertstate="firing"}
+            unless on (cluster, namespace, program, controller) ALERTS{alertname="StalewatchWorkerHung", alertstate="firing"}
+          )
+          unless on (cluster, namespace, program) (
+            program:stalewatch_internal_alerts:group{alertstate="firing", controller=""}
+            unless on (cluster, namespace, program) ALERTS{alertname="StalewatchWorkerHung", alertstate="firing"}
           )
         for: 10m
         keep_firing_for: 10m
@@ -837,28 +959,42 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }}{{ if ne (or $labels.job "")
-            (or $labels.controller "") }} of {{ $labels.job }}{{ end }} has a hung worker{{ range query "vector(time())"
-            }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ if ne (or $labels.program "") (or
+            $labels.controller "") }}{{ $labels.controller }}{{ if $labels.program }} of {{ end }}{{ end }}{{
+            $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} has a hung worker{{ range query
+            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
             One reconcile has run for {{ $value | humanizeDuration }}. Changes to its object have no effect, and the
-            controller stops when all workers hang. Next: stalewatch explain StalewatchWorkerHung
-      # The programs whose workers spend much of their time in the client's rate limiter, where more workers would
-      # only wait. The next alert then names that as the cause.
-      - record: job:workqueue_throttled:ratio2h
+            controller stops when all workers hang. Next: Find the unfinished reconcile in its log, then restart the
+            process.
+      # Internal. The programs whose workers spend much of their time in the client's rate limiter, where more
+      # workers would only wait. The next alert then names that as the cause.
+      - record: program:stalewatch_internal_throttled:ratio2h
         expr: |-
-          sum by (cluster, namespace, job) (increase(rest_client_rate_limiter_duration_seconds_sum[2h]))
-          / (sum by (cluster, namespace, job) (increase(workqueue_work_duration_seconds_sum[2h])) > 0)
+          sum by (cluster, namespace, job, program) (
+            increase(rest_client_rate_limiter_duration_seconds_sum[2h])
+              * on (cluster, namespace, job, instance) group_left (program)
+              (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+          )
+          / (sum by (cluster, namespace, job, program) (
+            increase(workqueue_work_duration_seconds_sum[2h])
+              * on (cluster, namespace, job, instance) group_left (program)
+              (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+          ) > 0)
           >= 0.2
       # Fires if more objects than the threshold were waiting in over half of the last 2 hours. The minutes that
       # another alert covers do not count, so that this one does not follow when that one ends.
       - alert: StalewatchQueueNotDraining
         expr: |-
           count_over_time((
-            controller:workqueue_depth:sum > 20
-            unless on (cluster, namespace, job, controller) (
-              controller:stalewatch_reported:group
-              unless on (cluster, namespace, job, controller) ALERTS{alertname="StalewatchQueueNotDraining", alertstate="firing"}
+            controller:stalewatch_internal_queue_depth:sum > 20
+            unless on (cluster, namespace, program, controller) (
+              program:stalewatch_internal_alerts:group{alertstate="firing"}
+              unless on (cluster, namespace, program, controller) ALERTS{alertname="StalewatchQueueNotDraining", alertstate="firing"}
+            )
+            unless on (cluster, namespace, program) (
+              program:stalewatch_internal_alerts:group{alertstate="firing", controller=""}
+              unless on (cluster, namespace, program) ALERTS{alertname="StalewatchQueueNotDraining", alertstate="firing"}
             )
           )[2h:1m]) / 120 > 0.5
         for: 5m
@@ -867,56 +1003,77 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.job }} cannot
-            drain its queue{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }}
-            UTC){{ end }}
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.program }}{{
+            with $labels.namespace }} in {{ . }}{{ end }} cannot drain its queue{{ range query "vector(time())" }} (as
+            of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
             The queue was deep in {{ $value | humanizePercentage }} of the last 2 hours, so changes are late. {{ if
-            printf `job:workqueue_throttled:ratio2h{cluster=%q, namespace=%q, job=%q}` (or $labels.cluster "") (or
-            $labels.namespace "") (or $labels.job "") | query }}The program is throttled: raise its client's rate
-            limit.{{ else }}The sync period is too short, workers are too few, or requests are slow.{{ end }} Next:
-            stalewatch tune {{ reReplaceAll "(?s)^-.*|.*[^-./:_0-9A-Za-z].*" "INVALID_NAME" $labels.controller }}
-            --prometheus URL
-      # The conflicts of each process. controller-runtime counts them as errors, but they are normal.
-      - record: job:rest_client_conflicts:increase15m
+            printf `program:stalewatch_internal_throttled:ratio2h{cluster=%q, namespace=%q, program=%q}` (or
+            $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query }}The program is throttled:
+            raise its client's rate limit.{{ else }}The sync period is too short, workers are too few, or requests are
+            slow.{{ end }} Next: Find the limit in the dashboard Sync period, or in workqueue_work_duration_seconds.
+      # Internal. The failed reconciles of each controller, without conflicts that a retry resolves. If the
+      # program does not count those, all conflicts of its process are subtracted.
+      - record: controller:stalewatch_internal_errors:increase15m
         expr: |-
-          sum by (cluster, namespace, job) (increase(rest_client_requests_total{code="409", method=~"PUT|PATCH"}[15m])) > 0
-      # The failed reconciles of each controller, including conflicts.
-      - record: controller:reconcile_errors:increase15m
+          sum by (cluster, namespace, job, program, controller) (
+            clamp_min(
+              max by (cluster, namespace, job, instance, controller) (
+                sum without (result) (increase(stalewatch_reconciles_total{result=~"error|terminal_error"}[15m]))
+                or sum without (result) (increase(controller_runtime_reconcile_total{result="error"}[15m]))
+              ) - max by (cluster, namespace, job, instance, controller) (increase(stalewatch_reconcile_conflicts_total[15m]))
+              or max by (cluster, namespace, job, instance, controller) (
+                sum without (result) (increase(stalewatch_reconciles_total{result=~"error|terminal_error"}[15m]))
+                or sum without (result) (increase(controller_runtime_reconcile_total{result="error"}[15m]))
+              ) - on (cluster, namespace, job, instance) group_left () max by (cluster, namespace, job, instance) (
+                sum without (method, host) (increase(rest_client_requests_total{code="409", method=~"PUT|PATCH"}[15m]))
+              )
+              or max by (cluster, namespace, job, instance, controller) (
+                sum without (result) (increase(stalewatch_reconciles_total{result=~"error|terminal_error"}[15m]))
+                or sum without (result) (increase(controller_runtime_reconcile_total{result="error"}[15m]))
+              ),
+              0
+            )
+              * on (cluster, namespace, job, instance) group_left (program)
+              (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+          )
+      # Internal. All reconciles of each controller.
+      - record: controller:stalewatch_internal_reconciles:increase15m
         expr: |-
-          sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total{result="error"}[15m]))
-      # The failed reconciles of a controller with either library, including conflicts.
-      - record: controller:stalewatch_reconcile_errors:increase15m
-        expr: |-
-          sum by (cluster, namespace, job, controller) (increase(stalewatch_reconciles_total{result=~"error|terminal_error"}[15m]))
-      # All reconciles of each controller.
-      - record: controller:reconciles:increase15m
-        expr: |-
-          sum by (cluster, namespace, job, controller) (increase(stalewatch_reconciles_total[15m]))
-          or sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total[15m]))
-      # The controllers in which nothing succeeds. With few objects they have few errors, because an object is
-      # retried as rarely as every 1000 s.
-      - record: controller:reconcile_errors:only18m
-        expr: |-
-          sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total{result="error"}[18m]))
-          / sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total[18m])) == 1
-          unless on (cluster, namespace, job) job:rest_client_conflicts:increase15m
-      # Fires if a larger share of reconciles than the threshold fails. It stays silent if another alert has
-      # reported the controller first.
+          sum by (cluster, namespace, job, program, controller) (
+            max by (cluster, namespace, job, instance, controller) (
+              sum without (result) (increase(stalewatch_reconciles_total[15m]))
+              or sum without (result) (increase(controller_runtime_reconcile_total[15m]))
+            )
+              * on (cluster, namespace, job, instance) group_left (program)
+              (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+          )
+      # Fires if a larger share of reconciles than the threshold fails, not counting conflicts that a retry
+      # resolves, or none succeeds. An object is retried as rarely as every 1000 s, so the second part reads 18
+      # minutes.
       - alert: StalewatchReconcileErrors
         expr: |-
           (
-            ((
-              controller:stalewatch_reconcile_errors:increase15m
-              or controller:reconcile_errors:increase15m - on (cluster, namespace, job) group_left () job:rest_client_conflicts:increase15m
-              or controller:reconcile_errors:increase15m
-            ) > 5)
-            / controller:reconciles:increase15m > 0.1
-            or controller:reconcile_errors:only18m
+            (controller:stalewatch_internal_errors:increase15m > 5)
+              / controller:stalewatch_internal_reconciles:increase15m > 0.1
+            or group by (cluster, namespace, job, program, controller) (
+              (increase(controller_runtime_reconcile_total{result="error"}[18m]) > 0)
+                * on (cluster, namespace, job, instance) group_left (program)
+                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+            )
+            unless group by (cluster, namespace, job, program, controller) (
+              (increase(controller_runtime_reconcile_total{result!="error"}[18m]) > 0)
+                * on (cluster, namespace, job, instance) group_left (program)
+                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+            )
           )
-          unless on (cluster, namespace, job, controller) (
-            controller:stalewatch_reported:group
-            unless on (cluster, namespace, job, controller) ALERTS{alertname="StalewatchReconcileErrors", alertstate="firing"}
+          unless on (cluster, namespace, program, controller) (
+            program:stalewatch_internal_alerts:group{alertstate="firing"}
+            unless on (cluster, namespace, program, controller) ALERTS{alertname="StalewatchReconcileErrors", alertstate="firing"}
+          )
+          unless on (cluster, namespace, program) (
+            program:stalewatch_internal_alerts:group{alertstate="firing", controller=""}
+            unless on (cluster, namespace, program) ALERTS{alertname="StalewatchReconcileErrors", alertstate="firing"}
           )
         for: 20m
         keep_firing_for: 10m
@@ -924,12 +1081,13 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }}{{ if ne (or $labels.job "")
-            (or $labels.controller "") }} of {{ $labels.job }}{{ end }} keeps failing{{ range query "vector(time())" }}
-            (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ if ne (or $labels.program "") (or
+            $labels.controller "") }}{{ $labels.controller }}{{ if $labels.program }} of {{ end }}{{ end }}{{
+            $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} keeps failing{{ range query
+            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
             {{ $value | humanizePercentage }} of its reconciles fail. Changes to the affected objects have no effect
-            until a retry succeeds. Next: stalewatch explain StalewatchReconcileErrors
+            until a retry succeeds. Next: Find the error in its log.
   - name: stalewatch.waits
     rules:
       # The skipped reconciles of all known programs. kube-controller-manager has the controller in the name of
@@ -943,144 +1101,177 @@ groups:
           or label_replace(job_controller_stale_sync_skips_total, "controller", "job", "", "")
           or label_replace(replicaset_controller_stale_sync_skips_total, "controller", "replicaset", "", "")
           or label_replace(statefulset_controller_stale_sync_skips_total, "controller", "statefulset", "", "")
-      # The same a minute ago. It reads the scraped counters, because vmalert stores a recorded one too late.
-      - record: controller:stale_sync_skips:offset1m
+      # Internal. The reconciles of each controller, skipped or not. Both counters are recorded, so their ratio
+      # does not depend on the scrape interval.
+      - record: controller:stalewatch_internal_attempts:total
         expr: |-
-          stale_sync_skips_total offset 1m
-          or label_replace(capi_reconcile_stale_cache_skips_total offset 1m, "resource", "$1", "cached_kind", "(.+)")
-          or label_replace(daemonset_controller_stale_sync_skips_total offset 1m, "controller", "daemonset", "", "")
-          or label_replace(horizontal_pod_autoscaler_controller_stale_sync_skips_total offset 1m, "controller", "horizontalpodautoscaler", "", "")
-          or label_replace(job_controller_stale_sync_skips_total offset 1m, "controller", "job", "", "")
-          or label_replace(replicaset_controller_stale_sync_skips_total offset 1m, "controller", "replicaset", "", "")
-          or label_replace(statefulset_controller_stale_sync_skips_total offset 1m, "controller", "statefulset", "", "")
-      # The share of skipped reconciles in 15 minutes. Up to 10 skips say nothing about a share.
-      - record: controller:stale_sync_skips:ratio15m
+          label_replace(workqueue_adds_total, "controller", "$1", "name", "(.+)")
+          or sum without (result) (controller_runtime_reconcile_total)
+            unless on (cluster, namespace, job, instance, controller) label_replace(workqueue_adds_total, "controller", "$1", "name", "(.+)")
+      # Internal. The share of skipped reconciles in three ranges. The shortest starts "for" while the next still
+      # fills. Up to 10 skips in 15 minutes say nothing about a share.
+      - record: controller:stalewatch_internal_skipped:ratio
         expr: |-
-          (sum by (cluster, namespace, job, controller) (rate(controller:stale_sync_skips:total[15m])) > 0)
-          / ((
-            sum by (cluster, namespace, job, controller) (
-              label_replace(rate(workqueue_adds_total[15m]), "controller", "$1", "name", "(.+)")
+          (sum by (cluster, namespace, job, program, controller, range) (
+            max by (cluster, namespace, job, instance, group, resource, controller, range) (
+              label_replace(deriv(controller:stale_sync_skips:total[90s]), "range", "90s", "", "")
+              or label_replace(rate(controller:stale_sync_skips:total[3m]), "range", "3m", "", "")
+              or label_replace(rate(controller:stale_sync_skips:total[15m]), "range", "15m", "", "")
             )
-            or sum by (cluster, namespace, job, controller) (rate(controller_runtime_reconcile_total[15m]))
+              * on (cluster, namespace, job, instance) group_left (program)
+              (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
           ) > 0)
-          and sum by (cluster, namespace, job, controller) (increase(controller:stale_sync_skips:total[15m])) > 10
-      # The share in 3 minutes, which finds a lasting lag soon and forgets a burst before the alert fires.
-      - record: controller:stale_sync_skips:ratio3m
-        expr: |-
-          (sum by (cluster, namespace, job, controller) (rate(controller:stale_sync_skips:total[3m])) > 0)
-          / ((
-            sum by (cluster, namespace, job, controller) (
-              label_replace(rate(workqueue_adds_total[3m]), "controller", "$1", "name", "(.+)")
+          / (sum by (cluster, namespace, job, program, controller, range) (
+            max by (cluster, namespace, job, instance, group, resource, controller, range) (
+              label_replace(deriv(controller:stalewatch_internal_attempts:total[90s]), "range", "90s", "", "")
+              or label_replace(rate(controller:stalewatch_internal_attempts:total[3m]), "range", "3m", "", "")
+              or label_replace(rate(controller:stalewatch_internal_attempts:total[15m]), "range", "15m", "", "")
             )
-            or sum by (cluster, namespace, job, controller) (rate(controller_runtime_reconcile_total[3m]))
+              * on (cluster, namespace, job, instance) group_left (program)
+              (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
           ) > 0)
-      # The share in the last minute, which starts "for" while the range of 3 minutes still fills.
-      - record: controller:stale_sync_skips:ratio1m
-        expr: |-
-          (sum by (cluster, namespace, job, controller) (controller:stale_sync_skips:total - controller:stale_sync_skips:offset1m) > 0)
-          / ((
-            sum by (cluster, namespace, job, controller) (
-              label_replace(workqueue_adds_total - workqueue_adds_total offset 1m, "controller", "$1", "name", "(.+)")
+          unless sum by (cluster, namespace, job, program, controller, range) (
+            max by (cluster, namespace, job, instance, group, resource, controller, range) (
+              label_replace(increase(controller:stale_sync_skips:total[15m]), "range", "15m", "", "")
             )
-            or sum by (cluster, namespace, job, controller) (controller_runtime_reconcile_total - controller_runtime_reconcile_total offset 1m)
-          ) > 0)
-      # How long a controller waits for a cache: the higher of the mean and the longest scraped wait. Scrapes miss
-      # the end of a wait, and the mean includes short ones.
-      - record: cache:stale_sync_wait_seconds:max3m
+              * on (cluster, namespace, job, instance) group_left (program)
+              (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+          ) <= 10
+      # Internal. How late a controller's writes reach a cache for which it skips, or else how long it waits. It
+      # is 0 if the sidecar finds the program's caches fresh, and absent if nothing measures them.
+      - record: controller:stalewatch_internal_write_delay_seconds:max
         expr: |-
-          increase(stale_sync_wait_seconds_sum[3m]) / (increase(stale_sync_wait_seconds_count[3m]) > 0)
-            > max_over_time(stalewatch_longest_stale_sync_wait_seconds[3m])
-          or max_over_time(stalewatch_longest_stale_sync_wait_seconds[3m])
-      # How late the program's own writes reach a cache for which it skips, or else how long it waits. It needs
-      # skips, because the last delay outlasts a burst.
-      - record: controller:stalewatch_write_delay_seconds:max3m
-        expr: |-
-          max by (cluster, namespace, job, controller) (
-            ((cache:stale_sync_wait_seconds:max3m)
-              unless on (cluster, job, instance) last_over_time(stalewatch_cache_late_write_seconds{name!~"client-node-.*"}[5m])
-              unless on (cluster, job, instance) last_over_time(stalewatch_cache_scope_info{name!~"client-node-.*"}[5m]))
-            or 0 * (increase(stale_sync_skips_total[3m]) > 0)
-              + on (cluster, namespace, job, instance, group, resource) group_left ()
-              max by (cluster, namespace, job, instance, group, resource) (max_over_time(stalewatch_cache_late_write_seconds[3m]))
+          max by (cluster, namespace, job, program, controller) (
+            (
+              ((
+                increase(stale_sync_wait_seconds_sum[3m]) / (increase(stale_sync_wait_seconds_count[3m]) > 0)
+                  > max_over_time(stalewatch_longest_stale_sync_wait_seconds[3m])
+                or max_over_time(stalewatch_longest_stale_sync_wait_seconds[3m])
+              )
+                unless on (cluster, job, instance) last_over_time(stalewatch_cache_late_write_seconds{name!~"client-node-.*"}[5m])
+                unless on (cluster, job, instance) last_over_time(stalewatch_cache_scope_info{name!~"client-node-.*"}[5m]))
+              or 0 * (increase(controller:stale_sync_skips:total[3m]) > 0)
+                + on (cluster, namespace, job, instance, group, resource) group_left ()
+                max by (cluster, namespace, job, instance, group, resource) (max_over_time(stalewatch_cache_late_write_seconds[3m]))
+              or 0 * stalewatch_longest_stale_sync_wait_seconds
+            )
+              * on (cluster, namespace, job, instance) group_left (program)
+              (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
           )
-      # 1 if the sidecar has found a cache fresh, in a range that bridges its restart. The program has the name of
-      # the target, or of the informer as in kube-controller-manager.
-      - record: program:stalewatch_cache_fresh:max5m
-        expr: |-
-          max by (cluster, program, resource) (
-            label_replace(
-              max_over_time(stalewatch_cache_state{state="fresh"}[5m]),
-              "program", "$1", "target", "(.+)")
-            or label_replace(
-              max_over_time(stalewatch_cache_state{state="fresh"}[5m]),
-              "program", "$1", "name", "(.+)")
+          or 0 * group by (cluster, namespace, job, program, controller) (
+            controller:stale_sync_skips:total
+              * on (cluster, namespace, job, instance) group_left (program)
+              (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
           )
-      # The controllers with a cache that neither the sidecar calls fresh nor the library times. The state of the
-      # whole program counts if it has no cache of that name, because Cluster API names kinds instead of
-      # resources.
-      - record: controller:stalewatch_lag_unmeasured:group
-        expr: |-
-          group by (cluster, namespace, job, controller) (
-            label_replace(
-              controller:stale_sync_skips:total,
-              "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
-              unless on (cluster, program) program:stalewatch_cache_fresh:max5m == 1
-            or label_replace(
-              controller:stale_sync_skips:total,
-              "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
-              and on (cluster, program, resource) program:stalewatch_cache_fresh:max5m == 0
+          and on (cluster, namespace, program) max by (cluster, namespace, program, resource) (
+            max by (cluster, target, resource) (
+              max_over_time(stalewatch_cache_state{state="fresh"}[5m])
+              or label_replace(
+                max by (cluster, name, resource) (max_over_time(stalewatch_cache_state{state="fresh"}[5m])),
+                "target", "$1", "name", "(.+)")
+            ) * on (cluster, target) group_left (namespace, program) group by (cluster, namespace, program, target) (
+              program:stalewatch_internal_alias:rank{target!=""}
+              unless on (cluster, target) count by (cluster, target) (group by (cluster, namespace, program, target) (program:stalewatch_internal_alias:rank)) > 1
+            )
+          ) == 1
+          unless on (cluster, namespace, job, program, controller) (group by (cluster, namespace, job, program, controller, resource) (
+            controller:stale_sync_skips:total
+              * on (cluster, namespace, job, instance) group_left (program)
+              (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
           )
-          unless on (cluster, namespace, job, controller) stalewatch_longest_stale_sync_wait_seconds
-      # The mean wait of more than 10 reads of controller-runtime for its cache. With a native histogram, the
-      # median replaces the mean, and the number of reconciles that of the reads.
-      - record: job:consistency_wait_seconds:usual15m
+          and on (cluster, namespace, program, resource) max by (cluster, namespace, program, resource) (
+            max by (cluster, target, resource) (
+              max_over_time(stalewatch_cache_state{state="fresh"}[5m])
+              or label_replace(
+                max by (cluster, name, resource) (max_over_time(stalewatch_cache_state{state="fresh"}[5m])),
+                "target", "$1", "name", "(.+)")
+            ) * on (cluster, target) group_left (namespace, program) group by (cluster, namespace, program, target) (
+              program:stalewatch_internal_alias:rank{target!=""}
+              unless on (cluster, target) count by (cluster, target) (group by (cluster, namespace, program, target) (program:stalewatch_internal_alias:rank)) > 1
+            )
+          ) == 0)
+      # Internal. The mean wait of the reads of controller-runtime for its cache, if they have waited for 30 s in
+      # 3 minutes. With a native histogram, it is the median.
+      - record: program:stalewatch_internal_read_wait_seconds:usual3m
         expr: |-
-          sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum[15m]))
-          / (sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_count[15m])) > 10)
-          or (histogram_quantile(0.5, sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds[15m])))
-            and sum by (cluster, namespace, job) (increase(controller_runtime_reconcile_total[15m])) > 10)
-      # The processes whose reads have waited for 30 s in 3 minutes, with the median of a native histogram. It is
-      # 0 for a classic one, whose mean the alert computes itself.
-      - record: job:consistency_wait_seconds:usual3m
-        expr: |-
-          0 * (sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum[3m])) > 30)
-          / (sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_count[3m])) > 0)
-          or (histogram_quantile(0.5, sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds[3m])))
-            and histogram_quantile(1, sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds[3m]))) > 30)
-      # The waiting processes for which an alert that names the cause is pending. That one fires later, and would
-      # be a second notification.
-      - record: job:stalewatch_cause_pending:group
-        expr: |-
-          group by (cluster, namespace, job) (
-            (controller:stale_sync_skips:ratio3m or job:consistency_wait_seconds:usual3m)
-              and on (cluster) ALERTS{alertname="StalewatchCacheLagging", alertstate="pending"}
-            or ALERTS{alertname="StalewatchWatchStalled", alertstate="pending"}
-            or job:stalewatch_internal_suspect_watch:max unless job:stalewatch_internal_suspect_watch:max offset 4m
+          max by (cluster, namespace, job, program) (
+            (sum by (cluster, namespace, job, program) (
+              max by (cluster, namespace, job, instance, operation, result) (
+                increase(controller_runtime_client_consistency_wait_duration_seconds_sum[3m])
+                or 180 * rate(controller_runtime_client_consistency_wait_duration_seconds_sum[5m]) and controller_runtime_client_consistency_wait_duration_seconds_sum
+              )
+                * on (cluster, namespace, job, instance) group_left (program)
+                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+            ) > 30)
+            / (sum by (cluster, namespace, job, program) (
+              max by (cluster, namespace, job, instance, operation, result) (
+                increase(controller_runtime_client_consistency_wait_duration_seconds_count[3m])
+                or 180 * rate(controller_runtime_client_consistency_wait_duration_seconds_count[5m]) and controller_runtime_client_consistency_wait_duration_seconds_count
+              )
+                * on (cluster, namespace, job, instance) group_left (program)
+                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+            ) > 0)
+            or (histogram_quantile(0.5, sum by (cluster, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds[3m])))
+              * on (cluster, namespace, job, instance) group_left (program)
+              (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+              and on (cluster, namespace, job, instance) histogram_quantile(1, sum by (cluster, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds[3m]))) > 30
+              unless on (cluster, namespace, job, instance) controller_runtime_client_consistency_wait_duration_seconds_count)
           )
-      # The controllers without a measured cache whose share has been high for 15 minutes. This finds recurring
-      # waits.
-      - record: controller:stale_sync_skips:lasting
+      # Internal. The same for more than 10 reads in 15 minutes. With a native histogram, it counts the
+      # reconciles.
+      - record: program:stalewatch_internal_read_wait_seconds:usual15m
         expr: |-
-          count_over_time((controller:stale_sync_skips:ratio15m > 0.55)[15m:1m]) >= 15
-          and controller:stalewatch_lag_unmeasured:group
+          max by (cluster, namespace, job, program) (
+            sum by (cluster, namespace, job, program) (
+              max by (cluster, namespace, job, instance, operation, result) (
+                increase(controller_runtime_client_consistency_wait_duration_seconds_sum[15m])
+              )
+                * on (cluster, namespace, job, instance) group_left (program)
+                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+            )
+            / (sum by (cluster, namespace, job, program) (
+              max by (cluster, namespace, job, instance, operation, result) (
+                increase(controller_runtime_client_consistency_wait_duration_seconds_count[15m])
+              )
+                * on (cluster, namespace, job, instance) group_left (program)
+                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+            ) > 10)
+            or (histogram_quantile(0.5, sum by (cluster, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds[15m])))
+              * on (cluster, namespace, job, instance) group_left (program)
+              (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+              and on (cluster, namespace, job, instance) sum without (controller, result) (increase(controller_runtime_reconcile_total[15m])) > 10
+              unless on (cluster, namespace, job, instance) controller_runtime_client_consistency_wait_duration_seconds_count)
+          )
       # Fires if reconciles are skipped for a cache that receives the program's writes over 30 s late or, if
       # nothing measures the cache, a larger share of them than the threshold. A healthy controller also skips
       # whenever an event overtakes its own write, so time is the better sign.
       - alert: StalewatchStaleSkips
         expr: |-
           round(
-            controller:stale_sync_skips:ratio3m and (
-              controller:stalewatch_write_delay_seconds:max3m > 30
-              or (controller:stale_sync_skips:ratio3m > 0.55 or controller:stale_sync_skips:ratio1m > 0.55)
-              and controller:stale_sync_skips:ratio15m and controller:stalewatch_lag_unmeasured:group
+            max by (cluster, namespace, job, program, controller) (controller:stalewatch_internal_skipped:ratio{range="3m"}) and (
+              controller:stalewatch_internal_write_delay_seconds:max > 30
+              or max by (cluster, namespace, job, program, controller) (controller:stalewatch_internal_skipped:ratio{range=~"90s|3m"}) > 0.55
+                and max by (cluster, namespace, job, program, controller) (controller:stalewatch_internal_skipped:ratio{range="15m"})
+                unless controller:stalewatch_internal_write_delay_seconds:max
             )
-            unless on (cluster, namespace, job) job:stalewatch_cause_pending:group
-            or controller:stale_sync_skips:ratio15m > 0.55 and controller:stale_sync_skips:lasting,
+            unless on (cluster, namespace, program) (
+              program:stalewatch_internal_alerts:group{alertname="StalewatchCacheLagging", alertstate="pending"}
+              or ALERTS{alertname="StalewatchWatchStalled", alertstate="pending"}
+              or instance:stalewatch_internal_program:timestamp and on (cluster, namespace, job, instance) min_over_time(stalewatch_own_cache_state{state="stalled"}[270s]) == 1
+            )
+            or max by (cluster, namespace, job, program, controller) (controller:stalewatch_internal_skipped:ratio{range="15m"}) > 0.55
+              and count_over_time((max by (cluster, namespace, job, program, controller) (controller:stalewatch_internal_skipped:ratio{range="15m"}) > 0.55)[15m:1m]) >= 15
+              unless controller:stalewatch_internal_write_delay_seconds:max,
             0.01
           )
-          unless on (cluster, namespace, job, controller) (
-            controller:stalewatch_reported:group
-            unless on (cluster, namespace, job, controller) ALERTS{alertname="StalewatchStaleSkips", alertstate="firing"}
+          and on (cluster, namespace, program) (instance:stalewatch_internal_program:timestamp and on (cluster, namespace, job, instance) controller:stale_sync_skips:total)
+          unless on (cluster, namespace, program, controller) (
+            program:stalewatch_internal_alerts:group{alertstate="firing"}
+            unless on (cluster, namespace, program, controller) ALERTS{alertname="StalewatchStaleSkips", alertstate="firing"}
+          )
+          unless on (cluster, namespace, program) (
+            program:stalewatch_internal_alerts:group{alertstate="firing", controller=""}
+            unless on (cluster, namespace, program) ALERTS{alertname="StalewatchStaleSkips", alertstate="firing"}
           )
         for: 6m
         keep_firing_for: 10m
@@ -1088,31 +1279,35 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} keeps waiting for its stale cache{{ range
-            printf `topk(1, sum by (resource) (increase(controller:stale_sync_skips:total{cluster=%q, namespace=%q,
-            job=%q, controller=%q}[15m])))` (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") (or
-            $labels.controller "") | query }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ end }}{{ range query
-            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ . }}{{
+            end }} keeps waiting for its stale cache{{ range printf `topk(1, sum by (resource)
+            (increase(controller:stale_sync_skips:total{controller=%q}[15m]) and on (cluster, namespace, job, instance)
+            instance:stalewatch_internal_program:timestamp{cluster=%q, namespace=%q, program=%q}))` (or
+            $labels.controller "") (or $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query
+            }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{
+            .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
             Its own writes reach the cache late. Controller {{ $labels.controller }} skips {{ if $value }}{{ $value |
             humanizePercentage }}{{ else }}some{{ end }} of its reconciles to wait for them, so its work is delayed.
-            Next: stalewatch explain StalewatchStaleSkips
+            Next: Check its CPU, its network and the API server.
       # Fires if reads of controller-runtime wait longer for their cache than the threshold, on average. The long
       # range needs 16 minutes: longer than one slow moment lasts in it, but before StalewatchReconcileErrors.
       - alert: StalewatchStaleReads
         expr: |-
           round(
-            ((sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum[3m])) > 30)
-            / (sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_count[3m])) > 0)
-            or job:consistency_wait_seconds:usual3m) > 0.25
-            unless on (cluster, namespace, job) job:stalewatch_cause_pending:group
-            or job:consistency_wait_seconds:usual15m > 0.25
-            and count_over_time((job:consistency_wait_seconds:usual15m > 0.25)[11m:1m]) >= 11,
+            program:stalewatch_internal_read_wait_seconds:usual3m > 0.25
+            unless on (cluster, namespace, program) (
+              program:stalewatch_internal_alerts:group{alertname="StalewatchCacheLagging", alertstate="pending"}
+              or ALERTS{alertname="StalewatchWatchStalled", alertstate="pending"}
+              or instance:stalewatch_internal_program:timestamp and on (cluster, namespace, job, instance) min_over_time(stalewatch_own_cache_state{state="stalled"}[270s]) == 1
+            )
+            or program:stalewatch_internal_read_wait_seconds:usual15m > 0.25
+              and count_over_time((program:stalewatch_internal_read_wait_seconds:usual15m > 0.25)[11m:1m]) >= 11,
             0.01
           )
-          unless on (cluster, namespace, job) (
-            controller:stalewatch_reported:group
-            unless on (cluster, namespace, job) ALERTS{alertname="StalewatchStaleReads", alertstate="firing"}
+          unless on (cluster, namespace, program) (
+            program:stalewatch_internal_alerts:group{alertstate="firing"}
+            unless on (cluster, namespace, program) ALERTS{alertname="StalewatchStaleReads", alertstate="firing"}
           )
         for: 6m
         keep_firing_for: 10m
@@ -1120,22 +1315,31 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}Reads of {{ $labels.job }} keep waiting for a stale cache{{
-            range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}Reads of {{ $labels.program }}{{ with $labels.namespace }} in
+            {{ . }}{{ end }} keep waiting for a stale cache{{ range query "vector(time())" }} (as of {{ .Value |
+            humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
             A read waits {{ $value | humanizeDuration }} on average until the cache contains the program's latest
-            writes. Its work is delayed. Next: stalewatch explain StalewatchStaleReads
-      # Fires if a program reports a cache as lagging. It waits for longer than StalewatchCacheLagging and
-      # StalewatchStaleSkips, and stays silent if another alert has reported the program first.
+            writes. Its work is delayed. Next: Check its CPU, its network and the API server.
+      # Fires if a program reports a cache as lagging, all the time or again and again. It waits for longer than
+      # StalewatchCacheLagging and StalewatchStaleSkips, and stays silent if another alert has reported the
+      # program first.
       - alert: StalewatchWatchLagging
         expr: |-
-          group by (cluster, namespace, job) (
-            max_over_time(stalewatch_own_cache_state{state="lagging"}[2m]) == 1
-            and ignoring (state) stalewatch_own_cache_state{state!="ok"} == 1
+          group by (cluster, namespace, job, program) (
+            (
+              max_over_time(stalewatch_own_cache_state{state="lagging"}[2m]) == 1
+                and ignoring (state) stalewatch_own_cache_state{state!="ok"} == 1
+              or max_over_time(stalewatch_own_cache_state{state="lagging"}[3m]) == 1
+                and resets(stalewatch_own_cache_state{state="lagging"}[20m]) > 1
+            )
+              * on (cluster, namespace, job, instance) group_left (program)
+              (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
           )
-          unless on (cluster, namespace, job) (
-            (controller:stalewatch_reported:group or ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"})
-            unless on (cluster, namespace, job) ALERTS{alertname="StalewatchWatchLagging", alertstate="firing"}
+          unless on (cluster, namespace, program) (
+            (program:stalewatch_internal_alerts:group{alertstate="firing"}
+            or ALERTS{alertname=~"StalewatchWatchStalled|StalewatchStaleSkips|StalewatchStaleReads", alertstate="firing", severity=~"warning|critical"})
+            unless on (cluster, namespace, program) ALERTS{alertname="StalewatchWatchLagging", alertstate="firing"}
           )
         for: 7m
         keep_firing_for: 10m
@@ -1143,12 +1347,14 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} has a late watch{{ with printf `group by
-            (resource) (max_over_time(stalewatch_own_cache_state{cluster=%q, namespace=%q, job=%q, state="lagging"}[3m])
-            == 1)` (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") | query }} of {{ range $i, $_
-            := sortByLabel "resource" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.resource }}{{ else if eq $i 8
-            }} and more{{ end }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value |
-            humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ . }}{{
+            end }} has a late watch{{ with printf `group by (resource)
+            (max_over_time(stalewatch_own_cache_state{state="lagging"}[3m]) == 1 and on (cluster, namespace, job,
+            instance) instance:stalewatch_internal_program:timestamp{cluster=%q, namespace=%q, program=%q})` (or
+            $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query }} of {{ range $i, $_ :=
+            sortByLabel "resource" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.resource }}{{ else if eq $i 8 }}
+            and more{{ end }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp |
+            printf "%.16s" }} UTC){{ end }}
           description: >-
             Changes reach the cache late. The controller waits for them, or acts on old objects. Next: Check its CPU,
             its network and the API server.
@@ -1207,3 +1413,271 @@ groups:
           description: >-
             Stalewatch has reached the limit of --max-series. You get no alerts about the objects that it leaves out.
             Next: stalewatch jobs
+  - name: stalewatch.unused-by-alerts.controllers
+    rules:
+      # The controllers and leases of each process but the sidecar.
+      - record: controller:stalewatch_known:group
+        expr: |-
+          group by (cluster, namespace, job, controller, name) (
+            (controller_runtime_max_concurrent_reconciles unless on (cluster, job, instance) stalewatch_check_threshold_seconds)
+            or leader_election_master_status and on (cluster, job, instance)
+              (controller_runtime_max_concurrent_reconciles unless on (cluster, job, instance) stalewatch_check_threshold_seconds)
+            or last_over_time(controller:stalewatch_known:group[1d]) and on (cluster, namespace, job) up
+          )
+      # The names that other alerts may have for the program of each controller: its job, or the controller
+      # itself.
+      - record: controller:stalewatch_known_program:group
+        expr: |-
+          group by (cluster, namespace, job, controller, program) (
+            label_replace(
+              controller:stalewatch_known:group,
+              "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
+            or label_replace(controller:stalewatch_known:group, "program", "$1", "controller", "(.+)")
+          )
+      # The processes whose outage would be no news, because their lease or the API server has an alert.
+      - record: job:stalewatch_outage_explained:group
+        expr: |-
+          group by (cluster, namespace, job) (
+            controller:stalewatch_known:group and on (cluster, name) label_replace(
+              ALERTS{alertname="StalewatchLeaderMissing", alertstate="firing"},
+              "name", "$1", "owner_name", "(.+)")
+            or controller:stalewatch_known:group
+              and on (cluster) ALERTS{alertname="StalewatchApiServerUnreachable", alertstate="firing", severity="critical"}
+          )
+      # The alerts that fire for a program as a whole.
+      - record: program:stalewatch_alerts:group
+        expr: |-
+          group by (cluster, program, severity) (label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(
+            group without (program) (ALERTS{alertname=~"StalewatchJobsBlocked|StalewatchCacheLagging|StalewatchCacheStalled|StalewatchStaleReads|StalewatchWatchStalled|StalewatchWatchLagging", alertstate="firing"}),
+            "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?"),
+            "program", "$1", "target", "(.+)"),
+            "program", "$1", "cause", "scheduler (.+)"),
+            "program", "kube-scheduler", "cause", "scheduler default-scheduler"),
+            "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller"),
+            "program", "kueue", "cause", "manager Kueue")
+          )
+      # The pending and firing alerts about one controller.
+      - record: controller:stalewatch_active_alerts:group
+        expr: |-
+          group by (alertname, cluster, namespace, job, controller, program, severity) (
+            label_replace(
+              group without (program) (ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining"}),
+              "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
+            or label_replace(
+              group without (program) (ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining"}),
+              "program", "$1", "controller", "(.+)")
+          )
+      # The alerts for a program or its controllers, except StalewatchControllerNotAnswering.
+      - record: program:stalewatch_other_alerts:group
+        expr: |-
+          group by (cluster, program, severity) (
+            program:stalewatch_alerts:group
+            or controller:stalewatch_active_alerts:group
+              and on (alertname, cluster, namespace, job, controller) ALERTS{alertstate="firing"}
+            or label_replace(
+              min by (cluster, program) (
+                controller:stalewatch_known_program:group
+                and on (cluster, namespace, job) ALERTS{alertname="StalewatchControllerDown", alertstate="firing", severity="critical"}
+              ),
+              "severity", "critical", "", "")
+          )
+      # The objects that wait for each controller, except in a standby.
+      - record: controller:workqueue_depth:sum
+        expr: |-
+          sum by (cluster, namespace, job, controller) (
+            label_replace(workqueue_depth, "controller", "$1", "name", "(.+)")
+            unless on (cluster, job, instance) max without (name) (leader_election_master_status) == 0
+            unless on (cluster, job, instance, name)
+              (queue:workqueue_finished:total == 0 and on (cluster, namespace, job, name) queue:workqueue_finished:total > 0)
+          )
+      # The names that other alerts may have for the program of each queue: its job, or the controller itself.
+      - record: controller:workqueue_program:group
+        expr: |-
+          group by (cluster, namespace, job, controller, program, severity) (
+            label_replace(
+              label_replace(controller:workqueue_depth:sum, "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
+              or label_replace(controller:workqueue_depth:sum, "program", "$1", "controller", "(.+)"), "severity", "critical", "", "")
+            or label_replace(
+              label_replace(controller:workqueue_depth:sum, "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
+              or label_replace(controller:workqueue_depth:sum, "program", "$1", "controller", "(.+)"), "severity", "warning", "", "")
+          )
+      # The severities of the alerts that fire for a controller, its program or the API server.
+      - record: controller:stalewatch_reported:group
+        expr: |-
+          group by (cluster, namespace, job, controller, severity) (
+            ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors", alertstate="firing"}
+              unless ALERTS{severity="info"}
+            or controller:workqueue_program:group and on (cluster, program, severity)
+              (ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing"} or program:stalewatch_alerts:group)
+            or controller:workqueue_program:group{severity="critical"}
+              and on (cluster) ALERTS{alertname="StalewatchApiServerStale", alertstate="firing", severity="critical"}
+          )
+      # The processes with a cache that stays stalled although it lacks no old write.
+      - record: job:stalewatch_frozen_cache:group
+        expr: |-
+          group by (cluster, namespace, job) (
+            min_over_time(stalewatch_own_cache_state{state="stalled"}[270s]) == 1
+            unless ignoring (state) stalewatch_cache_missing_write_seconds > 300
+          )
+      # The processes in which three watches of a cache have fallen silent.
+      - record: job:stalewatch_silent_watches:group
+        expr: |-
+          group by (cluster, namespace, job) (
+            stalewatch_longest_stale_sync_wait_seconds
+            and on (cluster, job, instance, group, resource) increase(stalewatch_watch_restarts_total{purpose="cache", reason="idle_timeout"}[15m]) > 2.5
+          )
+          unless on (cluster, namespace, job) (
+            ALERTS{alertname="StalewatchEventsLost", alertstate="firing"}
+            unless on (cluster, namespace, job) ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}
+          )
+      # The worst cache of each process: one that calls itself stalled, or else the one with the longest wait, or
+      # else the one with the most silent watches.
+      - record: job:stalewatch_worst_watch:max
+        expr: |-
+          topk by (cluster, namespace, job) (1, max by (cluster, namespace, job, resource) (
+            (max_over_time(stalewatch_own_cache_state{state="stalled"}[2m]) == 1) * Inf
+            or max_over_time(stalewatch_longest_stale_sync_wait_seconds[2m]) > 300
+            or increase(stalewatch_watch_restarts_total{purpose="cache", reason="idle_timeout"}[15m]) > 0
+          ))
+      # The programs whose workers spend much of their time in the client's rate limiter, where more workers would
+      # only wait.
+      - record: job:workqueue_throttled:ratio2h
+        expr: |-
+          sum by (cluster, namespace, job) (increase(rest_client_rate_limiter_duration_seconds_sum[2h]))
+          / (sum by (cluster, namespace, job) (increase(workqueue_work_duration_seconds_sum[2h])) > 0)
+          >= 0.2
+      # The conflicts of each process.
+      - record: job:rest_client_conflicts:increase15m
+        expr: |-
+          sum by (cluster, namespace, job) (increase(rest_client_requests_total{code="409", method=~"PUT|PATCH"}[15m])) > 0
+      # The failed reconciles of each controller, including conflicts.
+      - record: controller:reconcile_errors:increase15m
+        expr: |-
+          sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total{result="error"}[15m]))
+      # The failed reconciles of a controller with either library, including conflicts.
+      - record: controller:stalewatch_reconcile_errors:increase15m
+        expr: |-
+          sum by (cluster, namespace, job, controller) (increase(stalewatch_reconciles_total{result=~"error|terminal_error"}[15m]))
+      # All reconciles of each controller.
+      - record: controller:reconciles:increase15m
+        expr: |-
+          sum by (cluster, namespace, job, controller) (increase(stalewatch_reconciles_total[15m]))
+          or sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total[15m]))
+      # The controllers in which nothing succeeds.
+      - record: controller:reconcile_errors:only18m
+        expr: |-
+          sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total{result="error"}[18m]))
+          / sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total[18m])) == 1
+          unless on (cluster, namespace, job) job:rest_client_conflicts:increase15m
+  - name: stalewatch.unused-by-alerts.waits
+    rules:
+      # The skipped reconciles a minute ago.
+      - record: controller:stale_sync_skips:offset1m
+        expr: |-
+          stale_sync_skips_total offset 1m
+          or label_replace(capi_reconcile_stale_cache_skips_total offset 1m, "resource", "$1", "cached_kind", "(.+)")
+          or label_replace(daemonset_controller_stale_sync_skips_total offset 1m, "controller", "daemonset", "", "")
+          or label_replace(horizontal_pod_autoscaler_controller_stale_sync_skips_total offset 1m, "controller", "horizontalpodautoscaler", "", "")
+          or label_replace(job_controller_stale_sync_skips_total offset 1m, "controller", "job", "", "")
+          or label_replace(replicaset_controller_stale_sync_skips_total offset 1m, "controller", "replicaset", "", "")
+          or label_replace(statefulset_controller_stale_sync_skips_total offset 1m, "controller", "statefulset", "", "")
+      # The share of skipped reconciles in 15 minutes.
+      - record: controller:stale_sync_skips:ratio15m
+        expr: |-
+          (sum by (cluster, namespace, job, controller) (rate(controller:stale_sync_skips:total[15m])) > 0)
+          / ((
+            sum by (cluster, namespace, job, controller) (
+              label_replace(rate(workqueue_adds_total[15m]), "controller", "$1", "name", "(.+)")
+            )
+            or sum by (cluster, namespace, job, controller) (rate(controller_runtime_reconcile_total[15m]))
+          ) > 0)
+          and sum by (cluster, namespace, job, controller) (increase(controller:stale_sync_skips:total[15m])) > 10
+      # The share in 3 minutes.
+      - record: controller:stale_sync_skips:ratio3m
+        expr: |-
+          (sum by (cluster, namespace, job, controller) (rate(controller:stale_sync_skips:total[3m])) > 0)
+          / ((
+            sum by (cluster, namespace, job, controller) (
+              label_replace(rate(workqueue_adds_total[3m]), "controller", "$1", "name", "(.+)")
+            )
+            or sum by (cluster, namespace, job, controller) (rate(controller_runtime_reconcile_total[3m]))
+          ) > 0)
+      # The share in the last minute.
+      - record: controller:stale_sync_skips:ratio1m
+        expr: |-
+          (sum by (cluster, namespace, job, controller) (controller:stale_sync_skips:total - controller:stale_sync_skips:offset1m) > 0)
+          / ((
+            sum by (cluster, namespace, job, controller) (
+              label_replace(workqueue_adds_total - workqueue_adds_total offset 1m, "controller", "$1", "name", "(.+)")
+            )
+            or sum by (cluster, namespace, job, controller) (controller_runtime_reconcile_total - controller_runtime_reconcile_total offset 1m)
+          ) > 0)
+      # How long a controller waits for a cache: the higher of the mean and the longest scraped wait.
+      - record: cache:stale_sync_wait_seconds:max3m
+        expr: |-
+          increase(stale_sync_wait_seconds_sum[3m]) / (increase(stale_sync_wait_seconds_count[3m]) > 0)
+            > max_over_time(stalewatch_longest_stale_sync_wait_seconds[3m])
+          or max_over_time(stalewatch_longest_stale_sync_wait_seconds[3m])
+      # How late the program's own writes reach a cache for which it skips, or else how long it waits.
+      - record: controller:stalewatch_write_delay_seconds:max3m
+        expr: |-
+          max by (cluster, namespace, job, controller) (
+            ((cache:stale_sync_wait_seconds:max3m)
+              unless on (cluster, job, instance) last_over_time(stalewatch_cache_late_write_seconds{name!~"client-node-.*"}[5m])
+              unless on (cluster, job, instance) last_over_time(stalewatch_cache_scope_info{name!~"client-node-.*"}[5m]))
+            or 0 * (increase(stale_sync_skips_total[3m]) > 0)
+              + on (cluster, namespace, job, instance, group, resource) group_left ()
+              max by (cluster, namespace, job, instance, group, resource) (max_over_time(stalewatch_cache_late_write_seconds[3m]))
+          )
+      # 1 if the sidecar has found a cache fresh, in a range that bridges its restart.
+      - record: program:stalewatch_cache_fresh:max5m
+        expr: |-
+          max by (cluster, program, resource) (
+            label_replace(
+              max_over_time(stalewatch_cache_state{state="fresh"}[5m]),
+              "program", "$1", "target", "(.+)")
+            or label_replace(
+              max_over_time(stalewatch_cache_state{state="fresh"}[5m]),
+              "program", "$1", "name", "(.+)")
+          )
+      # The controllers with a cache that neither the sidecar calls fresh nor the library times.
+      - record: controller:stalewatch_lag_unmeasured:group
+        expr: |-
+          group by (cluster, namespace, job, controller) (
+            label_replace(
+              controller:stale_sync_skips:total,
+              "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
+              unless on (cluster, program) program:stalewatch_cache_fresh:max5m == 1
+            or label_replace(
+              controller:stale_sync_skips:total,
+              "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
+              and on (cluster, program, resource) program:stalewatch_cache_fresh:max5m == 0
+          )
+          unless on (cluster, namespace, job, controller) stalewatch_longest_stale_sync_wait_seconds
+      # The mean wait of more than 10 reads of controller-runtime for its cache.
+      - record: job:consistency_wait_seconds:usual15m
+        expr: |-
+          sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum[15m]))
+          / (sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_count[15m])) > 10)
+          or (histogram_quantile(0.5, sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds[15m])))
+            and sum by (cluster, namespace, job) (increase(controller_runtime_reconcile_total[15m])) > 10)
+      # The processes whose reads have waited for 30 s in 3 minutes, with the median of a native histogram.
+      - record: job:consistency_wait_seconds:usual3m
+        expr: |-
+          0 * (sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum[3m])) > 30)
+          / (sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_count[3m])) > 0)
+          or (histogram_quantile(0.5, sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds[3m])))
+            and histogram_quantile(1, sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds[3m]))) > 30)
+      # The waiting processes for which an alert that names the cause is pending.
+      - record: job:stalewatch_cause_pending:group
+        expr: |-
+          group by (cluster, namespace, job) (
+            (controller:stale_sync_skips:ratio3m or job:consistency_wait_seconds:usual3m)
+              and on (cluster) ALERTS{alertname="StalewatchCacheLagging", alertstate="pending"}
+            or ALERTS{alertname="StalewatchWatchStalled", alertstate="pending"}
+          )
+      # The controllers without a measured cache whose share has been high for 15 minutes.
+      - record: controller:stale_sync_skips:lasting
+        expr: |-
+          count_over_time((controller:stale_sync_skips:ratio15m > 0.55)[15m:1m]) >= 15
+          and controller:stalewatch_lag_unmeasured:group

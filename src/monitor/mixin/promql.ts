@@ -21,3 +21,8 @@ export function relabel(expr: string, ...steps: readonly Relabeling[]): string {
   const line = calls + rest.join(", ");
   return line.length <= 100 && !expr.includes("\n") ? line : promql`${calls}\n  ${rest.join(",\n")}`;
 }
+
+/** Returns the increase of a counter in a few minutes. With fewer than two scrapes in them, it scales that of 5 minutes. */
+export function recentIncrease(counter: string, minutes: number): string {
+  return `increase(${counter}[${minutes}m])\nor ${minutes * 60} * rate(${counter}[5m]) and ${counter}`;
+}

@@ -35,7 +35,7 @@ export function adaptQuery(query: string, settings: MixinSettings): string {
 
 /** Returns the names of the metrics and recorded series that a query of a rule reads. */
 export function metricsIn(query: string): readonly string[] {
-  const parsable = query.replaceAll("$threshold", "0");
+  const parsable = query.replaceAll("$threshold", "0").replaceAll("$range", "1m");
   return nodesOf(parsable, "Identifier").map(({ from, to }) => parsable.slice(from, to));
 }
 

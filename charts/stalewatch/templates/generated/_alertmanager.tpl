@@ -7,7 +7,7 @@ generated: {
     "groupWait": "1m",
     "groupInterval": "5m",
     "repeatInterval": "24h",
-    "groupBy": ["{{ $.clusterLabel }}","namespace","alertname","check","cause","program","target","job","controller"{{ range $.ownerLabels }},{{ quote . }}{{ end }}],
+    "groupBy": ["{{ $.clusterLabel }}","namespace","alertname","check","cause","program","target","controller"{{ range $.ownerLabels }},{{ quote . }}{{ end }}],
     "routes": [
       {"matchers":[{"name":"severity","matchType":"=","value":"info"}],"receiver":"nobody"},
       {
@@ -17,7 +17,7 @@ generated: {
         "routes": [
           {
             "matchers": [{"name":"alertname","matchType":"=","value":"StalewatchLeaderMissing"}],
-            "groupBy": ["{{ $.clusterLabel }}","namespace","alertname","check","cause","program","target","job","controller",{{ range $.ownerLabels }}{{ quote . }},{{ end }}"owner_name"],
+            "groupBy": ["{{ $.clusterLabel }}","namespace","alertname","check","cause","program","target","controller",{{ range $.ownerLabels }}{{ quote . }},{{ end }}"owner_name"],
           },
           {"matchers":[{"name":"alertname","matchType":"=","value":"StalewatchJobsBlocked"},{"name":"cause","matchType":"=","value":"manager Kueue"}],"groupBy":["{{ $.clusterLabel }}","alertname","cause"]},
         ],
@@ -25,11 +25,11 @@ generated: {
       {"matchers":[{"name":"alertname","matchType":"=","value":"StalewatchJobsBlocked"},{"name":"cause","matchType":"=","value":"manager Kueue"}],"groupBy":["{{ $.clusterLabel }}","alertname","cause"]},
       {
         "matchers": [{"name":"alertname","matchType":"=","value":"StalewatchLeaderMissing"}],
-        "groupBy": ["{{ $.clusterLabel }}","namespace","alertname","check","cause","program","target","job","controller",{{ range $.ownerLabels }}{{ quote . }},{{ end }}"owner_name"],
+        "groupBy": ["{{ $.clusterLabel }}","namespace","alertname","check","cause","program","target","controller",{{ range $.ownerLabels }}{{ quote . }},{{ end }}"owner_name"],
       },
       {
         "matchers": [{"name":"alertname","matchType":"=","value":"StalewatchStaleSkips"}],
-        "groupBy": ["{{ $.clusterLabel }}","namespace","alertname","check","cause","program","target","job"{{ range $.ownerLabels }},{{ quote . }}{{ end }}],
+        "groupBy": ["{{ $.clusterLabel }}","namespace","alertname","check","cause","program","target"{{ range $.ownerLabels }},{{ quote . }}{{ end }}],
       },
     ],
   },
@@ -70,24 +70,24 @@ generated: {
       "equal": ["{{ $.clusterLabel }}","program"],
     },
     {
-      "sourceMatch": [{"name":"alertname","matchType":"=~","value":"StalewatchCache(Lagging|Stalled)"}],
-      "targetMatch": [{"name":"alertname","matchType":"=~","value":"StalewatchStale(Skips|Reads)"}],
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchWatchStalled"}],
+      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(WatchFailing|WatchLagging|EventsLost)"}],
+      "equal": ["{{ $.clusterLabel }}","namespace","job","program"],
+    },
+    {
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchLeaderMissing"},{"name":"owner_name","matchType":"=","value":"kube-controller-manager"}],
+      "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchTargetDown"},{"name":"target","matchType":"=","value":"kube-controller-manager"}],
       "equal": ["{{ $.clusterLabel }}"],
     },
     {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchWatchStalled"}],
-      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(WatchFailing|WatchLagging|EventsLost)"}],
-      "equal": ["{{ $.clusterLabel }}","namespace","job"],
-    },
-    {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchLeaderMissing"}],
-      "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchTargetDown"}],
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchLeaderMissing"},{"name":"owner_name","matchType":"=","value":"kube-scheduler"}],
+      "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchTargetDown"},{"name":"target","matchType":"=","value":"kube-scheduler"}],
       "equal": ["{{ $.clusterLabel }}"],
     },
     {
       "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerStopped"}],
       "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchQueueNotDraining"}],
-      "equal": ["{{ $.clusterLabel }}","namespace","job","controller"],
+      "equal": ["{{ $.clusterLabel }}","namespace","job","program","controller"],
     },
   ],
   "receivers": [{"name":"on-call"},{"name":"platform"},{"name":"nobody"}],

@@ -32,20 +32,21 @@ export const inhibitions: readonly Inhibition[] = [
     target: [alertNamed("ControllerNotAnswering"), hasSeverity("warning")],
     equal: ["program"],
   },
-  // A controller skips reconciles or waits while its cache is stale.
-  { source: [alertNamed("Cache(Lagging|Stalled)")], target: [alertNamed("Stale(Skips|Reads)")] },
   // The watch also fails or was late, or the list that repairs the cache finds what it has missed.
   {
     source: [alertNamed("WatchStalled")],
     target: [alertNamed("(WatchFailing|WatchLagging|EventsLost)")],
-    equal: ["namespace", "job"],
+    equal: ["namespace", "job", "program"],
   },
-  // A process that has crashed has neither a leader nor metrics.
-  { source: [alertNamed("LeaderMissing")], target: [alertNamed("TargetDown")] },
+  // A process that has crashed has neither a leader nor metrics. Only these names show that a lease and a target are the same program.
+  ...["kube-controller-manager", "kube-scheduler"].map((name): Inhibition => ({
+    source: [alertNamed("LeaderMissing"), ["owner_name", "=", name]],
+    target: [alertNamed("TargetDown"), ["target", "=", name]],
+  })),
   {
     source: [alertNamed("ControllerStopped")],
     target: [alertNamed("QueueNotDraining")],
-    equal: ["namespace", "job", "controller"],
+    equal: ["namespace", "job", "program", "controller"],
   },
 ];
 

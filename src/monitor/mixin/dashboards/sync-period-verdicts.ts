@@ -1,6 +1,6 @@
 // The rating of each controller. It follows the limits of `stalewatch tune`, as far as a short query can.
 import { MAX_ERROR_SHARE, MAX_RESYNC_SHARE, REJECTED_SHARE, THROTTLED_SHARE } from "../../../runtime/tuning/index.ts";
-import { queueAsController } from "../rules/programs.ts";
+import { queueAsController } from "../definitions.ts";
 import { type Color, type ColumnSpec, CONTROLLER, exceptSidecar, type PanelQuery, PROCESS } from "./panels.ts";
 import { QUEUE } from "./queues.ts";
 

@@ -1,4 +1,4 @@
-import { queueAsController } from "../rules/programs.ts";
+import { queueAsController } from "../definitions.ts";
 import {
   CONTROLLER,
   controllerVariables,

@@ -20,6 +20,9 @@ export function annotationsOf(
   const variables = ["cluster", dashboard === "jobs" ? "namespace" : "controller"].map((label) => {
     return `{{ with $labels.${label} }}&var-${label}={{ . | urlquery }}{{ end }}`;
   });
+  // The namespace of an alert without a job is that of a lease.
+  if (dashboard !== "jobs")
+    variables.push("{{ with and $labels.job $labels.namespace }}&var-namespace={{ . | urlquery }}{{ end }}");
   const status = statusUrl && rule.page && `${statusUrl}/?${rule.page}`;
   const runbook = runbookUrl && `${runbookUrl}/${name}.md`;
   // Many receivers show only the summary and the description.

@@ -1,27 +1,11 @@
 import { promql, relabel } from "../promql.ts";
 import { listTemplate, type RuleGroup } from "./definition.ts";
-import {
-  CAUSES,
-  CONTROLLER,
-  CONTROLLER_DOWN,
-  controllerAsProgram,
-  firing,
-  IN_JOB,
-  KNOWN_PROGRAMS,
-  NOT_ANSWERING,
-  PROCESS,
-  PROGRAM_ALERTS,
-  PROGRAM_OF_CAUSE,
-  WATCH_LAGGING,
-  WATCH_STALLED,
-  withSeverity,
-} from "./programs.ts";
+import { OF_PROGRAM, OF_SIDECAR, targetsOf } from "./identity.ts";
+import { CAUSES, CONTROLLER_DOWN, firing, NOT_ANSWERING, PROGRAM_OF_CAUSE, withSeverity } from "./programs.ts";
 
 const FINDING = "stalewatch_controller_finding_since_timestamp_seconds";
 const SINCE = "program:stalewatch_no_answer_since:min";
-const OTHERS = "program:stalewatch_other_alerts:group";
-const ACTIVE = "controller:stalewatch_active_alerts:group";
-const ABOUT_PROGRAMS = `StalewatchJobsBlocked|StalewatchCacheLagging|StalewatchCacheStalled|StalewatchStaleReads|${WATCH_STALLED}|${WATCH_LAGGING}`;
+const OTHERS = "target:stalewatch_internal_other_alerts:group";
 const UNANSWERED = "controller:stalewatch_no_answer_since:min";
 
 /** The command to run next. It omits a name that a shell would not take as one plain word, and then lists all controllers. */
@@ -32,6 +16,15 @@ const SHOW_PROGRAM =
 function findingMessages(check: string): string {
   const query = `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="${check}"})`;
   return listTemplate(query, "controller", { item: "{{ .Labels.controller }}: {{ .Labels.message }}", after: ". " });
+}
+
+/** Selects the programs, by the sidecar's names for them, whose own metrics have raised an alert of this severity. */
+function reportedByItself(severity: "critical" | "warning"): string {
+  const targets = targetsOf(
+    firing(`${CONTROLLER_DOWN}|${OF_PROGRAM}`, severity),
+    firing(`${CAUSES}|StalewatchQueueNotDraining`, severity),
+  );
+  return relabel(`group by (cluster, target) ${targets}`, ["severity", severity, "", ""]);
 }
 
 /** Alerts for controllers in any language that do not react to their objects, or rewrite them in a loop. There is one per program. */
@@ -53,20 +46,8 @@ min by (cluster, program, severity) (
   )}
   or ${UNANSWERED}
 )`,
-    [PROGRAM_ALERTS]: promql`# The alerts that fire for a program as a whole, so that no second alert reports it. Each names the program
-# in its scrape job, its target or its cause.
-group by (cluster, program, severity) (${relabel(firing(ABOUT_PROGRAMS), ["program", "$1", "job", IN_JOB], ["program", "$1", "target", "(.+)"], ...PROGRAM_OF_CAUSE)}
-)`,
-    [ACTIVE]: promql`# The pending and firing alerts about one controller. Its program may be named after the job or the controller.
-group by (alertname, ${CONTROLLER}, program, severity) (
-  ${controllerAsProgram(`ALERTS{alertname=~"${CAUSES}|StalewatchQueueNotDraining"}`)}
-)`,
-    [OTHERS]: promql`# All alerts that fire for a program or one of its controllers, apart from the next one.
-group by (cluster, program, severity) (
-  ${PROGRAM_ALERTS}
-  or ${ACTIVE}
-    and on (alertname, ${CONTROLLER}) ALERTS{alertstate="firing"}
-  or ${withSeverity("critical", `\n  ${KNOWN_PROGRAMS}\n  and on (${PROCESS}) ${firing(CONTROLLER_DOWN, "critical")}\n`)}
+    [OTHERS]: promql`# Internal. The severities of the other alerts for a program or one of its controllers, by the sidecar's name for it.
+group by (cluster, program, severity) (${relabel([`group by (cluster, target, cause, severity) (${firing(OF_SIDECAR)})`, reportedByItself("critical"), reportedByItself("warning")].join("\nor "), ["program", "$1", "target", "(.+)"], ...PROGRAM_OF_CAUSE)}
 )`,
   },
   alerts: [

@@ -1,5 +1,5 @@
 import { WATCH_CACHE } from "../../../runtime/status/index.ts";
-import { promql, relabel } from "../promql.ts";
+import { promql, recentIncrease, relabel } from "../promql.ts";
 import { listTemplate, type RuleGroup } from "./definition.ts";
 
 export const API_SERVER_STALE = "StalewatchApiServerStale";
@@ -15,15 +15,19 @@ const FAILED = `${CHECKS}{status="failure"}`;
 const LATE_READS = "resource:apiserver_late_reads:group";
 const FAILED_CHECKS = "resource:apiserver_failed_checks:group";
 
+function readsOf(counter: string): string {
+  return promql`max by (cluster, instance, resource) (sum without (group, success, fallback) (\n  ${recentIncrease(counter, 2)}\n))`;
+}
+
 /** Alerts for an API server that is unreachable, or whose watch cache, which feeds all other caches, is stale. */
 export const apiServerRules: RuleGroup = {
   name: "stalewatch.apiserver",
   records: {
-    [LATE_READS]: `# The types for which most consistent reads gave up on the watch cache after 3 s. It counts per replica of the
+    [LATE_READS]: promql`# The types for which most consistent reads gave up on the watch cache after 3 s. It counts per replica of the
 # API server, because one can be stale while the others answer most reads.
 group by (cluster, resource) (
-  (sum by (cluster, instance, resource) (increase(${READS}{fallback=~"true|skipped"}[2m])) > 5)
-  / sum by (cluster, instance, resource) (increase(${READS}[2m]))
+  (${readsOf(`${READS}{fallback=~"true|skipped"}`)} > 5)
+  / ${readsOf(READS)}
   > 0.5
 )`,
     [FAILED_CHECKS]: `# The types whose watch cache has failed a comparison with etcd. The counter appears with the value 1, which is

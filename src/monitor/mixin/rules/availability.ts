@@ -1,69 +1,96 @@
+import {
+  controllerProcesses,
+  crashLoops,
+  downPrograms,
+  INSTANCE,
+  JOB,
+  liveProcesses,
+  PROGRAM,
+  PROGRAM_IN_JOB,
+  pushingPrograms,
+  VANISHED_MINUTES,
+} from "../definitions.ts";
 import { promql, relabel } from "../promql.ts";
 import { API_SERVER_UNREACHABLE } from "./api-server.ts";
 import type { RuleGroup } from "./definition.ts";
 import {
-  CONTROLLER,
-  CONTROLLER_DOWN,
-  firing,
-  KNOWN_PROGRAMS,
-  NOT_ANSWERING,
-  controllerAsProgram,
-  PROCESS,
-  PROGRAM_ALERTS,
-} from "./programs.ts";
+  ALIASES,
+  EXPECTED,
+  LEASE_ALIAS,
+  NAMES,
+  PROGRAM_NAME,
+  recorded,
+  reported,
+  reportedRecords,
+  withProgram,
+} from "./identity.ts";
+import { CAUSES, CONTROLLER_DOWN, firing } from "./programs.ts";
 
-/** The controllers that Prometheus scrapes, except those of the sidecar, which StalewatchDown reports. */
-const SCRAPED = `(controller_runtime_max_concurrent_reconciles unless on (cluster, job, instance) stalewatch_check_threshold_seconds)`;
+const LIVE = "instance:stalewatch_internal_live:group";
+const CRASHING = "instance:stalewatch_internal_crash_loop:group";
 
-const LEADER = "leader_election_master_status";
-const KNOWN = "controller:stalewatch_known:group";
-const EXPLAINED = "job:stalewatch_outage_explained:group";
+const WITH_TARGET = `(${NAMES} and on (${INSTANCE}) up)`;
+const NEVER_SCRAPED = `up == 0 unless on (${INSTANCE}) ${NAMES}`;
 
-/** Alerts if a program of the library or controller-runtime is down or has no leader, unless it is uninstalled or has no pods. */
+function expiredLeases(matchers: string = ""): string {
+  return relabel(`ALERTS{alertname="StalewatchLeaderMissing", alertstate="firing"${matchers}}`, [
+    "target",
+    LEASE_ALIAS,
+    "owner_name",
+    "(.+)",
+  ]);
+}
+
+/** A lease in another namespace belongs to another installation, unless that is kube-system. */
+const EXPLAINED = promql`(
+  ${reported(`alertname!~"${CAUSES}|StalewatchApiServerStale"`)}
+  or ${EXPECTED} and on (cluster) ${firing(API_SERVER_UNREACHABLE, "critical")}
+  or ${ALIASES} and on (cluster, namespace, target) ${expiredLeases()}
+  or ${ALIASES} and on (cluster, target) ${expiredLeases(', namespace="kube-system"')}
+  or ${ALIASES}{namespace=""} and on (cluster, target) ${expiredLeases()}
+)`;
+
+/** Alerts if a program of a library or controller-runtime is down, keeps crashing or has no leader, unless it has no pods. */
 export const availabilityRules: RuleGroup = {
   name: "stalewatch.availability",
   records: {
-    [KNOWN]: `# The controllers and leases of each process but the sidecar. A process that is down exports nothing, so the rule
-# reads its own last value for as long as the job has targets.
-group by (${CONTROLLER}, name) (
-  ${SCRAPED}
-  or ${LEADER} and on (cluster, job, instance)
-    ${SCRAPED}
-  or last_over_time(${KNOWN}[1d]) and on (${PROCESS}) up
+    ...reportedRecords,
+    [EXPECTED]: promql`# Internal. The programs that should run. One stays while it has a target, while its whole job is down, or while a
+# new target that has never answered may be its pod. One that pushes its metrics stays for ${VANISHED_MINUTES} minutes.
+group by (${PROGRAM_IN_JOB}) (
+  ${withProgram(controllerProcesses(recorded))}
+  or last_over_time(${EXPECTED}[1d])
+    and on (${PROGRAM_IN_JOB}) ${WITH_TARGET}
+  or last_over_time(${EXPECTED}[1d])
+    and on (${JOB}) max by (${JOB}) (up) == 0
+    unless on (${JOB}) ${WITH_TARGET}
+  or last_over_time(${EXPECTED}[15m])
+    and on (${JOB}) (${NEVER_SCRAPED} unless up offset 1h)
+  or ${firing(CONTROLLER_DOWN)}
+    and on (${JOB}) (${NEVER_SCRAPED})
+  or ${pushingPrograms(recorded)}
 )`,
-    [KNOWN_PROGRAMS]: promql`# The names that other alerts may have for the program of each controller: its job, or the controller itself.
-group by (${CONTROLLER}, program) (
-  ${controllerAsProgram(KNOWN)}
-)`,
-    [EXPLAINED]: promql`# The processes whose outage would be no news, because their lease or the API server has an alert.
-group by (${PROCESS}) (
-  ${KNOWN} and on (cluster, name) ${relabel(firing("StalewatchLeaderMissing"), ["name", "$1", "owner_name", "(.+)"])}
-  or ${KNOWN}
-    and on (cluster) ${firing(API_SERVER_UNREACHABLE, "critical")}
-)`,
+    [LIVE]: `# Internal. The processes of those programs whose metrics arrive.
+${liveProcesses(recorded)}
+and on (${JOB}) ${NAMES}`,
+    [CRASHING]: `# Internal. The processes that have restarted twice in 20 minutes, last within 5. Without a start time, each
+# series of failed scrapes counts as a restart.
+${withProgram(crashLoops(recorded))}`,
   },
   alerts: [
     {
       name: CONTROLLER_DOWN,
       severity: "critical",
       needsNoSidecar: true,
-      // The value is the number of replicas that answer.
-      expr: `sum by (${PROCESS}) (up and on (${PROCESS}) ${KNOWN})
-and (max by (${PROCESS}) (${LEADER}) or max by (${PROCESS}) (up)) == 0`,
-      coveredBy: [
-        `(${EXPLAINED} or ${KNOWN_PROGRAMS} and on (cluster, program) (
-  ${firing(NOT_ANSWERING, "warning|critical")}
-  or ${PROGRAM_ALERTS}{severity!="info"}
-))`,
-        PROCESS,
-      ],
+      expr: downPrograms(recorded, { expected: EXPECTED, live: LIVE, crashing: CRASHING }),
+      coveredBy: [[EXPLAINED, PROGRAM]],
       // Longer than a rollout, and than the sidecar needs to report the same program.
       for: "10m",
-      when: "Prometheus can scrape no replica of a controller, or none is the leader",
-      why: "It stays silent if even a warning has reported the program first, because that one knows the cause.",
-      summary: "{{ $labels.job }} {{ if gt $value 0.0 }}has no leader{{ else }}is down{{ end }}",
+      when: "each replica of a program is down, in a crash loop, or not the leader",
+      why: "Its value is the number of live replicas, or -1 in a crash loop, and it stays silent if even a warning has named the cause first.",
+      summary: `${PROGRAM_NAME} {{ if gt $value 0.0 }}has no leader{{ else if lt $value 0.0 }}keeps crashing{{ else }}is down{{ end }}`,
       description:
-        "{{ if gt $value 0.0 }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus can scrape none of its replicas.{{ end }} Changes to its objects have no effect until one works again.",
+        "{{ if gt $value 0.0 }}No replica that Prometheus can scrape holds the lease.{{ else if lt $value 0.0 }}No replica stays up. Read why with kubectl logs --previous.{{ else }}Prometheus gets metrics from none of its replicas.{{ end }} Changes to its objects have no effect until one works again.",
       next: "kubectl get pods {{ with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}",
     },
   ],

@@ -1,10 +1,12 @@
 import { LAG_BUDGET_MS } from "../../../runtime/controller/index.ts";
 import { WATCH_CACHE } from "../../../runtime/status/index.ts";
+import { INSTANCE, PROGRAM } from "../definitions.ts";
 import { relabel } from "../promql.ts";
 import { API_SERVER_UNREACHABLE, LAGGING_API_SERVER } from "./api-server.ts";
 import { listTemplate, type RuleGroup } from "./definition.ts";
+import { perProgram, PROGRAM_NAME, targetsOf } from "./identity.ts";
 import { pagedWithReason } from "./own-caches.ts";
-import { firing, IN_JOB, NOT_ANSWERING, PROCESS, WATCH_LAGGING, WATCH_STALLED } from "./programs.ts";
+import { firing, NOT_ANSWERING, WATCH_LAGGING, WATCH_STALLED } from "./programs.ts";
 
 const TARGET = '{{ reReplaceAll "^self$" "Stalewatch" $labels.target }}';
 const LAG = "stalewatch_cache_lag_lower_bound_seconds";
@@ -22,13 +24,13 @@ function ofCaches(states: string, range: string): string {
   return listTemplate(`group by (resource) (${recent} == 1)`, "resource", { before: " of " });
 }
 
-const STALLED_TARGETS = relabel(firing(WATCH_STALLED, "critical"), ["target", "$1", "job", IN_JOB]);
-const LATE_TARGETS = relabel(firing(WATCH_LAGGING, "warning|critical"), ["target", "$1", "job", IN_JOB]);
+const PAGED = firing(WATCH_STALLED, "critical");
 
 /** Selects the targets that do not answer with such a severity, or that report a stale cache themselves. */
 function reportedTargets(severity: "critical" | "warning|critical"): string {
   const silent = relabel(firing(NOT_ANSWERING, severity), ["target", "$1", "program", "(.+)"]);
-  return `(${silent}\nor ${STALLED_TARGETS}${severity === "critical" ? "" : `\nor ${LATE_TARGETS}`})`;
+  const own = severity === "critical" ? PAGED : `(\n  ${PAGED}\n  or ${firing(WATCH_LAGGING, severity)}\n)`;
+  return `(${silent}\nor ${targetsOf(own)})`;
 }
 
 /** Alerts for stale caches and failing watches. One alert covers all caches of a process, because they share their connection. */
@@ -53,7 +55,7 @@ unless on (cluster, target) ${firing("StalewatchCacheLagging")}`,
     and ignoring (state) ${LAGGING} == 1
   or ${RECURRING_LAG}
 )`,
-      coveredBy: [reportedTargets("warning|critical"), "cluster, target"],
+      coveredBy: [[reportedTargets("warning|critical"), "cluster, target"]],
       // Longer than a dead watch needs to raise StalewatchCacheStalled. The notification still arrives within 10 minutes.
       for: "6m",
       when: "the lag of a cache exceeds `--lag-budget`, all the time or again and again",
@@ -82,7 +84,7 @@ group by (cluster, target, resource) (
   or ${LAG} and ignoring (state) stalewatch_cache_state{state="stalled"} == 1
   or -(stalewatch_cache_state{target!="self", state="rewind"} == 1)
 )`,
-      coveredBy: [reportedTargets("critical"), "cluster, target"],
+      coveredBy: [[reportedTargets("critical"), "cluster, target"]],
       threshold: { value: 300, unit: "seconds" },
       for: "1m",
       // After a restart, the sidecar measures the lag from 0.
@@ -99,7 +101,7 @@ group by (cluster, target, resource) (
       name: "StalewatchCacheNeverSynced",
       severity: "critical",
       expr: `group by (cluster, target) (stalewatch_cache_state{target!="self", state="never_synced"} == 1)`,
-      coveredBy: [STALLED_TARGETS, "cluster, target"],
+      coveredBy: [[targetsOf(PAGED), "cluster, target"]],
       for: "5m",
       when: "a cache cannot complete its first list",
       why: "It leaves the caches of Stalewatch itself to StalewatchWatchFailing, and stays silent if StalewatchWatchStalled has fired first.",
@@ -111,34 +113,42 @@ group by (cluster, target, resource) (
     {
       name: "StalewatchWatchFailing",
       severity: "warning",
-      expr: `max by (cluster, namespace, job) (
+      expr: `${perProgram(
+        "max",
+        `(
   sum without (reason) (increase(stalewatch_list_failures_total{purpose="cache"}[10m])) > $threshold
   or sum without (reason) (increase(stalewatch_watch_restarts_total{purpose="cache", reason!~"ended|relist"}[10m])) > $threshold
-)
+)`,
+      )}
 unless on (cluster) ${firing(API_SERVER_UNREACHABLE, "critical")}
-unless on (${PROCESS}) ${pagedWithReason("10m")}`,
+unless on (${PROGRAM}) ${pagedWithReason("10m")}`,
       threshold: { value: 5, unit: "count" },
       for: "15m",
       when: "more lists or watches of a cache fail in 10 minutes than the threshold",
       why: "It waits for longer than that range, so that one restart of the API server raises no alert, and does not repeat a reason that has paged.",
-      summary: "{{ $labels.job }} cannot list or watch its resources",
+      summary: `${PROGRAM_NAME} cannot list or watch its resources`,
       description:
-        '{{ $value | printf "%.0f" }} requests of one cache have failed in 10 minutes. The cache is stale or empty. The log of the process has the error.',
+        '{{ $value | printf "%.0f" }} requests of one cache have failed in 10 minutes. The cache is stale or empty.',
+      next: "Find the error in its log. If it is Forbidden, grant list and watch to its ServiceAccount.",
     },
     {
       name: "StalewatchEventsLost",
       severity: "warning",
-      expr: `sum by (cluster, namespace, job) (
+      expr: `${perProgram(
+        "sum",
+        `max by (${INSTANCE}, group, version, resource, change) (
   increase(stalewatch_missed_watch_events_total[1h]) > 0
   and ignoring (change, reason) increase(stalewatch_relists_total{reason="verification"}[1h]) > 0
-)
-unless on (${PROCESS}) ${pagedWithReason("1h")}`,
+)`,
+      )}
+unless on (${PROGRAM}) ${pagedWithReason("1h")}`,
       for: "1m",
       when: "a watch that looked healthy has missed changes",
       why: "Only a relist for verification counts, because any other follows a known gap, and it does not repeat a reason that has paged.",
-      summary: "Watches of {{ $labels.job }} have lost events",
+      summary: `Watches of ${PROGRAM_NAME} have lost events`,
       description:
         'A relist found {{ $value | printf "%.0f" }} changes that an open watch had not delivered. The cache is correct again. Other controllers may have lost events too, without noticing.',
+      next: "Check the API server, and each proxy before it.",
     },
   ],
 };

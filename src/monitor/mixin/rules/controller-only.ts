@@ -1,8 +1,9 @@
 import { metricsIn, SIDECAR_METRIC } from "../settings.ts";
 import type { RuleGroup } from "./definition.ts";
 import { expressionOf } from "./programs.ts";
+import { ONLY_WITH_SIDECAR, releasedRules } from "./released.ts";
 
-/** Keeps the alerts that read no metric of the sidecar, not even through a recording rule, and the recording rules that they read. */
+/** Keeps the alerts that read no metric of the sidecar, not even through a recording rule, with their recording rules. */
 export function withoutSidecar(groups: readonly RuleGroup[]): readonly RuleGroup[] {
   const records = new Map(
     groups.flatMap((group) => [group, ...group.alerts]).flatMap((part) => Object.entries(part.records ?? {})),
@@ -14,11 +15,14 @@ export function withoutSidecar(groups: readonly RuleGroup[]): readonly RuleGroup
   };
   const kept = groups
     .flatMap(({ alerts }) => alerts)
-    .filter((one) => one.needsNoSidecar ?? !sourcesOf(expressionOf(one)).some((name) => SIDECAR_METRIC.test(name)));
-  const read = new Set(kept.flatMap((alert) => sourcesOf(expressionOf(alert))));
+    .filter((one) => one.needsNoSidecar ?? !sourcesOf(one.expr).some((name) => SIDECAR_METRIC.test(name)));
+  const released = releasedRules.flatMap((group) => Object.keys(group.records ?? {}));
+  const read = new Set(
+    [...kept.map(expressionOf), ...released.filter((name) => !ONLY_WITH_SIDECAR.has(name))].flatMap(sourcesOf),
+  );
   return groups
     .map((group) => ({
-      name: group.name,
+      ...group,
       records: Object.fromEntries(Object.entries(group.records ?? {}).filter(([name]) => read.has(name))),
       alerts: group.alerts.filter((alert) => kept.includes(alert)),
     }))

@@ -6,6 +6,9 @@ export type DashboardName = "jobs" | "controllers" | "sync-period";
 /** Recording rules by name, in the order of evaluation. Each text is a comment, in lines that begin with #, and PromQL. */
 export type Records = Readonly<Record<string, string>>;
 
+/** What other alerts have reported, and the labels to match. */
+export type Cover = readonly [others: string, labels: string];
+
 /** The definition of a Prometheus alert. Its name must not change, and is also that of its runbook. */
 export interface AlertRule {
   readonly name: `Stalewatch${string}`;
@@ -17,8 +20,10 @@ export interface AlertRule {
   readonly records?: Records;
   /** PromQL. It drops the labels of instances, so that a new pod or a second replica raises no second alert. */
   readonly expr: string;
-  /** What other alerts have reported, and the labels to match. It keeps the alert silent, unless that already fires. */
-  readonly coveredBy?: readonly [others: string, labels: string];
+  /** Each keeps the alert silent, unless that already fires. */
+  readonly coveredBy?: readonly Cover[];
+  /** Replaces `$range` in `expr`. The default makes up for a short default of `for`, so it does not apply to the user's own. */
+  readonly range?: { readonly byDefault: string; readonly withOwnFor: string };
   /** Replaces `$threshold` in `expr` and `records`. */
   readonly threshold?: { readonly value: number; readonly unit: "seconds" | "count" | "share" };
   /** How long `expr` must be true before the alert fires. */
@@ -45,11 +50,13 @@ export interface RuleGroup {
   readonly name: string;
   /** Come before all alerts of the group. */
   readonly records?: Records;
+  /** The alert whose threshold replaces `$threshold` in `records`. */
+  readonly thresholdOf?: AlertRule["name"];
   readonly alerts: readonly AlertRule[];
 }
 
 /** Labels that an alert may lack. In vmalert they are then nil, which is not a string, and a failed query drops the alert. */
-const OPTIONAL = new Set(["cluster", "namespace", "job", "controller"]);
+const OPTIONAL = new Set(["cluster", "namespace", "program", "controller"]);
 
 /**
  * Returns a template pipeline that runs a query. Each `%q` becomes the alert's value of the label before it, and after

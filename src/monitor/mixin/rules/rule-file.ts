@@ -10,12 +10,15 @@ import { withoutSidecar } from "./controller-only.ts";
 import { controllerRules } from "./controllers.ts";
 import type { AlertRule, Records, RuleGroup } from "./definition.ts";
 import { withoutNative } from "./histograms.ts";
+import { identityRules } from "./identity.ts";
 import { jobRules } from "./jobs.ts";
 import { ownerLabelRecords, withOwnerLabels } from "./owner-labels.ts";
 import { expressionOf } from "./programs.ts";
+import { releasedRules } from "./released.ts";
 import { selfRules } from "./self.ts";
 
 const groups: readonly RuleGroup[] = [
+  identityRules,
   jobRules,
   apiServerRules,
   cacheRules,
@@ -24,6 +27,7 @@ const groups: readonly RuleGroup[] = [
   controllerRules,
   waitRules,
   selfRules,
+  ...releasedRules,
 ];
 
 /** All alerts, in the order of the generated files. */
@@ -70,10 +74,11 @@ export function ruleFile(settings: RuleSettings = {}): RuleFile {
     groups: (settings.controllerOnly ? withoutSidecar(groups) : groups).map((group) => {
       const records = { ...group.records, ...(group === jobRules && ownerLabelRecords(settings.ownerLabels)) };
       const ofAlerts = group.alerts.flatMap((alert) => {
-        const threshold = new Map(settings.thresholds).get(alert.name) ?? alert.threshold?.value;
+        const threshold = thresholdOf(alert.name, settings);
         return recordingRules(alert.records, settings, threshold).concat(prometheusAlert(alert, settings, threshold));
       });
-      return { name: group.name, rules: [...recordingRules(records, settings), ...ofAlerts] };
+      const ofGroup = recordingRules(records, settings, group.thresholdOf && thresholdOf(group.thresholdOf, settings));
+      return { name: group.name, rules: [...ofGroup, ...ofAlerts] };
     }),
   };
 }
@@ -100,6 +105,10 @@ export function ruleComments(): ReadonlyMap<string, readonly string[]> {
   return new Map(Array.from(texts, ([name, text]) => [name, linesOf(text).map((line) => `# ${line}`)]));
 }
 
+function thresholdOf(alert: AlertRule["name"], settings: RuleSettings): number | undefined {
+  return new Map(settings.thresholds).get(alert) ?? alerts.find(({ name }) => name === alert)?.threshold?.value;
+}
+
 function recordingRules(records: Records | undefined, settings: RuleSettings, threshold?: number): PrometheusRule[] {
   return Object.entries(records ?? {}).map(([record, text]) => {
     return { record, expr: adaptRule(text.replace(COMMENT, ""), settings, threshold) };
@@ -110,7 +119,8 @@ function prometheusAlert(rule: AlertRule, settings: RuleSettings, threshold?: nu
   const setting = <T>(entries: NamedValues<T> | undefined): T | undefined => new Map(entries).get(rule.name);
   const severity = setting(settings.severities) ?? rule.severity;
   if (severity === "off") return [];
-  const expr = withOwnerLabels(rule.name, expressionOf(rule), settings.ownerLabels);
+  const range = setting(settings.durations) === undefined ? rule.range?.byDefault : rule.range?.withOwnFor;
+  const expr = withOwnerLabels(rule.name, expressionOf(rule), settings.ownerLabels).replaceAll("$range", range ?? "");
   return {
     alert: rule.name,
     // Findings that differ only in their severity would otherwise be duplicates.
