@@ -62,7 +62,7 @@ const QUESTIONS: readonly Question[] = [
   },
   {
     heading: "Do reconciles succeed?",
-    pattern: /^controller_runtime_|^stalewatch_(reconciles|recorded_events)_total$/,
+    pattern: /^controller_runtime_|^stalewatch_(reconciles|reconcile_conflicts|recorded_events)_total$/,
   },
   { heading: "Do the queues drain?", pattern: /^workqueue_|^stalewatch_sync_period_/ },
   {
@@ -74,7 +74,7 @@ const QUESTIONS: readonly Question[] = [
   { heading: "Which replica leads?", pattern: /^leader_election_/ },
   {
     heading: "Does Stalewatch itself work?",
-    pattern: /^stalewatch_(build|series)_|^stalewatch_target_(measurement|restarts|scrape|up)/,
+    pattern: /^stalewatch_(build|program|series)_|^stalewatch_target_(measurement|restarts|scrape|up)/,
   },
 ];
 
