@@ -15,6 +15,7 @@ export const SLOW_FILES: readonly string[] = [
   "monitor/mixin/controller-only",
   "monitor/mixin/controllers-dashboard",
   "monitor/mixin/rules",
+  "monitor/mixin/stacks",
 
   // Processes and real time
   "cli/hostile-text",

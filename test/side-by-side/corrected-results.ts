@@ -12,3 +12,15 @@ export const NEW_EVIDENCE: readonly string[] = [
   'stalewatch_own_cache_state{state="lagging"}',
   'stalewatch_own_cache_state{state="never_synced"}',
 ];
+
+export interface CorrectedAlerts {
+  readonly reason: string;
+  /** As `rules-side-by-side` prints them. */
+  readonly lines: readonly string[];
+  /** Lines that occur only with all rules, or only with `--controller-only`. */
+  readonly withSidecar?: readonly string[];
+  readonly withoutSidecar?: readonly string[];
+}
+
+/** The alerts that the rules of that release got wrong. */
+export const CORRECTED_ALERTS: readonly CorrectedAlerts[] = [];

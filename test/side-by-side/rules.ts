@@ -46,6 +46,14 @@ export function changedLines(before: readonly string[], after: readonly string[]
   ];
 }
 
+/** Replaces the labels in a line by the name of the alert. */
+export function withoutLabels(line: string): string {
+  return line.replace(/\{"alertname":"(\w+)".*/, "$1");
+}
+
 function lineOf({ labels, from, until, wasInterrupted }: FiredAlert): string {
-  return `from ${from} until ${until}${wasInterrupted ? " with an interruption" : ""} ${JSON.stringify(labels)}`;
+  // An alert may gain a label. No scenario exports a name, so the program must be the scrape job.
+  const { program, ...others } = labels;
+  const compared = program === labels["job"] ? others : labels;
+  return `from ${from} until ${until}${wasInterrupted ? " with an interruption" : ""} ${JSON.stringify(compared)}`;
 }

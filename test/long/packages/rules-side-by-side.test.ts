@@ -10,9 +10,9 @@ import type { Series } from "../../monitor/mixin/evaluate.ts";
 import { cases, disruptionsOf, seriesOf, variantsOf } from "../../monitor/mixin/scenarios.ts";
 import { describeReal } from "../../real/harness/index.ts";
 import { root } from "../../released/workspace.ts";
-import { LAST_RELEASE, NEW_EVIDENCE } from "../../side-by-side/corrected-results.ts";
+import { CORRECTED_ALERTS, LAST_RELEASE, NEW_EVIDENCE } from "../../side-by-side/corrected-results.ts";
 import { buildRelease } from "../../side-by-side/history.ts";
-import { alertLines, changedLines, type NamedSeries, rulesIn } from "../../side-by-side/rules.ts";
+import { alertLines, changedLines, type NamedSeries, rulesIn, withoutLabels } from "../../side-by-side/rules.ts";
 
 interface Setup {
   readonly name: string;
@@ -84,7 +84,18 @@ describeReal("the rules of the checkout", ["promtool"], () => {
     const expected = linesOf(before);
     await annotate(`${scenariosOf(cases).length} scenarios, ${expected.length} alerts`);
     expect(expected).toContainEqual(expect.stringMatching(setup.raises));
-    expect(changedLines(expected, linesOf(after))).toEqual([]);
+    const corrected = CORRECTED_ALERTS.flatMap(({ lines, withSidecar = [], withoutSidecar = [] }) => {
+      return lines.concat(setup.flags.includes("--controller-only") ? withoutSidecar : withSidecar);
+    });
+    expect(changedLines(expected, linesOf(after)).map(withoutLabels).toSorted()).toEqual(corrected.toSorted());
+  });
+
+  it("wait as long as the release for a stalled watch if the user sets --for", async () => {
+    const flags = ["--controller-only", "--for=StalewatchWatchStalled=7m"];
+    const scenarios = scenariosOf(cases.filter(({ alert }) => alert === "StalewatchWatchStalled"));
+    const expected = alertLines(await rulesIn(release, flags), scenarios, 50);
+    expect(expected).toContainEqual(expect.stringContaining("fires and resolves: from 12 "));
+    expect(changedLines(expected, alertLines(await rulesIn(root, flags), scenarios, 50))).toEqual([]);
   });
 
   it("read each metric that is left out of the scenarios, unlike those of the release", async () => {

@@ -194,10 +194,10 @@ describe.skipIf(promtoolMissing)("a cache that is 45 s late", () => {
     expect(new Set(names)).toEqual(new Set([LAGGING, READS, SKIPS]));
   });
 
-  it("raises the alert of the sidecar first if its target has another name, so that it inhibits the other", () => {
+  it("raises both alerts if the sidecar's target has another name", () => {
     expect(alertsOf("another name")).toMatchObject([
       { labels: { alertname: LAGGING }, from: 12 },
-      { labels: { alertname: SKIPS }, from: 18 },
+      { labels: { alertname: SKIPS }, from: 12 },
     ]);
   });
 
@@ -215,7 +215,7 @@ describe.skipIf(promtoolMissing)("a cache that is 45 s late", () => {
     ];
     const rendered = renderedAlerts(ruleFile(), all, { [SKIPS]: 12, [LAGGING]: 12 });
     expect(rendered.map(({ summary, description = "" }) => `${summary}. ${description.split(" Next")[0]}`)).toEqual([
-      "[a] machine keeps waiting for its stale cache of jobs. Its own writes reach the cache late. Controller machine skips 69% of its reconciles to wait for them, so its work is delayed.",
+      "[a] machine in ops keeps waiting for its stale cache of jobs. Its own writes reach the cache late. Controller machine skips 69% of its reconciles to wait for them, so its work is delayed.",
       "[b] kcm keeps waiting for its stale cache of pods. Its own writes reach the cache late. Controller replicaset skips 69% of its reconciles to wait for them, so its work is delayed.",
       expect.stringMatching(/^\[c\] machine has a stale cache of jobs\. Changes arrive at least 44s late\. /),
     ]);
@@ -224,7 +224,7 @@ describe.skipIf(promtoolMissing)("a cache that is 45 s late", () => {
   it("names a program and its controller of the same name once", () => {
     const hung = series("workqueue_longest_running_processor_seconds", { ...PROGRAM, name: "machine" }, 1_200, 0);
     expect(renderedAlerts(ruleFile(), [hung], { StalewatchWorkerHung: 15 })).toMatchObject([
-      { summary: "Controller machine has a hung worker" },
+      { summary: "Controller machine in ops has a hung worker" },
     ]);
   });
 });

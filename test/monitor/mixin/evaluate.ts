@@ -17,6 +17,8 @@ export interface Series {
   /** Overrides the first minute of the problem, and the first minute after it. */
   readonly from?: number;
   readonly until?: number;
+  /** The minutes in which the problem pauses. */
+  readonly isBreak?: (minute: number) => boolean;
   readonly isScraped?: (minute: number) => boolean;
   /** The minute at which a counter starts from 0 again. */
   readonly resetAt?: number;
@@ -126,7 +128,7 @@ export function valuesOf(series: Series, minutes: number): string {
   const { metric, from = START, until = Infinity, isScraped = () => true } = series;
   let total: number | undefined;
   const values = Array.from({ length: minutes + 1 }, (_, minute) => {
-    const value = minute >= from && minute < until ? series.value : series.healthy;
+    const value = minute >= from && minute < until && !series.isBreak?.(minute) ? series.value : series.healthy;
     if (total !== undefined) total += value ?? 0;
     if (value === undefined || !isScraped(minute)) return undefined;
     if (total === undefined || minute === series.resetAt) total = 0;

@@ -31,16 +31,16 @@ function alertsOf(missingAt: (seconds: number) => number, settings: RuleSettings
 
 describe.skipIf(promtoolMissing)("a watch that is frozen for 25 minutes, without a sidecar", () => {
   it("pages as soon as if a reconcile waited for the missing write", () => {
-    expect(alertsOf((seconds) => seconds)).toEqual([`${ALERT} from 10 until 35`]);
+    expect(alertsOf((seconds) => seconds)).toEqual([`${ALERT} from 6 until 35`]);
   });
 
   it("pages as late as the threshold says", () => {
-    expect(alertsOf((seconds) => seconds, { thresholds: [[ALERT, 900]] })).toEqual([`${ALERT} from 20 until 35`]);
+    expect(alertsOf((seconds) => seconds, { thresholds: [[ALERT, 900]] })).toEqual([`${ALERT} from 16 until 35`]);
   });
 
   it.each([
     [3, "silent", 300, 1],
-    [20, "silent", 900, 1],
+    [16, "silent", 900, 1],
     [3, "silent", 900, 0],
     [3, "forbidden", 900, 1],
   ])(
@@ -50,6 +50,12 @@ describe.skipIf(promtoolMissing)("a watch that is frozen for 25 minutes, without
       expect(fired).toEqual([`${ALERT} from ${minute} until 35`]);
     },
   );
+
+  it.each([2, 5, 15])("waits for the user's own %i minutes, and no longer", (minutes) => {
+    const settings: RuleSettings = { durations: [[ALERT, `${minutes}m`]] };
+    expect(alertsOf((seconds) => seconds, settings)).toEqual([`${ALERT} from ${5 + minutes} until 35`]);
+    expect(alertsOf(() => 0, settings)).toEqual([`${ALERT} from ${6 + minutes} until 35`]);
+  });
 
   it("pages although a list brings the missing write every two minutes", () => {
     expect(alertsOf((seconds) => seconds % 120)).toEqual([`${ALERT} from 11 until 35`]);
@@ -62,6 +68,6 @@ describe.skipIf(promtoolMissing)("a watch that is frozen for 25 minutes, without
       seriesNamed("stalewatch_cache_missing_write_seconds", CACHE, seconds, 0),
     ];
     const rendered = renderedAlerts(ruleFile({ controllerOnly: true }), series, { [ALERT]: 20 });
-    expect(rendered).toMatchObject([{ summary: "operator has a stalled watch of jobs" }]);
+    expect(rendered).toMatchObject([{ summary: "operator in ops has a stalled watch of jobs" }]);
   });
 });

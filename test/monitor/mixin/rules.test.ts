@@ -156,7 +156,7 @@ describe.skipIf(promtoolMissing)("notifications", () => {
       },
       {
         dashboard_url:
-          "https://grafana.test/d/stalewatch-controllers?from=now-3h&to=now&var-cluster=eu%261&var-controller=runner",
+          "https://grafana.test/d/stalewatch-controllers?from=now-3h&to=now&var-cluster=eu%261&var-controller=runner&var-namespace=ops",
       },
     ]);
   });

@@ -57,7 +57,7 @@ describe.skipIf(promtoolMissing)("the page for a stale cache", () => {
   });
 
   it("says that a cache has never synced, with or without a reason", () => {
-    expect(pageOf("new")["summary"]).toBe("[new] operator has never synced its cache of jobs: forbidden");
-    expect(pageOf("old")["summary"]).toBe("[old] operator has never synced its cache of jobs");
+    expect(pageOf("new")["summary"]).toBe("[new] operator in ops has never synced its cache of jobs: forbidden");
+    expect(pageOf("old")["summary"]).toBe("[old] operator in ops has never synced its cache of jobs");
   });
 });

@@ -30,10 +30,10 @@ export const downCase: RuleCase = {
     workers: series("controller_runtime_max_concurrent_reconciles", RUNNER, undefined, 1),
   },
   minutes: [15, 40, 50],
-  labels: { severity: "critical", ...OPERATOR },
-  summary: "operator is down",
+  labels: { severity: "critical", ...OPERATOR, program: "operator" },
+  summary: "operator in ops is down",
   description:
-    "Prometheus can scrape none of its replicas. Changes to its objects have no effect until one works again. Next: kubectl get pods -n ops",
+    "Prometheus gets metrics from none of its replicas. Changes to its objects have no effect until one works again. Next: kubectl get pods -n ops",
   silent: {
     "it runs without an election": RUNS,
     "it was uninstalled or scaled to zero": { up: { value: undefined } },

@@ -23,7 +23,8 @@ function laggingIn(minutes: readonly number[], labels: Labels = {}): Changes {
 function withStalledWatch(alert: string): NonNullable<RuleCase["others"]> {
   const alertname = "StalewatchWatchStalled";
   const reported = (alertstate: string, severity: string): Changes => ({
-    own: series("ALERTS", { alertname, alertstate, severity, job: target }, 1),
+    own: series("ALERTS", { alertname, alertstate, severity, job: target, program: target }, 1),
+    queue: series("workqueue_depth", { job: target, name: "job" }, 0, 0),
   });
   return {
     "the program reports a stalled watch": [reported("firing", "critical"), alertname],
@@ -132,10 +133,10 @@ export const cacheCases: readonly RuleCase[] = [
       failures: series("stalewatch_watch_restarts_total", { ...PODS, purpose: "cache", reason: "forbidden" }, 2, 0),
     },
     minutes: [22, 40, 57],
-    labels: { severity: "warning", ...OPERATOR },
-    summary: "operator cannot list or watch its resources",
+    labels: { severity: "warning", ...OPERATOR, program: "operator" },
+    summary: "operator in ops cannot list or watch its resources",
     description:
-      "20 requests of one cache have failed in 10 minutes. The cache is stale or empty. The log of the process has the error. Next: stalewatch explain StalewatchWatchFailing",
+      "20 requests of one cache have failed in 10 minutes. The cache is stale or empty. Next: Find the error in its log. If it is Forbidden, grant list and watch to its ServiceAccount.",
     silent: {
       "5 watches fail in 10 minutes": { failures: { value: 0.5 } },
       "5 lists fail in 10 minutes": { failures: { metric: LISTS, value: 0.5 } },
@@ -160,10 +161,10 @@ export const cacheCases: readonly RuleCase[] = [
       relists: { ...series("stalewatch_relists_total", { ...PODS, reason: "verification" }, 1, 0), until: 6 },
     },
     minutes: [6, 60, 75],
-    labels: { severity: "warning", ...OPERATOR },
-    summary: "Watches of operator have lost events",
+    labels: { severity: "warning", ...OPERATOR, program: "operator" },
+    summary: "Watches of operator in ops have lost events",
     description:
-      "A relist found 3 changes that an open watch had not delivered. The cache is correct again. Other controllers may have lost events too, without noticing. Next: stalewatch explain StalewatchEventsLost",
+      "A relist found 3 changes that an open watch had not delivered. The cache is correct again. Other controllers may have lost events too, without noticing. Next: Check the API server, and each proxy before it.",
     silent: {
       "the relist finds nothing": { missed: { value: 0 } },
       "no relist verified the cache": { relists: { value: 0 } },

@@ -45,6 +45,12 @@ function ofRuntime(errors: number, successes: number, conflicts: number, request
   };
 }
 
+const rejected = series("rest_client_requests_total", { ...OPERATOR, code: "409", method: "PUT" }, 30, 0);
+
+function passingConflicts(perMinute: number): Series {
+  return series("stalewatch_reconcile_conflicts_total", RUNNER, perMinute, 0);
+}
+
 /** The series of a controller of kube-controller-manager, which have no label `controller`. */
 function upstream(name: string, skips: number, prefix: string = name): RuleCase["series"] {
   const job = MANAGER;
@@ -80,8 +86,8 @@ function scope(name: string): Series {
 /** One long read in 3 minutes, which is too few for the range of 15 minutes. */
 const RARE_READS: Changes = { waited: { value: 11 }, reads: { value: 1 / 3, healthy: 0 } };
 
-function lagging(alertstate: string): Series {
-  return series("ALERTS", { alertname: "StalewatchCacheLagging", alertstate, severity: "warning", target: "other" }, 1);
+function lagging(alertstate: string, target: string = "other"): Series {
+  return series("ALERTS", { alertname: "StalewatchCacheLagging", alertstate, severity: "warning", target }, 1);
 }
 
 /** One reconcile per minute is skipped all the time. From minute 20 the queue gets nothing, and from `from` one object per minute. */
@@ -105,10 +111,10 @@ export const controllerCases: readonly RuleCase[] = [
     alert: "StalewatchControllerStopped",
     series: { depth: series("workqueue_depth", QUEUE, 7, 0), reconciles: { ...reconciles, value: 0 } },
     minutes: [24, 40, 50],
-    labels: { severity: "critical", ...RUNNER },
-    summary: "Controller runner of operator has stopped working",
+    labels: { severity: "critical", ...RUNNER, program: "operator" },
+    summary: "Controller runner of operator in ops has stopped working",
     description:
-      "7 objects are waiting, and no reconcile finishes. The controller ignores all changes. Next: stalewatch explain StalewatchControllerStopped",
+      "7 objects are waiting, and no reconcile finishes. The controller ignores all changes. Next: Save its log, and restart the process.",
     silent: {
       "the replica is a standby": { standby },
       "no object waits": { depth: { value: 0 } },
@@ -155,10 +161,10 @@ export const controllerCases: readonly RuleCase[] = [
     alert: "StalewatchWorkerHung",
     series: { hung, depth: emptyQueue },
     minutes: [15, 30, 40],
-    labels: { severity: "warning", ...RUNNER },
-    summary: "Controller runner of operator has a hung worker",
+    labels: { severity: "warning", ...RUNNER, program: "operator" },
+    summary: "Controller runner of operator in ops has a hung worker",
     description:
-      "One reconcile has run for 20m 0s. Changes to its object have no effect, and the controller stops when all workers hang. Next: stalewatch explain StalewatchWorkerHung",
+      "One reconcile has run for 20m 0s. Changes to its object have no effect, and the controller stops when all workers hang. Next: Find the unfinished reconcile in its log, then restart the process.",
     silent: { "a reconcile has run for 900 s": { hung: { value: 900 } } },
     firing: {
       "a reconcile of client-go has run for 901 s": { hung: { value: 901, labels: { controller: "" } } },
@@ -188,10 +194,10 @@ export const controllerCases: readonly RuleCase[] = [
     alert: "StalewatchQueueNotDraining",
     series: { depth: series("workqueue_depth", QUEUE, 21, 0), reconciles },
     minutes: [70, 85, 155],
-    labels: { severity: "warning", ...RUNNER },
-    summary: "Controller runner of operator cannot drain its queue",
+    labels: { severity: "warning", ...RUNNER, program: "operator" },
+    summary: "Controller runner of operator in ops cannot drain its queue",
     description:
-      "The queue was deep in 55% of the last 2 hours, so changes are late. The sync period is too short, workers are too few, or requests are slow. Next: stalewatch tune runner --prometheus URL",
+      "The queue was deep in 55% of the last 2 hours, so changes are late. The sync period is too short, workers are too few, or requests are slow. Next: Find the limit in the dashboard Sync period, or in workqueue_work_duration_seconds.",
     silent: {
       "the replica is a standby": { standby },
       "20 objects wait": { depth: { value: 20 } },
@@ -231,10 +237,10 @@ export const controllerCases: readonly RuleCase[] = [
       depth: emptyQueue,
     },
     minutes: [11, 45, 58],
-    labels: { severity: "warning", ...RUNNER },
-    summary: "operator keeps waiting for its stale cache of jobs",
+    labels: { severity: "warning", ...RUNNER, program: "operator" },
+    summary: "operator in ops keeps waiting for its stale cache of jobs",
     description:
-      "Its own writes reach the cache late. Controller runner skips 70% of its reconciles to wait for them, so its work is delayed. Next: stalewatch explain StalewatchStaleSkips",
+      "Its own writes reach the cache late. Controller runner skips 70% of its reconciles to wait for them, so its work is delayed. Next: Check its CPU, its network and the API server.",
     silent: {
       "54% are skipped": { skips: { value: 54 } },
       "10 of 15 are skipped": { skips: { value: 10 / 15 }, adds: { value: 1, healthy: 1 } },
@@ -312,14 +318,14 @@ export const controllerCases: readonly RuleCase[] = [
       depth: emptyQueue,
     },
     minutes: [11, 40, 63],
-    labels: { severity: "warning", ...OPERATOR },
-    summary: "Reads of operator keep waiting for a stale cache",
+    labels: { severity: "warning", ...OPERATOR, program: "operator" },
+    summary: "Reads of operator in ops keep waiting for a stale cache",
     description:
-      "A read waits 2.25s on average until the cache contains the program's latest writes. Its work is delayed. Next: stalewatch explain StalewatchStaleReads",
+      "A read waits 2.25s on average until the cache contains the program's latest writes. Its work is delayed. Next: Check its CPU, its network and the API server.",
     silent: {
       "a read waits 250 ms": { waited: { value: 25 } },
       "there are 10 reads": { waited: { value: 2 }, reads: { value: 10 / 15, healthy: 0 } },
-      "reads are rare, and the alert for a lagging cache is pending": { ...RARE_READS, cause: lagging("pending") },
+      "reads are rare, and the alert for a lagging cache is pending": { ...RARE_READS, cause: lagging("pending", "operator") },
       "reads are rare, and the alert for a stalled watch is pending": { ...RARE_READS, ...STALL_PENDING },
       "reads wait for 30 s in 3 minutes": { ...RARE_READS, waited: { value: 10 } },
       "reads wait for one minute": { waited: { value: 5_000, until: 6 } },
@@ -327,6 +333,7 @@ export const controllerCases: readonly RuleCase[] = [
     firing: {
       "a read waits 260 ms": { waited: { value: 26 } },
       "reads are rare, and wait for 33 s in 3 minutes": RARE_READS,
+      "the alert for the cache of another program is pending": { ...RARE_READS, cause: lagging("pending") },
       "there are 11 reads": { waited: { value: 2 }, reads: { value: 11 / 15, healthy: 0 } },
       "reads time out, so that reconciles fail": {
         errors: series("controller_runtime_reconcile_total", { ...RUNNER, result: "error" }, 50, 0),
@@ -364,24 +371,28 @@ export const controllerCases: readonly RuleCase[] = [
       depth: emptyQueue,
     },
     minutes: [27, 45, 64],
-    labels: { severity: "warning", ...RUNNER },
-    summary: "Controller runner of operator keeps failing",
+    labels: { severity: "warning", ...RUNNER, program: "operator" },
+    summary: "Controller runner of operator in ops keeps failing",
     description:
-      "25% of its reconciles fail. Changes to the affected objects have no effect until a retry succeeds. Next: stalewatch explain StalewatchReconcileErrors",
+      "25% of its reconciles fail. Changes to the affected objects have no effect until a retry succeeds. Next: Find the error in its log.",
     silent: {
       "10% fail": { errors: { value: 10 } },
       "5 of 20 fail": { errors: { value: 5 / 15 }, rest: { value: 1, healthy: 1 } },
       "the reconciles are skipped": { errors: { labels: { result: "skipped" } } },
       "1% fail in controller-runtime": ofRuntime(1, 99, 0),
       "controller-runtime fails only with conflicts of updates": ofRuntime(30, 90, 30),
-      "every reconcile has a conflict of a patch": ofRuntime(30, 0, 30, { method: "PATCH" }),
-      "the only object has a conflict every 15 minutes": ofRuntime(1 / 15, 0, 1 / 15),
+      "it fails only with conflicts of patches": ofRuntime(30, 90, 30, { method: "PATCH" }),
+      "the library counts the errors as passing conflicts": { rejected, passing: passingConflicts(30) },
+      "a library without that counter has as many conflicts": { rejected },
       "one reconcile fails, and nothing else happens": {
         ...ofRuntime(1, 0, 0),
         errors: { ...ofRuntime(1, 0, 0)["errors"], until: 6 },
       },
     },
     firing: {
+      "every reconcile has a conflict of a patch": ofRuntime(30, 0, 30, { method: "PATCH" }),
+      "the only object has a conflict every 15 minutes": ofRuntime(1 / 15, 0, 1 / 15),
+      "the library finds that the conflicts last": { rejected, passing: passingConflicts(0) },
       "11% fail": { errors: { value: 11 } },
       "6 of 21 fail": { errors: { value: 6 / 15 }, rest: { value: 1, healthy: 1 } },
       "the errors are terminal": { errors: { labels: { result: "terminal_error" } } },

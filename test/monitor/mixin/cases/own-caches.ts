@@ -45,8 +45,8 @@ export const laggingWatchCase: RuleCase = {
   alert: ALERT,
   series: { ...staleCache("late"), depth: series("workqueue_depth", { ...RUNNER, name: "runner" }, 0, 0) },
   minutes: [12, 35, 45],
-  labels: { severity: "warning", ...OPERATOR },
-  summary: "operator has a late watch of jobs",
+  labels: { severity: "warning", ...OPERATOR, program: "operator" },
+  summary: "operator in ops has a late watch of jobs",
   description:
     "Changes reach the cache late. The controller waits for them, or acts on old objects. Next: Check its CPU, its network and the API server.",
   silent: { "the state holds for 7 minutes": staleCache("late", { until: 12 }) },

@@ -57,14 +57,15 @@ export const stalledWatchCase: RuleCase = {
     other: { ...wait, labels: { ...RUNNER, resource: "pods" }, value: 0 },
     depth: series("workqueue_depth", { ...RUNNER, name: "runner" }, 0, 0),
   },
-  minutes: [10, 35, 45],
-  labels: { severity: "critical", ...OPERATOR },
-  summary: "operator has a stalled watch of jobs",
+  minutes: [6, 35, 45],
+  labels: { severity: "critical", ...OPERATOR, program: "operator" },
+  summary: "operator in ops has a stalled watch of jobs",
   description:
     "A write of the controller has not reached its cache for 5m 1s. The controller waits for it, or acts on old objects. Next: Read its log. If lists or watches fail, fix that error. Otherwise restart the process.",
   silent: {
     "the cache heals after one scrape": reported("silent", { until: 6 }),
     "the API server is away for 8 minutes": reported("unreachable", { until: 13 }),
+    "a write waits for it all that time": { ...reported("unreachable", { until: 13 }), wait: { until: 13 } },
     "a proxy answers in its place": reported("server_error", { until: 13 }),
     "it refuses the first requests after its start": {
       ...reported("unreachable", { until: 10 }),
@@ -73,7 +74,7 @@ export const stalledWatchCase: RuleCase = {
     },
     "the first list takes 5 more minutes": reported("listing", { until: 10 }),
     "the wait is 300 s": { wait: { value: 300 } },
-    "the write arrives after 4 more minutes": { wait: { until: 9 } },
+    "the write arrives within another minute": { wait: { until: 6 } },
     "a late cache still receives changes": { ...missingWrite, stalled: { ...stalled, value: 0 } },
     "a list repairs the cache, and the state holds for 6 minutes": { ...relisted, stalled: { ...stalled, until: 11 } },
     "the cache reports that it is fresh": { wait: { value: 0 }, fresh },
@@ -146,7 +147,7 @@ export const stalledWatchCase: RuleCase = {
       "StalewatchWorkerHung",
     ],
     "lost events are reported while it is pending": [
-      { ...silentWatches(), lost: { ...given(EVENTS_LOST, "firing", "warning"), from: 16, until: 60 } },
+      { ...silentWatches(), lost: { ...given(EVENTS_LOST, "firing", "warning"), from: 14, until: 60 } },
       EVENTS_LOST,
     ],
     "a relist has reported the silent watches": [{ ...silentWatches(), ...lostEvents(7) }, EVENTS_LOST],
