@@ -16,6 +16,7 @@ export const SLOW_FILES: readonly string[] = [
   "monitor/mixin/controllers-dashboard",
   "monitor/mixin/dashboard-stacks",
   "monitor/mixin/rules",
+  "monitor/mixin/stacks",
 
   // Processes and real time
   "cli/hostile-text",
