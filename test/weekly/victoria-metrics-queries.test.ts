@@ -9,6 +9,8 @@ import { prometheusTargets } from "../../src/monitor/targets/index.ts";
 import { measureWithPrometheus } from "../../src/monitor/tune/index.ts";
 import { systemClock } from "../../src/runtime/base/index.ts";
 import { PORTABLE, shippedQueries } from "../monitor/mixin/shipped-queries.ts";
+import { filledIn } from "../monitor/mixin/promql.ts";
+import { panelNamed } from "../monitor/mixin/table-rows.ts";
 import {
   Alertmanager,
   describeReal,
@@ -58,6 +60,29 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "prometheus", "p
     expect(queries.length).toBeGreaterThan(100);
     for (const query of queries)
       await expect.soft(server.query(query, Date.now() / 1_000), query).resolves.toBeDefined();
+  });
+
+  it("names a program after its scrape job until it exports a name, and counts two scrapes once", async () => {
+    const start = Math.floor(Date.now() / 60_000) * 60 - 7_200;
+    const minutes = Array.from({ length: 21 }, (_, minute) => minute);
+    const samples = ["0", "1"].flatMap((replica) => {
+      const target = { namespace: "prod", job: "pods", instance: "b", replica };
+      return minutes.flatMap((minute) => {
+        const atSeconds = start + 60 * minute;
+        return [
+          { labels: { ...target, __name__: "workqueue_adds_total" }, atSeconds, value: 1 },
+          { labels: { ...target, __name__: "requeues_total" }, atSeconds, value: 6 * minute },
+          { labels: { ...target, __name__: "stalewatch_program_info", program: "orders" }, atSeconds, value: 1 },
+        ].slice(0, minute < 15 ? -1 : undefined);
+      });
+    });
+    await server.write(samples);
+    const graph = filledIn(panelNamed("controllers", "Requeues by interval").targets[0]?.expr ?? "");
+    const lines = await server.query(`round(max_over_time((${graph})[10m:1m]))`, start + 1_200);
+    expect(lines.map(({ metric, value }) => `${metric["program"]} ${value[1]}`).toSorted()).toEqual([
+      "orders 6",
+      "pods 6",
+    ]);
   });
 
   it("joins the labels of owners to their alerts", async () => {

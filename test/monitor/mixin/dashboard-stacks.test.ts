@@ -99,6 +99,11 @@ describe.skipIf(promtoolMissing)("the dashboards in an ordinary stack", () => {
     expect(rowsOf(VERDICTS, series)[0]).toMatchObject({ Program: "orders prod", Busy: 0.5, Queued: 15 });
   });
 
+  it("report no outage after a process has taken another name", () => {
+    const former = { ...steady(PROGRAM_INFO, { ...PROD, program: "former" }, 1), value: undefined };
+    expect(problems([former, ...replica()])).toEqual([]);
+  });
+
   it("add up two replicas", () => {
     expect(valuesIn("Skipped reconciles", [...replica(), ...replica({}, { ...PROD, instance: "b" })])).toEqual([12]);
   });

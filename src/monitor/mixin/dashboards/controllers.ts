@@ -72,7 +72,7 @@ export const controllersDashboard: DashboardSpec = {
   firstScreen: [
     ...verdicts,
     problems,
-    ...[lag, skippedReconciles, cacheVersions, requeues].map((graph) => ({ ...graph, width: 6 })),
+    ...[lag, skippedReconciles, cacheVersions, requeues].map((graph) => ({ ...graph, width: 6, height: 7 })),
   ],
   rows: {
     "Why is a cache stale?": [

@@ -15,7 +15,7 @@ import {
 import { relabel, withLabel } from "../promql.ts";
 import { CLUSTER, CONTROLLER, FIRING, needsSidecar, type PanelSpec, problemCount, PROCESS, SIDECAR } from "./panels.ts";
 import { EXPLANATIONS, wordsFor } from "./problem-words.ts";
-import { exceptStandbys, highestOf, IN_CLUSTER, labeled, WITH_CONTROLLERS, withProgram } from "./programs.ts";
+import { exceptStandbys, highestOf, IN_CLUSTER, labeled, NAMES, WITH_CONTROLLERS, withProgram } from "./programs.ts";
 import { BACKLOG, QUEUE } from "./queues.ts";
 import {
   CACHE_OBSERVERS,
@@ -70,9 +70,10 @@ const OUTAGES = labeled("state", {
 });
 
 /** A process that is down exports nothing, so its name comes from the last day. */
+const LAST_NAMES = `${NAMES} or last_over_time(${NAMES}[1d]) unless on (${INSTANCE}) (${NAMES} or up{${CLUSTER}} == 1)`;
 const LAST_DAY: Source = {
   ...IN_CLUSTER,
-  withProgram: (expr) => `(${withProgram(expr, `last_over_time(${WORKERS}{${PROCESS}}[1d])`, "1d")})`,
+  withProgram: (expr) => `(${withProgram(expr, `last_over_time(${WORKERS}{${PROCESS}}[1d])`, LAST_NAMES)})`,
 };
 /** A program with live replicas has the row "No leader" instead. */
 const DOWN = `group by (${PROGRAM}) ((${downPrograms(LAST_DAY)}) <= 0)`;
@@ -164,7 +165,7 @@ export const problems: PanelSpec = {
   description:
     "What the metrics show now, and each firing alert about a program. Causes come before their effects. Of a program's caches with the same problem, it lists the oldest, and the folded row below has all. The sidecar's rows are filtered only by cluster.",
   unit: "s",
-  height: 6,
+  height: 7,
   noValue: "No problem found in the caches, controllers, leaders and queues that report",
   queries: ROWS.map((expr) => ({ name: "For at least", expr })),
   columns: [
@@ -203,6 +204,7 @@ function sidecarOr(programs: string): string {
   return `${SIDECAR} or (${programs}) unless on (cluster) ${RECENT_SIDECAR}`;
 }
 
+const STOPPED_QUEUES = `group by (cluster, namespace, instance, name) (${STOPPED} and on (${INSTANCE}) (${WITH_CONTROLLERS}))`;
 const UP = `(up{${CLUSTER}} unless on (${INSTANCE}) ${crashLoops(IN_CLUSTER)} or 0 * up{${CLUSTER}}) unless on (cluster, instance) ${RECENT_SIDECAR}`;
 /** A short form of `DOWN`. A program whose targets are gone counts only with its alert. */
 const NOT_UP = `max by (${PROGRAM}) ${LAST_DAY.withProgram(UP)} == 0 or group by (${PROGRAM}) (ALERTS{${FIRING}, alertname="StalewatchControllerDown"})`;
@@ -221,7 +223,7 @@ export const verdicts: readonly PanelSpec[] = [
       "Controllers that do not answer changes, which needs the sidecar, or that have finished no reconcile for 5 minutes while objects wait. A program that is down counts as one.",
     width: 5,
     ...problemCount(
-      `group by (cluster, controller) (${FINDING_SINCE}{${CLUSTER}, severity!="info", check="no-answer"}) or ${highestOf(STOPPED, "name", WITH_CONTROLLERS)} or ${NOT_UP}`,
+      `group by (cluster, controller) (${FINDING_SINCE}{${CLUSTER}, severity!="info", check="no-answer"}) or ${STOPPED_QUEUES} or ${NOT_UP}`,
       sidecarOr(`workqueue_depth{${CLUSTER}}`),
     ),
   },

@@ -12,15 +12,18 @@ import {
 import { withLabel } from "../promql.ts";
 import { CLUSTER, histogramQuantile, type PanelQuery, type PanelSpec, PROCESS } from "./panels.ts";
 
+export const NAMES: string = `${PROGRAM_INFO}{${PROCESS}}`;
+/** A rate outlasts its process. */
+const RECENT_NAMES = `last_over_time(${NAMES}[$__rate_interval])`;
+
 /**
  * Adds the label `program` to series with the labels of `INSTANCE`, and keeps those of the selected processes. A process that exports no
- * name must be among `unnamed`. Unlike `scraped().withProgram`, it does not repeat the expression.
+ * name must be among `unnamed`.
  */
-export function withProgram(expr: string, unnamed: string = WITH_QUEUES, range: string = "$__rate_interval"): string {
-  const named = exportedName(`last_over_time(${PROGRAM_INFO}{${PROCESS}}[${range}])`);
+export function withProgram(expr: string, unnamed: string = WITH_QUEUES, named: string = RECENT_NAMES): string {
   // An exported name has the value 1, so it wins.
-  const names = `topk by (${INSTANCE}) (1, ${named} or ${jobAsName(`0 * (${unnamed})`)})`;
-  return `(${expr}) * on (${INSTANCE}) group_left (program) ${names} ^ 0`;
+  const names = `topk by (${INSTANCE}) (1, ${exportedName(named)} or ${jobAsName(`0 * (${unnamed})`)})`;
+  return `(${expr}) * on (${INSTANCE}) group_left (program) clamp_min(${names}, 1)`;
 }
 
 export const SIDECARS: string = `stalewatch_check_threshold_seconds{${CLUSTER}}`;
