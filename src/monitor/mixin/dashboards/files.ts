@@ -28,7 +28,7 @@ function compactJson(dashboard: grafana.Dashboard): string {
 export function dashboardFiles(settings: MixinSettings = {}): Readonly<Record<string, string>> {
   return Object.fromEntries(
     [jobsDashboard, controllersDashboard, syncPeriodDashboard].map((spec) => {
-      return [`stalewatch-${spec.name}.json`, compactJson(dashboardOf(spec, settings))];
+      return [`stalewatch-${spec.name}.json`, compactJson(withSelectorVariables(spec, settings))];
     }),
   );
 }
@@ -39,9 +39,19 @@ export const SELECTOR_VARIABLES = [
   ["controllerSelector", "programs"],
 ] as const;
 
-function dashboardOf(spec: DashboardSpec, given: MixinSettings): grafana.Dashboard {
-  const selectors = SELECTOR_VARIABLES.filter(([key]) => given[key] !== undefined);
-  const settings = { ...given, ...Object.fromEntries(selectors.map(([key, name]) => [key, `\${${name}:raw}`])) };
+function withSelectorVariables(spec: DashboardSpec, settings: MixinSettings): grafana.Dashboard {
+  const selectors = SELECTOR_VARIABLES.filter(([key]) => settings[key] !== undefined);
+  const references = Object.fromEntries(selectors.map(([key, name]) => [key, `\${${name}:raw}`]));
+  const dashboard = dashboardOf(spec, { ...settings, ...references });
+  const hidden = { hide: grafana.VariableHide.HideVariable, skipUrlSync: true };
+  for (const [key, name] of selectors) {
+    const query = settings[key] ?? "";
+    dashboard.templating?.list?.push({ type: grafana.VariableType.Constant, name, query, ...hidden });
+  }
+  return dashboard;
+}
+
+function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dashboard {
   const builder = new grafana.DashboardBuilder(`Stalewatch / ${spec.title}`)
     .uid(`stalewatch-${spec.name}`)
     .description(spec.question)
@@ -84,10 +94,6 @@ function dashboardOf(spec: DashboardSpec, given: MixinSettings): grafana.Dashboa
     builder.withRow(row.collapsed(true));
   }
   const dashboard = builder.build();
-  for (const [key, name] of selectors) {
-    const hidden = { hide: grafana.VariableHide.HideVariable, skipUrlSync: true };
-    dashboard.templating?.list?.push({ type: grafana.VariableType.Constant, name, query: given[key] ?? "", ...hidden });
-  }
   // The builders would hide these in an overflow menu.
   for (const control of [...(dashboard.links ?? []), ...(dashboard.annotations?.list ?? [])]) delete control.placement;
   // Links to a panel need its id.
