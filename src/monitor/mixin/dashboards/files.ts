@@ -76,7 +76,7 @@ function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dash
         .current({ text: "default", value: "default" }),
     );
   const marked = spec.firstScreen.flatMap(({ showsAlerts }, index) => (showsAlerts ? index + 1 : []));
-  if (marked.length > 0) builder.annotation(alertsOn(marked, settings));
+  builder.annotations(marked.length > 0 ? [alertsOn(marked, settings)] : []);
   if (settings.statusUrl) {
     builder.link(
       new grafana.DashboardLinkBuilder("Status page")

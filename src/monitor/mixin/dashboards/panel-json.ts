@@ -20,8 +20,8 @@ const WITHOUT_REPEATED_WORD = {
 /** Makes `$__rate_interval` at least 4 minutes, which hold two scrapes, whatever the data source takes for the scrape interval. */
 const MIN_STEP = "1m";
 
-/** The end of each legend, which most lines share. Grafana cuts a long legend there. */
-const ORIGIN = ["program", "target", "job", "namespace", "cluster"];
+/** The end of each legend, which most lines share. Grafana cuts a long legend there, and a scrape job as the program can be long. */
+const ORIGIN = ["namespace", "program", "target", "cluster"];
 
 export function panelOf(spec: PanelSpec, settings: MixinSettings): StatBuilder | TableBuilder | TimeseriesBuilder {
   const targets = spec.queries.map((query, index) => {

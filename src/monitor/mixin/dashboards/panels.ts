@@ -56,7 +56,7 @@ export interface PanelQuery {
   readonly expr: string;
   /** The heading of its column in a table. Several queries may fill one column. In a graph, a word of the legend. */
   readonly name?: string;
-  /** Such as "{{controller}} waits". The program, its namespace and the cluster follow it. Defaults to the other labels of the first `by`. */
+  /** Such as "{{controller}} waits". The namespace, the program and the cluster follow it. Defaults to the other labels of the first `by`. */
   readonly legend?: string;
   /** The color of its lines in a graph. */
   readonly color?: Color;
