@@ -53,8 +53,9 @@ describe("the rules for a controller without a sidecar", () => {
     expect(ruleFile().groups.flatMap((group) => group.rules)).toEqual(expect.arrayContaining(rules));
   });
 
-  it("record exactly the series that they read", () => {
-    const queries = rules.flatMap(({ expr, annotations = {} }) => {
+  it("record exactly the series that they read, apart from the groups that no alert uses", () => {
+    const used = file.groups.filter(({ name }) => !name.includes("unused")).flatMap((group) => group.rules);
+    const queries = used.flatMap(({ expr, annotations = {} }) => {
       const lookups =
         Object.values(annotations)
           .join("")
@@ -62,7 +63,7 @@ describe("the rules for a controller without a sidecar", () => {
       return [expr, ...lookups.map((query) => query.replaceAll("%q", '""'))];
     });
     const read = queries.flatMap((query) => parseQuery(query).selectors.map(({ metric }) => metric));
-    const recorded = rules.flatMap(({ record }) => record ?? []);
+    const recorded = used.flatMap(({ record }) => record ?? []);
     expect(new Set(recorded)).toEqual(new Set(read.filter((metric) => metric.includes(":"))));
   });
 

@@ -15,8 +15,14 @@ const KUBEBUILDER = { job: "shop-controller-manager-metrics-service" };
 type When = (minute: number) => boolean;
 const always: When = () => true;
 const never: When = () => false;
-const before = (end: number): When => (minute) => minute < end;
-const since = (start: number): When => (minute) => minute >= start;
+const before =
+  (end: number): When =>
+  (minute) =>
+    minute < end;
+const since =
+  (start: number): When =>
+  (minute) =>
+    minute >= start;
 const inCrashLoop: When = (minute) => minute < 5 || minute % 7 < 2;
 
 function sampled(metric: string, instance: string, valueAt: (minute: number) => number | "stale"): Series {
@@ -56,24 +62,53 @@ const DOWN = "ControllerDown ops/orders from 15";
 const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...alerts: string[]]>> = {
   "a crash loop": [pod("orders", inCrashLoop), "ControllerDown ops/orders from 19"],
   "two restarts": [pod("orders", (minute) => minute !== 5 && minute !== 9)],
-  "crashes between the scrapes": [[...orders, started((minute) => minute - (minute % 3))], "ControllerDown ops/orders from 16"],
+  "crashes between the scrapes": [
+    [...orders, started((minute) => minute - (minute % 3))],
+    "ControllerDown ops/orders from 16",
+  ],
   "failed scrapes of a process that keeps running": [[...pod("orders", inCrashLoop), started(() => 0)]],
   "a crash loop of one of two replicas": [[...pod("orders", inCrashLoop), ...withLabels(orders, { instance: "b" })]],
   "pushed metrics that end": [pushed("orders", before(5)), `${DOWN} until 75`],
-  "pushed metrics of a new pod": [[...pushed("orders", before(5)), ...withLabels(pushed("orders", since(7)), { instance: "b" })]],
+  "pushed metrics of a new pod": [
+    [...pushed("orders", before(5)), ...withLabels(pushed("orders", since(7)), { instance: "b" })],
+  ],
   "pushed metrics that gain a name": [[...pushed("", before(5)), ...pushed("orders", since(5))]],
   "scraped metrics that gain a name": [[...pod("", always, before(5)), ...pod("orders", always, since(5))]],
-  "a rollout in a shared job to a pod that never answers": [[...removed, ...pod("new", never, since(70))], "ControllerDown ops/orders from 80"],
+  "a rollout in a shared job to a pod that never answers": [
+    [...removed, ...pod("new", never, since(70))],
+    "ControllerDown ops/orders from 80",
+  ],
   "a removal from a shared job with an old broken target": [[...removed, ...pod("old", never)]],
-  "a death while staging is stalled": [[...dead, ...withLabels([...orders, ...stalled], STAGING)], DOWN, "WatchStalled staging/orders from 6"],
-  "a death that the sidecar reports": [[...dead, noAnswer("orders", "critical", 5)], "ControllerNotAnswering /orders from 6"],
-  "a report of the sidecar that fits two namespaces": [[...dead, ...withLabels(orders, STAGING), noAnswer("orders", "critical", 5)], DOWN, "ControllerNotAnswering /orders from 6"],
-  "a report under the name of Kubebuilder's project": [[...withLabels(dead, KUBEBUILDER), noAnswer("shop", "critical", 5)], "ControllerNotAnswering /shop from 6"],
-  "a report under a name that only begins alike": [[...withLabels(dead, { job: "shop-web-metrics-service" }), noAnswer("shop", "critical", 5)], DOWN, "ControllerNotAnswering /shop from 6"],
+  "a death while staging is stalled": [
+    [...dead, ...withLabels([...orders, ...stalled], STAGING)],
+    DOWN,
+    "WatchStalled staging/orders from 6",
+  ],
+  "a death that the sidecar reports": [
+    [...dead, noAnswer("orders", "critical", 5)],
+    "ControllerNotAnswering /orders from 6",
+  ],
+  "a report of the sidecar that fits two namespaces": [
+    [...dead, ...withLabels(orders, STAGING), noAnswer("orders", "critical", 5)],
+    DOWN,
+    "ControllerNotAnswering /orders from 6",
+  ],
+  "a report under the name of Kubebuilder's project": [
+    [...withLabels(dead, KUBEBUILDER), noAnswer("shop", "critical", 5)],
+    "ControllerNotAnswering /shop from 6",
+  ],
+  "a report under a name that only begins alike": [
+    [...withLabels(dead, { job: "shop-web-metrics-service" }), noAnswer("shop", "critical", 5)],
+    DOWN,
+    "ControllerNotAnswering /shop from 6",
+  ],
   "an expired lease in kube-system": [[...dead, expiredLease("kube-system")], "LeaderMissing kube-system/ from 7"],
   "an expired lease in staging": [[...dead, expiredLease("staging")], DOWN, "LeaderMissing staging/ from 7"],
   "a stall in one scrape of 120 s": [stalled.map((one) => ({ ...one, samples: `_x6 ${one.value} _ stale` }))],
-  "a stall in two": [stalled.map((one) => ({ ...one, samples: `_x6 ${one.value} _ ${one.value} _ stale` })), "WatchStalled ops/operator from 9 until 20"],
+  "a stall in two": [
+    stalled.map((one) => ({ ...one, samples: `_x6 ${one.value} _ ${one.value} _ stale` })),
+    "WatchStalled ops/operator from 9 until 20",
+  ],
 };
 
 describe.skipIf(promtoolMissing)("the alerts about a program", () => {
@@ -92,9 +127,12 @@ describe.skipIf(promtoolMissing)("the alerts about a program", () => {
     fired = alertsIn(scenarios, ruleFile(), MINUTES);
   }, 120_000);
 
-  it.each(scenarios.map(({ name, expected }, index) => [name, expected, index] as const))("for %s", (_, expected, index) => {
-    expect(fired[index]).toEqual(expected);
-  });
+  it.each(scenarios.map(({ name, expected }, index) => [name, expected, index] as const))(
+    "for %s",
+    (_, expected, index) => {
+      expect(fired[index]).toEqual(expected);
+    },
+  );
 
   it("say that it keeps crashing, also between two crashes", () => {
     const rendered = renderedAlerts(ruleFile(), pod("orders", inCrashLoop), { StalewatchControllerDown: 22 });

@@ -93,7 +93,10 @@ export const foreignFamilies: readonly (readonly [string, MetricDefinition["labe
   ["capi_reconcile_stale_cache_skips_total", { controller: "open", cached_kind: "open" }],
   ...["", "_sum", "_count"].map((part) => [WAITS + part, { operation: "open", result: "open" }] as const),
   [`${WAITS}_bucket`, { operation: "open", result: "open", le: ["0.005", "1", "1.0", "10", "10.0"] }],
-  ["apiserver_watch_cache_consistent_read_total", { ...SERVED, fallback: ["true", "false", "skipped"] }],
+  [
+    "apiserver_watch_cache_consistent_read_total",
+    { ...SERVED, success: "open", fallback: ["true", "false", "skipped"] },
+  ],
   ["apiserver_storage_consistency_checks_total", { ...SERVED, status: ["success", "failure", "error"] }],
 ];
 

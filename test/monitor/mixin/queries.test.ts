@@ -58,14 +58,17 @@ describe("rules", () => {
       severity: "open",
       program: "open",
       controller: "open",
+      target: "open",
+      cause: "open",
     });
     // The rules about the API server, about skips and about queues add these labels.
     known.set("stalewatch_cache_state", { ...known.get("stalewatch_cache_state"), problem: "open", program: "open" });
     known.set("workqueue_depth", { ...known.get("workqueue_depth"), severity: "open" });
     for (const { record, expr } of rules) {
-      // A recorded series has at most the labels of its sources.
+      // A recorded series has at most the labels of its sources, and those that it sets.
       const labels = parseQuery(expr).selectors.flatMap(({ metric }) => Object.entries(known.get(metric) ?? {}));
-      if (record) known.set(record, Object.fromEntries(labels.toReversed()));
+      const added = Array.from(expr.matchAll(/"(target|range)", "/g), ([, name = ""]) => [name, "open"] as const);
+      if (record) known.set(record, Object.fromEntries([...added, ...labels.toReversed()]));
     }
     for (const { record, alert, expr, annotations = {} } of rules) {
       const lookups = Object.values(annotations)

@@ -9,7 +9,12 @@ import { alertsIn, cases, type Scenario, seriesOf, withLabels } from "./scenario
 const MINUTES = 90;
 
 /** With a break, the controller works, the target answers, or the finding is a new one. So only an alert that fires outlasts it. */
-const RESTARTED_BY_BREAKS = new Set(["StalewatchControllerStopped", "StalewatchWorkerHung", "StalewatchTargetDown", "StalewatchDown"]);
+const RESTARTED_BY_BREAKS = new Set([
+  "StalewatchControllerStopped",
+  "StalewatchWorkerHung",
+  "StalewatchTargetDown",
+  "StalewatchDown",
+]);
 
 function subjectOf({ labels, wasInterrupted }: Pick<FiredAlert, "labels" | "wasInterrupted">): string {
   const { alertname, namespace = "", program = "" } = labels;
@@ -42,7 +47,9 @@ function stacksOf(ruleCase: RuleCase): Scenario[] {
   const scenario = (name: string, scraped: readonly Series[], subjects: readonly Labels[] = [{}]): Scenario => ({
     name: `${alert} with ${name}`,
     series: scraped,
-    expected: subjects.map((own) => subjectOf({ labels: { alertname: alert, ...labels, ...own }, wasInterrupted: false })).toSorted(),
+    expected: subjects
+      .map((own) => subjectOf({ labels: { alertname: alert, ...labels, ...own }, wasInterrupted: false }))
+      .toSorted(),
     describe: subjectOf,
   });
   const firstBreak = RESTARTED_BY_BREAKS.has(alert) ? minutes[0] + 1 : START + 6;
@@ -50,7 +57,10 @@ function stacksOf(ruleCase: RuleCase): Scenario[] {
   const common = [
     scenario("two scrapes", scrapedTwice(all)),
     scenario("a scrape every 120 s", all.map(everyOtherMinute)),
-    scenario("short breaks", all.map((one) => ({ ...one, isBreak }))),
+    scenario(
+      "short breaks",
+      all.map((one) => ({ ...one, isBreak })),
+    ),
   ];
   if (labels["job"] === undefined) {
     const neighbor = named([series("up", OPERATOR, 1, 1)], labels["program"] ?? labels["target"] ?? "operator");
@@ -69,8 +79,16 @@ function stacksOf(ruleCase: RuleCase): Scenario[] {
     ...common,
     scenario("a healthy twin in another namespace", [...all, ...withLabels(healthy(own), staging)]),
     scenario("a twin that breaks later", [...all, ...withLabels(later, staging)], [{}, staging]),
-    scenario("a healthy program in its scrape job", [...orders, ...named(healthy(own), "billing")], [{ program: "orders" }]),
-    scenario("a program in its scrape job that breaks later", [...orders, ...named(later, "billing")], [{ program: "orders" }, { program: "billing" }]),
+    scenario(
+      "a healthy program in its scrape job",
+      [...orders, ...named(healthy(own), "billing")],
+      [{ program: "orders" }],
+    ),
+    scenario(
+      "a program in its scrape job that breaks later",
+      [...orders, ...named(later, "billing")],
+      [{ program: "orders" }, { program: "billing" }],
+    ),
     scenario("a target label program", [...rest, ...relabeled], [{ program: "orders" }]),
   ];
 }
@@ -83,14 +101,20 @@ describe.skipIf(promtoolMissing)("in an ordinary stack", () => {
     fired = alertsIn(scenarios, ruleFile(), MINUTES);
   }, 300_000);
 
-  it.each(scenarios.map(({ name, expected }, index) => [name, expected, index] as const))("%s", (_, expected, index) => {
-    expect(fired[index]).toEqual(expected);
-  });
+  it.each(scenarios.map(({ name, expected }, index) => [name, expected, index] as const))(
+    "%s",
+    (_, expected, index) => {
+      expect(fired[index]).toEqual(expected);
+    },
+  );
 
   it("two scrapes double no number in a text", { timeout: 120_000 }, () => {
     const all = cases.flatMap((one) => withLabels(scrapedTwice(seriesOf(one)), { cluster: one.alert }));
     const minutes = Object.fromEntries(cases.map(({ alert, minutes: [fires] }) => [alert, fires]));
-    const texts = renderedAlerts(ruleFile(), all, minutes).map(({ alertname, description }) => [alertname, description]);
+    const texts = renderedAlerts(ruleFile(), all, minutes).map(({ alertname, description }) => [
+      alertname,
+      description,
+    ]);
     expect(Object.fromEntries(texts)).toEqual(Object.fromEntries(cases.map((one) => [one.alert, one.description])));
   });
 });

@@ -86,12 +86,12 @@ function nativeReadWait(quantile: number, range: string): string {
 const RECENT_READ_WAIT = orNative(
   `(${readWaits(recentIncrease(`${READ_WAITS}_sum`, SHORT_MINUTES))} > ${BUDGET_SECONDS})
 / (${readWaits(recentIncrease(`${READ_WAITS}_count`, SHORT_MINUTES))} > 0)`,
-  `${withProgram(nativeReadWait(0.5, SHORT))}\n  and on (${INSTANCE}) ${nativeReadWait(1, SHORT)} > ${BUDGET_SECONDS}\n  unless on (${INSTANCE}) ${READ_WAITS}_count`,
+  promql`max by (${PROGRAM_IN_JOB}) (\n  ${withProgram(nativeReadWait(0.5, SHORT))}\n  and on (${INSTANCE}) ${nativeReadWait(1, SHORT)} > ${BUDGET_SECONDS}\n)`,
 );
 
 const USUAL_READ_WAIT = orNative(
   `${readWaits(`increase(${READ_WAITS}_sum[15m])`)}\n/ (${readWaits(`increase(${READ_WAITS}_count[15m])`)} > 10)`,
-  `${withProgram(nativeReadWait(0.5, "15m"))}\n  and on (${INSTANCE}) sum without (controller, result) (increase(${RECONCILES}[15m])) > 10\n  unless on (${INSTANCE}) ${READ_WAITS}_count`,
+  promql`max by (${PROGRAM_IN_JOB}) (\n  ${withProgram(nativeReadWait(0.5, "15m"))}\n  and on (${INSTANCE}) sum without (controller, result) (increase(${RECONCILES}[15m])) > 10\n)`,
 );
 
 /** Joins the expressions of the two ranges. The short one yields to an alert that is about to name the cause. */
@@ -150,9 +150,9 @@ unless on (${CONTROLLER}) (${perProgram("group", SKIPS, "controller", "resource"
 and on (${PROGRAM}, resource) ${IS_FRESH} == 0)`,
     [`${READ_WAIT}3m`]: promql`# Internal. The mean wait of the reads of controller-runtime for its cache, if they have waited for ${BUDGET_SECONDS} s in 3
 # minutes. With a native histogram, it is the median.
-max by (${PROGRAM_IN_JOB}) (\n  ${RECENT_READ_WAIT}\n)`,
+${RECENT_READ_WAIT}`,
     [`${READ_WAIT}15m`]: promql`# Internal. The same for more than 10 reads in 15 minutes. With a native histogram, it counts the reconciles.
-max by (${PROGRAM_IN_JOB}) (\n  ${USUAL_READ_WAIT}\n)`,
+${USUAL_READ_WAIT}`,
   },
   alerts: [
     {

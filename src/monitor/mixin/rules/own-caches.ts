@@ -28,17 +28,23 @@ const SILENT_WATCHES = promql`${withSilentWatches(`group by (${CACHE}) (${LONGES
 /** With scrapes every 2 minutes, a single sample would outlast `for`. An API server that has just started may answer with 403 or 429. */
 const PROVEN = `(
   ${WITHOUT_WATCH}
-    and (last_over_time(${STALE_INFO}[59s]) or count_over_time(${STALE_INFO}[5m]) > 1)
+    and (last_over_time(${STALE_INFO}[57s]) or count_over_time(${STALE_INFO}[5m]) > 1)
     unless (
-      ${STALE_INFO}{reason="silent"} and on (${CACHE}) ${MISSING_WRITE} > 0
+      ${STALE_INFO}{reason="silent"}
+      and on (${CACHE}) ${MISSING_WRITE} > 0
       and on () vector($threshold) > ${STALLED_SECONDS}
     )
   or ${SYMPTOMS}
-) unless on (${CACHE}) last_over_time(${STALE_INFO}{reason=~"${TRANSIENT}"}[2m])`;
+) unless on (${CACHE})
+  last_over_time(${STALE_INFO}{reason=~"${TRANSIENT}"}[2m])`;
 
-const LASTING = `${STALLED} == 1 and min_over_time(${STALLED}[$range]) == 1
+/** The offset leaves out a series that has only just begun. */
+const LASTING = `${STALLED} == 1
+  and min_over_time(${STALLED}[$range]) == 1
+  and last_over_time(${STALLED}[15m] offset 4m)
   unless ignoring (state) ${MISSING_WRITE} > ${STALLED_SECONDS} <= $threshold
-or ${NEVER_SYNCED} == 1 and ${NEVER_SYNCED} offset 4m == 1`;
+or ${NEVER_SYNCED} == 1
+  and ${NEVER_SYNCED} offset 4m == 1`;
 
 const CACHE_OF_ALERT = lookUp(`${NAMED_CACHE}{${ALERTED}}`);
 const SET_VARIABLES = `{{ $reason := "" }}{{ $type := "" }}{{ range ${CACHE_OF_ALERT} }}{{ $reason = or .Labels.reason "" }}{{ $type = .Labels.resource }}{{ end }}`;
@@ -92,7 +98,7 @@ topk by (${PROGRAM}) (1, ${perProgram(
   // Longer than a cache is stalled that heals within 2 minutes. The notification arrives within 3 minutes of the state.
   for: "1m",
   when: "a program reports a cache as stalled or never synced, or has waited for its own write for longer than the threshold",
-  why: "A state without a reason, or with one that often ends by itself, must have lasted for minutes.",
+  why: "A state without a reason, or with one that often ends by itself, must have lasted for minutes, and a raised threshold excuses a missing write up to that age.",
   summary: `${PROGRAM_NAME} has {{ range ${CACHE_OF_ALERT} }}{{ if eq (or .Labels.state "") "never_synced" }}never synced its cache{{ else }}a stalled watch{{ end }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ with .Labels.reason }}: {{ . }}{{ end }}{{ else }}a stalled watch{{ end }}`,
   description: `${SET_VARIABLES}{{ if gt $value 1.0 }}A write of the controller has not reached its cache for {{ $value | humanizeDuration }}. The controller waits for it, or acts on old objects.{{ else }}The controller sees changes minutes late, or never.{{ end }}`,
   next: `{{ ${STEPS.join("{{ else ")}{{ else }}Read its log. If lists or watches fail, fix that error. Otherwise restart the process.{{ end }}`,
@@ -114,7 +120,12 @@ export const watchLagging: AlertRule = {
     and resets(${LAGGING}[20m]) > 1
 )`,
   ),
-  coveredBy: [[`(${reported()}\nor ${firing(`${WATCH_STALLED}|StalewatchStaleSkips|StalewatchStaleReads`, "warning|critical")})`, PROGRAM]],
+  coveredBy: [
+    [
+      `(${reported()}\nor ${firing(`${WATCH_STALLED}|StalewatchStaleSkips|StalewatchStaleReads`, "warning|critical")})`,
+      PROGRAM,
+    ],
+  ],
   for: "7m",
   when: "a program reports a cache as lagging, all the time or again and again",
   why: "It waits for longer than StalewatchCacheLagging and StalewatchStaleSkips, and stays silent if another alert has reported the program first.",

@@ -18,8 +18,8 @@ import { releasedRules } from "./released.ts";
 import { selfRules } from "./self.ts";
 
 const groups: readonly RuleGroup[] = [
-  identityRules,
   jobRules,
+  identityRules,
   apiServerRules,
   cacheRules,
   answerRules,

@@ -128,7 +128,7 @@ const lostLeader: Fault = {
 const shortSyncPeriod: Fault = {
   name: "short sync period",
   notifies: "platform StalewatchQueueNotDraining",
-  text: /^Controller orders of shop-operator cannot drain its queue\n.*Next: stalewatch tune orders/,
+  text: /^Controller orders of shop-operator cannot drain its queue\n.*Next: Find the limit /,
   shows:
     /Controllers\n {4}shop-operator \| orders \| Verdict: Period too short.*Period: 1 s .*Recommended: (\d\d s|[\d.]+ min).*Busy: (3\.[6-9]|4)/,
   inject: (monitored) => monitored.startOrders("1s"),

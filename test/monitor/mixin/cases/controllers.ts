@@ -325,7 +325,10 @@ export const controllerCases: readonly RuleCase[] = [
     silent: {
       "a read waits 250 ms": { waited: { value: 25 } },
       "there are 10 reads": { waited: { value: 2 }, reads: { value: 10 / 15, healthy: 0 } },
-      "reads are rare, and the alert for a lagging cache is pending": { ...RARE_READS, cause: lagging("pending", "operator") },
+      "reads are rare, and the alert for a lagging cache is pending": {
+        ...RARE_READS,
+        cause: lagging("pending", "operator"),
+      },
       "reads are rare, and the alert for a stalled watch is pending": { ...RARE_READS, ...STALL_PENDING },
       "reads wait for 30 s in 3 minutes": { ...RARE_READS, waited: { value: 10 } },
       "reads wait for one minute": { waited: { value: 5_000, until: 6 } },
