@@ -1,7 +1,7 @@
 // The healthy work that continues at the end of the demo. Without it, the graphs of rates and delays would be empty.
 import { rfc3339 } from "../monitor/findings/index.ts";
 import type { Timer } from "../runtime/base/index.ts";
-import { type ObjectRef, resources } from "../runtime/kube/index.ts";
+import { type ObjectMeta, resources } from "../runtime/kube/index.ts";
 import type { EmbeddedCluster } from "../testing/index.ts";
 import { terraformRuns } from "./job-runner.ts";
 import { createJob, deleteJob, NAMESPACE, type Work } from "./jobs.ts";
@@ -21,7 +21,7 @@ export function startRoutine({ cluster, runnerEvents }: Stage): Disposable {
 }
 
 /** The embedded cluster has no controller for CronJobs. This one keeps only the last run. */
-function startCronJob(cluster: EmbeddedCluster): Disposable {
+export function startCronJob(cluster: EmbeddedCluster): Disposable {
   const { objects, clock } = cluster;
   const { metadata } = objects.create(resources.cronJobs, {
     metadata: { namespace: NAMESPACE, name: CRONJOB },
@@ -30,18 +30,33 @@ function startCronJob(cluster: EmbeddedCluster): Disposable {
   const ownerReferences = [
     { apiVersion: "batch/v1", kind: "CronJob", name: CRONJOB, uid: metadata.uid, controller: true },
   ];
-  let lastRun: ObjectRef | undefined;
+  let lastRun: ObjectMeta | undefined;
   let timer: Timer;
   const runAfter = (previousMinute: number): void => {
     const minute = Math.max(previousMinute, Math.floor(clock.now() / MINUTE_MS)) + 1;
     const run = (): void => {
       if (lastRun) deleteJob(cluster, lastRun);
       lastRun = createJob(cluster, { name: `${CRONJOB}-${minute}`, ownerReferences }, PRICES).metadata;
-      objects.patch(resources.cronJobs, metadata, { status: { lastScheduleTime: rfc3339(minute * MINUTE_MS) } });
+      const active = [
+        { apiVersion: "batch/v1", kind: "Job", namespace: NAMESPACE, name: lastRun.name, uid: lastRun.uid },
+      ];
+      objects.patch(resources.cronJobs, metadata, {
+        status: { active, lastScheduleTime: rfc3339(minute * MINUTE_MS) },
+      });
       runAfter(minute);
     };
     timer = clock.setTimer(run, minute * MINUTE_MS - clock.now());
   };
+  const stopWatching = objects.onChange(resources.jobs, ({ object: job }) => {
+    const lastSuccessfulTime = job.status.completionTime;
+    if (job.metadata.uid !== lastRun?.uid || !lastSuccessfulTime) return;
+    objects.patch(resources.cronJobs, metadata, { status: { active: null, lastSuccessfulTime } });
+  });
   runAfter(0);
-  return { [Symbol.dispose]: () => timer.cancel() };
+  return {
+    [Symbol.dispose]() {
+      timer.cancel();
+      stopWatching();
+    },
+  };
 }
