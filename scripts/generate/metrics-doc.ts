@@ -36,7 +36,8 @@ OpenTelemetry's standard variables turn the export on:
 
 - Protocol, headers, sampler, \`OTEL_METRIC_EXPORT_INTERVAL\`, \`OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE\` and \`OTEL_SDK_DISABLED\` work as
   [specified](https://opentelemetry.io/docs/specs/otel/configuration/sdk-environment-variables/). Write \`gzip\` in lower case, or the SDK logs a warning.
-- The service name is the name of the first controller, or \`stalewatch\` for the sidecar. \`OTEL_SERVICE_NAME\` overrides it.
+- A pushed series without the label \`namespace\` gets that of the pod, as in a scrape. \`OTEL_RESOURCE_ATTRIBUTES=k8s.namespace.name=NAME\` overrides it.
+- The service name is the option \`program\`, or else the name of the first controller. It is \`stalewatch\` for the sidecar. \`OTEL_SERVICE_NAME\` overrides it.
 - If your application registers its own OpenTelemetry SDK, for example with \`node --import\`, that SDK exports the traces.
 - A collector that is down never blocks reconciles. While the collector is down, Stalewatch logs one warning per minute. \`stalewatch doctor\` checks the variables.
 `;

@@ -27,9 +27,11 @@ export class ScrapeProducer implements MetricProducer {
   readonly #clock: Clock;
   readonly #startTime: HrTime;
   readonly #deltas: Deltas | undefined;
+  readonly #namespace: string | undefined;
 
-  /** Without `deltas`, counters and histograms are cumulative. */
-  constructor(meter: Pick<PrometheusMeter, "scrape">, clock: Clock, deltas: Deltas | undefined) {
+  /** Without `deltas`, counters and histograms are cumulative. Series without a namespace get `namespace`, as they do in a scrape. */
+  constructor(meter: Pick<PrometheusMeter, "scrape">, clock: Clock, deltas: Deltas | undefined, namespace?: string) {
+    this.#namespace = namespace;
     this.#deltas = deltas;
     this.#meter = meter;
     this.#clock = clock;
@@ -37,7 +39,7 @@ export class ScrapeProducer implements MetricProducer {
   }
 
   async collect(): Promise<CollectionResult> {
-    const { samples, types } = await parse((await this.#meter.scrape()).body);
+    const { samples, types } = await parse((await this.#meter.scrape()).body, this.#namespace);
     const times = { startTime: this.#startTime, endTime: hrTime(this.#clock.now()) };
     const metrics = metricsOf(samples, types, times);
     const scopeMetrics = [{ scope: { name: "stalewatch" }, metrics: this.#deltas?.next(metrics) ?? metrics }];
@@ -48,7 +50,7 @@ export class ScrapeProducer implements MetricProducer {
 type Types = ReadonlyMap<string, string>;
 type Times = Pick<DataPoint<number>, "startTime" | "endTime">;
 
-async function parse(page: Buffer): Promise<{ samples: Sample[]; types: Types }> {
+async function parse(page: Buffer, namespace: string | undefined): Promise<{ samples: Sample[]; types: Types }> {
   const samples: Sample[] = [];
   const types = new Map<string, string>();
   for (let start = 0, lines = 1; start < page.length; lines += 1) {
@@ -60,10 +62,15 @@ async function parse(page: Buffer): Promise<{ samples: Sample[]; types: Types }>
     if (family && type) types.set(family, type);
     const name = /^[\w:]+(?=[\s{])/.exec(line)?.[0];
     const series = name && parseSeries(line.slice(name.length));
-    if (series) samples.push({ name, labels: series.labels, value: series.value });
+    if (series) samples.push({ name, labels: withNamespace(series.labels, namespace), value: series.value });
     if (lines % LINES_PER_TURN === 0) await setImmediate();
   }
   return { samples, types };
+}
+
+/** It is a label, because Prometheus does not copy the attributes of a resource to its series by default. */
+function withNamespace(labels: Sample["labels"], namespace: string | undefined): Sample["labels"] {
+  return !namespace || labels.has("namespace") ? labels : new Map(labels).set("namespace", namespace);
 }
 
 /** Converts samples as https://opentelemetry.io/docs/specs/otel/compatibility/prometheus_and_openmetrics/ describes. */

@@ -25,6 +25,7 @@ import {
 import { NodeSDK } from "@opentelemetry/sdk-node";
 import { ConsoleSpanExporter, SimpleSpanProcessor } from "@opentelemetry/sdk-trace";
 import { type Clock, omitUndefined } from "../base/index.ts";
+import { podNamespace } from "../kube/index.ts";
 import { registeredTracer } from "./otel-api.ts";
 import { Deltas } from "./otel-deltas.ts";
 import { ScrapeProducer } from "./otel-metrics.ts";
@@ -100,12 +101,22 @@ export function exportMetrics(options: ExportOptions, meter: Pick<PrometheusMete
   const wantsDeltas = exporter.selectAggregationTemporality?.(InstrumentType.COUNTER) === AggregationTemporality.DELTA;
   const reader = new PeriodicExportingMetricReader({
     exporter: reporting(exporter, failed),
-    metricProducers: [new ScrapeProducer(meter, clock, wantsDeltas ? new Deltas() : undefined)],
+    metricProducers: [new ScrapeProducer(meter, clock, wantsDeltas ? new Deltas() : undefined, ownNamespace())],
     exportIntervalMillis: intervalMs,
     exportTimeoutMillis: intervalMs,
     maxExportBatchSize: MAX_POINTS,
   });
   return new MeterProvider({ resource, readers: [reader] });
+}
+
+function ownNamespace(): string | undefined {
+  const configured = detectResources({ detectors: [envDetector] }).attributes["k8s.namespace.name"];
+  try {
+    return configured?.toString() ?? podNamespace();
+  } catch {
+    diag.warn("Cannot read the namespace of the pod. Set k8s.namespace.name in OTEL_RESOURCE_ATTRIBUTES.");
+    return undefined;
+  }
 }
 
 /** The SDK reads this variable only for readers that it creates itself, which cannot have other sources. */

@@ -29,6 +29,7 @@ interface Exported {
 
 async function exported(variables: Record<string, string> = {}): Promise<Exported> {
   const receiver = await startEndpoint();
+  vi.stubEnv("OTEL_RESOURCE_ATTRIBUTES", "k8s.namespace.name="); // the tests may run in a pod
   for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
   const clock = new ManualClock();
   const meter = new PrometheusMeter({ processMetrics: false, clock });
@@ -42,6 +43,19 @@ function pointsOf<T>(points: readonly ReceivedPoint[] = [], read: (point: Receiv
     read(point),
   ]);
 }
+
+it("adds the namespace of the process to series that have none", async () => {
+  const variables = { OTEL_METRICS_EXPORTER: "otlp", OTEL_RESOURCE_ATTRIBUTES: "k8s.namespace.name=staging" };
+  const { receiver, meter, otel } = await exported(variables);
+  meter.gauge(depth).labels({ name: "low" }).set(1);
+  meter
+    .gauge({ ...stuck, labels: { namespace: "open" } })
+    .labels({ namespace: "shop" })
+    .set(2);
+  await otel.stop(5_000);
+  const points = receiver.metrics.flatMap(({ gauge }) => pointsOf(gauge?.dataPoints, ({ asDouble }) => asDouble));
+  expect(Object.fromEntries(points)).toEqual({ "name=low,namespace=staging": 1, "namespace=shop": 2 });
+});
 
 it("exports the families of /metrics with the same names, labels and values", async () => {
   const { receiver, meter, otel } = await exported({ OTEL_METRICS_EXPORTER: "otlp" });

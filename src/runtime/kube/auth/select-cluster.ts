@@ -85,17 +85,22 @@ function notFound(message: string): StalewatchError {
   return new StalewatchError("KUBECONFIG_NOT_FOUND", message, "set --kubeconfig");
 }
 
+/** Returns the namespace in which this process runs, or undefined without a service account. */
+export function podNamespace(folder: string = SERVICE_ACCOUNT): string | undefined {
+  const file = join(folder, "namespace");
+  return existsSync(file) ? readFileSync(file, "utf8") : undefined;
+}
+
 /** Uses the service account in `folder`. Like client-node, uses plain HTTP for the ports of a proxy. */
 export function podCluster(folder: string): SelectedCluster {
   const { KUBERNETES_SERVICE_HOST: host = "", KUBERNETES_SERVICE_PORT: port } = process.env;
   const scheme = port === "80" || port === "8080" || port === "8001" ? "http" : "https";
-  const namespace = join(folder, "namespace");
   return {
     cluster: { caFile: join(folder, "ca.crt") },
     user: { tokenFile: join(folder, "token") },
     server: `${scheme}://${isIPv6(host) ? `[${host}]` : host}:${port}`,
     contextName: undefined,
-    namespace: (existsSync(namespace) && readFileSync(namespace, "utf8")) || "default",
+    namespace: podNamespace(folder) || "default",
     source: "pod",
   };
 }
