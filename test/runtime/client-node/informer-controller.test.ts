@@ -76,6 +76,27 @@ async function application(
   return { controller, batch, jobs, state, warnings, registry, [Symbol.asyncDispose]: end };
 }
 
+it.each([
+  ["its own error", false, (error: Error) => error],
+  ["an error that quotes it", true, (error: Error) => new Error(`cannot save: ${error.message}`)],
+])("a conflict of client-node counts with %s", async (_, isRecorded, wrap) => {
+  const batch = batchOf(cluster, isRecorded);
+  const reconcile = async ({ object }: { object: V1CronJob }): Promise<void> => {
+    if (object.metadata?.labels) return;
+    touch();
+    const body = { metadata: { namespace, name: "a", resourceVersion: object.metadata?.resourceVersion ?? "" } };
+    await batch
+      .replaceNamespacedCronJob({ namespace, name: "a", body })
+      .catch((error: Error) => Promise.reject(wrap(error)));
+  };
+  await using app = await application({}, { reconcile });
+  addCronJob();
+  await advance(1_000);
+  const page = await app.registry.metrics();
+  expect(page).toContain('stalewatch_reconcile_conflicts_total{controller="report"} 1\n');
+  expect(page).toContain('controller_runtime_reconcile_errors_total{controller="report"} 1\n');
+});
+
 describe("with Jobs 5 s late, a controller", () => {
   it.each([
     [true, 1],

@@ -9,7 +9,7 @@ import {
   Requeue,
   TerminalError,
 } from "../../../src/runtime/controller/index.ts";
-import { defineResource, isConflict, resources } from "../../../src/runtime/kube/index.ts";
+import { defineResource, ApiError, isConflict, resources } from "../../../src/runtime/kube/index.ts";
 import { jobFor, type Run, runs } from "./objects.ts";
 import type { LogLine } from "./recording.ts";
 import { Rig } from "./rig.ts";
@@ -208,6 +208,29 @@ describe("a failed reconcile", () => {
     expect(conflicts).toEqual([true]);
     expect(rig.cluster.objects.get(runs, "shop/export")?.status).toEqual({ note: "theirs", phase: "Done" });
     expect(rig.lines.map(({ level, message }) => `${level} ${message}`)).toContain("info Reconcile conflict");
+  });
+
+  const conflict = new ApiError({ status: 409, reason: "Conflict", message: "rejected" });
+  const body = { kind: "Status", reason: "Conflict" };
+  test.each<[string, number, Error]>([
+    ["a conflict", 5, conflict],
+    ["AlreadyExists", 0, new ApiError({ status: 409, reason: "AlreadyExists", message: "rejected" })],
+    ["an error that a conflict caused", 5, new Error("cannot save", { cause: conflict })],
+    ["a TerminalError that a conflict caused", 0, new TerminalError("cannot save", { cause: conflict })],
+    ["a conflict of client-node 0.x", 5, Object.assign(new Error("failed"), { body })],
+    ["its AlreadyExists", 0, Object.assign(new Error("failed"), { body: { ...body, reason: "AlreadyExists" } })],
+    ["a conflict of another API", 0, Object.assign(new Error("failed"), { body: { ...body, kind: "Order" } })],
+  ])("with %s counts %i passing conflicts for each series of failures", async (_, conflicts, error) => {
+    let calls = 0;
+    await using rig = await afterFirstReconcile(() => {
+      calls += 1;
+      if (calls % 8 > 0) throw error;
+    });
+    await rig.settle(10_000);
+    expect(rig.meter.value("stalewatch_reconcile_conflicts_total", own)).toBe(conflicts);
+    rig.cluster.objects.patch(runs, "shop/export", { spec: { approved: false } });
+    await rig.settle(10_000);
+    expect(rig.meter.value("stalewatch_reconcile_conflicts_total", own)).toBe(2 * conflicts);
   });
 
   test("has its signal aborted after reconcileTimeout", async () => {
