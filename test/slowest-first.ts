@@ -25,7 +25,6 @@ const SLOWEST = [
   "long/control-plane/client-node-example",
   "long/control-plane/image-installation",
   "long/control-plane/stuck-jobs",
-  "long/control-plane/controller-alone",
   "long/control-plane/first-alert",
   "long/control-plane/target-sources",
   "long/control-plane/other-prometheus",

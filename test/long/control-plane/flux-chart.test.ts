@@ -21,7 +21,7 @@ const SOURCES = `/apis/${apiVersion}/namespaces/flux-system`;
 
 describeReal("the chart from Git", [...clusterTools, "helm", "kubectl", "git", "unshare", "source-controller"], () => {
   test("installs with its rules and dashboards from the archive of source-controller", async () => {
-    // Needs other controllers than the shared cluster has, and installs the same CRDs as controller-alone.test.ts.
+    // Needs other controllers than the shared cluster has, and installs the same CRDs as service-monitor.test.ts.
     await using cluster = await RealCluster.start({ controllerManager: false });
     const { raw, directory } = cluster;
     await using _ = await ControllerManager.start(cluster, {

@@ -6,7 +6,7 @@ export { Authority, type Certificate } from "./authority.ts";
 export { ClusterAccess, type Rule, sharedCluster } from "./cluster-access.ts";
 export { TcpProxy } from "./proxies.ts";
 export { ControllerManager } from "./controller-manager.ts";
-export { Daemon, eventually, freePort, pause } from "./daemon.ts";
+export { Daemon, type DaemonOptions, eventually, freePort, pause } from "./daemon.ts";
 export { DelayingProxy } from "./proxies.ts";
 export { FreezingProxy } from "./freezing-proxy.ts";
 export { Jaeger, type JaegerSpan } from "./jaeger.ts";

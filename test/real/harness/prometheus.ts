@@ -12,6 +12,8 @@ export interface PrometheusOptions {
   labels?: Readonly<Record<string, string>>;
   /** File with the token to send. Then the targets use HTTPS with any certificate. */
   tokenFile?: string;
+  /** Defaults to Prometheus 2. */
+  tool?: "prometheus" | "prometheus-3";
   /** Starts Prometheus 3, which then stores only the native form of histograms that have one. */
   nativeHistograms?: boolean;
   /** The content of a rule file. */
@@ -59,7 +61,7 @@ export class Prometheus implements AsyncDisposable {
     writeFileSync(join(directory, "prometheus.yml"), JSON.stringify(config)); // YAML is a superset of JSON
     const daemon = new Daemon({
       name: "prometheus",
-      command: requireTool(options.nativeHistograms ? "prometheus-3" : "prometheus"),
+      command: requireTool(options.nativeHistograms ? "prometheus-3" : (options.tool ?? "prometheus")),
       directory,
       args: [
         `--config.file=${join(directory, "prometheus.yml")}`,

@@ -26,7 +26,7 @@ var (
 	group     = flag.String("group", "", "API group of the Widgets")
 	namespace = flag.String("namespace", "", "namespace of the Widgets")
 	metrics   = flag.String("metrics", "0", "address of the metrics")
-	mode      = flag.String("mode", "relist", "plain for controller-runtime alone, default, or relist")
+	mode      = flag.String("mode", "relist", "plain for controller-runtime alone, default, relist, or kubebuilder")
 	writes    = flag.Bool("writes", false, "create a Widget every 30 seconds")
 	elects    = flag.Bool("elects", false, "run for election")
 	idle      = flag.Int("idle", 0, "also watch Events, and the ConfigMaps of this many empty namespaces")
@@ -63,6 +63,10 @@ func main() {
 	scheme.Scheme.AddKnownTypes(version, &Widget{}, &WidgetList{})
 	metav1.AddToGroupVersion(scheme.Scheme, version)
 	ctx := ctrl.SetupSignalHandler()
+	if *mode == "kubebuilder" {
+		runAsScaffolded(ctx)
+		return
+	}
 	mgr, err := newManager()
 	must(err)
 
