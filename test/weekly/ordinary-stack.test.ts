@@ -15,7 +15,8 @@ import { installWidgets, MINUTE_MS } from "./watches/programs.ts";
 
 const HEALTHY = "prod-asia";
 const HEALTHY_MINUTES = 3;
-const BROKEN_MINUTES = 16;
+/** A slow crash loop takes up to 7 minutes to show, 10 to fire and 1 to be sent. */
+const BROKEN_MINUTES = 19;
 const TOOLS = [
   "openssl",
   "etcd",
@@ -106,7 +107,13 @@ describeReal("an operator in an ordinary monitoring stack", TOOLS, () => {
     expect(own.map(textOf).join()).toMatch(text);
   });
 
-  test("no other alert is even pending, although one healthy reconcile in six has a conflict", async () => {
+  test.each(FAULTS)("$name has no second alert that is pending", async ({ namespace }) => {
+    expect(await prometheus.query(`ALERTS{namespace="${namespace}", alertstate="pending"} @ ${ends.broken}`)).toEqual(
+      [],
+    );
+  });
+
+  test("no alert is ever pending elsewhere, although one healthy reconcile in six has a conflict", async () => {
     const total = (metric: string): string => `sum(${metric}{namespace="${HEALTHY}"} @ ${ends.broken})`;
     const share = `${total("stalewatch_reconcile_conflicts_total")} / ${total("controller_runtime_reconcile_total")}`;
     expect(Number((await prometheus.query(share))[0]?.value[1])).toBeCloseTo(1 / 6);

@@ -21,7 +21,8 @@ export const FAULTS: readonly Fault[] = [
     namespace: "prod-eu",
     cause: (installation) => installation.createWidget("crash"),
     alert: "StalewatchControllerDown",
-    text: /logs .*--previous/,
+    // A replica lives for seconds, so every scrape can miss it.
+    text: /keeps crashing|is down/,
   },
   {
     name: "a crash loop in which each replica leads for 2 minutes",
