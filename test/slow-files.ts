@@ -14,7 +14,9 @@ export const SLOW_FILES: readonly string[] = [
   "cli/rules-promtool",
   "monitor/mixin/controller-only",
   "monitor/mixin/controllers-dashboard",
+  "monitor/mixin/dashboard-stacks",
   "monitor/mixin/rules",
+  "monitor/mixin/stacks",
 
   // Processes and real time
   "cli/hostile-text",

@@ -26,7 +26,7 @@ export function adaptQuery(query: string, settings: MixinSettings): string {
   for (const { from, to } of nodesOf(parsable, "VectorSelector").toReversed()) {
     const [, name = "", matchers] = /^([\w:]*)(?:\{(.*)\})?$/s.exec(adapted.slice(from, to)) ?? [];
     const selector = SIDECAR_METRIC.test(name) ? settings.selector : settings.controllerSelector;
-    const isFromRule = name.includes(":") || name === "ALERTS";
+    const isFromRule = name.includes(":") || name.startsWith("ALERTS");
     if (selector === undefined || isFromRule) continue;
     adapted = `${adapted.slice(0, from)}${name}{${matchers ? `${matchers}, ` : ""}${selector}}${adapted.slice(to)}`;
   }
@@ -35,7 +35,7 @@ export function adaptQuery(query: string, settings: MixinSettings): string {
 
 /** Returns the names of the metrics and recorded series that a query of a rule reads. */
 export function metricsIn(query: string): readonly string[] {
-  const parsable = query.replaceAll("$threshold", "0");
+  const parsable = query.replaceAll("$threshold", "0").replaceAll("$range", "1m");
   return nodesOf(parsable, "Identifier").map(({ from, to }) => parsable.slice(from, to));
 }
 

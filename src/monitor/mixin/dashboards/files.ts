@@ -3,11 +3,19 @@ import { adaptQuery, type MixinSettings, renameLabels } from "../settings.ts";
 import { controllersDashboard } from "./controllers.ts";
 import { jobsDashboard } from "./jobs.ts";
 import { DATASOURCE, panelOf } from "./panel-json.ts";
-import { CLUSTER, type DashboardSpec, type DashboardVariable } from "./panels.ts";
+import { type DashboardSpec, type DashboardVariable, FIRING } from "./panels.ts";
 import { syncPeriodDashboard } from "./sync-period.ts";
 
 /** Options that the builders write, although Grafana assumes them. */
-const DEFAULTS: Readonly<Record<string, unknown>> = { transparent: false, repeatDirection: "h", exemplar: false };
+const DEFAULTS: Readonly<Record<string, unknown>> = {
+  transparent: false,
+  repeatDirection: "h",
+  exemplar: false,
+  auto: false,
+  auto_min: "10s",
+  auto_count: 30,
+  skipUrlSync: false,
+};
 
 /** Small, because `kubectl apply` keeps the ConfigMap with all dashboards in an annotation of at most 256 KiB. */
 function compactJson(dashboard: grafana.Dashboard): string {
@@ -20,9 +28,27 @@ function compactJson(dashboard: grafana.Dashboard): string {
 export function dashboardFiles(settings: MixinSettings = {}): Readonly<Record<string, string>> {
   return Object.fromEntries(
     [jobsDashboard, controllersDashboard, syncPeriodDashboard].map((spec) => {
-      return [`stalewatch-${spec.name}.json`, compactJson(dashboardOf(spec, settings))];
+      return [`stalewatch-${spec.name}.json`, compactJson(withSelectorVariables(spec, settings))];
     }),
   );
+}
+
+/** The hidden variable that holds each selector of the settings. Hundreds of copies of a long one would not fit the ConfigMap. */
+export const SELECTOR_VARIABLES = [
+  ["selector", "sidecars"],
+  ["controllerSelector", "programs"],
+] as const;
+
+function withSelectorVariables(spec: DashboardSpec, settings: MixinSettings): grafana.Dashboard {
+  const selectors = SELECTOR_VARIABLES.filter(([key]) => settings[key] !== undefined);
+  const references = Object.fromEntries(selectors.map(([key, name]) => [key, `\${${name}:raw}`]));
+  const dashboard = dashboardOf(spec, { ...settings, ...references });
+  const hidden = { hide: grafana.VariableHide.HideVariable, skipUrlSync: true };
+  for (const [key, name] of selectors) {
+    const query = settings[key] ?? "";
+    dashboard.templating?.list?.push({ type: grafana.VariableType.Constant, name, query, ...hidden });
+  }
+  return dashboard;
 }
 
 function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dashboard {
@@ -42,23 +68,6 @@ function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dash
         .includeVars(true)
         .keepTime(true),
     )
-    .annotation(
-      new grafana.AnnotationQueryBuilder()
-        .name("Critical alerts")
-        .datasource(DATASOURCE)
-        .enable(true)
-        .iconColor("red")
-        .expr(
-          adaptQuery(
-            `ALERTS{alertname=~"Stalewatch.+", alertstate="firing", severity="critical", ${CLUSTER}}`,
-            settings,
-          ),
-        )
-        .titleFormat("{{alertname}}")
-        .textFormat("For the runbook, run: stalewatch explain {{alertname}}")
-        // A text would show the name of each label that an alert lacks.
-        .tagKeys(renameLabels("cluster,namespace,program,controller,target,resource,owner_name,cause", settings)),
-    )
     .withVariable(
       new grafana.DatasourceVariableBuilder("datasource")
         .label("Data source")
@@ -66,6 +75,8 @@ function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dash
         // Otherwise Grafana selects the first data source by name.
         .current({ text: "default", value: "default" }),
     );
+  const marked = spec.firstScreen.flatMap(({ showsAlerts }, index) => (showsAlerts ? index + 1 : []));
+  builder.annotations(marked.length > 0 ? [alertsOn(marked, settings)] : []);
   if (settings.statusUrl) {
     builder.link(
       new grafana.DashboardLinkBuilder("Status page")
@@ -89,6 +100,23 @@ function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dash
   const panels = (dashboard.panels ?? []).flatMap((panel) => ("panels" in panel ? [panel, ...panel.panels] : [panel]));
   for (const [index, panel] of panels.entries()) panel.id = index + 1;
   return dashboard;
+}
+
+function alertsOn(panelIds: number[], settings: MixinSettings): grafana.AnnotationQueryBuilder {
+  const alerts = `ALERTS{${FIRING}, alertname=~"Stalewatch(Cache|Watch|ApiServer).+", severity="critical"}`;
+  return (
+    new grafana.AnnotationQueryBuilder()
+      .name("Critical alerts about caches")
+      .datasource(DATASOURCE)
+      .enable(true)
+      .iconColor("red")
+      .filter(new grafana.AnnotationPanelFilterBuilder().ids(panelIds))
+      .expr(adaptQuery(alerts, settings))
+      .titleFormat("{{alertname}}")
+      .textFormat("For the runbook, run: stalewatch explain {{alertname}}")
+      // A text would show the name of each label that an alert lacks.
+      .tagKeys(renameLabels("cluster,namespace,program,target", settings))
+  );
 }
 
 /** Selects all values by default, also of series without the label, because many users have no cluster label. */
