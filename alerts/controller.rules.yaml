@@ -347,23 +347,28 @@ groups:
           ))
       # Fires if a program reports a cache as stalled or never synced, or has waited for its own write for longer
       # than the threshold. A state without a reason, or with one that often ends by itself, must have lasted for
-      # minutes.
+      # minutes, and a raised threshold excuses a missing write up to that age.
       - alert: StalewatchWatchStalled
         expr: |-
           max by (cluster, namespace, job, program) (
             (
               (
                 stalewatch_own_cache_stale_info{state!="lagging"}
-                  and (last_over_time(stalewatch_own_cache_stale_info[59s]) or count_over_time(stalewatch_own_cache_stale_info[5m]) > 1)
+                  and (last_over_time(stalewatch_own_cache_stale_info[57s]) or count_over_time(stalewatch_own_cache_stale_info[5m]) > 1)
                   unless (
-                    stalewatch_own_cache_stale_info{reason="silent"} and on (cluster, namespace, job, instance, group, resource) stalewatch_cache_missing_write_seconds > 0
+                    stalewatch_own_cache_stale_info{reason="silent"}
+                    and on (cluster, namespace, job, instance, group, resource) stalewatch_cache_missing_write_seconds > 0
                     and on () vector(300) > 300
                   )
                 or cache:stalewatch_internal_watch_symptoms:max
-              ) unless on (cluster, namespace, job, instance, group, resource) last_over_time(stalewatch_own_cache_stale_info{reason=~"unreachable|server_error|listing"}[2m])
-              or stalewatch_own_cache_state{state="stalled"} == 1 and min_over_time(stalewatch_own_cache_state{state="stalled"}[510s]) == 1
+              ) unless on (cluster, namespace, job, instance, group, resource)
+                last_over_time(stalewatch_own_cache_stale_info{reason=~"unreachable|server_error|listing"}[2m])
+              or stalewatch_own_cache_state{state="stalled"} == 1
+                and min_over_time(stalewatch_own_cache_state{state="stalled"}[510s]) == 1
+                and last_over_time(stalewatch_own_cache_state{state="stalled"}[15m] offset 4m)
                 unless ignoring (state) stalewatch_cache_missing_write_seconds > 300 <= 300
-              or stalewatch_own_cache_state{state="never_synced"} == 1 and stalewatch_own_cache_state{state="never_synced"} offset 4m == 1
+              or stalewatch_own_cache_state{state="never_synced"} == 1
+                and stalewatch_own_cache_state{state="never_synced"} offset 4m == 1
             )
               * on (cluster, namespace, job, instance) group_left (program)
               (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
@@ -667,54 +672,52 @@ groups:
       # 3 minutes. With a native histogram, it is the median.
       - record: program:stalewatch_internal_read_wait_seconds:usual3m
         expr: |-
-          max by (cluster, namespace, job, program) (
-            (sum by (cluster, namespace, job, program) (
-              max by (cluster, namespace, job, instance, operation, result) (
-                increase(controller_runtime_client_consistency_wait_duration_seconds_sum[3m])
-                or 180 * rate(controller_runtime_client_consistency_wait_duration_seconds_sum[5m]) and controller_runtime_client_consistency_wait_duration_seconds_sum
-              )
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-            ) > 30)
-            / (sum by (cluster, namespace, job, program) (
-              max by (cluster, namespace, job, instance, operation, result) (
-                increase(controller_runtime_client_consistency_wait_duration_seconds_count[3m])
-                or 180 * rate(controller_runtime_client_consistency_wait_duration_seconds_count[5m]) and controller_runtime_client_consistency_wait_duration_seconds_count
-              )
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-            ) > 0)
-            or (histogram_quantile(0.5, sum by (cluster, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds[3m])))
+          (sum by (cluster, namespace, job, program) (
+            max by (cluster, namespace, job, instance, operation, result) (
+              increase(controller_runtime_client_consistency_wait_duration_seconds_sum[3m])
+              or 180 * rate(controller_runtime_client_consistency_wait_duration_seconds_sum[5m]) and controller_runtime_client_consistency_wait_duration_seconds_sum
+            )
               * on (cluster, namespace, job, instance) group_left (program)
               (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-              and on (cluster, namespace, job, instance) histogram_quantile(1, sum by (cluster, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds[3m]))) > 30
-              unless on (cluster, namespace, job, instance) controller_runtime_client_consistency_wait_duration_seconds_count)
-          )
+          ) > 30)
+          / (sum by (cluster, namespace, job, program) (
+            max by (cluster, namespace, job, instance, operation, result) (
+              increase(controller_runtime_client_consistency_wait_duration_seconds_count[3m])
+              or 180 * rate(controller_runtime_client_consistency_wait_duration_seconds_count[5m]) and controller_runtime_client_consistency_wait_duration_seconds_count
+            )
+              * on (cluster, namespace, job, instance) group_left (program)
+              (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+          ) > 0)
+          or (max by (cluster, namespace, job, program) (
+            histogram_quantile(0.5, sum by (cluster, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds[3m])))
+              * on (cluster, namespace, job, instance) group_left (program)
+              (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+            and on (cluster, namespace, job, instance) histogram_quantile(1, sum by (cluster, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds[3m]))) > 30
+          ))
       # Internal. The same for more than 10 reads in 15 minutes. With a native histogram, it counts the
       # reconciles.
       - record: program:stalewatch_internal_read_wait_seconds:usual15m
         expr: |-
-          max by (cluster, namespace, job, program) (
-            sum by (cluster, namespace, job, program) (
-              max by (cluster, namespace, job, instance, operation, result) (
-                increase(controller_runtime_client_consistency_wait_duration_seconds_sum[15m])
-              )
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+          sum by (cluster, namespace, job, program) (
+            max by (cluster, namespace, job, instance, operation, result) (
+              increase(controller_runtime_client_consistency_wait_duration_seconds_sum[15m])
             )
-            / (sum by (cluster, namespace, job, program) (
-              max by (cluster, namespace, job, instance, operation, result) (
-                increase(controller_runtime_client_consistency_wait_duration_seconds_count[15m])
-              )
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-            ) > 10)
-            or (histogram_quantile(0.5, sum by (cluster, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds[15m])))
               * on (cluster, namespace, job, instance) group_left (program)
               (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-              and on (cluster, namespace, job, instance) sum without (controller, result) (increase(controller_runtime_reconcile_total[15m])) > 10
-              unless on (cluster, namespace, job, instance) controller_runtime_client_consistency_wait_duration_seconds_count)
           )
+          / (sum by (cluster, namespace, job, program) (
+            max by (cluster, namespace, job, instance, operation, result) (
+              increase(controller_runtime_client_consistency_wait_duration_seconds_count[15m])
+            )
+              * on (cluster, namespace, job, instance) group_left (program)
+              (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+          ) > 10)
+          or (max by (cluster, namespace, job, program) (
+            histogram_quantile(0.5, sum by (cluster, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds[15m])))
+              * on (cluster, namespace, job, instance) group_left (program)
+              (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+            and on (cluster, namespace, job, instance) sum without (controller, result) (increase(controller_runtime_reconcile_total[15m])) > 10
+          ))
       # Fires if reconciles are skipped for a cache that receives the program's writes over 30 s late or, if
       # nothing measures the cache, a larger share of them than the threshold. A healthy controller also skips
       # whenever an event overtakes its own write, so time is the better sign.

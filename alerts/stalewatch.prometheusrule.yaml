@@ -7,65 +7,6 @@ metadata:
     app.kubernetes.io/name: stalewatch
 spec:
   groups:
-    - name: stalewatch.programs
-      rules:
-        # Internal. The program of each process: the name that it exports, or else its scrape job. The value is when
-        # that was last seen. The name stays while the target is down, and otherwise for an hour.
-        - record: instance:stalewatch_internal_program:timestamp
-          expr: |-
-            topk by (cluster, namespace, job, instance) (1, max by (cluster, namespace, job, instance, program) (
-              (time() + 1) * group by (cluster, namespace, job, instance, program) (
-                label_replace(stalewatch_program_info, "program", "$1", "exported_program", "(.+)")
-              )
-              or (time() + 1) * label_replace(group by (cluster, namespace, job, instance) (
-                controller_runtime_max_concurrent_reconciles
-                or controller_runtime_reconcile_total
-                or leader_election_master_status
-                or workqueue_depth
-                or workqueue_adds_total
-                or workqueue_work_duration_seconds_count
-                or workqueue_longest_running_processor_seconds
-                or controller_runtime_client_consistency_wait_duration_seconds_count
-                or stale_sync_skips_total
-                or stalewatch_own_cache_state
-                or stalewatch_longest_stale_sync_wait_seconds
-                or stalewatch_reconciles_total
-                or stalewatch_list_failures_total
-                or stalewatch_watch_restarts_total
-                or stalewatch_relists_total
-              ), "program", "$1", "job", "(.*)")
-                unless on (cluster, namespace, job, instance) stalewatch_program_info
-              or last_over_time(instance:stalewatch_internal_program:timestamp[1h]) > time() - 3900
-              or last_over_time(instance:stalewatch_internal_program:timestamp[1h]) and on (cluster, namespace, job, instance) up == 0
-            ))
-        # Internal. In "target", the names that the sidecar may have for each program: its own, that of its job, its
-        # lease, or with a lower rank one of its controllers. They stay while the program is down.
-        - record: program:stalewatch_internal_alias:rank
-          expr: |-
-            max by (cluster, namespace, program, controller, target) (
-              2 * group by (cluster, namespace, program, target) (
-                label_replace(
-                  instance:stalewatch_internal_program:timestamp > time() - 300,
-                  "target", "$1", "program", "(.+)")
-                or label_replace(
-                  instance:stalewatch_internal_program:timestamp > time() - 300,
-                  "target", "$1", "job", "(?:.+/)?(.+?)(?:-metrics(?:-service)?)?")
-                or label_replace(
-                  instance:stalewatch_internal_program:timestamp > time() - 300,
-                  "target", "$1", "job", "(.+)-controller-manager-metrics-service")
-                or label_replace(leader_election_master_status, "target", "Lease $1", "name", "(.+)")
-                  * on (cluster, namespace, job, instance) group_left (program)
-                  (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-              )
-              or group by (cluster, namespace, program, controller, target) (
-                label_replace(
-                  controller_runtime_max_concurrent_reconciles or label_replace(workqueue_depth, "controller", "$1", "name", "(.+)"),
-                  "target", "$1", "controller", "(.+)")
-                  * on (cluster, namespace, job, instance) group_left (program)
-                  (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-              )
-              or last_over_time(program:stalewatch_internal_alias:rank[15m]) and on (cluster, namespace, program) program:stalewatch_internal_expected:group
-            )
     - name: stalewatch.jobs
       rules:
         # When the first sidecar started, for as long as one is scraped. The rule reads its own last value to
@@ -283,6 +224,65 @@ spec:
               | query }}By check: {{ range $i, $_ := sortByLabel "check" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{
               .Value }} {{ .Labels.check }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}They raise no
               alerts of their own. Next: stalewatch jobs
+    - name: stalewatch.programs
+      rules:
+        # Internal. The program of each process: the name that it exports, or else its scrape job. The value is when
+        # that was last seen. The name stays while the target is down, and otherwise for an hour.
+        - record: instance:stalewatch_internal_program:timestamp
+          expr: |-
+            topk by (cluster, namespace, job, instance) (1, max by (cluster, namespace, job, instance, program) (
+              (time() + 1) * group by (cluster, namespace, job, instance, program) (
+                label_replace(stalewatch_program_info, "program", "$1", "exported_program", "(.+)")
+              )
+              or (time() + 1) * label_replace(group by (cluster, namespace, job, instance) (
+                controller_runtime_max_concurrent_reconciles
+                or controller_runtime_reconcile_total
+                or leader_election_master_status
+                or workqueue_depth
+                or workqueue_adds_total
+                or workqueue_work_duration_seconds_count
+                or workqueue_longest_running_processor_seconds
+                or controller_runtime_client_consistency_wait_duration_seconds_count
+                or stale_sync_skips_total
+                or stalewatch_own_cache_state
+                or stalewatch_longest_stale_sync_wait_seconds
+                or stalewatch_reconciles_total
+                or stalewatch_list_failures_total
+                or stalewatch_watch_restarts_total
+                or stalewatch_relists_total
+              ), "program", "$1", "job", "(.*)")
+                unless on (cluster, namespace, job, instance) stalewatch_program_info
+              or last_over_time(instance:stalewatch_internal_program:timestamp[1h]) > time() - 3900
+              or last_over_time(instance:stalewatch_internal_program:timestamp[1h]) and on (cluster, namespace, job, instance) up == 0
+            ))
+        # Internal. In "target", the names that the sidecar may have for each program: its own, that of its job, its
+        # lease, or with a lower rank one of its controllers. They stay while the program is down.
+        - record: program:stalewatch_internal_alias:rank
+          expr: |-
+            max by (cluster, namespace, program, controller, target) (
+              2 * group by (cluster, namespace, program, target) (
+                label_replace(
+                  instance:stalewatch_internal_program:timestamp > time() - 300,
+                  "target", "$1", "program", "(.+)")
+                or label_replace(
+                  instance:stalewatch_internal_program:timestamp > time() - 300,
+                  "target", "$1", "job", "(?:.+/)?(.+?)(?:-metrics(?:-service)?)?")
+                or label_replace(
+                  instance:stalewatch_internal_program:timestamp > time() - 300,
+                  "target", "$1", "job", "(.+)-controller-manager-metrics-service")
+                or label_replace(leader_election_master_status, "target", "Lease $1", "name", "(.+)")
+                  * on (cluster, namespace, job, instance) group_left (program)
+                  (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+              )
+              or group by (cluster, namespace, program, controller, target) (
+                label_replace(
+                  controller_runtime_max_concurrent_reconciles or label_replace(workqueue_depth, "controller", "$1", "name", "(.+)"),
+                  "target", "$1", "controller", "(.+)")
+                  * on (cluster, namespace, job, instance) group_left (program)
+                  (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+              )
+              or last_over_time(program:stalewatch_internal_alias:rank[15m]) and on (cluster, namespace, program) program:stalewatch_internal_expected:group
+            )
     - name: stalewatch.apiserver
       rules:
         # The types for which most consistent reads gave up on the watch cache after 3 s. It counts per replica of
@@ -882,23 +882,28 @@ spec:
             ))
         # Fires if a program reports a cache as stalled or never synced, or has waited for its own write for longer
         # than the threshold. A state without a reason, or with one that often ends by itself, must have lasted for
-        # minutes.
+        # minutes, and a raised threshold excuses a missing write up to that age.
         - alert: StalewatchWatchStalled
           expr: |-
             max by (cluster, namespace, job, program) (
               (
                 (
                   stalewatch_own_cache_stale_info{state!="lagging"}
-                    and (last_over_time(stalewatch_own_cache_stale_info[59s]) or count_over_time(stalewatch_own_cache_stale_info[5m]) > 1)
+                    and (last_over_time(stalewatch_own_cache_stale_info[57s]) or count_over_time(stalewatch_own_cache_stale_info[5m]) > 1)
                     unless (
-                      stalewatch_own_cache_stale_info{reason="silent"} and on (cluster, namespace, job, instance, group, resource) stalewatch_cache_missing_write_seconds > 0
+                      stalewatch_own_cache_stale_info{reason="silent"}
+                      and on (cluster, namespace, job, instance, group, resource) stalewatch_cache_missing_write_seconds > 0
                       and on () vector(300) > 300
                     )
                   or cache:stalewatch_internal_watch_symptoms:max
-                ) unless on (cluster, namespace, job, instance, group, resource) last_over_time(stalewatch_own_cache_stale_info{reason=~"unreachable|server_error|listing"}[2m])
-                or stalewatch_own_cache_state{state="stalled"} == 1 and min_over_time(stalewatch_own_cache_state{state="stalled"}[510s]) == 1
+                ) unless on (cluster, namespace, job, instance, group, resource)
+                  last_over_time(stalewatch_own_cache_stale_info{reason=~"unreachable|server_error|listing"}[2m])
+                or stalewatch_own_cache_state{state="stalled"} == 1
+                  and min_over_time(stalewatch_own_cache_state{state="stalled"}[510s]) == 1
+                  and last_over_time(stalewatch_own_cache_state{state="stalled"}[15m] offset 4m)
                   unless ignoring (state) stalewatch_cache_missing_write_seconds > 300 <= 300
-                or stalewatch_own_cache_state{state="never_synced"} == 1 and stalewatch_own_cache_state{state="never_synced"} offset 4m == 1
+                or stalewatch_own_cache_state{state="never_synced"} == 1
+                  and stalewatch_own_cache_state{state="never_synced"} offset 4m == 1
               )
                 * on (cluster, namespace, job, instance) group_left (program)
                 (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
@@ -1202,54 +1207,52 @@ spec:
         # 3 minutes. With a native histogram, it is the median.
         - record: program:stalewatch_internal_read_wait_seconds:usual3m
           expr: |-
-            max by (cluster, namespace, job, program) (
-              (sum by (cluster, namespace, job, program) (
-                max by (cluster, namespace, job, instance, operation, result) (
-                  increase(controller_runtime_client_consistency_wait_duration_seconds_sum[3m])
-                  or 180 * rate(controller_runtime_client_consistency_wait_duration_seconds_sum[5m]) and controller_runtime_client_consistency_wait_duration_seconds_sum
-                )
-                  * on (cluster, namespace, job, instance) group_left (program)
-                  (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-              ) > 30)
-              / (sum by (cluster, namespace, job, program) (
-                max by (cluster, namespace, job, instance, operation, result) (
-                  increase(controller_runtime_client_consistency_wait_duration_seconds_count[3m])
-                  or 180 * rate(controller_runtime_client_consistency_wait_duration_seconds_count[5m]) and controller_runtime_client_consistency_wait_duration_seconds_count
-                )
-                  * on (cluster, namespace, job, instance) group_left (program)
-                  (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-              ) > 0)
-              or (histogram_quantile(0.5, sum by (cluster, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds[3m])))
+            (sum by (cluster, namespace, job, program) (
+              max by (cluster, namespace, job, instance, operation, result) (
+                increase(controller_runtime_client_consistency_wait_duration_seconds_sum[3m])
+                or 180 * rate(controller_runtime_client_consistency_wait_duration_seconds_sum[5m]) and controller_runtime_client_consistency_wait_duration_seconds_sum
+              )
                 * on (cluster, namespace, job, instance) group_left (program)
                 (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-                and on (cluster, namespace, job, instance) histogram_quantile(1, sum by (cluster, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds[3m]))) > 30
-                unless on (cluster, namespace, job, instance) controller_runtime_client_consistency_wait_duration_seconds_count)
-            )
+            ) > 30)
+            / (sum by (cluster, namespace, job, program) (
+              max by (cluster, namespace, job, instance, operation, result) (
+                increase(controller_runtime_client_consistency_wait_duration_seconds_count[3m])
+                or 180 * rate(controller_runtime_client_consistency_wait_duration_seconds_count[5m]) and controller_runtime_client_consistency_wait_duration_seconds_count
+              )
+                * on (cluster, namespace, job, instance) group_left (program)
+                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+            ) > 0)
+            or (max by (cluster, namespace, job, program) (
+              histogram_quantile(0.5, sum by (cluster, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds[3m])))
+                * on (cluster, namespace, job, instance) group_left (program)
+                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+              and on (cluster, namespace, job, instance) histogram_quantile(1, sum by (cluster, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds[3m]))) > 30
+            ))
         # Internal. The same for more than 10 reads in 15 minutes. With a native histogram, it counts the
         # reconciles.
         - record: program:stalewatch_internal_read_wait_seconds:usual15m
           expr: |-
-            max by (cluster, namespace, job, program) (
-              sum by (cluster, namespace, job, program) (
-                max by (cluster, namespace, job, instance, operation, result) (
-                  increase(controller_runtime_client_consistency_wait_duration_seconds_sum[15m])
-                )
-                  * on (cluster, namespace, job, instance) group_left (program)
-                  (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+            sum by (cluster, namespace, job, program) (
+              max by (cluster, namespace, job, instance, operation, result) (
+                increase(controller_runtime_client_consistency_wait_duration_seconds_sum[15m])
               )
-              / (sum by (cluster, namespace, job, program) (
-                max by (cluster, namespace, job, instance, operation, result) (
-                  increase(controller_runtime_client_consistency_wait_duration_seconds_count[15m])
-                )
-                  * on (cluster, namespace, job, instance) group_left (program)
-                  (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-              ) > 10)
-              or (histogram_quantile(0.5, sum by (cluster, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds[15m])))
                 * on (cluster, namespace, job, instance) group_left (program)
                 (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-                and on (cluster, namespace, job, instance) sum without (controller, result) (increase(controller_runtime_reconcile_total[15m])) > 10
-                unless on (cluster, namespace, job, instance) controller_runtime_client_consistency_wait_duration_seconds_count)
             )
+            / (sum by (cluster, namespace, job, program) (
+              max by (cluster, namespace, job, instance, operation, result) (
+                increase(controller_runtime_client_consistency_wait_duration_seconds_count[15m])
+              )
+                * on (cluster, namespace, job, instance) group_left (program)
+                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+            ) > 10)
+            or (max by (cluster, namespace, job, program) (
+              histogram_quantile(0.5, sum by (cluster, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds[15m])))
+                * on (cluster, namespace, job, instance) group_left (program)
+                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+              and on (cluster, namespace, job, instance) sum without (controller, result) (increase(controller_runtime_reconcile_total[15m])) > 10
+            ))
         # Fires if reconciles are skipped for a cache that receives the program's writes over 30 s late or, if
         # nothing measures the cache, a larger share of them than the threshold. A healthy controller also skips
         # whenever an event overtakes its own write, so time is the better sign.
