@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { LEADER, PROGRAM_INFO, RECONCILES, WORKERS } from "../../../src/monitor/mixin/definitions.ts";
 import { ruleFile } from "../../../src/monitor/mixin/index.ts";
-import { type Labels, queryResults, type Series } from "./evaluate.ts";
+import { type Labels, queryResults, type Series, valuesOf } from "./evaluate.ts";
 import { filledIn } from "./promql.ts";
 import { promtoolMissing } from "./promtool.ts";
 import { NOW, panelNamed, rowsOf } from "./table-rows.ts";
@@ -39,6 +39,11 @@ function replica(faults: Readonly<Record<string, number>> = {}, target: Labels =
 function upWhile(isUp: (minute: number) => boolean): Series[] {
   const samples = Array.from({ length: NOW + 1 }, (_, minute) => Number(isUp(minute))).join(" ");
   return replica().map((one) => (one.metric === "up" ? { ...one, samples } : { ...one, isScraped: isUp }));
+}
+
+function scrapedEvery120s(series: Series, firstMinute: number): Series {
+  const values = valuesOf(series, NOW).split(" ");
+  return { ...series, samples: values.map((value, minute) => (minute % 2 === firstMinute ? value : "_")).join(" ") };
 }
 
 function copies(series: readonly Series[], labels: Labels): Series[] {
@@ -102,6 +107,65 @@ describe.skipIf(promtoolMissing)("the dashboards in an ordinary stack", () => {
   it("report no outage after a process has taken another name", () => {
     const former = { ...steady(PROGRAM_INFO, { ...PROD, program: "former" }, 1), value: undefined };
     expect(problems([former, ...replica()])).toEqual([]);
+  });
+
+  it("take a standby for healthy while a replica with another name holds its lease", () => {
+    const standby = replica({ [LEADER]: 0 });
+    const holder = (name: string): Series => steady(LEADER, { ...PROD, instance: "b", name }, 1);
+    expect(problems([...standby, holder("orders")])).toEqual([]);
+    expect(problems([...standby, holder("billing")])).toEqual(["No leader: prod/orders"]);
+  });
+
+  it.each<[string, Series[], string]>([
+    ["has only the queues of client-go", dead.filter(({ metric }) => /^(?:up|workqueue_.+)$/.test(metric)), "pods"],
+    [
+      "has a new pod that never answers",
+      [...dead.filter(({ metric }) => metric !== "up"), steady("up", { ...PROD, instance: "b" }, 0)],
+      "orders",
+    ],
+  ])("report the outage of a program that %s", (_, own, program) => {
+    const series = [...own, ...replica({}, { ...PROD, namespace: "staging" })];
+    expect(problems(series)).toEqual([`Program down: prod/${program}`]);
+    expect(valuesIn("Stopped controllers", series)).toEqual([1]);
+  });
+
+  it.each<[string, Series[]]>([
+    ["its instance with the sidecar", [steady("stalewatch_check_threshold_seconds", { ...PROD, job: "sidecar" }, 1)]],
+    [
+      "its process with the API server, as in k3s",
+      ["autoregister", "deployment"].map((name) => steady("workqueue_adds_total", { ...PROD, name }, 1)),
+    ],
+  ])("show a controller that shares %s", (_, others) => {
+    const unnamed = replica(hangs).filter(({ metric }) => metric !== PROGRAM_INFO);
+    expect(problems([...unnamed, ...others])).toEqual(["Reconcile hangs: prod/pods"]);
+  });
+
+  it.each([0, 1])("fill the first screen with scrapes every 120 s, the last of them %i minutes ago", (age) => {
+    const cache = { ...PROD, resource: "jobs" };
+    const versions = Array.from({ length: NOW + 1 }, (_, minute) => 1 + 7 * minute).join(" ");
+    const series = [
+      ...replica({ ...hangs, stalewatch_own_cache_state: 1, workqueue_depth: 30, [RECONCILES]: 9 }),
+      steady("stalewatch_cache_missing_write_seconds", cache, 35),
+      steady("requeues_total", { ...PROD, ...ORDER, interval: "poll" }, 3),
+      { ...steady("store_resource_version", cache, 1), samples: versions },
+    ].map((one) => scrapedEvery120s(one, age));
+    const expected = {
+      "Stale caches": 1,
+      "Stopped controllers": 0,
+      "Missing leaders": 0,
+      "Deepest queue": 30,
+      "Lag, at least": 35,
+      "Skipped reconciles": 6,
+      "Progress of cache versions": 7,
+      "Requeues by interval": 3,
+    };
+    const targets = Object.keys(expected).flatMap((title) => panelNamed("controllers", title).targets);
+    // The shortest range that Grafana derives from the minimum step.
+    const queries = targets.map(({ expr }) => filledIn(expr, "4m"));
+    expect(queryResults(queries, series, NOW).flat()).toEqual(Object.values(expected));
+    expect(new Set(rowsOf(PROBLEMS, series).map((row) => row.Problem))).toEqual(
+      new Set(["Cache stalled", "Reconciles fail", "Reconcile hangs", "Queue backlog"]),
+    );
   });
 
   it("add up two replicas", () => {

@@ -5,8 +5,11 @@ import {
   downPrograms,
   errorsWithoutConflicts,
   INSTANCE,
+  JOB,
+  jobAsName,
   LEADER,
   PROGRAM,
+  PROGRAM_IN_JOB,
   queueAsController,
   scraped,
   type Source,
@@ -62,7 +65,9 @@ const LEASES = copied("object_namespace", "namespace", EXPIRED_LEASES);
 const CANDIDATES = `${LEADER}{${PROCESS}}`;
 const LEASE = "cluster, namespace, name";
 const LEADERS = `max by (${LEASE}) (${CANDIDATES})`;
-const WITHOUT_LEADER = `(${highestOf(CANDIDATES, "name", CANDIDATES)} == 0 unless on (${LEASE}) ${LEASES})`;
+/** During a rollout, the holder of a lease may export another name than its standby. */
+const IS_HELD = `${CANDIDATES} + on (${JOB}, name) group_left () max by (${JOB}, name) (${CANDIDATES})`;
+const WITHOUT_LEADER = `(${highestOf(IS_HELD, "name", CANDIDATES)} == 0 unless on (${LEASE}) ${LEASES})`;
 
 const OUTAGES = labeled("state", {
   ApiServerUnreachable: `max by (cluster) (stalewatch_api_server_unreachable_seconds{${CLUSTER}}) > 0`,
@@ -75,8 +80,12 @@ const LAST_DAY: Source = {
   ...IN_CLUSTER,
   withProgram: (expr) => `(${withProgram(expr, `last_over_time(${WORKERS}{${PROCESS}}[1d])`, LAST_NAMES)})`,
 };
+/** The scrape jobs that had queues and in which no target answers. This also covers programs of client-go. */
+const JOBS_DOWN = jobAsName(
+  `max by (${JOB}) (up{${PROCESS}}) == 0 and on (${JOB}) last_over_time(workqueue_adds_total{${CLUSTER}}[1d]) unless on (${JOB}) ${RECENT_SIDECAR}`,
+);
 /** A program with live replicas has the row "No leader" instead. */
-const DOWN = `group by (${PROGRAM}) ((${downPrograms(LAST_DAY)}) <= 0)`;
+const DOWN = `group by (${PROGRAM}) ((${downPrograms(LAST_DAY)}) <= 0 or on (${JOB}) ${JOBS_DOWN})`;
 
 function staleFor(caches: string, states: string): string {
   return `(${caches}) * ignoring (state, reason) group_left () ${ageOf(`max without (state) (${states})`, "== 0")}`;
@@ -205,9 +214,9 @@ function sidecarOr(programs: string): string {
 }
 
 const STOPPED_QUEUES = `group by (cluster, namespace, instance, name) (${STOPPED} and on (${INSTANCE}) (${WITH_CONTROLLERS}))`;
-const UP = `(up{${CLUSTER}} unless on (${INSTANCE}) ${crashLoops(IN_CLUSTER)} or 0 * up{${CLUSTER}}) unless on (cluster, instance) ${RECENT_SIDECAR}`;
+const UP = `(up{${CLUSTER}} unless on (${INSTANCE}) ${crashLoops(IN_CLUSTER)} or 0 * up{${CLUSTER}}) unless on (cluster, job, instance) ${RECENT_SIDECAR}`;
 /** A short form of `DOWN`. A program whose targets are gone counts only with its alert. */
-const NOT_UP = `max by (${PROGRAM}) ${LAST_DAY.withProgram(UP)} == 0 or group by (${PROGRAM}) (ALERTS{${FIRING}, alertname="StalewatchControllerDown"})`;
+const NOT_UP = `group by (${PROGRAM}) (max by (${PROGRAM_IN_JOB}) ${LAST_DAY.withProgram(UP)} == 0 or ALERTS{${FIRING}, alertname="StalewatchControllerDown"} or on (${JOB}) ${JOBS_DOWN})`;
 
 export const verdicts: readonly PanelSpec[] = [
   {

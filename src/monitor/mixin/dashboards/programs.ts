@@ -29,11 +29,14 @@ export function withProgram(expr: string, unnamed: string = WITH_QUEUES, named: 
 export const SIDECARS: string = `stalewatch_check_threshold_seconds{${CLUSTER}}`;
 
 /** The processes with work queues, except the sidecar. It matches by instance, because a scrape job may cover other programs too. */
-const WITH_QUEUES = `workqueue_adds_total{${PROCESS}} unless on (cluster, instance) ${SIDECARS}`;
+const WITH_QUEUES = `workqueue_adds_total{${PROCESS}} unless on (cluster, job, instance) ${SIDECARS}`;
 
-/** Omits the sidecar, and the API server, which has the queue `autoregister`. */
+/** In k3s, the process of the API server also runs the controllers of Kubernetes. */
+const API_SERVERS = `workqueue_adds_total{${CLUSTER}, name="autoregister"} unless ignoring (name) workqueue_adds_total{${CLUSTER}, name="deployment"}`;
+
+/** Omits the sidecar and the API server. */
 export function exceptForeign(series: string): string {
-  return `${series} unless on (cluster, instance) (${SIDECARS} or workqueue_adds_total{${CLUSTER}, name="autoregister"})`;
+  return `${series} unless on (cluster, job, instance) (${SIDECARS} or ${API_SERVERS})`;
 }
 
 /** The processes for a first screen. The kubelet and the scheduler queue only their certificates and logs. */
