@@ -262,15 +262,15 @@ spec:
             max by (cluster, namespace, program, controller, target) (
               2 * group by (cluster, namespace, program, target) (
                 label_replace(
-                  instance:stalewatch_internal_program:timestamp > time() - 300,
+                  instance:stalewatch_internal_program:timestamp{program=~"(.+)"} > time() - 300,
                   "target", "$1", "program", "(.+)")
                 or label_replace(
-                  instance:stalewatch_internal_program:timestamp > time() - 300,
+                  instance:stalewatch_internal_program:timestamp{job=~"(?:.+/)?(.+?)(?:-metrics(?:-service)?)?"} > time() - 300,
                   "target", "$1", "job", "(?:.+/)?(.+?)(?:-metrics(?:-service)?)?")
                 or label_replace(
-                  instance:stalewatch_internal_program:timestamp > time() - 300,
+                  instance:stalewatch_internal_program:timestamp{job=~"(.+)-controller-manager-metrics-service"} > time() - 300,
                   "target", "$1", "job", "(.+)-controller-manager-metrics-service")
-                or label_replace(leader_election_master_status, "target", "Lease $1", "name", "(.+)")
+                or label_replace(leader_election_master_status{name!=""}, "target", "Lease $1", "name", "(.+)")
                   * on (cluster, namespace, job, instance) group_left (program)
                   (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
               )
@@ -1127,7 +1127,7 @@ spec:
           expr: |-
             (sum by (cluster, namespace, job, program, controller, range) (
               max by (cluster, namespace, job, instance, group, resource, controller, range) (
-                label_replace(deriv(controller:stale_sync_skips:total[90s]), "range", "90s", "", "")
+                label_replace(deriv(controller:stale_sync_skips:total[90s]) > 0 or rate(controller:stale_sync_skips:total[90s]), "range", "90s", "", "")
                 or label_replace(rate(controller:stale_sync_skips:total[3m]), "range", "3m", "", "")
                 or label_replace(rate(controller:stale_sync_skips:total[15m]), "range", "15m", "", "")
               )
@@ -1136,7 +1136,7 @@ spec:
             ) > 0)
             / (sum by (cluster, namespace, job, program, controller, range) (
               max by (cluster, namespace, job, instance, group, resource, controller, range) (
-                label_replace(deriv(controller:stalewatch_internal_attempts:total[90s]), "range", "90s", "", "")
+                label_replace(deriv(controller:stalewatch_internal_attempts:total[90s]) > 0 or rate(controller:stalewatch_internal_attempts:total[90s]), "range", "90s", "", "")
                 or label_replace(rate(controller:stalewatch_internal_attempts:total[3m]), "range", "3m", "", "")
                 or label_replace(rate(controller:stalewatch_internal_attempts:total[15m]), "range", "15m", "", "")
               )

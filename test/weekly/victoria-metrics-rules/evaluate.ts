@@ -27,6 +27,7 @@ export async function firedAlerts(
   const store = async (points: readonly Point[]): Promise<void> => {
     if (points.length > 0) await server.write(points);
     for (const { labels, atSeconds, value } of points) {
+      if (labels["__name__"] !== "ALERTS") continue;
       if (labels["alertstate"] !== "firing" || value !== 1 || !labels["alertname"]?.startsWith("Stalewatch")) continue;
       const key = keyOf({ ...labels, __name__: "", alertstate: "" });
       firing.set(key, [...(firing.get(key) ?? []), (atSeconds - EPOCH) / 60]);

@@ -50,8 +50,8 @@ function perController(expr: string): string {
 
 /** Uses rates, because in VictoriaMetrics the increase of a recorded series lacks the last interval. */
 function ratesOf(counter: string): string {
-  // rate() is too low for a counter that has just left 0.
-  const latest = withLabel("range", "90s", `deriv(${counter}[90s])`);
+  // rate() is too low for a counter that has just left 0, but in vmalert the range has too few samples for deriv().
+  const latest = withLabel("range", "90s", `deriv(${counter}[90s]) > 0 or rate(${counter}[90s])`);
   const longer = [SHORT, "15m"].map((range) => withLabel("range", range, `rate(${counter}[${range}])`));
   return perController([latest, ...longer].join("\nor "));
 }

@@ -75,7 +75,10 @@ const PROJECT_IN_JOB = "(.+)-controller-manager-metrics-service";
 /** The alias of a program that runs for a lease, as a replacement of `label_replace`. */
 export const LEASE_ALIAS = "Lease $1";
 
-const CURRENT_NAMES = `${NAMES} > time() - 300`;
+/** Selects only the series that match, because VictoriaMetrics 1.79 gives the others an empty label, which makes duplicates. */
+function aliasFrom(label: string, pattern: string): string {
+  return relabel(`${NAMES}{${label}=~"${pattern}"} > time() - 300`, ["target", "$1", label, pattern]);
+}
 
 export const identityRules: RuleGroup = {
   name: "stalewatch.programs",
@@ -93,10 +96,10 @@ topk by (${INSTANCE}) (1, max by (${INSTANCE}, program) (
 # lease, or with a lower rank one of its controllers. They stay while the program is down.
 max by (${PROGRAM}, controller, target) (
   2 * group by (${PROGRAM}, target) (
-    ${relabel(CURRENT_NAMES, ["target", "$1", "program", "(.+)"])}
-    or ${relabel(CURRENT_NAMES, ["target", "$1", "job", WORKLOAD_IN_JOB])}
-    or ${relabel(CURRENT_NAMES, ["target", "$1", "job", PROJECT_IN_JOB])}
-    or ${withProgram(relabel(LEADER, ["target", LEASE_ALIAS, "name", "(.+)"]))}
+    ${aliasFrom("program", "(.+)")}
+    or ${aliasFrom("job", WORKLOAD_IN_JOB)}
+    or ${aliasFrom("job", PROJECT_IN_JOB)}
+    or ${withProgram(relabel(`${LEADER}{name!=""}`, ["target", LEASE_ALIAS, "name", "(.+)"]))}
   )
   or group by (${PROGRAM}, controller, target) (
     ${withProgram(relabel(`${WORKERS} or ${queueAsController("workqueue_depth")}`, ["target", "$1", "controller", "(.+)"]))}
