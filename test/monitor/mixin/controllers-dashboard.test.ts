@@ -16,11 +16,11 @@ interface Panel {
 
 const panels = panelsOf(JSON.parse(dashboardFiles()["stalewatch-controllers.json"] ?? "") as { panels: Panel[] });
 
-/** Gives each process a work queue, by which the dashboards know a controller. */
+/** Gives each process that exports metrics a work queue, by which the dashboards know a controller. */
 function withQueues(series: readonly Series[]): Series[] {
-  const processes = series.map(({ labels: { namespace, job, instance } }) =>
-    JSON.stringify({ namespace, job, instance }),
-  );
+  const processes = series
+    .filter(({ metric }) => metric !== "up")
+    .map(({ labels: { namespace, job, instance } }) => JSON.stringify({ namespace, job, instance }));
   const queues = Array.from(new Set(processes), (labels) =>
     steady("workqueue_adds_total", JSON.parse(labels) as Labels, 0),
   );

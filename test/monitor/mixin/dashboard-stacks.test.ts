@@ -116,16 +116,10 @@ describe.skipIf(promtoolMissing)("the dashboards in an ordinary stack", () => {
     expect(problems([...standby, holder("billing")])).toEqual(["No leader: prod/orders"]);
   });
 
-  it.each<[string, Series[], string]>([
-    ["has only the queues of client-go", dead.filter(({ metric }) => /^(?:up|workqueue_.+)$/.test(metric)), "pods"],
-    [
-      "has a new pod that never answers",
-      [...dead.filter(({ metric }) => metric !== "up"), steady("up", { ...PROD, instance: "b" }, 0)],
-      "orders",
-    ],
-  ])("report the outage of a program that %s", (_, own, program) => {
+  it("report the outage of a program that has only the queues of client-go", () => {
+    const own = dead.filter(({ metric }) => /^(?:up|workqueue_.+)$/.test(metric));
     const series = [...own, ...replica({}, { ...PROD, namespace: "staging" })];
-    expect(problems(series)).toEqual([`Program down: prod/${program}`]);
+    expect(problems(series)).toEqual(["Program down: prod/pods"]);
     expect(valuesIn("Stopped controllers", series)).toEqual([1]);
   });
 

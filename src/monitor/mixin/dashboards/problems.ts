@@ -9,7 +9,6 @@ import {
   jobAsName,
   LEADER,
   PROGRAM,
-  PROGRAM_IN_JOB,
   queueAsController,
   scraped,
   type Source,
@@ -215,8 +214,9 @@ function sidecarOr(programs: string): string {
 
 const STOPPED_QUEUES = `group by (cluster, namespace, instance, name) (${STOPPED} and on (${INSTANCE}) (${WITH_CONTROLLERS}))`;
 const UP = `(up{${CLUSTER}} unless on (${INSTANCE}) ${crashLoops(IN_CLUSTER)} or 0 * up{${CLUSTER}}) unless on (cluster, job, instance) ${RECENT_SIDECAR}`;
+const HAD_CONTROLLERS = `last_over_time(${WORKERS}{${PROCESS}}[1d]) or last_over_time(${QUEUES}[1d])`;
 /** A short form of `DOWN`. A program whose targets are gone counts only with its alert. */
-const NOT_UP = `group by (${PROGRAM}) (max by (${PROGRAM_IN_JOB}) ${LAST_DAY.withProgram(UP)} == 0 or ALERTS{${FIRING}, alertname="StalewatchControllerDown"} or on (${JOB}) ${JOBS_DOWN})`;
+const NOT_UP = `max by (${PROGRAM}) (${withProgram(UP, HAD_CONTROLLERS, LAST_NAMES)}) == 0 or group by (${PROGRAM}) (ALERTS{${FIRING}, alertname="StalewatchControllerDown"})`;
 
 export const verdicts: readonly PanelSpec[] = [
   {
