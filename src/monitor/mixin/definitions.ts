@@ -17,29 +17,24 @@ export const PROGRAM_IN_JOB: string = `${JOB}, program`;
 /** For how long a program without `up` counts as down after its last sample. */
 export const VANISHED_MINUTES = 60;
 
-/** How a definition reads series. Rules look up the program in a recorded series, and dashboards use `scraped`. */
-export interface Source {
+/** The series that a definition reads. */
+export interface Scope {
   readonly select: (metric: string, matchers?: string) => string;
+}
+
+/** A scope that knows the program of each process: in rules from a recorded series, and in dashboards from scraped ones. */
+export interface Source extends Scope {
   /** Adds the label `program` to series that have the labels of `INSTANCE`. The result is an operand of `and`, `or` and `unless`. */
   readonly withProgram: (expr: string) => string;
 }
 
-/** Returns a source that needs no recording rule. `scope` has matchers for labels of the target, such as its namespace. */
-export function scraped(scope: string = ""): Source {
+/** Selects scraped series. `scope` has matchers for labels of the target, such as its namespace. */
+export function scraped(scope: string = ""): Scope {
   const select = (metric: string, matchers: string = ""): string => {
     const all = [scope, matchers].filter(Boolean).join(", ");
     return all ? `${metric}{${all}}` : metric;
   };
-  const info = select(PROGRAM_INFO);
-  const known = `(${info} or last_over_time(${info}[1d]) unless on (${INSTANCE}) (${info} or ${select("up")} == 1))`;
-  const names = `topk by (${INSTANCE}) (1, ${exportedName(known)})`;
-  return {
-    select,
-    withProgram(expr) {
-      const others = jobAsName(`(${expr}) unless on (${INSTANCE}) ${known}`);
-      return `((${expr}) * on (${INSTANCE}) group_left (program) ${names} or ${others})`;
-    },
-  };
+  return { select };
 }
 
 /** Returns the name in `PROGRAM_INFO` for each process. Prometheus renames the label if the target has a label `program`. */
@@ -58,7 +53,7 @@ export function queueAsController(expr: string): string {
 }
 
 /** Selects the processes that hold none of their leases. Match it on `INSTANCE`. */
-export function standbys({ select }: Source): string {
+export function standbys({ select }: Scope): string {
   return `max by (${INSTANCE}) (${select(LEADER)}) == 0`;
 }
 
@@ -79,7 +74,7 @@ export function waitingObjects(source: Source, finished: string): string {
 }
 
 /** Selects the processes that have restarted twice in 20 minutes, last within 5. Failed scrapes count only without a start time. */
-export function crashLoops({ select }: Source): string {
+export function crashLoops({ select }: Scope): string {
   const start = select("process_start_time_seconds");
   const up = select("up");
   return `group by (${INSTANCE}) (
@@ -90,7 +85,7 @@ export function crashLoops({ select }: Source): string {
 }
 
 /** Selects the processes that run controllers, or did within the range, except the sidecar. */
-export function controllerProcesses({ select }: Source, range?: string): string {
+export function controllerProcesses({ select }: Scope, range?: string): string {
   const read = (metric: string): string => (range ? `last_over_time(${select(metric)}[${range}])` : select(metric));
   return `group by (${INSTANCE}) (
   ${read(PROGRAM_INFO)}
@@ -111,7 +106,7 @@ export function pushingPrograms(source: Source): string {
 }
 
 /** Returns a series for each process whose metrics arrive, with its program. */
-export function liveProcesses({ select }: Source): string {
+export function liveProcesses({ select }: Scope): string {
   const info = select(PROGRAM_INFO);
   const others = `group by (${INSTANCE}) (
   (${select("up")} == 1 or ${select(WORKERS)} or ${select(LEADER)})
@@ -177,12 +172,12 @@ function reconciles(ofLibrary: string, ofRuntime: string): string {
 }
 
 /** Returns all reconciles, by `INSTANCE` and `controller`. */
-export function allReconciles({ select }: Source, growth: Growth): string {
+export function allReconciles({ select }: Scope, growth: Growth): string {
   return reconciles(growth(select("stalewatch_reconciles_total")), growth(select(RECONCILES)));
 }
 
 /** Returns the failed reconciles without passing conflicts, like `allReconciles`. Without their counter, it subtracts the 409s of the process. */
-export function errorsWithoutConflicts({ select }: Source, growth: Growth): string {
+export function errorsWithoutConflicts({ select }: Scope, growth: Growth): string {
   const errors = reconciles(
     growth(select("stalewatch_reconciles_total", 'result=~"error|terminal_error"')),
     growth(select(RECONCILES, 'result="error"')),
