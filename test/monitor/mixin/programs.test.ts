@@ -44,6 +44,11 @@ function pod(program: string, isUp: When, exists: When = always): Series[] {
   return [up, ...pushed(program, (minute) => exists(minute) && isUp(minute))];
 }
 
+function standbyFor(name: string): Series[] {
+  const status = series("leader_election_master_status", { ...OPERATOR, instance: "orders", name }, 0, 0);
+  return [status, ...pod("orders", always).filter(({ metric }) => metric !== status.metric)];
+}
+
 function started(minuteAt: (minute: number) => number): Series {
   return sampled("process_start_time_seconds", "orders", (minute) => minuteAt(minute) * 60);
 }
@@ -74,6 +79,14 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
   ],
   "pushed metrics that gain a name": [[...pushed("", before(5)), ...pushed("orders", since(5))]],
   "scraped metrics that gain a name": [[...pod("", always, before(5)), ...pod("orders", always, since(5))]],
+  "a name gained in a pod with a second port that never answers": [
+    [...pod("", always, before(5)), ...pod("orders", always, since(5)), ...pod("port", never, since(5))],
+  ],
+  "a standby that gains a name before its leader": [[...pod("", always), ...standbyFor("lock")]],
+  "a standby beside the leader of another lease": [
+    [...pod("", always), ...standbyFor("other")],
+    "ControllerDown ops/orders from 10",
+  ],
   "a rollout in a shared job to a pod that never answers": [
     [...removed, ...pod("new", never, since(70))],
     "ControllerDown ops/orders from 80",

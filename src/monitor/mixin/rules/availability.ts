@@ -4,9 +4,12 @@ import {
   downPrograms,
   INSTANCE,
   JOB,
+  jobAsName,
+  LEADER,
   liveProcesses,
   PROGRAM,
   PROGRAM_IN_JOB,
+  PROGRAM_INFO,
   pushingPrograms,
   VANISHED_MINUTES,
 } from "../definitions.ts";
@@ -31,6 +34,16 @@ const CRASHING = "instance:stalewatch_internal_crash_loop:group";
 
 const WITH_TARGET = `(${NAMES} and on (${INSTANCE}) up)`;
 const NEVER_SCRAPED = `up == 0 unless on (${INSTANCE}) ${NAMES}`;
+/** A program that has begun to export a name no longer runs under that of its scrape job. */
+const FORMER_NAMES = jobAsName(`group by (${JOB}) (${PROGRAM_INFO})`);
+
+/** During a rollout, the holder of a lease may export another name than its standby. */
+const WITH_LEADER = `(
+  ${LIVE} and on (${INSTANCE}) (
+    ${LEADER} and on (${JOB}, name)
+      (${LEADER} == 1 unless on (${INSTANCE}) ${CRASHING})
+  )
+)`;
 
 function expiredLeases(matchers: string = ""): string {
   return relabel(`ALERTS{alertname="StalewatchLeaderMissing", alertstate="firing"${matchers}}`, [
@@ -66,6 +79,7 @@ group by (${PROGRAM_IN_JOB}) (
     unless on (${JOB}) ${WITH_TARGET}
   or last_over_time(${EXPECTED}[15m])
     and on (${JOB}) (${NEVER_SCRAPED} unless up offset 1h)
+    unless on (${PROGRAM_IN_JOB}) ${FORMER_NAMES}
   or ${firing(CONTROLLER_DOWN)}
     and on (${JOB}) (${NEVER_SCRAPED})
   or ${pushingPrograms(recorded)}
@@ -82,7 +96,8 @@ ${withProgram(crashLoops(recorded))}`,
       name: CONTROLLER_DOWN,
       severity: "critical",
       needsNoSidecar: true,
-      expr: downPrograms(recorded, { expected: EXPECTED, live: LIVE, crashing: CRASHING }),
+      expr: `${downPrograms(recorded, { expected: EXPECTED, live: LIVE, crashing: CRASHING })}
+unless on (${PROGRAM_IN_JOB}) ${WITH_LEADER}`,
       coveredBy: [[EXPLAINED, PROGRAM]],
       // Longer than a rollout, and than the sidecar needs to report the same program.
       for: "10m",
