@@ -23,6 +23,7 @@ import { writeEvidenceOf } from "./missing-writes.ts";
 import { REASON_TEXTS } from "./stale-reasons.ts";
 import { LAG_BUDGET_MS, STALLED_AFTER_MS, stateOfWrites } from "./stale-state.ts";
 
+/** While there is a sign of a fault. Otherwise the lag budget is often enough, which keeps tests in virtual time fast. */
 const EVALUATE_EVERY_MS = 5_000;
 /** A stall ends if no change goes missing for this long after its list. Without bookmarks, no further evidence may ever come. */
 const STALL_HOLDS_MS = 240_000;
@@ -128,7 +129,7 @@ export class OwnCacheState {
   #start(): () => void {
     const { clock, meter } = this.#env;
     this.#startedAt = clock.monotonic();
-    this.#evaluateLater();
+    this.#evaluateLater(EVALUATE_EVERY_MS);
     const labels = cacheLabels(this.#cache.name, this.#cache.resource);
     const states = meter.gauge(ownCacheState);
     const info = meter.gauge(ownCacheStaleInfo);
@@ -148,15 +149,16 @@ export class OwnCacheState {
     };
   }
 
-  #evaluateLater(): void {
+  #evaluateLater(everyMs: number): void {
     const { clock } = this.#env;
-    this.#timer = clock.setTimer(() => this.#evaluate(), untilTick(clock, EVALUATE_EVERY_MS), { unref: true });
+    this.#timer = clock.setTimer(() => this.#evaluate(), untilTick(clock, everyMs), { unref: true });
   }
 
   #evaluate(): void {
-    this.#evaluateLater();
     const evidence = this.#evidence();
-    this.#report(evidence);
+    const { failure, missingMs, deadWatches, unsyncedMs } = evidence;
+    const signs = [this.#report(evidence), failure, missingMs, deadWatches, unsyncedMs];
+    this.#evaluateLater(signs.some(Boolean) ? EVALUATE_EVERY_MS : LAG_BUDGET_MS);
     // A watch that fails loses nothing: it resumes when its cause is fixed.
     const canHelp = this.#source.relist !== undefined && !evidence.failure;
     if (canHelp && (evidence.isRewound || staysMissing(evidence))) this.relist();
