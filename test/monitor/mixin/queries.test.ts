@@ -126,8 +126,15 @@ describe.each(Object.entries(dashboardFiles()))("%s", (file, json) => {
       uid: file.replace(".json", ""),
       tags: ["stalewatch", "kubernetes"],
       editable: true,
-      links: [{ type: "dashboards", tags: ["stalewatch"], includeVars: true, keepTime: true }],
     });
+    const others = ["jobs", "controllers", "sync-period"].filter((name) => !file.includes(name));
+    // The namespace of a Job would hide the programs of other namespaces.
+    const links = others.map((name) => {
+      const includeVars = name !== "jobs" && !file.includes("jobs");
+      const query = includeVars ? "" : `?\${datasource:queryparam}&\${cluster:queryparam}`;
+      return { url: `/d/stalewatch-${name}${query}`, includeVars, keepTime: true };
+    });
+    expect(dashboard.links).toMatchObject(links);
   });
 
   it("shows its links and annotations outside of the overflow menu", () => {

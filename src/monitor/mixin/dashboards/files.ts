@@ -6,6 +6,8 @@ import { DATASOURCE, panelOf } from "./panel-json.ts";
 import { type DashboardSpec, type DashboardVariable, FIRING } from "./panels.ts";
 import { syncPeriodDashboard } from "./sync-period.ts";
 
+const DASHBOARDS: readonly DashboardSpec[] = [jobsDashboard, controllersDashboard, syncPeriodDashboard];
+
 /** Options that the builders write, although Grafana assumes them. */
 const DEFAULTS: Readonly<Record<string, unknown>> = {
   transparent: false,
@@ -27,7 +29,7 @@ function compactJson(dashboard: grafana.Dashboard): string {
 /** Returns each dashboard by the name of its file, as classic JSON: Grafana accepts no newer schema from files and ConfigMaps. */
 export function dashboardFiles(settings: MixinSettings = {}): Readonly<Record<string, string>> {
   return Object.fromEntries(
-    [jobsDashboard, controllersDashboard, syncPeriodDashboard].map((spec) => {
+    DASHBOARDS.map((spec) => {
       return [`stalewatch-${spec.name}.json`, compactJson(withSelectorVariables(spec, settings))];
     }),
   );
@@ -61,13 +63,7 @@ function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dash
     .refresh("30s")
     .time({ from: "now-3h", to: "now" })
     .tooltip(grafana.DashboardCursorSync.Crosshair)
-    .link(
-      new grafana.DashboardLinkBuilder("Stalewatch")
-        .type(grafana.DashboardLinkType.Dashboards)
-        .tags(["stalewatch"])
-        .includeVars(true)
-        .keepTime(true),
-    )
+    .links(DASHBOARDS.filter((other) => other !== spec).map((other) => linkBetween(spec, other)))
     .withVariable(
       new grafana.DatasourceVariableBuilder("datasource")
         .label("Data source")
@@ -100,6 +96,17 @@ function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dash
   const panels = (dashboard.panels ?? []).flatMap((panel) => ("panels" in panel ? [panel, ...panel.panels] : [panel]));
   for (const [index, panel] of panels.entries()) panel.id = index + 1;
   return dashboard;
+}
+
+/** The namespace of a Job is not that of a program, so a link from or to "Jobs" keeps only the data source and the cluster. */
+function linkBetween(from: DashboardSpec, to: DashboardSpec): grafana.DashboardLinkBuilder {
+  const sharesVariables = from !== jobsDashboard && to !== jobsDashboard;
+  const query = sharesVariables ? "" : `?\${datasource:queryparam}&\${cluster:queryparam}`;
+  return new grafana.DashboardLinkBuilder(to.title)
+    .type(grafana.DashboardLinkType.Link)
+    .url(`/d/stalewatch-${to.name}${query}`)
+    .includeVars(sharesVariables)
+    .keepTime(true);
 }
 
 function alertsOn(panelIds: number[], settings: MixinSettings): grafana.AnnotationQueryBuilder {
