@@ -84,7 +84,8 @@ it.each([
   const reconcile = async ({ object }: { object: V1CronJob }): Promise<void> => {
     if (object.metadata?.labels) return;
     touch();
-    const body = { metadata: { namespace, name: "a", resourceVersion: object.metadata?.resourceVersion ?? "" } };
+    const metadata = { namespace, name: "a", resourceVersion: object.metadata?.resourceVersion ?? "" };
+    const body = { metadata, spec: object.spec };
     await batch
       .replaceNamespacedCronJob({ namespace, name: "a", body })
       .catch((error: Error) => Promise.reject(wrap(error)));
