@@ -746,7 +746,7 @@ groups:
             (
               instance:stalewatch_internal_live:group and on (cluster, namespace, job, instance) leader_election_master_status == 1
               or instance:stalewatch_internal_live:group unless on (cluster, namespace, job, program)
-                (instance:stalewatch_internal_live:group and on (cluster, namespace, job, instance) leader_election_master_status)
+                (instance:stalewatch_internal_live:group and on (cluster, namespace, job, instance) last_over_time(leader_election_master_status[5m]))
             )
             unless on (cluster, namespace, job, instance) instance:stalewatch_internal_crash_loop:group
           )

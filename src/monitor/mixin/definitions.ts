@@ -149,6 +149,7 @@ export function downPrograms(
   { expected, live, crashing }: Availability = availabilityIn(source),
 ): string {
   const leader = source.select(LEADER);
+  // In vmalert, a recorded `live` outlasts the metric of the lease, so a range shows whether there is an election.
   return promql`(
   -group by (${PROGRAM_IN_JOB}) (${crashing})
   or count by (${PROGRAM_IN_JOB}) (${live})
@@ -159,7 +160,7 @@ unless on (${PROGRAM_IN_JOB}) (
   (
     ${live} and on (${INSTANCE}) ${leader} == 1
     or ${live} unless on (${PROGRAM_IN_JOB})
-      (${live} and on (${INSTANCE}) ${leader})
+      (${live} and on (${INSTANCE}) last_over_time(${leader}[5m]))
   )
   unless on (${INSTANCE}) ${crashing}
 )`;

@@ -131,8 +131,8 @@ export const KNOWN_DIFFERENCES: readonly KnownDifferences[] = [
       "StalewatchControllerNotAnswering differs if it fires before a lagging cache": [
         "adds StalewatchCacheLagging (warning) for 29 min",
       ],
-      "StalewatchControllerNotAnswering differs if it is due together with a lagging cache": [
-        "adds StalewatchControllerNotAnswering (warning) for 29 min",
+      "StalewatchControllerNotAnswering differs if it outlasts blocked Jobs": [
+        "StalewatchControllerNotAnswering (critical) starts 4 min later",
       ],
       "StalewatchControllerNotAnswering differs if it is critical before a lagging cache": [
         "adds StalewatchCacheLagging (warning) for 29 min",
@@ -140,8 +140,8 @@ export const KNOWN_DIFFERENCES: readonly KnownDifferences[] = [
       "StalewatchControllerNotAnswering differs if it fires before a stalled cache": [
         "adds StalewatchCacheStalled (critical) for 34 min",
       ],
-      "StalewatchControllerNotAnswering differs if it is due together with a stalled cache": [
-        "adds StalewatchControllerNotAnswering (critical) for 34 min",
+      "StalewatchControllerNotAnswering differs if Prometheus has let a stalled cache fire beside it": [
+        "StalewatchControllerNotAnswering (critical) starts 16 min later",
       ],
       "StalewatchControllerNotAnswering differs if it fires before the queue of a job": [
         "adds StalewatchControllerStopped (critical) for 16 min",
@@ -158,26 +158,49 @@ export const KNOWN_DIFFERENCES: readonly KnownDifferences[] = [
         "lacks StalewatchControllerNotAnswering (critical)",
       ],
       "StalewatchWatchStalled differs if the sidecar has reported the first list": [
-        "adds StalewatchWatchStalled (critical) for 26 min",
+        "adds StalewatchWatchStalled (critical) for 25 min",
       ],
-      "StalewatchWatchStalled differs if a stale API server explains the silence": [
-        "adds StalewatchWatchStalled (critical) for 1 min",
-      ],
+      ...each(
+        [
+          "StalewatchWatchStalled differs if the sidecar watches the cache",
+          "StalewatchWatchStalled differs if the sidecar watches a cache that reports its own stall",
+          "StalewatchWatchStalled differs if its program has stopped answering before",
+          "StalewatchWatchStalled differs if it has, and an alert of the user fires",
+          "StalewatchWatchStalled differs if a stale API server explains the silence",
+        ],
+        "adds StalewatchWatchStalled (critical) for 29 min",
+      ),
       "StalewatchWatchLagging differs if the sidecar watches the cache": [
         "adds StalewatchWatchLagging (warning) for 23 min",
       ],
       "StalewatchStaleReads differs if its program has stopped answering before": [
-        "StalewatchStaleReads (warning) starts 35 min earlier",
+        "StalewatchStaleReads (warning) starts 34 min earlier",
       ],
     },
   },
   {
-    reason: "a recorded sign ends an interval later, so a state of exactly 5 minutes is just long enough",
+    reason: "recorded waits come up to two intervals later, so a gap in the scrapes meets the alert at another point",
     orders: ["vmalert"],
     scenarios: {
-      "StalewatchWatchStalled does not fire if the first list takes 5 more minutes": [
-        "adds StalewatchWatchStalled (critical) for 1 min",
+      "StalewatchStaleSkips survives a scrape gap of 8 minutes": [
+        "StalewatchStaleSkips (warning) is not interrupted",
+        "StalewatchStaleSkips (warning) starts 17 min later",
       ],
+      "StalewatchStaleSkips survives a restart as a new pod": [
+        "StalewatchStaleSkips (warning) is not interrupted",
+        "StalewatchStaleSkips (warning) starts 18 min later",
+      ],
+      "StalewatchStaleSkips survives a restart that resets the counters": [
+        "StalewatchStaleSkips (warning) is not interrupted",
+        "StalewatchStaleSkips (warning) starts 11 min later",
+      ],
+      ...each(
+        [
+          "StalewatchStaleReads survives a scrape gap of 8 minutes",
+          "StalewatchStaleReads survives a restart as a new pod",
+        ],
+        "StalewatchStaleReads (warning) is not interrupted",
+      ),
     },
   },
   {
