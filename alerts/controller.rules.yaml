@@ -75,6 +75,7 @@ groups:
               (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
           )
           unless on (cluster) ALERTS{alertname="StalewatchApiServerUnreachable", alertstate="firing", severity="critical"}
+          unless on (cluster, namespace, program) ALERTS{alertname="StalewatchControllerDown", severity="critical"}
           unless on (cluster, namespace, program) (
             last_over_time(ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}[10m])
             and on (cluster, namespace, program) (instance:stalewatch_internal_program:timestamp and on (cluster, namespace, job, instance) last_over_time(stalewatch_own_cache_stale_info[10m]))
@@ -168,6 +169,7 @@ groups:
               unless on (cluster, namespace, job) (instance:stalewatch_internal_program:timestamp and on (cluster, namespace, job, instance) up)
             or last_over_time(program:stalewatch_internal_expected:group[15m])
               and on (cluster, namespace, job) (up == 0 unless on (cluster, namespace, job, instance) instance:stalewatch_internal_program:timestamp unless up offset 1h)
+              unless on (cluster, namespace, job, program) label_replace(group by (cluster, namespace, job) (stalewatch_program_info), "program", "$1", "job", "(.*)")
             or ALERTS{alertname="StalewatchControllerDown", alertstate="firing"}
               and on (cluster, namespace, job) (up == 0 unless on (cluster, namespace, job, instance) instance:stalewatch_internal_program:timestamp)
             or group by (cluster, namespace, job, instance) (
@@ -199,7 +201,7 @@ groups:
       - record: instance:stalewatch_internal_crash_loop:group
         expr: |-
           group by (cluster, namespace, job, instance) (
-            changes(process_start_time_seconds[20m]) > 1 and time() - process_start_time_seconds < 300
+            changes(process_start_time_seconds[20m]) > 1 and timestamp(process_start_time_seconds) - process_start_time_seconds < 300
             or resets(up[20m]) > 1 and min_over_time(up[5m]) == 0
               unless on (cluster, namespace, job, instance) process_start_time_seconds
           )
@@ -222,6 +224,12 @@ groups:
                 (instance:stalewatch_internal_live:group and on (cluster, namespace, job, instance) last_over_time(leader_election_master_status[5m]))
             )
             unless on (cluster, namespace, job, instance) instance:stalewatch_internal_crash_loop:group
+          )
+          unless on (cluster, namespace, job, program) (
+            instance:stalewatch_internal_live:group and on (cluster, namespace, job, instance) (
+              leader_election_master_status and on (cluster, namespace, job, name)
+                (leader_election_master_status == 1 unless on (cluster, namespace, job, instance) instance:stalewatch_internal_crash_loop:group)
+            )
           )
           unless on (cluster, namespace, program) (
             (
@@ -301,7 +309,8 @@ groups:
             unless on (cluster, namespace, program, controller) ALERTS{alertname="StalewatchControllerStopped", alertstate="firing"}
           )
           unless on (cluster, namespace, program) (
-            program:stalewatch_internal_alerts:group{alertstate="firing", severity="critical", controller=""}
+            (program:stalewatch_internal_alerts:group{alertstate="firing", severity="critical", controller=""}
+            or ALERTS{alertname="StalewatchControllerDown", alertstate="firing", severity="critical"})
             unless on (cluster, namespace, program) ALERTS{alertname="StalewatchControllerStopped", alertstate="firing"}
           )
         for: 10m
@@ -428,7 +437,8 @@ groups:
             unless on (cluster, namespace, program, controller) ALERTS{alertname="StalewatchWorkerHung", alertstate="firing"}
           )
           unless on (cluster, namespace, program) (
-            program:stalewatch_internal_alerts:group{alertstate="firing", controller=""}
+            (program:stalewatch_internal_alerts:group{alertstate="firing", controller=""}
+            or ALERTS{alertname="StalewatchControllerDown", alertstate="firing", severity="critical"})
             unless on (cluster, namespace, program) ALERTS{alertname="StalewatchWorkerHung", alertstate="firing"}
           )
         for: 10m
@@ -471,7 +481,8 @@ groups:
               unless on (cluster, namespace, program, controller) ALERTS{alertname="StalewatchQueueNotDraining", alertstate="firing"}
             )
             unless on (cluster, namespace, program) (
-              program:stalewatch_internal_alerts:group{alertstate="firing", controller=""}
+              (program:stalewatch_internal_alerts:group{alertstate="firing", controller=""}
+              or ALERTS{alertname="StalewatchControllerDown", alertstate="firing", severity="critical"})
               unless on (cluster, namespace, program) ALERTS{alertname="StalewatchQueueNotDraining", alertstate="firing"}
             )
           )[2h:1m]) / 120 > 0.5
@@ -550,7 +561,8 @@ groups:
             unless on (cluster, namespace, program, controller) ALERTS{alertname="StalewatchReconcileErrors", alertstate="firing"}
           )
           unless on (cluster, namespace, program) (
-            program:stalewatch_internal_alerts:group{alertstate="firing", controller=""}
+            (program:stalewatch_internal_alerts:group{alertstate="firing", controller=""}
+            or ALERTS{alertname="StalewatchControllerDown", alertstate="firing", severity="critical"})
             unless on (cluster, namespace, program) ALERTS{alertname="StalewatchReconcileErrors", alertstate="firing"}
           )
         for: 20m
@@ -746,7 +758,8 @@ groups:
             unless on (cluster, namespace, program, controller) ALERTS{alertname="StalewatchStaleSkips", alertstate="firing"}
           )
           unless on (cluster, namespace, program) (
-            program:stalewatch_internal_alerts:group{alertstate="firing", controller=""}
+            (program:stalewatch_internal_alerts:group{alertstate="firing", controller=""}
+            or ALERTS{alertname="StalewatchControllerDown", alertstate="firing", severity="critical"})
             unless on (cluster, namespace, program) ALERTS{alertname="StalewatchStaleSkips", alertstate="firing"}
           )
         for: 6m

@@ -62,6 +62,7 @@ describe("commands in the docs", () => {
 
   it.each(documents())("%s uses existing flags", (document) => {
     const foreign = ["--enable-feature", "--agent", "--web.enable-remote-write-receiver"]; // of Prometheus
+    foreign.push("--diagnostics-address"); // of Cluster API
     foreign.push("--ignore-scripts", "--global"); // of npm
     foreign.push("--reset-then-reuse-values", "--no-hooks", "--set"); // of Helm
     foreign.push("--output-directory"); // of kubectl

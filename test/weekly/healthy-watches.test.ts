@@ -74,6 +74,8 @@ describeReal("healthy watches", TOOLS, () => {
     const programs: Program[] = [];
     let monitoring: Monitoring;
     let requests: Request[];
+    const lists = (of: string, resource: string): number =>
+      requests.filter((one) => one.isList && one.user === of && one.resource === resource).length;
 
     beforeAll(
       async () => {
@@ -134,8 +136,6 @@ describeReal("healthy watches", TOOLS, () => {
     });
 
     test.each(["renewing", "relisting"])("the %s program lists no more often than controller-runtime alone", (user) => {
-      const lists = (of: string, resource: string): number =>
-        requests.filter((one) => one.isList && one.user === of && one.resource === resource).length;
       for (const resource of ["widgets", "configmaps"])
         expect(lists(user, resource)).toBeLessThanOrEqual(lists("plain", resource));
       // Events have no bookmarks, so their version expires, and client-go notices that after a random time.

@@ -151,7 +151,7 @@ describeReal("a stale watch without a sidecar", TOOLS, () => {
   });
 
   describe.each(Object.keys(PROGRAMS))("%s", (kind) => {
-    test("heals a frozen stream within 2 minutes, and notifies nobody", () => {
+    test("heals a frozen stream within 2 minutes, and sends no notification", () => {
       expect(outcomeOf("frozen", kind)).toMatchObject({ isHealed: true, alerts: [] });
       expect(outcomeOf("frozen", kind).seenAfter).toBeLessThanOrEqual(120);
     });

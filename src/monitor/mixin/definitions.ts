@@ -23,7 +23,7 @@ export interface Scope {
 }
 
 /** A scope that knows the program of each process: in rules from a recorded series, and in dashboards from scraped ones. */
-export interface Source extends Scope {
+export interface SeriesSource extends Scope {
   /** Adds the label `program` to series that have the labels of `INSTANCE`. The result is an operand of `and`, `or` and `unless`. */
   readonly withProgram: (expr: string) => string;
 }
@@ -61,7 +61,7 @@ export function standbys({ select }: Scope): string {
  * Returns the depth of each queue, by `INSTANCE`, `program` and `controller`, except in a standby. Without metrics of its lease, a
  * standby is a replica that has finished nothing while another has. `finished` counts the finished reconciles of each queue.
  */
-export function waitingObjects(source: Source, finished: string): string {
+export function waitingObjects(source: SeriesSource, finished: string): string {
   const depth = `sum without (priority) (${queueAsController(source.select("workqueue_depth"))})`;
   return promql`max by (${INSTANCE}, program, controller) (
   ${source.withProgram(depth)}
@@ -78,7 +78,7 @@ export function crashLoops({ select }: Scope): string {
   const start = select("process_start_time_seconds");
   const up = select("up");
   return `group by (${INSTANCE}) (
-  changes(${start}[20m]) > 1 and time() - ${start} < 300
+  changes(${start}[20m]) > 1 and timestamp(${start}) - ${start} < 300
   or resets(${up}[20m]) > 1 and min_over_time(${up}[5m]) == 0
     unless on (${INSTANCE}) ${start}
 )`;
@@ -95,7 +95,7 @@ export function controllerProcesses({ select }: Scope, range?: string): string {
 }
 
 /** Selects the programs that have recently pushed metrics, and so have no `up`. One that has begun to export a name has not vanished. */
-export function pushingPrograms(source: Source): string {
+export function pushingPrograms(source: SeriesSource): string {
   const info = source.select(PROGRAM_INFO);
   return promql`${source.withProgram(controllerProcesses(source, `${VANISHED_MINUTES}m`))}
   unless on (${JOB}) last_over_time(${source.select("up")}[${VANISHED_MINUTES + 5}m])
@@ -116,7 +116,7 @@ export function liveProcesses({ select }: Scope): string {
 }
 
 /** The parts of `downPrograms`, which rules record. */
-interface Availability {
+interface AvailabilityParts {
   /** The programs that should run. */
   readonly expected: string;
   readonly live: string;
@@ -124,7 +124,7 @@ interface Availability {
 }
 
 /** Without a recording rule, a program is expected for a day while one of its targets remains, or while its whole job is down. */
-function availabilityIn(source: Source): Availability {
+function availabilityIn(source: SeriesSource): AvailabilityParts {
   const up = source.select("up");
   const seen = controllerProcesses(source, "1d");
   const replaced = `${seen} and on (${JOB}) max by (${JOB}) (${up}) == 0 unless on (${JOB}) (${up} and on (${INSTANCE}) ${seen})`;
@@ -140,8 +140,8 @@ function availabilityIn(source: Source): Availability {
  * the program has an election. The value is -1 for a crash loop, and otherwise the number of live replicas: above 0, none is the leader.
  */
 export function downPrograms(
-  source: Source,
-  { expected, live, crashing }: Availability = availabilityIn(source),
+  source: SeriesSource,
+  { expected, live, crashing }: AvailabilityParts = availabilityIn(source),
 ): string {
   const leader = source.select(LEADER);
   // In vmalert, a recorded `live` outlasts the metric of the lease, so a range shows whether there is an election.

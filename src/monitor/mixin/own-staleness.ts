@@ -38,7 +38,7 @@ export function withoutLateWrites(waits: string, matchers: string = ""): string 
 export const LONGEST_WAIT = "stalewatch_longest_stale_sync_wait_seconds";
 
 /** Counts the watches of each cache that were replaced in 15 minutes because their bookmarks had stopped. That takes 200 s each time. */
-export function silentWatches(matchers?: string): string {
+function silentWatches(matchers?: string): string {
   const all = [...(matchers ? [matchers] : []), 'purpose="cache"', 'reason="idle_timeout"'].join(", ");
   return `increase(stalewatch_watch_restarts_total{${all}}[15m])`;
 }

@@ -19,7 +19,7 @@ const KNOWN_PHRASES: readonly RegExp[] = [
   /\b(?:patch|data|stringData|type|immutable|metadata)(?:\.\w+|\[[^\]"]+\])*: (?:(?:Invalid|Required|Unsupported|Duplicate) value|Forbidden|Too long)/,
   /(?<= )\.(?:data|stringData|type|immutable|metadata)\b[\w./-]*(?:: expected (?:string|map|list|boolean))?/,
   /(?<= )\.\w+: field not declared in schema|(?:unknown|duplicate) field "[\w.-]+"/,
-  // What is wrong with it.
+  // Its problem.
   /illegal base64 data(?: at input byte \d+)?|cannot unmarshal [a-z]+|into Go struct field [\w.]+ of type [\w.[\]]+|cannot convert \w+ to string/,
   /field is immutable(?: when `immutable` is set)?|(?:may not be more than|must have at most|must be no more than) \d+ (?:bytes|characters)|unknown patch type/,
   /(?:must )?consist of (?:lower case )?alphanumeric characters(?:(?:,| or) '[-_.]')*|invalid character|name or generateName is required/,

@@ -28,7 +28,6 @@ export {
   reasonOf,
   STALE_REASONS,
   type StaleReason,
-  watchRenewalsTotal,
 } from "./metrics.ts";
 export type { RelayingClient } from "./served-scope.ts";
 export { Reflector } from "./reflector.ts";

@@ -147,7 +147,7 @@ const watchRestartsTotal: MetricDefinition<ResourceLabel | "reason" | "purpose">
   stability: "BETA",
 };
 
-export const watchRenewalsTotal: MetricDefinition<ResourceLabel | "result"> = {
+const watchRenewalsTotal: MetricDefinition<ResourceLabel | "result"> = {
   name: "stalewatch_watch_renewals_total",
   type: "counter",
   help: "Total watches that were replaced because they were quiet, by whether the next watch delivered changes that they had missed.",

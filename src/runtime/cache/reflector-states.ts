@@ -56,3 +56,7 @@ export interface Outcome {
   silence?: WatchSilence;
   failure?: unknown;
 }
+
+export function delayed(next: Listing | Checking, delayMs: number): Listing | Checking | BackingOff {
+  return delayMs > 0 ? { name: "backing-off", delayMs, next } : next;
+}

@@ -14,6 +14,7 @@ import { type CompleteList, listByWatch, listPages, type ListSource, readError, 
 import { type CacheCounters, cacheCounters, reasonOf } from "./metrics.ts";
 import { ObjectValidator, type ObjectValidatorOptions } from "./object-validator.ts";
 import type { BackingOff, Checking, Listing, Outcome, Progress, State, Watching } from "./reflector-states.ts";
+import { delayed } from "./reflector-states.ts";
 import { requestedDelay, Retries, type RetriesOptions } from "./retries.ts";
 import type { WatchSource } from "./watch-evidence.ts";
 import { isWatchListRefused, WatchFailures } from "./watch-failures.ts";
@@ -434,8 +435,4 @@ export class Reflector<T extends KubeObject> {
     this.#lastContactAt = this.#options.env.clock.now();
     this.#retries.succeeded();
   }
-}
-
-function delayed(next: Listing | Checking, delayMs: number): Listing | Checking | BackingOff {
-  return delayMs > 0 ? { name: "backing-off", delayMs, next } : next;
 }

@@ -21,7 +21,7 @@ const REPLAY_MS = 5_000;
 /** etcd keeps at least five minutes of history by default. The watch after a trial must start within them too. */
 const RESUMABLE_MS = 240_000;
 
-/** `quiet` accuses nobody. `dead`: the watch has delivered nothing, and has outlived its timeout. */
+/** `quiet` proves nothing. `dead`: the watch has delivered nothing, and has outlived its timeout. */
 export type WatchSilence = "quiet" | "dead";
 
 interface RunningWatch {

@@ -145,7 +145,7 @@ export function serverTextOf(error: ApiError): ServerText | undefined {
   return serverTexts.get(error);
 }
 
-/** Whether an error or a warning about this request can quote a Secret. A read passes neither validation nor admission control. */
+/** Whether an error or a warning about this request can quote a Secret. Validation and admission control do not see reads. */
 export function writesSecret({ verb, resource }: Subject): boolean {
   return resource?.group === "" && resource.resource === "secrets" && !["get", "list", "watch"].includes(verb);
 }

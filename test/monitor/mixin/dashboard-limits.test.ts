@@ -59,7 +59,7 @@ describe.each(Object.entries(files))("%s", (_file, json) => {
   });
 
   // The name of the program takes about 600 characters.
-  it("has no query of over 3,000 characters, except for the definition of an outage and the list of verdicts", () => {
+  it("has no query of over 3,000 characters, except for the definition of an outage and the advice on the sync period", () => {
     const long = panels.flatMap(({ title, targets }) =>
       targets.filter(({ expr }) => expr.length > 3_000).map(() => title),
     );

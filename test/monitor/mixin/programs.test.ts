@@ -71,6 +71,30 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
     [...orders, started((minute) => minute - (minute % 3))],
     "ControllerDown ops/orders from 16",
   ],
+  "crashes after which objects wait": [
+    [
+      ...orders,
+      started((minute) => minute - (minute % 3)),
+      ...withLabels(
+        [
+          sampled("workqueue_depth", "orders", (minute) => Number(minute > 10)),
+          sampled("controller_runtime_reconcile_total", "orders", () => 0),
+        ],
+        { name: "runner", controller: "runner" },
+      ),
+    ],
+    "ControllerDown ops/orders from 16",
+  ],
+  "crashes because lists fail": [
+    [
+      ...orders,
+      started((minute) => minute - (minute % 3)),
+      ...withLabels([sampled("stalewatch_list_failures_total", "orders", (minute) => 9 * minute)], {
+        purpose: "cache",
+      }),
+    ],
+    "ControllerDown ops/orders from 16",
+  ],
   "failed scrapes of a process that keeps running": [[...pod("orders", inCrashLoop), started(() => 0)]],
   "a crash loop of one of two replicas": [[...pod("orders", inCrashLoop), ...withLabels(orders, { instance: "b" })]],
   "pushed metrics that end": [pushed("orders", before(5)), `${DOWN} until 75`],

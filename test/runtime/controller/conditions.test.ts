@@ -102,7 +102,7 @@ test.each([{ ...READY, status: true }, { ...READY, reason: "" }, [READY]].map((b
   },
 );
 
-test("a condition and an Event omit what a webhook has told another client about a Secret", async () => {
+test("a condition and an Event omit what a webhook has returned to another client about a Secret", async () => {
   await using rig = await Rig.make();
   const message = 'admission webhook "a" denied the request: made-up-value is weak';
   const resource = defineResource({ group: "", version: "v1", kind: "Secret", resource: "secrets" });

@@ -100,10 +100,12 @@ export interface Monitoring {
   readonly notifications: readonly Notification[];
 }
 
+function shipped(file: string): { receivers: object[] } {
+  return parse(readFileSync(join(packedProduct().project, "node_modules/stalewatch/alerts", file), "utf8"));
+}
+
 /** Starts Prometheus and Alertmanager with the shipped files, and intervals of 30 s. */
 export async function monitor(stack: AsyncDisposableStack, programs: readonly Program[]): Promise<Monitoring> {
-  const shipped = (file: string) =>
-    parse(readFileSync(join(packedProduct().project, "node_modules/stalewatch/alerts", file), "utf8"));
   const { alertmanager, notifications } = stack.use(await startReceivers(shipped("alertmanager.yaml")));
   const targets = programs.map(({ options: { name, port } }) => ({
     targets: [`127.0.0.1:${port}`],

@@ -1,4 +1,4 @@
-// What the table of problems says. The queries return only keys, so that they stay short.
+// The texts of the table of problems. The queries return only keys, so that they stay short.
 import { ADVICE } from "../stale-reasons.ts";
 import type { Color, ColumnSpec } from "./panels.ts";
 
@@ -51,16 +51,16 @@ const PROBLEMS: Readonly<Record<string, Wording>> = {
   WriteLoop: ["orange", "Write loop", "For the object, run: stalewatch controllers"],
 };
 
-type Words = NonNullable<ColumnSpec["verdicts"]>;
+type ProblemWords = NonNullable<ColumnSpec["verdicts"]>;
 
 /** The column "Problem", by the value of the label `state`. */
-export function wordsFor(problems: readonly string[] = Object.keys(PROBLEMS)): Words {
+export function wordsFor(problems: readonly string[] = Object.keys(PROBLEMS)): ProblemWords {
   const wordings = Object.entries(PROBLEMS).filter(([problem]) => problems.includes(problem));
   return Object.fromEntries(wordings.map(([problem, [color, text]]) => [problem, { color, text }]));
 }
 
 /** The column "Why", by the value of the label `message`. */
-export const EXPLANATIONS: Words = Object.fromEntries(
+export const EXPLANATIONS: ProblemWords = Object.fromEntries(
   [
     ...Object.entries(PROBLEMS).map(([problem, [, , why]]) => [problem, why] as const),
     ...Object.entries(ADVICE).map(

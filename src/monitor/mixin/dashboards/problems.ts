@@ -11,7 +11,7 @@ import {
   PROGRAM,
   queueAsController,
   scraped,
-  type Source,
+  type SeriesSource,
   WORKERS,
 } from "../definitions.ts";
 import { relabel, withLabel } from "../promql.ts";
@@ -75,7 +75,7 @@ const OUTAGES = labeled("state", {
 
 /** A process that is down exports nothing, so its name comes from the last day. */
 const LAST_NAMES = `${NAMES} or last_over_time(${NAMES}[1d]) unless on (${INSTANCE}) (${NAMES} or up{${CLUSTER}} == 1)`;
-const LAST_DAY: Source = {
+const LAST_DAY: SeriesSource = {
   ...IN_CLUSTER,
   withProgram: (expr) => `(${withProgram(expr, `last_over_time(${WORKERS}{${PROCESS}}[1d])`, LAST_NAMES)})`,
 };
@@ -171,7 +171,7 @@ export const problems: PanelSpec = {
   type: "table",
   title: "Problems",
   description:
-    "What the metrics show now, and each firing alert about a program. Causes come before their effects. Of a program's caches with the same problem, it lists the oldest, and the folded row below has all. The sidecar's rows are filtered only by cluster.",
+    "Lists the problems that the metrics show now, and each firing alert about a program. Causes come before their effects. If several caches of a program have the same problem, it lists the oldest, and the folded row below has all. The sidecar's rows are filtered only by cluster.",
   unit: "s",
   height: 7,
   noValue: "No problem found in the caches, controllers, leaders and queues that report",

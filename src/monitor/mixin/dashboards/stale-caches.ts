@@ -128,7 +128,7 @@ const WITH_VERSIONS = exceptForeign(
   `(store_resource_version{${PROCESS}} or informer_store_resource_version{${PROCESS}})`,
 );
 
-/** A cache that has not synced has the version 0, and its first list is no progress. */
+/** A cache that has not synced has the version 0, and its first list is not progress. */
 const GROWTH = VERSIONS.map(
   (version) => `deriv(${version}[$__rate_interval]) and min_over_time(${version}[$__rate_interval]) > 0`,
 ).join(" or ");
@@ -137,7 +137,7 @@ export const cacheVersions: PanelSpec = {
   type: "graph",
   title: "Progress of cache versions",
   description:
-    "Increase of the resourceVersion of each cache, in the slowest replica. At 0, the cache stands still: if its objects change, it has lost its watch.",
+    "Increase of the resourceVersion of each cache, in the slowest replica. At 0, the cache does not move: if its objects change, it has lost its watch.",
   unit: PER_MINUTE,
   noValue: "Needs a program that exports store_resource_version",
   queries: [{ expr: `60 * min by (${PROGRAM}, resource) (${withProgram(GROWTH, WITH_VERSIONS)})` }],

@@ -121,6 +121,7 @@ group by (cluster, target, resource) (
 )`,
       )}
 unless on (cluster) ${firing(API_SERVER_UNREACHABLE, "critical")}
+unless on (${PROGRAM}) ALERTS{alertname="StalewatchControllerDown", severity="critical"}
 unless on (${PROGRAM}) ${pagedWithReason("10m")}`,
       threshold: { value: 5, unit: "count" },
       for: "15m",

@@ -10,13 +10,21 @@ import {
   queueAsController,
   RECONCILES,
   scraped,
-  type Source,
+  type SeriesSource,
   WORKERS,
 } from "../definitions.ts";
 import { LONGEST_WAIT, OWN_STATE } from "../own-staleness.ts";
 import { promql, relabel } from "../promql.ts";
 import type { Cover, Records, RuleGroup } from "./definition.ts";
-import { CAUSES, NOT_ANSWERING, PROGRAM_OF_CAUSE, WATCH_LAGGING, WATCH_STALLED } from "./programs.ts";
+import {
+  CAUSES,
+  CONTROLLER_DOWN,
+  firing,
+  NOT_ANSWERING,
+  PROGRAM_OF_CAUSE,
+  WATCH_LAGGING,
+  WATCH_STALLED,
+} from "./programs.ts";
 
 export const NAMES = "instance:stalewatch_internal_program:timestamp";
 export const ALIASES = "program:stalewatch_internal_alias:rank";
@@ -47,7 +55,7 @@ export function perProgram(operator: "sum" | "max" | "group", operand: string, .
   return promql`${operator} by (${[PROGRAM_IN_JOB, ...labels].join(", ")}) (\n  ${withProgram(operand)}\n)`;
 }
 
-export const recorded: Source = { select: scraped().select, withProgram };
+export const recorded: SeriesSource = { select: scraped().select, withProgram };
 
 /** Each alert about a program needs one of these. Users drop metrics, so no single one is enough. */
 const SIGNS_OF_CONTROLLERS = [
@@ -163,6 +171,6 @@ export const CRITICAL = 'severity="critical"';
 export function controllerCovers(...matchers: readonly string[]): readonly Cover[] {
   return [
     [reported(...matchers), `${PROGRAM}, controller`],
-    [reported(...matchers, 'controller=""'), PROGRAM],
+    [`(${reported(...matchers, 'controller=""')}\nor ${firing(CONTROLLER_DOWN, "critical")})`, PROGRAM],
   ];
 }

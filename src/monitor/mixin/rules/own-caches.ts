@@ -110,7 +110,7 @@ const LAGGING_TYPES = `group by (resource) (${ofAlerted(`max_over_time(${LAGGING
 export const watchLagging: AlertRule = {
   name: WATCH_LAGGING,
   severity: "warning",
-  // A late cache may be stalled between two changes, or be ok for a moment again and again. Neither must restart `for`.
+  // A lagging cache may be stalled between two changes, or be ok for a moment again and again. Neither must restart `for`.
   expr: perProgram(
     "group",
     `(

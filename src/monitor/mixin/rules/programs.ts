@@ -36,7 +36,7 @@ export function firing(alerts: AlertRule["name"], severity?: Severity | "warning
 }
 
 /** Drops the series that `others` cover, unless the alert already fires for them. */
-export function unlessCovered(alert: AlertRule["name"], expr: string, labels: string, others: string): string {
+function unlessCovered(alert: AlertRule["name"], expr: string, labels: string, others: string): string {
   return promql`${expr}
 unless on (${labels}) (
   ${others}
