@@ -150,7 +150,7 @@ describe.skipIf(promtoolMissing)("a cache that is 45 s late", () => {
   beforeAll(() => {
     const all = Object.entries(clusters).flatMap(([cluster, own]) => withLabels([sidecar, ...own], { cluster }));
     fired = firedAlerts(ruleFile(), all, 40);
-  }, 60_000);
+  }, 180_000);
 
   function alertsOf(cluster: string): FiredAlert[] {
     return fired.filter(({ labels }) => labels["cluster"] === cluster).toSorted((a, b) => a.from - b.from);

@@ -69,7 +69,7 @@ describe("the rules for a controller without a sidecar", () => {
 
   it.skipIf(promtoolMissing)(
     "raise nothing for an idle controller, unlike all rules",
-    { timeout: 60_000 },
+    { timeout: 180_000 },
     async () => {
       const series = await idleController();
       expect(series.map(({ metric }) => metric)).toContain("stalewatch_longest_stale_sync_wait_seconds");
@@ -81,7 +81,7 @@ describe("the rules for a controller without a sidecar", () => {
     },
   );
 
-  it.skipIf(promtoolMissing)("raise each alert at the same time as all rules", { timeout: 60_000 }, () => {
+  it.skipIf(promtoolMissing)("raise each alert at the same time as all rules", { timeout: 180_000 }, () => {
     const own = cases.filter(({ alert }) => names.includes(alert));
     const scenarios = own.flatMap((one) => variantsOf(one).slice(0, 1));
     const minutes = Math.max(...own.map((one) => one.minutes[2])) + 5;

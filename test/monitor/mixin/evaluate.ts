@@ -41,8 +41,9 @@ export function firedAlerts(file: RuleFile, series: readonly Series[], minutes: 
     expr: `${name}_over_time(${firing}) or vector(0)`,
     eval_time: `${minutes}m`,
   }));
+  const needed = file.groups.filter(({ name }) => !name.includes("unused-by-alerts"));
   // Rendering annotations would take most of the time.
-  const groups = file.groups.map(({ name, rules }) => ({
+  const groups = needed.map(({ name, rules }) => ({
     name,
     rules: rules.map((rule) => ({ ...rule, annotations: {} })),
   }));

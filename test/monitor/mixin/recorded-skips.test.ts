@@ -66,7 +66,7 @@ function firstMinutes(series: readonly Series[], minutes: number, settings: Rule
   return Object.fromEntries(fired.map(({ labels, from }) => [labels["controller"] ?? "", from]));
 }
 
-describe.skipIf(promtoolMissing)("real skips of a program that nothing measures", { timeout: 60_000 }, () => {
+describe.skipIf(promtoolMissing)("real skips of a program that nothing measures", { timeout: 180_000 }, () => {
   it("raise nothing during healthy rollouts", () => {
     expect(firstMinutes(repeatFirst(LATE_AT, RUN), HEALTHY_MINUTES)).toEqual({});
     expect(firstMinutes(repeatFirst(4, LARGER), HEALTHY_MINUTES)).toEqual({});

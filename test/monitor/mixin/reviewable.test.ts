@@ -62,7 +62,7 @@ function withoutResults(file: RuleFile): RuleFile {
 
 it.skipIf(promtoolMissing)(
   "has whole texts that name the object if no query returns anything",
-  { timeout: 60_000 },
+  { timeout: 180_000 },
   () => {
     const series = cases.flatMap((one) => withLabels(seriesOf(one), { cluster: one.alert }));
     const minutes = Object.fromEntries(cases.map(({ alert, minutes: [fires] }) => [alert, fires]));

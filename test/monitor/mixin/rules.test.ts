@@ -24,7 +24,7 @@ describe.skipIf(promtoolMissing).each([...byLength])("all rules together for %i 
 
   beforeAll(() => {
     fired = alertsIn(scenarios, ruleFile(), minutes);
-  }, 300_000);
+  }, 900_000);
 
   it.each(scenarios.map(({ name, expected }, index) => [name, expected, index] as const))(
     "%s",

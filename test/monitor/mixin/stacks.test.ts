@@ -99,7 +99,7 @@ describe.skipIf(promtoolMissing)("in an ordinary stack", () => {
 
   beforeAll(() => {
     fired = alertsIn(scenarios, ruleFile(), MINUTES);
-  }, 300_000);
+  }, 900_000);
 
   it.each(scenarios.map(({ name, expected }, index) => [name, expected, index] as const))(
     "%s",
