@@ -39,7 +39,10 @@ const OF_RULES: Switches = {
 
 export function rulesTemplate(): string {
   const comments = template("ruleComments", {}, () => Object.fromEntries(ruleComments()));
-  return template("rules", { ...OF_RULES, ...SHARED }, ruleFile) + comments;
+  const rules = template("rules", { ...OF_RULES, ...SHARED }, ruleFile);
+  // As in `adaptQuery`: a join cannot copy the label of the cluster, which may be `namespace`.
+  const copied = 'group_left ({{ if ne $.clusterLabel "namespace" }}namespace, {{ end }}';
+  return rules.replaceAll("group_left (namespace, ", () => copied) + comments;
 }
 
 export function dashboardsTemplate(): string {

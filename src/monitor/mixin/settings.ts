@@ -20,7 +20,7 @@ export const SIDECAR_METRIC: RegExp =
 
 /** Adds the selectors of the settings to PromQL, and renames its labels `cluster` and `object_namespace` (the namespace of a Job). */
 export function adaptQuery(query: string, settings: MixinSettings): string {
-  let adapted = renameLabels(query, settings);
+  let adapted = withoutCopiedKeys(renameLabels(query, settings));
   // A duration of the same length keeps the positions.
   const parsable = adapted.replaceAll(/\$__\w+/g, ({ length }) => "5m".padStart(length));
   for (const { from, to } of nodesOf(parsable, "VectorSelector").toReversed()) {
@@ -31,6 +31,14 @@ export function adaptQuery(query: string, settings: MixinSettings): string {
     adapted = `${adapted.slice(0, from)}${name}{${matchers ? `${matchers}, ` : ""}${selector}}${adapted.slice(to)}`;
   }
   return adapted;
+}
+
+/** PromQL cannot copy a label on which it joins. That happens if the label of the cluster is, for example, `namespace`. */
+function withoutCopiedKeys(query: string): string {
+  return query.replaceAll(/\bon \(([^()]*)\) group_left \(([^()]+)\)/g, (_, keys: string, copied: string) => {
+    const others = copied.split(", ").filter((label) => !keys.split(", ").includes(label));
+    return `on (${keys}) group_left (${others.join(", ")})`;
+  });
 }
 
 /** Returns the names of the metrics and recorded series that a query of a rule reads. */

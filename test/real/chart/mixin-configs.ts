@@ -26,6 +26,7 @@ export const MIXIN_CONFIGS: Readonly<Record<string, Readonly<Record<string, unkn
     severity: { StalewatchJobFailed: "info", StalewatchDown: "warning", StalewatchEventsLost: "off" },
   },
   "some settings": {
+    "cluster-label": "namespace",
     selector: 'job="stalewatch"',
     "grafana-url": "http://grafana",
     "owner-labels": "team,app,team",
