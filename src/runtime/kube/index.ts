@@ -3,7 +3,7 @@
 export * from "./api.ts";
 export { requireArguments, requireSelection } from "./arguments.ts";
 export { type ClientOptions, KubeClient, minorOf, type ServerVersion } from "./client.ts";
-export { podNamespace } from "./auth/select-cluster.ts";
+export { podNamespace } from "./auth/service-account.ts";
 export { loadCluster } from "./cluster.ts";
 export { Discovery, whenServed } from "./discovery.ts";
 export {

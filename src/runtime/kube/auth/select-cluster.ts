@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { isIPv6 } from "node:net";
 import { homedir } from "node:os";
 import { delimiter, join } from "node:path";
@@ -6,8 +6,7 @@ import { resolveEnv, StalewatchError } from "../../base/index.ts";
 import type { KubeConfigLike, LoadClusterOptions } from "../api.ts";
 import { isKubeConfig, looksLikeContent, requireClusterOptions } from "./kubeconfig-input.ts";
 import { entriesOfLoaded, merge, selectContext, type SelectedCluster, withOverrides } from "./kubeconfig.ts";
-
-const SERVICE_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
+import { podNamespace, SERVICE_ACCOUNT } from "./service-account.ts";
 
 /** The context that `loadFromCluster` of client-node creates. */
 const POD_CONTEXT = "inClusterContext";
@@ -83,12 +82,6 @@ function isPod(serviceAccount: string): boolean {
 
 function notFound(message: string): StalewatchError {
   return new StalewatchError("KUBECONFIG_NOT_FOUND", message, "set --kubeconfig");
-}
-
-/** Returns the namespace in which this process runs, or undefined without a service account. */
-export function podNamespace(folder: string = SERVICE_ACCOUNT): string | undefined {
-  const file = join(folder, "namespace");
-  return existsSync(file) ? readFileSync(file, "utf8") : undefined;
 }
 
 /** Uses the service account in `folder`. Like client-node, uses plain HTTP for the ports of a proxy. */
