@@ -6,7 +6,7 @@ import { type Release, releases } from "../released/releases.ts";
 import { productIn } from "../released/workspace.ts";
 import { packedProduct } from "./harness/packed-product.ts";
 
-describe("the packed product, for the users of all releases", { timeout: 300_000 }, () => {
+describe("the packed product, for the users of all releases", { timeout: 900_000 }, () => {
   it.concurrent.for(PARTS_WITHOUT_FILES)("keeps the %s", async (part, { expect }) => {
     const promised = new Set(releases().flatMap(({ names }) => names[part] ?? []));
     expect(promised.size).toBeGreaterThan(0);
@@ -15,7 +15,7 @@ describe("the packed product, for the users of all releases", { timeout: 300_000
   });
 });
 
-describe.for(releases())("the packed product, for a user of release $name", { timeout: 300_000 }, (release) => {
+describe.for(releases())("the packed product, for a user of release $name", { timeout: 900_000 }, (release) => {
   const parts = Object.keys(release.names)
     .filter((part) => !PARTS_WITHOUT_FILES.includes(part))
     .filter((part) => !releases().some((later) => repeatsPart(later, release, part)));

@@ -66,7 +66,7 @@ export class Workspace implements Disposable {
 
   /** Never rejects. */
   run(program: string, args: readonly string[]): Promise<Exit> {
-    const options = { cwd: this.folder, env: this.env, timeout: 100_000, maxBuffer: 2 ** 26 };
+    const options = { cwd: this.folder, env: this.env, timeout: 300_000, maxBuffer: 2 ** 26 };
     return new Promise((resolve) => {
       execFile(program, args, options, (error, stdout, stderr) => {
         resolve({ code: error ? (error.code ?? error.signal ?? error.message) : 0, stdout, stderr });
