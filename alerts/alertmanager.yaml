@@ -11,6 +11,7 @@ route:
     - cause
     - program
     - target
+    - job
     - controller
   group_wait: 1m
   group_interval: 5m
@@ -34,6 +35,7 @@ route:
             - cause
             - program
             - target
+            - job
             - controller
             - owner_name
         - matchers:
@@ -64,6 +66,7 @@ route:
             - cause
             - program
             - target
+            - job
     - matchers:
         - namespace=~"data|data-.+"
       receiver: team-data
@@ -78,6 +81,7 @@ route:
             - cause
             - program
             - target
+            - job
     - matchers:
         - alertname="StalewatchLeaderMissing"
       group_by:
@@ -88,6 +92,7 @@ route:
         - cause
         - program
         - target
+        - job
         - controller
         - owner_name
     - matchers:
@@ -100,6 +105,7 @@ route:
         - cause
         - program
         - target
+        - job
 inhibit_rules:
   - source_matchers:
       - alertname="StalewatchDown"

@@ -7,7 +7,7 @@ generated: {
     "groupWait": "1m",
     "groupInterval": "5m",
     "repeatInterval": "24h",
-    "groupBy": ["{{ $.clusterLabel }}","namespace","alertname","check","cause","program","target","controller"{{ range $.ownerLabels }},{{ quote . }}{{ end }}],
+    "groupBy": ["{{ $.clusterLabel }}","namespace","alertname","check","cause","program","target","job","controller"{{ range $.ownerLabels }},{{ quote . }}{{ end }}],
     "routes": [
       {"matchers":[{"name":"severity","matchType":"=","value":"info"}],"receiver":"nobody"},
       {
@@ -17,7 +17,7 @@ generated: {
         "routes": [
           {
             "matchers": [{"name":"alertname","matchType":"=","value":"StalewatchLeaderMissing"}],
-            "groupBy": ["{{ $.clusterLabel }}","namespace","alertname","check","cause","program","target","controller",{{ range $.ownerLabels }}{{ quote . }},{{ end }}"owner_name"],
+            "groupBy": ["{{ $.clusterLabel }}","namespace","alertname","check","cause","program","target","job","controller",{{ range $.ownerLabels }}{{ quote . }},{{ end }}"owner_name"],
           },
           {"matchers":[{"name":"alertname","matchType":"=","value":"StalewatchJobsBlocked"},{"name":"cause","matchType":"=","value":"manager Kueue"}],"groupBy":["{{ $.clusterLabel }}","alertname","cause"]},
         ],
@@ -25,11 +25,11 @@ generated: {
       {"matchers":[{"name":"alertname","matchType":"=","value":"StalewatchJobsBlocked"},{"name":"cause","matchType":"=","value":"manager Kueue"}],"groupBy":["{{ $.clusterLabel }}","alertname","cause"]},
       {
         "matchers": [{"name":"alertname","matchType":"=","value":"StalewatchLeaderMissing"}],
-        "groupBy": ["{{ $.clusterLabel }}","namespace","alertname","check","cause","program","target","controller",{{ range $.ownerLabels }}{{ quote . }},{{ end }}"owner_name"],
+        "groupBy": ["{{ $.clusterLabel }}","namespace","alertname","check","cause","program","target","job","controller",{{ range $.ownerLabels }}{{ quote . }},{{ end }}"owner_name"],
       },
       {
         "matchers": [{"name":"alertname","matchType":"=","value":"StalewatchStaleSkips"}],
-        "groupBy": ["{{ $.clusterLabel }}","namespace","alertname","check","cause","program","target"{{ range $.ownerLabels }},{{ quote . }}{{ end }}],
+        "groupBy": ["{{ $.clusterLabel }}","namespace","alertname","check","cause","program","target","job"{{ range $.ownerLabels }},{{ quote . }}{{ end }}],
       },
     ],
   },

@@ -12,11 +12,8 @@ export interface Route {
   readonly routes?: readonly Route[];
 }
 
-/**
- * The labels that tell two causes apart. The Jobs of one namespace and team that have the same problem share a notification, and so do
- * two scrape jobs of one program.
- */
-const CAUSE = ["namespace", "alertname", "check", "cause", "program", "target", "controller"];
+/** The labels that tell two causes apart. The Jobs of one namespace and team that have the same problem share a notification. */
+const CAUSE = ["namespace", "alertname", "check", "cause", "program", "target", "job", "controller"];
 
 /** Example teams, which users replace. */
 const TEAMS = ["shop", "data"];
