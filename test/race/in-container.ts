@@ -18,7 +18,7 @@ using scratch = new Scratch();
 const ofTrial = { KUBECONFIG: scratch.write("kubeconfig", "kubeconfig\n"), HOME: scratch.path };
 const access = { scratch, url: "https://127.0.0.1:1", certificate: "", token: "" };
 const mirror = { entries: new Map(), onChange() {} };
-const workload = chooseWorkload([deployment], words, undefined);
+const workload = chooseWorkload([deployment], { program: words, wanted: undefined, hasCustomTypes: false });
 const launch = launchAsContainer(workload, mirror, unshare, { words, env: { ...env, ...ofTrial }, ...access })();
 const [program = "", ...args] = launch.words;
 spawnSync(program, args, { env: launch.env, stdio: "inherit" });

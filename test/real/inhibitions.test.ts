@@ -253,6 +253,7 @@ describeReal("the generated configuration of Alertmanager", ["prometheus-alertma
       "StalewatchJobsBlocked quota shop/compute eu",
       "StalewatchOldFindings eu",
       "StalewatchSeriesDropped eu",
+      "StalewatchTargetDown eu",
       "StalewatchWriteLoop eu",
     ]);
   });
