@@ -108,7 +108,12 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
     async cause(scene) {
       await scene.each((program) => program.create("undone"));
       await pause(3_000);
+      // An API server that still starts rejects a watch, and client-go then lists by itself.
+      const ofGo = [...scene.programs].flatMap(([kind, program]) => (kind.startsWith("go-") ? program : []));
+      for (const program of ofGo) program.signal("SIGSTOP");
       await scene.cluster.restoreEtcd();
+      await eventually("Widgets are served", () => scene.cluster.raw.get(`/apis/${scene.group}/v1/widgets`));
+      for (const program of ofGo) program.signal("SIGCONT");
     },
     ...RESTART,
   },

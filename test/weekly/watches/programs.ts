@@ -86,6 +86,10 @@ export class Program implements AsyncDisposable {
     return persistently(() => cluster.raw.post(this.widgets, widget));
   }
 
+  signal(signal: NodeJS.Signals): void {
+    if (this.#daemon) process.kill(this.#daemon.pid, signal);
+  }
+
   hasSeen(name: string): boolean {
     return this.log.includes(`reconciled ${name}\n`);
   }
