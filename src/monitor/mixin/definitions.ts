@@ -18,18 +18,18 @@ export const PROGRAM_IN_JOB: string = `${JOB}, program`;
 export const VANISHED_MINUTES = 60;
 
 /** The series that a definition reads. */
-export interface Scope {
+export interface SeriesScope {
   readonly select: (metric: string, matchers?: string) => string;
 }
 
 /** A scope that knows the program of each process: in rules from a recorded series, and in dashboards from scraped ones. */
-export interface SeriesSource extends Scope {
+export interface SeriesSource extends SeriesScope {
   /** Adds the label `program` to series that have the labels of `INSTANCE`. The result is an operand of `and`, `or` and `unless`. */
   readonly withProgram: (expr: string) => string;
 }
 
 /** Selects scraped series. `scope` has matchers for labels of the target, such as its namespace. */
-export function scraped(scope: string = ""): Scope {
+export function scraped(scope: string = ""): SeriesScope {
   const select = (metric: string, matchers: string = ""): string => {
     const all = [scope, matchers].filter(Boolean).join(", ");
     return all ? `${metric}{${all}}` : metric;
@@ -53,7 +53,7 @@ export function queueAsController(expr: string): string {
 }
 
 /** Selects the processes that hold none of their leases. Match it on `INSTANCE`. */
-export function standbys({ select }: Scope): string {
+export function standbys({ select }: SeriesScope): string {
   return `max by (${INSTANCE}) (${select(LEADER)}) == 0`;
 }
 
@@ -74,7 +74,7 @@ export function waitingObjects(source: SeriesSource, finished: string): string {
 }
 
 /** Selects the processes that have restarted twice in 20 minutes, last within 5. Failed scrapes count only without a start time. */
-export function crashLoops({ select }: Scope): string {
+export function crashLoops({ select }: SeriesScope): string {
   const start = select("process_start_time_seconds");
   const up = select("up");
   return `group by (${INSTANCE}) (
@@ -85,7 +85,7 @@ export function crashLoops({ select }: Scope): string {
 }
 
 /** Selects the processes that run controllers, or did within the range, except the sidecar. */
-export function controllerProcesses({ select }: Scope, range?: string): string {
+export function controllerProcesses({ select }: SeriesScope, range?: string): string {
   const read = (metric: string): string => (range ? `last_over_time(${select(metric)}[${range}])` : select(metric));
   return `group by (${INSTANCE}) (
   ${read(PROGRAM_INFO)}
@@ -106,7 +106,7 @@ export function pushingPrograms(source: SeriesSource): string {
 }
 
 /** Returns a series for each process whose metrics arrive, with its program. */
-export function liveProcesses({ select }: Scope): string {
+export function liveProcesses({ select }: SeriesScope): string {
   const info = select(PROGRAM_INFO);
   const others = `group by (${INSTANCE}) (
   (${select("up")} == 1 or ${select(WORKERS)} or ${select(LEADER)})
@@ -173,12 +173,12 @@ function reconciles(ofLibrary: string, ofRuntime: string): string {
 }
 
 /** Returns all reconciles, by `INSTANCE` and `controller`. */
-export function allReconciles({ select }: Scope, growth: Growth): string {
+export function allReconciles({ select }: SeriesScope, growth: Growth): string {
   return reconciles(growth(select("stalewatch_reconciles_total")), growth(select(RECONCILES)));
 }
 
 /** Returns the failed reconciles without passing conflicts, like `allReconciles`. Without their counter, it subtracts the 409s of the process. */
-export function errorsWithoutConflicts({ select }: Scope, growth: Growth): string {
+export function errorsWithoutConflicts({ select }: SeriesScope, growth: Growth): string {
   const errors = reconciles(
     growth(select("stalewatch_reconciles_total", 'result=~"error|terminal_error"')),
     growth(select(RECONCILES, 'result="error"')),

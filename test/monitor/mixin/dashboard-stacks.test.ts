@@ -76,6 +76,8 @@ function crowded(series: readonly Series[]): Series[] {
   return [...all, ...copies(all, { job: "services" }), ...copies(all, { prometheus_replica: "1" })];
 }
 
+const holder = (name: string): Series => steady(LEADER, { ...PROD, instance: "b", name }, 1);
+
 describe.skipIf(promtoolMissing)("the dashboards in an ordinary stack", () => {
   const stalled = replica({ stalewatch_own_cache_state: 1 });
   const dead = upWhile((minute) => minute < 10);
@@ -111,7 +113,6 @@ describe.skipIf(promtoolMissing)("the dashboards in an ordinary stack", () => {
 
   it("take a standby for healthy while a replica with another name holds its lease", () => {
     const standby = replica({ [LEADER]: 0 });
-    const holder = (name: string): Series => steady(LEADER, { ...PROD, instance: "b", name }, 1);
     expect(problems([...standby, holder("orders")])).toEqual([]);
     expect(problems([...standby, holder("billing")])).toEqual(["No leader: prod/orders"]);
   });

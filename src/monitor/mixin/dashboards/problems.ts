@@ -1,6 +1,7 @@
 // The counts at the top, and the table of problems. Both use the same conditions, so that they agree.
 import {
   allReconciles,
+  controllerProcesses,
   crashLoops,
   downPrograms,
   errorsWithoutConflicts,
@@ -84,7 +85,7 @@ const JOBS_DOWN = jobAsName(
   `max by (${JOB}) (up{${PROCESS}}) == 0 and on (${JOB}) last_over_time(workqueue_adds_total{${CLUSTER}}[1d]) unless on (${JOB}) ${RECENT_SIDECAR}`,
 );
 /** A program with live replicas has the row "No leader" instead. */
-const DOWN = `group by (${PROGRAM}) ((${downPrograms(LAST_DAY)}) <= 0 or on (${JOB}) ${JOBS_DOWN})`;
+const DOWN = `group by (${PROGRAM}) ((${downPrograms(LAST_DAY)}) <= 0 or ${JOBS_DOWN} unless on (${JOB}) ${controllerProcesses(LAST_DAY, "1d")})`;
 
 function staleFor(caches: string, states: string): string {
   return `(${caches}) * ignoring (state, reason) group_left () ${ageOf(`max without (state) (${states})`, "== 0")}`;

@@ -5,7 +5,7 @@ import {
   jobAsName,
   PROGRAM,
   PROGRAM_INFO,
-  type Scope,
+  type SeriesScope,
   scraped,
   standbys,
 } from "../definitions.ts";
@@ -45,7 +45,7 @@ export const WITH_CONTROLLERS: string = exceptForeign(
 );
 
 /** For the definitions that the rules have too. `withProgram` selects the namespace and the scrape job. */
-export const IN_CLUSTER: Scope = scraped(CLUSTER);
+export const IN_CLUSTER: SeriesScope = scraped(CLUSTER);
 
 export function exceptStandbys(series: string): string {
   return `(${series} unless on (${INSTANCE}) ${standbys(IN_CLUSTER)})`;
