@@ -22,6 +22,7 @@ go vet "${flags[@]}" ./...
 frozen="$(mktemp -d)"
 trap 'rm -rf "$frozen"' EXIT
 for program in ../../test/released/*/programs/*.go.txt; do
+  [ -L "$program" ] && continue
   cp "$program" "$frozen/main.go"
   go vet "${flags[@]}" "$frozen/main.go" || {
     echo "$program no longer compiles: restore the name or the type that it uses" >&2

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
+import { releases } from "../released/releases.ts";
 import { configOf } from "../../scripts/release/dockerfile.ts";
 import { root, version } from "../../scripts/release/files.ts";
 import { read } from "../docs/markdown.ts";
@@ -85,5 +86,5 @@ test("the changelog, the chart and the docs have the version of the package, whi
   expect(parse(read("charts/stalewatch/Chart.yaml"))).toMatchObject({ version, appVersion: version });
   const docs = ["README.md", "docs/install.md", "docs/runtime.md", "docs/client-node.md"].map(read).join("");
   expect(new Set(docs.match(/(?<=stalewatch[-:])\d+\.\d+\.\d+/g))).toEqual(new Set([version]));
-  expect(JSON.parse(read(`test/released/${version}/names.json`))).toHaveProperty("names");
+  expect(releases().at(-1)?.name).toBe(version);
 });

@@ -62,7 +62,7 @@ const INPUTS: Readonly<Record<string, string>> = {
 /** Whether a later release has the same files for a part and promises all their results, so that only it needs a test. */
 export function repeatsPart(later: Release, earlier: Release, part: string): boolean {
   const pattern = INPUTS[part];
-  if (pattern === undefined || later.frozenAt <= earlier.frozenAt) return false;
+  if (pattern === undefined) return false;
   const inputsAndResults = ({ folder, names }: Release): ReadonlySet<string> => {
     const files = globSync(pattern, { cwd: folder });
     const inputs = files.map((file) => `${file}\n${readFileSync(join(folder, file), "utf8")}`);

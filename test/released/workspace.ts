@@ -1,7 +1,8 @@
 import { execFile } from "node:child_process";
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { copyFiles } from "./stored-files.ts";
 
 export const root: string = join(import.meta.dirname, "../..");
 
@@ -42,7 +43,7 @@ export class Workspace implements Disposable {
 
   constructor(product: Product, releaseFolder: string) {
     this.product = product;
-    cpSync(releaseFolder, this.folder, { recursive: true });
+    copyFiles(releaseFolder, this.folder);
     symlinkSync(join(product.project, "node_modules"), this.path("node_modules"));
     this.write("package.json", JSON.stringify({ private: true, type: "module" }));
     this.write(KUBECONFIG, "");

@@ -146,6 +146,12 @@ function copyOfProduct(): Product {
   return { project, chart };
 }
 
+function copyOfReleases(): string {
+  const parent = folderOf({});
+  cpSync(RELEASES_FOLDER, parent, { recursive: true, verbatimSymlinks: true });
+  return parent;
+}
+
 async function freezeRelease(name: string): Promise<void> {
   await using _dist = await reserveDist();
   await promisify(execFile)(process.execPath, [join(root, "scripts/freeze-release.ts"), name]);
@@ -165,16 +171,9 @@ describe("the check of a release", () => {
 
 describe("scripts/freeze-release.ts", () => {
   it("freezes a release that the product keeps", async () => {
-    const folder = join(folderOf({}), "next");
+    const folder = join(copyOfReleases(), "next");
     await freezeRelease(folder);
-    expect(readdirSync(folder).toSorted()).toEqual([
-      "config",
-      "dumps",
-      NAMES_FILE,
-      "programs",
-      "recordings",
-      "state-dir",
-    ]);
+    expect(readdirSync(folder).toSorted()).toEqual(["config", "dumps", "programs", "recordings", "state-dir"]);
     const release = readRelease(folder);
     const recorded = ["image-pull ImagePullBackOff Job/pull ", "silenced until", "missing-job", "kcm jobs"];
     for (const result of recorded) expect(release.names["recordings"]?.join("\n")).toContain(result);
@@ -189,8 +188,10 @@ describe("scripts/freeze-release.ts", () => {
   });
 
   it("does not overwrite a release", async () => {
-    const folder = folderOf({ [NAMES_FILE]: "frozen" });
-    await expect(freezeRelease(folder)).rejects.toThrow("already exists");
-    expect(readFileSync(join(folder, NAMES_FILE), "utf8")).toBe("frozen");
+    const parent = copyOfReleases();
+    await expect(freezeRelease(join(parent, "0.6.0"))).rejects.toThrow("already exists");
+    expect(readFileSync(join(parent, NAMES_FILE), "utf8")).toBe(
+      readFileSync(join(RELEASES_FOLDER, NAMES_FILE), "utf8"),
+    );
   });
 });

@@ -1,15 +1,1 @@
-- { check: image-pull, warning: 5m, critical: 20m }
-- { check: image-pull, namespace: batch, warning: 1h }
-- { check: deadline-ignored, labels: "team in (data, ml)", critical: never }
-- { check: unschedulable, warning: 1s }
-- { check: uncounted-pods, critical: 1s }
-- { check: no-answer, warning: 1s, critical: 2s }
-- { check: no-answer, namespace: [batch, ml], warning: 2d3h }
-- { check: write-loop, warning: 5s }
-- { check: no-progress, warning: 5m, critical: 1d }
-- { check: no-success, critical: 1m }
-- { check: kueue-inadmissible, labels: "team in (data, ml)", critical: 10m }
-- { check: eviction-loop, warning: 1s }
-- { check: index-failed, warning: 2 minutes }
-- { check: job-recreated, critical: 1 day }
-- { check: job-not-created, warning: 5m }
+../../0.3.0/config/thresholds.yaml
