@@ -69,8 +69,6 @@ export class HeldEvents<T extends KubeObject> {
   readonly #keysByOwner: Map<string, Set<string>> = new Map();
   readonly #pages: BytePages = new BytePages();
   #timer: Timer | undefined;
-  /** Entries that have begun by this time are due. */
-  #releasesUntil = Number.NEGATIVE_INFINITY;
   #arrivedAt: number | undefined;
 
   constructor(options: HeldEventsOptions<T>) {
@@ -112,9 +110,9 @@ export class HeldEvents<T extends KubeObject> {
     for (const key of this.#entries.keys()) this.#release(key);
   }
 
-  /** Like `releaseAll`, but leaves what takes longer than a time slice to the next turns of the event loop. */
+  /** Releases the oldest events for one time slice. The others keep waiting, so a question costs no more in a large cluster. */
   catchUp(): void {
-    if (this.#entries.size > 0) this.#tick(0);
+    if (this.#entries.size > 0) this.#releaseOlderThan(0);
   }
 
   /** The state that handlers know. */
@@ -198,20 +196,25 @@ export class HeldEvents<T extends KubeObject> {
   }
 
   #setTimer(delayMs: number): void {
-    this.#timer = this.#options.clock.setTimer(() => this.#tick(HOLD_MS - TICK_MS), delayMs, { unref: true });
+    this.#timer = this.#options.clock.setTimer(() => this.#tick(), delayMs, { unref: true });
   }
 
-  /** Releases the entries of this age. */
-  #tick(ageMs: number): void {
+  /** Returns false if a time slice was not enough. */
+  #releaseOlderThan(ageMs: number): boolean {
     const { clock } = this.#options;
     const slice = new TimeSlices(clock);
-    this.#timer?.cancel();
-    this.#releasesUntil = Math.max(this.#releasesUntil, clock.monotonic() - ageMs);
+    const until = clock.monotonic() - ageMs;
     for (const [key, { firstAt }] of this.#entries) {
-      if (firstAt > this.#releasesUntil) break;
-      if (slice.isOver) return this.#setTimer(0);
+      if (firstAt > until) break;
+      if (slice.isOver) return false;
       this.#release(key);
     }
+    return true;
+  }
+
+  #tick(): void {
+    const { clock } = this.#options;
+    if (!this.#releaseOlderThan(HOLD_MS - TICK_MS)) return this.#setTimer(0);
     const [oldest] = this.#entries.values();
     this.#pages.freeBefore(oldest?.firstAt ?? Number.POSITIVE_INFINITY);
     this.#timer = undefined;

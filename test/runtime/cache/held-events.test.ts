@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { scanRoutineEvent } from "../../../src/monitor/checks/index.ts";
 import { BytePages } from "../../../src/runtime/cache/byte-pages.ts";
 import { type HoldPolicy, Informer } from "../../../src/runtime/cache/index.ts";
@@ -78,6 +78,24 @@ test("no event is lost if the policy reads the object", async () => {
   await startJob(cluster);
   await cluster.settle({ advance: 10_000 });
   expect(cache.received.at(-1)).toBe("update 2");
+});
+
+test.for([
+  { handlerMs: 1, released: 3 },
+  { handlerMs: 5, released: 1 },
+])("catchUp releases $released of 3 events that take $handlerMs ms each", async ({ handlerMs, released }) => {
+  await using cluster = await EmbeddedCluster.start();
+  await using cache = await start(cluster, () => true);
+  for (const name of ["a", "b", "c"]) cluster.objects.create(jobs, { metadata: { name }, spec: {} });
+  await cluster.settle({ advance: 100 });
+  const now = cluster.clock.monotonic();
+  const time = vi.spyOn(cluster.clock, "monotonic").mockImplementation(() => now + cache.received.length * handlerMs);
+  cache.informer.held?.catchUp();
+  time.mockRestore();
+  await cluster.settle({ advance: 100 });
+  expect(cache.received).toHaveLength(released);
+  await cluster.settle({ advance: 9_800 });
+  expect(cache.received).toHaveLength(3);
 });
 
 test("no timer is left when nothing has happened for a while", async () => {

@@ -53,7 +53,7 @@ export class Findings {
   readonly #stuck: Tally<keyof typeof stuckObjects.labels>;
   readonly #silenced: Tally<keyof typeof silencedObjects.labels>;
   /** All findings, in the order of the last `list`, which makes the next sort fast. */
-  #all: Set<Finding> = new Set();
+  readonly #all: Set<Finding> = new Set();
   #areCausesLinked = true;
 
   /** `startMs` is the wall time at which the sidecar started. */
@@ -91,13 +91,13 @@ export class Findings {
    */
   list(now: number | undefined, options: { all?: boolean } = {}): readonly Finding[] {
     this.#linkCauses();
-    const sorted = [...this.#all].sort(
-      (a, b) => bySeverity(a.severity, b.severity) || byAge(a, b) || byKey(a.object, b.object),
-    );
-    this.#all = new Set(sorted);
-    return sorted
-      .filter(({ state }) => options.all === true || state !== "pending")
-      .map((finding) => (now === undefined ? finding : aged(finding, now)));
+    const listed = [...this.#all].filter(({ state }) => options.all === true || state !== "pending");
+    listed.sort((a, b) => bySeverity(a.severity, b.severity) || byAge(a, b) || byKey(a.object, b.object));
+    for (const finding of listed) {
+      this.#all.delete(finding);
+      this.#all.add(finding);
+    }
+    return listed.map((finding) => (now === undefined ? finding : aged(finding, now)));
   }
 
   /** Lists those that match in any order, including pending ones. */

@@ -132,7 +132,7 @@ export class EvaluationControllers {
     if (policy && !informer.held) informer.hold(policy);
   }
 
-  /** Evaluates the events that wait. In a large cluster, most of that is left to the next turns of the event loop. */
+  /** Evaluates the events that wait. In a large cluster, most of them keep waiting. */
   catchUp(): void {
     for (const { held } of this.#caches()) held?.catchUp();
     for (const { direct } of this.#running) direct.evaluateSome();
