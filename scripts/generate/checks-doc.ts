@@ -19,15 +19,11 @@ export function checksDoc(): string {
 These checks find stuck Jobs, CronJobs and owners of Jobs, and controllers that do not answer. \`stalewatch explain CHECK\` prints the section of one check.
 This page is generated from the code: run \`npm run generate\`.
 
-- A **finding** is what a check reports about one object.
-- The **owner** of a Job is the CronJob or custom resource that created it. The checks of owners apply only to custom resources. A **run** is one Job of an owner.
-- A controller **answers** when it visibly reacts to an object, for example by updating \`status.observedGeneration\`.
-- A **healthy case** is a state that looks like the problem, but is normal.
-- The **sidecar** is Stalewatch running continuously in a cluster. A **dump** is a file with the output of \`kubectl get -o yaml\`.
+A **healthy case** is a state that looks like the problem, but is normal. The checks of owners apply only to custom resources. The [glossary](../glossary.md) defines the other terms.
 
 | Check | Problem |
 |---|---|
-${allChecks.map(({ id, description }) => `| [\`${id}\`](#${id}) | ${description} |`).join("\n")}
+${allChecks.map(({ id, title }) => `| [\`${id}\`](#${id}) | ${title} |`).join("\n")}
 
 ## Severity
 

@@ -20,7 +20,10 @@ export function isSecondProblem(first: JobProblem, other: JobProblem): boolean {
   return finding.state === "stuck" || (mayCause(other, first) && raw.pendingUntilMs === undefined);
 }
 
-/** Whether a pod was already unschedulable when the other pods of its Job were rejected. */
+/**
+ * Whether a pod was already unschedulable when the other pods of its Job were rejected.
+ * A webhook may admit the follower pods only after the leader pod has a node.
+ */
 function mayCause({ raw, finding }: JobProblem, { raw: effect }: JobProblem): boolean {
   return (
     effect.mayFollowFromPods === true &&
