@@ -49,11 +49,11 @@ describe("PrometheusRule", () => {
     expect(selects({ "app.kubernetes.io/name": "stalewatch" }, labels)).toBe(true);
   });
 
-  it("needs the labels of other ruleSelectors, as docs/install.md explains", () => {
+  it("needs the labels of other ruleSelectors, as docs/deploy.md explains", () => {
     const stack = { release: "kube-prometheus-stack" };
     expect(selects(stack, labels)).toBe(false);
     expect(selects(stack, { ...labels, ...stack })).toBe(true);
-    expect(readFileSync("docs/install.md", "utf8")).toMatch(
+    expect(readFileSync("docs/deploy.md", "utf8")).toMatch(
       /Add the labels that the `ruleSelector` of\s+your Prometheus requires/,
     );
   });

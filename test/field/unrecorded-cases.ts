@@ -272,7 +272,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     problem: "The Prometheus Operator ignores a PrometheusRule because its labels do not match.",
     related: {
       file: "test/field/alert-delivery.test.ts",
-      name: "needs the labels of other ruleSelectors, as docs/install.md explains",
+      name: "needs the labels of other ruleSelectors, as docs/deploy.md explains",
     },
   },
 ];

@@ -132,7 +132,7 @@ async function install(...args: string[]): Promise<void> {
   onTestFinished(async () => void (await helm("uninstall", "stalewatch", ...where)));
 }
 
-/** The commands in docs/install.md. */
+/** The commands in docs/deploy.md. */
 async function applyManifests(): Promise<void> {
   const reader = "stalewatch-metrics-reader";
   await kubectl(cluster, "apply", "-f", "deploy/stalewatch.yaml", "-f", "deploy/servicemonitor.yaml");

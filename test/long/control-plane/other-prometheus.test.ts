@@ -26,9 +26,9 @@ const WAIT = { timeoutMs: 400_000, everyMs: 500 };
 /** Slower than usual: on a busy machine, the samples of an agent can be so late that its cluster looks silent. */
 const SPEED = 5;
 
-/** Starts an agent with the configuration in docs/install.md. */
+/** Starts an agent with the configuration in docs/deploy.md. */
 function startAgent(cluster: string, sidecar: Sidecar, central: Prometheus): Promise<Prometheus> {
-  const [, example = ""] = /## Many clusters.*?```yaml\n(.*?)```/s.exec(readFileSync("docs/install.md", "utf8")) ?? [];
+  const [, example = ""] = /## Many clusters.*?```yaml\n(.*?)```/s.exec(readFileSync("docs/deploy.md", "utf8")) ?? [];
   const config = parse(
     shortened(example, SPEED).replace("eu-1", cluster).replace("https://prometheus.example.com", central.url),
   ) as object;
