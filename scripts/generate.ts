@@ -14,7 +14,6 @@ import {
 import { pagesWithOutputs, withOutputs } from "../test/docs/outputs.ts";
 import { DOCUMENTED, recordingFiles } from "../test/field/recordings.ts";
 import { apiModel, entryPoints } from "./generate/api-model.ts";
-import { alertsDoc } from "./generate/alerts-doc.ts";
 import { allAlertsDoc } from "./generate/all-alerts-doc.ts";
 import { architectureDoc } from "./generate/architecture-doc.ts";
 import { chartFiles } from "./generate/chart.ts";
@@ -37,7 +36,6 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
   "alerts/stalewatch.prometheusrule.yaml": () => HEADER + yamlOf(operatorRules()),
   "alerts/alertmanager.yaml": () => yaml(alertmanagerFile(), alertmanagerNotes.file),
   ...Object.fromEntries(Object.entries(dashboardFiles()).map(([name, text]) => [`dashboards/${name}`, () => text])),
-  "docs/reference/alerts.md": () => alertsDoc(read("docs/reference/alerts.md") ?? ""),
   "docs/reference/all-alerts.md": allAlertsDoc,
   "test/field/README.md": fieldCasesDoc,
   "docs/reference/metrics.md": metricsDoc,

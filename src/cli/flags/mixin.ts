@@ -170,7 +170,7 @@ export const ruleFlags: Flags<Omit<RuleSettings, "controllerOnly"> & ConfigSetti
   ),
   thresholds: list(
     "--threshold ALERT=VALUE",
-    "value at which an alert fires; docs/reference/alerts.md lists the alerts that have a threshold",
+    "value at which an alert fires; docs/reference/all-alerts.md lists the alerts that have a threshold",
     perAlert(parseThreshold),
   ),
   durations: list(

@@ -4,7 +4,7 @@ import { ruleFile } from "../../../src/monitor/mixin/index.ts";
 import { parseQuery } from "./promql.ts";
 import { PORTABLE, shippedQueries } from "./shipped-queries.ts";
 
-/** Functions and aggregations from before Prometheus 2.27. Before you add one, check that the engines in docs/alerts.md have it. */
+/** Functions and aggregations from before Prometheus 2.27. Before you add one, check that the engines in docs/reference/alerts.md have it. */
 const SHARED = new Set(
   `abs absent absent_over_time avg avg_over_time bottomk ceil changes clamp_max clamp_min count count_over_time deriv floor group
   histogram_quantile increase label_join label_replace last_over_time max max_over_time min min_over_time rate resets round scalar

@@ -3,7 +3,7 @@ import { dashboardFiles, ruleFile, type RuleSettings } from "../../../src/monito
 import { panelsOf } from "./dashboard-panels.ts";
 import { filledIn, variableQuery } from "./promql.ts";
 
-/** The settings that docs/alerts.md gives for other engines. */
+/** The settings that docs/reference/alerts.md gives for other engines. */
 export const PORTABLE: RuleSettings = { nativeHistograms: false, keepFiringFor: false };
 
 /** Returns the PromQL of all rules, their templates, panels, variables and annotations. */

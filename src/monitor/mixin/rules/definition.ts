@@ -30,7 +30,7 @@ export interface AlertRule {
   readonly for: string;
   /** How long the alert keeps firing after that. The default bridges a restart. */
   readonly keepFiringFor?: string;
-  /** When it fires, for docs/reference/alerts.md and the comment above the rule. */
+  /** When it fires, for docs/reference/all-alerts.md and the comment above the rule. */
   readonly when: string;
   /** The second sentence of that comment: why the rule is as it is. */
   readonly why: string;
