@@ -5,6 +5,43 @@ const GENERATED = "Generated from the doc comments: `npm run generate`.";
 /** The exports that every program needs. They begin the page of `stalewatch`, in this order. */
 const FIRST = ["Controller", "Manager"];
 
+const CONTENTS: Readonly<Record<EntryPoint, string>> = {
+  stalewatch: "`Controller`, `Manager`, their options, the API client and the built-in resource types",
+  "stalewatch/client-node": "`InformerController` and `recordWrites`, for a program that uses client-node",
+  "stalewatch/patterns": "schedules, retries, intervals and `LagGuard`, for a controller that runs Jobs",
+  "stalewatch/testing": "`EmbeddedCluster`, its faults, simulated Jobs and `findRaces`",
+};
+
+/** Exports of `stalewatch` that its page only names. Kubernetes documents their fields, and caches keep all of them. */
+const WHOLE_OBJECTS = new Set([
+  "DaemonSet",
+  "Deployment",
+  "FullCronJob",
+  "FullJob",
+  "FullPod",
+  "Namespace",
+  "Node",
+  "PersistentVolumeClaim",
+  "ReplicaSet",
+  "Service",
+  "ServiceAccount",
+  "StatefulSet",
+]);
+
+/** Exports of `stalewatch` that its page describes without their members, because a Manager calls these for the user. */
+const MANAGER_PARTS = new Set([
+  "ConsistencyError",
+  "ConsistencyStore",
+  "EventRecorder",
+  "Informer",
+  "InformerSet",
+  "LeaderElector",
+  "ManagedController",
+  "PriorityQueue",
+  "QueueEntry",
+  "Transport",
+]);
+
 /** Returns the pages of docs/reference/ by file name. */
 export function referencePages(): Readonly<Record<string, () => string>> {
   const pages = entryPoints.map((entry) => [fileOf(entry), () => entryPage(entry)]);
@@ -12,20 +49,36 @@ export function referencePages(): Readonly<Record<string, () => string>> {
 }
 
 function indexPage(): string {
-  const tables = entryPoints.map((entry) => {
-    const rows = apiModel(entry).items.map((item) => row(fileOf(entry), item));
-    return `## ${entry}\n\n${table(rows)}`;
-  });
+  const rows = entryPoints.map((entry) => `| [${entry}](${fileOf(entry)}) | ${CONTENTS[entry]} |`);
   return `# Library reference
 
-${GENERATED} Start with [the guide](../runtime.md).
+${GENERATED} Start with [the guide](../runtime.md). The Go package has [its own reference](go.md).
 
-${tables.join("\n\n")}
+| module | contents |
+|---|---|
+${rows.join("\n")}
 `;
 }
 
 function entryPage(entry: EntryPoint): string {
-  return `# ${entry}\n\n${GENERATED}\n\n${inReadingOrder(apiModel(entry).items).map(section).join("\n\n")}\n`;
+  const items = inReadingOrder(apiModel(entry).items);
+  const sections = entry === "stalewatch" ? mainSections(items) : items.map(section);
+  return `# ${entry}\n\n${GENERATED}\n\n${sections.join("\n\n")}\n`;
+}
+
+function mainSections(items: readonly ApiItem[]): readonly string[] {
+  const objects = items.filter(({ name = "" }) => WHOLE_OBJECTS.has(name));
+  const parts = items.filter(({ name = "" }) => MANAGER_PARTS.has(name));
+  const others = items.filter((item) => !objects.includes(item) && !parts.includes(item));
+  const names = objects.map(({ name }) => `\`${name}\``).join(", ");
+  return [
+    ...others.map(section),
+    "## Objects with all fields",
+    `These interfaces declare the common fields of Kubernetes objects whose caches keep all fields except managedFields: ${names}.`,
+    "## Parts of a Manager",
+    "A `Manager` uses these for you. If you use one alone, your editor shows its members and their comments.",
+    ...parts.map((item) => `### ${heading(item)}\n\n${textOf(item)}`),
+  ];
 }
 
 /** Moves `Controller` and `Manager` to the front, and keeps the order of the other exports. */
@@ -39,18 +92,10 @@ function fileOf(entry: EntryPoint): string {
   return `${entry.replace("stalewatch/", "")}.md`;
 }
 
-function table(rows: readonly string[]): string {
-  return ["| export | description |", "|---|---|", ...rows].join("\n");
-}
-
-function row(page: string, item: ApiItem): string {
-  const anchor = heading(item).toLowerCase().replaceAll(" ", "-");
-  return `| [${item.name}](${page}#${anchor}) | ${cell(firstSentence(textOf(item)))} |`;
-}
-
-function heading({ kind, name }: ApiItem): string {
+function heading({ kind, name = "" }: ApiItem): string {
   const words: Record<string, string> = { TypeAlias: "type", Variable: "const" };
-  return `${words[kind] ?? kind.toLowerCase()} ${name}`;
+  // API Extractor renames an export that has the name of a global, such as Event.
+  return `${words[kind] ?? kind.toLowerCase()} ${name.replace(/_\d+$/, "")}`;
 }
 
 function section(item: ApiItem): string {
@@ -97,12 +142,4 @@ function textOf({ docComment = "" }: ApiItem): string {
     .trim();
   // The tests of the docs compile each "ts" block. An example without imports is only a fragment.
   return text.replaceAll(/^```ts\n(?!import )/gm, "```typescript\n").replaceAll(/^@example\s+/gm, "Example:\n\n");
-}
-
-function firstSentence(text: string): string {
-  return /^(?:`[^`]*`|[^`])*?[.:?](?=\s|$)/.exec(text)?.[0].replaceAll("\n", " ").replace(/:$/, ".") ?? text;
-}
-
-function cell(text: string): string {
-  return text.replaceAll("|", "\\|").replaceAll("<", "&lt;");
 }
