@@ -45,7 +45,7 @@ afterAll(async () => {
 
 describe.each(["main.cjs", "main.mjs"])("the guide's bundle %s", (file) => {
   beforeAll(async () => {
-    const command = read("docs/traces.md")
+    const command = read("docs/bundle.md")
       .split("\n")
       .find((line) => line.includes(`--outfile=${file}`));
     await run("sh", ["-c", command ?? "false"], installed.folder);
