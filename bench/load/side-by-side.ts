@@ -7,7 +7,9 @@ import { cpuMsOf, type Exporter, fullCollectionsOf, probe, scrape, wakeUpsOf } f
 const SCRAPE_INTERVAL_SECONDS = 30;
 /** The default of the kubelet, which neither the chart nor kube-state-metrics changes. */
 const PROBE_INTERVAL_SECONDS = 10;
-const SCRAPES = 3;
+const MIN_SCRAPES = 3;
+/** A full garbage collection falls into some scrapes, and costs more than several of them. So the mean needs many. */
+const SCRAPING_MS = 20_000;
 /** With more, a quick run takes over a third longer than planned, and may no longer fit into the time for which the sidecar holds it. */
 const MAX_MEAN_LATE_MS = 150;
 
@@ -117,12 +119,13 @@ async function repeat(seconds: number, interval: number, phase: number, action: 
 async function measureScrapes(program: Exporter, eventCpuMsPerSecond: number): Promise<{ ms: number; cpuMs: number }> {
   const times: number[] = [];
   let cpuMs = 0;
-  while (times.length < SCRAPES) {
+  const end = performance.now() + SCRAPING_MS;
+  while (times.length < MIN_SCRAPES || performance.now() < end) {
     await sleep(1_000);
     const before = cpuMsOf(program);
     const ms = await scrape(program);
     cpuMs += cpuMsOf(program) - before - (eventCpuMsPerSecond * ms) / 1_000;
     times.push(ms);
   }
-  return { ms: median(times), cpuMs: cpuMs / SCRAPES };
+  return { ms: median(times), cpuMs: cpuMs / times.length };
 }

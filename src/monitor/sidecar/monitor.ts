@@ -73,7 +73,7 @@ export class ClusterMonitor {
     this.#tasks = [...evaluation.tasks, ...source.tasks(), ...optional, ...this.caches.tasks, { run: publish }];
   }
 
-  /** Returns `features`, brought up to date: routine watch events may be held back for some seconds, and this applies the oldest. */
+  /** Returns `features`, brought up to date: routine watch events may be held back for some seconds, and this applies them if they are few. */
   current(): Features {
     this.#evaluation.catchUp();
     return this.features;

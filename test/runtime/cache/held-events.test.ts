@@ -81,12 +81,14 @@ test("no event is lost if the policy reads the object", async () => {
 });
 
 test.for([
-  { handlerMs: 1, released: 3 },
-  { handlerMs: 5, released: 1 },
-])("catchUp releases $released of 3 events that take $handlerMs ms each", async ({ handlerMs, released }) => {
+  { held: 3, handlerMs: 1, released: 3 },
+  { held: 3, handlerMs: 5, released: 1 },
+  { held: 200, handlerMs: 0, released: 200 },
+  { held: 201, handlerMs: 0, released: 0 },
+])("catchUp releases $released of $held events that take $handlerMs ms each", async ({ held, handlerMs, released }) => {
   await using cluster = await EmbeddedCluster.start();
   await using cache = await start(cluster, () => true);
-  for (const name of ["a", "b", "c"]) cluster.objects.create(jobs, { metadata: { name }, spec: {} });
+  for (let at = 0; at < held; at += 1) cluster.objects.create(jobs, { metadata: { name: `job-${at}` }, spec: {} });
   await cluster.settle({ advance: 100 });
   const now = cluster.clock.monotonic();
   const time = vi.spyOn(cluster.clock, "monotonic").mockImplementation(() => now + cache.received.length * handlerMs);
@@ -95,7 +97,7 @@ test.for([
   await cluster.settle({ advance: 100 });
   expect(cache.received).toHaveLength(released);
   await cluster.settle({ advance: 9_800 });
-  expect(cache.received).toHaveLength(3);
+  expect(cache.received).toHaveLength(held);
 });
 
 test("no timer is left when nothing has happened for a while", async () => {
