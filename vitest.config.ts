@@ -34,7 +34,7 @@ function projectsOf(selection: Selection): TestProjectConfiguration[] {
   const list = selection === "slow" ? SLOW_FILES : undefined;
   const include = list ? [...list] : ["test/**/*.test.ts"];
   const tooSlow = selection === "quick" ? SLOW_FILES : [];
-  const exclude = ["test/real/**", "test/long/**", "test/weekly/**", ...tooSlow];
+  const exclude = ["test/real/**", "test/long/**", ...tooSlow];
   const isolated = ISOLATED.filter((file) => list?.includes(file) ?? true);
   const projects: TestProjectConfiguration[] = [
     { extends: true, test: { name: "shared", include, exclude: [...exclude, ...ISOLATED], isolate: false } },

@@ -1,4 +1,5 @@
-// npm run test:long runs both lanes, and npm run test:long -- LANE runs one. Other arguments go to Vitest, such as a folder or a suite.
+// npm run test:long runs the lanes `timed` and `patient`, npm run test:release all three, and npm run test:long -- LANE one.
+// Other arguments go to Vitest, such as a folder or a suite.
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
@@ -7,15 +8,16 @@ import { setup as installPackage } from "../test/real/harness/packed-product.ts"
 
 /**
  * Folders of test/long. Each gets its own Vitest, so that what its suites share runs only as long as they do.
- * The suites of `timed` assert how soon something happens. Those of `patient` tolerate a busy machine.
+ * The suites of `timed` assert how soon something happens. Those of `patient` tolerate a busy machine. Those of `alone` measure, or need both cores.
  */
 const LANES: ReadonlyMap<string, readonly string[]> = new Map([
   ["timed", ["healthy", "faults", "delays"]],
   ["patient", ["control-plane", "packages", "node"]],
+  ["alone", ["alone"]],
 ]);
 
 /**
- * The order of the folders if both lanes run. The folders of a stage run at once: the first on every core, the second on half of them.
+ * The order of the folders of `timed` and `patient`. The folders of a stage run at once: the first on every core, the second on half of them.
  * Only `healthy` leaves room for another folder.
  */
 const STAGES: readonly (readonly string[])[] = [
@@ -27,7 +29,7 @@ const STAGES: readonly (readonly string[])[] = [
 ];
 
 const ROOT = join(import.meta.dirname, "..");
-const VITEST = [join(ROOT, "node_modules/vitest/vitest.mjs"), "run", "--config", "vitest.long.config.ts"];
+const VITEST = [join(ROOT, "node_modules/vitest/vitest.mjs"), "run", "--config", "test/long/vitest.config.ts"];
 
 interface Result {
   readonly folder: string;
@@ -39,6 +41,7 @@ const args = process.argv.slice(2);
 const [first = ""] = args;
 const laneStages = LANES.get(first)?.map((folder) => [folder]);
 if (args.length === 0) await runStages(STAGES, []);
+else if (first === "all") await runStages([...STAGES, ["alone"]], args.slice(1));
 else if (laneStages) await runStages(laneStages, args.slice(1));
 else await runVitest(args);
 

@@ -1,8 +1,6 @@
-# Runs each lane of test/long on a machine of its own, which a release requires. Once a week and by hand, each suite of test/weekly gets one too.
+# Runs the tests of a release. The lanes timed and patient each get a machine, and so does each suite of the lane alone.
 name: Long tests
 on:
-  schedule:
-    - cron: "17 2 * * 1"
   workflow_dispatch:
   workflow_call:
 permissions:
@@ -26,13 +24,10 @@ jobs:
         name: List the lanes and suites
         run: |
           runs=("test:long -- timed" "test:long -- patient")
-          if [ "$IS_WEEKLY" = true ]; then
-            for file in test/weekly/*.test.ts; do runs+=("test:weekly -- $file"); done
-          fi
+          for file in test/long/alone/*.test.ts; do runs+=("test:long -- $file"); done
           list="$(node -p 'JSON.stringify(process.argv.slice(1))' "${runs[@]}")"
           printf 'runs=%s\ncache-key=%s\n' "$list" "$CACHE_KEY" >>"$GITHUB_OUTPUT"
         env:
-          IS_WEEKLY: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
           CACHE_KEY: all-tools-${{ hashFiles('tools/**', 'scripts/ci/build-tools.sh', 'scripts/install-kubernetes.sh', 'test/real/harness/versions.ts') }}
       - uses: actions/setup-go@v6
         with:

@@ -73,4 +73,13 @@ export const projects: TestProjectInlineConfiguration[] = [
       sequence: { groupOrder: 60 },
     },
   },
+  {
+    extends: true,
+    test: {
+      name: "alone",
+      include: ["test/long/alone/*.test.ts"],
+      maxWorkers: 1,
+      sequence: { groupOrder: 70 },
+    },
+  },
 ];

@@ -12,9 +12,9 @@ import {
   RealCluster,
   stalewatch,
 } from "../../real/harness/index.ts";
-import { sourceController } from "../../weekly/flux-kueue/flux.ts";
-import { serveGit } from "../../weekly/flux-kueue/git-server.ts";
-import { Operator, shows, WAIT } from "../../weekly/flux-kueue/operator.ts";
+import { sourceController } from "../alone/flux-kueue/flux.ts";
+import { serveGit } from "../alone/flux-kueue/git-server.ts";
+import { Operator, shows, WAIT } from "../alone/flux-kueue/operator.ts";
 
 const apiVersion = "source.toolkit.fluxcd.io/v1";
 const SOURCES = `/apis/${apiVersion}/namespaces/flux-system`;

@@ -1,4 +1,4 @@
-// Each framework and each race once. test/weekly/race.test.ts has the other pairs.
+// Each framework and each race once. test/long/alone/race.test.ts has the other pairs.
 import { describeClientNode, describeControllerRuntime, describeKopf } from "./race/suite.ts";
 
 describeControllerRuntime("finalizer");

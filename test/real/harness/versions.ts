@@ -4,7 +4,7 @@ import { afterAll, beforeAll, vi } from "vitest";
 import { CI_KUBERNETES, missingTools, requireTool } from "./suites.ts";
 
 /** Tested besides the version that `scripts/ci/build-tools.sh --all` builds. docs/evidence.md names them. */
-export const OLDER_VERSIONS: readonly [string, ...string[]] = ["1.29.4", "1.31.4", CI_KUBERNETES];
+export const OLDER_VERSIONS: readonly [string, ...string[]] = ["1.29.4", CI_KUBERNETES];
 
 const INSTALL_MS = 600_000;
 

@@ -40,12 +40,3 @@ export const SHORT: Plan = {
   burst: { jobs: 50, pods: 50 },
   load: { seconds: 200, restartsAt: [15], jobsPerLife: 2 },
 };
-
-/** Each API server restarts twice. */
-export const HOUR: Plan = {
-  operators: USUAL.operators,
-  idleSeconds: 1_200,
-  quiet: { seconds: 600, restartsAt: [0, 200, 400] },
-  burst: { jobs: 5_000, pods: 500 },
-  load: { seconds: 1_500, restartsAt: [300, 750, 1_200], jobsPerLife: 30 },
-};

@@ -1,0 +1,70 @@
+// The twin of tools/real-components/cmd/widget-operator, as a Manager or with either kind of informer of the adapter.
+import { createServer } from "node:http";
+import { parseArgs } from "node:util";
+import {
+  Controller,
+  defineInterval,
+  defineResource,
+  Manager,
+  resources,
+  stopOnSignals,
+} from "../../../../src/index.ts";
+
+const text = { type: "string", default: "" } as const;
+const flag = { type: "boolean", default: false } as const;
+const options = { group: text, namespace: text, metrics: text, mode: text, idle: text, writes: flag, elects: flag };
+const { group, namespace, metrics, mode, idle, writes, elects } = parseArgs({ options }).values;
+const widgets = defineResource({ group, version: "v1", kind: "Widget", resource: "widgets" });
+const scope = { namespace };
+
+async function runManager(): Promise<void> {
+  const again = defineInterval({ name: "Again", type: "wait", duration: "30s" });
+  const controller = new Controller("widget", {
+    for: { resource: widgets, scope },
+    owns: idle
+      ? [
+          { resource: resources.events, scope },
+          { resource: resources.configMaps, scope },
+        ]
+      : [],
+    intervals: [again],
+    async reconcile({ object, write, requeue }) {
+      console.log("reconciled", object.metadata.name);
+      if (!writes || object.metadata.name !== "first") return undefined;
+      await write.create(widgets, { metadata: { namespace, generateName: "written-" } }, { owner: false });
+      return requeue.after(again);
+    },
+  });
+  const leaderElection = { lease: { name: "widget", namespace }, leaseDurationMs: 240_000, renewDeadlineMs: 180_000 };
+  await new Manager({
+    controllers: [controller],
+    metricsBindAddress: metrics,
+    healthProbeBindAddress: "0",
+    cacheSyncTimeoutMs: 3_600_000,
+    ...(elects && { leaderElection }),
+  }).run({ signal: stopOnSignals() });
+}
+
+async function runAdapter(): Promise<void> {
+  const { CustomObjectsApi, KubeConfig, makeInformer } = await import("@kubernetes/client-node");
+  const { register: registry } = await import("prom-client");
+  const { InformerController, informerSource } = await import("../../../../src/client-node.ts");
+  const kubeConfig = new KubeConfig();
+  kubeConfig.loadFromDefault();
+  const api = kubeConfig.makeApiClient(CustomObjectsApi);
+  const list = () => api.listNamespacedCustomObject({ group, version: "v1", namespace, plural: "widgets" });
+  const informer = makeInformer(kubeConfig, `/apis/${group}/v1/namespaces/${namespace}/widgets`, list);
+  const controller = new InformerController("widget", {
+    for: mode === "source" ? informerSource(kubeConfig, widgets, scope) : { resource: widgets, informer, list, scope },
+    registry,
+    reconcile: ({ object }) => console.log("reconciled", object.metadata?.name),
+  });
+  const start = (): void => void informer.start().catch(console.error);
+  informer.on("error", () => setTimeout(start, 5_000));
+  if (mode === "informer") start();
+  const server = createServer((_, response) => void registry.metrics().then((page) => response.end(page)));
+  server.listen(Number(metrics.split(":")[1]), "127.0.0.1");
+  await controller.run();
+}
+
+await (mode === "manager" ? runManager() : runAdapter());
