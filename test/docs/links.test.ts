@@ -48,6 +48,13 @@ describe("paths", () => {
   });
 });
 
+it("the table of contents leads to each guide and each page of the reference", () => {
+  const contents = read("docs/README.md") + read("docs/reference/README.md").replaceAll("](", "](reference/");
+  // checks.md only forwards the links that releases print.
+  const pages = globSync("{,reference/}*.md", { cwd: join(root, "docs") });
+  expect(pages.filter((page) => !contents.includes(`](${page})`)).toSorted()).toEqual(["README.md", "checks.md"]);
+});
+
 describe("relative links", () => {
   it.each(documents())("in %s work", (document) => {
     expect(brokenLinks(document, read(document))).toEqual([]);

@@ -2,7 +2,7 @@ import { compareText } from "../base/index.ts";
 import type { FromModel, KubeObject } from "./objects.ts";
 import { message, objectMetaShape, type Shape, shape } from "./shape.ts";
 
-/** A resource type. Use `defineResource` to create one, and `resourceName` to compare two. */
+/** A resource type. Use `defineResource` to create one. */
 export interface Resource<T extends KubeObject = KubeObject> {
   /** "" for the core group. */
   readonly group: string;
