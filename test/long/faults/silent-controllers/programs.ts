@@ -28,7 +28,7 @@ export interface Program {
 export const APPS = "/apis/apps/v1/namespaces/default";
 export const WIDGETS = "/apis/example.com/v1/namespaces/default/widgets";
 const PODS = "/api/v1/namespaces/default/pods";
-export const SECRETS = "/apis/external-secrets.io/v1/namespaces/default";
+const SECRETS = "/apis/external-secrets.io/v1/namespaces/default";
 const WORKLOADS = ["daemonset", "deployment", "statefulset"];
 const containers = [{ name: "main", image: "example.test/main" }];
 
@@ -157,7 +157,7 @@ function dataOf(revision: number): object {
   return { data: [{ secretKey: `key${revision}`, remoteRef: { key: "a" } }] };
 }
 
-export function externalSecret(name: string, spec: object = {}): object {
+function externalSecret(name: string, spec: object = {}): object {
   const usual = { refreshInterval: "15s", secretStoreRef: { name: "fake" }, ...dataOf(0) };
   return {
     apiVersion: "external-secrets.io/v1",
