@@ -18,10 +18,12 @@ export async function checks(workspace: Workspace, promised: readonly string[]):
   return ids.map((id) => `check ${id}`);
 }
 
-/** Alerts, recording rules and the UIDs of dashboards. */
+/** Alerts, recording rules and the UIDs of dashboards. Internal rules are not promised. */
 export async function monitoring(workspace: Workspace): Promise<readonly string[]> {
   const { groups } = parse(await workspace.stalewatchOutput("rules")) as RuleFile;
-  const rules = groups.flatMap((group) => group.rules);
+  const rules = groups
+    .flatMap((group) => group.rules)
+    .filter(({ record }) => !record?.includes("stalewatch_internal_"));
   const dashboards = packedTexts(workspace, "dashboards/*.json").map((text) => JSON.parse(text) as { uid: string });
   return [
     ...rules.map(({ alert, record }) => (alert === undefined ? `recording rule ${record}` : `alert ${alert}`)),

@@ -51,3 +51,7 @@ test("only an equal file becomes a link, and a write to its copy leaves the rele
   writeFileSync(join(copy, "equal"), "c");
   expect(readFileSync(join(earlier, "equal"), "utf8")).toBe("a");
 });
+
+test("no internal recording rule is promised", () => {
+  expect(readFileSync(join(RELEASES_FOLDER, NAMES_FILE), "utf8")).not.toContain("stalewatch_internal_");
+});
