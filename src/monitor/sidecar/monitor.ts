@@ -22,6 +22,9 @@ import { sidecarInfo } from "./location-metric.ts";
 import { defaults, type MonitorOptions } from "./options.ts";
 import { apiServerUnreachable } from "./outage-metric.ts";
 
+/** If the events of more objects are held, a scrape leaves them all: its time slice would release only a small share. */
+const MAX_HELD_AT_SCRAPE = 200;
+
 /** All metric families that the sidecar exports. */
 export const catalog: readonly MetricDefinition[] = [
   ...libraryMetrics,
@@ -59,7 +62,7 @@ export class ClusterMonitor {
     };
     const source = (this.source = new WatchedSource({ ...options, ...needs }, env));
     const evaluation = (this.#evaluation = new LiveEvaluation(source, options, env));
-    env.meter.onCollect(() => evaluation.catchUp(), "held_events");
+    env.meter.onCollect(() => evaluation.catchUp(MAX_HELD_AT_SCRAPE), "held_events");
     if (only === undefined) publishJobActivity(source, env);
     const logs = options.controllerLogs ? this.#followLogs(env) : undefined;
     const features = (this.features = new Features(source, () => evaluation, { ...options, logs }, env));
@@ -73,9 +76,9 @@ export class ClusterMonitor {
     this.#tasks = [...evaluation.tasks, ...source.tasks(), ...optional, ...this.caches.tasks, { run: publish }];
   }
 
-  /** Returns `features`, brought up to date: routine watch events may be held back for some seconds, and this applies them if they are few. */
+  /** Returns `features`, brought up to date: routine watch events may be held back for some seconds, and this applies the oldest. */
   current(): Features {
-    this.#evaluation.catchUp();
+    this.#evaluation.catchUp(Infinity);
     return this.features;
   }
 

@@ -19,8 +19,6 @@ import type { Store } from "./store.ts";
 const HOLD_MS = 10_000;
 /** Events are released at multiples of this time, with the other periodic tasks of the process. */
 const TICK_MS = 2_500;
-/** With more objects, a time slice would release too small a share to make an answer current. */
-const MAX_CATCH_UP = 200;
 
 /** Decides which events wait. `S` is what it reads from their bytes. */
 export interface HoldPolicy<T, S extends ScannedEvent = ScannedEvent> {
@@ -112,9 +110,9 @@ export class HeldEvents<T extends KubeObject> {
     for (const key of this.#entries.keys()) this.#release(key);
   }
 
-  /** Releases the oldest events for one time slice, unless many wait. So a scrape does none of this work in a busy cluster. */
-  catchUp(): void {
-    if (this.#entries.size <= MAX_CATCH_UP) this.#releaseOlderThan(0);
+  /** Releases the oldest events for one time slice, unless more than `maxHeld` objects wait. */
+  catchUp(maxHeld: number): void {
+    if (this.#entries.size <= maxHeld) this.#releaseOlderThan(0);
   }
 
   /** The state that handlers know. */

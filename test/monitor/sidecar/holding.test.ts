@@ -38,3 +38,18 @@ test.for([
   expect(measured).toContain('stalewatch_controller_response_seconds_count{controller="default-scheduler"} 4');
   expect(measured.filter((line) => line.startsWith("store_resource_version")).length).toBeGreaterThan(3);
 });
+
+test.for([
+  { started: 200, scraped: ["200"] },
+  { started: 201, scraped: [] },
+])("of $started new Jobs, a scrape has $scraped, and the API all", async ({ started, scraped }) => {
+  await using cluster = await EmbeddedCluster.start();
+  const series = Array.from({ length: started }, (_, at) => new Runs(cluster, `export-${at}`));
+  await using sidecar = await startSidecar(cluster);
+  await cluster.settle({ advance: 10_000 });
+  for (const runs of series) runs.next();
+  await cluster.settle({ advance: 500 });
+  const { body } = await sidecar.get("metrics", "/metrics");
+  expect(body.match(/(?<=^stalewatch_running_jobs\S* )\d+/gm) ?? []).toEqual(scraped);
+  expect(await sidecar.json("/api/v1/jobs")).toMatchObject({ objects: { jobs: started } });
+});

@@ -92,7 +92,7 @@ test.for([
   await cluster.settle({ advance: 100 });
   const now = cluster.clock.monotonic();
   const time = vi.spyOn(cluster.clock, "monotonic").mockImplementation(() => now + cache.received.length * handlerMs);
-  cache.informer.held?.catchUp();
+  cache.informer.held?.catchUp(200);
   time.mockRestore();
   await cluster.settle({ advance: 100 });
   expect(cache.received).toHaveLength(released);

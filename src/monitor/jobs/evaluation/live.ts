@@ -62,8 +62,8 @@ export class LiveEvaluation implements JobsEvaluation {
   }
 
   /** See `EvaluationControllers.catchUp`. */
-  catchUp(): void {
-    for (const { evaluation } of this.#evaluators) evaluation.catchUp();
+  catchUp(maxHeld: number): void {
+    for (const { evaluation } of this.#evaluators) evaluation.catchUp(maxHeld);
   }
 
   keptJobs(): readonly DeepReadonly<Job>[] {

@@ -133,8 +133,8 @@ export class EvaluationControllers {
   }
 
   /** Evaluates the events that wait. In a large cluster, most of them keep waiting. */
-  catchUp(): void {
-    for (const { held } of this.#caches()) held?.catchUp();
+  catchUp(maxHeld: number): void {
+    for (const { held } of this.#caches()) held?.catchUp(maxHeld);
     for (const { direct } of this.#running) direct.evaluateSome();
   }
 
