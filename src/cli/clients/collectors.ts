@@ -1,5 +1,5 @@
 import type { DoctorResult } from "../../monitor/doctor/index.ts";
-import { StalewatchError } from "../../runtime/base/index.ts";
+import { isRecord, StalewatchError } from "../../runtime/base/index.ts";
 import type { CollectorStatus } from "../../runtime/telemetry/index.ts";
 import { querySidecar } from "./sidecar.ts";
 
@@ -18,7 +18,7 @@ export async function examineCollectors(address: string, signal?: AbortSignal): 
     throw error;
   });
   return collectors
-    .filter(({ failedScrapes }) => failedScrapes > 1)
+    .filter((collector) => isRecord(collector) && collector.failedScrapes > 1)
     .map(({ name, failedScrapes, problem }) => ({
       check: "collectors",
       ok: false,

@@ -76,6 +76,12 @@ it.each([
   expect(await examineCollectors(`127.0.0.1:${server.address().port}`)).toMatchObject(results);
 });
 
+it("doctor ignores another program that answers on the port of the sidecar", async () => {
+  await using server = createServer((_, response) => response.end('{"collectors":[null]}'));
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  expect(await examineCollectors(`127.0.0.1:${server.address().port}`)).toEqual([]);
+});
+
 const cronJob = (name, state) => ({ key: name, status: { namespace: "", name, state } });
 
 it("gives the series of a healthy CronJob to one that fails, if there are too many", async () => {
