@@ -22,7 +22,7 @@ func (i *informer) attempt(request *http.Request, next http.RoundTripper) (*http
 		request = request.WithContext(httptrace.WithClientTrace(request.Context(), trace))
 		// A dead watch may not even get its headers.
 		if seconds, _ := strconv.Atoi(query.Get("timeoutSeconds")); seconds > 0 {
-			overdue := time.AfterFunc(time.Duration(seconds)*time.Second+i.cluster.timing.grace, i.closeConnection)
+			overdue := time.AfterFunc(time.Duration(seconds)*time.Second+i.grace(), i.closeConnection)
 			defer overdue.Stop()
 		}
 	}

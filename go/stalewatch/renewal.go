@@ -23,15 +23,18 @@ type watchTiming struct {
 	// probe is the timeout of the watch after a renewal. A watch may outlive its timeout by grace.
 	probe time.Duration
 	grace time.Duration
+	// patience adds to grace once the cache has stalled. Otherwise a watch that is only very late would never deliver.
+	patience time.Duration
 }
 
 var defaultTiming = watchTiming{
-	tick:   time.Second,
-	settle: 5 * time.Second,
-	quiet:  70 * time.Second,
-	jitter: 20 * time.Second,
-	probe:  30 * time.Second,
-	grace:  15 * time.Second,
+	tick:     time.Second,
+	settle:   5 * time.Second,
+	quiet:    70 * time.Second,
+	jitter:   20 * time.Second,
+	probe:    30 * time.Second,
+	grace:    25 * time.Second,
+	patience: 145 * time.Second,
 }
 
 const (
@@ -40,7 +43,7 @@ const (
 	// replayTime is the time within which a new watch starts to deliver earlier changes.
 	replayTime = 2 * time.Second
 	// deadWatchesPerConnection spares the other requests on the connection if a new one has not helped.
-	deadWatchesPerConnection = 10
+	deadWatchesPerConnection = 3
 )
 
 // The values of the label "result" of stalewatch_watch_renewals_total.
@@ -76,7 +79,7 @@ func (s *observedSource) planWatch(options metav1.ListOptions, now time.Time) *o
 // renew returns true if the watch must be replaced.
 func (w *observedWatch) renew(now time.Time) bool {
 	silence := now.Sub(w.movedAt)
-	isOverdue := w.timeout() > 0 && now.Sub(w.openedAt) >= w.timeout()+w.timing.grace && silence >= w.timing.grace
+	isOverdue := w.timeout() > 0 && now.Sub(w.openedAt) >= w.timeout()+w.informer.grace() && silence >= w.timing.grace
 	isQuiet := silence >= w.quiet && !w.isProbe && !w.isListing && w.source.canResume(now)
 	if !isOverdue && !isQuiet {
 		return false
@@ -89,6 +92,15 @@ func (w *observedWatch) renew(now time.Time) bool {
 	}
 	w.source.hasRenewed.Store(!w.isListing)
 	return true
+}
+
+// grace is the time by which the current watch may outlive its timeout.
+func (i *informer) grace() time.Duration {
+	timing := i.cluster.timing
+	if i.health.deadInARow() < stalledDeadWatches {
+		return timing.grace
+	}
+	return timing.grace + timing.patience
 }
 
 // canResume is false if a new watch could cost a list. A type without a watch cache, such as Events, gets no bookmarks,

@@ -78,7 +78,7 @@ func TestTwoDeadWatchesProveSilenceExceptOnAMock(t *testing.T) {
 		now := time.Now()
 		source := idleSource(now, nil)
 		source.informer.health.noteAlive(honorsTimeouts)
-		for _, lasts := range []time.Duration{90 * time.Second, 45 * time.Second, 45 * time.Second} {
+		for _, lasts := range []time.Duration{90 * time.Second, 55 * time.Second, 55 * time.Second} {
 			expectReason(t, source.informer, now, "")
 			source.planWatch(metav1.ListOptions{}, now).renew(now.Add(lasts))
 		}
@@ -87,6 +87,18 @@ func TestTwoDeadWatchesProveSilenceExceptOnAMock(t *testing.T) {
 		expectReason(t, source.informer, now, expected)
 		source.planWatch(metav1.ListOptions{}, now).noteEnd(now.Add(30 * time.Second))
 		expectReason(t, source.informer, now, "")
+	}
+}
+
+func TestALateWatchGetsTimeToDeliver(t *testing.T) {
+	now := time.Now()
+	source := idleSource(now, nil)
+	source.hasRenewed.Store(true)
+	for dead, limit := range []time.Duration{55 * time.Second, 55 * time.Second, 200 * time.Second} {
+		probe := source.planWatch(metav1.ListOptions{}, now)
+		if probe.renew(now.Add(limit-time.Second)) || !probe.renew(now.Add(limit)) {
+			t.Errorf("after %d dead watches, the next does not end after %v", dead, limit)
+		}
 	}
 }
 
