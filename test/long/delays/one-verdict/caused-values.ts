@@ -48,7 +48,8 @@ const FREEZE = "the watch has delivered nothing that is younger than three minut
 const NOTHING = "nothing is wrong yet";
 
 const NO_METRONOME = "the sidecar has little to do, unlike the metronome";
-const QUEUED_OBJECTS = [value("quiet", /^beat (\w+ )?metronome/, [5, 7], QUEUED)];
+/** A requeue keeps the priority of the first list. */
+const QUEUED_OBJECTS = [value("quiet", /^beat (resyncs )?metronome/, [5, 7], QUEUED)];
 const FINDINGS = [
   value("quiet", /^Critical Stuck kube-system Lease kube-scheduler .*For$/, [135, 170], "it has expired after 15 s"),
   value("healthy", /^Warning Failed shop Job migrate .*For$/, [125, 155], "it has failed at the start of the phase"),
