@@ -26,6 +26,8 @@ export interface CorrectedAlerts {
   readonly reason: string;
   /** As `rules-side-by-side` prints them. */
   readonly lines: readonly string[];
+  /** Lines that occur only without `--controller-only`. */
+  readonly withSidecar?: readonly string[];
   /** Lines that occur only with `--controller-only`. */
   readonly withoutSidecar?: readonly string[];
 }
@@ -35,7 +37,8 @@ export const CORRECTED_ALERTS: readonly CorrectedAlerts[] = [
   {
     reason:
       "With a sidecar that exports no-success as job-failed, an effect raised a second alert right after its cause.",
-    lines: [
+    lines: [],
+    withSidecar: [
       "lost StalewatchJobFailed does not fire if a stuck run has just explained the replaced runs: from 7 until 30 StalewatchJobFailed",
     ],
   },

@@ -10,7 +10,7 @@ import { LoopbackServer } from "../runtime/kube/loopback-server.ts";
 /** All that the command lines can reach: a folder, servers whose clock does not advance, and programs that do nothing. */
 export interface Stage extends AsyncDisposable {
   readonly folder: string;
-  readonly env: Readonly<Record<"HOME" | "KUBECONFIG" | "PATH" | "TZ", string>>;
+  readonly env: Readonly<Record<"HOME" | "KUBECONFIG" | "PATH" | "TZ" | "SIDECAR_ADDRESS", string>>;
   readonly urls: Readonly<Record<"cluster" | "sidecar" | "prometheus", string>>;
   readonly ports: readonly string[];
   /** The time of the cluster. */
@@ -54,7 +54,13 @@ export async function startStage(): Promise<Stage> {
   const started = stack.move();
   return {
     folder,
-    env: { HOME: folder, KUBECONFIG: kubeconfig, PATH: join(folder, "bin"), TZ: "UTC" },
+    env: {
+      HOME: folder,
+      KUBECONFIG: kubeconfig,
+      PATH: join(folder, "bin"),
+      TZ: "UTC",
+      SIDECAR_ADDRESS: new URL(urls.sidecar).host,
+    },
     urls,
     ports: Object.values(urls).map((url) => new URL(url).port),
     now: cluster.clock.now(),

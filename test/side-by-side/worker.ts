@@ -46,7 +46,8 @@ async function skip(command: string | undefined): Promise<{ restore(): void } | 
 
 async function run({ argv, now, stdin, skipped }: Request): Promise<Response> {
   const replaced = await skip(skipped);
-  const terminal = memoryTerminal({}, stdin);
+  // `doctor` asks the sidecar at this address.
+  const terminal = memoryTerminal({ STALEWATCH_STATUS_BIND_ADDRESS: process.env["SIDECAR_ADDRESS"] ?? "" }, stdin);
   mock.timers.setTime(now);
   const code = await main(argv, { terminal, signal: AbortSignal.timeout(LIMIT_MS) });
   replaced?.restore();

@@ -84,8 +84,8 @@ describeReal("the rules of the checkout", ["promtool"], () => {
     const expected = linesOf(before);
     await annotate(`${scenariosOf(cases).length} scenarios, ${expected.length} alerts`);
     expect(expected).toContainEqual(expect.stringMatching(setup.raises));
-    const corrected = CORRECTED_ALERTS.flatMap(({ lines, withoutSidecar = [] }) => {
-      return lines.concat(setup.flags.includes("--controller-only") ? withoutSidecar : []);
+    const corrected = CORRECTED_ALERTS.flatMap(({ lines, withSidecar = [], withoutSidecar = [] }) => {
+      return lines.concat(setup.flags.includes("--controller-only") ? withoutSidecar : withSidecar);
     });
     expect(changedLines(expected, linesOf(after)).map(withoutLabels).toSorted()).toEqual(corrected.toSorted());
   });
