@@ -980,7 +980,7 @@ groups:
             (or $labels.namespace "") (or $labels.program "") | query }}{{ $reason = or .Labels.reason "" }}{{ $type =
             .Labels.resource }}{{ end }}{{ if gt $value 1.0 }}A write of the controller has not reached its cache for {{
             $value | humanizeDuration }}. The controller waits for it, or acts on old objects.{{ else }}The controller
-            sees changes minutes late, or never.{{ end }} Next: {{ if eq $reason "forbidden" }}It may not read the type.
+            sees changes minutes late, or never.{{ end }} Next: {{ if eq $reason "forbidden" }}It lacks a permission.
             Grant list and watch to its ServiceAccount.{{ else if eq $reason "unauthorized" }}Its token is rejected.
             Check that its ServiceAccount exists, then replace the pod.{{ else if eq $reason "not_served" }}The type is
             not served. Install the CRD, or serve this version again.{{ else if eq $reason "undecodable" }}It cannot

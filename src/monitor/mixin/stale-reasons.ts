@@ -2,7 +2,7 @@ import type { StaleReason } from "../../runtime/cache/index.ts";
 
 /** What each reason of a stale cache means, and the first step. Alerts and the table "Problems" show both. */
 export const ADVICE: Readonly<Record<StaleReason, readonly [cause: string, step: string]>> = {
-  forbidden: ["It may not read the type.", "Grant list and watch to its ServiceAccount."],
+  forbidden: ["It lacks a permission.", "Grant list and watch to its ServiceAccount."],
   unauthorized: ["Its token is rejected.", "Check that its ServiceAccount exists, then replace the pod."],
   not_served: ["The type is not served.", "Install the CRD, or serve this version again."],
   undecodable: ["It cannot decode an object.", "Find the error in its log, and correct that object."],

@@ -1400,7 +1400,7 @@ generated: {
                         "CacheNeverSynced": {"color":"text","text":"For the cache, run: stalewatch lag"},
                         "ControllerNotAnswering": {"color":"text","text":"For the reason, run: stalewatch controllers"},
                         "WriteLoop": {"color":"text","text":"For the object, run: stalewatch controllers"},
-                        "reason forbidden": {"color":"text","text":"forbidden: It may not read the type. Grant list and watch to its ServiceAccount."},
+                        "reason forbidden": {"color":"text","text":"forbidden: It lacks a permission. Grant list and watch to its ServiceAccount."},
                         "reason unauthorized": {"color":"text","text":"unauthorized: Its token is rejected. Check that its ServiceAccount exists, then replace the pod."},
                         "reason not_served": {"color":"text","text":"not_served: The type is not served. Install the CRD, or serve this version again."},
                         "reason undecodable": {"color":"text","text":"undecodable: It cannot decode an object. Find the error in its log, and correct that object."},
