@@ -28,6 +28,7 @@ import {
   quantile,
   type QueueScrape,
   type QueueStep,
+  sinceWorkerChange,
   stepsOf,
   total,
   workersOf,
@@ -57,7 +58,7 @@ export function measureHistory(
   }
   const all = instances.flatMap(splitIntoLives);
   const pressure = measurePressure(all, known);
-  const processes = sinceRelief(all, pressure);
+  const processes = sinceRelief(sinceWorkerChange(all), pressure);
   const lives = processes
     .map(stepsOf)
     .filter(({ length }) => length > 0)
@@ -86,8 +87,20 @@ export function measureHistory(
     pressure,
     workerIncrease: lastWorkerIncrease(all),
     cacheWaits: measureCacheWaits(processes),
-    notes: contradictions(rhythm, known, intervalOf(lives.flat())),
+    notes: [...recentWorkerChange(all), ...contradictions(rhythm, known, intervalOf(lives.flat()))],
   };
+}
+
+/** Says when to ask again, if today's workers have had too few scrapes. */
+function recentWorkerChange(all: History["processes"]): readonly string[] {
+  const processes = sinceWorkerChange(all);
+  const scrapesLeft = OVERLOAD_SCRAPES - scrapeCount({ processes }).scrapes;
+  if (processes.length === all.length || scrapesLeft <= 0) return [];
+  const { interval } = scrapeCount({ processes: all });
+  const when = interval > 0 ? `in ${roundedDuration(scrapesLeft * interval)}` : "later";
+  return [
+    `The number of workers has changed, and only the time since then counts. To see whether they suffice, ask again ${when}.`,
+  ];
 }
 
 interface History {
@@ -97,7 +110,10 @@ interface History {
   readonly rhythm: Rhythm;
 }
 
-function scrapeCount({ processes }: History): { readonly scrapes: number; readonly interval: number } {
+function scrapeCount({ processes }: Pick<History, "processes">): {
+  readonly scrapes: number;
+  readonly interval: number;
+} {
   return {
     scrapes: new Set(processes.flat().map(({ atSeconds }) => atSeconds)).size,
     interval: intervalOf(processes.flatMap((life) => allStepsOf(life.slice(0, 2)))),

@@ -10,6 +10,7 @@ import {
   quantile,
   type QueueScrape,
   type QueueStep,
+  sinceWorkerChange,
   stepsOf,
   total,
 } from "./steps.ts";
@@ -22,7 +23,7 @@ interface BusiestProcess {
 /** The busiest process that still runs. What an earlier one waited for may have been fixed. */
 function busiestOf(processes: readonly (readonly QueueScrape[])[]): BusiestProcess | undefined {
   const end = endOf(processes.flat());
-  return processes
+  return sinceWorkerChange(processes)
     .filter((life) => endOf(life.slice(-1)) >= end - 2 * gapOf(life))
     .map((life) => ({ life, last: allStepsOf(life.slice(-OVERLOAD_SCRAPES)) }))
     .toSorted((a, b) => total(b.last, "workSeconds") - total(a.last, "workSeconds"))[0];

@@ -226,6 +226,7 @@ export async function readSeries(
   return {
     adds,
     depth: await current(ofQueue("workqueue_depth")),
+    workers: await history(ofController("controller_runtime_max_concurrent_reconciles")),
     reconciles: await work("count"),
     workSeconds: await work("sum"),
     errors,

@@ -40,6 +40,8 @@ export type ProcessCounter = (typeof processCounters)[number];
 export interface QueueScrape extends Counters, Readonly<Partial<Record<ProcessCounter, number>>> {
   readonly atSeconds: number;
   readonly depth: number;
+  /** Absent or 0 if the process does not export the number. */
+  readonly workers?: number;
 }
 
 /** What happened between two scrapes. */
@@ -66,11 +68,26 @@ export function splitIntoLives(scrapes: readonly QueueScrape[]): readonly (reado
     const continues =
       before &&
       scrape.atSeconds - before.atSeconds < 1.5 * interval &&
+      !haveOtherWorkers(before, scrape) &&
       counters.every((name) => scrape[name] >= before[name]);
     if (continues) lives.at(-1)?.push(scrape);
     else lives.push([scrape]);
   }
   return lives;
+}
+
+function haveOtherWorkers(a: QueueScrape, b: QueueScrape): boolean {
+  return Boolean(a.workers && b.workers && a.workers !== b.workers);
+}
+
+/** Leaves out the processes up to the last one that had another number of workers than those that run now. */
+export function sinceWorkerChange(processes: readonly (readonly QueueScrape[])[]): readonly (readonly QueueScrape[])[] {
+  const lastScrapes = processes.flatMap((life) => life.slice(-1));
+  const end = endOf(lastScrapes);
+  const running = lastScrapes.filter(({ atSeconds, workers }) => atSeconds === end && workers);
+  if (running.length === 0) return processes;
+  const change = endOf(lastScrapes.filter((last) => running.every((now) => haveOtherWorkers(last, now))));
+  return processes.filter((life) => endOf(life) > change);
 }
 
 /** Returns the steps after the first list, whose reconciles often do more than later ones. Omits the time as a standby. */

@@ -59,7 +59,7 @@ function prometheus(changes: Metrics, scrapes = 20, names = ["orders"]): PromQue
     let sum = 0;
     const samples = Array.from({ length: scrapes }, (_, at): [number, number] => {
       sum += 30 * valueAt(at);
-      return [at * 30, name === "workqueue_depth" ? valueAt(at) : sum];
+      return [at * 30, name === "workqueue_depth" || name === WORKERS ? valueAt(at) : sum];
     }).filter(([at]) => at <= time && at >= time - window);
     return Promise.resolve(samples.length > 0 ? [one(samples)] : []);
   };

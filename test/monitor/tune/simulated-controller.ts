@@ -8,7 +8,7 @@ const PRECEDENCE = ["change", "first_list", "requeue", "resync"];
 
 /**
  * `setup` has `objects` with their `seconds` and `interval`, the `intervals` by name, `workers`, `period`, `changesPerSecond`, the `limit`
- * of an external API in calls per second, `hasPriorities`, `dropsResyncs` and `hasPackage`.
+ * of an external API in calls per second, `hasPriorities`, `prefersRequeues`, `dropsResyncs` and `hasPackage`.
  */
 class Process {
   now = 0;
@@ -61,7 +61,8 @@ class Process {
   }
 
   enqueue(object) {
-    const isLow = this.setup.hasPriorities && object.cause !== "change";
+    const isPreferred = object.cause === "change" || (this.setup.prefersRequeues && object.cause === "requeue");
+    const isLow = this.setup.hasPriorities && !isPreferred;
     if (!isLow) this.queues[1].delete(object);
     this.queues[Number(Boolean(isLow))].add(object);
   }

@@ -1,0 +1,49 @@
+// One change must be enough for a controller whose requeues keep its first list from the only worker.
+import { describe, expect, it } from "vitest";
+import { renderRanking } from "../../../src/cli/tables/ranking.ts";
+import { seededRandom } from "../../../src/runtime/base/index.ts";
+import type { Recommendation } from "../../../src/runtime/tuning/index.ts";
+import { objectsOf, SimulatedController } from "./simulated-controller.ts";
+
+const POLLER = {
+  objects: objectsOf(200, 0.5, "Poll"),
+  intervals: { Poll: 15 },
+  period: 36_000,
+  hasPriorities: true,
+  prefersRequeues: true,
+  hasPackage: true,
+};
+
+type Life = readonly [workers: number, minutes: number, setup?: object];
+
+function after(...lives: readonly Life[]): Promise<Recommendation> {
+  const controller = new SimulatedController(seededRandom(1));
+  for (const [workers, minutes, setup] of lives) controller.run({ ...POLLER, workers, ...setup }, minutes);
+  return controller.tune();
+}
+
+function rankingOf(answer: Recommendation): string {
+  return renderRanking({ controllers: [{ ...answer, labels: {} }], leftOut: [], missing: [] }).replaceAll(/\s+/g, " ");
+}
+
+describe("after a change of the workers", () => {
+  it.each([2, 4])("judges only the %i minutes since, and says when to ask again", async (minutes) => {
+    const answer = await after([1, 30], [9, minutes]);
+    expect(answer).toMatchObject({ apply: null, waitSeconds: (10 - minutes) * 60 });
+    expect(answer.load?.headroom).toBeCloseTo(0.28, 1);
+    expect(rankingOf(answer)).toContain(`ask again in ${10 - minutes}m`);
+    expect(rankingOf(answer)).not.toContain("hanging");
+  });
+
+  it("takes no advice from the old process at the first scrape of the new one", async () => {
+    expect(await after([1, 30], [9, 0.5])).toMatchObject({
+      apply: null,
+      limit: null,
+      notes: [expect.stringContaining("ask again in")],
+    });
+  });
+
+  it("keeps the time before a restart with the same workers", async () => {
+    expect(await after([12, 30], [12, 2])).toMatchObject({ decision: "keep", notes: [] });
+  });
+});
