@@ -3,8 +3,18 @@ import type { Recommendation, Work } from "../../runtime/tuning/index.ts";
 import { renderTable } from "../output.ts";
 import { percent } from "./load.ts";
 
-/** Says how long a change waits today. Empty if that is not measured. */
-export function describeWait({ changeWaitSeconds, queueWaitSeconds, work }: Recommendation): string {
+/** Says how many objects stay queued, and how long a change waits today. Empty if that is not measured. */
+export function describeWait(answer: Recommendation): string {
+  const { starvedKeys, changeWaitSeconds, queueWaitSeconds } = answer;
+  if (!starvedKeys || queueWaitSeconds === null) return describeMeanWait(answer);
+  const others =
+    changeWaitSeconds === null
+      ? `The others wait ${waitText(queueWaitSeconds)}, on average.`
+      : describeMeanWait(answer);
+  return `About ${starvedKeys} objects stay in the queue, and have not got a worker. ${others}`;
+}
+
+function describeMeanWait({ changeWaitSeconds, queueWaitSeconds, work }: Recommendation): string {
   if (changeWaitSeconds !== null) return `A change waits ${waitText(changeWaitSeconds)} for a worker, on average.`;
   if (queueWaitSeconds === null) return "";
   const isCounted = work.some(({ busyWorkers }) => busyWorkers !== null);

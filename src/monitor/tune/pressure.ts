@@ -77,6 +77,7 @@ export function measurePressure(
     backlogSeconds: endOf(life) - (life[life.findLastIndex(({ depth }) => depth <= 0) + 1]?.atSeconds ?? endOf(life)),
     requeueShare: Math.min(1, total(steps, "requestedRequeues") / reconciles),
     depth: total(steps, "depth") / steps.length,
+    leastDepth: Math.min(...steps.map(({ depthBefore, depth }) => Math.min(depthBefore, depth))),
     // With more workers, a later process may finish its list before a scrape sees it.
     firstList:
       firstListOf(life) ??

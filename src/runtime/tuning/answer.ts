@@ -58,5 +58,7 @@ export interface Recommendation {
   /** The mean wait for a worker: of a change, and of any key. */
   readonly changeWaitSeconds: number | null;
   readonly queueWaitSeconds: number | null;
+  /** About how many keys stay queued, so that no mean wait includes them. Null unless they are most of a standing queue. */
+  readonly starvedKeys: number | null;
   readonly notes: readonly string[];
 }

@@ -79,6 +79,21 @@ function otherWorkersOf(
   return sumOf(others, (one) => one.busyWorkers ?? 0);
 }
 
+/**
+ * The keys that stay queued, as at a low priority. A wait is measured only when it ends, and the keys that get their turn fill
+ * rate × wait places of the queue. Undefined if they explain at least half of it.
+ */
+export function starvedKeysOf({ pressure, queueWaitSeconds }: Measurement): number | undefined {
+  if (!pressure || queueWaitSeconds === undefined) return undefined;
+  const { depth, leastDepth, reconcilesPerSecond, addsPerSecond } = pressure;
+  const isStanding = pressure.isOverloaded || (!pressure.isSettled && addsPerSecond >= 0.9 * reconcilesPerSecond);
+  const starved = Math.round(Math.min(leastDepth, depth - reconcilesPerSecond * queueWaitSeconds));
+  return isStanding && starved >= Math.max(MIN_STARVED, depth / 2) ? starved : undefined;
+}
+
+/** Fewer keys can be in the queue at each scrape by chance. */
+const MIN_STARVED = 10;
+
 function exportedRequeues(
   { work = [], exportedObjects, inputs }: Measurement,
   pressure: Pressure,

@@ -48,6 +48,7 @@ export interface Pressure {
   /** The share of the reconciles that request a requeue. */
   readonly requeueShare: number;
   readonly depth: number;
+  readonly leastDepth: number;
   /** The keys that the process added at its start. */
   readonly firstList: number | undefined;
   readonly busyWorkers: number;

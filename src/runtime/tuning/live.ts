@@ -75,6 +75,7 @@ function pressureOf(
     backlogSeconds: 0,
     requeueShare: 0,
     depth: status.queue.depth,
+    leastDepth: 0,
     firstList: objects,
     busyWorkers: workSecondsOf(status) / seconds,
     addsPerSecond: reconciles / seconds,

@@ -1,5 +1,6 @@
 import { exactDuration, pluralize, roundedDuration } from "../base/index.ts";
 import type { Recommendation } from "./answer.ts";
+import { starvedKeysOf } from "./demand.ts";
 import { type Inputs, inputsFrom, type Measurement, type Values, valuesOf } from "./inputs.ts";
 import {
   allowedWorkers,
@@ -91,6 +92,7 @@ function withoutAdvice(controller: string, measurement: Measurement, settings: S
     work: measurement.work ?? [],
     changeWaitSeconds: rounded(changeWaitOf(measurement)),
     queueWaitSeconds: rounded(measurement.queueWaitSeconds),
+    starvedKeys: starvedKeysOf(measurement) ?? null,
     notes,
   };
 }

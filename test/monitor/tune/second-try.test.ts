@@ -1,6 +1,7 @@
 // One change must be enough for a controller whose requeues keep its first list from the only worker.
 import { describe, expect, it } from "vitest";
 import { renderRanking } from "../../../src/cli/tables/ranking.ts";
+import { renderRecommendation } from "../../../src/cli/tables/tune.ts";
 import { seededRandom } from "../../../src/runtime/base/index.ts";
 import type { Recommendation } from "../../../src/runtime/tuning/index.ts";
 import { objectsOf, SimulatedController } from "./simulated-controller.ts";
@@ -45,5 +46,18 @@ describe("after a change of the workers", () => {
 
   it("keeps the time before a restart with the same workers", async () => {
     expect(await after([12, 30], [12, 2])).toMatchObject({ decision: "keep", notes: [] });
+  });
+});
+
+describe("objects that stay queued", () => {
+  it.each([6, 20])("come first in the answer after %i minutes", async (minutes) => {
+    expect(renderRecommendation(await after([1, minutes]))).toMatch(/^About 16\d objects stay in the queue/);
+  });
+
+  it.each<Life>([
+    [1, 20, { prefersRequeues: false }],
+    [10, 20],
+  ])("are not reported if each has its turn with %i workers", async (...life) => {
+    expect(renderRecommendation(await after(life))).toMatch(/^A key waits/);
   });
 });
