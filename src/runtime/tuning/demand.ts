@@ -95,16 +95,20 @@ export function starvedKeysOf({ pressure, queueWaitSeconds }: Measurement): numb
 const MIN_STARVED = 10;
 
 function exportedRequeues(
-  { work = [], exportedObjects, inputs }: Measurement,
+  measurement: Measurement,
   pressure: Pressure,
   givenSeconds: number | undefined,
 ): readonly Periodic[] {
+  const { work = [], exportedObjects, inputs } = measurement;
   const { isOverloaded, busyWorkers, reconcilesPerSecond, depth, requeueShare } = pressure;
   const counted = sumOf(work, ({ interval }) => interval?.objects ?? 0);
+  // An object that waits for its interval is counted, but is not in the queue.
+  const resting = sumOf(work, (one) => one.reconcilesPerSecond * (one.interval?.seconds ?? 0));
+  const starved = Math.min(starvedKeysOf(measurement) ?? 0, depth - counted + resting);
   // Objects of the first list that have never had their turn will requeue too.
-  const unreached = isOverloaded ? requeueShare * Math.max(0, depth - counted) : 0;
+  const unreached = isOverloaded ? requeueShare * Math.max(0, depth - counted, starved) : 0;
   const planned = exportedObjects && inputs.objects?.source === "flag" ? inputs.objects.value / exportedObjects : 1;
-  const scale = planned * (1 + unreached / Math.max(1, counted));
+  const scale = planned * (1 + unreached / Math.max(1, counted + requeueShare * busyWorkers));
   return work.flatMap(({ interval, ...one }) => {
     if (!interval) return [];
     const measuredSeconds = one.reconcileSeconds ?? busyWorkers / reconcilesPerSecond;

@@ -61,3 +61,9 @@ describe("objects that stay queued", () => {
     expect(renderRecommendation(await after(life))).toMatch(/^A key waits/);
   });
 });
+
+it.each([true, false])("counts each polling object once (starved: %s)", async (prefersRequeues) => {
+  const { workers, reasons } = await after([1, 20, { prefersRequeues }]);
+  expect(reasons.join()).toMatch(/ (199|200|201) objects every 15s/);
+  expect(workers).toBe(10);
+});
