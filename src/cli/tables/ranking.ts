@@ -1,6 +1,6 @@
 import type { RankedController, Ranking } from "../../monitor/tune/index.ts";
 import { exactDuration, pluralize, roundedDuration } from "../../runtime/base/index.ts";
-import { type Inputs, type Limit, type Load, shownPeriods } from "../../runtime/tuning/index.ts";
+import { type Inputs, isNearTarget, type Limit, type Load, shownPeriods } from "../../runtime/tuning/index.ts";
 import { renderTable, titled } from "../output.ts";
 import { either, headroomOf, LIMITS, percent } from "./load.ts";
 import { bulleted, MIN_HEADROOM, renderMissing, wrapped } from "./tune.ts";
@@ -89,14 +89,18 @@ function isSeen({ load }: RankedController): boolean {
   return load?.endedSecondsAgo === null;
 }
 
-function isBusy(load: Load): boolean {
-  return load.headroom < MIN_HEADROOM && (load.workers !== null || load.isBacklogged);
+function isBusy(answer: RankedController, load: Load): boolean {
+  return !isNearTarget(answer) && load.headroom < MIN_HEADROOM && (load.workers !== null || load.isBacklogged);
 }
 
-function needsChange({ load, limit, decision, syncPeriodSeconds }: RankedController): boolean {
+function needsChange(answer: RankedController): boolean {
+  const { load, limit, decision, syncPeriodSeconds } = answer;
   if (load?.endedSecondsAgo !== null) return false;
   return (
-    limit !== null || load.hangingWorkers > 0 || isBusy(load) || (decision === "change" && syncPeriodSeconds !== null)
+    limit !== null ||
+    load.hangingWorkers > 0 ||
+    isBusy(answer, load) ||
+    (decision === "change" && syncPeriodSeconds !== null)
   );
 }
 
@@ -137,7 +141,7 @@ function adviceOf(answer: RankedController): string {
   const step = answer.decision === "not-enough-data" ? nextStep(answer, load) : settingOf(answer, load);
   const advice = answer.isEstimate ? `${step} (estimate)` : step;
   const isRemedy = answer.apply !== null && (answer.syncPeriodSeconds !== null || answer.recommendedSeconds === null);
-  return isBusy(load) && !isRemedy ? `very busy; ${advice}` : advice;
+  return isBusy(answer, load) && !isRemedy ? `very busy; ${advice}` : advice;
 }
 
 function nextStep(answer: RankedController, { reconcilesPerSecond, seconds }: Load): string {

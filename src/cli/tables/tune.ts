@@ -1,5 +1,11 @@
 import { exactDuration, oneLine, pluralize, roundedDuration } from "../../runtime/base/index.ts";
-import { type Inputs, type Recommendation, ROUND_OF_REQUEUES, shownPeriods } from "../../runtime/tuning/index.ts";
+import {
+  type Inputs,
+  isNearTarget,
+  type Recommendation,
+  ROUND_OF_REQUEUES,
+  shownPeriods,
+} from "../../runtime/tuning/index.ts";
 import { type FlagTable, nameOf } from "../flags/definition.ts";
 import { inputFlags } from "../flags/tune.ts";
 import { renderTable, titled } from "../output.ts";
@@ -28,9 +34,10 @@ function renderAnswer(answer: Recommendation): string {
 export const MIN_HEADROOM = 0.3;
 
 /** Says what the ranking says too. */
-function renderCalm({ load, limit }: Recommendation): string {
+function renderCalm(answer: Recommendation): string {
+  const { load, limit } = answer;
   if (limit !== null || load?.endedSecondsAgo !== null || load.hangingWorkers > 0) return "";
-  const keepsUp = load.headroom >= MIN_HEADROOM && load.reconcilesPerSecond > 0;
+  const keepsUp = (load.headroom >= MIN_HEADROOM || isNearTarget(answer)) && load.reconcilesPerSecond > 0;
   return keepsUp
     ? `The controller has kept up for ${roundedDuration(load.seconds)}, so no change is needed for that load.\n\n`
     : "";

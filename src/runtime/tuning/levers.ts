@@ -9,6 +9,7 @@ import { amount, type Limit, notRuledOut, percent, type Pressure } from "./limit
 import { withHeadroom } from "./load.ts";
 import { MAX_LOAD } from "./model.ts";
 import { backlogOf, NO_PERIOD } from "./remedy.ts";
+import { toleratedLoad } from "./tolerance.ts";
 
 /** Any other limit distorts the durations, and has its own remedy. */
 const LIMITS_OF_LOAD: ReadonlySet<Limit | null> = new Set([null, "workers", "period"]);
@@ -65,12 +66,12 @@ function withCapacity(answer: Recommendation, advised: Demand | undefined, lever
 }
 
 /** Whether measured requeues show that the workers are too few. Without a measurement, the model has said all. */
-function exceedsWorkers(demand: Demand, { load }: Recommendation, { measurement, workers }: Levers): boolean {
+function exceedsWorkers(demand: Demand, answer: Recommendation, { measurement, workers }: Levers): boolean {
   const requeues = demand.periodic.filter(({ cause, isDerived }) => cause === "requeues" && !isDerived);
   return (
     measurement.pressure?.isSettled === true &&
-    !load?.hangingWorkers &&
-    busyWorkersOf(demand) > MAX_LOAD * workers &&
+    !answer.load?.hangingWorkers &&
+    busyWorkersOf(demand) > toleratedLoad(answer) * workers &&
     sumOf(requeues, workersFor) > busyWorkersOf(demand) / 3
   );
 }
@@ -116,7 +117,7 @@ function sizedByDemand(answer: Recommendation, levers: Levers): Recommendation {
 function sizedByUse(answer: Recommendation, { measurement: { pressure }, settings, workers }: Levers): Recommendation {
   if (answer.decision !== "not-enough-data" || !answer.load?.workers || !pollsSteadily(pressure)) return answer;
   const needed = allowedWorkers(Math.ceil(pressure.busyWorkers / MAX_LOAD), workers, settings);
-  if (needed <= workers) return answer;
+  if (needed <= workers || pressure.busyWorkers <= toleratedLoad(answer) * workers) return answer;
   const reason = `The work keeps ${amount(pressure.busyWorkers)} workers busy, which leaves too little room. ${needed} would be busy ${percent(pressure.busyWorkers / needed)} of the time.`;
   const advice = {
     workers: needed,

@@ -122,10 +122,10 @@ export function resyncWorkSeconds(workload: Workload): number {
 // Safe settings
 
 /** Infinity if changes and requeues alone leave no margin. */
-export function shortestSafeSeconds(workload: Workload): number {
+export function shortestSafeSeconds(workload: Workload, maxLoad: number = MAX_LOAD): number {
   return worst(workload, (limit) => {
     const used = baseUse(workload, limit);
-    const byLoad = MAX_LOAD * limit.perSecond - used;
+    const byLoad = maxLoad * limit.perSecond - used;
     const byDrain = workload.resync === "batch" ? MAX_DRAIN_SHARE * (limit.perSecond - used) : Infinity;
     return byLoad > 0 ? (workload.objects * limit.resyncCost) / (SHORTEST_SHARE * Math.min(byLoad, byDrain)) : Infinity;
   });

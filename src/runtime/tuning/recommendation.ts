@@ -34,6 +34,7 @@ import {
 import { benefitReason, drainReason, loadReason, noPeriodReason, percent, shortageReason } from "./period-reasons.ts";
 import { USUAL_PERIODS } from "./periods.ts";
 import { withRemedy } from "./remedy.ts";
+import { toleratedLoad } from "./tolerance.ts";
 
 const HOUR = 3_600;
 /** controller-runtime's default. */
@@ -118,7 +119,9 @@ function byModel(
     drainSeconds: Math.max(predicted.drainSeconds, values.reconcileSeconds),
     drains: predicted.drains && measurement.drainSeconds !== Infinity,
   };
-  const [safe, longest] = [Math.max(shortestSafeSeconds(values), values.reconcileSeconds), longestSeconds(values)];
+  const longest = longestSeconds(values);
+  const tolerated = toleratedMinimum(unknown, values);
+  const safe = Math.max(tolerated ?? shortestSafeSeconds(values), values.reconcileSeconds);
   const mayShorten = load !== undefined && values.syncPeriodSeconds === undefined && longest >= DAY;
   const situation = { values, settings, today, safe, longest, behavior, mayShorten };
   const { reasons, ...advice } = safe > longest ? moreCapacity(situation) : bestPeriod(situation);
@@ -139,7 +142,16 @@ function byModel(
     limit: periodLimit(situation, advice),
     ...advice,
     reasons: [drainReason(values, today, behavior, measurement.drainSeconds), ...reasons, ...limitReasons(values)],
+    // Both aim at the usual margin, and would contradict the advice.
+    ...(tolerated !== undefined && { workersNeeded: values.workers, mostObjects: null }),
   };
+}
+
+/** The shortest safe period at the tolerated load. Undefined unless the tolerance spares further workers. */
+function toleratedMinimum(answer: Recommendation, values: Values): number | undefined {
+  const period = Math.min(values.syncPeriodSeconds || DEFAULT_PERIOD, longestSeconds(values));
+  const minimum = shortestSafeSeconds(values, toleratedLoad(answer));
+  return minimum <= period && shortestSafeSeconds(values) > longestSeconds(values) ? minimum : undefined;
 }
 
 /** Marks advice for which no resync has been measured. */

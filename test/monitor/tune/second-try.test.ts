@@ -67,3 +67,15 @@ it.each([true, false])("counts each polling object once (starved: %s)", async (p
   expect(reasons.join()).toMatch(/ (199|200|201) objects every 15s/);
   expect(workers).toBe(10);
 });
+
+describe.each([true, false])("workers for which no key waits (package: %s)", (hasPackage) => {
+  it("stay if they are 72% busy", async () => {
+    const answer = await after([1, 20, { hasPackage }], [9, 20, { hasPackage }]);
+    expect(answer).toMatchObject({ apply: null, limit: null, workers: null });
+    expect(rankingOf(answer)).toMatch(/^0 of 1 controller/);
+  });
+
+  it("are too few if they are 81% busy", async () => {
+    expect((await after([8, 20, { hasPackage }])).workers).toBe(10);
+  });
+});
