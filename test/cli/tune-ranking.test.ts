@@ -109,3 +109,12 @@ describe("a metric that ends before the others", () => {
     expect((await measure("controller_runtime_reconcile_errors_total")).load?.errorShare).toBeNull();
   });
 });
+
+it.each([
+  ["5m", true],
+  ["1h", false],
+])("with 5m of scrapes and --history=%s, suggests a longer history: %s", async (history, isSuggested) => {
+  const { text } = await tune("orders", '--prometheus-selector=job="new"', `--history=${history}`, "-o", "json");
+  expect(text).toContain("Try again in 55m");
+  expect(text.includes("increase --history")).toBe(isSuggested);
+});

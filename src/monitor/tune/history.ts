@@ -43,11 +43,13 @@ const FAILOVER_SECONDS = 300;
 /**
  * Returns the inputs and the load, or in `missing` why they are unknown. `instances` has the scrapes of each replica, oldest first.
  * `estimate` has the objects and the duration of their reconciles. It counts until resyncs can be measured.
+ * A scrape up to `fromSeconds` is the first that was asked for, so there may be older ones.
  */
 export function measureHistory(
   instances: readonly (readonly QueueScrape[])[],
   known: Partial<Values>,
   estimate?: Inputs,
+  fromSeconds: number = -Infinity,
 ): Measurement {
   const scrapes = instances.flat();
   const idleSeconds = endOf(scrapes) - endOf(scrapes.filter(({ adds }) => adds > 0));
@@ -70,7 +72,8 @@ export function measureHistory(
     : pattern;
   const isOverloaded = pressure?.isOverloaded ?? false;
   const least = isOverloaded ? OVERLOAD_SCRAPES : MIN_SCRAPES;
-  const { inputs, ...measurement } = measureInputs({ processes, lives, rhythm }, known, least, estimate);
+  const isCutOff = processes.some(([first]) => first !== undefined && first.atSeconds <= fromSeconds);
+  const { inputs, ...measurement } = measureInputs({ processes, lives, rhythm, isCutOff }, known, least, estimate);
   const { resyncs, requeues } = rhythm;
   return {
     ...measurement,
@@ -108,6 +111,8 @@ interface History {
   readonly processes: readonly (readonly QueueScrape[])[];
   readonly lives: readonly LifeSteps[];
   readonly rhythm: Rhythm;
+  /** A longer --history may have more scrapes that count. */
+  readonly isCutOff: boolean;
 }
 
 function scrapeCount({ processes }: Pick<History, "processes">): {
@@ -242,7 +247,7 @@ function tooFewScrapes(history: History, needed: number, other: Omit<Measurement
   const { scrapes, interval } = scrapeCount(history);
   const seconds = (needed - scrapes) * interval;
   const when = interval > 0 ? `in ${roundedDuration(seconds)}` : "later";
-  const text = `${needed} scrapes of ${ADDS}; there are ${scrapes}. Try again ${when}, or increase --history.`;
+  const text = `${needed} scrapes of ${ADDS}; there are ${scrapes}. Try again ${when}${history.isCutOff ? ", or increase --history" : ""}.`;
   return { ...lacking(text, ...other.missing), waitSeconds: Math.max(seconds, other.waitSeconds ?? 0) || undefined };
 }
 

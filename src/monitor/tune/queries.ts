@@ -161,7 +161,8 @@ async function measureTarget(
   const actual = valuesOf({ ...estimate, ...gauges });
   const exported = { ...inputsOfWork(recentWork.work, actual), ...gauges };
   const known = { ...exported, ...given };
-  const measured = measureHistory([...replicas.values()], valuesOf(known), estimate);
+  const fromSeconds = now && now - (points - 1) * interval;
+  const measured = measureHistory([...replicas.values()], valuesOf(known), estimate, fromSeconds);
   const parts = partsOfWork(recentWork.work);
   const { pressure } = measured;
   const instant: HistoryQuery = (promql) => query(promql, now);
