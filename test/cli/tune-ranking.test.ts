@@ -118,3 +118,25 @@ it.each([
   expect(text).toContain("Try again in 55m");
   expect(text.includes("increase --history")).toBe(isSuggested);
 });
+
+it("prints a command that works for each controller of a name, and no secret", async () => {
+  await using server = await LoopbackServer.start(fakePrometheus(QUEUES));
+  const flags = [
+    "--objects=3001",
+    "--reconcile-time=45ms",
+    "--sync-period=125s",
+    "--priority-queue=false",
+    "--external-drift",
+    "--prometheus-header=key=hunter2",
+  ];
+  const { out } = await stalewatch("tune", "orders", `--prometheus=${server.url}?key=hunter2`, ...flags);
+  const commands = out.match(/(?<=^ {2}stalewatch ).*/gm) ?? [];
+  expect(commands).toEqual([expect.stringContaining(`'job="new"'`), expect.stringContaining(`'job="shop"'`)]);
+  expect(out).not.toContain("hunter2");
+  const again = await stalewatch(...(commands[1] ?? "").replaceAll("'", "").split(" "), "-o", "json");
+  expect(JSON.parse(again.out)).toMatchObject({
+    missing: [],
+    syncPeriodSeconds: 125,
+    inputs: { objects: { value: 3_001 }, priorityQueue: { value: false } },
+  });
+});

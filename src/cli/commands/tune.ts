@@ -1,5 +1,6 @@
 import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
 import type { SyncPeriodAnswer } from "../../runtime/status/index.ts";
+import { shellQuoted } from "../../monitor/findings/index.ts";
 import type { PromSeries } from "../../monitor/targets/index.ts";
 import {
   controllerNames,
@@ -27,8 +28,9 @@ import { sidecarFlags, type SidecarSettings } from "../flags/common.ts";
 import { type Flags, type FlagTable, nameOf, toggle } from "../flags/definition.ts";
 import { prometheusFlags, type PrometheusSettings } from "../flags/prometheus.ts";
 import { inputFlags } from "../flags/tune.ts";
-import { outputFlags, type OutputSettings, print } from "../output.ts";
+import { outputFlags, type OutputSettings, print, titled } from "../output.ts";
 import { connectPrometheus } from "../clients/prometheus.ts";
+import { loginOf } from "../clients/prometheus-login.ts";
 import { querySidecar } from "../clients/sidecar.ts";
 import { renderRanking } from "../tables/ranking.ts";
 import { renderRecommendation } from "../tables/tune.ts";
@@ -70,11 +72,13 @@ export const command: Command<TuneSettings> = {
         await print(terminal, settings, ranking, () => renderRanking(ranking));
         return ranking.missing.length > 0 ? EXIT.failure : EXIT.success;
       }
-      const answer =
+      const { answer, commands = [] }: Outcome =
         settings.sidecar === undefined
           ? await recommendOne(settings, context, options)
-          : await askController(settings, context);
-      await print(terminal, settings, answer, () => renderRecommendation(answer));
+          : { answer: await askController(settings, context) };
+      await print(terminal, settings, answer, () =>
+        [renderRecommendation(answer), titled("Run one of these", commands)].filter(Boolean).join("\n"),
+      );
       const isAnswered = answer.decision !== "not-enough-data" || COMPLETE_ANSWERS.has(answer.limit);
       return isAnswered ? EXIT.success : EXIT.failure;
     } finally {
@@ -138,19 +142,50 @@ function withGiven({ controller, inputs, missing, waitSeconds }: Recommendation,
   return { answer: recommend(controller, measurement, predictOrSimulate), measurement };
 }
 
+interface Outcome {
+  readonly answer: Recommendation;
+  /** If several controllers have the name: a command line for each. */
+  readonly commands?: readonly string[] | undefined;
+}
+
 /** Flags replace what is measured. */
 async function recommendOne(
   settings: TuneSettings,
   { argument }: Context,
   options: QueryOptions | undefined,
-): Promise<Recommendation> {
+): Promise<Outcome> {
   const given = givenInputs(settings);
   if (!options || argument === undefined)
-    return recommend(argument ?? "", { inputs: flaggedInputs(settings), missing: [] }, predictOrSimulate);
+    return { answer: recommend(argument ?? "", { inputs: flaggedInputs(settings), missing: [] }, predictOrSimulate) };
   const names = await controllerNames(argument, options);
   if (names.length > 0 && !names.includes(argument)) throw unknownController(argument, names);
   const measurement = await measureWithPrometheus(argument, given, options);
-  return await recommendInProcess(argument, measurement, onlyShared(given), options);
+  return {
+    answer: await recommendInProcess(argument, measurement, onlyShared(given), options),
+    commands: measurement.selectors?.map((prometheusSelector) =>
+      commandLine(argument, { ...settings, prometheusSelector }),
+    ),
+  };
+}
+
+/** Repeats the connection and the inputs. Leaves out what may be secret: the values of headers, and the login and query of the URL. */
+function commandLine(controller: string, settings: TuneSettings): string {
+  const { prometheus = "", prometheusHeaders = [], ...others } = settings;
+  const { origin, pathname } = loginOf(prometheus, settings).url;
+  const shown: Readonly<Record<string, unknown>> = {
+    ...others,
+    prometheus: origin + pathname.replace(/\/$/, ""),
+  };
+  const words = Object.entries({ ...prometheusFlags, ...inputFlags } as FlagTable)
+    .filter(([name]) => shown[name] !== undefined)
+    .map(([name, flag]) => `--${nameOf(flag)}=${shellQuoted(exactText(name, shown[name]))}`);
+  const headers = prometheusHeaders.map(([name]) => `--prometheus-header=${shellQuoted(name)}=VALUE`);
+  return oneLine(["stalewatch tune", shellQuoted(controller), ...words, ...headers].join(" "));
+}
+
+/** The formats of the flags round their values. */
+function exactText(name: string, value: unknown): string {
+  return name.endsWith("Seconds") ? `${Number(value)}s` : String(value);
 }
 
 /** Undefined without --prometheus. Adds the text of each query and its result to `queries`. */

@@ -97,11 +97,12 @@ export async function measureWithPrometheus(
   if (identities.size > 1) {
     // A selector without a label also matches the controllers that have it.
     const names = IDENTITY.filter((name) => latest.some(({ labels }) => name in labels));
-    const choices = [...new Set(latest.map(({ labels }) => matchersOf(names, labels)))]
-      .slice(0, 5)
-      .map((identity) => `'${oneLine(identity)}'`)
-      .join(" or ");
-    return refusal(`One controller: ${identities.size} have this name. Set --prometheus-selector to ${choices}.`);
+    const choices = [...new Set(latest.map(({ labels }) => matchersOf(names, labels)))].slice(0, 5);
+    const quoted = choices.map((identity) => `'${oneLine(identity)}'`).join(" or ");
+    return {
+      ...refusal(`One controller: ${identities.size} have this name. Set --prometheus-selector to ${quoted}.`),
+      selectors: choices.map((identity) => [identity, options.selector].filter(Boolean).join(",")),
+    };
   }
   const interval = await scrapeInterval(latest[0], (at) => query(timestamps, at));
   if (interval === undefined)

@@ -34,6 +34,8 @@ export interface Measurement {
   readonly inputs: Inputs;
   /** Why the inputs cannot be trusted, and what to do: one entry each. With any, there is no recommendation. */
   readonly missing: readonly string[];
+  /** If several controllers have the name: label matchers that select one each. */
+  readonly selectors?: readonly string[];
   /** The objects and the duration of their reconciles do not come from a resync. */
   readonly isEstimate?: boolean;
   /** How long recent resyncs took. Infinity if they did not end. */
