@@ -193,6 +193,16 @@ describe.skipIf(promtoolMissing)("the panel Skipped reconciles", () => {
     expect(shown("Skipped reconciles", [...direct, ...ofSidecar])).toEqual(lines);
   });
 
+  it("shows them once after a failed scrape", () => {
+    const name = steady("stalewatch_program_info", { job: "runner", instance: "b:8080", program: "runner" }, 1);
+    const missed = [name, steady("stale_sync_skips_total", RUNNER, 60)].map((series) => {
+      return { ...series, isScraped: (minute: number) => minute < 20 };
+    });
+    expect(shown("Skipped reconciles", [...missed, sidecar, relayed("machine", 60)])).toEqual([
+      expect.stringMatching(/^machine jobs runner: /),
+    ]);
+  });
+
   it("shows those that only the sidecar scrapes", () => {
     expect(shown("Skipped reconciles", ofSidecar)).toEqual([
       "horizontal_pod_autoscaler pods manager: 30",

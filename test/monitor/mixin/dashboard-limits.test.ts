@@ -100,7 +100,9 @@ describe.each(Object.entries(files))("%s", (_file, json) => {
     const columns = columnsOf(table);
 
     it("has room for all columns, including that of the cluster", () => {
-      const widths = columns.map((column) => Number(column["custom.width"] ?? column["custom.minWidth"]));
+      // Columns that grow get equal shares, and none gives way to the higher minimum of another.
+      const share = Math.max(...columns.map((column) => Number(column["custom.minWidth"] ?? 0)));
+      const widths = columns.map((column) => Number(column["custom.width"] ?? share));
       const total = widths.reduce((sum, width) => sum + width);
       expect(total).toBeLessThanOrEqual(table.gridPos.w * PIXELS_PER_GRID_COLUMN - 10);
     });

@@ -1519,7 +1519,7 @@ generated: {
             {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
           ],
         },
-        "gridPos": {"h":7,"w":6,"x":0,"y":10},
+        "gridPos": {"h":7,"w":5,"x":0,"y":10},
         "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
         "title": "Lag, at least",
         "description": "The lag of each program's worst cache: the highest of the last 4 minutes, or of a longer step. If it grows steadily, a watch is dead. Without the sidecar, it is the time for which a cache has lacked a write of its own program. The legend omits programs that stay within a second.",
@@ -1545,7 +1545,7 @@ generated: {
             {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
           ],
         },
-        "gridPos": {"h":7,"w":6,"x":6,"y":10},
+        "gridPos": {"h":7,"w":6,"x":5,"y":10},
         "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
         "title": "Skipped reconciles",
         "description": "By the cache that did not yet contain the controller's latest writes. Some are normal after many writes, a steady rate is not. The sidecar adds the controllers that Prometheus does not scrape. The legend omits controllers without skips. If exemplars are stored, dots link to traces of skipped reconciles.",
@@ -1574,7 +1574,7 @@ generated: {
             "legendFormat": "{{ "{{" }}controller}} {{ "{{" }}resource}} {{ "{{" }}namespace}} {{ "{{" }}program}} {{ "{{" }}{{ $.clusterLabel }}}}",
           },
           {
-            "expr": "60 * max by({{ $.clusterLabel }},target,controller,resource) (rate(stalewatch_target_stale_sync_skips_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ if $.selector }}, ${sidecars:raw}{{ end }}}[$__rate_interval])) unless on({{ $.clusterLabel }},controller) (stale_sync_skips_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}} or capi_reconcile_stale_cache_skips_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}} or label_replace(daemonset_controller_stale_sync_skips_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}},'controller','daemonset','','') or label_replace(horizontal_pod_autoscaler_controller_stale_sync_skips_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}},'controller','horizontal_pod_autoscaler','','') or label_replace(job_controller_stale_sync_skips_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}},'controller','job','','') or label_replace(replicaset_controller_stale_sync_skips_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}},'controller','replicaset','','') or label_replace(statefulset_controller_stale_sync_skips_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}},'controller','statefulset','',''))",
+            "expr": "60 * max by({{ $.clusterLabel }},target,controller,resource) (rate(stalewatch_target_stale_sync_skips_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ if $.selector }}, ${sidecars:raw}{{ end }}}[$__rate_interval])) unless on({{ $.clusterLabel }},controller) (last_over_time(stale_sync_skips_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}}[$__rate_interval]) or last_over_time(capi_reconcile_stale_cache_skips_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}}[$__rate_interval]) or label_replace(last_over_time(daemonset_controller_stale_sync_skips_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}}[$__rate_interval]),'controller','daemonset','','') or label_replace(last_over_time(horizontal_pod_autoscaler_controller_stale_sync_skips_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}}[$__rate_interval]),'controller','horizontal_pod_autoscaler','','') or label_replace(last_over_time(job_controller_stale_sync_skips_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}}[$__rate_interval]),'controller','job','','') or label_replace(last_over_time(replicaset_controller_stale_sync_skips_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}}[$__rate_interval]),'controller','replicaset','','') or label_replace(last_over_time(statefulset_controller_stale_sync_skips_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}}[$__rate_interval]),'controller','statefulset','',''))",
             "refId": "D",
             "range": true,
             "interval": "1m",
@@ -1590,7 +1590,7 @@ generated: {
           "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:/min","noValue":"Needs a program that exports store_resource_version","min":0},
           "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
         },
-        "gridPos": {"h":7,"w":6,"x":12,"y":10},
+        "gridPos": {"h":7,"w":7,"x":11,"y":10},
         "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
         "title": "Progress of cache versions",
         "description": "Increase of the resourceVersion of each cache, in the slowest replica. At 0, the cache does not move: if its objects change, it has lost its watch.",
@@ -1981,11 +1981,11 @@ generated: {
               "overrides": [
                 {
                   "matcher": {"id":"byName","options":"Cluster"},
-                  "properties": [{"id":"custom.width","value":121},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                  "properties": [{"id":"custom.width","value":106},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
                 },
                 {
                   "matcher": {"id":"byName","options":"Program"},
-                  "properties": [{"id":"custom.minWidth","value":160},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                  "properties": [{"id":"custom.width","value":160},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
                 },
                 {
                   "matcher": {"id":"byName","options":"Namespace"},
@@ -1994,7 +1994,7 @@ generated: {
                 {
                   "matcher": {"id":"byName","options":"Controller"},
                   "properties": [
-                    {"id":"custom.minWidth","value":195},
+                    {"id":"custom.minWidth","value":185},
                     {"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},
                     {"id":"custom.wrapText","value":true},
                     {"id":"unit","value":"string"},
@@ -2006,7 +2006,7 @@ generated: {
                 },
                 {
                   "matcher": {"id":"byName","options":"Interval"},
-                  "properties": [{"id":"custom.minWidth","value":160},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                  "properties": [{"id":"custom.minWidth","value":185},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
                 },
                 {"matcher":{"id":"byName","options":"Configured"},"properties":[{"id":"custom.width","value":120},{"id":"unit","value":"s"}]},
                 {
@@ -2633,15 +2633,15 @@ generated: {
             },
             {
               "matcher": {"id":"byName","options":"Program"},
-              "properties": [{"id":"custom.minWidth","value":120},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+              "properties": [{"id":"custom.width","value":125},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
             },
             {
               "matcher": {"id":"byName","options":"Controller"},
-              "properties": [{"id":"custom.width","value":200},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+              "properties": [{"id":"custom.minWidth","value":200},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
             },
             {
               "matcher": {"id":"byName","options":"Cause"},
-              "properties": [{"id":"custom.minWidth","value":165},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+              "properties": [{"id":"custom.width","value":160},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
             },
             {"matcher":{"id":"byName","options":"Busy"},"properties":[{"id":"custom.width","value":68},{"id":"unit","value":"locale"}]},
             {"matcher":{"id":"byName","options":"Reconciles"},"properties":[{"id":"custom.width","value":100},{"id":"unit","value":"suffix:/min"}]},
@@ -2716,11 +2716,11 @@ generated: {
         "gridPos": {"h":10,"w":8,"x":16,"y":7},
         "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
         "title": "Wait of a change",
-        "description": "Mean time from a change until a worker takes it, for the five slowest controllers. A controller that has had no change, or exports no causes, has the mean of all causes: with a priority queue, its changes wait less than that.",
+        "description": "Mean time from a change until a worker takes it, for the five slowest controllers. A controller that has had no change, or exports no causes, has the mean of all causes, marked all: with a priority queue, its changes wait less than that.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
-            "expr": "topk(5, max by({{ $.clusterLabel }},namespace,program,controller,cause) ((label_replace(rate(stalewatch_work_wait_seconds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", controller=~\"$controller\", cause=\"change\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}}[$__rate_interval]) / (rate(stalewatch_work_reconciles_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}}[$__rate_interval]) > 0) or label_replace(label_replace(rate(workqueue_queue_duration_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=~\"$controller\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}}[$__rate_interval]) / (rate(workqueue_queue_duration_seconds_count{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}}[$__rate_interval]) > 0),'controller','$1','name','(.+)'),'cause','all causes','','') unless on({{ $.clusterLabel }},namespace,job,instance,controller) rate(stalewatch_work_reconciles_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", controller=~\"$controller\", cause=\"change\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}}[$__rate_interval]) > 0,'cause','requeue $1','interval','(.+)')) * on({{ $.clusterLabel }},namespace,job,instance) group_left (program) clamp_min(topk by({{ $.clusterLabel }},namespace,job,instance) (1, label_replace(last_over_time(stalewatch_program_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}}[$__rate_interval]),'program','$1','exported_program','(.+)') or label_replace(0 * (workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", name!~\"Dynamic(CA|Client|Serving).+|RequestHeaderAuth.+|kubelet_.+\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}} unless on({{ $.clusterLabel }},job,instance) (stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ if $.selector }}, ${sidecars:raw}{{ end }}} or workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"autoregister\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}} unless ignoring (name) workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"deployment\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}})),'program','$1','job','(.*)')), 1)))",
+            "expr": "topk(5, max by({{ $.clusterLabel }},namespace,program,controller,cause) ((label_replace(rate(stalewatch_work_wait_seconds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", controller=~\"$controller\", cause=\"change\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}}[$__rate_interval]) / (rate(stalewatch_work_reconciles_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}}[$__rate_interval]) > 0) or label_replace(label_replace(rate(workqueue_queue_duration_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=~\"$controller\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}}[$__rate_interval]) / (rate(workqueue_queue_duration_seconds_count{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}}[$__rate_interval]) > 0),'controller','$1','name','(.+)'),'cause','all','','') unless on({{ $.clusterLabel }},namespace,job,instance,controller) rate(stalewatch_work_reconciles_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", controller=~\"$controller\", cause=\"change\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}}[$__rate_interval]) > 0,'cause','requeue $1','interval','(.+)')) * on({{ $.clusterLabel }},namespace,job,instance) group_left (program) clamp_min(topk by({{ $.clusterLabel }},namespace,job,instance) (1, label_replace(last_over_time(stalewatch_program_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}}[$__rate_interval]),'program','$1','exported_program','(.+)') or label_replace(0 * (workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", name!~\"Dynamic(CA|Client|Serving).+|RequestHeaderAuth.+|kubelet_.+\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}} unless on({{ $.clusterLabel }},job,instance) (stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ if $.selector }}, ${sidecars:raw}{{ end }}} or workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"autoregister\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}} unless ignoring (name) workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"deployment\"{{ if $.controllerSelector }}, ${programs:raw}{{ end }}})),'program','$1','job','(.*)')), 1)))",
             "refId": "A",
             "range": true,
             "interval": "1m",

@@ -72,7 +72,11 @@ export const controllersDashboard: DashboardSpec = {
   firstScreen: [
     ...verdicts,
     problems,
-    ...[lag, skippedReconciles, cacheVersions, requeues].map((graph) => ({ ...graph, width: 6, height: 7 })),
+    { ...lag, width: 5, height: 7 },
+    { ...skippedReconciles, width: 6, height: 7 },
+    // Its legend has resources as long as validatingadmissionpolicybindings.
+    { ...cacheVersions, width: 7, height: 7 },
+    { ...requeues, width: 6, height: 7 },
   ],
   rows: {
     "Why is a cache stale?": [

@@ -72,7 +72,7 @@ export interface ColumnSpec {
   readonly label?: string;
   /** In pixels. A table has 59 for each column of the grid, less 10, and the cluster takes at least 100 of them. */
   readonly width: number;
-  /** Takes a share of the remaining room, so that `width` is its minimum. */
+  /** Takes an equal share of the remaining room, so that `width` is its minimum. */
   readonly grows?: boolean;
   /** Overrides the unit of the panel. */
   readonly unit?: string;

@@ -58,18 +58,18 @@ export const intervals: PanelSpec = {
     { name: "Runs are late by", expr: `${LATE_RUNS} or ${LATE_CRONJOBS}` },
   ],
   columns: [
-    { heading: "Program", label: "program", width: 160, grows: true },
+    { heading: "Program", label: "program", width: 160 },
     { heading: "Namespace", label: "namespace", width: 140 },
     {
       heading: "Controller",
       label: "controller",
-      width: 195,
+      width: 185,
       grows: true,
       links: [
         { title: "Show its queue and workers", dashboard: "sync-period", variables: { controller: "controller" } },
       ],
     },
-    { heading: "Interval", label: "interval", width: 160, grows: true },
+    { heading: "Interval", label: "interval", width: 185, grows: true },
     { heading: "Configured", width: 120 },
     { heading: "Mean requested", width: 140 },
     { heading: "Fired", width: 110, unit: PER_MINUTE },

@@ -14,12 +14,17 @@ const OF_KUBERNETES = labeled(
   Object.fromEntries(Object.entries(SKIPPING_CONTROLLERS).map(([queue, counter]) => [queue, rateOf(counter, CLUSTER)])),
 );
 
+/** A failed scrape ends a series at once, but not its rate. */
+function recent(counter: string): string {
+  return `last_over_time(${counter}{${CLUSTER}}[$__rate_interval])`;
+}
+
 /** The controllers whose skips Prometheus scrapes itself. */
 const SCRAPED = [
-  ...[OF_LIBRARY, OF_CLUSTER_API].map((counter) => `${counter}{${CLUSTER}}`),
+  ...[OF_LIBRARY, OF_CLUSTER_API].map(recent),
   // The sidecar names a controller after its metric.
   ...Object.values(SKIPPING_CONTROLLERS).map((counter) => {
-    return withLabel("controller", counter.replace(`_controller_${OF_LIBRARY}`, ""), `${counter}{${CLUSTER}}`);
+    return withLabel("controller", counter.replace(`_controller_${OF_LIBRARY}`, ""), recent(counter));
   }),
 ].join(" or ");
 

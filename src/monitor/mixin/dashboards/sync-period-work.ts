@@ -12,17 +12,18 @@ function withoutCauses(series: string): string {
   return `(${series}) unless on (${INSTANCE}, controller) ${RECONCILES}{${CLUSTER}}`;
 }
 
-function ofWholeQueue(series: string): string {
-  return withLabel("cause", "all causes", queueAsController(series));
+function ofWholeQueue(series: string, cause: string = "all causes"): string {
+  return withLabel("cause", cause, queueAsController(series));
 }
 
 function waitOf(selector: string): string {
   return `${rateOf("stalewatch_work_wait_seconds_total", selector)} / (${rateOf(RECONCILES, CLUSTER)} > 0)`;
 }
 
-const WAIT_OF_ALL = ofWholeQueue(meanOf("workqueue_queue_duration_seconds", QUEUE));
+const WAIT_IN_QUEUE = meanOf("workqueue_queue_duration_seconds", QUEUE);
 const CHANGES = `${CONTROLLER}, cause="change"`;
-const WAIT_WITHOUT_CHANGES = `${WAIT_OF_ALL} unless on (${INSTANCE}, controller) ${rateOf(RECONCILES, CHANGES)} > 0`;
+/** Beside the long names of kube-controller-manager, a legend has room for only a short word. */
+const WAIT_WITHOUT_CHANGES = `${ofWholeQueue(WAIT_IN_QUEUE, "all")} unless on (${INSTANCE}, controller) ${rateOf(RECONCILES, CHANGES)} > 0`;
 
 /** One label has the cause and the interval, because Grafana merges a row that lacks a label into all others. */
 function perCause(...series: readonly string[]): string {
@@ -66,14 +67,14 @@ export const workByCause: PanelSpec = {
       expr: perCause(
         waitOf(`${CONTROLLER}, cause!="requeue"`),
         meanOf("requeue_lateness_seconds", CONTROLLER),
-        withoutCauses(WAIT_OF_ALL),
+        withoutCauses(ofWholeQueue(WAIT_IN_QUEUE)),
       ),
     },
   ],
   columns: [
-    { heading: "Program", label: "program", width: 120, grows: true },
-    { heading: "Controller", label: "controller", width: 200 },
-    { heading: "Cause", label: "cause", width: 165, grows: true },
+    { heading: "Program", label: "program", width: 125 },
+    { heading: "Controller", label: "controller", width: 200, grows: true },
+    { heading: "Cause", label: "cause", width: 160 },
     { heading: "Busy", width: 68, unit: "locale" },
     { heading: "Reconciles", width: 100, unit: PER_MINUTE },
     { heading: "Interval", width: 90 },
@@ -86,7 +87,7 @@ export const waitOfChanges: PanelSpec = {
   type: "graph",
   title: "Wait of a change",
   description:
-    "Mean time from a change until a worker takes it, for the five slowest controllers. A controller that has had no change, or exports no causes, has the mean of all causes: with a priority queue, its changes wait less than that.",
+    "Mean time from a change until a worker takes it, for the five slowest controllers. A controller that has had no change, or exports no causes, has the mean of all causes, marked all: with a priority queue, its changes wait less than that.",
   unit: "s",
   height: 10,
   noValue: "Nothing was reconciled, or no work queue is scraped",

@@ -181,7 +181,7 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     "Work by cause": [
       value("quiet", /^metronome beat (requeue.*|all causes) Busy$/, [0.9, 1.05], "its only worker never rests"),
     ],
-    "Wait of a change": [value("healthy", /^machine (change|all causes) machines$/, [0, 5], "a worker is free")],
+    "Wait of a change": [value("healthy", /^machine (change|all) machines$/, [0, 5], "a worker is free")],
     "Busy workers": [value("quiet", /^beat metronome$/, [0.9, 1.05], "its only worker never rests")],
     "Share of its own period": [
       value("quiet", /^quiet controllers$/, [0, 0.1], "the Machines need little of two minutes"),
