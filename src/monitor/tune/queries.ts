@@ -162,7 +162,7 @@ async function measureTarget(
   const actual = valuesOf({ ...estimate, ...gauges });
   const exported = { ...inputsOfWork(recentWork.work, actual), ...gauges };
   const known = { ...exported, ...given };
-  const fromSeconds = now && now - (points - 1) * interval;
+  const fromSeconds = firstPointOf(now, points, interval);
   const measured = measureHistory([...replicas.values()], valuesOf(known), estimate, fromSeconds);
   const parts = partsOfWork(recentWork.work);
   const { pressure } = measured;
@@ -262,4 +262,9 @@ async function scrapeInterval(
     at = before;
   }
   return gaps.toSorted((a, b) => a - b)[Math.floor((gaps.length - 1) / 2)];
+}
+
+/** Returns the time in seconds at which a history begins that ends now. */
+function firstPointOf(now: number | undefined, points: number, interval: number): number | undefined {
+  return now === undefined ? undefined : now - (points - 1) * interval;
 }
