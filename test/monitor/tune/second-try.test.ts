@@ -28,7 +28,7 @@ function rankingOf(answer: Recommendation): string {
 }
 
 describe("after a change of the workers", () => {
-  it.each([2, 4])("judges only the %i minutes since, and says when to ask again", async (minutes) => {
+  it.each([2, 4])("evaluates only the %i minutes since, and says when to ask again", async (minutes) => {
     const answer = await after([1, 30], [9, minutes]);
     expect(answer).toMatchObject({ apply: null, waitSeconds: (10 - minutes) * 60 });
     expect(answer.load?.headroom).toBeCloseTo(0.28, 1);

@@ -22,7 +22,7 @@ function waitOf(selector: string): string {
 
 const WAIT_IN_QUEUE = meanOf("workqueue_queue_duration_seconds", QUEUE);
 const CHANGES = `${CONTROLLER}, cause="change"`;
-/** Beside the long names of kube-controller-manager, a legend has room for only a short word. */
+/** Next to the long names of kube-controller-manager, a legend has room for only a short word. */
 const WAIT_WITHOUT_CHANGES = `${ofWholeQueue(WAIT_IN_QUEUE, "all")} unless on (${INSTANCE}, controller) ${rateOf(RECONCILES, CHANGES)} > 0`;
 
 /** One label has the cause and the interval, because Grafana merges a row that lacks a label into all others. */
