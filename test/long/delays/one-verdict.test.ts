@@ -107,11 +107,9 @@ describeReal("one verdict per cache, with default settings", TOOLS, () => {
       );
       const bounds = caches.map(({ lagLowerBoundSeconds }) => lagLowerBoundSeconds ?? 0);
       expect(Math.max(...bounds)).toBeLessThanOrEqual(LONGEST_LAG_SECONDS);
-      // Each series of samples above the delay is the end of one watch, and at most two time out in ten minutes.
-      // A renewal ends two more: the quiet watch, and the short one after it.
-      const ends = 2 + 2 * (observed.renewals.get(name) ?? 0);
+      // Each series of samples above the delay is the end of one watch, and at most two end in ten minutes.
       const rises = bounds.filter((bound, index) => bound > 47 && (bounds[index - 1] ?? 0) <= 47);
-      expect(rises.length, bounds.join(" ")).toBeLessThanOrEqual(ends);
+      expect(rises.length, bounds.join(" ")).toBeLessThanOrEqual(2);
     },
   );
 

@@ -79,8 +79,6 @@ export interface Observations {
   readonly notifications: readonly Notification[];
   /** What `tune` prints about the Go operators at the end of the phase `late`. */
   readonly tune: Readonly<Record<"reports" | "fleet", Advice>>;
-  /** By program: how often a library has renewed its watch of Jobs, until the same time. */
-  readonly renewals: ReadonlyMap<string | undefined, number>;
   /** Those of fleet, at the same time. */
   readonly spans: readonly JaegerSpan[];
   /** The reconciles that machines has skipped for its Jobs according to its spans, in the range of a rate at the same time. */
@@ -113,8 +111,6 @@ export async function playScene(): Promise<Observations> {
     reports: await tuneOperator(monitoring.prometheus, "reports"),
     fleet: await tuneOperator(monitoring.prometheus, "fleet"),
   };
-  const renewed = await monitoring.prometheus.query('sum by (job) (stalewatch_watch_renewals_total{resource="jobs"})');
-  const renewals = new Map(renewed.map(({ metric, value }) => [metric["job"], Number(value[1])]));
   const spans = await stage.jaeger.spans("fleet");
 
   managerJobs.delayMs = 0;
@@ -171,7 +167,6 @@ export async function playScene(): Promise<Observations> {
     notified,
     notifications: monitoring.notifications,
     tune,
-    renewals,
     spans,
     tracedSkips,
     quietVersions,
