@@ -60,7 +60,43 @@ export function measureHistory(
   }
   const all = instances.flatMap(splitIntoLives);
   const pressure = measurePressure(all, known);
-  const processes = sinceRelief(sinceWorkerChange(all), pressure);
+  const isOverloaded = pressure?.isOverloaded ?? false;
+  const least = isOverloaded ? OVERLOAD_SCRAPES : MIN_SCRAPES;
+  const measure = (some: History["processes"]): MeasuredHistory => {
+    const history = historyOf(sinceRelief(some, pressure), known, estimate, fromSeconds);
+    return { ...history, measurement: measureInputs(history, known, least, estimate) };
+  };
+  const sinceChange = sinceWorkerChange(all);
+  const current = measure(sinceChange);
+  const { processes, lives, pattern } = current;
+  const needsEarlier = !estimate && sinceChange.length < all.length && !hasResyncs(current);
+  const { rhythm, measurement } = needsEarlier ? withEarlierResyncs(current, measure(all)) : current;
+  const { resyncs, requeues } = rhythm;
+  return {
+    ...measurement,
+    inputs: {
+      ...inputsFrom(ADDS, { syncPeriodSeconds: resyncs.syncPeriodSeconds }),
+      ...inputsFrom("controller_runtime_reconcile_total", {
+        requeueAfterSeconds: requeues?.ofAll ? requeues.seconds : undefined,
+      }),
+      ...measurement.inputs,
+      // Earlier processes may have had another number.
+      ...(pressure?.isOverloaded && inputsFrom(WORK, { workers: Math.max(1, Math.round(pressure.busyWorkers)) })),
+    },
+    load: measureLoad(lives, processes, { ...pattern, resyncs }, known, isOverloaded),
+    pressure,
+    workerIncrease: lastWorkerIncrease(all),
+    cacheWaits: measureCacheWaits(processes),
+    notes: [...recentWorkerChange(all), ...contradictions(rhythm, known, intervalOf(lives.flat()))],
+  };
+}
+
+function historyOf(
+  processes: History["processes"],
+  known: Partial<Values>,
+  estimate: Inputs | undefined,
+  fromSeconds: number,
+): History {
   const lives = processes
     .map(stepsOf)
     .filter(({ length }) => length > 0)
@@ -70,28 +106,21 @@ export function measureHistory(
   const rhythm = estimate
     ? { ...pattern, requeues: undefined, isUnclear: false, seenPeriodSeconds: undefined }
     : pattern;
-  const isOverloaded = pressure?.isOverloaded ?? false;
-  const least = isOverloaded ? OVERLOAD_SCRAPES : MIN_SCRAPES;
   const isCutOff = processes.some(([first]) => first !== undefined && first.atSeconds <= fromSeconds);
-  const { inputs, ...measurement } = measureInputs({ processes, lives, rhythm, isCutOff }, known, least, estimate);
-  const { resyncs, requeues } = rhythm;
-  return {
-    ...measurement,
-    inputs: {
-      ...inputsFrom(ADDS, { syncPeriodSeconds: resyncs.syncPeriodSeconds }),
-      ...inputsFrom("controller_runtime_reconcile_total", {
-        requeueAfterSeconds: requeues?.ofAll ? requeues.seconds : undefined,
-      }),
-      ...inputs,
-      // Earlier processes may have had another number.
-      ...(pressure?.isOverloaded && inputsFrom(WORK, { workers: Math.max(1, Math.round(pressure.busyWorkers)) })),
-    },
-    load: measureLoad(lives, processes, pattern, known, isOverloaded),
-    pressure,
-    workerIncrease: lastWorkerIncrease(all),
-    cacheWaits: measureCacheWaits(processes),
-    notes: [...recentWorkerChange(all), ...contradictions(rhythm, known, intervalOf(lives.flat()))],
-  };
+  return { processes, lives, pattern, rhythm, isCutOff };
+}
+
+interface MeasuredHistory extends History {
+  readonly measurement: Measurement;
+}
+
+function hasResyncs({ measurement, rhythm }: MeasuredHistory): boolean {
+  return measurement.missing.length === 0 && rhythm.resyncs.batches.length > 0;
+}
+
+/** Resyncs with other workers still show the period and the objects, but not how long one takes today. */
+function withEarlierResyncs(current: MeasuredHistory, whole: MeasuredHistory): MeasuredHistory {
+  return hasResyncs(whole) ? { ...whole, measurement: { ...whole.measurement, drainSeconds: undefined } } : current;
 }
 
 /** Says when to ask again, if today's workers have had too few scrapes. */
@@ -102,7 +131,7 @@ function recentWorkerChange(all: History["processes"]): readonly string[] {
   const { interval } = scrapeCount({ processes: all });
   const when = interval > 0 ? `in ${roundedDuration(scrapesLeft * interval)}` : "later";
   return [
-    `The number of workers has changed, and only the time since then counts. To see whether they suffice, ask again ${when}.`,
+    `The number of workers has changed, and only the load since then counts. To see whether they suffice, ask again ${when}.`,
   ];
 }
 
@@ -110,6 +139,8 @@ interface History {
   /** The scrapes behind `lives`, including their first lists. */
   readonly processes: readonly (readonly QueueScrape[])[];
   readonly lives: readonly LifeSteps[];
+  /** What the scrapes show. `rhythm` leaves out what the program exports itself. */
+  readonly pattern: Rhythm;
   readonly rhythm: Rhythm;
   /** A longer --history may have more scrapes that count. */
   readonly isCutOff: boolean;

@@ -44,6 +44,16 @@ describe("after a change of the workers", () => {
     });
   });
 
+  it.each([{}, { objects: 500 }])("knows from earlier resyncs that the period is too short now (%o)", async (flags) => {
+    const setup = { objects: objectsOf(500, 6), intervals: {}, period: 3_600, changesPerSecond: 0.03 };
+    const controller = new SimulatedController(seededRandom(1));
+    controller.run({ ...setup, workers: 8 }, 400);
+    controller.run({ ...setup, workers: 1 }, 115);
+    const answer = await controller.tune(flags);
+    expect(answer).toMatchObject({ limit: "period", syncPeriodSeconds: 3_600, measuredDrainSeconds: null });
+    expect(rankingOf(answer)).toMatch(/^1 of 1 controller/);
+  });
+
   it("keeps the time before a restart with the same workers", async () => {
     expect(await after([12, 30], [12, 2])).toMatchObject({ decision: "keep", notes: [] });
   });
