@@ -84,7 +84,11 @@ function haveOtherWorkers(a: QueueScrape, b: QueueScrape): boolean {
 export function sinceWorkerChange(processes: readonly (readonly QueueScrape[])[]): readonly (readonly QueueScrape[])[] {
   const lastScrapes = processes.flatMap((life) => life.slice(-1));
   const end = endOf(lastScrapes);
-  const running = lastScrapes.filter(({ atSeconds, workers }) => atSeconds === end && workers);
+  const latest = processes.filter((life) => life.at(-1)?.atSeconds === end);
+  // Unless a new process may have replaced it, a replica that has missed two scrapes still runs.
+  const hasNewProcess = latest.some(({ length }) => length < OVERLOAD_SCRAPES);
+  const runningSince = hasNewProcess ? end : (latest[0]?.at(-3)?.atSeconds ?? end);
+  const running = lastScrapes.filter(({ atSeconds, workers }) => atSeconds >= runningSince && workers);
   if (running.length === 0) return processes;
   const change = endOf(lastScrapes.filter((last) => running.every((now) => haveOtherWorkers(last, now))));
   return processes.filter((life) => endOf(life) > change);

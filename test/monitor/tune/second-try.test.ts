@@ -2,8 +2,10 @@
 import { describe, expect, it } from "vitest";
 import { renderRanking } from "../../../src/cli/tables/ranking.ts";
 import { renderRecommendation } from "../../../src/cli/tables/tune.ts";
+import { measureHistory } from "../../../src/monitor/tune/history.ts";
 import { seededRandom } from "../../../src/runtime/base/index.ts";
 import type { Recommendation } from "../../../src/runtime/tuning/index.ts";
+import { scrapes } from "./scrapes.ts";
 import { objectsOf, SimulatedController } from "./simulated-controller.ts";
 
 const POLLER = {
@@ -58,6 +60,18 @@ describe("after a change of the workers", () => {
     expect(await after([12, 30], [12, 2])).toMatchObject({ decision: "keep", notes: [] });
   });
 });
+
+it.each([0, 3])(
+  "keeps an overloaded replica that misses a scrape, next to one with other workers and %i adds",
+  (adds) => {
+    const overloaded = scrapes(199, () => ({ adds: 60, workSeconds: 30, depth: 200 })).map((one) => ({
+      ...one,
+      workers: 1,
+    }));
+    const other = scrapes(200, () => ({ adds })).map((one) => ({ ...one, workers: 4 }));
+    expect(measureHistory([overloaded, other], { workers: 4 }).pressure?.isOverloaded).toBe(true);
+  },
+);
 
 describe("objects that stay queued", () => {
   it.each([6, 20])("come first in the answer after %i minutes", async (minutes) => {
