@@ -28,5 +28,5 @@ export { WEEK_SECONDS } from "./period-bounds.ts";
 export { recommend } from "./recommendation.ts";
 export { type ProcessMember, type ProcessRecommendation, withProcessPeriod } from "./process-period.ts";
 export { predictOrSimulate, simulate } from "./simulation.ts";
-export { isNearTarget } from "./tolerance.ts";
+export { isNearTarget, MAX_TOLERATED_LOAD } from "./tolerance.ts";
 export type { Throughput, Work, WorkerIncrease } from "./work.ts";

@@ -3,6 +3,7 @@ import type { Recommendation } from "./answer.ts";
 import { MAX_LOAD } from "./model.ts";
 
 const TOLERANCE = 0.05;
+export const MAX_TOLERATED_LOAD: number = MAX_LOAD + TOLERANCE;
 
 /** Whether today's workers are about as busy as advice aims at, and a key waits for less time than a reconcile takes. */
 export function isNearTarget({ load, inputs, queueWaitSeconds }: Recommendation): boolean {
@@ -13,5 +14,5 @@ export function isNearTarget({ load, inputs, queueWaitSeconds }: Recommendation)
 
 /** The busy share above which today's workers are too few. */
 export function toleratedLoad(answer: Recommendation): number {
-  return isNearTarget(answer) ? MAX_LOAD + TOLERANCE : MAX_LOAD;
+  return isNearTarget(answer) ? MAX_TOLERATED_LOAD : MAX_LOAD;
 }

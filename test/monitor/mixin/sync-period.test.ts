@@ -194,6 +194,26 @@ describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
     });
   });
 
+  it("tolerates the same load as tune", () => {
+    const loaded = (job: string, share: number, waitSeconds: number, period: number = 180): Series[] => [
+      ...measured(job, period, 800, 4, 240 * share),
+      ...steady({ job, name: "orders" }, { workqueue_queue_duration_seconds_sum: waitSeconds }),
+    ];
+    expect(
+      verdicts([
+        ...loaded("near", 0.72, 10),
+        ...loaded("waiting", 0.72, 400),
+        ...loaded("over", 0.76, 10),
+        ...loaded("hasty", 0.72, 10, 60),
+      ]),
+    ).toEqual({
+      near: "Fine: keep the period",
+      waiting: "Too busy: tune says what to set",
+      over: "Too busy: tune says what to set",
+      hasty: "Too busy: tune says what to set",
+    });
+  });
+
   it("names a crash loop and a stalled cache before their effects, and counts a worker that hangs", () => {
     const rows = rowsOf(table, [
       ...queue("crashing", 270),

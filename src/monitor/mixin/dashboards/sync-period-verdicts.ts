@@ -2,6 +2,7 @@
 import {
   MAX_ERROR_SHARE,
   MAX_RESYNC_SHARE,
+  MAX_TOLERATED_LOAD,
   REJECTED_SHARE,
   SHORTEST_SHARE,
   THROTTLED_SHARE,
@@ -59,7 +60,8 @@ const OF_PROCESS = `(${RECOMMENDED} and on (${INSTANCE}) ${HAS_SEVERAL_PERIODS}
   or 0 * ${RECOMMENDED} + on (${INSTANCE}) group_left () (min by (${INSTANCE}) (${WISHES} < ${PERIODS}) or max by (${INSTANCE}) (${WISHES} unless ${DROPS_RESYNCS})))`;
 
 const SAFE_SHARE = (MAX_RESYNC_SHARE / SHORTEST_SHARE).toFixed(1);
-const TOO_BUSY = `rate(${gauge("controller_runtime_reconcile_time_seconds_sum")}[10m]) > ${SAFE_SHARE} * ${WORKERS}`;
+const BUSY_WORKERS = `rate(${gauge("controller_runtime_reconcile_time_seconds_sum")}[10m])`;
+const TOO_BUSY = `${BUSY_WORKERS} > ${SAFE_SHARE} * ${WORKERS}`;
 const TOO_SHORT = `${RESYNC_SHARE} > ${MAX_RESYNC_SHARE}`;
 
 /** There is no advice for workers that are too busy, unless the known resyncs explain that. */
@@ -82,6 +84,11 @@ const STANDING = `${lowestDepth("10m")} > 0 and on (${OF_QUEUE}) workqueue_depth
 function draining(range: string): string {
   return `${increase("workqueue_adds_total", QUEUE, OF_QUEUE, range)} < ${increase("workqueue_work_duration_seconds_count", QUEUE, OF_QUEUE, range)} / 2`;
 }
+
+const KEYS_HARDLY_WAIT = `${increase("workqueue_queue_duration_seconds_sum", QUEUE, OF_QUEUE)} <= ${increase("workqueue_work_duration_seconds_sum", QUEUE, OF_QUEUE)}`;
+
+/** The load for which `tune` advises no further workers. */
+const TOLERATED = `${BUSY_WORKERS} <= ${MAX_TOLERATED_LOAD} * ${WORKERS} and on (${INSTANCE}, controller) ${queueAsController(KEYS_HARDLY_WAIT)}`;
 
 /** Selects the standing queues of a process in which this condition holds. The client's metrics name no controller. */
 function standingWith(condition: string): string {
@@ -136,7 +143,7 @@ const verdicts: readonly PeriodVerdict[] = [
   {
     text: "Too busy: tune says what to set",
     color: "red",
-    when: `${TOO_BUSY} unless on (${INSTANCE}, controller) ${queueAsController(draining("5m"))}`,
+    when: `${TOO_BUSY} unless (${TOLERATED} unless ${OF_PROCESS} != ${PERIOD}) unless on (${INSTANCE}, controller) ${queueAsController(draining("5m"))}`,
   },
   {
     text: "Overloaded: tune says what to set",
