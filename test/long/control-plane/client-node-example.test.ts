@@ -28,7 +28,9 @@ const WAIT = { timeoutMs: 100_000, everyMs: 500 };
 const JOBS_LATE_MS = 5_000;
 
 const reportsIn = (namespace: string): string => `/apis/example.com/v1/namespaces/${namespace}/reports`;
-const total = (name: string): string => `sum(increase(controller_runtime_${name}_total[1h]))`;
+const total = (name: string, range: string): string => `sum(increase(controller_runtime_${name}_total[${range}]))`;
+const fewErrors = (range: string): string =>
+  `${total("reconcile_errors", range)} / ${total("reconcile", range)} < 0.17`;
 
 /** The tests continue each other: one controller meets one fault after another. */
 describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"], () => {
@@ -206,8 +208,8 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
 
   test("stalewatch tune recommends a period", async () => {
     const scrapes = 'count_over_time(workqueue_adds_total{name="report"}[1h]) > 125';
-    // It recommends nothing while the errors from the quota are more than a fifth of the history.
-    const enough = `${scrapes} and on () ${total("reconcile_errors")} / ${total("reconcile")} < 0.17`;
+    // It recommends nothing while the errors from the quota are more than a fifth of the history, or of its last 120 scrapes.
+    const enough = `${scrapes} and on () ${fewErrors("1h")} and ${fewErrors("1m")}`;
     const wait = { timeoutMs: 180_000, everyMs: 1_000 };
     await eventually("there is enough history", async () => (await history.query(enough)).length > 0, wait);
     const { stdout, stderr } = await stalewatch("tune", "report", `--prometheus=${history.url}`, "--output=json");

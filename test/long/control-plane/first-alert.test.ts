@@ -36,7 +36,8 @@ describeReal(
     }
 
     async function monitor({ metricsAddress }: Sidecar): Promise<Monitoring> {
-      const config = scrapeJobs({ stalewatch: metricsAddress });
+      // A minute at this speed. A notification lacks the message after a failed scrape, and a busy machine can need over a second.
+      const config = scrapeJobs({ stalewatch: metricsAddress }, { scrape_interval: "3s" });
       return stack.use(await startMonitoring({ config, toleratesStalls: true }));
     }
 
