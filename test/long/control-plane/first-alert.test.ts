@@ -15,8 +15,11 @@ import { createJob, forEach, jobNames, jobSpec } from "../../real/jobs.ts";
 
 const WAIT = { timeoutMs: 240_000, everyMs: 500 };
 
+/** Leaves a new Prometheus 30 s for its first scrape, before StalewatchDown fires. */
+const SPEED = 10;
+
 /** Longer than `group_interval`, and than StalewatchOldFindings needs to arrive. */
-const SETTLED_MS = 20_000;
+const SETTLED_MS = 40_000;
 
 describeReal(
   "a quota that blocks three Jobs and a CronJob",
@@ -36,9 +39,9 @@ describeReal(
     }
 
     async function monitor({ metricsAddress }: Sidecar): Promise<Monitoring> {
-      // A minute at this speed. A notification lacks the message after a failed scrape, and a busy machine can need over a second.
+      // A notification lacks the message after a failed scrape, and a busy machine can need over a second.
       const config = scrapeJobs({ stalewatch: metricsAddress }, { scrape_interval: "3s" });
-      return stack.use(await startMonitoring({ config, toleratesStalls: true }));
+      return stack.use(await startMonitoring({ config, toleratesStalls: true }, SPEED));
     }
 
     async function breakJobs(): Promise<void> {
