@@ -37,6 +37,7 @@ const WITH_OUTAGE = [
   "StalewatchWatchLagging",
   "StalewatchTargetDown",
   "StalewatchSeriesDropped",
+  "StalewatchCollectorFailing",
   "StalewatchQueueNotDraining",
 ];
 
