@@ -78,6 +78,11 @@ function graph(title: string, series: readonly Series[]): number[][] {
   return queryResults(queries, series, NOW).map((values) => values.toSorted((a, b) => a - b));
 }
 
+const loaded = (job: string, share: number, waitSeconds: number, period: number = 180): Series[] => [
+  ...measured(job, period, 800, 4, 240 * share),
+  ...steady({ job, name: "orders" }, { workqueue_queue_duration_seconds_sum: waitSeconds }),
+];
+
 describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
   it.each([
     ["the library", "stalewatch_sync_period"],
@@ -195,10 +200,6 @@ describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
   });
 
   it("tolerates the same load as tune", () => {
-    const loaded = (job: string, share: number, waitSeconds: number, period: number = 180): Series[] => [
-      ...measured(job, period, 800, 4, 240 * share),
-      ...steady({ job, name: "orders" }, { workqueue_queue_duration_seconds_sum: waitSeconds }),
-    ];
     expect(
       verdicts([
         ...loaded("near", 0.72, 10),
