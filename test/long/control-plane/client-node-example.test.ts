@@ -209,7 +209,7 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
   test("stalewatch tune recommends a period", async () => {
     const scrapes = 'count_over_time(workqueue_adds_total{name="report"}[1h]) > 125';
     // It recommends nothing while the errors from the quota are more than a fifth of the history, or of its last 120 scrapes.
-    const enough = `${scrapes} and on () ${fewErrors("1h")} and ${fewErrors("1m")}`;
+    const enough = `${scrapes} and on () ${fewErrors("1h")} and on () ${fewErrors("1m")}`;
     const wait = { timeoutMs: 180_000, everyMs: 1_000 };
     await eventually("there is enough history", async () => (await history.query(enough)).length > 0, wait);
     const { stdout, stderr } = await stalewatch("tune", "report", `--prometheus=${history.url}`, "--output=json");
