@@ -29,7 +29,12 @@ const NAME = "runbook";
 const LIMITED: readonly (readonly [command: RegExp, code: number, output: RegExp])[] = [
   // There is no kubelet. The log of a pod without a node is empty.
   [/^kubectl .* logs /, 0, /^$/],
-  [/^kubectl .* exec /, 1, /^Error from server \(BadRequest\): pod runbook does not have a host assigned\n$/],
+  // The start of this error depends on the version of Kubernetes.
+  [
+    /^kubectl .* exec /,
+    1,
+    /^(Error from server \(BadRequest\)|error: unable to upgrade connection): pod runbook does not have a host assigned\n$/,
+  ],
   [
     /^kubectl .* port-forward /,
     1,
