@@ -64,6 +64,16 @@ describe("the output of a process", () => {
     output.add("out", `${"a ".repeat(25_000)}\n`.repeat(31), 1);
     expect(output.all()[0].text).toBe("(2 earlier lines were not kept)");
   });
+
+  it.each([199_999, 200_000, 250_000])("keeps exactly the end of %i short lines", (count) => {
+    const output = new ProcessOutput("t0ken", (text) => text);
+    for (let index = 0; index < count; index += 1) output.add("out", `${String(index).padStart(14)}\n`, index);
+    const [notice, ...lines] = output.all();
+    const dropped = count - 100_000;
+    expect(notice.text).toBe(`(${dropped} earlier lines were not kept)`);
+    expect(lines.length).toBe(100_000);
+    expect(lines.findIndex(({ text }, index) => Number(text) !== dropped + index)).toBe(-1);
+  });
 });
 
 it("--artifacts keeps the log and the writes of a run, and no run of an earlier trial", () => {

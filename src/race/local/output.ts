@@ -17,6 +17,8 @@ export class ProcessOutput {
   readonly #lines: OutputLine[] = [];
   /** The last line of each stream, until its end arrives. */
   readonly #unfinished: Map<unknown, OutputLine> = new Map();
+  /** The lines before this index are dropped, but not yet removed. */
+  #firstKept = 0;
   #length = 0;
   #dropped = 0;
 
@@ -34,7 +36,7 @@ export class ProcessOutput {
       this.#lines.push({ at, text: text.slice(0, TAIL_CHARACTERS) });
       this.#length += Math.min(text.length, TAIL_CHARACTERS) + 1;
     }
-    for (; this.#length > KEPT_CHARACTERS; this.#dropped++) this.#length -= (this.#lines.shift()?.text.length ?? 0) + 1;
+    this.#dropOldest();
   }
 
   all(): readonly OutputLine[] {
@@ -51,9 +53,21 @@ export class ProcessOutput {
     return panic >= 0 ? lines.slice(panic, panic + TAIL_LINES) : lines.slice(-TAIL_LINES);
   }
 
+  #dropOldest(): void {
+    while (this.#length > KEPT_CHARACTERS) {
+      this.#length -= (this.#lines[this.#firstKept]?.text.length ?? 0) + 1;
+      this.#firstKept += 1;
+      this.#dropped += 1;
+    }
+    // Removing the start of a long array moves all of it, so many lines go at once.
+    if (this.#firstKept < this.#lines.length / 2) return;
+    this.#lines.splice(0, this.#firstKept);
+    this.#firstKept = 0;
+  }
+
   /** Masks the lines together, because a private key has several. */
   #maskedEnd(characters: number): readonly OutputLine[] {
-    const all = [...this.#lines, ...this.#unfinished.values()];
+    const all = [...this.#lines.slice(this.#firstKept), ...this.#unfinished.values()];
     let length = 0;
     const lastLeftOut = all.findLastIndex(({ text }) => (length += text.length) > characters);
     const lines = all.slice(Math.max(0, lastLeftOut));
