@@ -13,6 +13,7 @@ import { containerEnvironment } from "./container.ts";
 
 const START_MS = 1_200_000;
 const LOOK_MS = 1_000;
+const LOG_END_CHARACTERS = 8_000;
 const root = join(import.meta.dirname, "../..");
 
 /** What observer.js measures. */
@@ -98,6 +99,9 @@ export class BuiltSidecar implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    // The caller sees only a refused connection, and the log is about to be removed.
+    if (!this.#sidecar.running)
+      console.error(`The sidecar has ended by itself:\n${this.#sidecar.log.slice(-LOG_END_CHARACTERS)}`);
     await this.#sidecar[Symbol.asyncDispose]();
   }
 
