@@ -83,6 +83,12 @@ export class BusyCluster implements AsyncDisposable {
     await this.#process.next();
   }
 
+  /** Ends all watches so that they cannot resume. */
+  async forceRelists(): Promise<void> {
+    this.#process.send("relist");
+    await this.#process.next();
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#process[Symbol.asyncDispose]();
     rmSync(this.#folder, { recursive: true });

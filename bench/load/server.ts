@@ -1,6 +1,6 @@
 // Serves an embedded cluster with CronJobs, their Jobs and pods, and prints a line when it is ready. Arguments: the path to which it writes
 // its kubeconfig, and a ClusterSize and Surroundings as JSON. Each command gets one line: "rate N" makes N events per second from now on,
-// "progress" counts them, "expire" makes a healthy Job stuck, and "restore" undoes that.
+// "progress" counts them, "expire" makes a healthy Job stuck, "restore" undoes that, and "relist" ends all watches with 410 Expired.
 import { writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { createInterface } from "node:readline";
@@ -50,6 +50,7 @@ for await (const line of createInterface({ input: process.stdin })) {
     print({ writtenAt: Date.now(), name: cronJobs.findLast(({ isBusy }) => !isBusy)?.expire() });
   else if (command === "restore") print({ restored: cronJobs.filter((cronJob) => cronJob.restore()).length });
   else if (command === "progress") print(progress());
+  else if (command === "relist") print(forceRelists());
   else print(await changeRate(Number(value)));
 }
 process.exit();
@@ -59,6 +60,11 @@ async function changeRate(perSecond: number): Promise<Progress> {
   leases?.[Symbol.dispose]();
   leases = perSecond > 0 && leaderLeases > 0 ? holdLeases(objects, leaderLeases) : undefined;
   if (perSecond > 0) runs.start(perSecond / eventsPerRun);
+  return progress();
+}
+
+function forceRelists(): Progress {
+  cluster.faults.expire();
   return progress();
 }
 

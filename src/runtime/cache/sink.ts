@@ -1,4 +1,5 @@
-import type { DeepReadonly, KubeObject, WatchEvent } from "../kube/index.ts";
+import { isDeepStrictEqual } from "node:util";
+import { type DeepReadonly, isUndecodable, type KubeObject, type WatchEvent } from "../kube/index.ts";
 import type { DeltaQueue } from "./delta-queue.ts";
 import type { Store } from "./store.ts";
 import type { WatchSource } from "./watch-evidence.ts";
@@ -35,7 +36,7 @@ export function cacheSink<T extends KubeObject>(
       const draft = store.draft();
       return {
         add(events) {
-          for (const event of events) apply(event, draft);
+          for (const event of events) apply(event, draft, store);
         },
         commit(version, rewind) {
           const before = rewinds;
@@ -52,10 +53,20 @@ export function cacheSink<T extends KubeObject>(
   };
 }
 
-function apply<T extends KubeObject>(event: WatchEvent<T>, draft: Store<T>): void {
+function apply<T extends KubeObject>(event: WatchEvent<T>, draft: Store<T>, store: Store<T>): void {
   if (event.type === "BOOKMARK" || !event.object) return;
   const { metadata } = event.object;
   const isDeleted = event.type === "DELETED" || (event.type === "UNDECODABLE" && event.change === "DELETED");
   if (isDeleted) draft.remove(metadata, metadata.resourceVersion);
-  else draft.put(event.object as DeepReadonly<T>, event.type === "UNDECODABLE" ? event.why : undefined);
+  else if (event.type === "UNDECODABLE") draft.put(event.object as DeepReadonly<T>, event.why);
+  else draft.put(cachedIfEqual(event.object, store));
+}
+
+/** The store and its draft share the unchanged objects, or a relist would need the memory of two caches. */
+function cachedIfEqual<T extends KubeObject>(listed: DeepReadonly<T>, store: Store<T>): DeepReadonly<T> {
+  const cached = store.peek(listed.metadata);
+  if (!cached || isUndecodable(cached)) return listed;
+  if (cached.metadata.resourceVersion !== listed.metadata.resourceVersion) return listed;
+  // After a restore of etcd, another state can have the same resourceVersion.
+  return isDeepStrictEqual(cached, listed) ? cached : listed;
 }

@@ -1,5 +1,5 @@
 import { beforeEach, expect, test } from "vitest";
-import type { KubeObject, WatchEvent } from "../../../src/runtime/kube/index.ts";
+import { isUndecodable, type KubeObject, type WatchEvent } from "../../../src/runtime/kube/index.ts";
 import { Rig } from "./rig.ts";
 import { added, apiError, bookmark, deleted, expired, modified, object } from "./scripted-server.ts";
 
@@ -106,6 +106,7 @@ test("does not treat an undecodable object of a relist as deleted, and reports w
   expect([rig.keys(), rig.informer.lister.undecodable("shop/a")]).toEqual([["a@3"], "bad"]);
   await relist("30", true);
   expect([rig.keys(), rig.informer.lister.undecodable("shop/a")]).toEqual([["a@3"], undefined]);
+  expect(rig.informer.lister.list().filter(isUndecodable)).toEqual([]);
   expect(rig.events).toEqual(["update a@3 -> a@3 (relist)", "update a@3 -> a@3 (relist)"]);
 });
 

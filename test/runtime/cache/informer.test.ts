@@ -228,6 +228,30 @@ test("counts and reports only the differences that a relist finds", async () => 
   expect(["added", "updated", "deleted"].map(differences)).toEqual([2, 1, 1]);
 });
 
+test("keeps no second copy of an object that a relist finds unchanged", async () => {
+  await rig.started(10, [object("same", 1), object("changed", 2)]);
+  const { lister } = rig.informer;
+  const before = lister.get("shop/same");
+  const changed = object("changed", 12);
+  rig.server.lastWatch.fail(expired());
+  await rig.clock.advance(2_000);
+  await rig.answer("20", [object("same", 1), changed]);
+  expect(lister.get("shop/same")).toBe(before);
+  expect(lister.get("shop/changed")).toBe(changed);
+});
+
+test.each([
+  ["text", "red", "blue"],
+  ["date", new Date(1_000), new Date(2_000)],
+])("replaces an object with the same resourceVersion and another %s after a restore", async (_, before, after) => {
+  await rig.started(10, [{ ...object("a", 3), spec: before }]);
+  const restored = { ...object("a", 3), spec: after };
+  rig.informer.relist("rewind");
+  await rig.rest();
+  await rig.answer("5", [restored]);
+  expect(rig.informer.lister.get("shop/a")).toBe(restored);
+});
+
 test("finds objects by key, namespace, owner and label after every change", async () => {
   await rig.started(10, [
     object("a", 1, { ...owner("one"), labels: { app: "x", tier: "t" } }),

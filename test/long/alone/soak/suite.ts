@@ -11,6 +11,8 @@ const READINGS = 30;
 /** Until then, each CronJob has had five new runs. */
 const FILLING_READINGS = 11;
 const READINGS_PER_PRINT = 2;
+const RELISTED_TYPES: readonly string[] = ["jobs", "pods", "cronjobs"];
+const RELIST_MS = 600_000;
 
 interface Reading {
   readonly minutes: number;
@@ -39,7 +41,7 @@ interface Growth {
 
 /**
  * Creates, updates and deletes Jobs and pods for this time, and prints what the sidecar uses. Fails if the sidecar misses an event, relists or
- * has wrong findings at the end.
+ * has wrong findings at the end, or if a forced relist then does not fit into its heap.
  */
 export async function soak(size: ClusterSize, seconds: number): Promise<Growth> {
   await using cluster = await BusyCluster.start(size);
@@ -55,13 +57,11 @@ export async function soak(size: ClusterSize, seconds: number): Promise<Growth> 
     console.log(tableOf(readings));
   }
   expect(await cluster.changeRate(0)).toBeGreaterThan(seconds * EVENTS_PER_SECOND * 0.95);
-  await eventually("the sidecar has evaluated all objects again", async () => {
-    const { objects, findings } = await sidecar.jobs();
-    checkFindings(findings, size);
-    return objects["jobs"] === cluster.objects.jobs && objects["pods"] === cluster.objects.pods;
-  });
+  await untilEvaluated(cluster, sidecar);
   const relists = samplesOf(await scrape(sidecar), "stalewatch_relists_total");
   expect(relists.filter((count) => count > 0)).toEqual([]);
+  await relist(cluster, sidecar);
+  await untilEvaluated(cluster, sidecar);
 
   const sixth = READINGS / 6;
   const growthOf = (value: (reading: Reading) => number): number =>
@@ -72,6 +72,27 @@ export async function soak(size: ClusterSize, seconds: number): Promise<Growth> 
     resident: growthOf(({ residentMib }) => residentMib),
     openFiles: growthOf(({ openFiles }) => openFiles),
   };
+}
+
+async function untilEvaluated(cluster: BusyCluster, sidecar: BuiltSidecar): Promise<void> {
+  await eventually("the sidecar has evaluated all objects again", async () => {
+    const { objects, findings } = await sidecar.jobs();
+    checkFindings(findings, cluster.size);
+    return objects["jobs"] === cluster.objects.jobs && objects["pods"] === cluster.objects.pods;
+  });
+}
+
+async function relist(cluster: BusyCluster, sidecar: BuiltSidecar): Promise<void> {
+  await cluster.forceRelists();
+  const hasRelisted = async (): Promise<boolean> => {
+    const page = await scrape(sidecar);
+    const countsOf = (resource: string): number[] =>
+      samplesOf(page, "stalewatch_relists_total", { resource, reason: "expired" });
+    return RELISTED_TYPES.every((resource) => countsOf(resource).some((count) => count > 0));
+  };
+  await eventually("the sidecar has listed its types again", hasRelisted, { timeoutMs: RELIST_MS, everyMs: 10_000 });
+  const { maximumResidentBytes } = usageOf(sidecar.pid);
+  console.log(`maximum resident memory after the relist: ${Math.round(maximumResidentBytes / 2 ** 20)} MiB`);
 }
 
 async function* readingsOf(
