@@ -6,7 +6,7 @@ export type Cause = "watch" | "list" | "relist" | "resync";
 
 export type InformerEvent<T extends KubeObject> =
   | { readonly type: "add"; readonly object: DeepReadonly<T>; readonly cause: Cause }
-  /** A resync passes the same object twice. If an object was recreated under the same name, the two UIDs differ. */
+  /** A resync passes the same object twice, and a relist after a restore of etcd may. If an object was recreated under the same name, the two UIDs differ. */
   | { readonly type: "update"; readonly object: DeepReadonly<T>; readonly old: DeepReadonly<T>; readonly cause: Cause }
   /** `tombstone`: the object's final state is unknown, and `object` is the last state that the cache had. */
   | { readonly type: "delete"; readonly object: DeepReadonly<T>; readonly tombstone: boolean; readonly cause: Cause };

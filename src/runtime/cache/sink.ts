@@ -1,6 +1,6 @@
-import { isDeepStrictEqual } from "node:util";
 import { type DeepReadonly, isUndecodable, type KubeObject, type WatchEvent } from "../kube/index.ts";
 import type { DeltaQueue } from "./delta-queue.ts";
+import { isEqualJson } from "./equal-json.ts";
 import type { Store } from "./store.ts";
 import type { WatchSource } from "./watch-evidence.ts";
 
@@ -31,12 +31,14 @@ export function cacheSink<T extends KubeObject>(
   relayed?: WatchSource,
 ): Sink<T> {
   let rewinds = relayed?.rewinds?.();
+  // An informer keeps the objects that it relays, so the cache shares those.
+  const toKeep = (listed: DeepReadonly<T>): DeepReadonly<T> => (relayed ? listed : cachedIfEqual(listed, store));
   return {
     draft() {
       const draft = store.draft();
       return {
         add(events) {
-          for (const event of events) apply(event, draft, store);
+          for (const event of events) apply(event, draft, toKeep);
         },
         commit(version, rewind) {
           const before = rewinds;
@@ -53,13 +55,17 @@ export function cacheSink<T extends KubeObject>(
   };
 }
 
-function apply<T extends KubeObject>(event: WatchEvent<T>, draft: Store<T>, store: Store<T>): void {
+function apply<T extends KubeObject>(
+  event: WatchEvent<T>,
+  draft: Store<T>,
+  toKeep: (listed: DeepReadonly<T>) => DeepReadonly<T>,
+): void {
   if (event.type === "BOOKMARK" || !event.object) return;
   const { metadata } = event.object;
   const isDeleted = event.type === "DELETED" || (event.type === "UNDECODABLE" && event.change === "DELETED");
   if (isDeleted) draft.remove(metadata, metadata.resourceVersion);
   else if (event.type === "UNDECODABLE") draft.put(event.object as DeepReadonly<T>, event.why);
-  else draft.put(cachedIfEqual(event.object, store));
+  else draft.put(toKeep(event.object));
 }
 
 /** The store and its draft share the unchanged objects, or a relist would need the memory of two caches. */
@@ -67,6 +73,11 @@ function cachedIfEqual<T extends KubeObject>(listed: DeepReadonly<T>, store: Sto
   const cached = store.peek(listed.metadata);
   if (!cached || isUndecodable(cached)) return listed;
   if (cached.metadata.resourceVersion !== listed.metadata.resourceVersion) return listed;
-  // After a restore of etcd, another state can have the same resourceVersion.
-  return isDeepStrictEqual(cached, listed) ? cached : listed;
+  try {
+    // After a restore of etcd, another state can have the same resourceVersion.
+    return isEqualJson(cached, listed) ? cached : listed;
+  } catch {
+    // An object that is nested too deeply, or a getter that a transform has added, must not fail each list.
+    return listed;
+  }
 }

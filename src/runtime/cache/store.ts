@@ -1,4 +1,4 @@
-import { isRecord, StalewatchError } from "../base/index.ts";
+import { StalewatchError } from "../base/index.ts";
 import {
   compareVersions,
   controllerOf,
@@ -9,6 +9,7 @@ import {
   refOf,
 } from "../kube/index.ts";
 import type { Lister, Owner } from "./api.ts";
+import { isEqualJson } from "./equal-json.ts";
 import { type Index, IndexedObjects, type IndexFailed } from "./indexes.ts";
 
 /** Changes that a read must bring into the store first. */
@@ -322,21 +323,6 @@ function keepUnchangedParts(metadata: Metadata, old: Metadata): void {
 }
 
 type Metadata = DeepReadonly<KubeObject>["metadata"];
-
-/** Several times as fast as Node's `isDeepStrictEqual`. */
-function isEqualJson(a: unknown, b: unknown): boolean {
-  if (a === b) return true;
-  if (Array.isArray(a)) return Array.isArray(b) && isEqualList(a, b);
-  if (!isRecord(a) || !isRecord(b)) return false;
-  for (const key in a) if (!isEqualJson(a[key], b[key])) return false;
-  for (const key in b) if (!Object.hasOwn(a, key)) return false;
-  return true;
-}
-
-function isEqualList(a: readonly unknown[], b: readonly unknown[]): boolean {
-  for (let at = 0; at < a.length; at += 1) if (!isEqualJson(a[at], b[at])) return false;
-  return a.length === b.length;
-}
 
 function ownerUid(object: DeepReadonly<KubeObject> | undefined): string | undefined {
   return object?.metadata.ownerReferences === undefined ? undefined : controllerOf(object)?.uid;

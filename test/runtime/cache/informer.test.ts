@@ -252,6 +252,16 @@ test.each([
   expect(rig.informer.lister.get("shop/a")).toBe(restored);
 });
 
+test("relists an object that is nested too deeply to compare", async () => {
+  const depth = 20_000;
+  const deep = () => ({ ...object("deep", 1), spec: JSON.parse(`${"[".repeat(depth)}${"]".repeat(depth)}`) });
+  await rig.started(10, [deep()]);
+  rig.server.lastWatch.fail(expired());
+  await rig.clock.advance(2_000);
+  await rig.answer("20", [deep(), object("new", 15)]);
+  expect(rig.keys()).toEqual(["deep@1", "new@15"]);
+});
+
 test("finds objects by key, namespace, owner and label after every change", async () => {
   await rig.started(10, [
     object("a", 1, { ...owner("one"), labels: { app: "x", tier: "t" } }),

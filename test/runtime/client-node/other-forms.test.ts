@@ -191,6 +191,27 @@ describe("recordWrites with client-node 0.x", () => {
 const job = (name: string): KubeObject => store({ metadata: { name, namespace, annotations: { a: "b" } }, spec });
 
 describe("a built informer", () => {
+  it("still shares its objects with the controller after a relist", async () => {
+    const cronJobs = built(resources.cronJobs);
+    const isShared: boolean[] = [];
+    const controller = new InformerController("report", {
+      for: cronJobs,
+      env: { clock: cluster.clock, log: noopLog },
+      reconcile: ({ object }) => void isShared.push(object === cronJobs.informer.get("a", namespace)),
+    });
+    cluster.objects.create(resources.cronJobs, { metadata: { name: "a", namespace }, spec: { schedule: "@daily" } });
+    const stop = new AbortController();
+    const running = controller.run(stop);
+    await advance(1_000);
+    cluster.faults.expire();
+    await advance(60_000);
+    controller.enqueue({ namespace, name: "a" });
+    await advance(1_000);
+    stop.abort();
+    await Promise.all([running, advance(1_000)]);
+    expect(isShared).toEqual([true, true]);
+  });
+
   it("exports the scope of its requests until it stops, whatever is declared", async () => {
     const registry = new Registry();
     const controller = new InformerController("report", {
