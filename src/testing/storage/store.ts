@@ -1,6 +1,7 @@
 import { type Clock, getOrCreate } from "../../runtime/base/index.ts";
 import { keyOf, type ObjectRef } from "../../runtime/kube/index.ts";
 import { notFound } from "../errors.ts";
+import { countLeading, ObjectTable } from "./object-table.ts";
 import type { ServedResource, StoredObject } from "./served-resource.ts";
 
 /**
@@ -161,46 +162,6 @@ export interface Change {
   readonly monotonicAt: number;
   /** Set by a fault: no watch delivers this change. */
   lost: boolean;
-}
-
-/** The objects of one resource type by `namespace/name`. Lists are sorted by key, as in etcd. */
-export class ObjectTable {
-  #objects: Map<string, StoredObject> = new Map();
-  #sorted: StoredObject[] | undefined;
-
-  get(key: string): StoredObject | undefined {
-    return this.#objects.get(key);
-  }
-
-  set(key: string, object: StoredObject | undefined): void {
-    this.#sorted = undefined;
-    if (object) this.#objects.set(key, object);
-    else this.#objects.delete(key);
-  }
-
-  /** Returns all objects. The array is immutable. */
-  sorted(): readonly StoredObject[] {
-    this.#sorted ??= [...this.#objects.keys()].sort().map((key) => this.get(key) as StoredObject);
-    return this.#sorted;
-  }
-
-  copy(): ObjectTable {
-    const copy = new ObjectTable();
-    copy.#objects = new Map(this.#objects);
-    return copy;
-  }
-}
-
-/** Counts the matching items by binary search. They must come before all others. */
-export function countLeading<T>(items: readonly T[], matches: (item: T) => boolean): number {
-  let low = 0;
-  let high = items.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (matches(items[middle] as T)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }
 
 /** Converts revisions, which count from 1, to resourceVersions, which are decimal strings above `base`. */
