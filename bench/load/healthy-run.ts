@@ -1,6 +1,7 @@
 import type { Random } from "../../src/runtime/base/index.ts";
 import { type Pod, resources } from "../../src/runtime/kube/index.ts";
 import type { EmbeddedCluster } from "../../src/testing/index.ts";
+import { copyJson } from "../../src/testing/storage/values.ts";
 import {
   jobDraft,
   type JobStage,
@@ -11,6 +12,7 @@ import {
   type Reached,
   type Series,
 } from "./run-states.ts";
+import type { SharedUpdate } from "./shared-update.ts";
 
 /** One write of a Job, or of each of its pods, and the time since the step before. */
 export type Step = { readonly afterMs: number } & ({ readonly job: JobStage } | { readonly pod: PodStage });
@@ -38,6 +40,7 @@ const NAME_LETTERS = "bcdfghjklmnpqrstvwxz2456789";
 
 export interface RunOptions {
   readonly objects: EmbeddedCluster["objects"];
+  readonly update: SharedUpdate;
   readonly random: Random;
   readonly nodes: number;
 }
@@ -92,18 +95,18 @@ export class HealthyRun {
   }
 
   #writeJob(): void {
-    const { objects } = this.#options;
+    const { objects, update } = this.#options;
     if (this.uid === undefined) {
       this.uid = objects.create(resources.jobs, jobDraft(this.#series, this.ref.name, this.reached)).metadata.uid;
       return;
     }
     const podUids = this.#pods.flatMap(({ uid }) => uid ?? []);
     const status = jobStatus(this.#series, this.reached, podUids);
-    objects.update(resources.jobs, this.ref, (job) => ({ ...job, status }));
+    update(resources.jobs, this.ref, (job) => ({ ...job, status: copyJson(status) }));
   }
 
   #writePods(): void {
-    const { objects } = this.#options;
+    const { objects, update } = this.#options;
     for (const pod of this.#pods) {
       const draft = podDraft(this.#series, { name: this.ref.name, uid: this.uid ?? "" }, pod, pod.reached);
       if (pod.uid === undefined) {
@@ -111,11 +114,13 @@ export class HealthyRun {
         continue;
       }
       const { metadata, spec, status } = draft as unknown as Pod;
-      objects.update(resources.pods, metadata, (stored) => {
-        stored.metadata.finalizers = metadata.finalizers ?? [];
-        stored.spec.nodeName = spec.nodeName ?? "";
-        stored.status = status;
-      });
+      const { nodeName = "" } = spec;
+      update(resources.pods, metadata, (stored) => ({
+        ...stored,
+        metadata: { ...stored.metadata, finalizers: metadata.finalizers ?? [] },
+        spec: stored.spec.nodeName === nodeName ? stored.spec : { ...stored.spec, nodeName },
+        status: copyJson(status),
+      }));
     }
   }
 }

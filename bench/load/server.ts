@@ -13,6 +13,7 @@ import { FINISH, START } from "./healthy-run.ts";
 import { holdLeases } from "./leader-leases.ts";
 import { RunStarter } from "./run-starter.ts";
 import { type ClusterSize, namespaceOf, PODS_PER_JOB } from "./runs.ts";
+import { sharedUpdateOf } from "./shared-update.ts";
 import { serveOverTls } from "./tls-proxy.ts";
 
 const DEFAULT_NODES = 500;
@@ -36,7 +37,8 @@ for (let index = 0; index < spread.namespaces; index += 1) {
   objects.create({ group: "", resource: "namespaces" }, { metadata: { name: namespaceOf(index, size) } });
 }
 for (let index = 0; index < spread.nodes; index += 1) createNode(`node-${index}`);
-const options = { objects, size, clock, random: seededRandom(1), nodes: spread.nodes || DEFAULT_NODES };
+const update = sharedUpdateOf(cluster);
+const options = { objects, update, size, clock, random: seededRandom(1), nodes: spread.nodes || DEFAULT_NODES };
 const cronJobs = Array.from({ length: size.cronJobs }, (_, index) => new BusyCronJob(index, options));
 print({ jobs: count(resources.jobs), pods: count(resources.pods) });
 

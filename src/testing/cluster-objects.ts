@@ -27,7 +27,7 @@ export interface ObjectChange<T> {
   readonly object: T;
 }
 
-const TRUSTED: WriteOptions = { trusted: true, fieldManager: "test" };
+export const TRUSTED: WriteOptions = { trusted: true, fieldManager: "test" };
 
 /**
  * Reads and writes the cluster's objects directly, so that a test can set up a state or play another controller.

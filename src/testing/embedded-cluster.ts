@@ -48,7 +48,7 @@ export interface Commit {
 
 const backends: WeakMap<EmbeddedCluster, Backend> = new WeakMap();
 
-/** For the cluster of a trial, which needs more than the public methods. */
+/** For the clusters of a trial and of a benchmark, which need more than the public methods. */
 export function backendOf(cluster: EmbeddedCluster): Backend {
   return backends.get(cluster) as Backend;
 }

@@ -1,6 +1,7 @@
 import { type Arbitrary, array, constantFrom, oneof, record } from "fast-check";
 import { FINISH, HealthyRun, START, type Step } from "../../../bench/load/healthy-run.ts";
 import { jobTemplate, type Series, timestamp } from "../../../bench/load/run-states.ts";
+import { sharedUpdateOf } from "../../../bench/load/shared-update.ts";
 import { seededRandom } from "../../../src/runtime/base/index.ts";
 import { isNotFound, resources } from "../../../src/runtime/kube/index.ts";
 import type { EmbeddedCluster } from "../../../src/testing/index.ts";
@@ -67,7 +68,8 @@ export class Runs {
     const { objects, clock } = this.#cluster;
     const dueAt = Math.floor(clock.now() / 120_000) * 120_000;
     this.#scheduledAt = Math.max(dueAt, this.#scheduledAt + 120_000);
-    const run = new HealthyRun(this.#series, this.#scheduledAt / 60_000, { objects, random: this.#random, nodes: 2 });
+    const options = { objects, update: sharedUpdateOf(this.#cluster), random: this.#random, nodes: 2 };
+    const run = new HealthyRun(this.#series, this.#scheduledAt / 60_000, options);
     const take = (step: Step) => () => run.take(step, clock.now());
     const writeStatus = (status: () => object) => () => objects.patch(cronJobs, this.cronJob, { status: status() });
     const active = () => [{ apiVersion: "batch/v1", kind: "Job", ...run.ref, uid: run.uid }];
