@@ -1,6 +1,6 @@
 import { type DeepReadonly, isUndecodable, type KubeObject, type WatchEvent } from "../kube/index.ts";
 import type { DeltaQueue } from "./delta-queue.ts";
-import { isEqualJson } from "./equal-json.ts";
+import { isSameData } from "./same-data.ts";
 import type { Store } from "./store.ts";
 import type { WatchSource } from "./watch-evidence.ts";
 
@@ -73,11 +73,6 @@ function cachedIfEqual<T extends KubeObject>(listed: DeepReadonly<T>, store: Sto
   const cached = store.peek(listed.metadata);
   if (!cached || isUndecodable(cached)) return listed;
   if (cached.metadata.resourceVersion !== listed.metadata.resourceVersion) return listed;
-  try {
-    // After a restore of etcd, another state can have the same resourceVersion.
-    return isEqualJson(cached, listed) ? cached : listed;
-  } catch {
-    // An object that is nested too deeply, or a getter that a transform has added, must not fail each list.
-    return listed;
-  }
+  // After a restore of etcd, another state can have the same resourceVersion.
+  return isSameData(cached, listed) ? cached : listed;
 }

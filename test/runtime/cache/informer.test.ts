@@ -252,6 +252,22 @@ test.each([
   expect(rig.informer.lister.get("shop/a")).toBe(restored);
 });
 
+const TEAM = Symbol("team");
+test.each([
+  ["a symbol as its key", (team: string) => ({ [TEAM]: team })],
+  ["a property that is not enumerable", (team: string) => Object.defineProperty({}, "team", { value: team })],
+  ["a property of a list", (team: string) => Object.assign([], { team })],
+  ["a proxy", (team: string) => new Proxy({}, { get: () => team })],
+  ["a getter", (team: string) => Object.defineProperty({}, "team", { get: () => team })],
+])("replaces an object of a relist that differs only behind %s", async (_, specOf) => {
+  await rig.started(10, [{ ...object("a", 3), spec: specOf("red") }]);
+  const listed = { ...object("a", 3), spec: specOf("blue") };
+  rig.server.lastWatch.fail(expired());
+  await rig.clock.advance(2_000);
+  await rig.answer("20", [listed]);
+  expect(rig.informer.lister.get("shop/a") === listed).toBe(true);
+});
+
 test("relists an object that is nested too deeply to compare", async () => {
   const depth = 20_000;
   const deep = () => ({ ...object("deep", 1), spec: JSON.parse(`${"[".repeat(depth)}${"]".repeat(depth)}`) });
