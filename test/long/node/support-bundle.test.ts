@@ -30,11 +30,19 @@ async function ask(...source: readonly string[]): Promise<{ answer: JobsAnswer; 
   return { answer: JSON.parse(stdout) as JobsAnswer, stderr };
 }
 
-function findingOf(fault: Fault, { findings }: JobsAnswer): JobsAnswer["findings"][number] | undefined {
+type Finding = JobsAnswer["findings"][number];
+
+/** A bundle may catch a pod before the status of its Job counts it. What `crash-loop` says is then among the evidence and the steps. */
+function answersIn({ check, state, message, evidence, next }: Finding): string[] {
+  const steps = next.map(({ text, command = "" }) => `Next: ${text} ${command}`);
+  const isLag = state === "pending" && (check === "stale-status" || check === "uncounted-pods");
+  const ofFailures = isLag ? evidence.flatMap((line) => steps.map((step) => `crash-loop: ${line} ${step}`)) : [];
+  return [`${check}: ${message} ${steps[0]}`, ...ofFailures];
+}
+
+function findingOf(fault: Fault, { findings }: JobsAnswer): Finding | undefined {
   return findings.find(
-    ({ object, check, message, next: [first] }) =>
-      object.namespace === fault.name &&
-      fault.answer?.test(`${check}: ${message} Next: ${first?.text} ${first?.command ?? ""}`),
+    (finding) => finding.object.namespace === fault.name && answersIn(finding).some((text) => fault.answer?.test(text)),
   );
 }
 

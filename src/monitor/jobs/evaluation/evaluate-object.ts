@@ -41,7 +41,7 @@ import {
   isDeleting,
   isRunOfCronJob,
 } from "../../objects/index.ts";
-import { isSecondProblem, type JobProblem, joinProblems } from "./two-problems.ts";
+import { isSecondProblem, type JobProblem, joinProblems, withPodFailures } from "./two-problems.ts";
 
 /** Retries that have lasted this long do not end soon, whatever their limit. */
 const BRIEF_MS = 30 * 60_000;
@@ -91,7 +91,7 @@ export function evaluateObject<T extends KubeObject>(
       return { finding: whole, dueAt: nextAfter(now, times), isWhole: isWhole && isLastToObserve(check, stage, order) };
     }
     if (finding.state !== "pending" && raw.isNodeLost) lostNode ??= match;
-    pending ??= raw.mayFollowFromPods ? bothProblems(match, stage, context) : finding;
+    pending = pendingAfter(pending, match, stage, context);
     if (!raw.isNodeLost) young.push(raw);
     isWhole &&= check === stage.checks.at(-1);
   }
@@ -137,6 +137,16 @@ function firstFinding<T extends KubeObject>(stage: CheckStage<T>, context: Check
     return { check, raw, thresholds, finding, finalHeadline: headlineOf({ check, raw }, finding.object, "stuck") };
   }
   return undefined;
+}
+
+function pendingAfter<T extends KubeObject>(
+  earlier: Finding | undefined,
+  match: CheckMatch,
+  stage: CheckStage<T>,
+  context: CheckContext<T>,
+): Finding {
+  if (earlier) return withPodFailures(earlier, match.finding);
+  return match.raw.mayFollowFromPods ? bothProblems(match, stage, context) : match.finding;
 }
 
 function bothProblems<T extends KubeObject>(

@@ -54,3 +54,13 @@ export function joinProblems(first: JobProblem, second: JobProblem): Finding {
     next: [...leading.next, ...following.next],
   };
 }
+
+/**
+ * The status of a Job lags behind each pod that ends, and a dump keeps such a moment. So a pending finding about that lag also shows why
+ * pods have failed. Its check and its message stay: the Job controller may have stopped, and Jobs are grouped by what they say.
+ */
+export function withPodFailures(pending: Finding, later: Finding): Finding {
+  const isLag = pending.check === "stale-status" || pending.check === "uncounted-pods";
+  if (!isLag || later.check !== "crash-loop" || later.silencedUntil !== undefined) return pending;
+  return { ...pending, evidence: [...pending.evidence, later.message], next: [...pending.next, ...later.next] };
+}
