@@ -54,3 +54,38 @@ it("says why pods have failed if the Job counts a pod that is newer than the lis
   expect(finding?.reason).toBe("PodsDeleted");
   expect(finding?.evidence.at(-1)).toBe("1 pod has failed: Container main exited with code 75");
 });
+
+function succeededPod(metadata = {}): Pod {
+  const terminated = { exitCode: 0, finishedAt: time(3600) };
+  return podOf({
+    metadata: { name: "export-1-done", uid: "done", finalizers: TRACKED, ...metadata },
+    status: { phase: "Succeeded", containerStatuses: [{ name: "main", state: { terminated } }] },
+  });
+}
+
+function afterEndlessRetries(status: Job["status"], pods: Pod[]) {
+  const subject = job({ spec: { backoffLimit: 2 ** 31 - 1 }, status: { startTime: CREATED, failed: 6, ...status } });
+  return findingAt({ job: subject, pods, events: [] }, 3600, 3610);
+}
+
+it.each([
+  { check: "stale-status", status: { active: 1 }, pods: [succeededPod()] },
+  { check: "uncounted-pods", status: { uncountedTerminatedPods: { succeeded: ["done"] } }, pods: [] },
+])("sees the success that ends endless retries while $check is pending", ({ check, status, pods }) => {
+  const finding = afterEndlessRetries(status, pods);
+  expect(finding).toMatchObject({ check, state: "pending" });
+  expect(finding?.evidence.join("\n")).not.toContain("No pod has succeeded");
+});
+
+it.each([
+  {
+    what: "a deleted pod exits with 0",
+    status: { active: 1 },
+    pods: [succeededPod({ deletionTimestamp: time(3600) })],
+  },
+  { what: "the uncounted pod has failed", status: { uncountedTerminatedPods: { failed: ["done"] } }, pods: [] },
+])("still warns of endless retries if $what", ({ status, pods }) => {
+  const finding = afterEndlessRetries(status, pods);
+  expect(finding).toMatchObject({ check: "crash-loop", state: "stuck" });
+  expect(finding?.message).toContain("No pod has succeeded");
+});

@@ -15,6 +15,7 @@ import {
   type ClusterView,
   describePodFailure,
   explainExit,
+  isDeleting,
   ownerByPrefix,
   podStart,
   removedLast,
@@ -168,7 +169,7 @@ function retryFinding(
   now: number,
 ): RawFinding | undefined {
   const { failed = 0, succeeded = 0 } = job.status;
-  const endless = endlessFailures(job);
+  const endless = endlessFailures(job, cluster);
   const failure = retries && now < retries.untilMs ? describePodFailure(retries.pod, job, cluster) : undefined;
   if (!retries || !failure) return endless;
   const { message: why, ...steps } = failure;
@@ -197,12 +198,12 @@ function retryReason({ spec }: DeepReadonly<Job>, retries: PodRetries, isEndless
   return { reason: retries.areIgnored ? "FailuresIgnored" : "PodsFailing" };
 }
 
-/** Reports a failing Job with an unreachable `backoffLimit`. Reads only its status, because the pods may have been deleted. */
-function endlessFailures(job: DeepReadonly<Job>): RawFinding | undefined {
+/** Reports a failing Job with an unreachable `backoffLimit`. Takes the failures from its status, because the pods may have been deleted. */
+function endlessFailures(job: DeepReadonly<Job>, cluster: ClusterView): RawFinding | undefined {
   const { backoffLimit = 0, backoffLimitPerIndex } = job.spec;
-  const { failed = 0, succeeded = 0 } = job.status;
+  const { failed = 0 } = job.status;
   const isEndless = backoffLimit >= UNREACHABLE_LIMIT && backoffLimitPerIndex === undefined;
-  const since = isEndless && failed > MAX_FAILURES && succeeded === 0 ? startedSince(job) : undefined;
+  const since = isEndless && failed > MAX_FAILURES && !hasSucceededPod(job, cluster) ? startedSince(job) : undefined;
   if (!since) return undefined;
   return {
     reason: "PodsFailing",
@@ -212,4 +213,11 @@ function endlessFailures(job: DeepReadonly<Job>): RawFinding | undefined {
     evidence: [`${nameOf("Job", job)}: failed ${failed}, succeeded 0`],
     next: [readLog(job), readEvents("Job", job), KEEP_NEXT_LOG],
   };
+}
+
+/** Includes a pod that the status does not count yet, unless it was deleted: that can count as a failure even if it exits with 0. */
+function hasSucceededPod(job: DeepReadonly<Job>, cluster: ClusterView): boolean {
+  const { succeeded = 0, uncountedTerminatedPods: uncounted } = job.status;
+  if (succeeded > 0 || (uncounted?.succeeded?.length ?? 0) > 0) return true;
+  return cluster.podsOf(job.metadata.uid).some((pod) => pod.status.phase === "Succeeded" && !isDeleting(pod));
 }
