@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import type { RequestListener } from "node:http";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -34,6 +35,29 @@ const add = (workers: number, requeueAfterSeconds: number): object => ({
 });
 
 describe("stalewatch tune with flags", () => {
+  it("finds an overload by polling with the command of the runbook", async () => {
+    const runbook = readFileSync(new URL("../../docs/runbooks/StalewatchQueueNotDraining.md", import.meta.url), "utf8");
+    const values: Record<string, string> = {
+      COUNT: "350",
+      WORKERS: "2",
+      DURATION: "600ms",
+      PERIOD: "10h",
+      INTERVAL: "30s",
+    };
+    const flags = /^stalewatch tune (--objects .*)$/m.exec(runbook)?.[1] ?? "";
+    const { text } = await tune(flags.replaceAll(/[A-Z]+/g, (name) => values[name] ?? name));
+    expect(text).toMatch(/^Workers: 2 -> 10 /);
+  });
+
+  it.each([
+    ["", true],
+    ["--requeue-after=1h", false],
+  ])("with '%s', says that it leaves out polling: %s", async (flag, isLeftOut) => {
+    const { text } = await tune(load(350, "600ms", 1, "10h", flag));
+    expect(text).toContain("keep 10h");
+    expect(text.includes("Not known:\n  - Whether the controller polls")).toBe(isLeftOut);
+  });
+
   // Flags, utilization, drain time, shortest safe period, and the answer.
   it.each<[string, number, number | null, number | null, object]>([
     [

@@ -92,6 +92,7 @@ describeReal(
         DATE: "2099-12-31",
         DEPLOYMENT: "stalewatch",
         DURATION: "40ms",
+        INTERVAL: "5m",
         JOB: "stalewatch",
         NAMESPACE: namespace,
         NEW_NAME: "retry",
@@ -100,6 +101,7 @@ describeReal(
         PROMETHEUS_URL: prometheus.url,
         RESOURCE: "jobs",
         TARGET: "self",
+        WORKERS: "2",
       };
     });
     afterAll(() => stack.disposeAsync());

@@ -22,7 +22,8 @@ export function renderRecommendation(answer: Recommendation): string {
 
 function renderAnswer(answer: Recommendation): string {
   const measured = `${answer.notes.length > 0 ? `\nNote:\n${bullets(answer.notes)}` : ""}${renderLoad(answer)}${renderWork(answer)}`;
-  if (answer.reasons.length === 0) return `${renderCalm(answer)}${renderMissing(answer.missing)}${measured}`;
+  if (answer.reasons.length === 0)
+    return `${renderCalm(answer)}${renderMissing(answer.missing)}${renderEstimateHint(answer)}${measured}`;
   // The model has had no part in this advice.
   const isMeasured = answer.workersNeeded === null || answer.work.some(({ interval }) => interval !== null);
   if (answer.rangeSeconds === null && isMeasured && answer.workerTime !== null)
@@ -45,6 +46,14 @@ function renderCalm(answer: Recommendation): string {
 
 export function renderMissing(missing: readonly string[]): string {
   return `No recommendation. This is missing:\n${bullets(missing)}`;
+}
+
+/** The load of polling follows from numbers that the user knows, so a full queue need not wait for more scrapes. */
+function renderEstimateHint({ load, waitSeconds }: Recommendation): string {
+  if (waitSeconds === null || !load?.isBacklogged || load.largest !== "requeues") return "";
+  const hint =
+    "For an estimate now, run tune with only --objects, --workers, --reconcile-time, --sync-period and --requeue-after.";
+  return `\n${wrapped(hint)}`;
 }
 
 function renderLoad({ load, workerTime }: Recommendation): string {
@@ -100,7 +109,11 @@ function renderCapacity({ mostObjects, workersNeeded, recommendedSeconds, inputs
 /** What could change the answer, and is not known. */
 function renderGaps({ inputs, isEstimate, recommendedSeconds, syncPeriodSeconds }: Recommendation): string {
   const isLonger = (recommendedSeconds ?? 0) > (syncPeriodSeconds ?? 0);
+  const isMeasured = Object.values(inputs).some(({ source }) => source !== "flag" && source !== "assumed");
   const gaps = [
+    !isMeasured &&
+      !inputs.requeueAfterSeconds &&
+      "Whether the controller polls with RequeueAfter. If so, this answer leaves out that load: set --requeue-after.",
     isLonger &&
       !inputs.repairWithinSeconds &&
       inputs.externalDrift?.source === "assumed" &&

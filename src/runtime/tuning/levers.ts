@@ -169,7 +169,7 @@ function asStep(answer: Recommendation, { measurement, settings, workers }: Leve
   if (!pressure?.isOverloaded) return { ...answer, reasons: [...answer.reasons, price] };
   const step = workerIncrease ? needed : Math.min(needed, Math.max(STEP_FACTOR * workers, workers + STEP_WORKERS));
   const first = step < needed ? `Begin with ${step}, because nothing shows yet that more workers help. ` : "";
-  const check = `${first}Afterwards, more than ${amount(pressure.reconcilesPerSecond)} reconciles must finish per second. If they only take longer, the limit is elsewhere. Run this command again after 20 scrapes, and it compares both.`;
+  const check = `${first}Afterwards, more than ${amount(pressure.reconcilesPerSecond)} reconciles must finish per second. If they only take longer, the limit is elsewhere. Run this command again after 20 scrapes: it reports if the workers have not helped.`;
   return {
     ...answer,
     workers: step,

@@ -68,6 +68,10 @@ describe("before the first resync of a controller with go/stalewatch", () => {
     expect(rankingOf(answer)).toContain("For 1, the period is fine by an estimate");
   });
 
+  it("does not ask about polling, which the history would show", async () => {
+    expect(textOf(await tune(started(20)))).not.toContain("Whether the controller polls");
+  });
+
   it("has to wait for two periods without the estimate of the package", async () => {
     expect(await tune(started(120), { [OBJECTS]: undefined })).toMatchObject({
       decision: "not-enough-data",
