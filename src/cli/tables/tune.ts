@@ -22,8 +22,7 @@ export function renderRecommendation(answer: Recommendation): string {
 
 function renderAnswer(answer: Recommendation): string {
   const measured = `${answer.notes.length > 0 ? `\nNote:\n${bullets(answer.notes)}` : ""}${renderLoad(answer)}${renderWork(answer)}`;
-  if (answer.reasons.length === 0)
-    return `${renderCalm(answer)}${renderMissing(answer.missing)}${renderEstimateHint(answer)}${measured}`;
+  if (answer.reasons.length === 0) return `${renderCalm(answer)}${renderMissing(answer.missing)}${measured}`;
   // The model has had no part in this advice.
   const isMeasured = answer.workersNeeded === null || answer.work.some(({ interval }) => interval !== null);
   if (answer.rangeSeconds === null && isMeasured && answer.workerTime !== null)
@@ -46,14 +45,6 @@ function renderCalm(answer: Recommendation): string {
 
 export function renderMissing(missing: readonly string[]): string {
   return `No recommendation. This is missing:\n${bullets(missing)}`;
-}
-
-/** The load of polling follows from numbers that the user knows, so a full queue need not wait for more scrapes. */
-function renderEstimateHint({ load, waitSeconds }: Recommendation): string {
-  if (waitSeconds === null || !load?.isBacklogged || load.largest !== "requeues") return "";
-  const hint =
-    "For an estimate now, run tune with only --objects, --workers, --reconcile-time, --sync-period and --requeue-after.";
-  return `\n${wrapped(hint)}`;
 }
 
 function renderLoad({ load, workerTime }: Recommendation): string {

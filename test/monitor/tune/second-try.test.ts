@@ -29,15 +29,6 @@ function rankingOf(answer: Recommendation): string {
   return renderRanking({ controllers: [{ ...answer, labels: {} }], leftOut: [], missing: [] }).replaceAll(/\s+/g, " ");
 }
 
-it.each([
-  [1, true],
-  [12, false],
-])("with %i workers and too few scrapes, names the flags that answer at once: %s", async (workers, isNamed) => {
-  const text = renderRecommendation(await after([workers, 6]));
-  expect(text).toContain("Try again in");
-  expect(text.includes("For an estimate now")).toBe(isNamed);
-});
-
 describe("after a change of the workers", () => {
   it.each([2, 4])("evaluates only the %i minutes since, and says when to ask again", async (minutes) => {
     const answer = await after([1, 30], [9, minutes]);
