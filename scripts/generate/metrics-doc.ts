@@ -75,7 +75,7 @@ const QUESTIONS: readonly Question[] = [
   { heading: "Which replica leads?", pattern: /^leader_election_/ },
   {
     heading: "Does Stalewatch itself work?",
-    pattern: /^stalewatch_(build|program|series|scrape)_|^stalewatch_target_(measurement|restarts|scrape|up)/,
+    pattern: /^stalewatch_(build|program|series|scrape)_|^stalewatch_target_(measurement|program|restarts|scrape|up)/,
   },
 ];
 

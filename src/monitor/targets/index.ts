@@ -8,7 +8,7 @@ export { isMeasured, leaderOf } from "./coverage.ts";
 export { currentTargets, type TargetGroup } from "./groups.ts";
 export { HttpClient, type HttpGetRequest, readCredentials } from "./http-client.ts";
 export { knownScope } from "./known-caches.ts";
-export { targetMetrics } from "./metrics.ts";
+export { targetMetrics, targetProgramInfo } from "./metrics.ts";
 export { type PodSelection, podTargets, services } from "./pod-targets.ts";
 export { type PrometheusConnection, prometheusTargets, type PromSeries } from "./prometheus-targets.ts";
 export { ApiServerMetrics, isMetricsPath } from "./scrape/api-server.ts";

@@ -17,6 +17,14 @@ export const targetMeasured: MetricDefinition<"target"> = {
   stability: "ALPHA",
 };
 
+export const targetProgramInfo: MetricDefinition<"target" | "program"> = {
+  name: "stalewatch_target_program_info",
+  type: "gauge",
+  help: "Name that the target exports in stalewatch_program_info, always 1. Absent if it exports none.",
+  labels: { target: "open", program: "open" },
+  stability: "ALPHA",
+};
+
 export const targetScrapeFailuresTotal: MetricDefinition<"target" | "reason"> = {
   name: "stalewatch_target_scrape_failures_total",
   type: "counter",
@@ -44,6 +52,7 @@ export const targetStaleSyncSkipsTotal: MetricDefinition<"target" | "controller"
 export const targetMetrics: readonly MetricDefinition[] = [
   targetUp,
   targetMeasured,
+  targetProgramInfo,
   targetScrapeFailuresTotal,
   targetRestartsTotal,
   targetStaleSyncSkipsTotal,

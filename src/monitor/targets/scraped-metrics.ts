@@ -72,6 +72,8 @@ interface TargetReconciles {
 export interface TargetMetrics {
   /** Unix time in seconds, if exported. */
   readonly startedAt: number | undefined;
+  /** The name that a program with either library exports. */
+  readonly program: string | undefined;
   /** Undefined without leader election. */
   readonly isLeader: boolean | undefined;
   /** Names of the leases for which it is a candidate. */
@@ -125,6 +127,7 @@ export const STORE_VERSIONS: ReadonlySet<string> = new Set([
 /** Counters of skipped reconciles. The controller is in a label or in the name: `job_controller_stale_sync_skips_total`. */
 const SKIPS = /^(?:(\w+?)(?:_controller)?_)?stale_sync_skips_total$/;
 const START_TIME = "process_start_time_seconds";
+const PROGRAM_INFO = "stalewatch_program_info";
 const LEADER = "leader_election_master_status";
 const RATE_LIMITER = "rest_client_rate_limiter_duration_seconds_sum";
 
@@ -152,6 +155,7 @@ const NAMES: ReadonlySet<string> = new Set([
   cacheLateWrite.name,
   ...READ_WAIT_NAMES,
   START_TIME,
+  PROGRAM_INFO,
   LEADER,
   RATE_LIMITER,
   ...Object.keys(QUEUE),
@@ -190,7 +194,9 @@ export function parseTargetMetrics(scrape: ScrapeResult): TargetMetrics {
   const leaders = named((name) => name === LEADER).map(({ value }) => value === 1);
   const leases = named((name) => name === LEADER).flatMap(({ labels }) => shortLabel(labels, "name") ?? []);
   const startedAt = named((name) => name === START_TIME)[0]?.value;
+  const programs = named((name) => name === PROGRAM_INFO).flatMap(({ labels }) => shortLabel(labels, "program") ?? []);
   return {
+    program: programs[0],
     startedAt: startedAt !== undefined && Number.isFinite(startedAt) && startedAt > 0 ? startedAt : undefined,
     isLeader: leaders.length === 0 ? undefined : leaders.includes(true),
     leases: limit(MAX_OTHERS, "leases", leases),

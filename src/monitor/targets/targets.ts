@@ -2,7 +2,13 @@ import { getOrCreate, messageOf, type Meter, pause, StalewatchError } from "../.
 import { isUnmeasurable } from "../../runtime/status/index.ts";
 import type { RemoteCacheStatus } from "../lag/index.ts";
 import { isMeasured, type TargetReplica } from "./coverage.ts";
-import { targetMeasured, targetRestartsTotal, targetScrapeFailuresTotal, targetUp } from "./metrics.ts";
+import {
+  targetMeasured,
+  targetProgramInfo,
+  targetRestartsTotal,
+  targetScrapeFailuresTotal,
+  targetUp,
+} from "./metrics.ts";
 import { SCRAPE_REASONS, ScrapeError } from "./scrape/errors.ts";
 import type { ScrapeTimes } from "./scrape/parser.ts";
 import { currentTargets, type TargetGroup } from "./groups.ts";
@@ -189,6 +195,7 @@ class TargetMonitor {
     this.#unpublish();
     this.#caches.clear();
     this.#skips.retract();
+    this.#publishProgram(undefined);
     meter.gauge(targetUp).remove(labels);
     meter.gauge(targetMeasured).remove(labels);
     meter.counter(targetRestartsTotal).remove(labels);
@@ -284,11 +291,21 @@ class TargetMonitor {
     }
     if (!isShared && this.#isShared) env.log.info("Target is a single process again", { target: target.name });
     this.#isShared = isShared;
+    this.#publishProgram(metrics.program);
     this.#metrics = metrics;
     this.#throttling.observe(metrics);
     this.#skips.add(metrics, process);
     const isStandby = metrics.isLeader === false;
     await this.#caches.observe(metrics, { ...times, isNewProcess, isStandby }, signal);
+  }
+
+  /** Replaces the program of the previous scrape. It stays while scrapes fail, so that alerts about the target keep their labels. */
+  #publishProgram(program: string | undefined): void {
+    const target = this.#options.target.name;
+    const gauge = this.#options.env.meter.gauge(targetProgramInfo);
+    const before = this.#metrics?.program;
+    if (before !== undefined && before !== program) gauge.remove({ target, program: before });
+    if (program !== undefined) gauge.labels({ target, program }).set(1);
   }
 
   #setFailure(failure: TargetProblem | undefined): void {

@@ -40,6 +40,19 @@ describe("targets", () => {
       expect(await series(name)).toEqual([]);
   });
 
+  it("have the name of their program, until they export another or end", async () => {
+    const name = "stalewatch_target_program_info";
+    await cluster.settle({ advance: 30_000 });
+    expect(await series(name)).toEqual([]);
+    for (const program of ["orders", "billing"]) {
+      target.more = `stalewatch_program_info{program="${program}"} 1\n`;
+      await cluster.settle({ advance: 30_000 });
+      expect(await series(name)).toEqual([`${name}{target="kcm",program="${program}"} 1`]);
+    }
+    await scraper[Symbol.asyncDispose]();
+    expect(await series(name)).toEqual([]);
+  });
+
   it("keep the head watch of a resource type for ten minutes after its cache has disappeared", async () => {
     await cluster.settle({ advance: 20_000 });
     for (const resource of [resources.jobs, resources.pods]) {
