@@ -121,30 +121,164 @@ inhibit_rules:
       - cluster
   - source_matchers:
       - alertname="StalewatchApiServerUnreachable"
+      - severity!~"info"
     target_matchers:
       - alertname=~"Stalewatch(Cache.+|Controller.+|Stale.+|Watch.+|EventsLost|LeaderMissing|WorkerHung|QueueNotDraining|ReconcileErrors)"
     equal:
       - cluster
   - source_matchers:
       - alertname="StalewatchApiServerStale"
+      - severity!~"info"
     target_matchers:
       - alertname=~"Stalewatch(Cache.+|Controller.+|Stale.+|Watch.+|EventsLost|LeaderMissing|WorkerHung|QueueNotDraining|ReconcileErrors)"
     equal:
       - cluster
   - source_matchers:
       - alertname="StalewatchApiServerStale"
+      - severity!~"info"
     target_matchers:
       - alertname="StalewatchJobsBlocked"
       - cause=~".+ controller|scheduler .+"
     equal:
       - cluster
   - source_matchers:
-      - alertname="StalewatchCacheStalled"
+      - alertname="StalewatchWatchStalled"
+      - severity="critical"
+      - program_id=~".+"
     target_matchers:
-      - alertname="StalewatchCacheLagging"
+      - alertname=~"Stalewatch(CacheStalled|CacheNeverSynced|ControllerNotAnswering|JobsBlocked|CacheLagging|ControllerDown|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing|EventsLost)"
     equal:
       - cluster
-      - target
+      - program_id
+  - source_matchers:
+      - alertname=~"Stalewatch(CacheStalled|CacheNeverSynced)"
+      - severity="critical"
+      - program_id=~".+"
+    target_matchers:
+      - alertname=~"Stalewatch(ControllerNotAnswering|JobsBlocked|CacheLagging|ControllerDown|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing|EventsLost)"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
+      - alertname=~"Stalewatch(LeaderMissing|ControllerNotAnswering)"
+      - severity!~"info"
+      - program_id=~".+"
+    target_matchers:
+      - alertname="StalewatchControllerDown"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
+      - alertname="StalewatchControllerNotAnswering"
+      - severity="critical"
+      - program_id=~".+"
+      - controller!~".+"
+    target_matchers:
+      - alertname=~"Stalewatch(JobsBlocked|CacheLagging|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing)"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
+      - alertname="StalewatchControllerNotAnswering"
+      - severity="critical"
+      - program_id=~".+"
+    target_matchers:
+      - alertname=~"Stalewatch(ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining)"
+    equal:
+      - cluster
+      - program_id
+      - controller
+  - source_matchers:
+      - alertname="StalewatchControllerNotAnswering"
+      - severity!~"info"
+      - program_id=~".+"
+      - controller!~".+"
+    target_matchers:
+      - alertname=~"Stalewatch(JobsBlocked|CacheLagging|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing)"
+      - severity="warning"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
+      - alertname="StalewatchControllerNotAnswering"
+      - severity!~"info"
+      - program_id=~".+"
+    target_matchers:
+      - alertname=~"Stalewatch(ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining)"
+      - severity="warning"
+    equal:
+      - cluster
+      - program_id
+      - controller
+  - source_matchers:
+      - alertname="StalewatchJobsBlocked"
+      - severity="critical"
+      - program_id=~".+"
+    target_matchers:
+      - alertname=~"Stalewatch(ControllerStopped|WorkerHung|QueueNotDraining)"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
+      - alertname="StalewatchCacheLagging"
+      - severity!~"info"
+      - program_id=~".+"
+    target_matchers:
+      - alertname=~"Stalewatch(ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing)"
+      - severity="warning"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
+      - alertname="StalewatchControllerDown"
+      - severity="critical"
+      - program_id=~".+"
+    target_matchers:
+      - alertname=~"Stalewatch(ControllerStopped|WorkerHung|ReconcileErrors|QueueNotDraining|WatchFailing)"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
+      - alertname="StalewatchControllerStopped"
+      - severity="critical"
+      - program_id=~".+"
+    target_matchers:
+      - alertname=~"Stalewatch(WorkerHung|QueueNotDraining)"
+    equal:
+      - cluster
+      - program_id
+      - controller
+  - source_matchers:
+      - alertname=~"Stalewatch(StaleSkips|StaleReads)"
+      - severity!~"info"
+      - program_id=~".+"
+    target_matchers:
+      - alertname=~"Stalewatch(WatchLagging|QueueNotDraining)"
+      - severity="warning"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
+      - alertname="StalewatchWatchLagging"
+      - severity!~"info"
+      - program_id=~".+"
+    target_matchers:
+      - alertname="StalewatchQueueNotDraining"
+      - severity="warning"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
+      - alertname=~"Stalewatch(WorkerHung|ReconcileErrors)"
+      - severity!~"info"
+      - program_id=~".+"
+    target_matchers:
+      - alertname="StalewatchQueueNotDraining"
+      - severity="warning"
+    equal:
+      - cluster
+      - program_id
+      - controller
   - source_matchers:
       - alertname="StalewatchControllerNotAnswering"
       - severity="critical"
@@ -153,15 +287,6 @@ inhibit_rules:
       - severity="warning"
     equal:
       - cluster
-      - program
-  - source_matchers:
-      - alertname="StalewatchWatchStalled"
-    target_matchers:
-      - alertname=~"Stalewatch(WatchFailing|WatchLagging|EventsLost)"
-    equal:
-      - cluster
-      - namespace
-      - job
       - program
   - source_matchers:
       - alertname="StalewatchLeaderMissing"
@@ -179,16 +304,6 @@ inhibit_rules:
       - target="kube-scheduler"
     equal:
       - cluster
-  - source_matchers:
-      - alertname="StalewatchControllerStopped"
-    target_matchers:
-      - alertname="StalewatchQueueNotDraining"
-    equal:
-      - cluster
-      - namespace
-      - job
-      - program
-      - controller
   - source_matchers:
       - severity="critical"
     target_matchers:

@@ -1,4 +1,6 @@
 # Generated from src/monitor/mixin: npm run generate. Changes made here are lost.
+# Load inhibitions.yaml into Alertmanager too. It hides the symptoms of an alert, and keep_firing_for makes each cause
+# outlast its symptoms. Gauges are read with last_over_time, so that a lost scrape doesn't restart "for".
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -7,6 +9,100 @@ metadata:
     app.kubernetes.io/name: stalewatch
 spec:
   groups:
+    - name: stalewatch.programs
+      rules:
+        # The program that each process belongs to: the name that it exports, or else its scrape job. A process is
+        # forgotten when its scrape target is removed, or when its metrics have been missing for 5 minutes.
+        - record: instance:stalewatch_internal_program:info
+          expr: |-
+            topk by (cluster, namespace, job, instance) (1, group by (cluster, namespace, job, instance, program) (
+              label_replace(last_over_time(stalewatch_program_info[5m]), "program", "$1", "exported_program", "(.+)")
+              or label_replace(group by (cluster, namespace, job, instance) (
+                last_over_time(controller_runtime_max_concurrent_reconciles[5m])
+                or last_over_time(controller_runtime_reconcile_total[5m])
+                or last_over_time(leader_election_master_status[5m])
+                or last_over_time(workqueue_depth[5m])
+                or last_over_time(workqueue_adds_total[5m])
+                or last_over_time(workqueue_longest_running_processor_seconds[5m])
+                or last_over_time(controller_runtime_client_consistency_wait_duration_seconds_count[5m])
+                or last_over_time(stalewatch_own_cache_state[5m])
+                or last_over_time(stalewatch_longest_stale_sync_wait_seconds[5m])
+                or last_over_time(stalewatch_reconciles_total[5m])
+                or last_over_time(stalewatch_list_failures_total[5m])
+                or last_over_time(stalewatch_watch_restarts_total[5m])
+                or last_over_time(stalewatch_relists_total[5m])
+              ), "program", "$1", "job", "(.*)")
+                unless on (cluster, namespace, job, instance) last_over_time(stalewatch_program_info[5m])
+            ))
+            unless on (cluster, namespace, job, instance) (last_over_time(up[5m]) unless on (cluster, namespace, job, instance) up)
+    - name: stalewatch.program-ids
+      rules:
+        # The names that the sidecar may have for each program: its own name, its scrape job without the usual
+        # suffixes, its lease or, with a lower rank, the name of one of its controllers.
+        - record: alias:stalewatch_internal_program:rank
+          expr: |-
+            max by (cluster, namespace, program, controller, alias) (
+              2 * group by (cluster, namespace, program, alias) (
+                label_replace(
+                  instance:stalewatch_internal_program:info{program=~"(.+)"},
+                  "alias", "$1", "program", "(.+)")
+                or label_replace(
+                  instance:stalewatch_internal_program:info{job=~"(?:.+/)?(.+?)(?:-metrics(?:-service)?)?"},
+                  "alias", "$1", "job", "(?:.+/)?(.+?)(?:-metrics(?:-service)?)?")
+                or label_replace(
+                  instance:stalewatch_internal_program:info{job=~"(.+)-controller-manager-metrics-service"},
+                  "alias", "$1", "job", "(.+)-controller-manager-metrics-service")
+                or label_replace(
+                  group by (cluster, namespace, job, instance, name) (leader_election_master_status{name!=""}),
+                  "alias", "Lease $1", "name", "(.+)")
+                  * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
+              )
+              or label_replace(
+                group by (cluster, namespace, job, instance, controller) (controller_runtime_max_concurrent_reconciles or label_replace(workqueue_depth, "controller", "$1", "name", "(.+)")),
+                "alias", "$1", "controller", "(.+)")
+                * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
+            )
+        # The names of the last day with their program_id, so that a dead program keeps its names.
+        - record: alias:stalewatch_internal_id:rank
+          expr: |-
+            max by (cluster, alias, program_id, controller) (label_replace(label_join(
+              last_over_time(alias:stalewatch_internal_program:rank[1d]),
+              "program_id", "/", "namespace", "program"), "program_id", "$1", "program_id", "/?(.+)")
+            )
+        # The program_id for each name that fits only one program of the cluster. If an operator runs in two
+        # namespaces, the sidecar's alert can't be matched with either, and hides nothing.
+        - record: program:stalewatch_internal_id:info
+          expr: |-
+            group by (cluster, program, program_id, controller) (label_replace(
+              topk by (cluster, alias) (1, alias:stalewatch_internal_id:rank)
+              unless on (cluster, alias) count by (cluster, alias) (group by (cluster, alias, program_id) (alias:stalewatch_internal_id:rank)) > 1,
+              "program", "$1", "alias", "(.+)"
+            ))
+        # The program_id for each target of the sidecar, by the program that the target exports, or else by its
+        # name.
+        - record: target:stalewatch_internal_id:info
+          expr: |-
+            topk by (cluster, target) (1, max by (cluster, target, program_id) (
+              2 * last_over_time(stalewatch_target_program_info[5m]) * on (cluster, program) group_left (program_id) program:stalewatch_internal_id:info
+              or label_replace(program:stalewatch_internal_id:info, "target", "$1", "program", "(.+)")
+            )) > bool 0
+        # The program_id for each lease: that of its candidates in the same namespace or, for a lease in
+        # kube-system, of the only program with a lease of that name. The value is the time, so that the latest
+        # program wins.
+        - record: lease:stalewatch_internal_id:timestamp
+          expr: |-
+            max by (cluster, namespace, owner_name, program_id) (
+              time() * label_replace(label_join(
+                label_replace(
+                  group by (cluster, namespace, job, instance, name) (leader_election_master_status{name!=""}),
+                  "owner_name", "$1", "name", "(.+)")
+                  * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info,
+                "program_id", "/", "namespace", "program"), "program_id", "$1", "program_id", "/?(.+)")
+              or label_replace(label_replace(
+                program:stalewatch_internal_id:info{program=~"Lease .+"},
+                "owner_name", "$1", "program", "Lease (.+)"),
+                "namespace", "kube-system", "", "")
+            )
     - name: stalewatch.jobs
       rules:
         # When the first sidecar started, for as long as one is scraped. The rule reads its own last value to
@@ -182,23 +278,21 @@ spec:
               "program", "kube-scheduler", "cause", "scheduler default-scheduler"),
               "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller"),
               "program", "kueue", "cause", "manager Kueue")
-        # Fires if a quota, a webhook, a node, a scheduler or a stopped controller blocks Jobs. It stays silent if
-        # the program behind the cause has first been reported for not answering, at least as severely.
+        # Fires if a quota, a webhook, a node, a scheduler or a stopped controller blocks Jobs. If the cause is a
+        # controller or a scheduler, the alert gets its program_id.
         - alert: StalewatchJobsBlocked
           expr: |-
             max without (program) (
               cause:stalewatch_blocked_owners:count * on (cluster, cause) group_left (program) cause:stalewatch_program:group
-              unless on (cluster, program, severity) (
-                (ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing"}
+              * on (cluster, program) group_left (program_id) topk by (cluster, program) (1,
+                2 * (program:stalewatch_internal_id:info)
                 or label_replace(
-                  min by (cluster, program) (ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"}),
-                  "severity", "warning", "", ""))
-                unless on (cluster, program)
-                (cause:stalewatch_program:group and on (cluster, cause) ALERTS{alertname="StalewatchJobsBlocked", alertstate="firing"})
-              )
+                  group by (cluster, program) (cause:stalewatch_program:group),
+                  "program_id", "$1", "program", "(.+)")
+              ) ^ 0
             )
           for: 2m
-          keep_firing_for: 10m
+          keep_firing_for: 15m
           labels:
             severity: "{{ $labels.severity }}"
           annotations:
@@ -222,11 +316,17 @@ spec:
         # installation, because nothing works without a leader.
         - alert: StalewatchLeaderMissing
           expr: |-
-            time() - min by (cluster, namespace, owner_name, severity) (
+            (time() - min by (cluster, namespace, owner_name, severity) (
               owner:stalewatch_finding_since:min{reason="LeaseNotRenewed"}
-            )
+            ))
+            * on (cluster, namespace, owner_name) group_left (program_id) topk by (cluster, namespace, owner_name) (1,
+              2 * (topk by (cluster, namespace, owner_name) (1, last_over_time(lease:stalewatch_internal_id:timestamp[1d])) > bool 0)
+              or label_replace(
+                group by (cluster, namespace, owner_name) (owner:stalewatch_finding_since:min{reason="LeaseNotRenewed"}),
+                "program_id", "$1", "owner_name", "(.+)")
+            ) ^ 0
           for: 2m
-          keep_firing_for: 10m
+          keep_firing_for: 20m
           labels:
             severity: "{{ $labels.severity }}"
           annotations:
@@ -244,7 +344,7 @@ spec:
         # installation causes no flood of alerts.
         - alert: StalewatchOldFindings
           expr: |-
-            count by (cluster) (group without (check) (owner:stalewatch_old_finding:group))
+            count by (cluster) (group without (check) (last_over_time(owner:stalewatch_old_finding:group[150s])))
           for: 5m
           keep_firing_for: 10m
           labels:
@@ -262,65 +362,6 @@ spec:
               instance) stalewatch_finding_info{cluster=%q})` (or $labels.cluster "") (or $labels.cluster "") | query
               }}kubectl -n {{ .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name }} -c stalewatch --
               stalewatch jobs --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ end }}
-    - name: stalewatch.programs
-      rules:
-        # Internal. The program of each process: the name that it exports, or else its scrape job. The value is when
-        # that was last seen. The name stays while the target is down, and otherwise for an hour.
-        - record: instance:stalewatch_internal_program:timestamp
-          expr: |-
-            topk by (cluster, namespace, job, instance) (1, max by (cluster, namespace, job, instance, program) (
-              (time() + 1) * group by (cluster, namespace, job, instance, program) (
-                label_replace(stalewatch_program_info, "program", "$1", "exported_program", "(.+)")
-              )
-              or (time() + 1) * label_replace(group by (cluster, namespace, job, instance) (
-                controller_runtime_max_concurrent_reconciles
-                or controller_runtime_reconcile_total
-                or leader_election_master_status
-                or workqueue_depth
-                or workqueue_adds_total
-                or workqueue_work_duration_seconds_count
-                or workqueue_longest_running_processor_seconds
-                or controller_runtime_client_consistency_wait_duration_seconds_count
-                or stale_sync_skips_total
-                or stalewatch_own_cache_state
-                or stalewatch_longest_stale_sync_wait_seconds
-                or stalewatch_reconciles_total
-                or stalewatch_list_failures_total
-                or stalewatch_watch_restarts_total
-                or stalewatch_relists_total
-              ), "program", "$1", "job", "(.*)")
-                unless on (cluster, namespace, job, instance) stalewatch_program_info
-              or last_over_time(instance:stalewatch_internal_program:timestamp[1h]) > time() - 3900
-              or last_over_time(instance:stalewatch_internal_program:timestamp[1h]) and on (cluster, namespace, job, instance) up == 0
-            ))
-        # Internal. In "target", the names that the sidecar may have for each program: its own, that of its job, its
-        # lease, or with a lower rank one of its controllers. They stay while the program is down.
-        - record: program:stalewatch_internal_alias:rank
-          expr: |-
-            max by (cluster, namespace, program, controller, target) (
-              2 * group by (cluster, namespace, program, target) (
-                label_replace(
-                  instance:stalewatch_internal_program:timestamp{program=~"(.+)"} > time() - 300,
-                  "target", "$1", "program", "(.+)")
-                or label_replace(
-                  instance:stalewatch_internal_program:timestamp{job=~"(?:.+/)?(.+?)(?:-metrics(?:-service)?)?"} > time() - 300,
-                  "target", "$1", "job", "(?:.+/)?(.+?)(?:-metrics(?:-service)?)?")
-                or label_replace(
-                  instance:stalewatch_internal_program:timestamp{job=~"(.+)-controller-manager-metrics-service"} > time() - 300,
-                  "target", "$1", "job", "(.+)-controller-manager-metrics-service")
-                or label_replace(leader_election_master_status{name!=""}, "target", "Lease $1", "name", "(.+)")
-                  * on (cluster, namespace, job, instance) group_left (program)
-                  (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-              )
-              or group by (cluster, namespace, program, controller, target) (
-                label_replace(
-                  controller_runtime_max_concurrent_reconciles or label_replace(workqueue_depth, "controller", "$1", "name", "(.+)"),
-                  "target", "$1", "controller", "(.+)")
-                  * on (cluster, namespace, job, instance) group_left (program)
-                  (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-              )
-              or last_over_time(program:stalewatch_internal_alias:rank[15m]) and on (cluster, namespace, program) program:stalewatch_internal_expected:group
-            )
     - name: stalewatch.apiserver
       rules:
         # The types for which most consistent reads gave up on the watch cache after 3 s. It counts per replica of
@@ -353,7 +394,11 @@ spec:
           expr: |-
             group by (cluster, resource, problem) (
               label_replace(
-                stalewatch_cache_state{name="watch-cache", state="lagging"} == 1 or resource:apiserver_late_reads:group,
+                (
+                  stalewatch_cache_state{name="watch-cache", state="lagging"}
+                  or last_over_time(stalewatch_cache_state{name="watch-cache", state="lagging"}[150s])
+                    unless on (cluster, job, instance) stalewatch_check_threshold_seconds
+                ) == 1 or resource:apiserver_late_reads:group,
                 "problem", "lags", "", "")
               or label_replace(resource:apiserver_failed_checks:group, "problem", "differs from etcd", "", "")
             )
@@ -366,7 +411,7 @@ spec:
               or resource:apiserver_stale_cache:group
             )
           for: 2m
-          keep_firing_for: 20m
+          keep_firing_for: 30m
           labels:
             severity: critical
           annotations:
@@ -385,9 +430,9 @@ spec:
         # sidecar that gets answers is enough to keep it silent.
         - alert: StalewatchApiServerUnreachable
           expr: |-
-            min by (cluster) (stalewatch_api_server_unreachable_seconds) > 0
+            min by (cluster) (last_over_time(stalewatch_api_server_unreachable_seconds[5m])) > 0
           for: 5m
-          keep_firing_for: 10m
+          keep_firing_for: 30m
           labels:
             severity: critical
           annotations:
@@ -398,45 +443,74 @@ spec:
               Requests have failed for {{ $value | humanizeDuration }}. If the API server is down, no controller works
               and no Job starts. You get no alerts about Jobs or controllers until it answers. Next: kubectl get --raw
               '/readyz?verbose'
+    - name: stalewatch.skips
+      rules:
+        # The skipped reconciles of all known programs. kube-controller-manager has the controller in the name of
+        # the metric, which rate() would drop, so this records the counters.
+        - record: controller:stale_sync_skips:total
+          expr: |-
+            stale_sync_skips_total
+            or label_replace(capi_reconcile_stale_cache_skips_total, "resource", "$1", "cached_kind", "(.+)")
+            or label_replace(daemonset_controller_stale_sync_skips_total, "controller", "daemonset", "", "")
+            or label_replace(horizontal_pod_autoscaler_controller_stale_sync_skips_total, "controller", "horizontalpodautoscaler", "", "")
+            or label_replace(job_controller_stale_sync_skips_total, "controller", "job", "", "")
+            or label_replace(replicaset_controller_stale_sync_skips_total, "controller", "replicaset", "", "")
+            or label_replace(statefulset_controller_stale_sync_skips_total, "controller", "statefulset", "", "")
     - name: stalewatch.caches
       rules:
-        # 1 while any cache of a target lags, and otherwise 0. The next rule counts how often that ends.
+        # 1 if the sidecar has found a cache of a scraped program fresh, and otherwise 0. It knows the program by
+        # the target, or by the name of the informers, as in kube-controller-manager.
+        - record: cache:stalewatch_internal_fresh:max5m
+          expr: |-
+            max by (cluster, program_id, resource) (
+              (max_over_time(stalewatch_cache_state{state="fresh"}[5m]) or label_replace(
+                max by (cluster, name, resource) (max_over_time(stalewatch_cache_state{state="fresh"}[5m])),
+                "target", "$1", "name", "(.+)"))
+              * on (cluster, target) group_left (program_id) target:stalewatch_internal_id:info
+            )
+        # The caches for which each controller counts skipped reconciles.
+        - record: cache:stalewatch_internal_skipped:group
+          expr: |-
+            label_replace(label_join(
+              group by (cluster, namespace, job, instance, controller, resource) (last_over_time(controller:stale_sync_skips:total[5m]))
+                * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info,
+              "program_id", "/", "namespace", "program"), "program_id", "$1", "program_id", "/?(.+)")
+        # The controllers whose skips StalewatchStaleSkips ignores: their program has a fresh cache, and the sidecar
+        # doubts none of the caches that they skip for.
+        - record: controller:stalewatch_internal_fresh:group
+          expr: |-
+            group by (cluster, namespace, job, instance, controller) (
+              cache:stalewatch_internal_skipped:group and on (cluster, program_id) cache:stalewatch_internal_fresh:max5m == 1
+            )
+            unless on (cluster, namespace, job, instance, controller) (
+              cache:stalewatch_internal_skipped:group and on (cluster, program_id, resource) cache:stalewatch_internal_fresh:max5m == 0
+            )
+        # 1 while any cache of a target lags, and otherwise 0.
         - record: target:stalewatch_cache_lagging:max
           expr: |-
-            max by (cluster, target) (stalewatch_cache_state{name!="watch-cache", state="lagging"})
-        # A lag that has returned twice, so that pauses of up to 5 minutes do not restart "for" of the next alert.
-        # Once that fires, it outlasts them by itself.
-        - record: target:stalewatch_recurring_lag_seconds:max
-          expr: |-
-            max by (cluster, target) (floor(max_over_time(stalewatch_cache_lag_lower_bound_seconds[5m])))
-            and on (cluster, target) max_over_time(target:stalewatch_cache_lagging:max[5m]) == 1
-            and on (cluster, target) resets(target:stalewatch_cache_lagging:max[30m] offset 5m) > 1
-            unless on (cluster, target) ALERTS{alertname="StalewatchCacheLagging", alertstate="firing"}
-        # Fires if the lag of a cache exceeds `--lag-budget`, all the time or again and again. It stays silent if
-        # the program has first been reported for not answering, or for a late or stalled watch.
+            max by (cluster, target) (
+              stalewatch_cache_state{name!="watch-cache", state="lagging"}
+              or last_over_time(stalewatch_cache_state{name!="watch-cache", state="lagging"}[150s])
+                unless on (cluster, job, instance) stalewatch_check_threshold_seconds
+            )
+        # Fires if the lag of a cache exceeds `--lag-budget`, all the time or again and again. Once a lag has
+        # returned twice, pauses of up to 5 minutes no longer restart the wait.
         - alert: StalewatchCacheLagging
           expr: |-
-            max by (cluster, target) (
-              floor(max_over_time(stalewatch_cache_lag_lower_bound_seconds[5m]))
-                and ignoring (state) stalewatch_cache_state{name!="watch-cache", state="lagging"} == 1
-              or target:stalewatch_recurring_lag_seconds:max
-            )
-            unless on (cluster, target) (
-              (label_replace(
-                ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity=~"warning|critical"},
-                "target", "$1", "program", "(.+)")
-              or (
-                program:stalewatch_internal_alias:rank{target!=""}
-                unless on (cluster, target) count by (cluster, target) (group by (cluster, namespace, program, target) (program:stalewatch_internal_alias:rank)) > 1
-                and on (cluster, namespace, program) (
-                  ALERTS{alertname="StalewatchWatchStalled", alertstate="firing", severity="critical"}
-                  or ALERTS{alertname="StalewatchWatchLagging", alertstate="firing", severity=~"warning|critical"}
-                )
-              ))
-              unless on (cluster, target) ALERTS{alertname="StalewatchCacheLagging", alertstate="firing"}
+            max by (cluster, target) (floor(max_over_time(stalewatch_cache_lag_lower_bound_seconds[5m])))
+            * on (cluster, target) group_left (program_id) topk by (cluster, target) (1,
+              2 * (target:stalewatch_internal_id:info)
+              or label_replace(
+                group by (cluster, target) (target:stalewatch_cache_lagging:max),
+                "program_id", "$1", "target", "(.+)")
+            ) ^ 0
+            and on (cluster, target) (
+              target:stalewatch_cache_lagging:max == 1
+              or max_over_time(target:stalewatch_cache_lagging:max[5m]) == 1
+                and on (cluster, target) resets(target:stalewatch_cache_lagging:max[30m] offset 5m) > 1
             )
           for: 6m
-          keep_firing_for: 10m
+          keep_firing_for: 20m
           labels:
             severity: warning
           annotations:
@@ -453,8 +527,16 @@ spec:
         # A lag above the threshold of StalewatchCacheStalled, unless the API server itself is the cause.
         - record: target:stalewatch_high_lag_seconds:max
           expr: |-
-            max by (cluster, target) (stalewatch_cache_lag_lower_bound_seconds > 300)
-            unless on (cluster) stalewatch_cache_state{name="watch-cache", state="lagging"} == 1
+            max by (cluster, target) (
+              stalewatch_cache_lag_lower_bound_seconds
+              or last_over_time(stalewatch_cache_lag_lower_bound_seconds[150s])
+                unless on (cluster, job, instance) stalewatch_check_threshold_seconds
+            ) > 300
+            unless on (cluster) (
+              stalewatch_cache_state{name="watch-cache", state="lagging"}
+              or last_over_time(stalewatch_cache_state{name="watch-cache", state="lagging"}[150s])
+                unless on (cluster, job, instance) stalewatch_check_threshold_seconds
+            ) == 1
         # The caches that the summary of the next alert names. With a high --lag-budget, the worst may still be
         # fresh.
         - record: cache:stalewatch_stalled:group
@@ -464,28 +546,30 @@ spec:
               or topk by (cluster, target) (1, stalewatch_cache_lag_lower_bound_seconds > 30)
             )
         # Fires if a cache receives no changes, lags by more than the threshold, or is from before a restore of
-        # etcd. Its value is the lag, or -1 after a restore, and it stays silent if a critical alert has reported
-        # the program first.
+        # etcd. Its value is the lag, or -1 after a restore.
         - alert: StalewatchCacheStalled
           expr: |-
             max by (cluster, target) (
               target:stalewatch_high_lag_seconds:max
-              or stalewatch_cache_lag_lower_bound_seconds and ignoring (state) stalewatch_cache_state{state="stalled"} == 1
-              or -(stalewatch_cache_state{target!="self", state="rewind"} == 1)
+              or last_over_time(stalewatch_cache_lag_lower_bound_seconds[5m]) and ignoring (state) (
+                stalewatch_cache_state{state="stalled"}
+                or last_over_time(stalewatch_cache_state{state="stalled"}[150s])
+                  unless on (cluster, job, instance) stalewatch_check_threshold_seconds
+              ) == 1
+              or -((
+                stalewatch_cache_state{target!="self", state="rewind"}
+                or last_over_time(stalewatch_cache_state{target!="self", state="rewind"}[150s])
+                  unless on (cluster, job, instance) stalewatch_check_threshold_seconds
+              ) == 1)
             )
-            unless on (cluster, target) (
-              (label_replace(
-                ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"},
-                "target", "$1", "program", "(.+)")
-              or (
-                program:stalewatch_internal_alias:rank{target!=""}
-                unless on (cluster, target) count by (cluster, target) (group by (cluster, namespace, program, target) (program:stalewatch_internal_alias:rank)) > 1
-                and on (cluster, namespace, program) ALERTS{alertname="StalewatchWatchStalled", alertstate="firing", severity="critical"}
-              ))
-              unless on (cluster, target) ALERTS{alertname="StalewatchCacheStalled", alertstate="firing"}
-            )
+            * on (cluster, target) group_left (program_id) topk by (cluster, target) (1,
+              2 * (target:stalewatch_internal_id:info)
+              or label_replace(
+                group by (cluster, target) (last_over_time(stalewatch_cache_state[5m])),
+                "program_id", "$1", "target", "(.+)")
+            ) ^ 0
           for: 1m
-          keep_firing_for: 15m
+          keep_firing_for: 23m
           labels:
             severity: critical
           annotations:
@@ -499,21 +583,23 @@ spec:
               It {{ if lt $value 0.0 }}predates a restore of etcd{{ else if $value }}has missed all changes for at least
               {{ $value | humanizeDuration }}{{ else }}has stopped moving{{ end }}. Controllers act on old objects,
               usually until a restart. Next: stalewatch explain StalewatchCacheStalled
-        # Fires if a cache cannot complete its first list. It leaves the caches of Stalewatch itself to
-        # StalewatchWatchFailing, and stays silent if StalewatchWatchStalled has fired first.
+        # Fires if a cache cannot complete its first list. It leaves the sidecar's own caches to
+        # StalewatchWatchFailing.
         - alert: StalewatchCacheNeverSynced
           expr: |-
-            group by (cluster, target) (stalewatch_cache_state{target!="self", state="never_synced"} == 1)
-            unless on (cluster, target) (
-              (
-                program:stalewatch_internal_alias:rank{target!=""}
-                unless on (cluster, target) count by (cluster, target) (group by (cluster, namespace, program, target) (program:stalewatch_internal_alias:rank)) > 1
-                and on (cluster, namespace, program) ALERTS{alertname="StalewatchWatchStalled", alertstate="firing", severity="critical"}
-              )
-              unless on (cluster, target) ALERTS{alertname="StalewatchCacheNeverSynced", alertstate="firing"}
-            )
+            group by (cluster, target) ((
+              stalewatch_cache_state{target!="self", state="never_synced"}
+              or last_over_time(stalewatch_cache_state{target!="self", state="never_synced"}[150s])
+                unless on (cluster, job, instance) stalewatch_check_threshold_seconds
+            ) == 1)
+            * on (cluster, target) group_left (program_id) topk by (cluster, target) (1,
+              2 * (target:stalewatch_internal_id:info)
+              or label_replace(
+                group by (cluster, target) (last_over_time(stalewatch_cache_state[5m])),
+                "program_id", "$1", "target", "(.+)")
+            ) ^ 0
           for: 5m
-          keep_firing_for: 10m
+          keep_firing_for: 23m
           labels:
             severity: critical
           annotations:
@@ -525,66 +611,6 @@ spec:
               }} and more{{ end }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value |
               humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
             description: "Controllers that need the cache do nothing, often without an error. Next: stalewatch doctor"
-        # Fires if more lists or watches of a cache fail in 10 minutes than the threshold. It waits for longer than
-        # that range, so that one restart of the API server raises no alert, and does not repeat a reason that has
-        # paged.
-        - alert: StalewatchWatchFailing
-          expr: |-
-            max by (cluster, namespace, job, program) (
-              (
-                sum without (reason) (increase(stalewatch_list_failures_total{purpose="cache"}[10m])) > 5
-                or sum without (reason) (increase(stalewatch_watch_restarts_total{purpose="cache", reason!~"ended|relist"}[10m])) > 5
-              )
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-            )
-            unless on (cluster) ALERTS{alertname="StalewatchApiServerUnreachable", alertstate="firing", severity="critical"}
-            unless on (cluster, namespace, program) ALERTS{alertname="StalewatchControllerDown", severity="critical"}
-            unless on (cluster, namespace, program) (
-              last_over_time(ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}[10m])
-              and on (cluster, namespace, program) (instance:stalewatch_internal_program:timestamp and on (cluster, namespace, job, instance) last_over_time(stalewatch_own_cache_stale_info[10m]))
-            )
-          for: 15m
-          keep_firing_for: 10m
-          labels:
-            severity: warning
-          annotations:
-            summary: >-
-              {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ .
-              }}{{ end }} cannot list or watch its resources{{ range query "vector(time())" }} (as of {{ .Value |
-              humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
-            description: >-
-              {{ $value | printf "%.0f" }} requests of one cache have failed in 10 minutes. The cache is stale or empty.
-              Next: Find the error in its log. If it is Forbidden, grant list and watch to its ServiceAccount.
-        # Fires if a watch that looked healthy has missed changes. Only a relist for verification counts, because
-        # any other follows a known gap, and it does not repeat a reason that has paged.
-        - alert: StalewatchEventsLost
-          expr: |-
-            sum by (cluster, namespace, job, program) (
-              max by (cluster, namespace, job, instance, group, version, resource, change) (
-                increase(stalewatch_missed_watch_events_total[1h]) > 0
-                and ignoring (change, reason) increase(stalewatch_relists_total{reason="verification"}[1h]) > 0
-              )
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-            )
-            unless on (cluster, namespace, program) (
-              last_over_time(ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}[1h])
-              and on (cluster, namespace, program) (instance:stalewatch_internal_program:timestamp and on (cluster, namespace, job, instance) last_over_time(stalewatch_own_cache_stale_info[1h]))
-            )
-          for: 1m
-          keep_firing_for: 10m
-          labels:
-            severity: warning
-          annotations:
-            summary: >-
-              {{ with $labels.cluster }}[{{ . }}] {{ end }}Watches of {{ $labels.program }}{{ with $labels.namespace }}
-              in {{ . }}{{ end }} have lost events{{ range query "vector(time())" }} (as of {{ .Value |
-              humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
-            description: >-
-              A relist found {{ $value | printf "%.0f" }} changes that an open watch had not delivered. The cache is
-              correct again. Other controllers may have lost events too, without noticing. Next: Check the API server,
-              and each proxy before it.
     - name: stalewatch.answers
       rules:
         # Since when each controller has not answered, unless that is the effect of another finding.
@@ -592,72 +618,25 @@ spec:
           expr: |-
             min by (cluster, program, controller, severity) (
               stalewatch_controller_finding_since_timestamp_seconds{check="no-answer", caused_by="", severity!="info"}
+              or last_over_time(stalewatch_controller_finding_since_timestamp_seconds{check="no-answer", caused_by="", severity!="info"}[150s])
+                unless on (cluster, job, instance) stalewatch_check_threshold_seconds
             )
-        # The same for each program. A critical alert stays critical while several objects wait, because a new
-        # sidecar has less evidence and a backlog takes time.
-        - record: program:stalewatch_no_answer_since:min
-          expr: |-
-            min by (cluster, program, severity) (
-              label_replace(
-                min by (cluster, program) (
-                  (controller:stalewatch_no_answer_since:min unless on (cluster, controller) stalewatch_controller_waiting_objects == 1)
-                  and on (cluster, program) ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"}
-                ),
-                "severity", "critical", "", "")
-              or controller:stalewatch_no_answer_since:min
-            )
-        # Internal. The severities of the other alerts for a program or one of its controllers, by the sidecar's
-        # name for it.
-        - record: target:stalewatch_internal_other_alerts:group
-          expr: |-
-            group by (cluster, program, severity) (label_replace(label_replace(label_replace(label_replace(label_replace(
-              group by (cluster, target, cause, severity) (ALERTS{alertname=~"StalewatchJobsBlocked|StalewatchCacheLagging|StalewatchCacheStalled", alertstate="firing"})
-              or label_replace(
-                group by (cluster, target) (
-                  program:stalewatch_internal_alias:rank{target!=""}
-                  unless on (cluster, target) count by (cluster, target) (group by (cluster, namespace, program, target) (program:stalewatch_internal_alias:rank)) > 1
-                  and (
-                    program:stalewatch_internal_alias:rank and on (cluster, namespace, program) ALERTS{alertname=~"StalewatchControllerDown|StalewatchStaleReads|StalewatchWatchStalled|StalewatchWatchLagging", alertstate="firing", severity="critical"}
-                    or program:stalewatch_internal_alias:rank == 2 and on (cluster, namespace, program) ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining", alertstate="firing", severity="critical"}
-                    or program:stalewatch_internal_alias:rank and on (cluster, namespace, program, controller) ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining", alertstate="firing", severity="critical"}
-                  )
-                ),
-                "severity", "critical", "", "")
-              or label_replace(
-                group by (cluster, target) (
-                  program:stalewatch_internal_alias:rank{target!=""}
-                  unless on (cluster, target) count by (cluster, target) (group by (cluster, namespace, program, target) (program:stalewatch_internal_alias:rank)) > 1
-                  and (
-                    program:stalewatch_internal_alias:rank and on (cluster, namespace, program) ALERTS{alertname=~"StalewatchControllerDown|StalewatchStaleReads|StalewatchWatchStalled|StalewatchWatchLagging", alertstate="firing", severity="warning"}
-                    or program:stalewatch_internal_alias:rank == 2 and on (cluster, namespace, program) ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining", alertstate="firing", severity="warning"}
-                    or program:stalewatch_internal_alias:rank and on (cluster, namespace, program, controller) ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining", alertstate="firing", severity="warning"}
-                  )
-                ),
-                "severity", "warning", "", ""),
-              "program", "$1", "target", "(.+)"),
-              "program", "$1", "cause", "scheduler (.+)"),
-              "program", "kube-scheduler", "cause", "scheduler default-scheduler"),
-              "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller"),
-              "program", "kueue", "cause", "manager Kueue")
-            )
-        # Fires if a controller has no leader or no ready pod, or objects wait for it. It stays silent if an alert
-        # of at least the same severity has reported the program first.
+        # Fires if a controller has no leader or no ready pod, or objects wait for it. There is one alert for each
+        # program, with the highest severity of its controllers.
         - alert: StalewatchControllerNotAnswering
           expr: |-
-            time() - min by (cluster, program, severity) (
-              (
-                program:stalewatch_no_answer_since:min{severity="critical"}
-                or program:stalewatch_no_answer_since:min unless on (cluster, program) program:stalewatch_no_answer_since:min{severity="critical"}
-              )
-              unless on (cluster, program, severity) (
-                (target:stalewatch_internal_other_alerts:group or label_replace(
-                  min by (cluster, program) (target:stalewatch_internal_other_alerts:group{severity="critical"}),
-                  "severity", "warning", "", ""))
-                unless on (cluster, program, severity) ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing"}
-              )
-            )
+            (time() - min by (cluster, program, severity) (
+              controller:stalewatch_no_answer_since:min{severity="critical"}
+              or controller:stalewatch_no_answer_since:min unless on (cluster, program) controller:stalewatch_no_answer_since:min{severity="critical"}
+            ))
+            * on (cluster, program) group_left (program_id, controller) topk by (cluster, program) (1,
+              2 * (program:stalewatch_internal_id:info)
+              or label_replace(
+                group by (cluster, program) (controller:stalewatch_no_answer_since:min),
+                "program_id", "$1", "program", "(.+)")
+            ) ^ 0
           for: 1m
-          keep_firing_for: 10m
+          keep_firing_for: 20m
           labels:
             severity: "{{ $labels.severity }}"
           annotations:
@@ -682,6 +661,8 @@ spec:
           expr: |-
             time() - min by (cluster, program) (
               stalewatch_controller_finding_since_timestamp_seconds{check="write-loop", severity!="info"}
+              or last_over_time(stalewatch_controller_finding_since_timestamp_seconds{check="write-loop", severity!="info"}[150s])
+                unless on (cluster, job, instance) stalewatch_check_threshold_seconds
             )
           for: 2m
           keep_firing_for: 10m
@@ -706,143 +687,91 @@ spec:
               $labels.program }} {{ $labels.program }}{{ end }}{{ end }}
     - name: stalewatch.availability
       rules:
-        # Internal. The alerts that name a cause, for each program or controller. One of the sidecar counts only if
-        # its name fits exactly one program of the cluster. The first alert keeps the others silent, unless they are
-        # more severe.
-        - record: program:stalewatch_internal_alerts:group
+        # The processes that use controller-runtime or a Stalewatch library, except the sidecar. The value is the
+        # time.
+        - record: instance:stalewatch_internal_seen:timestamp
           expr: |-
-            group by (cluster, namespace, program, controller, alertname, alertstate, severity) (
-              ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors", severity!="info"}
-              or group by (cluster, namespace, program, alertname, alertstate, severity) (
-                ALERTS{alertname=~"StalewatchStaleReads|StalewatchWatchStalled|StalewatchWatchLagging", severity!="info"}
-              )
-              or group by (cluster, target, alertname, alertstate, severity) (label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(
-                ALERTS{alertname=~"StalewatchJobsBlocked|StalewatchCacheLagging|StalewatchCacheStalled|StalewatchCacheNeverSynced|StalewatchControllerNotAnswering", severity!="info"},
-                "program", "$1", "target", "(.+)"),
-                "program", "$1", "cause", "scheduler (.+)"),
-                "program", "kube-scheduler", "cause", "scheduler default-scheduler"),
-                "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller"),
-                "program", "kueue", "cause", "manager Kueue"),
-                "target", "$1", "program", "(.+)")
-              ) * on (cluster, target) group_left (namespace, program, controller) topk by (cluster, target) (1,
-                program:stalewatch_internal_alias:rank{target!=""}
-                unless on (cluster, target) count by (cluster, target) (group by (cluster, namespace, program, target) (program:stalewatch_internal_alias:rank)) > 1
-              )
-              or group by (cluster, namespace, program) (instance:stalewatch_internal_program:timestamp) * on (cluster) group_left (alertname, alertstate, severity) group by (cluster, alertname, alertstate, severity) (
-                ALERTS{alertname="StalewatchApiServerStale", alertstate="firing", severity="critical"}
-              )
+            time() * instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance) (
+              stalewatch_program_info
+              or controller_runtime_max_concurrent_reconciles
+                unless on (cluster, namespace, job, instance) stalewatch_check_threshold_seconds
             )
-        # Internal. The programs that should run. One stays while it has a target, while its whole job is down, or
-        # while a new target that has never answered may be its pod. One that pushes its metrics stays for 60
-        # minutes.
-        - record: program:stalewatch_internal_expected:group
+        # When each such process was last seen within a day, under its latest name.
+        - record: instance:stalewatch_internal_last_seen:timestamp
           expr: |-
-            group by (cluster, namespace, job, program) (
-              group by (cluster, namespace, job, instance) (
-                stalewatch_program_info
-                or controller_runtime_max_concurrent_reconciles
-                  unless on (cluster, job, instance) stalewatch_check_threshold_seconds
-              )
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-              or last_over_time(program:stalewatch_internal_expected:group[1d])
-                and on (cluster, namespace, job, program) (instance:stalewatch_internal_program:timestamp and on (cluster, namespace, job, instance) up)
-              or last_over_time(program:stalewatch_internal_expected:group[1d])
-                and on (cluster, namespace, job) max by (cluster, namespace, job) (up) == 0
-                unless on (cluster, namespace, job) (instance:stalewatch_internal_program:timestamp and on (cluster, namespace, job, instance) up)
-              or last_over_time(program:stalewatch_internal_expected:group[15m])
-                and on (cluster, namespace, job) (up == 0 unless on (cluster, namespace, job, instance) instance:stalewatch_internal_program:timestamp unless up offset 1h)
-                unless on (cluster, namespace, job, program) label_replace(group by (cluster, namespace, job) (stalewatch_program_info), "program", "$1", "job", "(.*)")
-              or ALERTS{alertname="StalewatchControllerDown", alertstate="firing"}
-                and on (cluster, namespace, job) (up == 0 unless on (cluster, namespace, job, instance) instance:stalewatch_internal_program:timestamp)
-              or group by (cluster, namespace, job, instance) (
-                last_over_time(stalewatch_program_info[60m])
-                or last_over_time(controller_runtime_max_concurrent_reconciles[60m])
-                  unless on (cluster, job, instance) last_over_time(stalewatch_check_threshold_seconds[60m])
-              )
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-                unless on (cluster, namespace, job) last_over_time(up[65m])
-                unless on (cluster, namespace, job, program) (
-                  label_replace(group by (cluster, namespace, job) (stalewatch_program_info), "program", "$1", "job", "(.*)")
-                  unless on (cluster, namespace, job, program) last_over_time(stalewatch_program_info[60m])
-                )
-            )
-        # Internal. The processes of those programs whose metrics arrive.
-        - record: instance:stalewatch_internal_live:group
-          expr: |-
-            (group by (cluster, namespace, job, instance, program) (
-              label_replace(stalewatch_program_info, "program", "$1", "exported_program", "(.+)")
-            )
-            or label_replace(group by (cluster, namespace, job, instance) (
-              (up == 1 or controller_runtime_max_concurrent_reconciles or leader_election_master_status)
-              unless on (cluster, namespace, job, instance) stalewatch_program_info
-            ), "program", "$1", "job", "(.*)"))
-            and on (cluster, namespace, job) instance:stalewatch_internal_program:timestamp
-        # Internal. The processes that have restarted twice in 20 minutes, last within 5. Without a start time, each
-        # series of failed scrapes counts as a restart.
+            topk by (cluster, namespace, job, instance) (1, last_over_time(instance:stalewatch_internal_seen:timestamp[1d]))
+        # The processes that have restarted twice in 20 minutes, most recently within the last 5. For a process that
+        # doesn't export its start time, repeated outages count as restarts.
         - record: instance:stalewatch_internal_crash_loop:group
           expr: |-
             group by (cluster, namespace, job, instance) (
               changes(process_start_time_seconds[20m]) > 1 and timestamp(process_start_time_seconds) - process_start_time_seconds < 300
-              or resets(up[20m]) > 1 and min_over_time(up[5m]) == 0
+              or resets(up[20m]) > 1 and avg_over_time(up[5m]) < 0.6
                 unless on (cluster, namespace, job, instance) process_start_time_seconds
             )
-              * on (cluster, namespace, job, instance) group_left (program)
-              (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-        # Fires if each replica of a program is down, in a crash loop, or not the leader. Its value is the number of
-        # live replicas, or -1 in a crash loop, and it stays silent if even a warning has named the cause first.
+        # Each process gets the score of the first branch that fits it: 3 if its lease has a working leader, 2 if it
+        # keeps crashing, 1 if it waits for a lease that nobody holds, and 3 if it runs without an election.
+        - record: instance:stalewatch_internal_health:score
+          expr: |-
+            max by (cluster, namespace, job, instance, program) (
+              3 * instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance) (
+                leader_election_master_status and on (cluster, namespace, job, name) (
+                  leader_election_master_status == 1
+                  unless on (cluster, namespace, job, instance) instance:stalewatch_internal_crash_loop:group
+                )
+              )
+              or 2 * instance:stalewatch_internal_program:info
+                and on (cluster, namespace, job, instance) instance:stalewatch_internal_crash_loop:group
+              or 1 * instance:stalewatch_internal_program:info
+                and on (cluster, namespace, job, instance) leader_election_master_status
+              or 3 * instance:stalewatch_internal_program:info
+                and on (cluster, namespace, job, instance) instance:stalewatch_internal_seen:timestamp
+            )
+        # The programs that should be running. In the order of the branches: the program still has a process, one of
+        # its targets is down or crashing, or its whole scrape job is down. For an hour, a program also counts if
+        # its job has a new target that has never responded, or if it pushes its metrics and so has no target. A
+        # program that was scaled to zero doesn't count.
+        - record: program:stalewatch_internal_expected:group
+          expr: |-
+            group by (cluster, namespace, job, program) (
+              instance:stalewatch_internal_last_seen:timestamp
+                and on (cluster, namespace, job, program) instance:stalewatch_internal_program:info
+              or instance:stalewatch_internal_last_seen:timestamp
+                and on (cluster, namespace, job, instance) (up == 0 or instance:stalewatch_internal_crash_loop:group)
+              or instance:stalewatch_internal_last_seen:timestamp
+                and on (cluster, namespace, job) max by (cluster, namespace, job) (up) == 0
+              or (
+                instance:stalewatch_internal_last_seen:timestamp > time() - 3600 and on (cluster, namespace, job)
+                  (up == 0 unless on (cluster, namespace, job, instance)
+                    (up offset 60m or instance:stalewatch_internal_last_seen:timestamp))
+                or instance:stalewatch_internal_last_seen:timestamp > time() - 3600
+                  unless on (cluster, namespace, job) last_over_time(up[65m])
+              ) unless on (cluster, namespace, job, program)
+                label_replace(group by (cluster, namespace, job) (stalewatch_program_info), "program", "$1", "job", "(.*)")
+            )
+        # Fires if each replica of a program is down, in a crash loop, or not the leader. The value is the best
+        # score of its replicas, or 0 if Prometheus has not reached any for 150 s.
         - alert: StalewatchControllerDown
           expr: |-
-            (
-              -group by (cluster, namespace, job, program) (instance:stalewatch_internal_crash_loop:group)
-              or count by (cluster, namespace, job, program) (instance:stalewatch_internal_live:group)
-              or 0 * group by (cluster, namespace, job, program) (program:stalewatch_internal_expected:group)
-            )
-            and on (cluster, namespace, job, program) (program:stalewatch_internal_expected:group)
-            unless on (cluster, namespace, job, program) (
-              (
-                instance:stalewatch_internal_live:group and on (cluster, namespace, job, instance) leader_election_master_status == 1
-                or instance:stalewatch_internal_live:group unless on (cluster, namespace, job, program)
-                  (instance:stalewatch_internal_live:group and on (cluster, namespace, job, instance) last_over_time(leader_election_master_status[5m]))
-              )
-              unless on (cluster, namespace, job, instance) instance:stalewatch_internal_crash_loop:group
-            )
-            unless on (cluster, namespace, job, program) (
-              instance:stalewatch_internal_live:group and on (cluster, namespace, job, instance) (
-                leader_election_master_status and on (cluster, namespace, job, name)
-                  (leader_election_master_status == 1 unless on (cluster, namespace, job, instance) instance:stalewatch_internal_crash_loop:group)
-              )
-            )
-            unless on (cluster, namespace, program) (
-              (
-                program:stalewatch_internal_alerts:group{alertstate="firing", alertname!~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchApiServerStale"}
-                or program:stalewatch_internal_expected:group and on (cluster) ALERTS{alertname="StalewatchApiServerUnreachable", alertstate="firing", severity="critical"}
-                or program:stalewatch_internal_alias:rank and on (cluster, namespace, target) label_replace(
-                  ALERTS{alertname="StalewatchLeaderMissing", alertstate="firing"},
-                  "target", "Lease $1", "owner_name", "(.+)")
-                or program:stalewatch_internal_alias:rank and on (cluster, target) label_replace(
-                  ALERTS{alertname="StalewatchLeaderMissing", alertstate="firing", namespace="kube-system"},
-                  "target", "Lease $1", "owner_name", "(.+)")
-                or program:stalewatch_internal_alias:rank{namespace=""} and on (cluster, target) label_replace(
-                  ALERTS{alertname="StalewatchLeaderMissing", alertstate="firing"},
-                  "target", "Lease $1", "owner_name", "(.+)")
-              )
-              unless on (cluster, namespace, program) ALERTS{alertname="StalewatchControllerDown", alertstate="firing"}
-            )
+            max by (cluster, namespace, job, program) (
+              last_over_time(instance:stalewatch_internal_health:score[150s])
+              or 0 * program:stalewatch_internal_expected:group
+            ) < 3
+            and on (cluster, namespace, job, program) program:stalewatch_internal_expected:group
           for: 10m
-          keep_firing_for: 10m
+          keep_firing_for: 15m
           labels:
+            program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
             severity: critical
           annotations:
             summary: >-
               {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ .
-              }}{{ end }} {{ if gt $value 0.0 }}has no leader{{ else if lt $value 0.0 }}keeps crashing{{ else }}is
+              }}{{ end }} {{ if eq $value 2.0 }}keeps crashing{{ else if eq $value 1.0 }}has no leader{{ else }}is
               down{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }}
               UTC){{ end }}
             description: >-
-              {{ if gt $value 0.0 }}No replica that Prometheus can scrape holds the lease.{{ else if lt $value 0.0 }}No
-              replica stays up. Read why with kubectl logs --previous.{{ else }}Prometheus gets metrics from none of its
+              {{ if eq $value 2.0 }}No replica stays up. Read why with kubectl logs --previous.{{ else if eq $value 1.0
+              }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus gets metrics from none of its
               replicas.{{ end }} Changes to its objects have no effect until one works again. Next: kubectl get pods {{
               with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}
     - name: stalewatch.controllers
@@ -855,51 +784,41 @@ spec:
             or (histogram_quantile(1, workqueue_work_duration_seconds) * 0
               + workqueue_adds_total - sum without (priority) (workqueue_depth) >= 0)
             or (histogram_quantile(1, workqueue_work_duration_seconds) < bool 0)
-        # Internal. The objects that wait for each controller, except in a standby, which may fill its queue and not
-        # drain it. Without metrics of its lease, a standby is a replica that has finished nothing while another
-        # has.
-        - record: controller:stalewatch_internal_queue_depth:sum
+        # 1 if a queue has ever finished a reconcile, and otherwise 0.
+        - record: queue:stalewatch_internal_has_worked:bool
           expr: |-
-            sum by (cluster, namespace, job, program, controller) (max by (cluster, namespace, job, instance, program, controller) (
-              sum without (priority) (label_replace(workqueue_depth, "controller", "$1", "name", "(.+)"))
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-              unless on (cluster, namespace, job, instance) max by (cluster, namespace, job, instance) (leader_election_master_status) == 0
-              unless on (cluster, namespace, job, instance, name) (
-                (queue:workqueue_finished:total == 0)
-                  * on (cluster, namespace, job, instance) group_left (program)
-                  (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-                and on (cluster, namespace, program, name) (queue:workqueue_finished:total > 0)
-                  * on (cluster, namespace, job, instance) group_left (program)
-                  (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-              )
-            ))
-        # Fires if objects wait, and no reconcile has finished for 10 minutes. A queue of client-go counts only once
-        # it has finished something, because some never get a worker.
+            (max by (cluster, namespace, job, instance, name) (last_over_time(queue:workqueue_finished:total[5m])) > bool 0)
+              * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
+        # The objects that are waiting in each queue, except in a standby, which may fill its queue without draining
+        # it. A standby is a replica that doesn't hold the lease, or that has finished nothing while another replica
+        # has.
+        - record: queue:stalewatch_internal_depth:sum
+          expr: |-
+            max by (cluster, namespace, job, instance, name, controller) (
+              label_replace(sum without (priority) (last_over_time(workqueue_depth[5m])), "controller", "$1", "name", "(.+)")
+            )
+              * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
+            unless on (cluster, namespace, job, instance)
+              max by (cluster, namespace, job, instance) (last_over_time(leader_election_master_status[5m])) == 0
+            unless on (cluster, namespace, job, instance, name)
+              (queue:stalewatch_internal_has_worked:bool == 0
+              and on (cluster, namespace, program, name) queue:stalewatch_internal_has_worked:bool == 1)
+        # Fires if objects are waiting, and no reconcile has finished for 10 minutes. The first branch is for
+        # controller-runtime and the libraries. The second is for client-go, where a queue only counts once it has
+        # finished something, because some never get a worker.
         - alert: StalewatchControllerStopped
           expr: |-
-            controller:stalewatch_internal_queue_depth:sum > 0
-            and max by (cluster, namespace, job, program, controller) (
-              (
-                increase(controller_runtime_reconcile_total[10m])
-                or label_replace(increase(queue:workqueue_finished:total[10m]) and queue:workqueue_finished:total > 0, "controller", "$1", "name", "(.+)")
-                  unless on (cluster, namespace, job, instance, controller) controller_runtime_reconcile_total
-              )
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-            ) == 0
-            unless on (cluster, namespace, program, controller) (
-              program:stalewatch_internal_alerts:group{alertstate="firing", severity="critical"}
-              unless on (cluster, namespace, program, controller) ALERTS{alertname="StalewatchControllerStopped", alertstate="firing"}
-            )
-            unless on (cluster, namespace, program) (
-              (program:stalewatch_internal_alerts:group{alertstate="firing", severity="critical", controller=""}
-              or ALERTS{alertname="StalewatchControllerDown", alertstate="firing", severity="critical"})
-              unless on (cluster, namespace, program) ALERTS{alertname="StalewatchControllerStopped", alertstate="firing"}
-            )
+            sum by (cluster, namespace, job, program, controller) (
+              queue:stalewatch_internal_depth:sum and on (cluster, namespace, job, instance, controller)
+                sum by (cluster, namespace, job, instance, controller) (increase(controller_runtime_reconcile_total[10m])) == 0
+              or queue:stalewatch_internal_depth:sum and on (cluster, namespace, job, instance, name)
+                (increase(queue:workqueue_finished:total[10m]) == 0
+                and on (cluster, namespace, job, instance, name) queue:stalewatch_internal_has_worked:bool == 1)
+            ) > 0
           for: 10m
-          keep_firing_for: 10m
+          keep_firing_for: 12m
           labels:
+            program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
             severity: critical
           annotations:
             summary: >-
@@ -910,71 +829,178 @@ spec:
             description: >-
               {{ $value }} objects are waiting, and no reconcile finishes. The controller ignores all changes. Next:
               Save its log, and restart the process.
-        # Internal. Signs of a broken watch that need no reason from the library: how long a write has been missing,
-        # or 1 if three watches have fallen silent, unless relists have already reported that as lost events.
-        - record: cache:stalewatch_internal_watch_symptoms:max
+        # Fires if one reconcile has run for longer than the threshold. If all workers hang,
+        # StalewatchControllerStopped fires first.
+        - alert: StalewatchWorkerHung
           expr: |-
-            max by (cluster, namespace, job, instance, group, resource) (
-              stalewatch_longest_stale_sync_wait_seconds > 300
-              or stalewatch_cache_missing_write_seconds > 300 and ignoring (state) stalewatch_own_cache_state{state="stalled"} == 1
-              or group by (cluster, namespace, job, instance, group, resource) (stalewatch_longest_stale_sync_wait_seconds)
-                and on (cluster, job, instance, group, resource) increase(stalewatch_watch_restarts_total{purpose="cache", reason="idle_timeout"}[15m]) > 2.5
-                unless on (cluster, namespace, job, instance) (instance:stalewatch_internal_program:timestamp and on (cluster, namespace, program) (
-                  ALERTS{alertname="StalewatchEventsLost", alertstate="firing"}
-                  unless on (cluster, namespace, program) ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}
-                ))
+            max by (cluster, namespace, job, program, controller) (
+              label_replace(last_over_time(workqueue_longest_running_processor_seconds[5m]), "controller", "$1", "name", "(.+)")
+                * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
+            ) > 900
+          for: 10m
+          keep_firing_for: 10m
+          labels:
+            program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
+            severity: warning
+          annotations:
+            summary: >-
+              {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ if ne (or $labels.program "") (or
+              $labels.controller "") }}{{ $labels.controller }}{{ if $labels.program }} of {{ end }}{{ end }}{{
+              $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} has a hung worker{{ range query
+              "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            description: >-
+              One reconcile has run for {{ $value | humanizeDuration }}. Changes to its object have no effect, and the
+              controller stops when all workers hang. Next: Find the unfinished reconcile in its log, then restart the
+              process.
+        # The queues whose workers are over 80% busy while objects arrive about as fast as they finish. A start, a
+        # resync or a bulk change adds its objects only once, so it doesn't count. A program that doesn't export its
+        # number of workers is assumed to have one. Unlike rate(), deriv() doesn't drop after a lost scrape.
+        - record: queue:stalewatch_internal_overloaded:ratio
+          expr: |-
+            max by (cluster, namespace, job, instance, name) (
+              deriv(workqueue_work_duration_seconds_sum[6m]) / on (cluster, namespace, job, instance, controller) group_left ()
+                max by (cluster, namespace, job, instance, controller) (last_over_time(controller_runtime_max_concurrent_reconciles[5m]))
+              or deriv(workqueue_work_duration_seconds_sum[6m])
+            ) > 0.8
+            and on (cluster, namespace, job, instance, name) rate(workqueue_adds_total[6m]) > on (cluster, namespace, job, instance, name) group_left ()
+              0.8 * max by (cluster, namespace, job, instance, name) (rate(workqueue_work_duration_seconds_count[6m]))
+        # The controllers for which more objects are waiting than the threshold of the next alert.
+        - record: controller:stalewatch_internal_deep_queue:sum
+          expr: |-
+            sum by (cluster, namespace, job, program, controller) (queue:stalewatch_internal_depth:sum) > 20
+        # The programs whose workers spend much of their time in the client's rate limiter, where more workers would
+        # only wait. The text of the next alert then names that as the cause.
+        - record: program:stalewatch_internal_throttled:ratio10m
+          expr: |-
+            sum by (cluster, namespace, job, program) (
+              rate(rest_client_rate_limiter_duration_seconds_sum[10m])
+                * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
             )
-        # Internal. The cache that the texts of the next alert name, with its latest reason. As a label of the
+            / on (cluster, namespace, program, job) (sum by (cluster, namespace, job, program) (
+              rate(workqueue_work_duration_seconds_sum[10m])
+                * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
+            ) > 0)
+            >= 0.2
+        # Fires if the queue keeps refilling above a tenth of the threshold while the workers are busy, or it was
+        # above the threshold in over half of the last 2 hours. The second branch finds a long sync period that
+        # refills the queue only in bursts.
+        - alert: StalewatchQueueNotDraining
+          expr: |-
+            max by (cluster, namespace, job, program, controller) (
+              queue:stalewatch_internal_depth:sum > 20 / 10
+                and on (cluster, namespace, job, instance, name) queue:stalewatch_internal_overloaded:ratio
+              or last_over_time(controller:stalewatch_internal_deep_queue:sum[4m]) and on (cluster, namespace, job, program, controller)
+                count_over_time(controller:stalewatch_internal_deep_queue:sum[2h:1m]) > 60
+            )
+          for: 8m
+          keep_firing_for: 5m
+          labels:
+            program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
+            severity: warning
+          annotations:
+            summary: >-
+              {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.program
+              }}{{ with $labels.namespace }} in {{ . }}{{ end }} cannot drain its queue{{ range query "vector(time())"
+              }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            description: >-
+              {{ $value }} objects are waiting, and the workers can't catch up, so changes are late. {{ if printf
+              `program:stalewatch_internal_throttled:ratio10m{cluster=%q, namespace=%q, program=%q}` (or $labels.cluster
+              "") (or $labels.namespace "") (or $labels.program "") | query }}The program is throttled: raise its
+              client's rate limit.{{ else }}The sync period is too short, workers are too few, or requests are slow.{{
+              end }} Next: Find the limit in the dashboard Sync period, or in workqueue_work_duration_seconds.
+        # The reconciles of each process and controller, by result. A library's counter comes first, because it
+        # tells terminal errors apart.
+        - record: result:stalewatch_internal_reconciles:increase15m
+          expr: |-
+            max by (cluster, namespace, job, instance, controller, result) (
+              increase(stalewatch_reconciles_total[15m])
+              or increase(controller_runtime_reconcile_total[15m])
+                unless on (cluster, namespace, job, instance, controller) increase(stalewatch_reconciles_total[15m])
+            )
+              * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
+        # The failed reconciles of each controller, minus the conflicts that a retry resolves. If the program
+        # doesn't count those, all conflicts of its process are subtracted.
+        - record: controller:stalewatch_internal_errors:increase15m
+          expr: |-
+            sum by (cluster, namespace, job, program, controller) (clamp_min(
+              result:stalewatch_internal_reconciles:increase15m{result="error"} - on (cluster, namespace, job, instance, controller) group_left ()
+                max by (cluster, namespace, job, instance, controller) (increase(stalewatch_reconcile_conflicts_total[15m]))
+              or result:stalewatch_internal_reconciles:increase15m{result="error"} - on (cluster, namespace, job, instance) group_left ()
+                max by (cluster, namespace, job, instance) (sum without (method, host) (increase(rest_client_requests_total{code="409", method=~"PUT|PATCH"}[15m])))
+              or result:stalewatch_internal_reconciles:increase15m{result=~"error|terminal_error"},
+              0
+            ))
+        # Fires if more than five reconciles have failed in 15 minutes and their share exceeds the threshold, or
+        # reconciles fail and none succeeds. A failing object is retried as rarely as every 1000 s, so the second
+        # branch looks 3 minutes further back.
+        - alert: StalewatchReconcileErrors
+          expr: |-
+            (controller:stalewatch_internal_errors:increase15m > 5) / on (cluster, namespace, job, program, controller)
+              sum by (cluster, namespace, job, program, controller) (result:stalewatch_internal_reconciles:increase15m) > 0.1
+            or group by (cluster, namespace, job, program, controller)
+              (max_over_time(result:stalewatch_internal_reconciles:increase15m{result=~"error|terminal_error"}[3m]) > 0)
+            unless on (cluster, namespace, job, program, controller)
+              result:stalewatch_internal_reconciles:increase15m{result!~"error|terminal_error"} > 0
+          for: 20m
+          keep_firing_for: 5m
+          labels:
+            program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
+            severity: warning
+          annotations:
+            summary: >-
+              {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ if ne (or $labels.program "") (or
+              $labels.controller "") }}{{ $labels.controller }}{{ if $labels.program }} of {{ end }}{{ end }}{{
+              $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} keeps failing{{ range query
+              "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            description: >-
+              {{ $value | humanizePercentage }} of its reconciles fail. Changes to the affected objects have no effect
+              until a retry succeeds. Next: Find the error in its log.
+    - name: stalewatch.watches
+      rules:
+        # The cache that the text of the next alert names, with its latest reason. If these were labels of the
         # alert, a new reason would page again.
         - record: program:stalewatch_internal_named_cache:rank
           expr: |-
             topk by (cluster, namespace, program) (1, max by (cluster, namespace, job, program, resource, state, reason) (
               (
-                4 * stalewatch_own_cache_stale_info{state!="lagging"}
-                or 3 * last_over_time(stalewatch_own_cache_stale_info{state!="lagging"}[2m])
-                or 2 * (max_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[2m]) == 1)
-                or 1 - 1 / max_over_time(cache:stalewatch_internal_watch_symptoms:max[2m])
+                3 * stalewatch_own_cache_stale_info{state!="lagging"}
+                or 2 * last_over_time(stalewatch_own_cache_stale_info{state!="lagging"}[2m])
+                or max_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[2m]) == 1
+                or 0 * (max_over_time(stalewatch_longest_stale_sync_wait_seconds[2m]) > 300)
               )
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+                * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
             ))
         # Fires if a program reports a cache as stalled or never synced, or has waited for its own write for longer
-        # than the threshold. A state without a reason, or with one that often ends by itself, must have lasted for
-        # minutes, and a raised threshold excuses a missing write up to that age.
+        # than the threshold. Three watches in a row that fall silent count too. If the library gives no reason, or
+        # one that often ends by itself, only the last two branches apply, which need the state to have lasted for
+        # minutes.
         - alert: StalewatchWatchStalled
           expr: |-
             max by (cluster, namespace, job, program) (
               (
                 (
-                  stalewatch_own_cache_stale_info{state!="lagging"}
-                    and (last_over_time(stalewatch_own_cache_stale_info[57s]) or count_over_time(stalewatch_own_cache_stale_info[5m]) > 1)
-                    unless (
-                      stalewatch_own_cache_stale_info{reason="silent"}
-                      and on (cluster, namespace, job, instance, group, resource) stalewatch_cache_missing_write_seconds > 0
-                      and on () vector(300) > 300
-                    )
-                  or cache:stalewatch_internal_watch_symptoms:max
-                ) unless on (cluster, namespace, job, instance, group, resource)
-                  last_over_time(stalewatch_own_cache_stale_info{reason=~"unreachable|server_error|listing"}[2m])
-                or stalewatch_own_cache_state{state="stalled"} == 1
-                  and min_over_time(stalewatch_own_cache_state{state="stalled"}[510s]) == 1
+                  last_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[5m]) == 1 and ignoring (reason)
+                    (last_over_time(stalewatch_own_cache_stale_info[57s]) or count_over_time(stalewatch_own_cache_stale_info[5m]) > 1)
+                  or last_over_time(stalewatch_longest_stale_sync_wait_seconds[5m]) > 300
+                  or last_over_time(stalewatch_cache_missing_write_seconds[5m]) > 300
+                    and ignoring (state) last_over_time(stalewatch_own_cache_state{state="stalled"}[5m]) == 1
+                  or 0 * (increase(stalewatch_watch_restarts_total{purpose="cache", reason="idle_timeout"}[15m]) > 2.5)
+                    and on (cluster, namespace, job, instance, resource) last_over_time(stalewatch_longest_stale_sync_wait_seconds[5m])
+                ) unless on (cluster, namespace, job, instance, resource)
+                  last_over_time(stalewatch_own_cache_stale_info{reason=~"unreachable|server_error|listing"}[3m])
+                or min_over_time(stalewatch_own_cache_state{state="stalled"}[510s]) == 1
+                  and last_over_time(stalewatch_own_cache_state{state="stalled"}[150s])
                   and last_over_time(stalewatch_own_cache_state{state="stalled"}[15m] offset 4m)
-                  unless ignoring (state) stalewatch_cache_missing_write_seconds > 300 <= 300
-                or stalewatch_own_cache_state{state="never_synced"} == 1
-                  and stalewatch_own_cache_state{state="never_synced"} offset 4m == 1
+                or min_over_time(stalewatch_own_cache_state{state="never_synced"}[270s]) == 1
+                  and last_over_time(stalewatch_own_cache_state{state="never_synced"}[150s])
+                  and last_over_time(stalewatch_own_cache_state{state="never_synced"}[15m] offset 4m)
               )
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-            )
-            unless on (cluster, namespace, program) (
-              (program:stalewatch_internal_alerts:group{alertstate="firing", severity="critical"}
-              or ALERTS{alertname="StalewatchControllerDown", alertstate="firing", severity="critical"}
-              or instance:stalewatch_internal_program:timestamp and on (cluster) ALERTS{alertname="StalewatchApiServerStale", severity="critical"})
-              unless on (cluster, namespace, program) ALERTS{alertname="StalewatchWatchStalled", alertstate="firing"}
+                * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
             )
           for: 1m
-          keep_firing_for: 10m
+          keep_firing_for: 25m
           labels:
+            program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
             severity: critical
           annotations:
             summary: >-
@@ -1007,355 +1033,156 @@ spec:
               stopped. Save its log, and restart the process.{{ else if eq $reason "listing" }}The first list does not
               end. Check the number of objects, its CPU and the API server.{{ else }}Read its log. If lists or watches
               fail, fix that error. Otherwise restart the process.{{ end }}
-        # Fires if one reconcile has run for longer than the threshold. It waits for longer than the last worker
-        # needs to raise StalewatchControllerStopped.
-        - alert: StalewatchWorkerHung
+        # Fires if a program reports a cache as lagging, all the time or again and again. The condition ends as soon
+        # as the cache is ok, unless it has already recovered and lagged again within 20 minutes.
+        - alert: StalewatchWatchLagging
           expr: |-
-            max by (cluster, namespace, job, program, controller) (
-              label_replace(workqueue_longest_running_processor_seconds > 900, "controller", "$1", "name", "(.+)")
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+            group by (cluster, namespace, job, program) (
+              (
+                max_over_time(stalewatch_own_cache_state{state="lagging"}[4m]) == 1 unless ignoring (state) (
+                  last_over_time(stalewatch_own_cache_state{state="ok"}[5m]) == 1
+                  unless ignoring (state) resets(stalewatch_own_cache_state{state="lagging"}[20m]) > 1
+                )
+              )
+                * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
             )
-            unless on (cluster, namespace, program, controller) (
-              program:stalewatch_internal_alerts:group{alertstate="firing"}
-              unless on (cluster, namespace, program, controller) ALERTS{alertname="StalewatchWorkerHung", alertstate="firing"}
-            )
-            unless on (cluster, namespace, program) (
-              (program:stalewatch_internal_alerts:group{alertstate="firing", controller=""}
-              or ALERTS{alertname="StalewatchControllerDown", alertstate="firing", severity="critical"})
-              unless on (cluster, namespace, program) ALERTS{alertname="StalewatchWorkerHung", alertstate="firing"}
-            )
-          for: 10m
+          for: 7m
           keep_firing_for: 10m
           labels:
+            program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
             severity: warning
           annotations:
             summary: >-
-              {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ if ne (or $labels.program "") (or
-              $labels.controller "") }}{{ $labels.controller }}{{ if $labels.program }} of {{ end }}{{ end }}{{
-              $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} has a hung worker{{ range query
-              "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+              {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ .
+              }}{{ end }} has a late watch{{ with printf `group by (resource)
+              (max_over_time(stalewatch_own_cache_state{state="lagging"}[5m]) == 1 and on (cluster, namespace, job,
+              instance) instance:stalewatch_internal_program:info{cluster=%q, namespace=%q, program=%q})` (or
+              $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query }} of {{ range $i, $_ :=
+              sortByLabel "resource" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.resource }}{{ else if eq $i 8
+              }} and more{{ end }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value |
+              humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
             description: >-
-              One reconcile has run for {{ $value | humanizeDuration }}. Changes to its object have no effect, and the
-              controller stops when all workers hang. Next: Find the unfinished reconcile in its log, then restart the
-              process.
-        # Internal. The programs whose workers spend much of their time in the client's rate limiter, where more
-        # workers would only wait. The next alert then names that as the cause.
-        - record: program:stalewatch_internal_throttled:ratio2h
+              Changes reach the cache late. The controller waits for them, or acts on old objects. Next: Check its CPU,
+              its network and the API server.
+        # Fires if more lists or watches of a cache fail in 10 minutes than the threshold. It waits for longer than
+        # that range, so that one restart of the API server raises no alert.
+        - alert: StalewatchWatchFailing
+          expr: |-
+            max by (cluster, namespace, job, program) (
+              (
+                sum without (reason) (increase(stalewatch_list_failures_total{purpose="cache"}[10m])) > 5
+                or sum without (reason) (increase(stalewatch_watch_restarts_total{purpose="cache", reason!~"ended|relist"}[10m])) > 5
+              )
+                * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
+            )
+          for: 15m
+          keep_firing_for: 7m
+          labels:
+            program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
+            severity: warning
+          annotations:
+            summary: >-
+              {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ .
+              }}{{ end }} cannot list or watch its resources{{ range query "vector(time())" }} (as of {{ .Value |
+              humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            description: >-
+              {{ $value | printf "%.0f" }} requests of one cache have failed in 10 minutes. The cache is stale or empty.
+              Next: Find the error in its log. If it is Forbidden, grant list and watch to its ServiceAccount.
+        # Fires if a relist in the last 15 minutes found changes that a healthy-looking watch had missed. Only a
+        # relist for verification counts, because any other follows a known gap.
+        - alert: StalewatchEventsLost
           expr: |-
             sum by (cluster, namespace, job, program) (
-              increase(rest_client_rate_limiter_duration_seconds_sum[2h])
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+              max by (cluster, namespace, job, instance, group, version, resource, change) (
+                increase(stalewatch_missed_watch_events_total[15m]) > 0
+                and ignoring (change, reason) increase(stalewatch_relists_total{reason="verification"}[15m]) > 0
+              )
+                * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
             )
-            / (sum by (cluster, namespace, job, program) (
-              increase(workqueue_work_duration_seconds_sum[2h])
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-            ) > 0)
-            >= 0.2
-        # Fires if more objects than the threshold were waiting in over half of the last 2 hours. The minutes that
-        # another alert covers do not count, so that this one does not follow when that one ends.
-        - alert: StalewatchQueueNotDraining
-          expr: |-
-            count_over_time((
-              controller:stalewatch_internal_queue_depth:sum > 20
-              unless on (cluster, namespace, program, controller) (
-                program:stalewatch_internal_alerts:group{alertstate="firing"}
-                unless on (cluster, namespace, program, controller) ALERTS{alertname="StalewatchQueueNotDraining", alertstate="firing"}
-              )
-              unless on (cluster, namespace, program) (
-                (program:stalewatch_internal_alerts:group{alertstate="firing", controller=""}
-                or ALERTS{alertname="StalewatchControllerDown", alertstate="firing", severity="critical"})
-                unless on (cluster, namespace, program) ALERTS{alertname="StalewatchQueueNotDraining", alertstate="firing"}
-              )
-            )[2h:1m]) / 120 > 0.5
-          for: 5m
-          keep_firing_for: 10m
+          for: 1m
+          keep_firing_for: 5m
           labels:
+            program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
             severity: warning
           annotations:
             summary: >-
-              {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.program
-              }}{{ with $labels.namespace }} in {{ . }}{{ end }} cannot drain its queue{{ range query "vector(time())"
-              }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+              {{ with $labels.cluster }}[{{ . }}] {{ end }}Watches of {{ $labels.program }}{{ with $labels.namespace }}
+              in {{ . }}{{ end }} have lost events{{ range query "vector(time())" }} (as of {{ .Value |
+              humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
             description: >-
-              The queue was deep in {{ $value | humanizePercentage }} of the last 2 hours, so changes are late. {{ if
-              printf `program:stalewatch_internal_throttled:ratio2h{cluster=%q, namespace=%q, program=%q}` (or
-              $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query }}The program is throttled:
-              raise its client's rate limit.{{ else }}The sync period is too short, workers are too few, or requests are
-              slow.{{ end }} Next: Find the limit in the dashboard Sync period, or in workqueue_work_duration_seconds.
-        # Internal. The failed reconciles of each controller, without conflicts that a retry resolves. If the
-        # program does not count those, all conflicts of its process are subtracted.
-        - record: controller:stalewatch_internal_errors:increase15m
-          expr: |-
-            sum by (cluster, namespace, job, program, controller) (
-              clamp_min(
-                max by (cluster, namespace, job, instance, controller) (
-                  sum without (result) (increase(stalewatch_reconciles_total{result=~"error|terminal_error"}[15m]))
-                  or sum without (result) (increase(controller_runtime_reconcile_total{result="error"}[15m]))
-                ) - max by (cluster, namespace, job, instance, controller) (increase(stalewatch_reconcile_conflicts_total[15m]))
-                or max by (cluster, namespace, job, instance, controller) (
-                  sum without (result) (increase(stalewatch_reconciles_total{result=~"error|terminal_error"}[15m]))
-                  or sum without (result) (increase(controller_runtime_reconcile_total{result="error"}[15m]))
-                ) - on (cluster, namespace, job, instance) group_left () max by (cluster, namespace, job, instance) (
-                  sum without (method, host) (increase(rest_client_requests_total{code="409", method=~"PUT|PATCH"}[15m]))
-                )
-                or max by (cluster, namespace, job, instance, controller) (
-                  sum without (result) (increase(stalewatch_reconciles_total{result=~"error|terminal_error"}[15m]))
-                  or sum without (result) (increase(controller_runtime_reconcile_total{result="error"}[15m]))
-                ),
-                0
-              )
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-            )
-        # Internal. All reconciles of each controller.
-        - record: controller:stalewatch_internal_reconciles:increase15m
-          expr: |-
-            sum by (cluster, namespace, job, program, controller) (
-              max by (cluster, namespace, job, instance, controller) (
-                sum without (result) (increase(stalewatch_reconciles_total[15m]))
-                or sum without (result) (increase(controller_runtime_reconcile_total[15m]))
-              )
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-            )
-        # Fires if a larger share of reconciles than the threshold fails, not counting conflicts that a retry
-        # resolves, or none succeeds. An object is retried as rarely as every 1000 s, so the second part reads 18
-        # minutes.
-        - alert: StalewatchReconcileErrors
-          expr: |-
-            (
-              (controller:stalewatch_internal_errors:increase15m > 5)
-                / controller:stalewatch_internal_reconciles:increase15m > 0.1
-              or group by (cluster, namespace, job, program, controller) (
-                (increase(controller_runtime_reconcile_total{result="error"}[18m]) > 0)
-                  * on (cluster, namespace, job, instance) group_left (program)
-                  (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-              )
-              unless group by (cluster, namespace, job, program, controller) (
-                (increase(controller_runtime_reconcile_total{result!="error"}[18m]) > 0)
-                  * on (cluster, namespace, job, instance) group_left (program)
-                  (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-              )
-            )
-            unless on (cluster, namespace, program, controller) (
-              program:stalewatch_internal_alerts:group{alertstate="firing"}
-              unless on (cluster, namespace, program, controller) ALERTS{alertname="StalewatchReconcileErrors", alertstate="firing"}
-            )
-            unless on (cluster, namespace, program) (
-              (program:stalewatch_internal_alerts:group{alertstate="firing", controller=""}
-              or ALERTS{alertname="StalewatchControllerDown", alertstate="firing", severity="critical"})
-              unless on (cluster, namespace, program) ALERTS{alertname="StalewatchReconcileErrors", alertstate="firing"}
-            )
-          for: 20m
-          keep_firing_for: 10m
-          labels:
-            severity: warning
-          annotations:
-            summary: >-
-              {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ if ne (or $labels.program "") (or
-              $labels.controller "") }}{{ $labels.controller }}{{ if $labels.program }} of {{ end }}{{ end }}{{
-              $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} keeps failing{{ range query
-              "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
-            description: >-
-              {{ $value | humanizePercentage }} of its reconciles fail. Changes to the affected objects have no effect
-              until a retry succeeds. Next: Find the error in its log.
+              A relist found {{ $value | printf "%.0f" }} changes that an open watch had not delivered. The cache is
+              correct again. Other controllers may have lost events too, without noticing. Next: Check the API server,
+              and each proxy before it.
     - name: stalewatch.waits
       rules:
-        # The skipped reconciles of all known programs. kube-controller-manager has the controller in the name of
-        # the metric, which rate() would drop, so this records the counters.
-        - record: controller:stale_sync_skips:total
-          expr: |-
-            stale_sync_skips_total
-            or label_replace(capi_reconcile_stale_cache_skips_total, "resource", "$1", "cached_kind", "(.+)")
-            or label_replace(daemonset_controller_stale_sync_skips_total, "controller", "daemonset", "", "")
-            or label_replace(horizontal_pod_autoscaler_controller_stale_sync_skips_total, "controller", "horizontalpodautoscaler", "", "")
-            or label_replace(job_controller_stale_sync_skips_total, "controller", "job", "", "")
-            or label_replace(replicaset_controller_stale_sync_skips_total, "controller", "replicaset", "", "")
-            or label_replace(statefulset_controller_stale_sync_skips_total, "controller", "statefulset", "", "")
-        # Internal. The reconciles of each controller, skipped or not. Both counters are recorded, so their ratio
-        # does not depend on the scrape interval.
+        # The reconciles of each controller, skipped or not. Both counters are recorded, so their ratio doesn't
+        # depend on the scrape interval.
         - record: controller:stalewatch_internal_attempts:total
           expr: |-
-            label_replace(workqueue_adds_total, "controller", "$1", "name", "(.+)")
-            or sum without (result) (controller_runtime_reconcile_total)
-              unless on (cluster, namespace, job, instance, controller) label_replace(workqueue_adds_total, "controller", "$1", "name", "(.+)")
-        # Internal. The share of skipped reconciles in three ranges. The shortest starts "for" while the next still
-        # fills. Up to 10 skips in 15 minutes say nothing about a share.
-        - record: controller:stalewatch_internal_skipped:ratio
+            max by (cluster, namespace, job, instance, controller) (
+              label_replace(workqueue_adds_total, "controller", "$1", "name", "(.+)")
+              or sum without (result) (controller_runtime_reconcile_total)
+            )
+        # The share of skipped reconciles in 3 minutes.
+        - record: controller:stalewatch_internal_skipped:ratio3m
           expr: |-
-            (sum by (cluster, namespace, job, program, controller, range) (
-              max by (cluster, namespace, job, instance, group, resource, controller, range) (
-                label_replace(deriv(controller:stale_sync_skips:total[90s]) > 0 or rate(controller:stale_sync_skips:total[90s]), "range", "90s", "", "")
-                or label_replace(rate(controller:stale_sync_skips:total[3m]), "range", "3m", "", "")
-                or label_replace(rate(controller:stale_sync_skips:total[15m]), "range", "15m", "", "")
-              )
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+            (max by (cluster, namespace, job, instance, controller) (
+              sum without (group, resource, cached_kind) (increase(controller:stale_sync_skips:total[3m]))
             ) > 0)
-            / (sum by (cluster, namespace, job, program, controller, range) (
-              max by (cluster, namespace, job, instance, group, resource, controller, range) (
-                label_replace(deriv(controller:stalewatch_internal_attempts:total[90s]) > 0 or rate(controller:stalewatch_internal_attempts:total[90s]), "range", "90s", "", "")
-                or label_replace(rate(controller:stalewatch_internal_attempts:total[3m]), "range", "3m", "", "")
-                or label_replace(rate(controller:stalewatch_internal_attempts:total[15m]), "range", "15m", "", "")
-              )
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-            ) > 0)
-            unless sum by (cluster, namespace, job, program, controller, range) (
-              max by (cluster, namespace, job, instance, group, resource, controller, range) (
-                label_replace(increase(controller:stale_sync_skips:total[15m]), "range", "15m", "", "")
-              )
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-            ) <= 10
-        # Internal. How late a controller's writes reach a cache for which it skips, or else how long it waits. It
-        # is 0 if the sidecar finds the program's caches fresh, and absent if nothing measures them.
-        - record: controller:stalewatch_internal_write_delay_seconds:max
+            / on (cluster, namespace, job, instance, controller) (increase(controller:stalewatch_internal_attempts:total[3m]) > 0)
+        # The share in 15 minutes, if more than 10 reconciles were skipped.
+        - record: controller:stalewatch_internal_skipped:ratio15m
           expr: |-
-            max by (cluster, namespace, job, program, controller) (
-              (
-                ((
-                  increase(stale_sync_wait_seconds_sum[3m]) / (increase(stale_sync_wait_seconds_count[3m]) > 0)
-                    > max_over_time(stalewatch_longest_stale_sync_wait_seconds[3m])
-                  or max_over_time(stalewatch_longest_stale_sync_wait_seconds[3m])
-                )
-                  unless on (cluster, job, instance) last_over_time(stalewatch_cache_late_write_seconds{name!~"client-node-.*"}[5m])
-                  unless on (cluster, job, instance) last_over_time(stalewatch_cache_scope_info{name!~"client-node-.*"}[5m]))
-                or 0 * (increase(controller:stale_sync_skips:total[3m]) > 0)
-                  + on (cluster, namespace, job, instance, group, resource) group_left ()
-                  max by (cluster, namespace, job, instance, group, resource) (max_over_time(stalewatch_cache_late_write_seconds[3m]))
-                or 0 * stalewatch_longest_stale_sync_wait_seconds
-              )
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-            )
-            or 0 * group by (cluster, namespace, job, program, controller) (
-              controller:stale_sync_skips:total
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-            )
-            and on (cluster, namespace, program) max by (cluster, namespace, program, resource) (
-              max by (cluster, target, resource) (
-                max_over_time(stalewatch_cache_state{state="fresh"}[5m])
-                or label_replace(
-                  max by (cluster, name, resource) (max_over_time(stalewatch_cache_state{state="fresh"}[5m])),
-                  "target", "$1", "name", "(.+)")
-              ) * on (cluster, target) group_left (namespace, program) group by (cluster, namespace, program, target) (
-                program:stalewatch_internal_alias:rank{target!=""}
-                unless on (cluster, target) count by (cluster, target) (group by (cluster, namespace, program, target) (program:stalewatch_internal_alias:rank)) > 1
-              )
-            ) == 1
-            unless on (cluster, namespace, job, program, controller) (group by (cluster, namespace, job, program, controller, resource) (
-              controller:stale_sync_skips:total
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-            )
-            and on (cluster, namespace, program, resource) max by (cluster, namespace, program, resource) (
-              max by (cluster, target, resource) (
-                max_over_time(stalewatch_cache_state{state="fresh"}[5m])
-                or label_replace(
-                  max by (cluster, name, resource) (max_over_time(stalewatch_cache_state{state="fresh"}[5m])),
-                  "target", "$1", "name", "(.+)")
-              ) * on (cluster, target) group_left (namespace, program) group by (cluster, namespace, program, target) (
-                program:stalewatch_internal_alias:rank{target!=""}
-                unless on (cluster, target) count by (cluster, target) (group by (cluster, namespace, program, target) (program:stalewatch_internal_alias:rank)) > 1
-              )
-            ) == 0)
-        # Internal. The mean wait of the reads of controller-runtime for its cache, if they have waited for 30 s in
-        # 3 minutes. With a native histogram, it is the median.
-        - record: program:stalewatch_internal_read_wait_seconds:usual3m
-          expr: |-
-            (sum by (cluster, namespace, job, program) (
-              max by (cluster, namespace, job, instance, operation, result) (
-                increase(controller_runtime_client_consistency_wait_duration_seconds_sum[3m])
-                or 180 * rate(controller_runtime_client_consistency_wait_duration_seconds_sum[5m]) and controller_runtime_client_consistency_wait_duration_seconds_sum
-              )
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-            ) > 30)
-            / (sum by (cluster, namespace, job, program) (
-              max by (cluster, namespace, job, instance, operation, result) (
-                increase(controller_runtime_client_consistency_wait_duration_seconds_count[3m])
-                or 180 * rate(controller_runtime_client_consistency_wait_duration_seconds_count[5m]) and controller_runtime_client_consistency_wait_duration_seconds_count
-              )
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-            ) > 0)
-            or (max by (cluster, namespace, job, program) (
-              histogram_quantile(0.5, sum by (cluster, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds[3m])))
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-              and on (cluster, namespace, job, instance) histogram_quantile(1, sum by (cluster, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds[3m]))) > 30
-            ))
-        # Internal. The same for more than 10 reads in 15 minutes. With a native histogram, it counts the
-        # reconciles.
-        - record: program:stalewatch_internal_read_wait_seconds:usual15m
-          expr: |-
-            sum by (cluster, namespace, job, program) (
-              max by (cluster, namespace, job, instance, operation, result) (
-                increase(controller_runtime_client_consistency_wait_duration_seconds_sum[15m])
-              )
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-            )
-            / (sum by (cluster, namespace, job, program) (
-              max by (cluster, namespace, job, instance, operation, result) (
-                increase(controller_runtime_client_consistency_wait_duration_seconds_count[15m])
-              )
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
+            (max by (cluster, namespace, job, instance, controller) (
+              sum without (group, resource, cached_kind) (increase(controller:stale_sync_skips:total[15m]))
             ) > 10)
-            or (max by (cluster, namespace, job, program) (
-              histogram_quantile(0.5, sum by (cluster, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds[15m])))
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-              and on (cluster, namespace, job, instance) sum without (controller, result) (increase(controller_runtime_reconcile_total[15m])) > 10
-            ))
-        # Fires if reconciles are skipped for a cache that receives the program's writes over 30 s late or, if
-        # nothing measures the cache, a larger share of them than the threshold. A healthy controller also skips
-        # whenever an event overtakes its own write, so time is the better sign.
+            / on (cluster, namespace, job, instance, controller) (increase(controller:stalewatch_internal_attempts:total[15m]) > 0)
+        # The caches that get their program's own writes over 30 s late, according to a Stalewatch library.
+        # Libraries up to 0.3.0 and client-node informers don't always measure that, so there a wait of that length
+        # counts instead.
+        - record: cache:stalewatch_internal_late_writes:group
+          expr: |-
+            group by (cluster, namespace, job, instance, resource) (
+              last_over_time(stalewatch_cache_late_write_seconds[5m]) > 30
+              or ((
+                increase(stale_sync_wait_seconds_sum[3m]) / increase(stale_sync_wait_seconds_count[3m]) > 30
+                or max_over_time(stalewatch_longest_stale_sync_wait_seconds[3m]) > 30
+              )
+                unless on (cluster, job, instance) last_over_time(stalewatch_cache_late_write_seconds{name!~"client-node-.*"}[5m])
+                unless on (cluster, job, instance) last_over_time(stalewatch_cache_scope_info{name!~"client-node-.*"}[5m]))
+            )
+        # Fires if reconciles are skipped for a cache that gets the program's writes over 30 s late or, if nothing
+        # measures the cache, their share exceeds the threshold. A healthy controller also skips whenever an event
+        # overtakes its own write, so the share doesn't count for a controller that uses a library, or whose caches
+        # the sidecar's rules record as fresh.
         - alert: StalewatchStaleSkips
           expr: |-
-            round(
-              max by (cluster, namespace, job, program, controller) (controller:stalewatch_internal_skipped:ratio{range="3m"}) and (
-                controller:stalewatch_internal_write_delay_seconds:max > 30
-                or max by (cluster, namespace, job, program, controller) (controller:stalewatch_internal_skipped:ratio{range=~"90s|3m"}) > 0.55
-                  and max by (cluster, namespace, job, program, controller) (controller:stalewatch_internal_skipped:ratio{range="15m"})
-                  unless controller:stalewatch_internal_write_delay_seconds:max
+            round(max by (cluster, namespace, job, program, controller) (
+              (
+                controller:stalewatch_internal_skipped:ratio3m and on (cluster, namespace, job, instance, controller)
+                  (increase(stale_sync_skips_total[5m]) > 0
+                  and on (cluster, namespace, job, instance, resource) cache:stalewatch_internal_late_writes:group)
+                or (
+                  controller:stalewatch_internal_skipped:ratio3m > 0.55 and on (cluster, namespace, job, instance, controller)
+                    controller:stalewatch_internal_skipped:ratio15m
+                  or controller:stalewatch_internal_skipped:ratio15m > 0.55 and on (cluster, namespace, job, instance, controller)
+                    count_over_time((controller:stalewatch_internal_skipped:ratio15m > 0.55)[15m:1m]) >= 15
+                ) unless on (cluster, namespace, job, instance, controller)
+                  (last_over_time(stalewatch_longest_stale_sync_wait_seconds[5m]) or controller:stalewatch_internal_fresh:group)
               )
-              unless on (cluster, namespace, program) (
-                program:stalewatch_internal_alerts:group{alertname="StalewatchCacheLagging", alertstate="pending"}
-                or ALERTS{alertname="StalewatchWatchStalled", alertstate="pending"}
-                or instance:stalewatch_internal_program:timestamp and on (cluster, namespace, job, instance) min_over_time(stalewatch_own_cache_state{state="stalled"}[270s]) == 1
-              )
-              or max by (cluster, namespace, job, program, controller) (controller:stalewatch_internal_skipped:ratio{range="15m"}) > 0.55
-                and count_over_time((max by (cluster, namespace, job, program, controller) (controller:stalewatch_internal_skipped:ratio{range="15m"}) > 0.55)[15m:1m]) >= 15
-                unless controller:stalewatch_internal_write_delay_seconds:max,
-              0.01
-            )
-            and on (cluster, namespace, program) (instance:stalewatch_internal_program:timestamp and on (cluster, namespace, job, instance) controller:stale_sync_skips:total)
-            unless on (cluster, namespace, program, controller) (
-              program:stalewatch_internal_alerts:group{alertstate="firing"}
-              unless on (cluster, namespace, program, controller) ALERTS{alertname="StalewatchStaleSkips", alertstate="firing"}
-            )
-            unless on (cluster, namespace, program) (
-              (program:stalewatch_internal_alerts:group{alertstate="firing", controller=""}
-              or ALERTS{alertname="StalewatchControllerDown", alertstate="firing", severity="critical"})
-              unless on (cluster, namespace, program) ALERTS{alertname="StalewatchStaleSkips", alertstate="firing"}
-            )
+                * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
+            ), 0.01)
           for: 6m
-          keep_firing_for: 10m
+          keep_firing_for: 15m
           labels:
+            program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
             severity: warning
           annotations:
             summary: >-
               {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ .
               }}{{ end }} keeps waiting for its stale cache{{ range printf `topk(1, sum by (resource)
               (increase(controller:stale_sync_skips:total{controller=%q}[15m]) and on (cluster, namespace, job,
-              instance) instance:stalewatch_internal_program:timestamp{cluster=%q, namespace=%q, program=%q}))` (or
+              instance) instance:stalewatch_internal_program:info{cluster=%q, namespace=%q, program=%q}))` (or
               $labels.controller "") (or $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query
               }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{
               .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
@@ -1363,28 +1190,46 @@ spec:
               Its own writes reach the cache late. Controller {{ $labels.controller }} skips {{ if $value }}{{ $value |
               humanizePercentage }}{{ else }}some{{ end }} of its reconciles to wait for them, so its work is delayed.
               Next: Check its CPU, its network and the API server.
-        # Fires if reads of controller-runtime wait longer for their cache than the threshold, on average. The long
-        # range needs 16 minutes: longer than one slow moment lasts in it, but before StalewatchReconcileErrors.
+        # How long controller-runtime's reads wait for the cache on average, if they have waited for over 30 s in
+        # the last 4 minutes. With a native histogram, it is the median.
+        - record: instance:stalewatch_internal_read_wait_seconds:mean4m
+          expr: |-
+            (max by (cluster, namespace, job, instance) (sum without (operation, result) (
+              increase(controller_runtime_client_consistency_wait_duration_seconds_sum[4m])
+            )) > 30)
+            / on (cluster, namespace, job, instance) max by (cluster, namespace, job, instance) (sum without (operation, result) (
+              increase(controller_runtime_client_consistency_wait_duration_seconds_count[4m])
+            ))
+            or (histogram_quantile(0.5, sum by (cluster, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds[4m])))
+              and on (cluster, namespace, job, instance) histogram_quantile(1, sum by (cluster, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds[4m]))) > 30)
+        # The same for 15 minutes with more than 10 reads. With a native histogram, it counts reconciles instead of
+        # reads.
+        - record: instance:stalewatch_internal_read_wait_seconds:mean15m
+          expr: |-
+            max by (cluster, namespace, job, instance) (sum without (operation, result) (
+              increase(controller_runtime_client_consistency_wait_duration_seconds_sum[15m])
+            ))
+            / on (cluster, namespace, job, instance) (max by (cluster, namespace, job, instance) (sum without (operation, result) (
+              increase(controller_runtime_client_consistency_wait_duration_seconds_count[15m])
+            )) > 10)
+            or (histogram_quantile(0.5, sum by (cluster, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds[15m])))
+              and on (cluster, namespace, job, instance) sum without (controller, result) (increase(controller_runtime_reconcile_total[15m])) > 10)
+        # Fires if controller-runtime's reads wait longer for their cache than the threshold, on average. The second
+        # branch finds waits that come and go, and needs 10 more minutes so that one slow moment doesn't count.
         - alert: StalewatchStaleReads
           expr: |-
-            round(
-              program:stalewatch_internal_read_wait_seconds:usual3m > 0.25
-              unless on (cluster, namespace, program) (
-                program:stalewatch_internal_alerts:group{alertname="StalewatchCacheLagging", alertstate="pending"}
-                or ALERTS{alertname="StalewatchWatchStalled", alertstate="pending"}
-                or instance:stalewatch_internal_program:timestamp and on (cluster, namespace, job, instance) min_over_time(stalewatch_own_cache_state{state="stalled"}[270s]) == 1
+            max by (cluster, namespace, job, program) (
+              (
+                instance:stalewatch_internal_read_wait_seconds:mean4m > 0.25
+                or instance:stalewatch_internal_read_wait_seconds:mean15m > 0.25 and on (cluster, namespace, job, instance)
+                  count_over_time((instance:stalewatch_internal_read_wait_seconds:mean15m > 0.25)[10m:1m]) >= 10
               )
-              or program:stalewatch_internal_read_wait_seconds:usual15m > 0.25
-                and count_over_time((program:stalewatch_internal_read_wait_seconds:usual15m > 0.25)[11m:1m]) >= 11,
-              0.01
+                * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
             )
-            unless on (cluster, namespace, program) (
-              program:stalewatch_internal_alerts:group{alertstate="firing"}
-              unless on (cluster, namespace, program) ALERTS{alertname="StalewatchStaleReads", alertstate="firing"}
-            )
-          for: 6m
-          keep_firing_for: 10m
+          for: 7m
+          keep_firing_for: 5m
           labels:
+            program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
             severity: warning
           annotations:
             summary: >-
@@ -1394,43 +1239,6 @@ spec:
             description: >-
               A read waits {{ $value | humanizeDuration }} on average until the cache contains the program's latest
               writes. Its work is delayed. Next: Check its CPU, its network and the API server.
-        # Fires if a program reports a cache as lagging, all the time or again and again. It waits for longer than
-        # StalewatchCacheLagging and StalewatchStaleSkips, and stays silent if another alert has reported the
-        # program first.
-        - alert: StalewatchWatchLagging
-          expr: |-
-            group by (cluster, namespace, job, program) (
-              (
-                max_over_time(stalewatch_own_cache_state{state="lagging"}[2m]) == 1
-                  and ignoring (state) stalewatch_own_cache_state{state!="ok"} == 1
-                or max_over_time(stalewatch_own_cache_state{state="lagging"}[3m]) == 1
-                  and resets(stalewatch_own_cache_state{state="lagging"}[20m]) > 1
-              )
-                * on (cluster, namespace, job, instance) group_left (program)
-                (topk by (cluster, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)
-            )
-            unless on (cluster, namespace, program) (
-              (program:stalewatch_internal_alerts:group{alertstate="firing"}
-              or ALERTS{alertname=~"StalewatchWatchStalled|StalewatchStaleSkips|StalewatchStaleReads", alertstate="firing", severity=~"warning|critical"})
-              unless on (cluster, namespace, program) ALERTS{alertname="StalewatchWatchLagging", alertstate="firing"}
-            )
-          for: 7m
-          keep_firing_for: 10m
-          labels:
-            severity: warning
-          annotations:
-            summary: >-
-              {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ .
-              }}{{ end }} has a late watch{{ with printf `group by (resource)
-              (max_over_time(stalewatch_own_cache_state{state="lagging"}[3m]) == 1 and on (cluster, namespace, job,
-              instance) instance:stalewatch_internal_program:timestamp{cluster=%q, namespace=%q, program=%q})` (or
-              $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query }} of {{ range $i, $_ :=
-              sortByLabel "resource" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.resource }}{{ else if eq $i 8
-              }} and more{{ end }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value |
-              humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
-            description: >-
-              Changes reach the cache late. The controller waits for them, or acts on old objects. Next: Check its CPU,
-              its network and the API server.
     - name: stalewatch.self
       rules:
         # Fires if no metrics of a cluster's sidecar have arrived for 3 minutes. It does not read `up`, because a
@@ -1486,6 +1294,8 @@ spec:
             description: >-
               Stalewatch has reached the limit of --max-series. You get no alerts about the objects that it leaves out.
               Next: stalewatch jobs
+    - name: stalewatch.collectors
+      rules:
         # Fires if a collector of the sidecar or of the TypeScript library keeps failing. The gauges of that
         # collector keep their last values, so nothing else shows it.
         - alert: StalewatchCollectorFailing
@@ -1544,31 +1354,6 @@ spec:
               "program", "kube-scheduler", "cause", "scheduler default-scheduler"),
               "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller"),
               "program", "kueue", "cause", "manager Kueue")
-            )
-        # The pending and firing alerts about one controller.
-        - record: controller:stalewatch_active_alerts:group
-          expr: |-
-            group by (alertname, cluster, namespace, job, controller, program, severity) (
-              label_replace(
-                group without (program) (ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining"}),
-                "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
-              or label_replace(
-                group without (program) (ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining"}),
-                "program", "$1", "controller", "(.+)")
-            )
-        # The alerts for a program or its controllers, except StalewatchControllerNotAnswering.
-        - record: program:stalewatch_other_alerts:group
-          expr: |-
-            group by (cluster, program, severity) (
-              program:stalewatch_alerts:group
-              or controller:stalewatch_active_alerts:group
-                and on (alertname, cluster, namespace, job, controller) ALERTS{alertstate="firing"}
-              or label_replace(
-                min by (cluster, program) (
-                  controller:stalewatch_known_program:group
-                  and on (cluster, namespace, job) ALERTS{alertname="StalewatchControllerDown", alertstate="firing", severity="critical"}
-                ),
-                "severity", "critical", "", "")
             )
         # The objects that wait for each controller, except in a standby.
         - record: controller:workqueue_depth:sum
@@ -1770,3 +1555,49 @@ spec:
           expr: |-
             count_over_time((controller:stale_sync_skips:ratio15m > 0.55)[15m:1m]) >= 15
             and controller:stalewatch_lag_unmeasured:group
+    - name: stalewatch.unused-by-alerts.sidecar
+      rules:
+        # The pending and firing alerts about one controller.
+        - record: controller:stalewatch_active_alerts:group
+          expr: |-
+            group by (alertname, cluster, namespace, job, controller, program, severity) (
+              label_replace(
+                group without (program) (ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining"}),
+                "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
+              or label_replace(
+                group without (program) (ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining"}),
+                "program", "$1", "controller", "(.+)")
+            )
+        # The alerts for a program or its controllers, except StalewatchControllerNotAnswering.
+        - record: program:stalewatch_other_alerts:group
+          expr: |-
+            group by (cluster, program, severity) (
+              program:stalewatch_alerts:group
+              or controller:stalewatch_active_alerts:group
+                and on (alertname, cluster, namespace, job, controller) ALERTS{alertstate="firing"}
+              or label_replace(
+                min by (cluster, program) (
+                  controller:stalewatch_known_program:group
+                  and on (cluster, namespace, job) ALERTS{alertname="StalewatchControllerDown", alertstate="firing", severity="critical"}
+                ),
+                "severity", "critical", "", "")
+            )
+        # A lag that has returned twice, until StalewatchCacheLagging fires.
+        - record: target:stalewatch_recurring_lag_seconds:max
+          expr: |-
+            max by (cluster, target) (floor(max_over_time(stalewatch_cache_lag_lower_bound_seconds[5m])))
+            and on (cluster, target) max_over_time(target:stalewatch_cache_lagging:max[5m]) == 1
+            and on (cluster, target) resets(target:stalewatch_cache_lagging:max[30m] offset 5m) > 1
+            unless on (cluster, target) ALERTS{alertname="StalewatchCacheLagging", alertstate="firing"}
+        # Since when each program has not answered. It stays critical while its alert is, and several objects wait.
+        - record: program:stalewatch_no_answer_since:min
+          expr: |-
+            min by (cluster, program, severity) (
+              label_replace(
+                min by (cluster, program) (
+                  (controller:stalewatch_no_answer_since:min unless on (cluster, controller) stalewatch_controller_waiting_objects == 1)
+                  and on (cluster, program) ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"}
+                ),
+                "severity", "critical", "", "")
+              or controller:stalewatch_no_answer_since:min
+            )

@@ -8,6 +8,7 @@ import {
   alertmanagerFile,
   alertmanagerNotes,
   dashboardFiles,
+  inhibitionsFile,
   operatorRules,
   ruleFile,
 } from "../src/monitor/mixin/index.ts";
@@ -28,13 +29,17 @@ import { traceSearches, withTraceSearch } from "./generate/runbook-traces.ts";
 import { checksDoc } from "./generate/checks-doc.ts";
 
 const HEADER = "# Generated from src/monitor/mixin: npm run generate. Changes made here are lost.\n";
+const RULES_HEADER: string = `${HEADER}# Load inhibitions.yaml into Alertmanager too. It hides the symptoms of an alert, and keep_firing_for makes each cause
+# outlast its symptoms. Gauges are read with last_over_time, so that a lost scrape doesn't restart "for".
+`;
 
 /** Every generated file by its path, as its whole text. */
 const files: Readonly<Record<string, () => string | Promise<string>>> = {
-  "alerts/stalewatch.rules.yaml": () => HEADER + yamlOf(ruleFile()),
-  "alerts/controller.rules.yaml": () => HEADER + yamlOf(ruleFile({ controllerOnly: true })),
-  "alerts/stalewatch.prometheusrule.yaml": () => HEADER + yamlOf(operatorRules()),
+  "alerts/stalewatch.rules.yaml": () => RULES_HEADER + yamlOf(ruleFile()),
+  "alerts/controller.rules.yaml": () => RULES_HEADER + yamlOf(ruleFile({ controllerOnly: true })),
+  "alerts/stalewatch.prometheusrule.yaml": () => RULES_HEADER + yamlOf(operatorRules()),
   "alerts/alertmanager.yaml": () => yaml(alertmanagerFile(), alertmanagerNotes.file),
+  "alerts/inhibitions.yaml": () => yaml(inhibitionsFile(), alertmanagerNotes.inhibitions),
   ...Object.fromEntries(Object.entries(dashboardFiles()).map(([name, text]) => [`dashboards/${name}`, () => text])),
   "docs/reference/all-alerts.md": allAlertsDoc,
   "test/field/README.md": fieldCasesDoc,

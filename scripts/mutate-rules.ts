@@ -18,7 +18,7 @@ const COMPARISONS: Readonly<Record<string, readonly string[]>> = {
   Neq: ["=="],
 };
 
-const rules = ruleFile().groups.flatMap((group) => group.rules);
+const rules = ruleFile({ unusedRules: false }).groups.flatMap((group) => group.rules);
 const nameOf = ({ alert, record }: PrometheusRule): string => alert ?? record ?? "";
 
 /** A limit for a count means the same until it has moved by one. */
@@ -68,10 +68,11 @@ function rulesOf({ alert }: RuleCase): readonly PrometheusRule[] {
 /** Throws if the rules are invalid, so that a syntax error does not count as a detected mutant. */
 function passes(ruleCase: RuleCase, evaluated: readonly PrometheusRule[]): boolean {
   const scenarios = [...variantsOf(ruleCase), ...timedVariantsOf(ruleCase)];
-  const names = new Set(evaluated.map(nameOf));
-  const expected = scenarios.map((one) => one.expected.filter((alert) => names.has(alert.split(" ")[0] ?? "")));
-  const file = { groups: [{ name: "mutant", rules: evaluated }] };
-  return isDeepStrictEqual(alertsIn(scenarios, file, ruleCase.minutes[2]), expected);
+  const expected = scenarios.map((one) => one.expected);
+  // Whether the alert notifies also depends on the alerts that inhibit it.
+  const all = rules.map((rule) => evaluated.find((other) => nameOf(other) === nameOf(rule)) ?? rule);
+  const file = { groups: [{ name: "mutant", rules: all }] };
+  return isDeepStrictEqual(alertsIn(scenarios, file, ruleCase.minutes[2] + 5), expected);
 }
 
 /** The value of an alert shows only in its text. */

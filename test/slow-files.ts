@@ -15,6 +15,7 @@ export const SLOW_FILES: readonly string[] = [
   "monitor/mixin/controller-only",
   "monitor/mixin/controllers-dashboard",
   "monitor/mixin/dashboard-stacks",
+  "monitor/mixin/repairs",
   "monitor/mixin/rules",
   "monitor/mixin/stacks",
   "monitor/sidecar/stories",

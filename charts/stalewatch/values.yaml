@@ -60,6 +60,8 @@ monitoring:
   # A receiver of an AlertmanagerConfig, without its name. If set, the chart routes all warnings and critical alerts of Stalewatch to it.
   # For example: {webhookConfigs: [{urlSecret: {name: stalewatch-webhook, key: url}}]}, with that Secret in the namespace of Alertmanager.
   receiver: {}
+  # Without a receiver, creates an AlertmanagerConfig with only the inhibitions, if the cluster serves that type. Not in mode namespace.
+  inhibitions: true
   # Where the AlertmanagerConfig goes. Defaults to the namespace of the oldest Alertmanager that the chart finds, or else to that of the release.
   alertmanagerNamespace: ""
   # A Unix time, such as that of `date +%s`. The alert StalewatchTest fires until 15 minutes after it.

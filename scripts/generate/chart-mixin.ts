@@ -39,10 +39,7 @@ const OF_RULES: Switches = {
 
 export function rulesTemplate(): string {
   const comments = template("ruleComments", {}, () => Object.fromEntries(ruleComments()));
-  const rules = template("rules", { ...OF_RULES, ...SHARED }, ruleFile);
-  // As in `adaptQuery`: a join cannot copy the label of the cluster, which may be `namespace`.
-  const copied = 'group_left ({{ if ne $.clusterLabel "namespace" }}namespace, {{ end }}';
-  return rules.replaceAll("group_left (namespace, ", () => copied) + comments;
+  return template("rules", { ...OF_RULES, ...SHARED }, ruleFile) + comments;
 }
 
 export function dashboardsTemplate(): string {

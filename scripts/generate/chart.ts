@@ -76,6 +76,7 @@ const MIXIN_CONFIG = closed({
   selector: { type: "string" },
   "controller-selector": { type: "string" },
   "native-histograms": { type: "boolean" },
+  "unused-rules": { type: "boolean" },
   "keep-firing-for": { type: "boolean" },
   "status-url": ADDRESS,
   "grafana-url": ADDRESS,

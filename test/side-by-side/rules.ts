@@ -3,57 +3,86 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { parse } from "yaml";
 import type { RuleFile } from "../../src/monitor/mixin/index.ts";
-import { type FiredAlert, firedAlerts, type Series } from "../monitor/mixin/evaluate.ts";
-import { withLabels } from "../monitor/mixin/scenarios.ts";
+import type { Labels, Series } from "../monitor/mixin/evaluate.ts";
+import { type NotifiedAlert, notifiedAlerts } from "../monitor/mixin/notifications.ts";
+import { firedIn } from "../monitor/mixin/scenarios.ts";
 
 export interface NamedSeries {
   readonly name: string;
   readonly series: readonly Series[];
 }
 
-/** promtool loads at most 10,000 samples per query. */
-const BATCH = 60;
+/** What one version of Stalewatch prints for Prometheus and for Alertmanager. */
+export interface Monitoring {
+  readonly rules: RuleFile;
+  readonly alertmanager: Record<string, unknown>;
+}
+
+export type DifferenceKind =
+  | "no notification"
+  | "a notification for a quiet scenario"
+  | "a lower severity"
+  | "a lost label"
+  | "another alert instead"
+  | "one more notification"
+  | "one notification fewer"
+  | "a later start"
+  | "an interruption";
+
+/** An alert may fire a few minutes later than in the last release. */
+const TOLERATED_MINUTES = 3;
 
 const exec = promisify(execFile);
 
-/** Returns what `stalewatch rules` prints in a checkout or a release. */
-export async function rulesIn(folder: string, flags: readonly string[]): Promise<RuleFile> {
+async function printed(folder: string, flags: readonly string[]): Promise<unknown> {
   const { stdout } = await exec(process.execPath, [join(folder, "bin/stalewatch.js"), "rules", ...flags]);
-  return parse(stdout) as RuleFile;
+  return parse(stdout);
 }
 
-/** Evaluates the scenarios as clusters of one Prometheus. Returns a line per alert, with its scenario, minutes and labels. */
-export function alertLines(
-  file: RuleFile,
+/** Returns what `stalewatch rules` prints in a checkout or a release. */
+export async function monitoringIn(folder: string, flags: readonly string[]): Promise<Monitoring> {
+  const rules = (await printed(folder, flags)) as RuleFile;
+  const alertmanager = (await printed(folder, [...flags, "--alertmanager"])) as Record<string, unknown>;
+  return { rules, alertmanager };
+}
+
+/** Returns the alerts of each scenario that notify. */
+export function notificationsOf(
+  { rules, alertmanager }: Monitoring,
   scenarios: readonly NamedSeries[],
   minutes: number,
-  clusterLabel: string = "cluster",
-): string[] {
-  const batches = Map.groupBy(scenarios, (_, index) => Math.floor(index / BATCH));
-  return [...batches.values()].flatMap((batch) => {
-    const all = batch.flatMap(({ series }, index) => withLabels(series, { [clusterLabel]: `${index}` }));
-    return firedAlerts(file, all, minutes).map((alert) => {
-      return `${batch[Number(alert.labels[clusterLabel])]?.name ?? "no cluster"}: ${lineOf(alert)}`;
-    });
-  });
+  clusterLabel?: string,
+): NotifiedAlert[][] {
+  return firedIn(scenarios, rules, minutes, clusterLabel).map((fired) => notifiedAlerts(fired, alertmanager));
 }
 
-/** Returns the lines that only one side has. */
-export function changedLines(before: readonly string[], after: readonly string[]): string[] {
-  return [
-    ...before.filter((line) => !after.includes(line)).map((line) => `lost ${line}`),
-    ...after.filter((line) => !before.includes(line)).map((line) => `new ${line}`),
-  ];
+/** Says how the notifications of one scenario have changed. An alert may gain a label, and may resolve at another time. */
+export function differencesOf(before: readonly NotifiedAlert[], after: readonly NotifiedAlert[]): DifferenceKind[] {
+  if (before.length === 0) return after.length === 0 ? [] : ["a notification for a quiet scenario"];
+  if (after.length === 0) return ["no notification"];
+  const kinds = new Set<DifferenceKind>();
+  if (pages(before) && !pages(after)) kinds.add("a lower severity");
+  if (after.length > before.length) kinds.add("one more notification");
+  if (after.length < before.length) kinds.add("one notification fewer");
+  if (firstMinute(after) > firstMinute(before) + TOLERATED_MINUTES) kinds.add("a later start");
+  for (const { labels, wasInterrupted } of before) {
+    const named = after.filter((other) => other.labels["alertname"] === labels["alertname"]);
+    const same = named.find((other) => hasAll(other.labels, labels));
+    if (named.length > 0 && !same) kinds.add("a lost label");
+    if (named.length === 0 && after.length >= before.length) kinds.add("another alert instead");
+    if (same?.wasInterrupted && !wasInterrupted) kinds.add("an interruption");
+  }
+  return [...kinds];
 }
 
-/** Replaces the labels in a line by the name of the alert. */
-export function withoutLabels(line: string): string {
-  return line.replace(/\{"alertname":"(\w+)".*/, "$1");
+function pages(alerts: readonly NotifiedAlert[]): boolean {
+  return alerts.some(({ labels }) => labels["severity"] === "critical");
 }
 
-function lineOf({ labels, from, until, wasInterrupted }: FiredAlert): string {
-  // An alert may gain a label. No scenario exports a name, so the program must be the scrape job.
-  const { program, ...others } = labels;
-  const compared = program === labels["job"] ? others : labels;
-  return `from ${from} until ${until}${wasInterrupted ? " with an interruption" : ""} ${JSON.stringify(compared)}`;
+function firstMinute(alerts: readonly NotifiedAlert[]): number {
+  return Math.min(...alerts.map(({ from }) => from));
+}
+
+function hasAll(labels: Labels, wanted: Labels): boolean {
+  return Object.entries(wanted).every(([name, value]) => labels[name] === value);
 }

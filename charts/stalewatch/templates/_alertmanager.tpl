@@ -1,3 +1,10 @@
+{{/* Whether the inhibitions need an object of their own, because the chart has rules but no route. In mode namespace, they couldn't reach Alertmanager. */}}
+{{- define "stalewatch.needsInhibitions" -}}
+{{- $values := .Values.monitoring }}
+{{- $isPossible := and (ne .Values.mode "namespace") (.Capabilities.APIVersions.Has "monitoring.coreos.com/v1alpha1/AlertmanagerConfig") }}
+{{- if and $values.enabled $values.rules (dig "inhibitions" true $values) (not $values.receiver) $isPossible }}true{{ end }}
+{{- end }}
+
 {{/* How Alertmanager gets the route, as JSON: the `namespace` and the `labels` of the AlertmanagerConfig, and what was `found` and is `left` to do. */}}
 {{- define "stalewatch.routing" -}}
 {{- $values := .Values.monitoring }}
@@ -14,21 +21,23 @@
 {{- $object := dict "field" "alertmanagerConfig" "namespace" $namespace "labels" $labels "fixed" $values.labels "expressions" list }}
 {{- $strategy := "OnNamespaceExceptForAlertmanagerNamespace" }}
 {{- $older := "Before Prometheus Operator 0.84, use the type None, which lets every AlertmanagerConfig receive the alerts of all namespaces." }}
+{{- $what := ternary "inhibitions" "route" (not $values.receiver) }}
+{{- $secrets := ternary "" (printf " The Secrets of the receiver must be in namespace %s." $namespace) (not $values.receiver) }}
 {{- $found := list }}
 {{- $left := list }}
 {{- with $alertmanager }}
   {{- $title := printf "Alertmanager %s/%s" $namespace .metadata.name }}
   {{- with include "stalewatch.select" (dict "root" $ "prometheus" . "object" $object) }}
-    {{- $left = append $left (printf "%s does not select the route: %s." $title .) }}
+    {{- $left = append $left (printf "%s does not select the %s: %s." $title $what .) }}
   {{- else }}
-    {{- $found = append $found (printf "%s selects the route. The Secrets of the receiver must be in namespace %s." $title $namespace) }}
+    {{- $found = append $found (printf "%s selects the %s.%s" $title $what $secrets) }}
   {{- end }}
   {{- if eq (dig "alertmanagerConfigMatcherStrategy" "type" "OnNamespace" .spec) "OnNamespace" }}
     {{- $patch := toJson (dict "spec" (dict "alertmanagerConfigMatcherStrategy" (dict "type" $strategy))) }}
-    {{- $left = append $left (printf "%s routes only alerts about its own namespace. Change that where it comes from, or run: kubectl -n %s patch alertmanager %s --type=merge -p '%s'\n    %s" $title $namespace .metadata.name $patch $older) }}
+    {{- $left = append $left (printf "%s applies the %s only to alerts about its own namespace. Change that where it comes from, or run: kubectl -n %s patch alertmanager %s --type=merge -p '%s'\n    %s" $title $what $namespace .metadata.name $patch $older) }}
   {{- end }}
 {{- else }}
-  {{- $found = list (printf "The chart found no Alertmanager, or did not look. The route is in namespace %s, where the Secrets of the receiver must be too." $namespace) }}
+  {{- $found = list (printf "The chart found no Alertmanager, or did not look. It put the %s into namespace %s.%s" $what $namespace $secrets) }}
   {{- if ne .Values.mode "namespace" }}
     {{- $left = list (printf "Set monitoring.alertmanagerNamespace to the namespace of your Alertmanager, and its alertmanagerConfigMatcherStrategy.type to %s. %s" $strategy $older) }}
   {{- end }}

@@ -42,7 +42,9 @@
 {{- $labels := include "stalewatch.texts" $config.label | fromJson }}
 {{- $severities := include "stalewatch.texts" $config.severity | fromJson }}
 {{- $file := include "stalewatch.mixin" (dict "root" . "name" "rules") | fromJson }}
+{{- $groups := list }}
 {{- range $group := $file.groups }}
+  {{- if and (hasPrefix "stalewatch.unused-by-alerts." $group.name) (not (dig "unused-rules" true $config)) }}{{ continue }}{{ end }}
   {{- $rules := list }}
   {{- range $rule := $group.rules }}
     {{- if $rule.alert }}
@@ -58,17 +60,17 @@
     {{- end }}
     {{- $rules = append $rules $rule }}
   {{- end }}
-  {{- $_ := set $group "rules" $rules }}
+  {{- $groups = append $groups (set $group "rules" $rules) }}
 {{- end }}
 {{- with .Values.monitoring.testAlert }}
   {{- $test := include "stalewatch.generated.testAlert" (set (include "stalewatch.mixinSettings" $ | fromJson) "requestedAt" (int64 .)) | fromYaml }}
   {{- $own := ternary (dict "namespace" $.Release.Namespace) dict (eq $.Values.mode "namespace") }}
   {{- range $test.generated.rules }}{{ $_ := merge .labels $labels $own }}{{ end }}
-  {{- $_ := set $file "groups" (append $file.groups $test.generated) }}
+  {{- $groups = append $groups $test.generated }}
 {{- end }}
 {{- $comments := include "stalewatch.mixin" (dict "root" . "name" "ruleComments") | fromJson -}}
 groups:
-{{- range $file.groups }}
+{{- range $groups }}
 - name: {{ .name }}
   rules:{{ if not .rules }} []{{ end }}
   {{- range .rules }}

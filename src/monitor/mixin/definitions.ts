@@ -22,7 +22,7 @@ export interface SeriesScope {
   readonly select: (metric: string, matchers?: string) => string;
 }
 
-/** A scope that knows the program of each process: in rules from a recorded series, and in dashboards from scraped ones. */
+/** A scope that knows the program of each process. */
 export interface SeriesSource extends SeriesScope {
   /** Adds the label `program` to series that have the labels of `INSTANCE`. The result is an operand of `and`, `or` and `unless`. */
   readonly withProgram: (expr: string) => string;
@@ -38,7 +38,7 @@ export function scraped(scope: string = ""): SeriesScope {
 }
 
 /** Returns the name in `PROGRAM_INFO` for each process. */
-export function exportedName(info: string): string {
+function exportedName(info: string): string {
   return `group by (${INSTANCE}, program) (\n  ${withExportedName(info)}\n)`;
 }
 
@@ -62,29 +62,13 @@ export function standbys({ select }: SeriesScope): string {
   return `max by (${INSTANCE}) (${select(LEADER)}) == 0`;
 }
 
-/**
- * Returns the depth of each queue, by `INSTANCE`, `program` and `controller`, except in a standby. Without metrics of its lease, a
- * standby is a replica that has finished nothing while another has. `finished` counts the finished reconciles of each queue.
- */
-export function waitingObjects(source: SeriesSource, finished: string): string {
-  const depth = `sum without (priority) (${queueAsController(source.select("workqueue_depth"))})`;
-  return promql`max by (${INSTANCE}, program, controller) (
-  ${source.withProgram(depth)}
-  unless on (${INSTANCE}) ${standbys(source)}
-  unless on (${INSTANCE}, name) (
-    ${source.withProgram(`(${finished} == 0)`)}
-    and on (${PROGRAM}, name) ${source.withProgram(`(${finished} > 0)`)}
-  )
-)`;
-}
-
-/** Selects the processes that have restarted twice in 20 minutes, last within 5. Failed scrapes count only without a start time. */
+/** Selects the processes that have restarted twice in 20 minutes, last within 5. Without a start time, many failed scrapes count. */
 export function crashLoops({ select }: SeriesScope): string {
   const start = select("process_start_time_seconds");
   const up = select("up");
   return `group by (${INSTANCE}) (
   changes(${start}[20m]) > 1 and timestamp(${start}) - ${start} < 300
-  or resets(${up}[20m]) > 1 and min_over_time(${up}[5m]) == 0
+  or resets(${up}[20m]) > 1 and avg_over_time(${up}[5m]) < 0.6
     unless on (${INSTANCE}) ${start}
 )`;
 }
@@ -100,7 +84,7 @@ export function controllerProcesses({ select }: SeriesScope, range?: string): st
 }
 
 /** Selects the programs that have recently pushed metrics, and so have no `up`. One that has begun to export a name has not vanished. */
-export function pushingPrograms(source: SeriesSource): string {
+function pushingPrograms(source: SeriesSource): string {
   const info = source.select(PROGRAM_INFO);
   return promql`${source.withProgram(controllerProcesses(source, `${VANISHED_MINUTES}m`))}
   unless on (${JOB}) last_over_time(${source.select("up")}[${VANISHED_MINUTES + 5}m])
@@ -111,7 +95,7 @@ export function pushingPrograms(source: SeriesSource): string {
 }
 
 /** Returns a series for each process whose metrics arrive, with its program. */
-export function liveProcesses({ select }: SeriesScope): string {
+function liveProcesses({ select }: SeriesScope): string {
   const info = select(PROGRAM_INFO);
   const others = `group by (${INSTANCE}) (
   (${select("up")} == 1 or ${select(WORKERS)} or ${select(LEADER)})
@@ -120,7 +104,7 @@ export function liveProcesses({ select }: SeriesScope): string {
   return `(${exportedName(info)}\nor ${jobAsName(others)})`;
 }
 
-/** The parts of `downPrograms`, which rules record. */
+/** The parts of `downPrograms`. */
 interface AvailabilityParts {
   /** The programs that should run. */
   readonly expected: string;
@@ -144,12 +128,9 @@ function availabilityIn(source: SeriesSource): AvailabilityParts {
  * Returns the programs in which no replica works, by `PROGRAM_IN_JOB`. A replica works if it is live, is not in a crash loop, and leads if
  * the program has an election. The value is -1 for a crash loop, and otherwise the number of live replicas: above 0, none is the leader.
  */
-export function downPrograms(
-  source: SeriesSource,
-  { expected, live, crashing }: AvailabilityParts = availabilityIn(source),
-): string {
+export function downPrograms(source: SeriesSource): string {
+  const { expected, live, crashing } = availabilityIn(source);
   const leader = source.select(LEADER);
-  // In vmalert, a recorded `live` outlasts the metric of the lease, so a range shows whether there is an election.
   return promql`(
   -group by (${PROGRAM_IN_JOB}) (${crashing})
   or count by (${PROGRAM_IN_JOB}) (${live})

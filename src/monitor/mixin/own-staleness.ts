@@ -36,14 +36,3 @@ export function withoutLateWrites(waits: string, matchers: string = ""): string 
 
 /** Metric: the longest current wait of a controller for its writes to reach one cache. The sidecar has no such series. */
 export const LONGEST_WAIT = "stalewatch_longest_stale_sync_wait_seconds";
-
-/** Counts the watches of each cache that were replaced in 15 minutes because their bookmarks had stopped. That takes 200 s each time. */
-function silentWatches(matchers?: string): string {
-  const all = [...(matchers ? [matchers] : []), 'purpose="cache"', 'reason="idle_timeout"'].join(", ");
-  return `increase(stalewatch_watch_restarts_total{${all}}[15m])`;
-}
-
-/** Selects the series of `waits` whose cache has had three such watches, so that a new watch does not help. */
-export function withSilentWatches(waits: string): string {
-  return `${waits} and on (cluster, job, instance, group, resource) ${silentWatches()} > 2.5`;
-}

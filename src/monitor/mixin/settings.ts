@@ -41,12 +41,6 @@ function withoutCopiedKeys(query: string): string {
   });
 }
 
-/** Returns the names of the metrics and recorded series that a query of a rule reads. */
-export function metricsIn(query: string): readonly string[] {
-  const parsable = query.replaceAll("$threshold", "0").replaceAll("$range", "1m");
-  return nodesOf(parsable, "Identifier").map(({ from, to }) => parsable.slice(from, to));
-}
-
 /** Renames the labels in a query, a legend or an action of a template. Keeps Grafana's variable `$cluster` and the names of rules. */
 export function renameLabels(text: string, settings: MixinSettings): string {
   const { clusterLabel = "cluster", namespaceLabel = "namespace" } = settings;

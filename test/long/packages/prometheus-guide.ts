@@ -1,4 +1,5 @@
 // Runs the blocks of docs/prometheus.md as printed, but with free ports.
+import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
@@ -49,6 +50,8 @@ export class PrometheusGuide implements AsyncDisposable {
     const replacements = parse(this.#withPorts(BLOCKS.find(({ text }) => text.startsWith("scrape_configs:")).text));
     writeFileSync(path, stringify({ ...parse(readFileSync(path, "utf8")), ...replacements }));
     this.#save("test.rules.yml");
+    const print = BLOCKS.find(({ text }) => text.includes("--controller-only"));
+    execFileSync("sh", ["-ec", print.text], { cwd: this.#folder, env: this.#environment() });
     await this.#prometheus.kill("SIGTERM");
     this.#prometheus = this.#start("prometheus");
   }
@@ -67,10 +70,14 @@ export class PrometheusGuide implements AsyncDisposable {
     const start = new RegExp(`^${program} `, "m");
     const block = BLOCKS.find(({ language, text }) => language === "sh" && start.test(text));
     const script = this.#withPorts(block.text).replace(start, "exec $&");
-    const env = { PATH: [this.#parent, dirname(process.execPath), process.env["PATH"]].join(delimiter) };
+    const env = this.#environment();
     const daemon = new Daemon({ name: program, command: "sh", args: ["-ec", script], directory: this.#folder, env });
     this.#daemons.push(daemon);
     return daemon;
+  }
+
+  #environment(): Record<string, string> {
+    return { PATH: [this.#parent, dirname(process.execPath), process.env["PATH"]].join(delimiter) };
   }
 
   #withPorts(text: string): string {

@@ -1,18 +1,26 @@
-// Evaluates the rules of the last release and of the checkout in the same scenarios, and compares the labels and minutes of their alerts.
+// Evaluates the rules of the last release and of the checkout in the same scenarios, and compares what notifies after inhibition.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { PrometheusRule, RuleFile } from "../../../src/monitor/mixin/index.ts";
+import type { PrometheusRule } from "../../../src/monitor/mixin/index.ts";
 import { STALE_REASONS } from "../../../src/runtime/cache/index.ts";
 import { CACHE, staleCache, stateOf } from "../../monitor/mixin/cases/own-caches.ts";
 import type { Series } from "../../monitor/mixin/evaluate.ts";
-import { cases, disruptionsOf, seriesOf, variantsOf } from "../../monitor/mixin/scenarios.ts";
+import { cases, disruptionsOf, seriesOf, timedVariantsOf, variantsOf } from "../../monitor/mixin/scenarios.ts";
 import { describeReal } from "../../real/harness/index.ts";
 import { root } from "../../released/workspace.ts";
-import { CORRECTED_ALERTS, LAST_RELEASE, NEW_EVIDENCE } from "../../side-by-side/corrected-results.ts";
+import { CHANGED_NOTIFICATIONS } from "../../side-by-side/changed-notifications.ts";
+import { LAST_RELEASE } from "../../side-by-side/corrected-results.ts";
 import { buildRelease } from "../../side-by-side/history.ts";
-import { alertLines, changedLines, type NamedSeries, rulesIn, withoutLabels } from "../../side-by-side/rules.ts";
+import {
+  type DifferenceKind,
+  differencesOf,
+  type Monitoring,
+  monitoringIn,
+  type NamedSeries,
+  notificationsOf,
+} from "../../side-by-side/rules.ts";
 
 interface Setup {
   readonly name: string;
@@ -28,7 +36,20 @@ const SETUPS: readonly Setup[] = [
     name: "--owner-labels and another --cluster-label",
     flags: ["--owner-labels=team", "--cluster-label=site"],
     clusterLabel: "site",
-    raises: /StalewatchJobsBlocked.*"site":.*"team":"report"/,
+    raises: /"StalewatchJobsBlocked"[^}]*"site":[^}]*"team":"report"/,
+  },
+  {
+    name: "other thresholds, waits and severities",
+    flags: [
+      "--threshold=StalewatchWatchStalled=15m",
+      "--threshold=StalewatchQueueNotDraining=5",
+      "--for=StalewatchWatchStalled=7m",
+      "--for=StalewatchStaleSkips=15m",
+      "--severity=StalewatchControllerNotAnswering=info",
+      "--severity=StalewatchCacheLagging=off",
+      "--severity=StalewatchWorkerHung=critical",
+    ],
+    raises: /StalewatchWatchStalled/,
   },
   { name: "--controller-only", flags: ["--controller-only"], raises: /StalewatchStaleSkips/ },
 ];
@@ -46,22 +67,10 @@ function withTeam(series: Series): Series[] {
   return [series, { ...info, value: series.value === undefined ? undefined : 1 }];
 }
 
-function isNewEvidence({ metric, labels }: Series): boolean {
-  return NEW_EVIDENCE.includes(metric) || NEW_EVIDENCE.includes(`${metric}{state="${labels["state"]}"}`);
-}
-
 function scenariosOf(group: typeof cases): NamedSeries[] {
   return group
-    .flatMap((one) => [...variantsOf(one), ...disruptionsOf(one)])
-    .map(({ name, series }) => ({
-      name,
-      series: series.filter((one) => !isNewEvidence(one)).flatMap(withTeam),
-    }));
-}
-
-async function newEvidenceOf(version: string): Promise<string[]> {
-  const rules = (await rulesIn(version, [])).groups.flatMap((group) => group.rules);
-  return NEW_EVIDENCE.filter((metric) => rules.some(({ expr }) => expr.includes(metric)));
+    .flatMap((one) => [...variantsOf(one), ...timedVariantsOf(one), ...disruptionsOf(one)])
+    .map(({ name, series }) => ({ name, series: series.flatMap(withTeam) }));
 }
 
 describeReal("the rules of the checkout", ["promtool"], () => {
@@ -76,31 +85,25 @@ describeReal("the rules of the checkout", ["promtool"], () => {
 
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  it.for(SETUPS)("raise the alerts of the last release with $name", async (setup, { annotate }) => {
-    const before = await rulesIn(release, setup.flags);
-    const after = await rulesIn(root, setup.flags);
-    const linesOf = (file: RuleFile): string[] =>
-      [...byLength].flatMap(([minutes, group]) => alertLines(file, scenariosOf(group), minutes, setup.clusterLabel));
-    const expected = linesOf(before);
-    await annotate(`${scenariosOf(cases).length} scenarios, ${expected.length} alerts`);
-    expect(expected).toContainEqual(expect.stringMatching(setup.raises));
-    const corrected = CORRECTED_ALERTS.flatMap(({ lines, withSidecar = [], withoutSidecar = [] }) => {
-      return lines.concat(setup.flags.includes("--controller-only") ? withoutSidecar : withSidecar);
-    });
-    expect(changedLines(expected, linesOf(after)).map(withoutLabels).toSorted()).toEqual(corrected.toSorted());
-  });
-
-  it("wait as long as the release for a stalled watch if the user sets --for", async () => {
-    const flags = ["--controller-only", "--for=StalewatchWatchStalled=7m"];
-    const scenarios = scenariosOf(cases.filter(({ alert }) => alert === "StalewatchWatchStalled"));
-    const expected = alertLines(await rulesIn(release, flags), scenarios, 50);
-    expect(expected).toContainEqual(expect.stringContaining("fires and resolves: from 12 "));
-    expect(changedLines(expected, alertLines(await rulesIn(root, flags), scenarios, 50))).toEqual([]);
-  });
-
-  it("read each metric that is left out of the scenarios, unlike those of the release", async () => {
-    expect(await newEvidenceOf(root)).toEqual(NEW_EVIDENCE);
-    expect(await newEvidenceOf(release)).toEqual([]);
+  it.for(SETUPS)("notify as in the last release with $name", async (setup, { annotate }) => {
+    const versions = [await monitoringIn(release, setup.flags), await monitoringIn(root, setup.flags)];
+    const found: string[] = [];
+    let raised = "";
+    for (const [minutes, group] of byLength) {
+      const scenarios = scenariosOf(group);
+      const [before, after] = versions.map((one) => notificationsOf(one, scenarios, minutes, setup.clusterLabel));
+      raised += JSON.stringify(before);
+      for (const [index, { name }] of scenarios.entries()) {
+        found.push(...differencesOf(before[index], after[index]).map((kind) => `${kind}: ${name}`));
+      }
+    }
+    const byKind = Map.groupBy(found, (line) => line.split(":")[0]);
+    const counts = Array.from(byKind, ([kind, lines]) => `${kind}: ${lines.length}`);
+    await annotate([`${scenariosOf(cases).length} scenarios`, ...counts].join(", "));
+    expect(raised).toMatch(setup.raises);
+    const listed = CHANGED_NOTIFICATIONS.filter(({ setups }) => setups.includes(setup.name));
+    const expected = listed.flatMap(({ kind, scenarios }) => scenarios.map((name) => `${kind}: ${name}`));
+    expect(found.toSorted()).toEqual(expected.toSorted());
   });
 
   it("are not needed for a page about a stalled cache of the checkout's libraries", async () => {
@@ -125,35 +128,36 @@ describeReal("the rules of the checkout", ["promtool"], () => {
       ];
     });
     const healthy = { name: "healthy", series: [renewals, ...Object.values(staleCache("silent", { until: 0 }))] };
-    const lines = alertLines(await rulesIn(release, ["--controller-only"]), [...stale, healthy], 20);
-    const paged = lines.map(
-      (line) => /^(.+): from 14 until 21 .*"StalewatchWatchStalled".*"critical"/.exec(line)?.[1] ?? line,
-    );
-    expect(paged.toSorted()).toEqual(stale.map(({ name }) => name).toSorted());
+    const monitoring = await monitoringIn(release, ["--controller-only"]);
+    const notified = notificationsOf(monitoring, [...stale, healthy], 20);
+    const page = { labels: { alertname: "StalewatchWatchStalled", severity: "critical" } };
+    expect(notified).toMatchObject([...stale.map(() => [page]), []]);
   });
 
   describe("the comparison", () => {
     const ALERT = "StalewatchJobStuck";
     const scenarios = cases.filter(({ alert }) => alert === ALERT).map((one) => ({ name: "a", series: seriesOf(one) }));
-    let file: RuleFile;
+    let monitoring: Monitoring;
 
     beforeAll(async () => {
-      file = await rulesIn(release, []);
+      monitoring = await monitoringIn(release, []);
     });
 
-    it.for<readonly [string, Partial<PrometheusRule>, RegExp]>([
-      ["starts a minute later", { for: "3m" }, /^new a: from 8 /],
-      ["ends a minute later", { keep_firing_for: "11m" }, /^new a: from 7 /],
-      ["has another label", { labels: { tier: "batch" } }, /^new a: from 7 .*"tier":"batch"/],
-    ])("finds an alert that %s", ([, change, line]) => {
-      const groups = file.groups.map(({ name, rules }) => ({
+    it.for<readonly [string, Partial<PrometheusRule>, DifferenceKind[]]>([
+      ["starts three minutes later", { for: "5m" }, []],
+      ["starts four minutes later", { for: "6m" }, ["a later start"]],
+      ["never fires", { for: "1h" }, ["no notification"]],
+      ["gains a label", { labels: { tier: "batch" } }, []],
+      ["has another value in a label", { labels: { check: "other" } }, ["a lost label"]],
+      ["has another name", { alert: "StalewatchOther" }, ["another alert instead"]],
+    ])("judges an alert that %s", ([, change, kinds]) => {
+      const groups = monitoring.rules.groups.map(({ name, rules }) => ({
         name,
         rules: rules.map((rule) => (rule.alert === ALERT ? { ...rule, ...change } : rule)),
       }));
-      expect(changedLines(alertLines(file, scenarios, 60), alertLines({ groups }, scenarios, 60))).toEqual([
-        expect.stringMatching(/^lost a: from 7 /),
-        expect.stringMatching(line),
-      ]);
+      const [before] = notificationsOf(monitoring, scenarios, 60);
+      const [after] = notificationsOf({ ...monitoring, rules: { groups } }, scenarios, 60);
+      expect(differencesOf(before, after)).toEqual(kinds);
     });
   });
 });

@@ -1,6 +1,7 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { alertmanagerFile, ruleFile } from "../../../src/monitor/mixin/index.ts";
 import { type FiredAlert, firedAlerts, type Labels, renderedAlerts, type Series, START } from "./evaluate.ts";
+import { notifiedAlerts } from "./notifications.ts";
 import { promtoolMissing } from "./promtool.ts";
 import { series, sidecar } from "./rule-case.ts";
 import { withLabels } from "./scenarios.ts";
@@ -107,10 +108,7 @@ const GONE_AT = 25;
 
 /** Skips in two minutes of six, so that the short range is often empty. */
 const nowAndThen = [
-  ...Array.from({ length: 10 }, (_, index) => {
-    const from = START + 6 * index;
-    return { ...series("stale_sync_skips_total", { ...JOBS, instance: `${index}` }, 275, 0), from, until: from + 2 };
-  }),
+  { ...series("stale_sync_skips_total", JOBS, 275, 0), isBreak: (minute) => (minute - START) % 6 >= 2 },
   series("workqueue_adds_total", { ...PROGRAM, name: "machine" }, 100, 100),
 ];
 
@@ -153,16 +151,20 @@ describe.skipIf(promtoolMissing)("a cache that is 45 s late", () => {
   }, 180_000);
 
   function alertsOf(cluster: string): FiredAlert[] {
-    return fired.filter(({ labels }) => labels["cluster"] === cluster).toSorted((a, b) => a.from - b.from);
+    return notifiedAlerts(fired.filter(({ labels }) => labels["cluster"] === cluster)).toSorted(
+      (a, b) => a.from - b.from,
+    );
   }
 
-  it.each(Object.entries(LAGS))("sends one notification within 10 minutes for %s", (name, [alert]) => {
+  it.each(Object.entries(LAGS))("sends one notification within about 10 minutes for %s", (name, [alert]) => {
     expect(alertsOf(name).map(({ labels }) => labels["alertname"])).toEqual([alert]);
     const config = alertmanagerFile();
     const [{ from } = expect.unreachable()] = alertsOf(name);
+    // Without a measured lag, the share of skips must first fill its range.
+    const limit = name === "kube-controller-manager" ? 11 : 10;
     // The lag begins up to a minute before the first scrape that shows it, and the evaluation follows up to a minute later.
     expect(config.route).toMatchObject({ group_wait: "1m" });
-    expect(1 + 1 + (from - START) + 1).toBeLessThanOrEqual(10);
+    expect(1 + 1 + (from - START) + 1).toBeLessThanOrEqual(limit);
   });
 
   it.each(Object.keys(LAGS))("raises nothing after a burst for %s", (name) => {
@@ -182,7 +184,7 @@ describe.skipIf(promtoolMissing)("a cache that is 45 s late", () => {
   });
 
   it("is reported only for keep_firing_for after its program is gone", () => {
-    expect(alertsOf("gone")).toMatchObject([{ labels: { alertname: SKIPS }, until: GONE_AT + 10 }]);
+    expect(alertsOf("gone")).toMatchObject([{ labels: { alertname: SKIPS }, until: GONE_AT + 16 }]);
   });
 
   it("raises nothing for one restart of the API server", () => {
@@ -213,7 +215,7 @@ describe.skipIf(promtoolMissing)("a cache that is 45 s late", () => {
       ...withLabels(manager, { cluster: "b" }),
       ...withLabels(seenBySidecar("machine"), { cluster: "c" }),
     ];
-    const rendered = renderedAlerts(ruleFile(), all, { [SKIPS]: 12, [LAGGING]: 12 });
+    const rendered = renderedAlerts(ruleFile(), all, { [SKIPS]: 13, [LAGGING]: 13 });
     expect(rendered.map(({ summary, description = "" }) => `${summary}. ${description.split(" Next")[0]}`)).toEqual([
       "[a] machine in ops keeps waiting for its stale cache of jobs. Its own writes reach the cache late. Controller machine skips 69% of its reconciles to wait for them, so its work is delayed.",
       "[b] kcm keeps waiting for its stale cache of pods. Its own writes reach the cache late. Controller replicaset skips 69% of its reconciles to wait for them, so its work is delayed.",

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { Controller, Manager, resources } from "../../../src/index.ts";
 import { type RuleFile, ruleFile } from "../../../src/monitor/mixin/index.ts";
+import { FRESH_CONTROLLERS } from "../../../src/monitor/mixin/rules/cache-waits.ts";
 import { noopLog } from "../../../src/runtime/base/index.ts";
 import { PrometheusMeter } from "../../../src/runtime/telemetry/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
@@ -38,17 +39,17 @@ async function idleController(): Promise<Series[]> {
 describe("the rules for a controller without a sidecar", () => {
   it("have these alerts, each as in the rules with a sidecar", () => {
     expect(names.map((name) => name.replace("Stalewatch", ""))).toEqual([
-      "WatchFailing",
-      "EventsLost",
       "ControllerDown",
       "ControllerStopped",
-      "WatchStalled",
       "WorkerHung",
       "QueueNotDraining",
       "ReconcileErrors",
+      "WatchStalled",
+      "WatchLagging",
+      "WatchFailing",
+      "EventsLost",
       "StaleSkips",
       "StaleReads",
-      "WatchLagging",
       "CollectorFailing",
     ]);
     expect(ruleFile().groups.flatMap((group) => group.rules)).toEqual(expect.arrayContaining(rules));
@@ -65,7 +66,8 @@ describe("the rules for a controller without a sidecar", () => {
     });
     const read = queries.flatMap((query) => parseQuery(query).selectors.map(({ metric }) => metric));
     const recorded = used.flatMap(({ record }) => record ?? []);
-    expect(new Set(recorded)).toEqual(new Set(read.filter((metric) => metric.includes(":"))));
+    // StalewatchStaleSkips leaves out what the sidecar finds fresh, which is nothing if there is no sidecar.
+    expect(new Set([...recorded, FRESH_CONTROLLERS])).toEqual(new Set(read.filter((metric) => metric.includes(":"))));
   });
 
   it.skipIf(promtoolMissing)(

@@ -20,6 +20,8 @@ export interface Series {
   /** The minutes in which the problem pauses. */
   readonly isBreak?: (minute: number) => boolean;
   readonly isScraped?: (minute: number) => boolean;
+  /** The minutes in which the scrape fails, although the target exists. */
+  readonly isLost?: (minute: number) => boolean;
   /** The minute at which a counter starts from 0 again. */
   readonly resetAt?: number;
   /** What a real program has exported in each minute, in the notation of promtool. Replaces all other values. */
@@ -130,7 +132,17 @@ function nameOf({ metric, labels }: Series): string {
 
 /** Returns the value of each minute in the notation of promtool. */
 export function valuesOf(series: Series, minutes: number): string {
-  if (series.samples !== undefined) return series.samples;
+  const { metric, isLost } = series;
+  const values = series.samples ?? scrapedValues(series, minutes);
+  if (!isLost) return values;
+  const lost = metric === "up" ? "0" : "stale";
+  return values
+    .split(" ")
+    .map((value, minute) => (isLost(minute) && value !== "_" && value !== "stale" ? lost : value))
+    .join(" ");
+}
+
+function scrapedValues(series: Series, minutes: number): string {
   const { metric, from = START, until = Infinity, isScraped = () => true } = series;
   let total: number | undefined;
   const values = Array.from({ length: minutes + 1 }, (_, minute) => {

@@ -68,7 +68,7 @@ const scenarios: Readonly<Record<string, readonly [readonly Series[], ...alerts:
   "a second team that is blocked later": [
     [first, info(first, A), { ...second, from: 10 }, info(second, B, { from: 10 })],
     "JobsBlocked - - 12-",
-    "JobsBlocked a - 7-20",
+    "JobsBlocked a - 7-25",
   ],
   "a second team that is blocked now and then": [
     [first, info(first, A), { ...second, isScraped: (at) => at % 2 === 1 }, info(second, B)],

@@ -62,7 +62,7 @@ const orders = pod("orders", always);
 const dead = pod("orders", before(5));
 const removed = [...pod("orders", always, before(70)), ...pod("billing", always)];
 const stalled = withLabels(Object.values(staleCache("forbidden")), { instance: "orders" });
-const DOWN = "ControllerDown ops/orders from 15";
+const DOWN = "ControllerDown ops/orders from 17";
 
 const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...alerts: string[]]>> = {
   "a crash loop": [pod("orders", inCrashLoop), "ControllerDown ops/orders from 19"],
@@ -97,7 +97,7 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
   ],
   "failed scrapes of a process that keeps running": [[...pod("orders", inCrashLoop), started(() => 0)]],
   "a crash loop of one of two replicas": [[...pod("orders", inCrashLoop), ...withLabels(orders, { instance: "b" })]],
-  "pushed metrics that end": [pushed("orders", before(5)), `${DOWN} until 75`],
+  "pushed metrics that end": [pushed("orders", before(5)), `${DOWN} until 79`],
   "pushed metrics of a new pod": [
     [...pushed("orders", before(5)), ...withLabels(pushed("orders", since(7)), { instance: "b" })],
   ],
@@ -113,7 +113,7 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
   ],
   "a rollout in a shared job to a pod that never answers": [
     [...removed, ...pod("new", never, since(70))],
-    "ControllerDown ops/orders from 80",
+    "ControllerDown ops/orders from 82",
   ],
   "a removal from a shared job with an old broken target": [[...removed, ...pod("old", never)]],
   "a death while staging is stalled": [
@@ -140,11 +140,20 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
     "ControllerNotAnswering /shop from 6",
   ],
   "an expired lease in kube-system": [[...dead, expiredLease("kube-system")], "LeaderMissing kube-system/ from 7"],
+  "an expired lease in its namespace, while it also runs in staging": [
+    [...dead, ...withLabels(dead, STAGING), expiredLease("ops")],
+    "ControllerDown staging/orders from 17",
+    "LeaderMissing ops/ from 7",
+  ],
+  "a crash loop in which the pod exports only its start time": [
+    [...pushed("orders", before(5)), sampled("up", "orders", () => 1), started((minute) => minute - (minute % 3))],
+    "ControllerDown ops/orders from 16",
+  ],
   "an expired lease in staging": [[...dead, expiredLease("staging")], DOWN, "LeaderMissing staging/ from 7"],
   "a stall in one scrape of 120 s": [stalled.map((one) => ({ ...one, samples: `_x6 ${one.value} _ stale` }))],
   "a stall in two": [
     stalled.map((one) => ({ ...one, samples: `_x6 ${one.value} _ ${one.value} _ stale` })),
-    "WatchStalled ops/operator from 9 until 20",
+    "WatchStalled ops/operator from 9 until 37",
   ],
 };
 

@@ -39,7 +39,7 @@ export function parseQuery(query: string): ParsedQuery {
 }
 
 /** The arguments of `label_replace`, with either kind of quotes. */
-const ADDED_LABEL = /, ?["'](\w+)["'], ?(?:"[^"]*"|'[^']*'), ?["']\w*["'], ?(?:"[^"]*"|'[^']*')\)/g;
+const ADDED_LABEL = /,\s*["'](\w+)["'], ?(?:"[^"]*"|'[^']*'), ?["']\w*["'], ?(?:"[^"]*"|'[^']*')\)/g;
 
 /** Returns the unknown metrics, labels and values of closed labels in a query. */
 export function unknownIn(query: string, families: ReadonlyMap<string, MetricDefinition["labels"]>): string[] {

@@ -68,7 +68,10 @@ describe("rules", () => {
     for (const { record, expr } of rules) {
       // A recorded series has at most the labels of its sources, and those that it sets.
       const labels = parseQuery(expr).selectors.flatMap(({ metric }) => Object.entries(known.get(metric) ?? {}));
-      const added = Array.from(expr.matchAll(/"(target|range)", "/g), ([, name = ""]) => [name, "open"] as const);
+      const added = Array.from(
+        expr.matchAll(/"(target|alias|program|program_id|owner_name)", "/g),
+        ([, name = ""]) => [name, "open"] as const,
+      );
       if (record) known.set(record, Object.fromEntries([...added, ...labels.toReversed()]));
     }
     for (const { record, alert, expr, annotations = {} } of rules) {

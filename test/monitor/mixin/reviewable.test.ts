@@ -1,9 +1,11 @@
 // The limits that keep the rules short enough to review, and cheap enough for an engine that sends each query by HTTP.
+import { parser } from "@prometheus-io/lezer-promql";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { yamlOf } from "../../../src/cli/rules-yaml.ts";
-import { type RuleFile, ruleFile, type RuleSettings } from "../../../src/monitor/mixin/index.ts";
+import { dashboardFiles, type RuleFile, ruleFile, type RuleSettings } from "../../../src/monitor/mixin/index.ts";
 import { datedAlerts } from "./evaluate.ts";
+import { parseQuery } from "./promql.ts";
 import { promtoolMissing } from "./promtool.ts";
 import { cases, seriesOf, withLabels } from "./scenarios.ts";
 
@@ -38,6 +40,67 @@ describe.each(SETTINGS)("the rules with the settings %j", (settings) => {
     expect(parse(text)).toEqual(file);
   });
 });
+
+describe("the rules about controllers and caches", () => {
+  const { groups } = ruleFile({ unusedRules: false });
+  const rules = groups.filter(({ name }) => name !== "stalewatch.jobs").flatMap((group) => group.rules);
+
+  it("have at most 17,300 characters of PromQL without the sidecar, and 1,550 in one rule", () => {
+    const own = ruleFile({ controllerOnly: true, unusedRules: false }).groups.flatMap((group) => group.rules);
+    expect(own.map(({ expr }) => expr).join("").length).toBeLessThanOrEqual(17_300);
+    expect(rules.filter(({ expr }) => expr.length > 1_550)).toEqual([]);
+  });
+
+  it("read neither ALERTS nor their own past", () => {
+    const recorded = groups.flatMap((group) => group.rules).map(({ record }) => record);
+    for (const { alert, record, expr } of rules) {
+      const position = record === undefined ? recorded.length : recorded.indexOf(record);
+      const forbidden = ["ALERTS", "ALERTS_FOR_STATE", ...recorded.slice(position)];
+      const read = parseQuery(expr).selectors.map(({ metric }) => metric);
+      expect
+        .soft(
+          read.filter((metric) => forbidden.includes(metric)),
+          alert ?? record,
+        )
+        .toEqual([]);
+    }
+  });
+
+  it("name the labels of each match with a recorded series, to which a ruler may add its own", () => {
+    for (const { alert, record, expr } of rules) expect.soft(unnamedMatches(expr), alert ?? record).toEqual([]);
+    expect(unnamedMatches("a:b:c / sum(d)")).toHaveLength(1);
+    expect(unnamedMatches("a:b:c / on (job) sum by (job) (d) > 1")).toEqual([]);
+  });
+});
+
+/** Returns the operations between two vectors that lack `on`, and read a recorded series. `or` has none, because of VictoriaMetrics. */
+function unnamedMatches(query: string): string[] {
+  const found: string[] = [];
+  parser.parse(query).iterate({
+    enter({ name, node, from, to }) {
+      if (name !== "BinaryExpr" || node.getChild("Or") || node.getChild("MatchingModifierClause")?.getChild("On"))
+        return;
+      const operands = [node.firstChild, node.lastChild].map((operand) => query.slice(operand.from, operand.to));
+      const metrics = operands.map((operand) => parseQuery(operand).selectors.map(({ metric }) => metric));
+      const areVectors = metrics.every((names) => names.length > 0);
+      if (areVectors && metrics.flat().some((metric) => metric.includes(":"))) found.push(query.slice(from, to));
+    },
+  });
+  return found;
+}
+
+it.each([{}, { controllerOnly: true }])(
+  "leaves out only the groups at the end with --unused-rules=false and %j",
+  (settings) => {
+    const all = ruleFile(settings).groups;
+    const used = ruleFile({ ...settings, unusedRules: false }).groups;
+    expect(all.slice(0, used.length)).toEqual(used);
+    const unused = all.slice(used.length).flatMap(({ rules }) => rules.map(({ record }) => record));
+    expect(unused.length).toBeGreaterThan(20);
+    const readers = JSON.stringify([used, dashboardFiles()]);
+    expect(unused.filter((record) => record === undefined || readers.includes(record))).toEqual([]);
+  },
+);
 
 /** The end of a text that lacks its last part, or a gap where a part is missing. */
 const BROKEN = /\b(?:of|by|for)(?:$|[.:])|: ?(?:$|\.)| $|^[ .]| {2}| [.,]|\(\)|<no value>|<error|%!/;

@@ -3,8 +3,19 @@ import { alerts, ruleFile, type RuleSettings } from "../../../src/monitor/mixin/
 import { stuck, withMessage } from "./cases/jobs.ts";
 import { datedAlerts, firedAlerts, type Labels, renderedAlerts, type Series } from "./evaluate.ts";
 import { promtoolMissing } from "./promtool.ts";
-import { OPERATOR, series as seriesNamed, sidecar } from "./rule-case.ts";
-import { timedVariantsOf, alertsIn, cases, disruptionsOf, seriesOf, variantsOf, withLabels } from "./scenarios.ts";
+import { withLostScrapes, withRulerLabels } from "./rulers.ts";
+import { OPERATOR, type RuleCase, series as seriesNamed, sidecar } from "./rule-case.ts";
+import {
+  timedVariantsOf,
+  alertsIn,
+  cases,
+  disruptionsOf,
+  nameOf,
+  type Scenario,
+  seriesOf,
+  variantsOf,
+  withLabels,
+} from "./scenarios.ts";
 
 const inClusters = (label: string): Series[] =>
   cases.flatMap((one) => withLabels(seriesOf(one), { [label]: one.alert }));
@@ -18,20 +29,62 @@ it("has a case for each alert, and keeps its name", () => {
 // Each minute costs time for every case, and few cases need more than 80.
 const byLength = Map.groupBy(cases, ({ minutes }) => Math.ceil((minutes[2] + 5) / 80) * 80);
 
-describe.skipIf(promtoolMissing).each([...byLength])("all rules together for %i minutes", (minutes, group) => {
-  const scenarios = group.flatMap((one) => [...variantsOf(one), ...timedVariantsOf(one), ...disruptionsOf(one)]);
-  let fired: string[][];
+/** What changes if one scrape in five fails. Each of these scenarios is at the edge of a threshold, unless it says otherwise. */
+const WITH_LOST_SCRAPES: Readonly<Record<string, readonly string[]>> = {
+  "StalewatchCacheLagging does not fire if the lag returns every 7 minutes": ["StalewatchCacheLagging"],
+  "StalewatchWatchFailing fires if 6 watches fail in 10 minutes": [],
+  "StalewatchWatchFailing fires if 6 lists fail in 10 minutes": [],
+  "StalewatchStaleSkips fires if one wait ends in 3 minutes": [],
+  "StalewatchDown does not fire if a restart takes 8 minutes": ["StalewatchDown"],
+  // The scrape that would have shown the cause in time is lost.
+  ...Object.fromEntries(
+    ["a job", "a controller"].map((name) => [
+      `StalewatchControllerNotAnswering differs if it is due together with the queue of ${name}`,
+      ["StalewatchControllerNotAnswering", "StalewatchControllerStopped"],
+    ]),
+  ),
+};
 
-  beforeAll(() => {
-    fired = alertsIn(scenarios, ruleFile(), minutes);
-  }, 900_000);
+function withLosses(ruleCase: RuleCase): Scenario[] {
+  const plain = {
+    name: `${ruleCase.alert} fires`,
+    series: seriesOf(ruleCase),
+    expected: [ruleCase.alert],
+    describe: nameOf,
+  };
+  return [plain, ...variantsOf(ruleCase).slice(1)].map((scenario) => ({
+    ...scenario,
+    series: withLostScrapes(scenario.series),
+    expected: WITH_LOST_SCRAPES[scenario.name] ?? scenario.expected,
+  }));
+}
 
-  it.each(scenarios.map(({ name, expected }, index) => [name, expected, index] as const))(
-    "%s",
-    (_, expected, index) => {
-      expect(fired[index]).toEqual(expected);
-    },
-  );
+function allOf(ruleCase: RuleCase): Scenario[] {
+  return [...variantsOf(ruleCase), ...timedVariantsOf(ruleCase), ...disruptionsOf(ruleCase)];
+}
+
+const CONDITIONS = [
+  { name: "in Prometheus", file: ruleFile(), scenariosOf: allOf },
+  { name: "with a ruler that adds a label", file: withRulerLabels(ruleFile(), { env: "prod" }), scenariosOf: allOf },
+  { name: "with one scrape in five lost", file: ruleFile(), scenariosOf: withLosses },
+];
+
+describe.skipIf(promtoolMissing).each(CONDITIONS)("all rules together $name", ({ file, scenariosOf }) => {
+  describe.each([...byLength])("for %i minutes", (minutes, group) => {
+    const scenarios = group.flatMap(scenariosOf);
+    let notified: string[][];
+
+    beforeAll(() => {
+      notified = alertsIn(scenarios, file, minutes);
+    }, 900_000);
+
+    it.each(scenarios.map(({ name, expected }, index) => [name, expected, index] as const))(
+      "%s",
+      (_, expected, index) => {
+        expect(notified[index]).toEqual(expected);
+      },
+    );
+  });
 });
 
 describe.skipIf(promtoolMissing)("notifications", () => {
@@ -87,7 +140,7 @@ describe.skipIf(promtoolMissing)("notifications", () => {
       const work = seriesNamed("workqueue_work_duration_seconds_sum", OPERATOR, 300, 300);
       return withLabels(seriesOf(deep, { waits, work }), { cluster });
     });
-    const rendered = renderedAlerts(ruleFile(), all, { [alert]: 70 });
+    const rendered = renderedAlerts(ruleFile(), all, { [alert]: deep.minutes[0] });
     const causes = rendered.map(({ cluster, description = "" }) => [
       cluster,
       /late\. (.*) Next/.exec(description)?.[1],

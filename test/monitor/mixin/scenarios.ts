@@ -9,6 +9,7 @@ import { laggingWatchCase } from "./cases/own-caches.ts";
 import { selfCases } from "./cases/self.ts";
 import { stalledWatchCase } from "./cases/stalled-watch.ts";
 import { type FiredAlert, firedAlerts, type Labels, type Series } from "./evaluate.ts";
+import { type NotifiedAlert, notifiedAlerts } from "./notifications.ts";
 import { type Changes, type RuleCase, sidecar } from "./rule-case.ts";
 
 export const cases: readonly RuleCase[] = [
@@ -26,28 +27,40 @@ export const cases: readonly RuleCase[] = [
 export interface Scenario {
   readonly name: string;
   readonly series: readonly Series[];
-  /** All alerts that fire at any time, as `describe` returns them. Each starts with the name of the alert. */
+  /** All alerts that notify at any time, as `describe` returns them. Each starts with the name of the alert. */
   readonly expected: readonly string[];
-  readonly describe: (alert: FiredAlert) => string;
+  readonly describe: (alert: NotifiedAlert) => string;
 }
 
-/** promtool loads at most 10,000 samples per query. */
-const BATCH = 60;
+/** promtool loads at most 10,000 samples per query, and a scenario can have three alerts in each minute. */
+const MINUTES_PER_BATCH = 3_200;
 
 /**
  * Evaluates the scenarios as clusters of one Prometheus, and returns the alerts of each. This is fast, and fails if a rule confuses two
  * clusters, because their objects have the same names.
  */
-export function alertsIn(scenarios: readonly Scenario[], file: RuleFile, minutes: number): string[][] {
-  if (scenarios.length > BATCH) {
-    return [scenarios.slice(0, BATCH), scenarios.slice(BATCH)].flatMap((part) => alertsIn(part, file, minutes));
-  }
-  const all = scenarios.flatMap(({ series }, index) => withLabels(series, { cluster: `${index}` }));
-  const fired = firedAlerts(file, all, minutes);
-  return scenarios.map(({ describe }, index) => {
-    const own = fired.filter(({ labels: { cluster = `${index}` } }) => cluster === `${index}`);
-    return own.map(describe).toSorted();
+export function firedIn(
+  scenarios: readonly Pick<Scenario, "series">[],
+  file: RuleFile,
+  minutes: number,
+  clusterLabel: string = "cluster",
+): FiredAlert[][] {
+  const batches = Map.groupBy(scenarios, (_, index) => Math.floor((index * minutes) / MINUTES_PER_BATCH));
+  return [...batches.values()].flatMap((batch) => {
+    const all = batch.flatMap(({ series }, index) => withLabels(series, { [clusterLabel]: `${index}` }));
+    const fired = firedAlerts(file, all, minutes);
+    return batch.map((_, index) => fired.filter(({ labels }) => (labels[clusterLabel] ?? `${index}`) === `${index}`));
   });
+}
+
+/** Returns the alerts of each scenario that notify despite the shipped inhibitions, as `describe` words them. */
+export function alertsIn(scenarios: readonly Scenario[], file: RuleFile, minutes: number): string[][] {
+  const fired = firedIn(scenarios, file, minutes);
+  return scenarios.map(({ describe }, index) =>
+    notifiedAlerts(fired[index] ?? [])
+      .map(describe)
+      .toSorted(),
+  );
 }
 
 export function seriesOf({ series, minutes: [, until] }: RuleCase, changes: Changes = {}): Series[] {
@@ -122,6 +135,6 @@ export function disruptionsOf(ruleCase: RuleCase): Scenario[] {
   }));
 }
 
-function nameOf({ labels, wasInterrupted }: FiredAlert): string {
-  return `${labels["alertname"]}${wasInterrupted ? " with an interruption" : ""}`;
+export function nameOf({ labels, wasInterrupted, isLate }: NotifiedAlert): string {
+  return `${labels["alertname"]}${wasInterrupted ? " with an interruption" : ""}${isLate ? " after its cause" : ""}`;
 }

@@ -45,34 +45,126 @@ generated: {
       "equal": ["{{ $.clusterLabel }}"],
     },
     {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchApiServerUnreachable"}],
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchApiServerUnreachable"},{"name":"severity","matchType":"!~","value":"info"}],
       "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(Cache.+|Controller.+|Stale.+|Watch.+|EventsLost|LeaderMissing|WorkerHung|QueueNotDraining|ReconcileErrors)"}],
       "equal": ["{{ $.clusterLabel }}"],
     },
     {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchApiServerStale"}],
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchApiServerStale"},{"name":"severity","matchType":"!~","value":"info"}],
       "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(Cache.+|Controller.+|Stale.+|Watch.+|EventsLost|LeaderMissing|WorkerHung|QueueNotDraining|ReconcileErrors)"}],
       "equal": ["{{ $.clusterLabel }}"],
     },
     {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchApiServerStale"}],
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchApiServerStale"},{"name":"severity","matchType":"!~","value":"info"}],
       "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchJobsBlocked"},{"name":"cause","matchType":"=~","value":".+ controller|scheduler .+"}],
       "equal": ["{{ $.clusterLabel }}"],
     },
     {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchCacheStalled"}],
-      "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchCacheLagging"}],
-      "equal": ["{{ $.clusterLabel }}","target"],
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchWatchStalled"},{"name":"severity","matchType":"=","value":"critical"},{"name":"program_id","matchType":"=~","value":".+"}],
+      "targetMatch": [
+        {
+          "name": "alertname",
+          "matchType": "=~",
+          "value": "Stalewatch(CacheStalled|CacheNeverSynced|ControllerNotAnswering|JobsBlocked|CacheLagging|ControllerDown|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing|EventsLost)",
+        },
+      ],
+      "equal": ["{{ $.clusterLabel }}","program_id"],
+    },
+    {
+      "sourceMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(CacheStalled|CacheNeverSynced)"},{"name":"severity","matchType":"=","value":"critical"},{"name":"program_id","matchType":"=~","value":".+"}],
+      "targetMatch": [
+        {
+          "name": "alertname",
+          "matchType": "=~",
+          "value": "Stalewatch(ControllerNotAnswering|JobsBlocked|CacheLagging|ControllerDown|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing|EventsLost)",
+        },
+      ],
+      "equal": ["{{ $.clusterLabel }}","program_id"],
+    },
+    {
+      "sourceMatch": [
+        {"name":"alertname","matchType":"=~","value":"Stalewatch(LeaderMissing|ControllerNotAnswering)"},
+        {"name":"severity","matchType":"!~","value":"info"},
+        {"name":"program_id","matchType":"=~","value":".+"},
+      ],
+      "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerDown"}],
+      "equal": ["{{ $.clusterLabel }}","program_id"],
+    },
+    {
+      "sourceMatch": [
+        {"name":"alertname","matchType":"=","value":"StalewatchControllerNotAnswering"},
+        {"name":"severity","matchType":"=","value":"critical"},
+        {"name":"program_id","matchType":"=~","value":".+"},
+        {"name":"controller","matchType":"!~","value":".+"},
+      ],
+      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(JobsBlocked|CacheLagging|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing)"}],
+      "equal": ["{{ $.clusterLabel }}","program_id"],
+    },
+    {
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerNotAnswering"},{"name":"severity","matchType":"=","value":"critical"},{"name":"program_id","matchType":"=~","value":".+"}],
+      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining)"}],
+      "equal": ["{{ $.clusterLabel }}","program_id","controller"],
+    },
+    {
+      "sourceMatch": [
+        {"name":"alertname","matchType":"=","value":"StalewatchControllerNotAnswering"},
+        {"name":"severity","matchType":"!~","value":"info"},
+        {"name":"program_id","matchType":"=~","value":".+"},
+        {"name":"controller","matchType":"!~","value":".+"},
+      ],
+      "targetMatch": [
+        {"name":"alertname","matchType":"=~","value":"Stalewatch(JobsBlocked|CacheLagging|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing)"},
+        {"name":"severity","matchType":"=","value":"warning"},
+      ],
+      "equal": ["{{ $.clusterLabel }}","program_id"],
+    },
+    {
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerNotAnswering"},{"name":"severity","matchType":"!~","value":"info"},{"name":"program_id","matchType":"=~","value":".+"}],
+      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining)"},{"name":"severity","matchType":"=","value":"warning"}],
+      "equal": ["{{ $.clusterLabel }}","program_id","controller"],
+    },
+    {
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchJobsBlocked"},{"name":"severity","matchType":"=","value":"critical"},{"name":"program_id","matchType":"=~","value":".+"}],
+      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(ControllerStopped|WorkerHung|QueueNotDraining)"}],
+      "equal": ["{{ $.clusterLabel }}","program_id"],
+    },
+    {
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchCacheLagging"},{"name":"severity","matchType":"!~","value":"info"},{"name":"program_id","matchType":"=~","value":".+"}],
+      "targetMatch": [
+        {"name":"alertname","matchType":"=~","value":"Stalewatch(ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing)"},
+        {"name":"severity","matchType":"=","value":"warning"},
+      ],
+      "equal": ["{{ $.clusterLabel }}","program_id"],
+    },
+    {
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerDown"},{"name":"severity","matchType":"=","value":"critical"},{"name":"program_id","matchType":"=~","value":".+"}],
+      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(ControllerStopped|WorkerHung|ReconcileErrors|QueueNotDraining|WatchFailing)"}],
+      "equal": ["{{ $.clusterLabel }}","program_id"],
+    },
+    {
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerStopped"},{"name":"severity","matchType":"=","value":"critical"},{"name":"program_id","matchType":"=~","value":".+"}],
+      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(WorkerHung|QueueNotDraining)"}],
+      "equal": ["{{ $.clusterLabel }}","program_id","controller"],
+    },
+    {
+      "sourceMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(StaleSkips|StaleReads)"},{"name":"severity","matchType":"!~","value":"info"},{"name":"program_id","matchType":"=~","value":".+"}],
+      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(WatchLagging|QueueNotDraining)"},{"name":"severity","matchType":"=","value":"warning"}],
+      "equal": ["{{ $.clusterLabel }}","program_id"],
+    },
+    {
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchWatchLagging"},{"name":"severity","matchType":"!~","value":"info"},{"name":"program_id","matchType":"=~","value":".+"}],
+      "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchQueueNotDraining"},{"name":"severity","matchType":"=","value":"warning"}],
+      "equal": ["{{ $.clusterLabel }}","program_id"],
+    },
+    {
+      "sourceMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(WorkerHung|ReconcileErrors)"},{"name":"severity","matchType":"!~","value":"info"},{"name":"program_id","matchType":"=~","value":".+"}],
+      "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchQueueNotDraining"},{"name":"severity","matchType":"=","value":"warning"}],
+      "equal": ["{{ $.clusterLabel }}","program_id","controller"],
     },
     {
       "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerNotAnswering"},{"name":"severity","matchType":"=","value":"critical"}],
       "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerNotAnswering"},{"name":"severity","matchType":"=","value":"warning"}],
       "equal": ["{{ $.clusterLabel }}","program"],
-    },
-    {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchWatchStalled"}],
-      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(WatchFailing|WatchLagging|EventsLost)"}],
-      "equal": ["{{ $.clusterLabel }}","namespace","job","program"],
     },
     {
       "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchLeaderMissing"},{"name":"owner_name","matchType":"=","value":"kube-controller-manager"}],
@@ -83,11 +175,6 @@ generated: {
       "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchLeaderMissing"},{"name":"owner_name","matchType":"=","value":"kube-scheduler"}],
       "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchTargetDown"},{"name":"target","matchType":"=","value":"kube-scheduler"}],
       "equal": ["{{ $.clusterLabel }}"],
-    },
-    {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerStopped"}],
-      "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchQueueNotDraining"}],
-      "equal": ["{{ $.clusterLabel }}","namespace","job","program","controller"],
     },
   ],
   "receivers": [{"name":"on-call"},{"name":"platform"},{"name":"nobody"}],

@@ -3,6 +3,40 @@
 generated: {
   "groups": [
     {
+      "name": "stalewatch.programs",
+      "rules": [
+        {
+          "record": "instance:stalewatch_internal_program:info",
+          "expr": "topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, group by ({{ $.clusterLabel }}, namespace, job, instance, program) (\n  label_replace(last_over_time(stalewatch_program_info{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]), \"program\", \"$1\", \"exported_program\", \"(.+)\")\n  or label_replace(group by ({{ $.clusterLabel }}, namespace, job, instance) (\n    last_over_time(controller_runtime_max_concurrent_reconciles{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])\n    or last_over_time(controller_runtime_reconcile_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])\n    or last_over_time(leader_election_master_status{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])\n    or last_over_time(workqueue_depth{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])\n    or last_over_time(workqueue_adds_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])\n    or last_over_time(workqueue_longest_running_processor_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])\n    or last_over_time(controller_runtime_client_consistency_wait_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])\n    or last_over_time(stalewatch_own_cache_state{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])\n    or last_over_time(stalewatch_longest_stale_sync_wait_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])\n    or last_over_time(stalewatch_reconciles_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])\n    or last_over_time(stalewatch_list_failures_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])\n    or last_over_time(stalewatch_watch_restarts_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])\n    or last_over_time(stalewatch_relists_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])\n  ), \"program\", \"$1\", \"job\", \"(.*)\")\n    unless on ({{ $.clusterLabel }}, namespace, job, instance) last_over_time(stalewatch_program_info{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])\n))\nunless on ({{ $.clusterLabel }}, namespace, job, instance) (last_over_time(up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]) unless on ({{ $.clusterLabel }}, namespace, job, instance) up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }})",
+        },
+      ],
+    },
+    {
+      "name": "stalewatch.program-ids",
+      "rules": [
+        {
+          "record": "alias:stalewatch_internal_program:rank",
+          "expr": "max by ({{ $.clusterLabel }}, namespace, program, controller, alias) (\n  2 * group by ({{ $.clusterLabel }}, namespace, program, alias) (\n    label_replace(\n      instance:stalewatch_internal_program:info{program=~\"(.+)\"},\n      \"alias\", \"$1\", \"program\", \"(.+)\")\n    or label_replace(\n      instance:stalewatch_internal_program:info{job=~\"(?:.+/)?(.+?)(?:-metrics(?:-service)?)?\"},\n      \"alias\", \"$1\", \"job\", \"(?:.+/)?(.+?)(?:-metrics(?:-service)?)?\")\n    or label_replace(\n      instance:stalewatch_internal_program:info{job=~\"(.+)-controller-manager-metrics-service\"},\n      \"alias\", \"$1\", \"job\", \"(.+)-controller-manager-metrics-service\")\n    or label_replace(\n      group by ({{ $.clusterLabel }}, namespace, job, instance, name) (leader_election_master_status{name!=\"\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}),\n      \"alias\", \"Lease $1\", \"name\", \"(.+)\")\n      * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info\n  )\n  or label_replace(\n    group by ({{ $.clusterLabel }}, namespace, job, instance, controller) (controller_runtime_max_concurrent_reconciles{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} or label_replace(workqueue_depth{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}, \"controller\", \"$1\", \"name\", \"(.+)\")),\n    \"alias\", \"$1\", \"controller\", \"(.+)\")\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info\n)",
+        },
+        {
+          "record": "alias:stalewatch_internal_id:rank",
+          "expr": "max by ({{ $.clusterLabel }}, alias, program_id, controller) (label_replace(label_join(\n  last_over_time(alias:stalewatch_internal_program:rank[1d]),\n  \"program_id\", \"/\", \"namespace\", \"program\"), \"program_id\", \"$1\", \"program_id\", \"/?(.+)\")\n)",
+        },
+        {
+          "record": "program:stalewatch_internal_id:info",
+          "expr": "group by ({{ $.clusterLabel }}, program, program_id, controller) (label_replace(\n  topk by ({{ $.clusterLabel }}, alias) (1, alias:stalewatch_internal_id:rank)\n  unless on ({{ $.clusterLabel }}, alias) count by ({{ $.clusterLabel }}, alias) (group by ({{ $.clusterLabel }}, alias, program_id) (alias:stalewatch_internal_id:rank)) > 1,\n  \"program\", \"$1\", \"alias\", \"(.+)\"\n))",
+        },
+        {
+          "record": "target:stalewatch_internal_id:info",
+          "expr": "topk by ({{ $.clusterLabel }}, target) (1, max by ({{ $.clusterLabel }}, target, program_id) (\n  2 * last_over_time(stalewatch_target_program_info{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[5m]) * on ({{ $.clusterLabel }}, program) group_left (program_id) program:stalewatch_internal_id:info\n  or label_replace(program:stalewatch_internal_id:info, \"target\", \"$1\", \"program\", \"(.+)\")\n)) > bool 0",
+        },
+        {
+          "record": "lease:stalewatch_internal_id:timestamp",
+          "expr": "max by ({{ $.clusterLabel }}, namespace, owner_name, program_id) (\n  time() * label_replace(label_join(\n    label_replace(\n      group by ({{ $.clusterLabel }}, namespace, job, instance, name) (leader_election_master_status{name!=\"\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}),\n      \"owner_name\", \"$1\", \"name\", \"(.+)\")\n      * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info,\n    \"program_id\", \"/\", \"namespace\", \"program\"), \"program_id\", \"$1\", \"program_id\", \"/?(.+)\")\n  or label_replace(label_replace(\n    program:stalewatch_internal_id:info{program=~\"Lease .+\"},\n    \"owner_name\", \"$1\", \"program\", \"Lease (.+)\"),\n    \"namespace\", \"kube-system\", \"\", \"\")\n)",
+        },
+      ],
+    },
+    {
       "name": "stalewatch.jobs",
       {{- if $.ownerLabels }}
       "rules": [
@@ -150,10 +184,10 @@ generated: {
         },
         {
           "alert": "StalewatchJobsBlocked",
-          "expr": "(max without (program) (\n  cause:stalewatch_blocked_owners:count * on ({{ $.clusterLabel }}, cause) group_left (program) cause:stalewatch_program:group\n  unless on ({{ $.clusterLabel }}, program, severity) (\n    (ALERTS{alertname=\"StalewatchControllerNotAnswering\", alertstate=\"firing\"}\n    or label_replace(\n      min by ({{ $.clusterLabel }}, program) (ALERTS{alertname=\"StalewatchControllerNotAnswering\", alertstate=\"firing\", severity=\"critical\"}),\n      \"severity\", \"warning\", \"\", \"\"))\n    unless on ({{ $.clusterLabel }}, program)\n    (cause:stalewatch_program:group and on ({{ $.clusterLabel }}, cause) ALERTS{alertname=\"StalewatchJobsBlocked\", alertstate=\"firing\"})\n  )\n)){{ range $name := $.ownerLabels }}\n* on ({{ $.clusterLabel }}, namespace, cause, severity) group_left ({{ $name }})\ntopk by ({{ $.clusterLabel }}, namespace, cause, severity) (1,\n  label_replace(\n    count by ({{ $.clusterLabel }}, namespace, cause, severity, label_{{ $name }}) (cause:stalewatch_labels:group)\n    == on ({{ $.clusterLabel }}, namespace, cause, severity) group_left () count by ({{ $.clusterLabel }}, namespace, cause, severity) (cause:stalewatch_labels:group),\n    \"{{ $name }}\", \"$1\", \"label_{{ $name }}\", \"(.*)\")\n  unless on ({{ $.clusterLabel }}, namespace, cause)\n    ALERTS{alertname=\"StalewatchJobsBlocked\", alertstate=\"firing\", {{ $name }}=\"\"}\n  or -group by ({{ $.clusterLabel }}, namespace, cause, severity) (cause:stalewatch_labels:group)\n) ^ 0{{ end }}",
+          "expr": "(max without (program) (\n  cause:stalewatch_blocked_owners:count * on ({{ $.clusterLabel }}, cause) group_left (program) cause:stalewatch_program:group\n  * on ({{ $.clusterLabel }}, program) group_left (program_id) topk by ({{ $.clusterLabel }}, program) (1,\n    2 * (program:stalewatch_internal_id:info)\n    or label_replace(\n      group by ({{ $.clusterLabel }}, program) (cause:stalewatch_program:group),\n      \"program_id\", \"$1\", \"program\", \"(.+)\")\n  ) ^ 0\n)){{ range $name := $.ownerLabels }}\n* on ({{ $.clusterLabel }}, namespace, cause, severity) group_left ({{ $name }})\ntopk by ({{ $.clusterLabel }}, namespace, cause, severity) (1,\n  label_replace(\n    count by ({{ $.clusterLabel }}, namespace, cause, severity, label_{{ $name }}) (cause:stalewatch_labels:group)\n    == on ({{ $.clusterLabel }}, namespace, cause, severity) group_left () count by ({{ $.clusterLabel }}, namespace, cause, severity) (cause:stalewatch_labels:group),\n    \"{{ $name }}\", \"$1\", \"label_{{ $name }}\", \"(.*)\")\n  unless on ({{ $.clusterLabel }}, namespace, cause)\n    ALERTS{alertname=\"StalewatchJobsBlocked\", alertstate=\"firing\", {{ $name }}=\"\"}\n  or -group by ({{ $.clusterLabel }}, namespace, cause, severity) (cause:stalewatch_labels:group)\n) ^ 0{{ end }}",
           "for": "2m",
           {{- if not $.noKeepFiringFor }}
-          "keep_firing_for": "10m",
+          "keep_firing_for": "15m",
           {{- end }}
           "labels": {"severity":"{{ "{{" }} $labels.severity }}"},
           "annotations": {
@@ -184,10 +218,10 @@ generated: {
         },
         {
           "alert": "StalewatchLeaderMissing",
-          "expr": "time() - min by ({{ $.clusterLabel }}, namespace, owner_name, severity) (\n  owner:stalewatch_finding_since:min{reason=\"LeaseNotRenewed\"}\n)",
+          "expr": "(time() - min by ({{ $.clusterLabel }}, namespace, owner_name, severity) (\n  owner:stalewatch_finding_since:min{reason=\"LeaseNotRenewed\"}\n))\n* on ({{ $.clusterLabel }}, namespace, owner_name) group_left (program_id) topk by ({{ $.clusterLabel }}, namespace, owner_name) (1,\n  2 * (topk by ({{ $.clusterLabel }}, namespace, owner_name) (1, last_over_time(lease:stalewatch_internal_id:timestamp[1d])) > bool 0)\n  or label_replace(\n    group by ({{ $.clusterLabel }}, namespace, owner_name) (owner:stalewatch_finding_since:min{reason=\"LeaseNotRenewed\"}),\n    \"program_id\", \"$1\", \"owner_name\", \"(.+)\")\n) ^ 0",
           "for": "2m",
           {{- if not $.noKeepFiringFor }}
-          "keep_firing_for": "10m",
+          "keep_firing_for": "20m",
           {{- end }}
           "labels": {"severity":"{{ "{{" }} $labels.severity }}"},
           "annotations": {
@@ -218,7 +252,7 @@ generated: {
         },
         {
           "alert": "StalewatchOldFindings",
-          "expr": "count by ({{ $.clusterLabel }}) (group without (check) (owner:stalewatch_old_finding:group))",
+          "expr": "count by ({{ $.clusterLabel }}) (group without (check) (last_over_time(owner:stalewatch_old_finding:group[150s])))",
           "for": "5m",
           {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
@@ -385,10 +419,10 @@ generated: {
         },
         {
           "alert": "StalewatchJobsBlocked",
-          "expr": "max without (program) (\n  cause:stalewatch_blocked_owners:count * on ({{ $.clusterLabel }}, cause) group_left (program) cause:stalewatch_program:group\n  unless on ({{ $.clusterLabel }}, program, severity) (\n    (ALERTS{alertname=\"StalewatchControllerNotAnswering\", alertstate=\"firing\"}\n    or label_replace(\n      min by ({{ $.clusterLabel }}, program) (ALERTS{alertname=\"StalewatchControllerNotAnswering\", alertstate=\"firing\", severity=\"critical\"}),\n      \"severity\", \"warning\", \"\", \"\"))\n    unless on ({{ $.clusterLabel }}, program)\n    (cause:stalewatch_program:group and on ({{ $.clusterLabel }}, cause) ALERTS{alertname=\"StalewatchJobsBlocked\", alertstate=\"firing\"})\n  )\n)",
+          "expr": "max without (program) (\n  cause:stalewatch_blocked_owners:count * on ({{ $.clusterLabel }}, cause) group_left (program) cause:stalewatch_program:group\n  * on ({{ $.clusterLabel }}, program) group_left (program_id) topk by ({{ $.clusterLabel }}, program) (1,\n    2 * (program:stalewatch_internal_id:info)\n    or label_replace(\n      group by ({{ $.clusterLabel }}, program) (cause:stalewatch_program:group),\n      \"program_id\", \"$1\", \"program\", \"(.+)\")\n  ) ^ 0\n)",
           "for": "2m",
           {{- if not $.noKeepFiringFor }}
-          "keep_firing_for": "10m",
+          "keep_firing_for": "15m",
           {{- end }}
           "labels": {"severity":"{{ "{{" }} $labels.severity }}"},
           "annotations": {
@@ -419,10 +453,10 @@ generated: {
         },
         {
           "alert": "StalewatchLeaderMissing",
-          "expr": "time() - min by ({{ $.clusterLabel }}, namespace, owner_name, severity) (\n  owner:stalewatch_finding_since:min{reason=\"LeaseNotRenewed\"}\n)",
+          "expr": "(time() - min by ({{ $.clusterLabel }}, namespace, owner_name, severity) (\n  owner:stalewatch_finding_since:min{reason=\"LeaseNotRenewed\"}\n))\n* on ({{ $.clusterLabel }}, namespace, owner_name) group_left (program_id) topk by ({{ $.clusterLabel }}, namespace, owner_name) (1,\n  2 * (topk by ({{ $.clusterLabel }}, namespace, owner_name) (1, last_over_time(lease:stalewatch_internal_id:timestamp[1d])) > bool 0)\n  or label_replace(\n    group by ({{ $.clusterLabel }}, namespace, owner_name) (owner:stalewatch_finding_since:min{reason=\"LeaseNotRenewed\"}),\n    \"program_id\", \"$1\", \"owner_name\", \"(.+)\")\n) ^ 0",
           "for": "2m",
           {{- if not $.noKeepFiringFor }}
-          "keep_firing_for": "10m",
+          "keep_firing_for": "20m",
           {{- end }}
           "labels": {"severity":"{{ "{{" }} $labels.severity }}"},
           "annotations": {
@@ -453,7 +487,7 @@ generated: {
         },
         {
           "alert": "StalewatchOldFindings",
-          "expr": "count by ({{ $.clusterLabel }}) (group without (check) (owner:stalewatch_old_finding:group))",
+          "expr": "count by ({{ $.clusterLabel }}) (group without (check) (last_over_time(owner:stalewatch_old_finding:group[150s])))",
           "for": "5m",
           {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
@@ -489,19 +523,6 @@ generated: {
       {{- end }}
     },
     {
-      "name": "stalewatch.programs",
-      "rules": [
-        {
-          "record": "instance:stalewatch_internal_program:timestamp",
-          "expr": "topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, max by ({{ $.clusterLabel }}, namespace, job, instance, program) (\n  (time() + 1) * group by ({{ $.clusterLabel }}, namespace, job, instance, program) (\n    label_replace(stalewatch_program_info{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}, \"program\", \"$1\", \"exported_program\", \"(.+)\")\n  )\n  or (time() + 1) * label_replace(group by ({{ $.clusterLabel }}, namespace, job, instance) (\n    controller_runtime_max_concurrent_reconciles{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n    or controller_runtime_reconcile_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n    or leader_election_master_status{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n    or workqueue_depth{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n    or workqueue_adds_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n    or workqueue_work_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n    or workqueue_longest_running_processor_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n    or controller_runtime_client_consistency_wait_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n    or stale_sync_skips_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n    or stalewatch_own_cache_state{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n    or stalewatch_longest_stale_sync_wait_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n    or stalewatch_reconciles_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n    or stalewatch_list_failures_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n    or stalewatch_watch_restarts_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n    or stalewatch_relists_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n  ), \"program\", \"$1\", \"job\", \"(.*)\")\n    unless on ({{ $.clusterLabel }}, namespace, job, instance) stalewatch_program_info{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n  or last_over_time(instance:stalewatch_internal_program:timestamp[1h]) > time() - 3900\n  or last_over_time(instance:stalewatch_internal_program:timestamp[1h]) and on ({{ $.clusterLabel }}, namespace, job, instance) up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} == 0\n))",
-        },
-        {
-          "record": "program:stalewatch_internal_alias:rank",
-          "expr": "max by ({{ $.clusterLabel }}, namespace, program, controller, target) (\n  2 * group by ({{ $.clusterLabel }}, namespace, program, target) (\n    label_replace(\n      instance:stalewatch_internal_program:timestamp{program=~\"(.+)\"} > time() - 300,\n      \"target\", \"$1\", \"program\", \"(.+)\")\n    or label_replace(\n      instance:stalewatch_internal_program:timestamp{job=~\"(?:.+/)?(.+?)(?:-metrics(?:-service)?)?\"} > time() - 300,\n      \"target\", \"$1\", \"job\", \"(?:.+/)?(.+?)(?:-metrics(?:-service)?)?\")\n    or label_replace(\n      instance:stalewatch_internal_program:timestamp{job=~\"(.+)-controller-manager-metrics-service\"} > time() - 300,\n      \"target\", \"$1\", \"job\", \"(.+)-controller-manager-metrics-service\")\n    or label_replace(leader_election_master_status{name!=\"\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}, \"target\", \"Lease $1\", \"name\", \"(.+)\")\n      * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n      (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n  )\n  or group by ({{ $.clusterLabel }}, namespace, program, controller, target) (\n    label_replace(\n      controller_runtime_max_concurrent_reconciles{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} or label_replace(workqueue_depth{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}, \"controller\", \"$1\", \"name\", \"(.+)\"),\n      \"target\", \"$1\", \"controller\", \"(.+)\")\n      * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n      (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n  )\n  or last_over_time(program:stalewatch_internal_alias:rank[15m]) and on ({{ $.clusterLabel }}, namespace, program) program:stalewatch_internal_expected:group\n)",
-        },
-      ],
-    },
-    {
       "name": "stalewatch.apiserver",
       "rules": [
         {
@@ -514,14 +535,14 @@ generated: {
         },
         {
           "record": "resource:apiserver_stale_cache:group",
-          "expr": "group by ({{ $.clusterLabel }}, resource, problem) (\n  label_replace(\n    stalewatch_cache_state{name=\"watch-cache\", state=\"lagging\"{{ with $.selector }}, {{ . }}{{ end }}} == 1 or resource:apiserver_late_reads:group,\n    \"problem\", \"lags\", \"\", \"\")\n  or label_replace(resource:apiserver_failed_checks:group, \"problem\", \"differs from etcd\", \"\", \"\")\n)",
+          "expr": "group by ({{ $.clusterLabel }}, resource, problem) (\n  label_replace(\n    (\n      stalewatch_cache_state{name=\"watch-cache\", state=\"lagging\"{{ with $.selector }}, {{ . }}{{ end }}}\n      or last_over_time(stalewatch_cache_state{name=\"watch-cache\", state=\"lagging\"{{ with $.selector }}, {{ . }}{{ end }}}[150s])\n        unless on ({{ $.clusterLabel }}, job, instance) stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n    ) == 1 or resource:apiserver_late_reads:group,\n    \"problem\", \"lags\", \"\", \"\")\n  or label_replace(resource:apiserver_failed_checks:group, \"problem\", \"differs from etcd\", \"\", \"\")\n)",
         },
         {
           "alert": "StalewatchApiServerStale",
           "expr": "max by ({{ $.clusterLabel }}) (\n  stalewatch_cache_lag_lower_bound_seconds{name=\"watch-cache\"{{ with $.selector }}, {{ . }}{{ end }}} and on ({{ $.clusterLabel }}) resource:apiserver_stale_cache:group\n  or resource:apiserver_stale_cache:group\n)",
           "for": "2m",
           {{- if not $.noKeepFiringFor }}
-          "keep_firing_for": "20m",
+          "keep_firing_for": "30m",
           {{- end }}
           "labels": {"severity":"critical"},
           "annotations": {
@@ -552,10 +573,10 @@ generated: {
         },
         {
           "alert": "StalewatchApiServerUnreachable",
-          "expr": "min by ({{ $.clusterLabel }}) (stalewatch_api_server_unreachable_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}) > 0",
+          "expr": "min by ({{ $.clusterLabel }}) (last_over_time(stalewatch_api_server_unreachable_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[5m])) > 0",
           "for": "5m",
           {{- if not $.noKeepFiringFor }}
-          "keep_firing_for": "10m",
+          "keep_firing_for": "30m",
           {{- end }}
           "labels": {"severity":"critical"},
           "annotations": {
@@ -587,19 +608,39 @@ generated: {
       ],
     },
     {
+      "name": "stalewatch.skips",
+      "rules": [
+        {
+          "record": "controller:stale_sync_skips:total",
+          "expr": "stale_sync_skips_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\nor label_replace(capi_reconcile_stale_cache_skips_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}, \"resource\", \"$1\", \"cached_kind\", \"(.+)\")\nor label_replace(daemonset_controller_stale_sync_skips_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}, \"controller\", \"daemonset\", \"\", \"\")\nor label_replace(horizontal_pod_autoscaler_controller_stale_sync_skips_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}, \"controller\", \"horizontalpodautoscaler\", \"\", \"\")\nor label_replace(job_controller_stale_sync_skips_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}, \"controller\", \"job\", \"\", \"\")\nor label_replace(replicaset_controller_stale_sync_skips_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}, \"controller\", \"replicaset\", \"\", \"\")\nor label_replace(statefulset_controller_stale_sync_skips_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}, \"controller\", \"statefulset\", \"\", \"\")",
+        },
+      ],
+    },
+    {
       "name": "stalewatch.caches",
       "rules": [
-        {"record":"target:stalewatch_cache_lagging:max","expr":"max by ({{ $.clusterLabel }}, target) (stalewatch_cache_state{name!=\"watch-cache\", state=\"lagging\"{{ with $.selector }}, {{ . }}{{ end }}})"},
         {
-          "record": "target:stalewatch_recurring_lag_seconds:max",
-          "expr": "max by ({{ $.clusterLabel }}, target) (floor(max_over_time(stalewatch_cache_lag_lower_bound_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[5m])))\nand on ({{ $.clusterLabel }}, target) max_over_time(target:stalewatch_cache_lagging:max[5m]) == 1\nand on ({{ $.clusterLabel }}, target) resets(target:stalewatch_cache_lagging:max[30m] offset 5m) > 1\nunless on ({{ $.clusterLabel }}, target) ALERTS{alertname=\"StalewatchCacheLagging\", alertstate=\"firing\"}",
+          "record": "cache:stalewatch_internal_fresh:max5m",
+          "expr": "max by ({{ $.clusterLabel }}, program_id, resource) (\n  (max_over_time(stalewatch_cache_state{state=\"fresh\"{{ with $.selector }}, {{ . }}{{ end }}}[5m]) or label_replace(\n    max by ({{ $.clusterLabel }}, name, resource) (max_over_time(stalewatch_cache_state{state=\"fresh\"{{ with $.selector }}, {{ . }}{{ end }}}[5m])),\n    \"target\", \"$1\", \"name\", \"(.+)\"))\n  * on ({{ $.clusterLabel }}, target) group_left (program_id) target:stalewatch_internal_id:info\n)",
+        },
+        {
+          "record": "cache:stalewatch_internal_skipped:group",
+          "expr": "label_replace(label_join(\n  group by ({{ $.clusterLabel }}, namespace, job, instance, controller, resource) (last_over_time(controller:stale_sync_skips:total[5m]))\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info,\n  \"program_id\", \"/\", \"namespace\", \"program\"), \"program_id\", \"$1\", \"program_id\", \"/?(.+)\")",
+        },
+        {
+          "record": "controller:stalewatch_internal_fresh:group",
+          "expr": "group by ({{ $.clusterLabel }}, namespace, job, instance, controller) (\n  cache:stalewatch_internal_skipped:group and on ({{ $.clusterLabel }}, program_id) cache:stalewatch_internal_fresh:max5m == 1\n)\nunless on ({{ $.clusterLabel }}, namespace, job, instance, controller) (\n  cache:stalewatch_internal_skipped:group and on ({{ $.clusterLabel }}, program_id, resource) cache:stalewatch_internal_fresh:max5m == 0\n)",
+        },
+        {
+          "record": "target:stalewatch_cache_lagging:max",
+          "expr": "max by ({{ $.clusterLabel }}, target) (\n  stalewatch_cache_state{name!=\"watch-cache\", state=\"lagging\"{{ with $.selector }}, {{ . }}{{ end }}}\n  or last_over_time(stalewatch_cache_state{name!=\"watch-cache\", state=\"lagging\"{{ with $.selector }}, {{ . }}{{ end }}}[150s])\n    unless on ({{ $.clusterLabel }}, job, instance) stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n)",
         },
         {
           "alert": "StalewatchCacheLagging",
-          "expr": "max by ({{ $.clusterLabel }}, target) (\n  floor(max_over_time(stalewatch_cache_lag_lower_bound_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[5m]))\n    and ignoring (state) stalewatch_cache_state{name!=\"watch-cache\", state=\"lagging\"{{ with $.selector }}, {{ . }}{{ end }}} == 1\n  or target:stalewatch_recurring_lag_seconds:max\n)\nunless on ({{ $.clusterLabel }}, target) (\n  (label_replace(\n    ALERTS{alertname=\"StalewatchControllerNotAnswering\", alertstate=\"firing\", severity=~\"warning|critical\"},\n    \"target\", \"$1\", \"program\", \"(.+)\")\n  or (\n    program:stalewatch_internal_alias:rank{target!=\"\"}\n    unless on ({{ $.clusterLabel }}, target) count by ({{ $.clusterLabel }}, target) (group by ({{ $.clusterLabel }}, namespace, program, target) (program:stalewatch_internal_alias:rank)) > 1\n    and on ({{ $.clusterLabel }}, namespace, program) (\n      ALERTS{alertname=\"StalewatchWatchStalled\", alertstate=\"firing\", severity=\"critical\"}\n      or ALERTS{alertname=\"StalewatchWatchLagging\", alertstate=\"firing\", severity=~\"warning|critical\"}\n    )\n  ))\n  unless on ({{ $.clusterLabel }}, target) ALERTS{alertname=\"StalewatchCacheLagging\", alertstate=\"firing\"}\n)",
+          "expr": "max by ({{ $.clusterLabel }}, target) (floor(max_over_time(stalewatch_cache_lag_lower_bound_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[5m])))\n* on ({{ $.clusterLabel }}, target) group_left (program_id) topk by ({{ $.clusterLabel }}, target) (1,\n  2 * (target:stalewatch_internal_id:info)\n  or label_replace(\n    group by ({{ $.clusterLabel }}, target) (target:stalewatch_cache_lagging:max),\n    \"program_id\", \"$1\", \"target\", \"(.+)\")\n) ^ 0\nand on ({{ $.clusterLabel }}, target) (\n  target:stalewatch_cache_lagging:max == 1\n  or max_over_time(target:stalewatch_cache_lagging:max[5m]) == 1\n    and on ({{ $.clusterLabel }}, target) resets(target:stalewatch_cache_lagging:max[30m] offset 5m) > 1\n)",
           "for": "6m",
           {{- if not $.noKeepFiringFor }}
-          "keep_firing_for": "10m",
+          "keep_firing_for": "20m",
           {{- end }}
           "labels": {"severity":"warning"},
           "annotations": {
@@ -630,7 +671,7 @@ generated: {
         },
         {
           "record": "target:stalewatch_high_lag_seconds:max",
-          "expr": "max by ({{ $.clusterLabel }}, target) (stalewatch_cache_lag_lower_bound_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }} > 300)\nunless on ({{ $.clusterLabel }}) stalewatch_cache_state{name=\"watch-cache\", state=\"lagging\"{{ with $.selector }}, {{ . }}{{ end }}} == 1",
+          "expr": "max by ({{ $.clusterLabel }}, target) (\n  stalewatch_cache_lag_lower_bound_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n  or last_over_time(stalewatch_cache_lag_lower_bound_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[150s])\n    unless on ({{ $.clusterLabel }}, job, instance) stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n) > 300\nunless on ({{ $.clusterLabel }}) (\n  stalewatch_cache_state{name=\"watch-cache\", state=\"lagging\"{{ with $.selector }}, {{ . }}{{ end }}}\n  or last_over_time(stalewatch_cache_state{name=\"watch-cache\", state=\"lagging\"{{ with $.selector }}, {{ . }}{{ end }}}[150s])\n    unless on ({{ $.clusterLabel }}, job, instance) stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n) == 1",
         },
         {
           "record": "cache:stalewatch_stalled:group",
@@ -638,10 +679,10 @@ generated: {
         },
         {
           "alert": "StalewatchCacheStalled",
-          "expr": "max by ({{ $.clusterLabel }}, target) (\n  target:stalewatch_high_lag_seconds:max\n  or stalewatch_cache_lag_lower_bound_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }} and ignoring (state) stalewatch_cache_state{state=\"stalled\"{{ with $.selector }}, {{ . }}{{ end }}} == 1\n  or -(stalewatch_cache_state{target!=\"self\", state=\"rewind\"{{ with $.selector }}, {{ . }}{{ end }}} == 1)\n)\nunless on ({{ $.clusterLabel }}, target) (\n  (label_replace(\n    ALERTS{alertname=\"StalewatchControllerNotAnswering\", alertstate=\"firing\", severity=\"critical\"},\n    \"target\", \"$1\", \"program\", \"(.+)\")\n  or (\n    program:stalewatch_internal_alias:rank{target!=\"\"}\n    unless on ({{ $.clusterLabel }}, target) count by ({{ $.clusterLabel }}, target) (group by ({{ $.clusterLabel }}, namespace, program, target) (program:stalewatch_internal_alias:rank)) > 1\n    and on ({{ $.clusterLabel }}, namespace, program) ALERTS{alertname=\"StalewatchWatchStalled\", alertstate=\"firing\", severity=\"critical\"}\n  ))\n  unless on ({{ $.clusterLabel }}, target) ALERTS{alertname=\"StalewatchCacheStalled\", alertstate=\"firing\"}\n)",
+          "expr": "max by ({{ $.clusterLabel }}, target) (\n  target:stalewatch_high_lag_seconds:max\n  or last_over_time(stalewatch_cache_lag_lower_bound_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[5m]) and ignoring (state) (\n    stalewatch_cache_state{state=\"stalled\"{{ with $.selector }}, {{ . }}{{ end }}}\n    or last_over_time(stalewatch_cache_state{state=\"stalled\"{{ with $.selector }}, {{ . }}{{ end }}}[150s])\n      unless on ({{ $.clusterLabel }}, job, instance) stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n  ) == 1\n  or -((\n    stalewatch_cache_state{target!=\"self\", state=\"rewind\"{{ with $.selector }}, {{ . }}{{ end }}}\n    or last_over_time(stalewatch_cache_state{target!=\"self\", state=\"rewind\"{{ with $.selector }}, {{ . }}{{ end }}}[150s])\n      unless on ({{ $.clusterLabel }}, job, instance) stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n  ) == 1)\n)\n* on ({{ $.clusterLabel }}, target) group_left (program_id) topk by ({{ $.clusterLabel }}, target) (1,\n  2 * (target:stalewatch_internal_id:info)\n  or label_replace(\n    group by ({{ $.clusterLabel }}, target) (last_over_time(stalewatch_cache_state{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[5m])),\n    \"program_id\", \"$1\", \"target\", \"(.+)\")\n) ^ 0",
           "for": "1m",
           {{- if not $.noKeepFiringFor }}
-          "keep_firing_for": "15m",
+          "keep_firing_for": "23m",
           {{- end }}
           "labels": {"severity":"critical"},
           "annotations": {
@@ -672,10 +713,10 @@ generated: {
         },
         {
           "alert": "StalewatchCacheNeverSynced",
-          "expr": "group by ({{ $.clusterLabel }}, target) (stalewatch_cache_state{target!=\"self\", state=\"never_synced\"{{ with $.selector }}, {{ . }}{{ end }}} == 1)\nunless on ({{ $.clusterLabel }}, target) (\n  (\n    program:stalewatch_internal_alias:rank{target!=\"\"}\n    unless on ({{ $.clusterLabel }}, target) count by ({{ $.clusterLabel }}, target) (group by ({{ $.clusterLabel }}, namespace, program, target) (program:stalewatch_internal_alias:rank)) > 1\n    and on ({{ $.clusterLabel }}, namespace, program) ALERTS{alertname=\"StalewatchWatchStalled\", alertstate=\"firing\", severity=\"critical\"}\n  )\n  unless on ({{ $.clusterLabel }}, target) ALERTS{alertname=\"StalewatchCacheNeverSynced\", alertstate=\"firing\"}\n)",
+          "expr": "group by ({{ $.clusterLabel }}, target) ((\n  stalewatch_cache_state{target!=\"self\", state=\"never_synced\"{{ with $.selector }}, {{ . }}{{ end }}}\n  or last_over_time(stalewatch_cache_state{target!=\"self\", state=\"never_synced\"{{ with $.selector }}, {{ . }}{{ end }}}[150s])\n    unless on ({{ $.clusterLabel }}, job, instance) stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n) == 1)\n* on ({{ $.clusterLabel }}, target) group_left (program_id) topk by ({{ $.clusterLabel }}, target) (1,\n  2 * (target:stalewatch_internal_id:info)\n  or label_replace(\n    group by ({{ $.clusterLabel }}, target) (last_over_time(stalewatch_cache_state{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[5m])),\n    \"program_id\", \"$1\", \"target\", \"(.+)\")\n) ^ 0",
           "for": "5m",
           {{- if not $.noKeepFiringFor }}
-          "keep_firing_for": "10m",
+          "keep_firing_for": "23m",
           {{- end }}
           "labels": {"severity":"critical"},
           "annotations": {
@@ -704,52 +745,6 @@ generated: {
             {{- end }}
           },
         },
-        {
-          "alert": "StalewatchWatchFailing",
-          "expr": "max by ({{ $.clusterLabel }}, namespace, job, program) (\n  (\n    sum without (reason) (increase(stalewatch_list_failures_total{purpose=\"cache\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[10m])) > 5\n    or sum without (reason) (increase(stalewatch_watch_restarts_total{purpose=\"cache\", reason!~\"ended|relist\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[10m])) > 5\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n)\nunless on ({{ $.clusterLabel }}) ALERTS{alertname=\"StalewatchApiServerUnreachable\", alertstate=\"firing\", severity=\"critical\"}\nunless on ({{ $.clusterLabel }}, namespace, program) ALERTS{alertname=\"StalewatchControllerDown\", severity=\"critical\"}\nunless on ({{ $.clusterLabel }}, namespace, program) (\n  last_over_time(ALERTS{alertname=\"StalewatchWatchStalled\", alertstate=\"firing\"}[10m])\n  and on ({{ $.clusterLabel }}, namespace, program) (instance:stalewatch_internal_program:timestamp and on ({{ $.clusterLabel }}, namespace, job, instance) last_over_time(stalewatch_own_cache_stale_info{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[10m]))\n)",
-          "for": "15m",
-          {{- if not $.noKeepFiringFor }}
-          "keep_firing_for": "10m",
-          {{- end }}
-          "labels": {"severity":"warning"},
-          "annotations": {
-            "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.program }}{{ "{{" }} with $labels.namespace }} in {{ "{{" }} . }}{{ "{{" }} end }} cannot list or watch its resources{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
-            {{- if $.runbookUrl }}
-            "description": "{{ "{{" }} $value | printf \"%.0f\" }} requests of one cache have failed in 10 minutes. The cache is stale or empty. Next: Find the error in its log. If it is Forbidden, grant list and watch to its ServiceAccount.\nRunbook: {{ $.runbookUrl }}/StalewatchWatchFailing.md",
-            {{- else }}
-            "description": "{{ "{{" }} $value | printf \"%.0f\" }} requests of one cache have failed in 10 minutes. The cache is stale or empty. Next: Find the error in its log. If it is Forbidden, grant list and watch to its ServiceAccount.",
-            {{- end }}
-            {{- if $.runbookUrl }}
-            "runbook_url": "{{ $.runbookUrl }}/StalewatchWatchFailing.md",
-            {{- end }}
-            {{- if $.grafanaUrl }}
-            "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-controllers?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.controller }}&var-controller={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with and $labels.job $labels.namespace }}&var-namespace={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
-            {{- end }}
-          },
-        },
-        {
-          "alert": "StalewatchEventsLost",
-          "expr": "sum by ({{ $.clusterLabel }}, namespace, job, program) (\n  max by ({{ $.clusterLabel }}, namespace, job, instance, group, version, resource, change) (\n    increase(stalewatch_missed_watch_events_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[1h]) > 0\n    and ignoring (change, reason) increase(stalewatch_relists_total{reason=\"verification\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[1h]) > 0\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n)\nunless on ({{ $.clusterLabel }}, namespace, program) (\n  last_over_time(ALERTS{alertname=\"StalewatchWatchStalled\", alertstate=\"firing\"}[1h])\n  and on ({{ $.clusterLabel }}, namespace, program) (instance:stalewatch_internal_program:timestamp and on ({{ $.clusterLabel }}, namespace, job, instance) last_over_time(stalewatch_own_cache_stale_info{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[1h]))\n)",
-          "for": "1m",
-          {{- if not $.noKeepFiringFor }}
-          "keep_firing_for": "10m",
-          {{- end }}
-          "labels": {"severity":"warning"},
-          "annotations": {
-            "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}Watches of {{ "{{" }} $labels.program }}{{ "{{" }} with $labels.namespace }} in {{ "{{" }} . }}{{ "{{" }} end }} have lost events{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
-            {{- if $.runbookUrl }}
-            "description": "A relist found {{ "{{" }} $value | printf \"%.0f\" }} changes that an open watch had not delivered. The cache is correct again. Other controllers may have lost events too, without noticing. Next: Check the API server, and each proxy before it.\nRunbook: {{ $.runbookUrl }}/StalewatchEventsLost.md",
-            {{- else }}
-            "description": "A relist found {{ "{{" }} $value | printf \"%.0f\" }} changes that an open watch had not delivered. The cache is correct again. Other controllers may have lost events too, without noticing. Next: Check the API server, and each proxy before it.",
-            {{- end }}
-            {{- if $.runbookUrl }}
-            "runbook_url": "{{ $.runbookUrl }}/StalewatchEventsLost.md",
-            {{- end }}
-            {{- if $.grafanaUrl }}
-            "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-controllers?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.controller }}&var-controller={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with and $labels.job $labels.namespace }}&var-namespace={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
-            {{- end }}
-          },
-        },
       ],
     },
     {
@@ -757,22 +752,14 @@ generated: {
       "rules": [
         {
           "record": "controller:stalewatch_no_answer_since:min",
-          "expr": "min by ({{ $.clusterLabel }}, program, controller, severity) (\n  stalewatch_controller_finding_since_timestamp_seconds{check=\"no-answer\", caused_by=\"\", severity!=\"info\"{{ with $.selector }}, {{ . }}{{ end }}}\n)",
-        },
-        {
-          "record": "program:stalewatch_no_answer_since:min",
-          "expr": "min by ({{ $.clusterLabel }}, program, severity) (\n  label_replace(\n    min by ({{ $.clusterLabel }}, program) (\n      (controller:stalewatch_no_answer_since:min unless on ({{ $.clusterLabel }}, controller) stalewatch_controller_waiting_objects{{ with $.selector }}{{ printf "{%s}" . }}{{ end }} == 1)\n      and on ({{ $.clusterLabel }}, program) ALERTS{alertname=\"StalewatchControllerNotAnswering\", alertstate=\"firing\", severity=\"critical\"}\n    ),\n    \"severity\", \"critical\", \"\", \"\")\n  or controller:stalewatch_no_answer_since:min\n)",
-        },
-        {
-          "record": "target:stalewatch_internal_other_alerts:group",
-          "expr": "group by ({{ $.clusterLabel }}, program, severity) (label_replace(label_replace(label_replace(label_replace(label_replace(\n  group by ({{ $.clusterLabel }}, target, cause, severity) (ALERTS{alertname=~\"StalewatchJobsBlocked|StalewatchCacheLagging|StalewatchCacheStalled\", alertstate=\"firing\"})\n  or label_replace(\n    group by ({{ $.clusterLabel }}, target) (\n      program:stalewatch_internal_alias:rank{target!=\"\"}\n      unless on ({{ $.clusterLabel }}, target) count by ({{ $.clusterLabel }}, target) (group by ({{ $.clusterLabel }}, namespace, program, target) (program:stalewatch_internal_alias:rank)) > 1\n      and (\n        program:stalewatch_internal_alias:rank and on ({{ $.clusterLabel }}, namespace, program) ALERTS{alertname=~\"StalewatchControllerDown|StalewatchStaleReads|StalewatchWatchStalled|StalewatchWatchLagging\", alertstate=\"firing\", severity=\"critical\"}\n        or program:stalewatch_internal_alias:rank == 2 and on ({{ $.clusterLabel }}, namespace, program) ALERTS{alertname=~\"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining\", alertstate=\"firing\", severity=\"critical\"}\n        or program:stalewatch_internal_alias:rank and on ({{ $.clusterLabel }}, namespace, program, controller) ALERTS{alertname=~\"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining\", alertstate=\"firing\", severity=\"critical\"}\n      )\n    ),\n    \"severity\", \"critical\", \"\", \"\")\n  or label_replace(\n    group by ({{ $.clusterLabel }}, target) (\n      program:stalewatch_internal_alias:rank{target!=\"\"}\n      unless on ({{ $.clusterLabel }}, target) count by ({{ $.clusterLabel }}, target) (group by ({{ $.clusterLabel }}, namespace, program, target) (program:stalewatch_internal_alias:rank)) > 1\n      and (\n        program:stalewatch_internal_alias:rank and on ({{ $.clusterLabel }}, namespace, program) ALERTS{alertname=~\"StalewatchControllerDown|StalewatchStaleReads|StalewatchWatchStalled|StalewatchWatchLagging\", alertstate=\"firing\", severity=\"warning\"}\n        or program:stalewatch_internal_alias:rank == 2 and on ({{ $.clusterLabel }}, namespace, program) ALERTS{alertname=~\"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining\", alertstate=\"firing\", severity=\"warning\"}\n        or program:stalewatch_internal_alias:rank and on ({{ $.clusterLabel }}, namespace, program, controller) ALERTS{alertname=~\"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining\", alertstate=\"firing\", severity=\"warning\"}\n      )\n    ),\n    \"severity\", \"warning\", \"\", \"\"),\n  \"program\", \"$1\", \"target\", \"(.+)\"),\n  \"program\", \"$1\", \"cause\", \"scheduler (.+)\"),\n  \"program\", \"kube-scheduler\", \"cause\", \"scheduler default-scheduler\"),\n  \"program\", \"kube-controller-manager\", \"cause\", \"Job controller|CronJob controller|TTL controller\"),\n  \"program\", \"kueue\", \"cause\", \"manager Kueue\")\n)",
+          "expr": "min by ({{ $.clusterLabel }}, program, controller, severity) (\n  stalewatch_controller_finding_since_timestamp_seconds{check=\"no-answer\", caused_by=\"\", severity!=\"info\"{{ with $.selector }}, {{ . }}{{ end }}}\n  or last_over_time(stalewatch_controller_finding_since_timestamp_seconds{check=\"no-answer\", caused_by=\"\", severity!=\"info\"{{ with $.selector }}, {{ . }}{{ end }}}[150s])\n    unless on ({{ $.clusterLabel }}, job, instance) stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n)",
         },
         {
           "alert": "StalewatchControllerNotAnswering",
-          "expr": "time() - min by ({{ $.clusterLabel }}, program, severity) (\n  (\n    program:stalewatch_no_answer_since:min{severity=\"critical\"}\n    or program:stalewatch_no_answer_since:min unless on ({{ $.clusterLabel }}, program) program:stalewatch_no_answer_since:min{severity=\"critical\"}\n  )\n  unless on ({{ $.clusterLabel }}, program, severity) (\n    (target:stalewatch_internal_other_alerts:group or label_replace(\n      min by ({{ $.clusterLabel }}, program) (target:stalewatch_internal_other_alerts:group{severity=\"critical\"}),\n      \"severity\", \"warning\", \"\", \"\"))\n    unless on ({{ $.clusterLabel }}, program, severity) ALERTS{alertname=\"StalewatchControllerNotAnswering\", alertstate=\"firing\"}\n  )\n)",
+          "expr": "(time() - min by ({{ $.clusterLabel }}, program, severity) (\n  controller:stalewatch_no_answer_since:min{severity=\"critical\"}\n  or controller:stalewatch_no_answer_since:min unless on ({{ $.clusterLabel }}, program) controller:stalewatch_no_answer_since:min{severity=\"critical\"}\n))\n* on ({{ $.clusterLabel }}, program) group_left (program_id, controller) topk by ({{ $.clusterLabel }}, program) (1,\n  2 * (program:stalewatch_internal_id:info)\n  or label_replace(\n    group by ({{ $.clusterLabel }}, program) (controller:stalewatch_no_answer_since:min),\n    \"program_id\", \"$1\", \"program\", \"(.+)\")\n) ^ 0",
           "for": "1m",
           {{- if not $.noKeepFiringFor }}
-          "keep_firing_for": "10m",
+          "keep_firing_for": "20m",
           {{- end }}
           "labels": {"severity":"{{ "{{" }} $labels.severity }}"},
           "annotations": {
@@ -803,7 +790,7 @@ generated: {
         },
         {
           "alert": "StalewatchWriteLoop",
-          "expr": "time() - min by ({{ $.clusterLabel }}, program) (\n  stalewatch_controller_finding_since_timestamp_seconds{check=\"write-loop\", severity!=\"info\"{{ with $.selector }}, {{ . }}{{ end }}}\n)",
+          "expr": "time() - min by ({{ $.clusterLabel }}, program) (\n  stalewatch_controller_finding_since_timestamp_seconds{check=\"write-loop\", severity!=\"info\"{{ with $.selector }}, {{ . }}{{ end }}}\n  or last_over_time(stalewatch_controller_finding_since_timestamp_seconds{check=\"write-loop\", severity!=\"info\"{{ with $.selector }}, {{ . }}{{ end }}}[150s])\n    unless on ({{ $.clusterLabel }}, job, instance) stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n)",
           "for": "2m",
           {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
@@ -841,35 +828,36 @@ generated: {
       "name": "stalewatch.availability",
       "rules": [
         {
-          "record": "program:stalewatch_internal_alerts:group",
-          "expr": "group by ({{ $.clusterLabel }}, namespace, program, controller, alertname, alertstate, severity) (\n  ALERTS{alertname=~\"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors\", severity!=\"info\"}\n  or group by ({{ $.clusterLabel }}, namespace, program, alertname, alertstate, severity) (\n    ALERTS{alertname=~\"StalewatchStaleReads|StalewatchWatchStalled|StalewatchWatchLagging\", severity!=\"info\"}\n  )\n  or group by ({{ $.clusterLabel }}, target, alertname, alertstate, severity) (label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(\n    ALERTS{alertname=~\"StalewatchJobsBlocked|StalewatchCacheLagging|StalewatchCacheStalled|StalewatchCacheNeverSynced|StalewatchControllerNotAnswering\", severity!=\"info\"},\n    \"program\", \"$1\", \"target\", \"(.+)\"),\n    \"program\", \"$1\", \"cause\", \"scheduler (.+)\"),\n    \"program\", \"kube-scheduler\", \"cause\", \"scheduler default-scheduler\"),\n    \"program\", \"kube-controller-manager\", \"cause\", \"Job controller|CronJob controller|TTL controller\"),\n    \"program\", \"kueue\", \"cause\", \"manager Kueue\"),\n    \"target\", \"$1\", \"program\", \"(.+)\")\n  ) * on ({{ $.clusterLabel }}, target) group_left ({{ if ne $.clusterLabel "namespace" }}namespace, {{ end }}program, controller) topk by ({{ $.clusterLabel }}, target) (1,\n    program:stalewatch_internal_alias:rank{target!=\"\"}\n    unless on ({{ $.clusterLabel }}, target) count by ({{ $.clusterLabel }}, target) (group by ({{ $.clusterLabel }}, namespace, program, target) (program:stalewatch_internal_alias:rank)) > 1\n  )\n  or group by ({{ $.clusterLabel }}, namespace, program) (instance:stalewatch_internal_program:timestamp) * on ({{ $.clusterLabel }}) group_left (alertname, alertstate, severity) group by ({{ $.clusterLabel }}, alertname, alertstate, severity) (\n    ALERTS{alertname=\"StalewatchApiServerStale\", alertstate=\"firing\", severity=\"critical\"}\n  )\n)",
+          "record": "instance:stalewatch_internal_seen:timestamp",
+          "expr": "time() * instance:stalewatch_internal_program:info and on ({{ $.clusterLabel }}, namespace, job, instance) (\n  stalewatch_program_info{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n  or controller_runtime_max_concurrent_reconciles{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n    unless on ({{ $.clusterLabel }}, namespace, job, instance) stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n)",
+        },
+        {"record":"instance:stalewatch_internal_last_seen:timestamp","expr":"topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, last_over_time(instance:stalewatch_internal_seen:timestamp[1d]))"},
+        {
+          "record": "instance:stalewatch_internal_crash_loop:group",
+          "expr": "group by ({{ $.clusterLabel }}, namespace, job, instance) (\n  changes(process_start_time_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[20m]) > 1 and timestamp(process_start_time_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}) - process_start_time_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} < 300\n  or resets(up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[20m]) > 1 and avg_over_time(up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]) < 0.6\n    unless on ({{ $.clusterLabel }}, namespace, job, instance) process_start_time_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n)",
+        },
+        {
+          "record": "instance:stalewatch_internal_health:score",
+          "expr": "max by ({{ $.clusterLabel }}, namespace, job, instance, program) (\n  3 * instance:stalewatch_internal_program:info and on ({{ $.clusterLabel }}, namespace, job, instance) (\n    leader_election_master_status{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} and on ({{ $.clusterLabel }}, namespace, job, name) (\n      leader_election_master_status{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} == 1\n      unless on ({{ $.clusterLabel }}, namespace, job, instance) instance:stalewatch_internal_crash_loop:group\n    )\n  )\n  or 2 * instance:stalewatch_internal_program:info\n    and on ({{ $.clusterLabel }}, namespace, job, instance) instance:stalewatch_internal_crash_loop:group\n  or 1 * instance:stalewatch_internal_program:info\n    and on ({{ $.clusterLabel }}, namespace, job, instance) leader_election_master_status{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n  or 3 * instance:stalewatch_internal_program:info\n    and on ({{ $.clusterLabel }}, namespace, job, instance) instance:stalewatch_internal_seen:timestamp\n)",
         },
         {
           "record": "program:stalewatch_internal_expected:group",
-          "expr": "group by ({{ $.clusterLabel }}, namespace, job, program) (\n  group by ({{ $.clusterLabel }}, namespace, job, instance) (\n    stalewatch_program_info{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n    or controller_runtime_max_concurrent_reconciles{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n      unless on ({{ $.clusterLabel }}, job, instance) stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n  or last_over_time(program:stalewatch_internal_expected:group[1d])\n    and on ({{ $.clusterLabel }}, namespace, job, program) (instance:stalewatch_internal_program:timestamp and on ({{ $.clusterLabel }}, namespace, job, instance) up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }})\n  or last_over_time(program:stalewatch_internal_expected:group[1d])\n    and on ({{ $.clusterLabel }}, namespace, job) max by ({{ $.clusterLabel }}, namespace, job) (up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}) == 0\n    unless on ({{ $.clusterLabel }}, namespace, job) (instance:stalewatch_internal_program:timestamp and on ({{ $.clusterLabel }}, namespace, job, instance) up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }})\n  or last_over_time(program:stalewatch_internal_expected:group[15m])\n    and on ({{ $.clusterLabel }}, namespace, job) (up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} == 0 unless on ({{ $.clusterLabel }}, namespace, job, instance) instance:stalewatch_internal_program:timestamp unless up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} offset 1h)\n    unless on ({{ $.clusterLabel }}, namespace, job, program) label_replace(group by ({{ $.clusterLabel }}, namespace, job) (stalewatch_program_info{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}), \"program\", \"$1\", \"job\", \"(.*)\")\n  or ALERTS{alertname=\"StalewatchControllerDown\", alertstate=\"firing\"}\n    and on ({{ $.clusterLabel }}, namespace, job) (up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} == 0 unless on ({{ $.clusterLabel }}, namespace, job, instance) instance:stalewatch_internal_program:timestamp)\n  or group by ({{ $.clusterLabel }}, namespace, job, instance) (\n    last_over_time(stalewatch_program_info{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[60m])\n    or last_over_time(controller_runtime_max_concurrent_reconciles{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[60m])\n      unless on ({{ $.clusterLabel }}, job, instance) last_over_time(stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[60m])\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n    unless on ({{ $.clusterLabel }}, namespace, job) last_over_time(up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[65m])\n    unless on ({{ $.clusterLabel }}, namespace, job, program) (\n      label_replace(group by ({{ $.clusterLabel }}, namespace, job) (stalewatch_program_info{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}), \"program\", \"$1\", \"job\", \"(.*)\")\n      unless on ({{ $.clusterLabel }}, namespace, job, program) last_over_time(stalewatch_program_info{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[60m])\n    )\n)",
-        },
-        {
-          "record": "instance:stalewatch_internal_live:group",
-          "expr": "(group by ({{ $.clusterLabel }}, namespace, job, instance, program) (\n  label_replace(stalewatch_program_info{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}, \"program\", \"$1\", \"exported_program\", \"(.+)\")\n)\nor label_replace(group by ({{ $.clusterLabel }}, namespace, job, instance) (\n  (up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} == 1 or controller_runtime_max_concurrent_reconciles{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} or leader_election_master_status{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }})\n  unless on ({{ $.clusterLabel }}, namespace, job, instance) stalewatch_program_info{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n), \"program\", \"$1\", \"job\", \"(.*)\"))\nand on ({{ $.clusterLabel }}, namespace, job) instance:stalewatch_internal_program:timestamp",
-        },
-        {
-          "record": "instance:stalewatch_internal_crash_loop:group",
-          "expr": "group by ({{ $.clusterLabel }}, namespace, job, instance) (\n  changes(process_start_time_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[20m]) > 1 and timestamp(process_start_time_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}) - process_start_time_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} < 300\n  or resets(up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[20m]) > 1 and min_over_time(up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]) == 0\n    unless on ({{ $.clusterLabel }}, namespace, job, instance) process_start_time_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n)\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n  (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)",
+          "expr": "group by ({{ $.clusterLabel }}, namespace, job, program) (\n  instance:stalewatch_internal_last_seen:timestamp\n    and on ({{ $.clusterLabel }}, namespace, job, program) instance:stalewatch_internal_program:info\n  or instance:stalewatch_internal_last_seen:timestamp\n    and on ({{ $.clusterLabel }}, namespace, job, instance) (up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} == 0 or instance:stalewatch_internal_crash_loop:group)\n  or instance:stalewatch_internal_last_seen:timestamp\n    and on ({{ $.clusterLabel }}, namespace, job) max by ({{ $.clusterLabel }}, namespace, job) (up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}) == 0\n  or (\n    instance:stalewatch_internal_last_seen:timestamp > time() - 3600 and on ({{ $.clusterLabel }}, namespace, job)\n      (up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} == 0 unless on ({{ $.clusterLabel }}, namespace, job, instance)\n        (up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} offset 60m or instance:stalewatch_internal_last_seen:timestamp))\n    or instance:stalewatch_internal_last_seen:timestamp > time() - 3600\n      unless on ({{ $.clusterLabel }}, namespace, job) last_over_time(up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[65m])\n  ) unless on ({{ $.clusterLabel }}, namespace, job, program)\n    label_replace(group by ({{ $.clusterLabel }}, namespace, job) (stalewatch_program_info{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}), \"program\", \"$1\", \"job\", \"(.*)\")\n)",
         },
         {
           "alert": "StalewatchControllerDown",
-          "expr": "(\n  -group by ({{ $.clusterLabel }}, namespace, job, program) (instance:stalewatch_internal_crash_loop:group)\n  or count by ({{ $.clusterLabel }}, namespace, job, program) (instance:stalewatch_internal_live:group)\n  or 0 * group by ({{ $.clusterLabel }}, namespace, job, program) (program:stalewatch_internal_expected:group)\n)\nand on ({{ $.clusterLabel }}, namespace, job, program) (program:stalewatch_internal_expected:group)\nunless on ({{ $.clusterLabel }}, namespace, job, program) (\n  (\n    instance:stalewatch_internal_live:group and on ({{ $.clusterLabel }}, namespace, job, instance) leader_election_master_status{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} == 1\n    or instance:stalewatch_internal_live:group unless on ({{ $.clusterLabel }}, namespace, job, program)\n      (instance:stalewatch_internal_live:group and on ({{ $.clusterLabel }}, namespace, job, instance) last_over_time(leader_election_master_status{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]))\n  )\n  unless on ({{ $.clusterLabel }}, namespace, job, instance) instance:stalewatch_internal_crash_loop:group\n)\nunless on ({{ $.clusterLabel }}, namespace, job, program) (\n  instance:stalewatch_internal_live:group and on ({{ $.clusterLabel }}, namespace, job, instance) (\n    leader_election_master_status{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} and on ({{ $.clusterLabel }}, namespace, job, name)\n      (leader_election_master_status{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} == 1 unless on ({{ $.clusterLabel }}, namespace, job, instance) instance:stalewatch_internal_crash_loop:group)\n  )\n)\nunless on ({{ $.clusterLabel }}, namespace, program) (\n  (\n    program:stalewatch_internal_alerts:group{alertstate=\"firing\", alertname!~\"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchApiServerStale\"}\n    or program:stalewatch_internal_expected:group and on ({{ $.clusterLabel }}) ALERTS{alertname=\"StalewatchApiServerUnreachable\", alertstate=\"firing\", severity=\"critical\"}\n    or program:stalewatch_internal_alias:rank and on ({{ $.clusterLabel }}, namespace, target) label_replace(\n      ALERTS{alertname=\"StalewatchLeaderMissing\", alertstate=\"firing\"},\n      \"target\", \"Lease $1\", \"owner_name\", \"(.+)\")\n    or program:stalewatch_internal_alias:rank and on ({{ $.clusterLabel }}, target) label_replace(\n      ALERTS{alertname=\"StalewatchLeaderMissing\", alertstate=\"firing\", namespace=\"kube-system\"},\n      \"target\", \"Lease $1\", \"owner_name\", \"(.+)\")\n    or program:stalewatch_internal_alias:rank{namespace=\"\"} and on ({{ $.clusterLabel }}, target) label_replace(\n      ALERTS{alertname=\"StalewatchLeaderMissing\", alertstate=\"firing\"},\n      \"target\", \"Lease $1\", \"owner_name\", \"(.+)\")\n  )\n  unless on ({{ $.clusterLabel }}, namespace, program) ALERTS{alertname=\"StalewatchControllerDown\", alertstate=\"firing\"}\n)",
+          "expr": "max by ({{ $.clusterLabel }}, namespace, job, program) (\n  last_over_time(instance:stalewatch_internal_health:score[150s])\n  or 0 * program:stalewatch_internal_expected:group\n) < 3\nand on ({{ $.clusterLabel }}, namespace, job, program) program:stalewatch_internal_expected:group",
           "for": "10m",
           {{- if not $.noKeepFiringFor }}
-          "keep_firing_for": "10m",
+          "keep_firing_for": "15m",
           {{- end }}
-          "labels": {"severity":"critical"},
+          "labels": {"program_id":"{{ "{{" }} with $labels.namespace }}{{ "{{" }} . }}/{{ "{{" }} end }}{{ "{{" }} $labels.program }}","severity":"critical"},
           "annotations": {
-            "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.program }}{{ "{{" }} with $labels.namespace }} in {{ "{{" }} . }}{{ "{{" }} end }} {{ "{{" }} if gt $value 0.0 }}has no leader{{ "{{" }} else if lt $value 0.0 }}keeps crashing{{ "{{" }} else }}is down{{ "{{" }} end }}{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
+            "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.program }}{{ "{{" }} with $labels.namespace }} in {{ "{{" }} . }}{{ "{{" }} end }} {{ "{{" }} if eq $value 2.0 }}keeps crashing{{ "{{" }} else if eq $value 1.0 }}has no leader{{ "{{" }} else }}is down{{ "{{" }} end }}{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
             {{- if $.runbookUrl }}
-            "description": "{{ "{{" }} if gt $value 0.0 }}No replica that Prometheus can scrape holds the lease.{{ "{{" }} else if lt $value 0.0 }}No replica stays up. Read why with kubectl logs --previous.{{ "{{" }} else }}Prometheus gets metrics from none of its replicas.{{ "{{" }} end }} Changes to its objects have no effect until one works again. Next: kubectl get pods {{ "{{" }} with $labels.namespace }}-n {{ "{{" }} . }}{{ "{{" }} else }}-A{{ "{{" }} end }}\nRunbook: {{ $.runbookUrl }}/StalewatchControllerDown.md",
+            "description": "{{ "{{" }} if eq $value 2.0 }}No replica stays up. Read why with kubectl logs --previous.{{ "{{" }} else if eq $value 1.0 }}No replica that Prometheus can scrape holds the lease.{{ "{{" }} else }}Prometheus gets metrics from none of its replicas.{{ "{{" }} end }} Changes to its objects have no effect until one works again. Next: kubectl get pods {{ "{{" }} with $labels.namespace }}-n {{ "{{" }} . }}{{ "{{" }} else }}-A{{ "{{" }} end }}\nRunbook: {{ $.runbookUrl }}/StalewatchControllerDown.md",
             {{- else }}
-            "description": "{{ "{{" }} if gt $value 0.0 }}No replica that Prometheus can scrape holds the lease.{{ "{{" }} else if lt $value 0.0 }}No replica stays up. Read why with kubectl logs --previous.{{ "{{" }} else }}Prometheus gets metrics from none of its replicas.{{ "{{" }} end }} Changes to its objects have no effect until one works again. Next: kubectl get pods {{ "{{" }} with $labels.namespace }}-n {{ "{{" }} . }}{{ "{{" }} else }}-A{{ "{{" }} end }}",
+            "description": "{{ "{{" }} if eq $value 2.0 }}No replica stays up. Read why with kubectl logs --previous.{{ "{{" }} else if eq $value 1.0 }}No replica that Prometheus can scrape holds the lease.{{ "{{" }} else }}Prometheus gets metrics from none of its replicas.{{ "{{" }} end }} Changes to its objects have no effect until one works again. Next: kubectl get pods {{ "{{" }} with $labels.namespace }}-n {{ "{{" }} . }}{{ "{{" }} else }}-A{{ "{{" }} end }}",
             {{- end }}
             {{- if $.runbookUrl }}
             "runbook_url": "{{ $.runbookUrl }}/StalewatchControllerDown.md",
@@ -893,17 +881,21 @@ generated: {
           {{- end }}
         },
         {
-          "record": "controller:stalewatch_internal_queue_depth:sum",
-          "expr": "sum by ({{ $.clusterLabel }}, namespace, job, program, controller) (max by ({{ $.clusterLabel }}, namespace, job, instance, program, controller) (\n  sum without (priority) (label_replace(workqueue_depth{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}, \"controller\", \"$1\", \"name\", \"(.+)\"))\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n  unless on ({{ $.clusterLabel }}, namespace, job, instance) max by ({{ $.clusterLabel }}, namespace, job, instance) (leader_election_master_status{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}) == 0\n  unless on ({{ $.clusterLabel }}, namespace, job, instance, name) (\n    (queue:workqueue_finished:total == 0)\n      * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n      (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n    and on ({{ $.clusterLabel }}, namespace, program, name) (queue:workqueue_finished:total > 0)\n      * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n      (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n  )\n))",
+          "record": "queue:stalewatch_internal_has_worked:bool",
+          "expr": "(max by ({{ $.clusterLabel }}, namespace, job, instance, name) (last_over_time(queue:workqueue_finished:total[5m])) > bool 0)\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info",
+        },
+        {
+          "record": "queue:stalewatch_internal_depth:sum",
+          "expr": "max by ({{ $.clusterLabel }}, namespace, job, instance, name, controller) (\n  label_replace(sum without (priority) (last_over_time(workqueue_depth{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])), \"controller\", \"$1\", \"name\", \"(.+)\")\n)\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info\nunless on ({{ $.clusterLabel }}, namespace, job, instance)\n  max by ({{ $.clusterLabel }}, namespace, job, instance) (last_over_time(leader_election_master_status{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])) == 0\nunless on ({{ $.clusterLabel }}, namespace, job, instance, name)\n  (queue:stalewatch_internal_has_worked:bool == 0\n  and on ({{ $.clusterLabel }}, namespace, program, name) queue:stalewatch_internal_has_worked:bool == 1)",
         },
         {
           "alert": "StalewatchControllerStopped",
-          "expr": "controller:stalewatch_internal_queue_depth:sum > 0\nand max by ({{ $.clusterLabel }}, namespace, job, program, controller) (\n  (\n    increase(controller_runtime_reconcile_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[10m])\n    or label_replace(increase(queue:workqueue_finished:total[10m]) and queue:workqueue_finished:total > 0, \"controller\", \"$1\", \"name\", \"(.+)\")\n      unless on ({{ $.clusterLabel }}, namespace, job, instance, controller) controller_runtime_reconcile_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n) == 0\nunless on ({{ $.clusterLabel }}, namespace, program, controller) (\n  program:stalewatch_internal_alerts:group{alertstate=\"firing\", severity=\"critical\"}\n  unless on ({{ $.clusterLabel }}, namespace, program, controller) ALERTS{alertname=\"StalewatchControllerStopped\", alertstate=\"firing\"}\n)\nunless on ({{ $.clusterLabel }}, namespace, program) (\n  (program:stalewatch_internal_alerts:group{alertstate=\"firing\", severity=\"critical\", controller=\"\"}\n  or ALERTS{alertname=\"StalewatchControllerDown\", alertstate=\"firing\", severity=\"critical\"})\n  unless on ({{ $.clusterLabel }}, namespace, program) ALERTS{alertname=\"StalewatchControllerStopped\", alertstate=\"firing\"}\n)",
+          "expr": "sum by ({{ $.clusterLabel }}, namespace, job, program, controller) (\n  queue:stalewatch_internal_depth:sum and on ({{ $.clusterLabel }}, namespace, job, instance, controller)\n    sum by ({{ $.clusterLabel }}, namespace, job, instance, controller) (increase(controller_runtime_reconcile_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[10m])) == 0\n  or queue:stalewatch_internal_depth:sum and on ({{ $.clusterLabel }}, namespace, job, instance, name)\n    (increase(queue:workqueue_finished:total[10m]) == 0\n    and on ({{ $.clusterLabel }}, namespace, job, instance, name) queue:stalewatch_internal_has_worked:bool == 1)\n) > 0",
           "for": "10m",
           {{- if not $.noKeepFiringFor }}
-          "keep_firing_for": "10m",
+          "keep_firing_for": "12m",
           {{- end }}
-          "labels": {"severity":"critical"},
+          "labels": {"program_id":"{{ "{{" }} with $labels.namespace }}{{ "{{" }} . }}/{{ "{{" }} end }}{{ "{{" }} $labels.program }}","severity":"critical"},
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}Controller {{ "{{" }} if ne (or $labels.program \"\") (or $labels.controller \"\") }}{{ "{{" }} $labels.controller }}{{ "{{" }} if $labels.program }} of {{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} $labels.program }}{{ "{{" }} with $labels.namespace }} in {{ "{{" }} . }}{{ "{{" }} end }} has stopped working{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
             {{- if $.runbookUrl }}
@@ -920,44 +912,13 @@ generated: {
           },
         },
         {
-          "record": "cache:stalewatch_internal_watch_symptoms:max",
-          "expr": "max by ({{ $.clusterLabel }}, namespace, job, instance, group, resource) (\n  stalewatch_longest_stale_sync_wait_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} > 300\n  or stalewatch_cache_missing_write_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} > 300 and ignoring (state) stalewatch_own_cache_state{state=\"stalled\"{{ with $.controllerSelector }}, {{ . }}{{ end }}} == 1\n  or group by ({{ $.clusterLabel }}, namespace, job, instance, group, resource) (stalewatch_longest_stale_sync_wait_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }})\n    and on ({{ $.clusterLabel }}, job, instance, group, resource) increase(stalewatch_watch_restarts_total{purpose=\"cache\", reason=\"idle_timeout\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m]) > 2.5\n    unless on ({{ $.clusterLabel }}, namespace, job, instance) (instance:stalewatch_internal_program:timestamp and on ({{ $.clusterLabel }}, namespace, program) (\n      ALERTS{alertname=\"StalewatchEventsLost\", alertstate=\"firing\"}\n      unless on ({{ $.clusterLabel }}, namespace, program) ALERTS{alertname=\"StalewatchWatchStalled\", alertstate=\"firing\"}\n    ))\n)",
-        },
-        {
-          "record": "program:stalewatch_internal_named_cache:rank",
-          "expr": "topk by ({{ $.clusterLabel }}, namespace, program) (1, max by ({{ $.clusterLabel }}, namespace, job, program, resource, state, reason) (\n  (\n    4 * stalewatch_own_cache_stale_info{state!=\"lagging\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}\n    or 3 * last_over_time(stalewatch_own_cache_stale_info{state!=\"lagging\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[2m])\n    or 2 * (max_over_time(stalewatch_own_cache_state{state=~\"stalled|never_synced\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[2m]) == 1)\n    or 1 - 1 / max_over_time(cache:stalewatch_internal_watch_symptoms:max[2m])\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n))",
-        },
-        {
-          "alert": "StalewatchWatchStalled",
-          "expr": "max by ({{ $.clusterLabel }}, namespace, job, program) (\n  (\n    (\n      stalewatch_own_cache_stale_info{state!=\"lagging\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}\n        and (last_over_time(stalewatch_own_cache_stale_info{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[57s]) or count_over_time(stalewatch_own_cache_stale_info{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]) > 1)\n        unless (\n          stalewatch_own_cache_stale_info{reason=\"silent\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}\n          and on ({{ $.clusterLabel }}, namespace, job, instance, group, resource) stalewatch_cache_missing_write_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} > 0\n          and on () vector(300) > 300\n        )\n      or cache:stalewatch_internal_watch_symptoms:max\n    ) unless on ({{ $.clusterLabel }}, namespace, job, instance, group, resource)\n      last_over_time(stalewatch_own_cache_stale_info{reason=~\"unreachable|server_error|listing\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[2m])\n    or stalewatch_own_cache_state{state=\"stalled\"{{ with $.controllerSelector }}, {{ . }}{{ end }}} == 1\n      and min_over_time(stalewatch_own_cache_state{state=\"stalled\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[510s]) == 1\n      and last_over_time(stalewatch_own_cache_state{state=\"stalled\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m] offset 4m)\n      unless ignoring (state) stalewatch_cache_missing_write_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} > 300 <= 300\n    or stalewatch_own_cache_state{state=\"never_synced\"{{ with $.controllerSelector }}, {{ . }}{{ end }}} == 1\n      and stalewatch_own_cache_state{state=\"never_synced\"{{ with $.controllerSelector }}, {{ . }}{{ end }}} offset 4m == 1\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n)\nunless on ({{ $.clusterLabel }}, namespace, program) (\n  (program:stalewatch_internal_alerts:group{alertstate=\"firing\", severity=\"critical\"}\n  or ALERTS{alertname=\"StalewatchControllerDown\", alertstate=\"firing\", severity=\"critical\"}\n  or instance:stalewatch_internal_program:timestamp and on ({{ $.clusterLabel }}) ALERTS{alertname=\"StalewatchApiServerStale\", severity=\"critical\"})\n  unless on ({{ $.clusterLabel }}, namespace, program) ALERTS{alertname=\"StalewatchWatchStalled\", alertstate=\"firing\"}\n)",
-          "for": "1m",
-          {{- if not $.noKeepFiringFor }}
-          "keep_firing_for": "10m",
-          {{- end }}
-          "labels": {"severity":"critical"},
-          "annotations": {
-            "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.program }}{{ "{{" }} with $labels.namespace }} in {{ "{{" }} . }}{{ "{{" }} end }} has {{ "{{" }} range printf `program:stalewatch_internal_named_cache:rank{{ "{" }}{{ $.clusterLabel }}=%q, namespace=%q, program=%q}` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.namespace \"\") (or $labels.program \"\") | query }}{{ "{{" }} if eq (or .Labels.state \"\") \"never_synced\" }}never synced its cache{{ "{{" }} else }}a stalled watch{{ "{{" }} end }}{{ "{{" }} with .Labels.resource }} of {{ "{{" }} . }}{{ "{{" }} end }}{{ "{{" }} with .Labels.reason }}: {{ "{{" }} . }}{{ "{{" }} end }}{{ "{{" }} else }}a stalled watch{{ "{{" }} end }}{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
-            {{- if $.runbookUrl }}
-            "description": "{{ "{{" }} $reason := \"\" }}{{ "{{" }} $type := \"\" }}{{ "{{" }} range printf `program:stalewatch_internal_named_cache:rank{{ "{" }}{{ $.clusterLabel }}=%q, namespace=%q, program=%q}` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.namespace \"\") (or $labels.program \"\") | query }}{{ "{{" }} $reason = or .Labels.reason \"\" }}{{ "{{" }} $type = .Labels.resource }}{{ "{{" }} end }}{{ "{{" }} if gt $value 1.0 }}A write of the controller has not reached its cache for {{ "{{" }} $value | humanizeDuration }}. The controller waits for it, or acts on old objects.{{ "{{" }} else }}The controller sees changes minutes late, or never.{{ "{{" }} end }} Next: {{ "{{" }} if eq $reason \"forbidden\" }}It lacks a permission. Grant list and watch to its ServiceAccount.{{ "{{" }} else if eq $reason \"unauthorized\" }}Its token is rejected. Check that its ServiceAccount exists, then replace the pod.{{ "{{" }} else if eq $reason \"not_served\" }}The type is not served. Install the CRD, or serve this version again.{{ "{{" }} else if eq $reason \"undecodable\" }}It cannot decode an object. Find the error in its log, and correct that object.{{ "{{" }} else if eq $reason \"conversion\" }}Objects cannot be converted. Repair the conversion webhook of the type.{{ "{{" }} else if eq $reason \"throttled\" }}Its requests get status 429. Raise the limit of its priority level, or of the proxy.{{ "{{" }} else if eq $reason \"server_error\" }}Its requests fail. Find the error in its log, and check the API server.{{ "{{" }} else if eq $reason \"unreachable\" }}Its requests get no response. Check the API server, DNS and NetworkPolicies.{{ "{{" }} else if eq $reason \"silent\" }}Its watches deliver nothing. Restart it, unless the API server's own cache is stuck. To tell, run kubectl get {{ "{{" }} $type }} -A --watch and change an object. If kubectl misses the change too, restart the API server instead.{{ "{{" }} else if eq $reason \"rewound\" }}The cache predates a restore of etcd. Restart the process.{{ "{{" }} else if eq $reason \"stopped\" }}Its informer has stopped. Save its log, and restart the process.{{ "{{" }} else if eq $reason \"listing\" }}The first list does not end. Check the number of objects, its CPU and the API server.{{ "{{" }} else }}Read its log. If lists or watches fail, fix that error. Otherwise restart the process.{{ "{{" }} end }}\nRunbook: {{ $.runbookUrl }}/StalewatchWatchStalled.md",
-            {{- else }}
-            "description": "{{ "{{" }} $reason := \"\" }}{{ "{{" }} $type := \"\" }}{{ "{{" }} range printf `program:stalewatch_internal_named_cache:rank{{ "{" }}{{ $.clusterLabel }}=%q, namespace=%q, program=%q}` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.namespace \"\") (or $labels.program \"\") | query }}{{ "{{" }} $reason = or .Labels.reason \"\" }}{{ "{{" }} $type = .Labels.resource }}{{ "{{" }} end }}{{ "{{" }} if gt $value 1.0 }}A write of the controller has not reached its cache for {{ "{{" }} $value | humanizeDuration }}. The controller waits for it, or acts on old objects.{{ "{{" }} else }}The controller sees changes minutes late, or never.{{ "{{" }} end }} Next: {{ "{{" }} if eq $reason \"forbidden\" }}It lacks a permission. Grant list and watch to its ServiceAccount.{{ "{{" }} else if eq $reason \"unauthorized\" }}Its token is rejected. Check that its ServiceAccount exists, then replace the pod.{{ "{{" }} else if eq $reason \"not_served\" }}The type is not served. Install the CRD, or serve this version again.{{ "{{" }} else if eq $reason \"undecodable\" }}It cannot decode an object. Find the error in its log, and correct that object.{{ "{{" }} else if eq $reason \"conversion\" }}Objects cannot be converted. Repair the conversion webhook of the type.{{ "{{" }} else if eq $reason \"throttled\" }}Its requests get status 429. Raise the limit of its priority level, or of the proxy.{{ "{{" }} else if eq $reason \"server_error\" }}Its requests fail. Find the error in its log, and check the API server.{{ "{{" }} else if eq $reason \"unreachable\" }}Its requests get no response. Check the API server, DNS and NetworkPolicies.{{ "{{" }} else if eq $reason \"silent\" }}Its watches deliver nothing. Restart it, unless the API server's own cache is stuck. To tell, run kubectl get {{ "{{" }} $type }} -A --watch and change an object. If kubectl misses the change too, restart the API server instead.{{ "{{" }} else if eq $reason \"rewound\" }}The cache predates a restore of etcd. Restart the process.{{ "{{" }} else if eq $reason \"stopped\" }}Its informer has stopped. Save its log, and restart the process.{{ "{{" }} else if eq $reason \"listing\" }}The first list does not end. Check the number of objects, its CPU and the API server.{{ "{{" }} else }}Read its log. If lists or watches fail, fix that error. Otherwise restart the process.{{ "{{" }} end }}",
-            {{- end }}
-            {{- if $.runbookUrl }}
-            "runbook_url": "{{ $.runbookUrl }}/StalewatchWatchStalled.md",
-            {{- end }}
-            {{- if $.grafanaUrl }}
-            "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-controllers?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.controller }}&var-controller={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with and $labels.job $labels.namespace }}&var-namespace={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
-            {{- end }}
-          },
-        },
-        {
           "alert": "StalewatchWorkerHung",
-          "expr": "max by ({{ $.clusterLabel }}, namespace, job, program, controller) (\n  label_replace(workqueue_longest_running_processor_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} > 900, \"controller\", \"$1\", \"name\", \"(.+)\")\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n)\nunless on ({{ $.clusterLabel }}, namespace, program, controller) (\n  program:stalewatch_internal_alerts:group{alertstate=\"firing\"}\n  unless on ({{ $.clusterLabel }}, namespace, program, controller) ALERTS{alertname=\"StalewatchWorkerHung\", alertstate=\"firing\"}\n)\nunless on ({{ $.clusterLabel }}, namespace, program) (\n  (program:stalewatch_internal_alerts:group{alertstate=\"firing\", controller=\"\"}\n  or ALERTS{alertname=\"StalewatchControllerDown\", alertstate=\"firing\", severity=\"critical\"})\n  unless on ({{ $.clusterLabel }}, namespace, program) ALERTS{alertname=\"StalewatchWorkerHung\", alertstate=\"firing\"}\n)",
+          "expr": "max by ({{ $.clusterLabel }}, namespace, job, program, controller) (\n  label_replace(last_over_time(workqueue_longest_running_processor_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]), \"controller\", \"$1\", \"name\", \"(.+)\")\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info\n) > 900",
           "for": "10m",
           {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
           {{- end }}
-          "labels": {"severity":"warning"},
+          "labels": {"program_id":"{{ "{{" }} with $labels.namespace }}{{ "{{" }} . }}/{{ "{{" }} end }}{{ "{{" }} $labels.program }}","severity":"warning"},
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}Controller {{ "{{" }} if ne (or $labels.program \"\") (or $labels.controller \"\") }}{{ "{{" }} $labels.controller }}{{ "{{" }} if $labels.program }} of {{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} $labels.program }}{{ "{{" }} with $labels.namespace }} in {{ "{{" }} . }}{{ "{{" }} end }} has a hung worker{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
             {{- if $.runbookUrl }}
@@ -974,23 +935,28 @@ generated: {
           },
         },
         {
-          "record": "program:stalewatch_internal_throttled:ratio2h",
-          "expr": "sum by ({{ $.clusterLabel }}, namespace, job, program) (\n  increase(rest_client_rate_limiter_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[2h])\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n)\n/ (sum by ({{ $.clusterLabel }}, namespace, job, program) (\n  increase(workqueue_work_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[2h])\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n) > 0)\n>= 0.2",
+          "record": "queue:stalewatch_internal_overloaded:ratio",
+          "expr": "max by ({{ $.clusterLabel }}, namespace, job, instance, name) (\n  deriv(workqueue_work_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]) / on ({{ $.clusterLabel }}, namespace, job, instance, controller) group_left ()\n    max by ({{ $.clusterLabel }}, namespace, job, instance, controller) (last_over_time(controller_runtime_max_concurrent_reconciles{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]))\n  or deriv(workqueue_work_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m])\n) > 0.8\nand on ({{ $.clusterLabel }}, namespace, job, instance, name) rate(workqueue_adds_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]) > on ({{ $.clusterLabel }}, namespace, job, instance, name) group_left ()\n  0.8 * max by ({{ $.clusterLabel }}, namespace, job, instance, name) (rate(workqueue_work_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]))",
+        },
+        {"record":"controller:stalewatch_internal_deep_queue:sum","expr":"sum by ({{ $.clusterLabel }}, namespace, job, program, controller) (queue:stalewatch_internal_depth:sum) > 20"},
+        {
+          "record": "program:stalewatch_internal_throttled:ratio10m",
+          "expr": "sum by ({{ $.clusterLabel }}, namespace, job, program) (\n  rate(rest_client_rate_limiter_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[10m])\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info\n)\n/ on ({{ $.clusterLabel }}, namespace, program, job) (sum by ({{ $.clusterLabel }}, namespace, job, program) (\n  rate(workqueue_work_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[10m])\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info\n) > 0)\n>= 0.2",
         },
         {
           "alert": "StalewatchQueueNotDraining",
-          "expr": "count_over_time((\n  controller:stalewatch_internal_queue_depth:sum > 20\n  unless on ({{ $.clusterLabel }}, namespace, program, controller) (\n    program:stalewatch_internal_alerts:group{alertstate=\"firing\"}\n    unless on ({{ $.clusterLabel }}, namespace, program, controller) ALERTS{alertname=\"StalewatchQueueNotDraining\", alertstate=\"firing\"}\n  )\n  unless on ({{ $.clusterLabel }}, namespace, program) (\n    (program:stalewatch_internal_alerts:group{alertstate=\"firing\", controller=\"\"}\n    or ALERTS{alertname=\"StalewatchControllerDown\", alertstate=\"firing\", severity=\"critical\"})\n    unless on ({{ $.clusterLabel }}, namespace, program) ALERTS{alertname=\"StalewatchQueueNotDraining\", alertstate=\"firing\"}\n  )\n)[2h:1m]) / 120 > 0.5",
-          "for": "5m",
+          "expr": "max by ({{ $.clusterLabel }}, namespace, job, program, controller) (\n  queue:stalewatch_internal_depth:sum > 20 / 10\n    and on ({{ $.clusterLabel }}, namespace, job, instance, name) queue:stalewatch_internal_overloaded:ratio\n  or last_over_time(controller:stalewatch_internal_deep_queue:sum[4m]) and on ({{ $.clusterLabel }}, namespace, job, program, controller)\n    count_over_time(controller:stalewatch_internal_deep_queue:sum[2h:1m]) > 60\n)",
+          "for": "8m",
           {{- if not $.noKeepFiringFor }}
-          "keep_firing_for": "10m",
+          "keep_firing_for": "5m",
           {{- end }}
-          "labels": {"severity":"warning"},
+          "labels": {"program_id":"{{ "{{" }} with $labels.namespace }}{{ "{{" }} . }}/{{ "{{" }} end }}{{ "{{" }} $labels.program }}","severity":"warning"},
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}Controller {{ "{{" }} $labels.controller }} of {{ "{{" }} $labels.program }}{{ "{{" }} with $labels.namespace }} in {{ "{{" }} . }}{{ "{{" }} end }} cannot drain its queue{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
             {{- if $.runbookUrl }}
-            "description": "The queue was deep in {{ "{{" }} $value | humanizePercentage }} of the last 2 hours, so changes are late. {{ "{{" }} if printf `program:stalewatch_internal_throttled:ratio2h{{ "{" }}{{ $.clusterLabel }}=%q, namespace=%q, program=%q}` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.namespace \"\") (or $labels.program \"\") | query }}The program is throttled: raise its client's rate limit.{{ "{{" }} else }}The sync period is too short, workers are too few, or requests are slow.{{ "{{" }} end }} Next: Find the limit in the dashboard Sync period, or in workqueue_work_duration_seconds.\nRunbook: {{ $.runbookUrl }}/StalewatchQueueNotDraining.md",
+            "description": "{{ "{{" }} $value }} objects are waiting, and the workers can't catch up, so changes are late. {{ "{{" }} if printf `program:stalewatch_internal_throttled:ratio10m{{ "{" }}{{ $.clusterLabel }}=%q, namespace=%q, program=%q}` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.namespace \"\") (or $labels.program \"\") | query }}The program is throttled: raise its client's rate limit.{{ "{{" }} else }}The sync period is too short, workers are too few, or requests are slow.{{ "{{" }} end }} Next: Find the limit in the dashboard Sync period, or in workqueue_work_duration_seconds.\nRunbook: {{ $.runbookUrl }}/StalewatchQueueNotDraining.md",
             {{- else }}
-            "description": "The queue was deep in {{ "{{" }} $value | humanizePercentage }} of the last 2 hours, so changes are late. {{ "{{" }} if printf `program:stalewatch_internal_throttled:ratio2h{{ "{" }}{{ $.clusterLabel }}=%q, namespace=%q, program=%q}` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.namespace \"\") (or $labels.program \"\") | query }}The program is throttled: raise its client's rate limit.{{ "{{" }} else }}The sync period is too short, workers are too few, or requests are slow.{{ "{{" }} end }} Next: Find the limit in the dashboard Sync period, or in workqueue_work_duration_seconds.",
+            "description": "{{ "{{" }} $value }} objects are waiting, and the workers can't catch up, so changes are late. {{ "{{" }} if printf `program:stalewatch_internal_throttled:ratio10m{{ "{" }}{{ $.clusterLabel }}=%q, namespace=%q, program=%q}` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.namespace \"\") (or $labels.program \"\") | query }}The program is throttled: raise its client's rate limit.{{ "{{" }} else }}The sync period is too short, workers are too few, or requests are slow.{{ "{{" }} end }} Next: Find the limit in the dashboard Sync period, or in workqueue_work_duration_seconds.",
             {{- end }}
             {{- if $.runbookUrl }}
             "runbook_url": "{{ $.runbookUrl }}/StalewatchQueueNotDraining.md",
@@ -1001,21 +967,21 @@ generated: {
           },
         },
         {
-          "record": "controller:stalewatch_internal_errors:increase15m",
-          "expr": "sum by ({{ $.clusterLabel }}, namespace, job, program, controller) (\n  clamp_min(\n    max by ({{ $.clusterLabel }}, namespace, job, instance, controller) (\n      sum without (result) (increase(stalewatch_reconciles_total{result=~\"error|terminal_error\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m]))\n      or sum without (result) (increase(controller_runtime_reconcile_total{result=\"error\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m]))\n    ) - max by ({{ $.clusterLabel }}, namespace, job, instance, controller) (increase(stalewatch_reconcile_conflicts_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m]))\n    or max by ({{ $.clusterLabel }}, namespace, job, instance, controller) (\n      sum without (result) (increase(stalewatch_reconciles_total{result=~\"error|terminal_error\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m]))\n      or sum without (result) (increase(controller_runtime_reconcile_total{result=\"error\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m]))\n    ) - on ({{ $.clusterLabel }}, namespace, job, instance) group_left () max by ({{ $.clusterLabel }}, namespace, job, instance) (\n      sum without (method, host) (increase(rest_client_requests_total{code=\"409\", method=~\"PUT|PATCH\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m]))\n    )\n    or max by ({{ $.clusterLabel }}, namespace, job, instance, controller) (\n      sum without (result) (increase(stalewatch_reconciles_total{result=~\"error|terminal_error\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m]))\n      or sum without (result) (increase(controller_runtime_reconcile_total{result=\"error\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m]))\n    ),\n    0\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n)",
+          "record": "result:stalewatch_internal_reconciles:increase15m",
+          "expr": "max by ({{ $.clusterLabel }}, namespace, job, instance, controller, result) (\n  increase(stalewatch_reconciles_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])\n  or increase(controller_runtime_reconcile_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])\n    unless on ({{ $.clusterLabel }}, namespace, job, instance, controller) increase(stalewatch_reconciles_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])\n)\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info",
         },
         {
-          "record": "controller:stalewatch_internal_reconciles:increase15m",
-          "expr": "sum by ({{ $.clusterLabel }}, namespace, job, program, controller) (\n  max by ({{ $.clusterLabel }}, namespace, job, instance, controller) (\n    sum without (result) (increase(stalewatch_reconciles_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m]))\n    or sum without (result) (increase(controller_runtime_reconcile_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m]))\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n)",
+          "record": "controller:stalewatch_internal_errors:increase15m",
+          "expr": "sum by ({{ $.clusterLabel }}, namespace, job, program, controller) (clamp_min(\n  result:stalewatch_internal_reconciles:increase15m{result=\"error\"} - on ({{ $.clusterLabel }}, namespace, job, instance, controller) group_left ()\n    max by ({{ $.clusterLabel }}, namespace, job, instance, controller) (increase(stalewatch_reconcile_conflicts_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m]))\n  or result:stalewatch_internal_reconciles:increase15m{result=\"error\"} - on ({{ $.clusterLabel }}, namespace, job, instance) group_left ()\n    max by ({{ $.clusterLabel }}, namespace, job, instance) (sum without (method, host) (increase(rest_client_requests_total{code=\"409\", method=~\"PUT|PATCH\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m])))\n  or result:stalewatch_internal_reconciles:increase15m{result=~\"error|terminal_error\"},\n  0\n))",
         },
         {
           "alert": "StalewatchReconcileErrors",
-          "expr": "(\n  (controller:stalewatch_internal_errors:increase15m > 5)\n    / controller:stalewatch_internal_reconciles:increase15m > 0.1\n  or group by ({{ $.clusterLabel }}, namespace, job, program, controller) (\n    (increase(controller_runtime_reconcile_total{result=\"error\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[18m]) > 0)\n      * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n      (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n  )\n  unless group by ({{ $.clusterLabel }}, namespace, job, program, controller) (\n    (increase(controller_runtime_reconcile_total{result!=\"error\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[18m]) > 0)\n      * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n      (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n  )\n)\nunless on ({{ $.clusterLabel }}, namespace, program, controller) (\n  program:stalewatch_internal_alerts:group{alertstate=\"firing\"}\n  unless on ({{ $.clusterLabel }}, namespace, program, controller) ALERTS{alertname=\"StalewatchReconcileErrors\", alertstate=\"firing\"}\n)\nunless on ({{ $.clusterLabel }}, namespace, program) (\n  (program:stalewatch_internal_alerts:group{alertstate=\"firing\", controller=\"\"}\n  or ALERTS{alertname=\"StalewatchControllerDown\", alertstate=\"firing\", severity=\"critical\"})\n  unless on ({{ $.clusterLabel }}, namespace, program) ALERTS{alertname=\"StalewatchReconcileErrors\", alertstate=\"firing\"}\n)",
+          "expr": "(controller:stalewatch_internal_errors:increase15m > 5) / on ({{ $.clusterLabel }}, namespace, job, program, controller)\n  sum by ({{ $.clusterLabel }}, namespace, job, program, controller) (result:stalewatch_internal_reconciles:increase15m) > 0.1\nor group by ({{ $.clusterLabel }}, namespace, job, program, controller)\n  (max_over_time(result:stalewatch_internal_reconciles:increase15m{result=~\"error|terminal_error\"}[3m]) > 0)\nunless on ({{ $.clusterLabel }}, namespace, job, program, controller)\n  result:stalewatch_internal_reconciles:increase15m{result!~\"error|terminal_error\"} > 0",
           "for": "20m",
           {{- if not $.noKeepFiringFor }}
-          "keep_firing_for": "10m",
+          "keep_firing_for": "5m",
           {{- end }}
-          "labels": {"severity":"warning"},
+          "labels": {"program_id":"{{ "{{" }} with $labels.namespace }}{{ "{{" }} . }}/{{ "{{" }} end }}{{ "{{" }} $labels.program }}","severity":"warning"},
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}Controller {{ "{{" }} if ne (or $labels.program \"\") (or $labels.controller \"\") }}{{ "{{" }} $labels.controller }}{{ "{{" }} if $labels.program }} of {{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} $labels.program }}{{ "{{" }} with $labels.namespace }} in {{ "{{" }} . }}{{ "{{" }} end }} keeps failing{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
             {{- if $.runbookUrl }}
@@ -1034,50 +1000,135 @@ generated: {
       ],
     },
     {
-      "name": "stalewatch.waits",
+      "name": "stalewatch.watches",
       "rules": [
         {
-          "record": "controller:stale_sync_skips:total",
-          "expr": "stale_sync_skips_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\nor label_replace(capi_reconcile_stale_cache_skips_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}, \"resource\", \"$1\", \"cached_kind\", \"(.+)\")\nor label_replace(daemonset_controller_stale_sync_skips_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}, \"controller\", \"daemonset\", \"\", \"\")\nor label_replace(horizontal_pod_autoscaler_controller_stale_sync_skips_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}, \"controller\", \"horizontalpodautoscaler\", \"\", \"\")\nor label_replace(job_controller_stale_sync_skips_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}, \"controller\", \"job\", \"\", \"\")\nor label_replace(replicaset_controller_stale_sync_skips_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}, \"controller\", \"replicaset\", \"\", \"\")\nor label_replace(statefulset_controller_stale_sync_skips_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}, \"controller\", \"statefulset\", \"\", \"\")",
+          "record": "program:stalewatch_internal_named_cache:rank",
+          "expr": "topk by ({{ $.clusterLabel }}, namespace, program) (1, max by ({{ $.clusterLabel }}, namespace, job, program, resource, state, reason) (\n  (\n    3 * stalewatch_own_cache_stale_info{state!=\"lagging\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}\n    or 2 * last_over_time(stalewatch_own_cache_stale_info{state!=\"lagging\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[2m])\n    or max_over_time(stalewatch_own_cache_state{state=~\"stalled|never_synced\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[2m]) == 1\n    or 0 * (max_over_time(stalewatch_longest_stale_sync_wait_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[2m]) > 300)\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info\n))",
         },
         {
-          "record": "controller:stalewatch_internal_attempts:total",
-          "expr": "label_replace(workqueue_adds_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}, \"controller\", \"$1\", \"name\", \"(.+)\")\nor sum without (result) (controller_runtime_reconcile_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }})\n  unless on ({{ $.clusterLabel }}, namespace, job, instance, controller) label_replace(workqueue_adds_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}, \"controller\", \"$1\", \"name\", \"(.+)\")",
-        },
-        {
-          "record": "controller:stalewatch_internal_skipped:ratio",
-          "expr": "(sum by ({{ $.clusterLabel }}, namespace, job, program, controller, range) (\n  max by ({{ $.clusterLabel }}, namespace, job, instance, group, resource, controller, range) (\n    label_replace(deriv(controller:stale_sync_skips:total[90s]) > 0 or rate(controller:stale_sync_skips:total[90s]), \"range\", \"90s\", \"\", \"\")\n    or label_replace(rate(controller:stale_sync_skips:total[3m]), \"range\", \"3m\", \"\", \"\")\n    or label_replace(rate(controller:stale_sync_skips:total[15m]), \"range\", \"15m\", \"\", \"\")\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n) > 0)\n/ (sum by ({{ $.clusterLabel }}, namespace, job, program, controller, range) (\n  max by ({{ $.clusterLabel }}, namespace, job, instance, group, resource, controller, range) (\n    label_replace(deriv(controller:stalewatch_internal_attempts:total[90s]) > 0 or rate(controller:stalewatch_internal_attempts:total[90s]), \"range\", \"90s\", \"\", \"\")\n    or label_replace(rate(controller:stalewatch_internal_attempts:total[3m]), \"range\", \"3m\", \"\", \"\")\n    or label_replace(rate(controller:stalewatch_internal_attempts:total[15m]), \"range\", \"15m\", \"\", \"\")\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n) > 0)\nunless sum by ({{ $.clusterLabel }}, namespace, job, program, controller, range) (\n  max by ({{ $.clusterLabel }}, namespace, job, instance, group, resource, controller, range) (\n    label_replace(increase(controller:stale_sync_skips:total[15m]), \"range\", \"15m\", \"\", \"\")\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n) <= 10",
-        },
-        {
-          "record": "controller:stalewatch_internal_write_delay_seconds:max",
-          "expr": "max by ({{ $.clusterLabel }}, namespace, job, program, controller) (\n  (\n    ((\n      increase(stale_sync_wait_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[3m]) / (increase(stale_sync_wait_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[3m]) > 0)\n        > max_over_time(stalewatch_longest_stale_sync_wait_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[3m])\n      or max_over_time(stalewatch_longest_stale_sync_wait_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[3m])\n    )\n      unless on ({{ $.clusterLabel }}, job, instance) last_over_time(stalewatch_cache_late_write_seconds{name!~\"client-node-.*\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[5m])\n      unless on ({{ $.clusterLabel }}, job, instance) last_over_time(stalewatch_cache_scope_info{name!~\"client-node-.*\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[5m]))\n    or 0 * (increase(controller:stale_sync_skips:total[3m]) > 0)\n      + on ({{ $.clusterLabel }}, namespace, job, instance, group, resource) group_left ()\n      max by ({{ $.clusterLabel }}, namespace, job, instance, group, resource) (max_over_time(stalewatch_cache_late_write_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[3m]))\n    or 0 * stalewatch_longest_stale_sync_wait_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n)\nor 0 * group by ({{ $.clusterLabel }}, namespace, job, program, controller) (\n  controller:stale_sync_skips:total\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n)\nand on ({{ $.clusterLabel }}, namespace, program) max by ({{ $.clusterLabel }}, namespace, program, resource) (\n  max by ({{ $.clusterLabel }}, target, resource) (\n    max_over_time(stalewatch_cache_state{state=\"fresh\"{{ with $.selector }}, {{ . }}{{ end }}}[5m])\n    or label_replace(\n      max by ({{ $.clusterLabel }}, name, resource) (max_over_time(stalewatch_cache_state{state=\"fresh\"{{ with $.selector }}, {{ . }}{{ end }}}[5m])),\n      \"target\", \"$1\", \"name\", \"(.+)\")\n  ) * on ({{ $.clusterLabel }}, target) group_left ({{ if ne $.clusterLabel "namespace" }}namespace, {{ end }}program) group by ({{ $.clusterLabel }}, namespace, program, target) (\n    program:stalewatch_internal_alias:rank{target!=\"\"}\n    unless on ({{ $.clusterLabel }}, target) count by ({{ $.clusterLabel }}, target) (group by ({{ $.clusterLabel }}, namespace, program, target) (program:stalewatch_internal_alias:rank)) > 1\n  )\n) == 1\nunless on ({{ $.clusterLabel }}, namespace, job, program, controller) (group by ({{ $.clusterLabel }}, namespace, job, program, controller, resource) (\n  controller:stale_sync_skips:total\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n)\nand on ({{ $.clusterLabel }}, namespace, program, resource) max by ({{ $.clusterLabel }}, namespace, program, resource) (\n  max by ({{ $.clusterLabel }}, target, resource) (\n    max_over_time(stalewatch_cache_state{state=\"fresh\"{{ with $.selector }}, {{ . }}{{ end }}}[5m])\n    or label_replace(\n      max by ({{ $.clusterLabel }}, name, resource) (max_over_time(stalewatch_cache_state{state=\"fresh\"{{ with $.selector }}, {{ . }}{{ end }}}[5m])),\n      \"target\", \"$1\", \"name\", \"(.+)\")\n  ) * on ({{ $.clusterLabel }}, target) group_left ({{ if ne $.clusterLabel "namespace" }}namespace, {{ end }}program) group by ({{ $.clusterLabel }}, namespace, program, target) (\n    program:stalewatch_internal_alias:rank{target!=\"\"}\n    unless on ({{ $.clusterLabel }}, target) count by ({{ $.clusterLabel }}, target) (group by ({{ $.clusterLabel }}, namespace, program, target) (program:stalewatch_internal_alias:rank)) > 1\n  )\n) == 0)",
-        },
-        {
-          "record": "program:stalewatch_internal_read_wait_seconds:usual3m",
-          {{- if $.noNativeHistograms }}
-          "expr": "(sum by ({{ $.clusterLabel }}, namespace, job, program) (\n  max by ({{ $.clusterLabel }}, namespace, job, instance, operation, result) (\n    increase(controller_runtime_client_consistency_wait_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[3m])\n    or 180 * rate(controller_runtime_client_consistency_wait_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]) and controller_runtime_client_consistency_wait_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n) > 30)\n/ (sum by ({{ $.clusterLabel }}, namespace, job, program) (\n  max by ({{ $.clusterLabel }}, namespace, job, instance, operation, result) (\n    increase(controller_runtime_client_consistency_wait_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[3m])\n    or 180 * rate(controller_runtime_client_consistency_wait_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]) and controller_runtime_client_consistency_wait_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n) > 0)",
-          {{- else }}
-          "expr": "(sum by ({{ $.clusterLabel }}, namespace, job, program) (\n  max by ({{ $.clusterLabel }}, namespace, job, instance, operation, result) (\n    increase(controller_runtime_client_consistency_wait_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[3m])\n    or 180 * rate(controller_runtime_client_consistency_wait_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]) and controller_runtime_client_consistency_wait_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n) > 30)\n/ (sum by ({{ $.clusterLabel }}, namespace, job, program) (\n  max by ({{ $.clusterLabel }}, namespace, job, instance, operation, result) (\n    increase(controller_runtime_client_consistency_wait_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[3m])\n    or 180 * rate(controller_runtime_client_consistency_wait_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]) and controller_runtime_client_consistency_wait_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n) > 0)\nor (max by ({{ $.clusterLabel }}, namespace, job, program) (\n  histogram_quantile(0.5, sum by ({{ $.clusterLabel }}, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[3m])))\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n  and on ({{ $.clusterLabel }}, namespace, job, instance) histogram_quantile(1, sum by ({{ $.clusterLabel }}, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[3m]))) > 30\n))",
+          "alert": "StalewatchWatchStalled",
+          "expr": "max by ({{ $.clusterLabel }}, namespace, job, program) (\n  (\n    (\n      last_over_time(stalewatch_own_cache_state{state=~\"stalled|never_synced\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[5m]) == 1 and ignoring (reason)\n        (last_over_time(stalewatch_own_cache_stale_info{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[57s]) or count_over_time(stalewatch_own_cache_stale_info{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]) > 1)\n      or last_over_time(stalewatch_longest_stale_sync_wait_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]) > 300\n      or last_over_time(stalewatch_cache_missing_write_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]) > 300\n        and ignoring (state) last_over_time(stalewatch_own_cache_state{state=\"stalled\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[5m]) == 1\n      or 0 * (increase(stalewatch_watch_restarts_total{purpose=\"cache\", reason=\"idle_timeout\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m]) > 2.5)\n        and on ({{ $.clusterLabel }}, namespace, job, instance, resource) last_over_time(stalewatch_longest_stale_sync_wait_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])\n    ) unless on ({{ $.clusterLabel }}, namespace, job, instance, resource)\n      last_over_time(stalewatch_own_cache_stale_info{reason=~\"unreachable|server_error|listing\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[3m])\n    or min_over_time(stalewatch_own_cache_state{state=\"stalled\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[510s]) == 1\n      and last_over_time(stalewatch_own_cache_state{state=\"stalled\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[150s])\n      and last_over_time(stalewatch_own_cache_state{state=\"stalled\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m] offset 4m)\n    or min_over_time(stalewatch_own_cache_state{state=\"never_synced\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[270s]) == 1\n      and last_over_time(stalewatch_own_cache_state{state=\"never_synced\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[150s])\n      and last_over_time(stalewatch_own_cache_state{state=\"never_synced\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m] offset 4m)\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info\n)",
+          "for": "1m",
+          {{- if not $.noKeepFiringFor }}
+          "keep_firing_for": "25m",
           {{- end }}
+          "labels": {"program_id":"{{ "{{" }} with $labels.namespace }}{{ "{{" }} . }}/{{ "{{" }} end }}{{ "{{" }} $labels.program }}","severity":"critical"},
+          "annotations": {
+            "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.program }}{{ "{{" }} with $labels.namespace }} in {{ "{{" }} . }}{{ "{{" }} end }} has {{ "{{" }} range printf `program:stalewatch_internal_named_cache:rank{{ "{" }}{{ $.clusterLabel }}=%q, namespace=%q, program=%q}` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.namespace \"\") (or $labels.program \"\") | query }}{{ "{{" }} if eq (or .Labels.state \"\") \"never_synced\" }}never synced its cache{{ "{{" }} else }}a stalled watch{{ "{{" }} end }}{{ "{{" }} with .Labels.resource }} of {{ "{{" }} . }}{{ "{{" }} end }}{{ "{{" }} with .Labels.reason }}: {{ "{{" }} . }}{{ "{{" }} end }}{{ "{{" }} else }}a stalled watch{{ "{{" }} end }}{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
+            {{- if $.runbookUrl }}
+            "description": "{{ "{{" }} $reason := \"\" }}{{ "{{" }} $type := \"\" }}{{ "{{" }} range printf `program:stalewatch_internal_named_cache:rank{{ "{" }}{{ $.clusterLabel }}=%q, namespace=%q, program=%q}` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.namespace \"\") (or $labels.program \"\") | query }}{{ "{{" }} $reason = or .Labels.reason \"\" }}{{ "{{" }} $type = .Labels.resource }}{{ "{{" }} end }}{{ "{{" }} if gt $value 1.0 }}A write of the controller has not reached its cache for {{ "{{" }} $value | humanizeDuration }}. The controller waits for it, or acts on old objects.{{ "{{" }} else }}The controller sees changes minutes late, or never.{{ "{{" }} end }} Next: {{ "{{" }} if eq $reason \"forbidden\" }}It lacks a permission. Grant list and watch to its ServiceAccount.{{ "{{" }} else if eq $reason \"unauthorized\" }}Its token is rejected. Check that its ServiceAccount exists, then replace the pod.{{ "{{" }} else if eq $reason \"not_served\" }}The type is not served. Install the CRD, or serve this version again.{{ "{{" }} else if eq $reason \"undecodable\" }}It cannot decode an object. Find the error in its log, and correct that object.{{ "{{" }} else if eq $reason \"conversion\" }}Objects cannot be converted. Repair the conversion webhook of the type.{{ "{{" }} else if eq $reason \"throttled\" }}Its requests get status 429. Raise the limit of its priority level, or of the proxy.{{ "{{" }} else if eq $reason \"server_error\" }}Its requests fail. Find the error in its log, and check the API server.{{ "{{" }} else if eq $reason \"unreachable\" }}Its requests get no response. Check the API server, DNS and NetworkPolicies.{{ "{{" }} else if eq $reason \"silent\" }}Its watches deliver nothing. Restart it, unless the API server's own cache is stuck. To tell, run kubectl get {{ "{{" }} $type }} -A --watch and change an object. If kubectl misses the change too, restart the API server instead.{{ "{{" }} else if eq $reason \"rewound\" }}The cache predates a restore of etcd. Restart the process.{{ "{{" }} else if eq $reason \"stopped\" }}Its informer has stopped. Save its log, and restart the process.{{ "{{" }} else if eq $reason \"listing\" }}The first list does not end. Check the number of objects, its CPU and the API server.{{ "{{" }} else }}Read its log. If lists or watches fail, fix that error. Otherwise restart the process.{{ "{{" }} end }}\nRunbook: {{ $.runbookUrl }}/StalewatchWatchStalled.md",
+            {{- else }}
+            "description": "{{ "{{" }} $reason := \"\" }}{{ "{{" }} $type := \"\" }}{{ "{{" }} range printf `program:stalewatch_internal_named_cache:rank{{ "{" }}{{ $.clusterLabel }}=%q, namespace=%q, program=%q}` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.namespace \"\") (or $labels.program \"\") | query }}{{ "{{" }} $reason = or .Labels.reason \"\" }}{{ "{{" }} $type = .Labels.resource }}{{ "{{" }} end }}{{ "{{" }} if gt $value 1.0 }}A write of the controller has not reached its cache for {{ "{{" }} $value | humanizeDuration }}. The controller waits for it, or acts on old objects.{{ "{{" }} else }}The controller sees changes minutes late, or never.{{ "{{" }} end }} Next: {{ "{{" }} if eq $reason \"forbidden\" }}It lacks a permission. Grant list and watch to its ServiceAccount.{{ "{{" }} else if eq $reason \"unauthorized\" }}Its token is rejected. Check that its ServiceAccount exists, then replace the pod.{{ "{{" }} else if eq $reason \"not_served\" }}The type is not served. Install the CRD, or serve this version again.{{ "{{" }} else if eq $reason \"undecodable\" }}It cannot decode an object. Find the error in its log, and correct that object.{{ "{{" }} else if eq $reason \"conversion\" }}Objects cannot be converted. Repair the conversion webhook of the type.{{ "{{" }} else if eq $reason \"throttled\" }}Its requests get status 429. Raise the limit of its priority level, or of the proxy.{{ "{{" }} else if eq $reason \"server_error\" }}Its requests fail. Find the error in its log, and check the API server.{{ "{{" }} else if eq $reason \"unreachable\" }}Its requests get no response. Check the API server, DNS and NetworkPolicies.{{ "{{" }} else if eq $reason \"silent\" }}Its watches deliver nothing. Restart it, unless the API server's own cache is stuck. To tell, run kubectl get {{ "{{" }} $type }} -A --watch and change an object. If kubectl misses the change too, restart the API server instead.{{ "{{" }} else if eq $reason \"rewound\" }}The cache predates a restore of etcd. Restart the process.{{ "{{" }} else if eq $reason \"stopped\" }}Its informer has stopped. Save its log, and restart the process.{{ "{{" }} else if eq $reason \"listing\" }}The first list does not end. Check the number of objects, its CPU and the API server.{{ "{{" }} else }}Read its log. If lists or watches fail, fix that error. Otherwise restart the process.{{ "{{" }} end }}",
+            {{- end }}
+            {{- if $.runbookUrl }}
+            "runbook_url": "{{ $.runbookUrl }}/StalewatchWatchStalled.md",
+            {{- end }}
+            {{- if $.grafanaUrl }}
+            "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-controllers?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.controller }}&var-controller={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with and $labels.job $labels.namespace }}&var-namespace={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
+            {{- end }}
+          },
         },
         {
-          "record": "program:stalewatch_internal_read_wait_seconds:usual15m",
-          {{- if $.noNativeHistograms }}
-          "expr": "sum by ({{ $.clusterLabel }}, namespace, job, program) (\n  max by ({{ $.clusterLabel }}, namespace, job, instance, operation, result) (\n    increase(controller_runtime_client_consistency_wait_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n)\n/ (sum by ({{ $.clusterLabel }}, namespace, job, program) (\n  max by ({{ $.clusterLabel }}, namespace, job, instance, operation, result) (\n    increase(controller_runtime_client_consistency_wait_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n) > 10)",
-          {{- else }}
-          "expr": "sum by ({{ $.clusterLabel }}, namespace, job, program) (\n  max by ({{ $.clusterLabel }}, namespace, job, instance, operation, result) (\n    increase(controller_runtime_client_consistency_wait_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n)\n/ (sum by ({{ $.clusterLabel }}, namespace, job, program) (\n  max by ({{ $.clusterLabel }}, namespace, job, instance, operation, result) (\n    increase(controller_runtime_client_consistency_wait_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n) > 10)\nor (max by ({{ $.clusterLabel }}, namespace, job, program) (\n  histogram_quantile(0.5, sum by ({{ $.clusterLabel }}, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])))\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n  and on ({{ $.clusterLabel }}, namespace, job, instance) sum without (controller, result) (increase(controller_runtime_reconcile_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])) > 10\n))",
-          {{- end }}
-        },
-        {
-          "alert": "StalewatchStaleSkips",
-          "expr": "round(\n  max by ({{ $.clusterLabel }}, namespace, job, program, controller) (controller:stalewatch_internal_skipped:ratio{range=\"3m\"}) and (\n    controller:stalewatch_internal_write_delay_seconds:max > 30\n    or max by ({{ $.clusterLabel }}, namespace, job, program, controller) (controller:stalewatch_internal_skipped:ratio{range=~\"90s|3m\"}) > 0.55\n      and max by ({{ $.clusterLabel }}, namespace, job, program, controller) (controller:stalewatch_internal_skipped:ratio{range=\"15m\"})\n      unless controller:stalewatch_internal_write_delay_seconds:max\n  )\n  unless on ({{ $.clusterLabel }}, namespace, program) (\n    program:stalewatch_internal_alerts:group{alertname=\"StalewatchCacheLagging\", alertstate=\"pending\"}\n    or ALERTS{alertname=\"StalewatchWatchStalled\", alertstate=\"pending\"}\n    or instance:stalewatch_internal_program:timestamp and on ({{ $.clusterLabel }}, namespace, job, instance) min_over_time(stalewatch_own_cache_state{state=\"stalled\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[270s]) == 1\n  )\n  or max by ({{ $.clusterLabel }}, namespace, job, program, controller) (controller:stalewatch_internal_skipped:ratio{range=\"15m\"}) > 0.55\n    and count_over_time((max by ({{ $.clusterLabel }}, namespace, job, program, controller) (controller:stalewatch_internal_skipped:ratio{range=\"15m\"}) > 0.55)[15m:1m]) >= 15\n    unless controller:stalewatch_internal_write_delay_seconds:max,\n  0.01\n)\nand on ({{ $.clusterLabel }}, namespace, program) (instance:stalewatch_internal_program:timestamp and on ({{ $.clusterLabel }}, namespace, job, instance) controller:stale_sync_skips:total)\nunless on ({{ $.clusterLabel }}, namespace, program, controller) (\n  program:stalewatch_internal_alerts:group{alertstate=\"firing\"}\n  unless on ({{ $.clusterLabel }}, namespace, program, controller) ALERTS{alertname=\"StalewatchStaleSkips\", alertstate=\"firing\"}\n)\nunless on ({{ $.clusterLabel }}, namespace, program) (\n  (program:stalewatch_internal_alerts:group{alertstate=\"firing\", controller=\"\"}\n  or ALERTS{alertname=\"StalewatchControllerDown\", alertstate=\"firing\", severity=\"critical\"})\n  unless on ({{ $.clusterLabel }}, namespace, program) ALERTS{alertname=\"StalewatchStaleSkips\", alertstate=\"firing\"}\n)",
-          "for": "6m",
+          "alert": "StalewatchWatchLagging",
+          "expr": "group by ({{ $.clusterLabel }}, namespace, job, program) (\n  (\n    max_over_time(stalewatch_own_cache_state{state=\"lagging\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[4m]) == 1 unless ignoring (state) (\n      last_over_time(stalewatch_own_cache_state{state=\"ok\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[5m]) == 1\n      unless ignoring (state) resets(stalewatch_own_cache_state{state=\"lagging\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[20m]) > 1\n    )\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info\n)",
+          "for": "7m",
           {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
           {{- end }}
-          "labels": {"severity":"warning"},
+          "labels": {"program_id":"{{ "{{" }} with $labels.namespace }}{{ "{{" }} . }}/{{ "{{" }} end }}{{ "{{" }} $labels.program }}","severity":"warning"},
           "annotations": {
-            "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.program }}{{ "{{" }} with $labels.namespace }} in {{ "{{" }} . }}{{ "{{" }} end }} keeps waiting for its stale cache{{ "{{" }} range printf `topk(1, sum by (resource) (increase(controller:stale_sync_skips:total{controller=%q}[15m]) and on ({{ $.clusterLabel }}, namespace, job, instance) instance:stalewatch_internal_program:timestamp{{ "{" }}{{ $.clusterLabel }}=%q, namespace=%q, program=%q}))` (or $labels.controller \"\") (or $labels.{{ $.clusterLabel }} \"\") (or $labels.namespace \"\") (or $labels.program \"\") | query }}{{ "{{" }} with .Labels.resource }} of {{ "{{" }} . }}{{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
+            "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.program }}{{ "{{" }} with $labels.namespace }} in {{ "{{" }} . }}{{ "{{" }} end }} has a late watch{{ "{{" }} with printf `group by (resource) (max_over_time(stalewatch_own_cache_state{state=\"lagging\"}[5m]) == 1 and on ({{ $.clusterLabel }}, namespace, job, instance) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=%q, namespace=%q, program=%q})` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.namespace \"\") (or $labels.program \"\") | query }} of {{ "{{" }} range $i, $_ := sortByLabel \"resource\" . }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} .Labels.resource }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
+            {{- if $.runbookUrl }}
+            "description": "Changes reach the cache late. The controller waits for them, or acts on old objects. Next: Check its CPU, its network and the API server.\nRunbook: {{ $.runbookUrl }}/StalewatchWatchLagging.md",
+            {{- else }}
+            "description": "Changes reach the cache late. The controller waits for them, or acts on old objects. Next: Check its CPU, its network and the API server.",
+            {{- end }}
+            {{- if $.runbookUrl }}
+            "runbook_url": "{{ $.runbookUrl }}/StalewatchWatchLagging.md",
+            {{- end }}
+            {{- if $.grafanaUrl }}
+            "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-controllers?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.controller }}&var-controller={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with and $labels.job $labels.namespace }}&var-namespace={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
+            {{- end }}
+          },
+        },
+        {
+          "alert": "StalewatchWatchFailing",
+          "expr": "max by ({{ $.clusterLabel }}, namespace, job, program) (\n  (\n    sum without (reason) (increase(stalewatch_list_failures_total{purpose=\"cache\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[10m])) > 5\n    or sum without (reason) (increase(stalewatch_watch_restarts_total{purpose=\"cache\", reason!~\"ended|relist\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[10m])) > 5\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info\n)",
+          "for": "15m",
+          {{- if not $.noKeepFiringFor }}
+          "keep_firing_for": "7m",
+          {{- end }}
+          "labels": {"program_id":"{{ "{{" }} with $labels.namespace }}{{ "{{" }} . }}/{{ "{{" }} end }}{{ "{{" }} $labels.program }}","severity":"warning"},
+          "annotations": {
+            "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.program }}{{ "{{" }} with $labels.namespace }} in {{ "{{" }} . }}{{ "{{" }} end }} cannot list or watch its resources{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
+            {{- if $.runbookUrl }}
+            "description": "{{ "{{" }} $value | printf \"%.0f\" }} requests of one cache have failed in 10 minutes. The cache is stale or empty. Next: Find the error in its log. If it is Forbidden, grant list and watch to its ServiceAccount.\nRunbook: {{ $.runbookUrl }}/StalewatchWatchFailing.md",
+            {{- else }}
+            "description": "{{ "{{" }} $value | printf \"%.0f\" }} requests of one cache have failed in 10 minutes. The cache is stale or empty. Next: Find the error in its log. If it is Forbidden, grant list and watch to its ServiceAccount.",
+            {{- end }}
+            {{- if $.runbookUrl }}
+            "runbook_url": "{{ $.runbookUrl }}/StalewatchWatchFailing.md",
+            {{- end }}
+            {{- if $.grafanaUrl }}
+            "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-controllers?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.controller }}&var-controller={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with and $labels.job $labels.namespace }}&var-namespace={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
+            {{- end }}
+          },
+        },
+        {
+          "alert": "StalewatchEventsLost",
+          "expr": "sum by ({{ $.clusterLabel }}, namespace, job, program) (\n  max by ({{ $.clusterLabel }}, namespace, job, instance, group, version, resource, change) (\n    increase(stalewatch_missed_watch_events_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m]) > 0\n    and ignoring (change, reason) increase(stalewatch_relists_total{reason=\"verification\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m]) > 0\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info\n)",
+          "for": "1m",
+          {{- if not $.noKeepFiringFor }}
+          "keep_firing_for": "5m",
+          {{- end }}
+          "labels": {"program_id":"{{ "{{" }} with $labels.namespace }}{{ "{{" }} . }}/{{ "{{" }} end }}{{ "{{" }} $labels.program }}","severity":"warning"},
+          "annotations": {
+            "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}Watches of {{ "{{" }} $labels.program }}{{ "{{" }} with $labels.namespace }} in {{ "{{" }} . }}{{ "{{" }} end }} have lost events{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
+            {{- if $.runbookUrl }}
+            "description": "A relist found {{ "{{" }} $value | printf \"%.0f\" }} changes that an open watch had not delivered. The cache is correct again. Other controllers may have lost events too, without noticing. Next: Check the API server, and each proxy before it.\nRunbook: {{ $.runbookUrl }}/StalewatchEventsLost.md",
+            {{- else }}
+            "description": "A relist found {{ "{{" }} $value | printf \"%.0f\" }} changes that an open watch had not delivered. The cache is correct again. Other controllers may have lost events too, without noticing. Next: Check the API server, and each proxy before it.",
+            {{- end }}
+            {{- if $.runbookUrl }}
+            "runbook_url": "{{ $.runbookUrl }}/StalewatchEventsLost.md",
+            {{- end }}
+            {{- if $.grafanaUrl }}
+            "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-controllers?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.controller }}&var-controller={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with and $labels.job $labels.namespace }}&var-namespace={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
+            {{- end }}
+          },
+        },
+      ],
+    },
+    {
+      "name": "stalewatch.waits",
+      "rules": [
+        {
+          "record": "controller:stalewatch_internal_attempts:total",
+          "expr": "max by ({{ $.clusterLabel }}, namespace, job, instance, controller) (\n  label_replace(workqueue_adds_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}, \"controller\", \"$1\", \"name\", \"(.+)\")\n  or sum without (result) (controller_runtime_reconcile_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }})\n)",
+        },
+        {
+          "record": "controller:stalewatch_internal_skipped:ratio3m",
+          "expr": "(max by ({{ $.clusterLabel }}, namespace, job, instance, controller) (\n  sum without (group, resource, cached_kind) (increase(controller:stale_sync_skips:total[3m]))\n) > 0)\n/ on ({{ $.clusterLabel }}, namespace, job, instance, controller) (increase(controller:stalewatch_internal_attempts:total[3m]) > 0)",
+        },
+        {
+          "record": "controller:stalewatch_internal_skipped:ratio15m",
+          "expr": "(max by ({{ $.clusterLabel }}, namespace, job, instance, controller) (\n  sum without (group, resource, cached_kind) (increase(controller:stale_sync_skips:total[15m]))\n) > 10)\n/ on ({{ $.clusterLabel }}, namespace, job, instance, controller) (increase(controller:stalewatch_internal_attempts:total[15m]) > 0)",
+        },
+        {
+          "record": "cache:stalewatch_internal_late_writes:group",
+          "expr": "group by ({{ $.clusterLabel }}, namespace, job, instance, resource) (\n  last_over_time(stalewatch_cache_late_write_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]) > 30\n  or ((\n    increase(stale_sync_wait_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[3m]) / increase(stale_sync_wait_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[3m]) > 30\n    or max_over_time(stalewatch_longest_stale_sync_wait_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[3m]) > 30\n  )\n    unless on ({{ $.clusterLabel }}, job, instance) last_over_time(stalewatch_cache_late_write_seconds{name!~\"client-node-.*\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[5m])\n    unless on ({{ $.clusterLabel }}, job, instance) last_over_time(stalewatch_cache_scope_info{name!~\"client-node-.*\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[5m]))\n)",
+        },
+        {
+          "alert": "StalewatchStaleSkips",
+          "expr": "round(max by ({{ $.clusterLabel }}, namespace, job, program, controller) (\n  (\n    controller:stalewatch_internal_skipped:ratio3m and on ({{ $.clusterLabel }}, namespace, job, instance, controller)\n      (increase(stale_sync_skips_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]) > 0\n      and on ({{ $.clusterLabel }}, namespace, job, instance, resource) cache:stalewatch_internal_late_writes:group)\n    or (\n      controller:stalewatch_internal_skipped:ratio3m > 0.55 and on ({{ $.clusterLabel }}, namespace, job, instance, controller)\n        controller:stalewatch_internal_skipped:ratio15m\n      or controller:stalewatch_internal_skipped:ratio15m > 0.55 and on ({{ $.clusterLabel }}, namespace, job, instance, controller)\n        count_over_time((controller:stalewatch_internal_skipped:ratio15m > 0.55)[15m:1m]) >= 15\n    ) unless on ({{ $.clusterLabel }}, namespace, job, instance, controller)\n      (last_over_time(stalewatch_longest_stale_sync_wait_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]) or controller:stalewatch_internal_fresh:group)\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info\n), 0.01)",
+          "for": "6m",
+          {{- if not $.noKeepFiringFor }}
+          "keep_firing_for": "15m",
+          {{- end }}
+          "labels": {"program_id":"{{ "{{" }} with $labels.namespace }}{{ "{{" }} . }}/{{ "{{" }} end }}{{ "{{" }} $labels.program }}","severity":"warning"},
+          "annotations": {
+            "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.program }}{{ "{{" }} with $labels.namespace }} in {{ "{{" }} . }}{{ "{{" }} end }} keeps waiting for its stale cache{{ "{{" }} range printf `topk(1, sum by (resource) (increase(controller:stale_sync_skips:total{controller=%q}[15m]) and on ({{ $.clusterLabel }}, namespace, job, instance) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=%q, namespace=%q, program=%q}))` (or $labels.controller \"\") (or $labels.{{ $.clusterLabel }} \"\") (or $labels.namespace \"\") (or $labels.program \"\") | query }}{{ "{{" }} with .Labels.resource }} of {{ "{{" }} . }}{{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
             {{- if $.runbookUrl }}
             "description": "Its own writes reach the cache late. Controller {{ "{{" }} $labels.controller }} skips {{ "{{" }} if $value }}{{ "{{" }} $value | humanizePercentage }}{{ "{{" }} else }}some{{ "{{" }} end }} of its reconciles to wait for them, so its work is delayed. Next: Check its CPU, its network and the API server.\nRunbook: {{ $.runbookUrl }}/StalewatchStaleSkips.md",
             {{- else }}
@@ -1092,13 +1143,29 @@ generated: {
           },
         },
         {
-          "alert": "StalewatchStaleReads",
-          "expr": "round(\n  program:stalewatch_internal_read_wait_seconds:usual3m > 0.25\n  unless on ({{ $.clusterLabel }}, namespace, program) (\n    program:stalewatch_internal_alerts:group{alertname=\"StalewatchCacheLagging\", alertstate=\"pending\"}\n    or ALERTS{alertname=\"StalewatchWatchStalled\", alertstate=\"pending\"}\n    or instance:stalewatch_internal_program:timestamp and on ({{ $.clusterLabel }}, namespace, job, instance) min_over_time(stalewatch_own_cache_state{state=\"stalled\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[270s]) == 1\n  )\n  or program:stalewatch_internal_read_wait_seconds:usual15m > 0.25\n    and count_over_time((program:stalewatch_internal_read_wait_seconds:usual15m > 0.25)[11m:1m]) >= 11,\n  0.01\n)\nunless on ({{ $.clusterLabel }}, namespace, program) (\n  program:stalewatch_internal_alerts:group{alertstate=\"firing\"}\n  unless on ({{ $.clusterLabel }}, namespace, program) ALERTS{alertname=\"StalewatchStaleReads\", alertstate=\"firing\"}\n)",
-          "for": "6m",
-          {{- if not $.noKeepFiringFor }}
-          "keep_firing_for": "10m",
+          "record": "instance:stalewatch_internal_read_wait_seconds:mean4m",
+          {{- if $.noNativeHistograms }}
+          "expr": "(max by ({{ $.clusterLabel }}, namespace, job, instance) (sum without (operation, result) (\n  increase(controller_runtime_client_consistency_wait_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[4m])\n)) > 30)\n/ on ({{ $.clusterLabel }}, namespace, job, instance) max by ({{ $.clusterLabel }}, namespace, job, instance) (sum without (operation, result) (\n  increase(controller_runtime_client_consistency_wait_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[4m])\n))",
+          {{- else }}
+          "expr": "(max by ({{ $.clusterLabel }}, namespace, job, instance) (sum without (operation, result) (\n  increase(controller_runtime_client_consistency_wait_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[4m])\n)) > 30)\n/ on ({{ $.clusterLabel }}, namespace, job, instance) max by ({{ $.clusterLabel }}, namespace, job, instance) (sum without (operation, result) (\n  increase(controller_runtime_client_consistency_wait_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[4m])\n))\nor (histogram_quantile(0.5, sum by ({{ $.clusterLabel }}, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[4m])))\n  and on ({{ $.clusterLabel }}, namespace, job, instance) histogram_quantile(1, sum by ({{ $.clusterLabel }}, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[4m]))) > 30)",
           {{- end }}
-          "labels": {"severity":"warning"},
+        },
+        {
+          "record": "instance:stalewatch_internal_read_wait_seconds:mean15m",
+          {{- if $.noNativeHistograms }}
+          "expr": "max by ({{ $.clusterLabel }}, namespace, job, instance) (sum without (operation, result) (\n  increase(controller_runtime_client_consistency_wait_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])\n))\n/ on ({{ $.clusterLabel }}, namespace, job, instance) (max by ({{ $.clusterLabel }}, namespace, job, instance) (sum without (operation, result) (\n  increase(controller_runtime_client_consistency_wait_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])\n)) > 10)",
+          {{- else }}
+          "expr": "max by ({{ $.clusterLabel }}, namespace, job, instance) (sum without (operation, result) (\n  increase(controller_runtime_client_consistency_wait_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])\n))\n/ on ({{ $.clusterLabel }}, namespace, job, instance) (max by ({{ $.clusterLabel }}, namespace, job, instance) (sum without (operation, result) (\n  increase(controller_runtime_client_consistency_wait_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])\n)) > 10)\nor (histogram_quantile(0.5, sum by ({{ $.clusterLabel }}, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])))\n  and on ({{ $.clusterLabel }}, namespace, job, instance) sum without (controller, result) (increase(controller_runtime_reconcile_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])) > 10)",
+          {{- end }}
+        },
+        {
+          "alert": "StalewatchStaleReads",
+          "expr": "max by ({{ $.clusterLabel }}, namespace, job, program) (\n  (\n    instance:stalewatch_internal_read_wait_seconds:mean4m > 0.25\n    or instance:stalewatch_internal_read_wait_seconds:mean15m > 0.25 and on ({{ $.clusterLabel }}, namespace, job, instance)\n      count_over_time((instance:stalewatch_internal_read_wait_seconds:mean15m > 0.25)[10m:1m]) >= 10\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info\n)",
+          "for": "7m",
+          {{- if not $.noKeepFiringFor }}
+          "keep_firing_for": "5m",
+          {{- end }}
+          "labels": {"program_id":"{{ "{{" }} with $labels.namespace }}{{ "{{" }} . }}/{{ "{{" }} end }}{{ "{{" }} $labels.program }}","severity":"warning"},
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}Reads of {{ "{{" }} $labels.program }}{{ "{{" }} with $labels.namespace }} in {{ "{{" }} . }}{{ "{{" }} end }} keep waiting for a stale cache{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
             {{- if $.runbookUrl }}
@@ -1108,29 +1175,6 @@ generated: {
             {{- end }}
             {{- if $.runbookUrl }}
             "runbook_url": "{{ $.runbookUrl }}/StalewatchStaleReads.md",
-            {{- end }}
-            {{- if $.grafanaUrl }}
-            "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-controllers?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.controller }}&var-controller={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with and $labels.job $labels.namespace }}&var-namespace={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
-            {{- end }}
-          },
-        },
-        {
-          "alert": "StalewatchWatchLagging",
-          "expr": "group by ({{ $.clusterLabel }}, namespace, job, program) (\n  (\n    max_over_time(stalewatch_own_cache_state{state=\"lagging\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[2m]) == 1\n      and ignoring (state) stalewatch_own_cache_state{state!=\"ok\"{{ with $.controllerSelector }}, {{ . }}{{ end }}} == 1\n    or max_over_time(stalewatch_own_cache_state{state=\"lagging\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[3m]) == 1\n      and resets(stalewatch_own_cache_state{state=\"lagging\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[20m]) > 1\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program)\n    (topk by ({{ $.clusterLabel }}, namespace, job, instance) (1, instance:stalewatch_internal_program:timestamp) > bool 0)\n)\nunless on ({{ $.clusterLabel }}, namespace, program) (\n  (program:stalewatch_internal_alerts:group{alertstate=\"firing\"}\n  or ALERTS{alertname=~\"StalewatchWatchStalled|StalewatchStaleSkips|StalewatchStaleReads\", alertstate=\"firing\", severity=~\"warning|critical\"})\n  unless on ({{ $.clusterLabel }}, namespace, program) ALERTS{alertname=\"StalewatchWatchLagging\", alertstate=\"firing\"}\n)",
-          "for": "7m",
-          {{- if not $.noKeepFiringFor }}
-          "keep_firing_for": "10m",
-          {{- end }}
-          "labels": {"severity":"warning"},
-          "annotations": {
-            "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.program }}{{ "{{" }} with $labels.namespace }} in {{ "{{" }} . }}{{ "{{" }} end }} has a late watch{{ "{{" }} with printf `group by (resource) (max_over_time(stalewatch_own_cache_state{state=\"lagging\"}[3m]) == 1 and on ({{ $.clusterLabel }}, namespace, job, instance) instance:stalewatch_internal_program:timestamp{{ "{" }}{{ $.clusterLabel }}=%q, namespace=%q, program=%q})` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.namespace \"\") (or $labels.program \"\") | query }} of {{ "{{" }} range $i, $_ := sortByLabel \"resource\" . }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} .Labels.resource }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
-            {{- if $.runbookUrl }}
-            "description": "Changes reach the cache late. The controller waits for them, or acts on old objects. Next: Check its CPU, its network and the API server.\nRunbook: {{ $.runbookUrl }}/StalewatchWatchLagging.md",
-            {{- else }}
-            "description": "Changes reach the cache late. The controller waits for them, or acts on old objects. Next: Check its CPU, its network and the API server.",
-            {{- end }}
-            {{- if $.runbookUrl }}
-            "runbook_url": "{{ $.runbookUrl }}/StalewatchWatchLagging.md",
             {{- end }}
             {{- if $.grafanaUrl }}
             "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-controllers?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.controller }}&var-controller={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with and $labels.job $labels.namespace }}&var-namespace={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
@@ -1222,6 +1266,11 @@ generated: {
             {{- end }}
           },
         },
+      ],
+    },
+    {
+      "name": "stalewatch.collectors",
+      "rules": [
         {
           "alert": "StalewatchCollectorFailing",
           "expr": "min by ({{ $.clusterLabel }}) (last_over_time(stalewatch_scrape_collector_success{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[3m])) == 0",
@@ -1265,14 +1314,6 @@ generated: {
         {
           "record": "program:stalewatch_alerts:group",
           "expr": "group by ({{ $.clusterLabel }}, program, severity) (label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(\n  group without (program) (ALERTS{alertname=~\"StalewatchJobsBlocked|StalewatchCacheLagging|StalewatchCacheStalled|StalewatchStaleReads|StalewatchWatchStalled|StalewatchWatchLagging\", alertstate=\"firing\"}),\n  \"program\", \"$1\", \"job\", \"(?:.+/)?(.+?)(?:-metrics)?\"),\n  \"program\", \"$1\", \"target\", \"(.+)\"),\n  \"program\", \"$1\", \"cause\", \"scheduler (.+)\"),\n  \"program\", \"kube-scheduler\", \"cause\", \"scheduler default-scheduler\"),\n  \"program\", \"kube-controller-manager\", \"cause\", \"Job controller|CronJob controller|TTL controller\"),\n  \"program\", \"kueue\", \"cause\", \"manager Kueue\")\n)",
-        },
-        {
-          "record": "controller:stalewatch_active_alerts:group",
-          "expr": "group by (alertname, {{ $.clusterLabel }}, namespace, job, controller, program, severity) (\n  label_replace(\n    group without (program) (ALERTS{alertname=~\"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining\"}),\n    \"program\", \"$1\", \"job\", \"(?:.+/)?(.+?)(?:-metrics)?\")\n  or label_replace(\n    group without (program) (ALERTS{alertname=~\"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining\"}),\n    \"program\", \"$1\", \"controller\", \"(.+)\")\n)",
-        },
-        {
-          "record": "program:stalewatch_other_alerts:group",
-          "expr": "group by ({{ $.clusterLabel }}, program, severity) (\n  program:stalewatch_alerts:group\n  or controller:stalewatch_active_alerts:group\n    and on (alertname, {{ $.clusterLabel }}, namespace, job, controller) ALERTS{alertstate=\"firing\"}\n  or label_replace(\n    min by ({{ $.clusterLabel }}, program) (\n      controller:stalewatch_known_program:group\n      and on ({{ $.clusterLabel }}, namespace, job) ALERTS{alertname=\"StalewatchControllerDown\", alertstate=\"firing\", severity=\"critical\"}\n    ),\n    \"severity\", \"critical\", \"\", \"\")\n)",
         },
         {
           "record": "controller:workqueue_depth:sum",
@@ -1382,6 +1423,27 @@ generated: {
         {"record":"controller:stale_sync_skips:lasting","expr":"count_over_time((controller:stale_sync_skips:ratio15m > 0.55)[15m:1m]) >= 15\nand controller:stalewatch_lag_unmeasured:group"},
       ],
     },
+    {
+      "name": "stalewatch.unused-by-alerts.sidecar",
+      "rules": [
+        {
+          "record": "controller:stalewatch_active_alerts:group",
+          "expr": "group by (alertname, {{ $.clusterLabel }}, namespace, job, controller, program, severity) (\n  label_replace(\n    group without (program) (ALERTS{alertname=~\"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining\"}),\n    \"program\", \"$1\", \"job\", \"(?:.+/)?(.+?)(?:-metrics)?\")\n  or label_replace(\n    group without (program) (ALERTS{alertname=~\"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining\"}),\n    \"program\", \"$1\", \"controller\", \"(.+)\")\n)",
+        },
+        {
+          "record": "program:stalewatch_other_alerts:group",
+          "expr": "group by ({{ $.clusterLabel }}, program, severity) (\n  program:stalewatch_alerts:group\n  or controller:stalewatch_active_alerts:group\n    and on (alertname, {{ $.clusterLabel }}, namespace, job, controller) ALERTS{alertstate=\"firing\"}\n  or label_replace(\n    min by ({{ $.clusterLabel }}, program) (\n      controller:stalewatch_known_program:group\n      and on ({{ $.clusterLabel }}, namespace, job) ALERTS{alertname=\"StalewatchControllerDown\", alertstate=\"firing\", severity=\"critical\"}\n    ),\n    \"severity\", \"critical\", \"\", \"\")\n)",
+        },
+        {
+          "record": "target:stalewatch_recurring_lag_seconds:max",
+          "expr": "max by ({{ $.clusterLabel }}, target) (floor(max_over_time(stalewatch_cache_lag_lower_bound_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[5m])))\nand on ({{ $.clusterLabel }}, target) max_over_time(target:stalewatch_cache_lagging:max[5m]) == 1\nand on ({{ $.clusterLabel }}, target) resets(target:stalewatch_cache_lagging:max[30m] offset 5m) > 1\nunless on ({{ $.clusterLabel }}, target) ALERTS{alertname=\"StalewatchCacheLagging\", alertstate=\"firing\"}",
+        },
+        {
+          "record": "program:stalewatch_no_answer_since:min",
+          "expr": "min by ({{ $.clusterLabel }}, program, severity) (\n  label_replace(\n    min by ({{ $.clusterLabel }}, program) (\n      (controller:stalewatch_no_answer_since:min unless on ({{ $.clusterLabel }}, controller) stalewatch_controller_waiting_objects{{ with $.selector }}{{ printf "{%s}" . }}{{ end }} == 1)\n      and on ({{ $.clusterLabel }}, program) ALERTS{alertname=\"StalewatchControllerNotAnswering\", alertstate=\"firing\", severity=\"critical\"}\n    ),\n    \"severity\", \"critical\", \"\", \"\")\n  or controller:stalewatch_no_answer_since:min\n)",
+        },
+      ],
+    },
   ],
 }
 {{- end }}
@@ -1391,62 +1453,54 @@ generated: {
   "StalewatchJobStuck": ["# Fires if a Job makes no progress. There is one alert for each owner and check, so the next run of a","# CronJob raises no new one."],
   "StalewatchJobFailed": ["# Fires if the last run of a CronJob or another Job has failed, or keeps failing. There is one alert for","# each owner, so retries, the next failed run and the deletion of a run raise no new one."],
   "StalewatchJobOwnerStuck": ["# Fires if a CronJob or another owner of Jobs is overdue or blocked. A cause that several owners share is","# left to StalewatchJobsBlocked."],
-  "StalewatchJobsBlocked": [
-    "# Fires if a quota, a webhook, a node, a scheduler or a stopped controller blocks Jobs. It stays silent if",
-    "# the program behind the cause has first been reported for not answering, at least as severely.",
-  ],
+  "StalewatchJobsBlocked": ["# Fires if a quota, a webhook, a node, a scheduler or a stopped controller blocks Jobs. If the cause is a","# controller or a scheduler, the alert gets its program_id."],
   "StalewatchLeaderMissing": ["# Fires if no replica of a controller renews its lease. It also fires for a lease that expired before the","# installation, because nothing works without a leader."],
   "StalewatchOldFindings": ["# Fires if Jobs were stuck or had failed before Stalewatch was installed. They share one warning, so that an","# installation causes no flood of alerts."],
   "StalewatchApiServerStale": ["# Fires if the watch cache of the API server lags, or differs from etcd. That cache feeds all others, so","# there is one alert for the cluster, whose value is the lag, or 1 if that is not known."],
   "StalewatchApiServerUnreachable": ["# Fires if the sidecar gets no answers from the API server, or only server errors. One replica of the","# sidecar that gets answers is enough to keep it silent."],
-  "StalewatchCacheLagging": ["# Fires if the lag of a cache exceeds `--lag-budget`, all the time or again and again. It stays silent if","# the program has first been reported for not answering, or for a late or stalled watch."],
-  "StalewatchCacheStalled": [
-    "# Fires if a cache receives no changes, lags by more than the threshold, or is from before a restore of",
-    "# etcd. Its value is the lag, or -1 after a restore, and it stays silent if a critical alert has reported",
-    "# the program first.",
-  ],
-  "StalewatchCacheNeverSynced": ["# Fires if a cache cannot complete its first list. It leaves the caches of Stalewatch itself to","# StalewatchWatchFailing, and stays silent if StalewatchWatchStalled has fired first."],
-  "StalewatchWatchFailing": [
-    "# Fires if more lists or watches of a cache fail in 10 minutes than the threshold. It waits for longer than",
-    "# that range, so that one restart of the API server raises no alert, and does not repeat a reason that has",
-    "# paged.",
-  ],
-  "StalewatchEventsLost": ["# Fires if a watch that looked healthy has missed changes. Only a relist for verification counts, because","# any other follows a known gap, and it does not repeat a reason that has paged."],
-  "StalewatchControllerNotAnswering": ["# Fires if a controller has no leader or no ready pod, or objects wait for it. It stays silent if an alert","# of at least the same severity has reported the program first."],
+  "StalewatchCacheLagging": ["# Fires if the lag of a cache exceeds `--lag-budget`, all the time or again and again. Once a lag has","# returned twice, pauses of up to 5 minutes no longer restart the wait."],
+  "StalewatchCacheStalled": ["# Fires if a cache receives no changes, lags by more than the threshold, or is from before a restore of","# etcd. Its value is the lag, or -1 after a restore."],
+  "StalewatchCacheNeverSynced": ["# Fires if a cache cannot complete its first list. It leaves the sidecar's own caches to","# StalewatchWatchFailing."],
+  "StalewatchControllerNotAnswering": ["# Fires if a controller has no leader or no ready pod, or objects wait for it. There is one alert for each","# program, with the highest severity of its controllers."],
   "StalewatchWriteLoop": ["# Fires if an object is rewritten every second or more often. There is one alert for each program, because a","# loop often affects many objects."],
-  "StalewatchControllerDown": [
-    "# Fires if each replica of a program is down, in a crash loop, or not the leader. Its value is the number of",
-    "# live replicas, or -1 in a crash loop, and it stays silent if even a warning has named the cause first.",
+  "StalewatchControllerDown": ["# Fires if each replica of a program is down, in a crash loop, or not the leader. The value is the best","# score of its replicas, or 0 if Prometheus has not reached any for 150 s."],
+  "StalewatchControllerStopped": [
+    "# Fires if objects are waiting, and no reconcile has finished for 10 minutes. The first branch is for",
+    "# controller-runtime and the libraries. The second is for client-go, where a queue only counts once it has",
+    "# finished something, because some never get a worker.",
   ],
-  "StalewatchControllerStopped": ["# Fires if objects wait, and no reconcile has finished for 10 minutes. A queue of client-go counts only once","# it has finished something, because some never get a worker."],
-  "StalewatchWatchStalled": [
-    "# Fires if a program reports a cache as stalled or never synced, or has waited for its own write for longer",
-    "# than the threshold. A state without a reason, or with one that often ends by itself, must have lasted for",
-    "# minutes, and a raised threshold excuses a missing write up to that age.",
-  ],
-  "StalewatchWorkerHung": ["# Fires if one reconcile has run for longer than the threshold. It waits for longer than the last worker","# needs to raise StalewatchControllerStopped."],
+  "StalewatchWorkerHung": ["# Fires if one reconcile has run for longer than the threshold. If all workers hang,","# StalewatchControllerStopped fires first."],
   "StalewatchQueueNotDraining": [
-    "# Fires if more objects than the threshold were waiting in over half of the last 2 hours. The minutes that",
-    "# another alert covers do not count, so that this one does not follow when that one ends.",
+    "# Fires if the queue keeps refilling above a tenth of the threshold while the workers are busy, or it was",
+    "# above the threshold in over half of the last 2 hours. The second branch finds a long sync period that",
+    "# refills the queue only in bursts.",
   ],
   "StalewatchReconcileErrors": [
-    "# Fires if a larger share of reconciles than the threshold fails, not counting conflicts that a retry",
-    "# resolves, or none succeeds. An object is retried as rarely as every 1000 s, so the second part reads 18",
+    "# Fires if more than five reconciles have failed in 15 minutes and their share exceeds the threshold, or",
+    "# reconciles fail and none succeeds. A failing object is retried as rarely as every 1000 s, so the second",
+    "# branch looks 3 minutes further back.",
+  ],
+  "StalewatchWatchStalled": [
+    "# Fires if a program reports a cache as stalled or never synced, or has waited for its own write for longer",
+    "# than the threshold. Three watches in a row that fall silent count too. If the library gives no reason, or",
+    "# one that often ends by itself, only the last two branches apply, which need the state to have lasted for",
     "# minutes.",
   ],
+  "StalewatchWatchLagging": [
+    "# Fires if a program reports a cache as lagging, all the time or again and again. The condition ends as soon",
+    "# as the cache is ok, unless it has already recovered and lagged again within 20 minutes.",
+  ],
+  "StalewatchWatchFailing": ["# Fires if more lists or watches of a cache fail in 10 minutes than the threshold. It waits for longer than","# that range, so that one restart of the API server raises no alert."],
+  "StalewatchEventsLost": ["# Fires if a relist in the last 15 minutes found changes that a healthy-looking watch had missed. Only a","# relist for verification counts, because any other follows a known gap."],
   "StalewatchStaleSkips": [
-    "# Fires if reconciles are skipped for a cache that receives the program's writes over 30 s late or, if",
-    "# nothing measures the cache, a larger share of them than the threshold. A healthy controller also skips",
-    "# whenever an event overtakes its own write, so time is the better sign.",
+    "# Fires if reconciles are skipped for a cache that gets the program's writes over 30 s late or, if nothing",
+    "# measures the cache, their share exceeds the threshold. A healthy controller also skips whenever an event",
+    "# overtakes its own write, so the share doesn't count for a controller that uses a library, or whose caches",
+    "# the sidecar's rules record as fresh.",
   ],
   "StalewatchStaleReads": [
-    "# Fires if reads of controller-runtime wait longer for their cache than the threshold, on average. The long",
-    "# range needs 16 minutes: longer than one slow moment lasts in it, but before StalewatchReconcileErrors.",
-  ],
-  "StalewatchWatchLagging": [
-    "# Fires if a program reports a cache as lagging, all the time or again and again. It waits for longer than",
-    "# StalewatchCacheLagging and StalewatchStaleSkips, and stays silent if another alert has reported the",
-    "# program first.",
+    "# Fires if controller-runtime's reads wait longer for their cache than the threshold, on average. The second",
+    "# branch finds waits that come and go, and needs 10 more minutes so that one slow moment doesn't count.",
   ],
   "StalewatchDown": ["# Fires if no metrics of a cluster's sidecar have arrived for 3 minutes. It does not read `up`, because a","# cluster that writes to a remote Prometheus may send nothing at all."],
   "StalewatchTargetDown": ["# Fires if the sidecar cannot scrape a target. If the sidecar itself ends, the last value bridges the time","# until StalewatchDown fires."],
@@ -1458,6 +1512,19 @@ generated: {
     "# the previous set win while any replica exports it, and it also stays while none exports another.",
   ],
   "cause:stalewatch_labels:group": ["# The labels of all owners that a cause blocks. It takes the newest, because without staleness markers the","# series from before a change stays for some minutes."],
+  "instance:stalewatch_internal_program:info": [
+    "# The program that each process belongs to: the name that it exports, or else its scrape job. A process is",
+    "# forgotten when its scrape target is removed, or when its metrics have been missing for 5 minutes.",
+  ],
+  "alias:stalewatch_internal_program:rank": ["# The names that the sidecar may have for each program: its own name, its scrape job without the usual","# suffixes, its lease or, with a lower rank, the name of one of its controllers."],
+  "alias:stalewatch_internal_id:rank": ["# The names of the last day with their program_id, so that a dead program keeps its names."],
+  "program:stalewatch_internal_id:info": ["# The program_id for each name that fits only one program of the cluster. If an operator runs in two","# namespaces, the sidecar's alert can't be matched with either, and hides nothing."],
+  "target:stalewatch_internal_id:info": ["# The program_id for each target of the sidecar, by the program that the target exports, or else by its","# name."],
+  "lease:stalewatch_internal_id:timestamp": [
+    "# The program_id for each lease: that of its candidates in the same namespace or, for a lease in",
+    "# kube-system, of the only program with a lease of that name. The value is the time, so that the latest",
+    "# program wins.",
+  ],
   "cluster:stalewatch_installed:timestamp": [
     "# When the first sidecar started, for as long as one is scraped. The rule reads its own last value to",
     "# outlast restarts, and gives a sidecar that does not export its start a minute for its first list.",
@@ -1470,55 +1537,39 @@ generated: {
   ],
   "owner:stalewatch_old_finding:group": ["# The problems from before the installation. One stays old while it lasts, even if later runs have it too,","# and a new one stays new, even if a restarted sidecar dates it earlier."],
   "owner:stalewatch_new_finding_since:min": ["# All other problems of Jobs. They wait for the time of the installation, which remote write may deliver","# later."],
-  "instance:stalewatch_internal_program:timestamp": [
-    "# Internal. The program of each process: the name that it exports, or else its scrape job. The value is when",
-    "# that was last seen. The name stays while the target is down, and otherwise for an hour.",
-  ],
-  "program:stalewatch_internal_alias:rank": [
-    "# Internal. In \"target\", the names that the sidecar may have for each program: its own, that of its job, its",
-    "# lease, or with a lower rank one of its controllers. They stay while the program is down.",
-  ],
   "resource:apiserver_late_reads:group": ["# The types for which most consistent reads gave up on the watch cache after 3 s. It counts per replica of","# the API server, because one can be stale while the others answer most reads."],
   "resource:apiserver_failed_checks:group": ["# The types whose watch cache has failed a comparison with etcd. The counter appears with the value 1, which","# is not an increase, so a new series counts too."],
   "resource:apiserver_stale_cache:group": ["# The types whose watch cache is stale, according to the sidecar or to the API server itself."],
-  "target:stalewatch_cache_lagging:max": ["# 1 while any cache of a target lags, and otherwise 0. The next rule counts how often that ends."],
-  "target:stalewatch_recurring_lag_seconds:max": ["# A lag that has returned twice, so that pauses of up to 5 minutes do not restart \"for\" of the next alert.","# Once that fires, it outlasts them by itself."],
+  "controller:stale_sync_skips:total": ["# The skipped reconciles of all known programs. kube-controller-manager has the controller in the name of","# the metric, which rate() would drop, so this records the counters."],
+  "cache:stalewatch_internal_fresh:max5m": ["# 1 if the sidecar has found a cache of a scraped program fresh, and otherwise 0. It knows the program by","# the target, or by the name of the informers, as in kube-controller-manager."],
+  "cache:stalewatch_internal_skipped:group": ["# The caches for which each controller counts skipped reconciles."],
+  "controller:stalewatch_internal_fresh:group": ["# The controllers whose skips StalewatchStaleSkips ignores: their program has a fresh cache, and the sidecar","# doubts none of the caches that they skip for."],
+  "target:stalewatch_cache_lagging:max": ["# 1 while any cache of a target lags, and otherwise 0."],
   "controller:stalewatch_no_answer_since:min": ["# Since when each controller has not answered, unless that is the effect of another finding."],
-  "program:stalewatch_no_answer_since:min": ["# The same for each program. A critical alert stays critical while several objects wait, because a new","# sidecar has less evidence and a backlog takes time."],
-  "target:stalewatch_internal_other_alerts:group": ["# Internal. The severities of the other alerts for a program or one of its controllers, by the sidecar's","# name for it."],
-  "program:stalewatch_internal_alerts:group": [
-    "# Internal. The alerts that name a cause, for each program or controller. One of the sidecar counts only if",
-    "# its name fits exactly one program of the cluster. The first alert keeps the others silent, unless they are",
-    "# more severe.",
+  "instance:stalewatch_internal_seen:timestamp": ["# The processes that use controller-runtime or a Stalewatch library, except the sidecar. The value is the","# time."],
+  "instance:stalewatch_internal_last_seen:timestamp": ["# When each such process was last seen within a day, under its latest name."],
+  "instance:stalewatch_internal_crash_loop:group": ["# The processes that have restarted twice in 20 minutes, most recently within the last 5. For a process that","# doesn't export its start time, repeated outages count as restarts."],
+  "instance:stalewatch_internal_health:score": [
+    "# Each process gets the score of the first branch that fits it: 3 if its lease has a working leader, 2 if it",
+    "# keeps crashing, 1 if it waits for a lease that nobody holds, and 3 if it runs without an election.",
   ],
   "program:stalewatch_internal_expected:group": [
-    "# Internal. The programs that should run. One stays while it has a target, while its whole job is down, or",
-    "# while a new target that has never answered may be its pod. One that pushes its metrics stays for 60",
-    "# minutes.",
+    "# The programs that should be running. In the order of the branches: the program still has a process, one of",
+    "# its targets is down or crashing, or its whole scrape job is down. For an hour, a program also counts if",
+    "# its job has a new target that has never responded, or if it pushes its metrics and so has no target. A",
+    "# program that was scaled to zero doesn't count.",
   ],
-  "instance:stalewatch_internal_live:group": ["# Internal. The processes of those programs whose metrics arrive."],
-  "instance:stalewatch_internal_crash_loop:group": ["# Internal. The processes that have restarted twice in 20 minutes, last within 5. Without a start time, each","# series of failed scrapes counts as a restart."],
   "queue:workqueue_finished:total": ["# The finished reconciles of each queue. With a native histogram, it counts the objects that workers have","# taken, or is 0 if none is finished."],
-  "controller:stalewatch_internal_queue_depth:sum": [
-    "# Internal. The objects that wait for each controller, except in a standby, which may fill its queue and not",
-    "# drain it. Without metrics of its lease, a standby is a replica that has finished nothing while another",
+  "queue:stalewatch_internal_has_worked:bool": ["# 1 if a queue has ever finished a reconcile, and otherwise 0."],
+  "queue:stalewatch_internal_depth:sum": [
+    "# The objects that are waiting in each queue, except in a standby, which may fill its queue without draining",
+    "# it. A standby is a replica that doesn't hold the lease, or that has finished nothing while another replica",
     "# has.",
   ],
-  "controller:stale_sync_skips:total": ["# The skipped reconciles of all known programs. kube-controller-manager has the controller in the name of","# the metric, which rate() would drop, so this records the counters."],
-  "controller:stalewatch_internal_attempts:total": ["# Internal. The reconciles of each controller, skipped or not. Both counters are recorded, so their ratio","# does not depend on the scrape interval."],
-  "controller:stalewatch_internal_skipped:ratio": ["# Internal. The share of skipped reconciles in three ranges. The shortest starts \"for\" while the next still","# fills. Up to 10 skips in 15 minutes say nothing about a share."],
-  "controller:stalewatch_internal_write_delay_seconds:max": [
-    "# Internal. How late a controller's writes reach a cache for which it skips, or else how long it waits. It",
-    "# is 0 if the sidecar finds the program's caches fresh, and absent if nothing measures them.",
-  ],
-  "program:stalewatch_internal_read_wait_seconds:usual3m": ["# Internal. The mean wait of the reads of controller-runtime for its cache, if they have waited for 30 s in","# 3 minutes. With a native histogram, it is the median."],
-  "program:stalewatch_internal_read_wait_seconds:usual15m": ["# Internal. The same for more than 10 reads in 15 minutes. With a native histogram, it counts the","# reconciles."],
   "controller:stalewatch_known:group": ["# The controllers and leases of each process but the sidecar."],
   "controller:stalewatch_known_program:group": ["# The names that other alerts may have for the program of each controller: its job, or the controller","# itself."],
   "job:stalewatch_outage_explained:group": ["# The processes whose outage would be no news, because their lease or the API server has an alert."],
   "program:stalewatch_alerts:group": ["# The alerts that fire for a program as a whole."],
-  "controller:stalewatch_active_alerts:group": ["# The pending and firing alerts about one controller."],
-  "program:stalewatch_other_alerts:group": ["# The alerts for a program or its controllers, except StalewatchControllerNotAnswering."],
   "controller:workqueue_depth:sum": ["# The objects that wait for each controller, except in a standby."],
   "controller:workqueue_program:group": ["# The names that other alerts may have for the program of each queue: its job, or the controller itself."],
   "controller:stalewatch_reported:group": ["# The severities of the alerts that fire for a controller, its program or the API server."],
@@ -1543,17 +1594,33 @@ generated: {
   "job:consistency_wait_seconds:usual3m": ["# The processes whose reads have waited for 30 s in 3 minutes, with the median of a native histogram."],
   "job:stalewatch_cause_pending:group": ["# The waiting processes for which an alert that names the cause is pending."],
   "controller:stale_sync_skips:lasting": ["# The controllers without a measured cache whose share has been high for 15 minutes."],
+  "controller:stalewatch_active_alerts:group": ["# The pending and firing alerts about one controller."],
+  "program:stalewatch_other_alerts:group": ["# The alerts for a program or its controllers, except StalewatchControllerNotAnswering."],
+  "target:stalewatch_recurring_lag_seconds:max": ["# A lag that has returned twice, until StalewatchCacheLagging fires."],
+  "program:stalewatch_no_answer_since:min": ["# Since when each program has not answered. It stays critical while its alert is, and several objects wait."],
   "cause:stalewatch_blocked_owners:count": ["# How many owners of Jobs each cause blocks. A warning counts per namespace, for its team, and a critical","# cause or kube-scheduler once for the cluster."],
   "cause:stalewatch_program:group": ["# The program behind the cause of each finding or lingering alert, so that no two alerts report the same","# program."],
   "target:stalewatch_high_lag_seconds:max": ["# A lag above the threshold of StalewatchCacheStalled, unless the API server itself is the cause."],
   "cache:stalewatch_stalled:group": ["# The caches that the summary of the next alert names. With a high --lag-budget, the worst may still be","# fresh."],
-  "cache:stalewatch_internal_watch_symptoms:max": [
-    "# Internal. Signs of a broken watch that need no reason from the library: how long a write has been missing,",
-    "# or 1 if three watches have fallen silent, unless relists have already reported that as lost events.",
+  "queue:stalewatch_internal_overloaded:ratio": [
+    "# The queues whose workers are over 80% busy while objects arrive about as fast as they finish. A start, a",
+    "# resync or a bulk change adds its objects only once, so it doesn't count. A program that doesn't export its",
+    "# number of workers is assumed to have one. Unlike rate(), deriv() doesn't drop after a lost scrape.",
   ],
-  "program:stalewatch_internal_named_cache:rank": ["# Internal. The cache that the texts of the next alert name, with its latest reason. As a label of the","# alert, a new reason would page again."],
-  "program:stalewatch_internal_throttled:ratio2h": ["# Internal. The programs whose workers spend much of their time in the client's rate limiter, where more","# workers would only wait. The next alert then names that as the cause."],
-  "controller:stalewatch_internal_errors:increase15m": ["# Internal. The failed reconciles of each controller, without conflicts that a retry resolves. If the","# program does not count those, all conflicts of its process are subtracted."],
-  "controller:stalewatch_internal_reconciles:increase15m": ["# Internal. All reconciles of each controller."],
+  "controller:stalewatch_internal_deep_queue:sum": ["# The controllers for which more objects are waiting than the threshold of the next alert."],
+  "program:stalewatch_internal_throttled:ratio10m": ["# The programs whose workers spend much of their time in the client's rate limiter, where more workers would","# only wait. The text of the next alert then names that as the cause."],
+  "result:stalewatch_internal_reconciles:increase15m": ["# The reconciles of each process and controller, by result. A library's counter comes first, because it","# tells terminal errors apart."],
+  "controller:stalewatch_internal_errors:increase15m": ["# The failed reconciles of each controller, minus the conflicts that a retry resolves. If the program","# doesn't count those, all conflicts of its process are subtracted."],
+  "program:stalewatch_internal_named_cache:rank": ["# The cache that the text of the next alert names, with its latest reason. If these were labels of the","# alert, a new reason would page again."],
+  "controller:stalewatch_internal_attempts:total": ["# The reconciles of each controller, skipped or not. Both counters are recorded, so their ratio doesn't","# depend on the scrape interval."],
+  "controller:stalewatch_internal_skipped:ratio3m": ["# The share of skipped reconciles in 3 minutes."],
+  "controller:stalewatch_internal_skipped:ratio15m": ["# The share in 15 minutes, if more than 10 reconciles were skipped."],
+  "cache:stalewatch_internal_late_writes:group": [
+    "# The caches that get their program's own writes over 30 s late, according to a Stalewatch library.",
+    "# Libraries up to 0.3.0 and client-node informers don't always measure that, so there a wait of that length",
+    "# counts instead.",
+  ],
+  "instance:stalewatch_internal_read_wait_seconds:mean4m": ["# How long controller-runtime's reads wait for the cache on average, if they have waited for over 30 s in","# the last 4 minutes. With a native histogram, it is the median."],
+  "instance:stalewatch_internal_read_wait_seconds:mean15m": ["# The same for 15 minutes with more than 10 reads. With a native histogram, it counts reconciles instead of","# reads."],
 }
 {{- end }}

@@ -80,7 +80,9 @@ export async function* examineAlertmanagers(
     yield skipped("route", `cannot check where the alerts go: ${lists}`);
     return;
   }
-  const [all, own] = lists;
+  const [all, configs] = lists;
+  // The chart's object with only the inhibitions has no route.
+  const own = configs.filter(({ metadata }) => !metadata.name.endsWith("-inhibitions"));
   const used = await usedBy(sender, all, sources);
   if (typeof used === "string") {
     yield skipped("route", `cannot check where the alerts go: ${used}`);

@@ -18,10 +18,15 @@ export interface AlertmanagerFile {
 const RECEIVERS_NOTE = "The receivers send nothing until you add your integrations. Replace the routes of the teams.";
 
 /** What to do before the output works, as lines of a comment. */
-export const alertmanagerNotes: Readonly<Record<"file" | "operator", readonly string[]>> = {
+export const alertmanagerNotes: Readonly<Record<"file" | "inhibitions" | "operator", readonly string[]>> = {
   file: [
     `For Alertmanager 0.25 or newer. ${RECEIVERS_NOTE}`,
     `The last ${stackInhibitions.length} inhibitions replace the defaults of kube-prometheus-stack, which would hide alerts about other causes.`,
+  ],
+  inhibitions: [
+    "Add these to the inhibit_rules of Alertmanager 0.25 or newer, so that a cause hides its symptoms. alertmanager.yaml includes them.",
+    "All alerts about one program have the same program_id, which contains its namespace. If your clusters are told apart by another",
+    "label than cluster, replace that name.",
   ],
   operator: [
     RECEIVERS_NOTE,
@@ -41,6 +46,11 @@ export function alertmanagerFile({
     inhibit_rules: [...inhibitions, ...stackInhibitions].map((inhibition) => fileInhibition(inhibition, clusterLabel)),
     receivers: receiversOf().map((name) => ({ name })),
   };
+}
+
+/** Returns only the inhibitions among Stalewatch's alerts, for users who have their own routes. */
+export function inhibitionsFile(): Pick<AlertmanagerFile, "inhibit_rules"> {
+  return { inhibit_rules: inhibitions.map((inhibition) => fileInhibition(inhibition, "cluster")) };
 }
 
 /** Returns the values of kube-prometheus-stack that replace its inhibitions, as YAML. */

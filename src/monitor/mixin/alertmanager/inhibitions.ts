@@ -13,41 +13,96 @@ const FROM_SIDECAR =
 const FROM_CACHES =
   "Cache.+|Controller.+|Stale.+|Watch.+|EventsLost|LeaderMissing|WorkerHung|QueueNotDraining|ReconcileErrors";
 
-export const inhibitions: readonly Inhibition[] = [
+/** An alert that the user has lowered to `info` notifies nobody, so it must not hide another. */
+const NOTIFIES: Matcher = ["severity", "!~", "info"];
+
+/** The alerts that explain all others of a cluster. */
+const ofClusters: readonly Inhibition[] = [
   // Without the sidecar, these alerts end although their problems may not.
   { source: [alertNamed("Down")], target: [alertNamed(`(${FROM_SIDECAR}|ApiServerUnreachable)`)] },
   // Without the API server, the sidecar sees nothing and every controller fails.
   { source: [alertNamed("ApiServerUnreachable")], target: [alertNamed(`(${FROM_SIDECAR})`)] },
-  { source: [alertNamed("ApiServerUnreachable")], target: [alertNamed(`(${FROM_CACHES})`)] },
+  { source: [alertNamed("ApiServerUnreachable"), NOTIFIES], target: [alertNamed(`(${FROM_CACHES})`)] },
   // A stale API server makes every cache stale, including those in which the sidecar reads leases and answers.
-  { source: [alertNamed("ApiServerStale")], target: [alertNamed(`(${FROM_CACHES})`)] },
+  { source: [alertNamed("ApiServerStale"), NOTIFIES], target: [alertNamed(`(${FROM_CACHES})`)] },
   {
-    source: [alertNamed("ApiServerStale")],
+    source: [alertNamed("ApiServerStale"), NOTIFIES],
     target: [alertNamed("JobsBlocked"), ["cause", "=~", ".+ controller|scheduler .+"]],
   },
-  { source: [alertNamed("CacheStalled")], target: [alertNamed("CacheLagging")], equal: ["target"] },
+];
+
+/** One step from a cause to its symptoms in the same program. Both are patterns for `alertNamed`. */
+interface Explanation {
+  readonly cause: string;
+  readonly symptoms: string;
+  /** `critical`: only if the cause pages. `warning`: only symptoms that are warnings. `any`: whatever their severities are. */
+  readonly severity: "critical" | "warning" | "any";
+  /** `same`: only the symptoms of the cause's controller. `none`: only if the cause names no controller. */
+  readonly controller?: "same" | "none";
+}
+
+const OF_CONTROLLER = "ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining";
+const OF_PROCESS: string = `${OF_CONTROLLER}|StaleReads|WatchLagging|WatchFailing`;
+const OF_STALLED_CACHE: string = `ControllerNotAnswering|JobsBlocked|CacheLagging|ControllerDown|${OF_PROCESS}|EventsLost`;
+
+/**
+ * From causes to symptoms. No alert may explain one that comes earlier, because two alerts that inhibit each other are both silent. Each
+ * cause has a longer `keep_firing_for` than its symptoms, so that none of them notifies after the repair.
+ */
+const EXPLANATIONS: readonly Explanation[] = [
+  { cause: "WatchStalled", symptoms: `CacheStalled|CacheNeverSynced|${OF_STALLED_CACHE}`, severity: "critical" },
+  { cause: "CacheStalled|CacheNeverSynced", symptoms: OF_STALLED_CACHE, severity: "critical" },
+  // The sidecar pages for a dead program only if it has work to do, and then this would be a second page.
+  { cause: "LeaderMissing|ControllerNotAnswering", symptoms: "ControllerDown", severity: "any" },
+  ...(["critical", "warning"] as const).flatMap((severity): Explanation[] => [
+    {
+      cause: "ControllerNotAnswering",
+      symptoms: `JobsBlocked|CacheLagging|${OF_PROCESS}`,
+      severity,
+      controller: "none",
+    },
+    { cause: "ControllerNotAnswering", symptoms: OF_CONTROLLER, severity, controller: "same" },
+  ]),
+  { cause: "JobsBlocked", symptoms: "ControllerStopped|WorkerHung|QueueNotDraining", severity: "critical" },
+  { cause: "CacheLagging", symptoms: OF_PROCESS, severity: "warning" },
+  {
+    cause: "ControllerDown",
+    symptoms: "ControllerStopped|WorkerHung|ReconcileErrors|QueueNotDraining|WatchFailing",
+    severity: "critical",
+  },
+  { cause: "ControllerStopped", symptoms: "WorkerHung|QueueNotDraining", severity: "critical", controller: "same" },
+  { cause: "StaleSkips|StaleReads", symptoms: "WatchLagging|QueueNotDraining", severity: "warning" },
+  { cause: "WatchLagging", symptoms: "QueueNotDraining", severity: "warning" },
+  { cause: "WorkerHung|ReconcileErrors", symptoms: "QueueNotDraining", severity: "warning", controller: "same" },
+];
+
+/** `program_id` contains the namespace, so these never hide an alert about another installation of the program. */
+function inhibitionOf({ cause, symptoms, severity, controller }: Explanation): Inhibition {
+  const named = (pattern: string): Matcher => alertNamed(pattern.includes("|") ? `(${pattern})` : pattern);
+  const source: Matcher[] = [named(cause), severity === "critical" ? hasSeverity("critical") : NOTIFIES];
+  source.push(["program_id", "=~", ".+"]);
+  if (controller === "none") source.push(["controller", "!~", ".+"]);
+  return {
+    source,
+    target: severity === "warning" ? [named(symptoms), hasSeverity("warning")] : [named(symptoms)],
+    equal: controller === "same" ? ["program_id", "controller"] : ["program_id"],
+  };
+}
+
+export const inhibitions: readonly Inhibition[] = [
+  ...ofClusters,
+  ...EXPLANATIONS.map(inhibitionOf),
   // A warning that has become critical must not be sent as resolved.
   {
     source: [alertNamed("ControllerNotAnswering"), hasSeverity("critical")],
     target: [alertNamed("ControllerNotAnswering"), hasSeverity("warning")],
     equal: ["program"],
   },
-  // The watch also fails or was late, or the list that repairs the cache finds what it has missed.
-  {
-    source: [alertNamed("WatchStalled")],
-    target: [alertNamed("(WatchFailing|WatchLagging|EventsLost)")],
-    equal: ["namespace", "job", "program"],
-  },
   // A process that has crashed has neither a leader nor metrics. Only these names show that a lease and a target are the same program.
   ...["kube-controller-manager", "kube-scheduler"].map((name): Inhibition => ({
     source: [alertNamed("LeaderMissing"), ["owner_name", "=", name]],
     target: [alertNamed("TargetDown"), ["target", "=", name]],
   })),
-  {
-    source: [alertNamed("ControllerStopped")],
-    target: [alertNamed("QueueNotDraining")],
-    equal: ["namespace", "job", "program", "controller"],
-  },
 ];
 
 const FOREIGN: Matcher = ["alertname", "!~", "Stalewatch.+"];

@@ -1,12 +1,10 @@
 import { WATCH_CACHE } from "../../../runtime/status/index.ts";
 import { promql, recentIncrease, relabel } from "../promql.ts";
 import { listTemplate, type RuleGroup } from "./definition.ts";
-
-export const API_SERVER_STALE = "StalewatchApiServerStale";
-export const API_SERVER_UNREACHABLE = "StalewatchApiServerUnreachable";
+import { fromSidecar, last } from "./lost-scrapes.ts";
 
 /** The resource types in which the sidecar sees the API server lag. */
-export const LAGGING_API_SERVER: string = `stalewatch_cache_state{name="${WATCH_CACHE.name}", state="lagging"} == 1`;
+export const LAGGING_API_SERVER: string = `${fromSidecar(`stalewatch_cache_state{name="${WATCH_CACHE.name}", state="lagging"}`)} == 1`;
 
 const STALE = "resource:apiserver_stale_cache:group";
 const READS = "apiserver_watch_cache_consistent_read_total";
@@ -46,15 +44,15 @@ group by (cluster, resource, problem) (
   },
   alerts: [
     {
-      name: API_SERVER_STALE,
+      name: "StalewatchApiServerStale",
       severity: "critical",
       expr: `max by (cluster) (
   stalewatch_cache_lag_lower_bound_seconds{name="${WATCH_CACHE.name}"} and on (cluster) ${STALE}
   or ${STALE}
 )`,
-      // Fires before the alerts that it inhibits, and ends after them.
+      // Fires before the alerts that it inhibits.
       for: "2m",
-      keepFiringFor: "20m",
+      keepFiringFor: "30m",
       when: "the watch cache of the API server lags, or differs from etcd",
       why: "That cache feeds all others, so there is one alert for the cluster, whose value is the lag, or 1 if that is not known.",
       summary: `The API server has a stale cache${listTemplate(`max_over_time(${STALE}{cluster=%q}[2m])`, "resource", { before: " of ", item: '{{ .Labels.resource }}{{ if ne .Labels.problem "lags" }} ({{ .Labels.problem }}){{ end }}' })}`,
@@ -63,10 +61,11 @@ group by (cluster, resource, problem) (
       page: "show=caches",
     },
     {
-      name: API_SERVER_UNREACHABLE,
+      name: "StalewatchApiServerUnreachable",
       severity: "critical",
-      expr: "min by (cluster) (stalewatch_api_server_unreachable_seconds) > 0",
+      expr: `min by (cluster) (${last("stalewatch_api_server_unreachable_seconds")}) > 0`,
       for: "5m",
+      keepFiringFor: "30m",
       when: "the sidecar gets no answers from the API server, or only server errors",
       why: "One replica of the sidecar that gets answers is enough to keep it silent.",
       summary: "The API server does not answer Stalewatch",

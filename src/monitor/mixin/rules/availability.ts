@@ -1,111 +1,97 @@
 import {
-  controllerProcesses,
   crashLoops,
-  downPrograms,
   INSTANCE,
   JOB,
   jobAsName,
   LEADER,
-  liveProcesses,
-  PROGRAM,
   PROGRAM_IN_JOB,
   PROGRAM_INFO,
-  pushingPrograms,
+  scraped,
   VANISHED_MINUTES,
+  WORKERS,
 } from "../definitions.ts";
-import { promql, relabel } from "../promql.ts";
-import { API_SERVER_UNREACHABLE } from "./api-server.ts";
+import { promql } from "../promql.ts";
 import type { RuleGroup } from "./definition.ts";
-import {
-  ALIASES,
-  EXPECTED,
-  LEASE_ALIAS,
-  NAMES,
-  PROGRAM_NAME,
-  recorded,
-  reported,
-  reportedRecords,
-  withProgram,
-} from "./identity.ts";
-import { CAUSES, CONTROLLER_DOWN, firing } from "./programs.ts";
+import { NAMES, PROGRAM_ID, PROGRAM_NAME } from "./identity.ts";
+import { recent } from "./lost-scrapes.ts";
 
-const LIVE = "instance:stalewatch_internal_live:group";
+const SEEN = "instance:stalewatch_internal_seen:timestamp";
+const LAST_SEEN = "instance:stalewatch_internal_last_seen:timestamp";
 const CRASHING = "instance:stalewatch_internal_crash_loop:group";
+const HEALTH = "instance:stalewatch_internal_health:score";
+const EXPECTED = "program:stalewatch_internal_expected:group";
 
-const WITH_TARGET = `(${NAMES} and on (${INSTANCE}) up)`;
-const NEVER_SCRAPED = `up == 0 unless on (${INSTANCE}) ${NAMES}`;
-/** A program that has begun to export a name no longer runs under that of its scrape job. */
-const FORMER_NAMES = jobAsName(`group by (${JOB}) (${PROGRAM_INFO})`);
+const RECENTLY_SEEN: string = `${LAST_SEEN} > time() - ${VANISHED_MINUTES * 60}`;
 
-/** During a rollout, the holder of a lease may export another name than its standby. */
-const WITH_LEADER = `(
-  ${LIVE} and on (${INSTANCE}) (
-    ${LEADER} and on (${JOB}, name)
-      (${LEADER} == 1 unless on (${INSTANCE}) ${CRASHING})
-  )
-)`;
-
-function expiredLeases(matchers: string = ""): string {
-  return relabel(`ALERTS{alertname="StalewatchLeaderMissing", alertstate="firing"${matchers}}`, [
-    "target",
-    LEASE_ALIAS,
-    "owner_name",
-    "(.+)",
-  ]);
-}
-
-/** A lease in another namespace belongs to another installation, unless that is kube-system. */
-const EXPLAINED = promql`(
-  ${reported(`alertname!~"${CAUSES}|StalewatchApiServerStale"`)}
-  or ${EXPECTED} and on (cluster) ${firing(API_SERVER_UNREACHABLE, "critical")}
-  or ${ALIASES} and on (cluster, namespace, target) ${expiredLeases()}
-  or ${ALIASES} and on (cluster, target) ${expiredLeases(', namespace="kube-system"')}
-  or ${ALIASES}{namespace=""} and on (cluster, target) ${expiredLeases()}
-)`;
-
-/** Alerts if a program of a library or controller-runtime is down, keeps crashing or has no leader, unless it has no pods. */
+/** Alerts if a program that uses a library or controller-runtime is down, keeps crashing or has no leader, unless it has no pods. */
 export const availabilityRules: RuleGroup = {
   name: "stalewatch.availability",
   records: {
-    ...reportedRecords,
-    [EXPECTED]: promql`# Internal. The programs that should run. One stays while it has a target, while its whole job is down, or while a
-# new target that has never answered may be its pod. One that pushes its metrics stays for ${VANISHED_MINUTES} minutes.
-group by (${PROGRAM_IN_JOB}) (
-  ${withProgram(controllerProcesses(recorded))}
-  or last_over_time(${EXPECTED}[1d])
-    and on (${PROGRAM_IN_JOB}) ${WITH_TARGET}
-  or last_over_time(${EXPECTED}[1d])
-    and on (${JOB}) max by (${JOB}) (up) == 0
-    unless on (${JOB}) ${WITH_TARGET}
-  or last_over_time(${EXPECTED}[15m])
-    and on (${JOB}) (${NEVER_SCRAPED} unless up offset 1h)
-    unless on (${PROGRAM_IN_JOB}) ${FORMER_NAMES}
-  or ${firing(CONTROLLER_DOWN)}
-    and on (${JOB}) (${NEVER_SCRAPED})
-  or ${pushingPrograms(recorded)}
+    [SEEN]: `# The processes that use controller-runtime or a Stalewatch library, except the sidecar. The value is the time.
+time() * ${NAMES} and on (${INSTANCE}) (
+  ${PROGRAM_INFO}
+  or ${WORKERS}
+    unless on (${INSTANCE}) stalewatch_check_threshold_seconds
 )`,
-    [LIVE]: `# Internal. The processes of those programs whose metrics arrive.
-${liveProcesses(recorded)}
-and on (${JOB}) ${NAMES}`,
-    [CRASHING]: `# Internal. The processes that have restarted twice in 20 minutes, last within 5. Without a start time, each
-# series of failed scrapes counts as a restart.
-${withProgram(crashLoops(recorded))}`,
+    [LAST_SEEN]: `# When each such process was last seen within a day, under its latest name.
+topk by (${INSTANCE}) (1, last_over_time(${SEEN}[1d]))`,
+    [CRASHING]: `# The processes that have restarted twice in 20 minutes, most recently within the last 5. For a process that
+# doesn't export its start time, repeated outages count as restarts.
+${crashLoops(scraped())}`,
+    [HEALTH]: `# Each process gets the score of the first branch that fits it: 3 if its lease has a working leader, 2 if it keeps
+# crashing, 1 if it waits for a lease that nobody holds, and 3 if it runs without an election.
+max by (${INSTANCE}, program) (
+  3 * ${NAMES} and on (${INSTANCE}) (
+    ${LEADER} and on (${JOB}, name) (
+      ${LEADER} == 1
+      unless on (${INSTANCE}) ${CRASHING}
+    )
+  )
+  or 2 * ${NAMES}
+    and on (${INSTANCE}) ${CRASHING}
+  or 1 * ${NAMES}
+    and on (${INSTANCE}) ${LEADER}
+  or 3 * ${NAMES}
+    and on (${INSTANCE}) ${SEEN}
+)`,
+    [EXPECTED]: promql`# The programs that should be running. In the order of the branches: the program still has a process, one of its targets
+# is down or crashing, or its whole scrape job is down. For an hour, a program also counts if its job has a new target that
+# has never responded, or if it pushes its metrics and so has no target. A program that was scaled to zero doesn't count.
+group by (${PROGRAM_IN_JOB}) (
+  ${LAST_SEEN}
+    and on (${PROGRAM_IN_JOB}) ${NAMES}
+  or ${LAST_SEEN}
+    and on (${INSTANCE}) (up == 0 or ${CRASHING})
+  or ${LAST_SEEN}
+    and on (${JOB}) max by (${JOB}) (up) == 0
+  or (
+    ${RECENTLY_SEEN} and on (${JOB})
+      (up == 0 unless on (${INSTANCE})
+        (up offset ${VANISHED_MINUTES}m or ${LAST_SEEN}))
+    or ${RECENTLY_SEEN}
+      unless on (${JOB}) last_over_time(up[${VANISHED_MINUTES + 5}m])
+  ) unless on (${PROGRAM_IN_JOB})
+    ${jobAsName(`group by (${JOB}) (${PROGRAM_INFO})`)}
+)`,
   },
   alerts: [
     {
-      name: CONTROLLER_DOWN,
+      name: "StalewatchControllerDown",
       severity: "critical",
-      needsNoSidecar: true,
-      expr: `${downPrograms(recorded, { expected: EXPECTED, live: LIVE, crashing: CRASHING })}
-unless on (${PROGRAM_IN_JOB}) ${WITH_LEADER}`,
-      coveredBy: [[EXPLAINED, PROGRAM]],
+      labels: PROGRAM_ID,
+      expr: `max by (${PROGRAM_IN_JOB}) (
+  ${recent(HEALTH)}
+  or 0 * ${EXPECTED}
+) < 3
+and on (${PROGRAM_IN_JOB}) ${EXPECTED}`,
       // Longer than a rollout, and than the sidecar needs to report the same program.
       for: "10m",
+      keepFiringFor: "15m",
       when: "each replica of a program is down, in a crash loop, or not the leader",
-      why: "Its value is the number of live replicas, or -1 in a crash loop, and it stays silent if even a warning has named the cause first.",
-      summary: `${PROGRAM_NAME} {{ if gt $value 0.0 }}has no leader{{ else if lt $value 0.0 }}keeps crashing{{ else }}is down{{ end }}`,
+      why: "The value is the best score of its replicas, or 0 if Prometheus has not reached any for 150 s.",
+      summary: `${PROGRAM_NAME} {{ if eq $value 2.0 }}keeps crashing{{ else if eq $value 1.0 }}has no leader{{ else }}is down{{ end }}`,
       description:
-        "{{ if gt $value 0.0 }}No replica that Prometheus can scrape holds the lease.{{ else if lt $value 0.0 }}No replica stays up. Read why with kubectl logs --previous.{{ else }}Prometheus gets metrics from none of its replicas.{{ end }} Changes to its objects have no effect until one works again.",
+        "{{ if eq $value 2.0 }}No replica stays up. Read why with kubectl logs --previous.{{ else if eq $value 1.0 }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus gets metrics from none of its replicas.{{ end }} Changes to its objects have no effect until one works again.",
       next: "kubectl get pods {{ with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}",
     },
   ],

@@ -1,22 +1,30 @@
 import { LAG_BUDGET_MS } from "../../../runtime/controller/index.ts";
 import { WATCH_CACHE } from "../../../runtime/status/index.ts";
-import { INSTANCE, PROGRAM } from "../definitions.ts";
-import { relabel } from "../promql.ts";
-import { API_SERVER_UNREACHABLE, LAGGING_API_SERVER } from "./api-server.ts";
+import { INSTANCE } from "../definitions.ts";
+import { promql, relabel } from "../promql.ts";
+import { LAGGING_API_SERVER } from "./api-server.ts";
+import { FRESH_CONTROLLERS, SKIPS } from "./cache-waits.ts";
 import { listTemplate, type RuleGroup } from "./definition.ts";
-import { perProgram, PROGRAM_NAME, targetsOf } from "./identity.ts";
-import { pagedWithReason } from "./own-caches.ts";
-import { firing, NOT_ANSWERING, WATCH_LAGGING, WATCH_STALLED } from "./programs.ts";
+import { withProgram } from "./identity.ts";
+import { fromSidecar, last } from "./lost-scrapes.ts";
+import { TARGET_IDS, withOwnId, withProgramId } from "./program-ids.ts";
 
 const TARGET = '{{ reReplaceAll "^self$" "Stalewatch" $labels.target }}';
 const LAG = "stalewatch_cache_lag_lower_bound_seconds";
 const LAGGING = `stalewatch_cache_state{name!="${WATCH_CACHE.name}", state="lagging"}`;
 const HAS_LAG = "target:stalewatch_cache_lagging:max";
-const RECURRING_LAG = "target:stalewatch_recurring_lag_seconds:max";
 const HIGH_LAG = "target:stalewatch_high_lag_seconds:max";
 const STALLED = "cache:stalewatch_stalled:group";
-/** The highest lag of 5 minutes, because the lower bound falls with each change that arrives, however late it is. */
-const RECENT_LAG = `floor(max_over_time(${LAG}[5m]))`;
+const FRESH_CACHES = "cache:stalewatch_internal_fresh:max5m";
+const SKIPPED_CACHES = "cache:stalewatch_internal_skipped:group";
+
+/** The range bridges a restart of the sidecar. */
+const FRESH = 'max_over_time(stalewatch_cache_state{state="fresh"}[5m])';
+
+/** Adds `program_id` to an operand with the labels of a target. */
+function ofTarget(operand: string): string {
+  return withProgramId(operand, "target", last("stalewatch_cache_state"));
+}
 
 /** Lists the types that were in one of these states within the range, because a cache may be fresh again by now. */
 function ofCaches(states: string, range: string): string {
@@ -24,42 +32,45 @@ function ofCaches(states: string, range: string): string {
   return listTemplate(`group by (resource) (${recent} == 1)`, "resource", { before: " of " });
 }
 
-const PAGED = firing(WATCH_STALLED, "critical");
-
-/** Selects the targets that do not answer with such a severity, or that report a stale cache themselves. */
-function reportedTargets(severity: "critical" | "warning|critical"): string {
-  const silent = relabel(firing(NOT_ANSWERING, severity), ["target", "$1", "program", "(.+)"]);
-  const own = severity === "critical" ? PAGED : `(\n  ${PAGED}\n  or ${firing(WATCH_LAGGING, severity)}\n)`;
-  return `(${silent}\nor ${targetsOf(own)})`;
-}
-
-/** Alerts for stale caches and failing watches. One alert covers all caches of a process, because they share their connection. */
+/** Alerts for the caches that the sidecar measures. One alert covers all caches of a process, because they share their connection. */
 export const cacheRules: RuleGroup = {
   name: "stalewatch.caches",
   records: {
-    [HAS_LAG]: `# 1 while any cache of a target lags, and otherwise 0. The next rule counts how often that ends.
-max by (cluster, target) (${LAGGING})`,
-    [RECURRING_LAG]: `# A lag that has returned twice, so that pauses of up to 5 minutes do not restart "for" of the next alert. Once
-# that fires, it outlasts them by itself.
-max by (cluster, target) (${RECENT_LAG})
-and on (cluster, target) max_over_time(${HAS_LAG}[5m]) == 1
-and on (cluster, target) resets(${HAS_LAG}[30m] offset 5m) > 1
-unless on (cluster, target) ${firing("StalewatchCacheLagging")}`,
+    [FRESH_CACHES]: promql`# 1 if the sidecar has found a cache of a scraped program fresh, and otherwise 0. It knows the program by the
+# target, or by the name of the informers, as in kube-controller-manager.
+max by (cluster, program_id, resource) (
+  (${FRESH} or ${relabel(`max by (cluster, name, resource) (${FRESH})`, ["target", "$1", "name", "(.+)"])})
+  * on (cluster, target) group_left (program_id) ${TARGET_IDS}
+)`,
+    [SKIPPED_CACHES]: promql`# The caches for which each controller counts skipped reconciles.
+${withOwnId(withProgram(`group by (${INSTANCE}, controller, resource) (${last(SKIPS)})`))}`,
+    [FRESH_CONTROLLERS]: `# The controllers whose skips StalewatchStaleSkips ignores: their program has a fresh cache, and the sidecar
+# doubts none of the caches that they skip for.
+group by (${INSTANCE}, controller) (
+  ${SKIPPED_CACHES} and on (cluster, program_id) ${FRESH_CACHES} == 1
+)
+unless on (${INSTANCE}, controller) (
+  ${SKIPPED_CACHES} and on (cluster, program_id, resource) ${FRESH_CACHES} == 0
+)`,
+    [HAS_LAG]: `# 1 while any cache of a target lags, and otherwise 0.
+max by (cluster, target) ${fromSidecar(LAGGING)}`,
   },
   alerts: [
     {
       name: "StalewatchCacheLagging",
       severity: "warning",
-      expr: `max by (cluster, target) (
-  ${RECENT_LAG}
-    and ignoring (state) ${LAGGING} == 1
-  or ${RECURRING_LAG}
+      // The highest lag of 5 minutes, because the lower bound falls with each change that arrives, however late it is.
+      expr: `${withProgramId(`max by (cluster, target) (floor(max_over_time(${LAG}[5m])))`, "target", HAS_LAG)}
+and on (cluster, target) (
+  ${HAS_LAG} == 1
+  or max_over_time(${HAS_LAG}[5m]) == 1
+    and on (cluster, target) resets(${HAS_LAG}[30m] offset 5m) > 1
 )`,
-      coveredBy: [[reportedTargets("warning|critical"), "cluster, target"]],
       // Longer than a dead watch needs to raise StalewatchCacheStalled. The notification still arrives within 10 minutes.
       for: "6m",
+      keepFiringFor: "20m",
       when: "the lag of a cache exceeds `--lag-budget`, all the time or again and again",
-      why: "It stays silent if the program has first been reported for not answering, or for a late or stalled watch.",
+      why: "Once a lag has returned twice, pauses of up to 5 minutes no longer restart the wait.",
       summary: `${TARGET} has a stale cache${ofCaches("lagging|stalled", "5m")}`,
       description:
         "Changes arrive at least {{ $value | humanizeDuration }} late. Its controllers act on old objects, and may create a Job twice.",
@@ -70,7 +81,7 @@ unless on (cluster, target) ${firing("StalewatchCacheLagging")}`,
       severity: "critical",
       records: {
         [HIGH_LAG]: `# A lag above the threshold of StalewatchCacheStalled, unless the API server itself is the cause.
-max by (cluster, target) (${LAG} > $threshold)
+max by (cluster, target) ${fromSidecar(LAG)} > $threshold
 unless on (cluster) ${LAGGING_API_SERVER}`,
         [STALLED]: `# The caches that the summary of the next alert names. With a high --lag-budget, the worst may still be fresh.
 group by (cluster, target, resource) (
@@ -79,18 +90,16 @@ group by (cluster, target, resource) (
 )`,
       },
       // Stalewatch relists its own caches in the state `rewind`.
-      expr: `max by (cluster, target) (
+      expr: ofTarget(promql`max by (cluster, target) (
   ${HIGH_LAG}
-  or ${LAG} and ignoring (state) stalewatch_cache_state{state="stalled"} == 1
-  or -(stalewatch_cache_state{target!="self", state="rewind"} == 1)
-)`,
-      coveredBy: [[reportedTargets("critical"), "cluster, target"]],
+  or ${last(LAG)} and ignoring (state) ${fromSidecar('stalewatch_cache_state{state="stalled"}')} == 1
+  or -(${fromSidecar('stalewatch_cache_state{target!="self", state="rewind"}')} == 1)
+)`),
       threshold: { value: 300, unit: "seconds" },
       for: "1m",
-      // After a restart, the sidecar measures the lag from 0.
-      keepFiringFor: "15m",
+      keepFiringFor: "23m",
       when: "a cache receives no changes, lags by more than the threshold, or is from before a restore of etcd",
-      why: "Its value is the lag, or -1 after a restore, and it stays silent if a critical alert has reported the program first.",
+      why: "Its value is the lag, or -1 after a restore.",
       summary: `${TARGET} has a stalled cache${listTemplate(`${STALLED}{cluster=%q, target=%q}`, "resource", { before: " of " })}`,
       // Without a known scope, the changes that a cache has missed may be outside its filter, so its lower bound is 0.
       description:
@@ -100,56 +109,17 @@ group by (cluster, target, resource) (
     {
       name: "StalewatchCacheNeverSynced",
       severity: "critical",
-      expr: `group by (cluster, target) (stalewatch_cache_state{target!="self", state="never_synced"} == 1)`,
-      coveredBy: [[targetsOf(PAGED), "cluster, target"]],
+      expr: ofTarget(
+        `group by (cluster, target) (${fromSidecar('stalewatch_cache_state{target!="self", state="never_synced"}')} == 1)`,
+      ),
       for: "5m",
+      keepFiringFor: "23m",
       when: "a cache cannot complete its first list",
-      why: "It leaves the caches of Stalewatch itself to StalewatchWatchFailing, and stays silent if StalewatchWatchStalled has fired first.",
+      why: "It leaves the sidecar's own caches to StalewatchWatchFailing.",
       summary: `{{ $labels.target }} has never synced its cache${ofCaches("never_synced", "2m")}`,
       description: "Controllers that need the cache do nothing, often without an error.",
       next: "stalewatch doctor",
       page: "show=caches",
-    },
-    {
-      name: "StalewatchWatchFailing",
-      severity: "warning",
-      expr: `${perProgram(
-        "max",
-        `(
-  sum without (reason) (increase(stalewatch_list_failures_total{purpose="cache"}[10m])) > $threshold
-  or sum without (reason) (increase(stalewatch_watch_restarts_total{purpose="cache", reason!~"ended|relist"}[10m])) > $threshold
-)`,
-      )}
-unless on (cluster) ${firing(API_SERVER_UNREACHABLE, "critical")}
-unless on (${PROGRAM}) ALERTS{alertname="StalewatchControllerDown", severity="critical"}
-unless on (${PROGRAM}) ${pagedWithReason("10m")}`,
-      threshold: { value: 5, unit: "count" },
-      for: "15m",
-      when: "more lists or watches of a cache fail in 10 minutes than the threshold",
-      why: "It waits for longer than that range, so that one restart of the API server raises no alert, and does not repeat a reason that has paged.",
-      summary: `${PROGRAM_NAME} cannot list or watch its resources`,
-      description:
-        '{{ $value | printf "%.0f" }} requests of one cache have failed in 10 minutes. The cache is stale or empty.',
-      next: "Find the error in its log. If it is Forbidden, grant list and watch to its ServiceAccount.",
-    },
-    {
-      name: "StalewatchEventsLost",
-      severity: "warning",
-      expr: `${perProgram(
-        "sum",
-        `max by (${INSTANCE}, group, version, resource, change) (
-  increase(stalewatch_missed_watch_events_total[1h]) > 0
-  and ignoring (change, reason) increase(stalewatch_relists_total{reason="verification"}[1h]) > 0
-)`,
-      )}
-unless on (${PROGRAM}) ${pagedWithReason("1h")}`,
-      for: "1m",
-      when: "a watch that looked healthy has missed changes",
-      why: "Only a relist for verification counts, because any other follows a known gap, and it does not repeat a reason that has paged.",
-      summary: `Watches of ${PROGRAM_NAME} have lost events`,
-      description:
-        'A relist found {{ $value | printf "%.0f" }} changes that an open watch had not delivered. The cache is correct again. Other controllers may have lost events too, without noticing.',
-      next: "Check the API server, and each proxy before it.",
     },
   ],
 };

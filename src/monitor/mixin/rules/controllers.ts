@@ -1,30 +1,141 @@
 import { THROTTLED_SHARE } from "../../../runtime/tuning/index.ts";
-import {
-  allReconciles,
-  errorsWithoutConflicts,
-  INSTANCE,
-  queueAsController,
-  RECONCILES,
-  waitingObjects,
-} from "../definitions.ts";
+import { INSTANCE, LEADER, PROGRAM, queueAsController, RECONCILES, WORKERS } from "../definitions.ts";
 import { promql } from "../promql.ts";
-import { lookUp, type RuleGroup } from "./definition.ts";
+import { type AlertRule, lookUp, type RuleGroup } from "./definition.ts";
 import { orNative } from "./histograms.ts";
-import { ALERTED, CONTROLLER, controllerCovers, CRITICAL, perProgram, PROGRAM_NAME, recorded } from "./identity.ts";
-import { watchStalled } from "./own-caches.ts";
-import { expressionOf } from "./programs.ts";
+import { ALERTED, CONTROLLER, perProgram, PROGRAM_ID, PROGRAM_NAME, withProgram } from "./identity.ts";
+import { last } from "./lost-scrapes.ts";
 
 /** Names the controller in a summary. It says a name once if the program has the same, as is usual with only one controller. */
 const NAME = `Controller {{ if ne (or $labels.program "") (or $labels.controller "") }}{{ $labels.controller }}{{ if $labels.program }} of {{ end }}{{ end }}${PROGRAM_NAME}`;
 
-const DEPTH = "controller:stalewatch_internal_queue_depth:sum";
 const FINISHED = "queue:workqueue_finished:total";
+const HAS_WORKED = "queue:stalewatch_internal_has_worked:bool";
+const DEPTH = "queue:stalewatch_internal_depth:sum";
+const OVERLOADED = "queue:stalewatch_internal_overloaded:ratio";
+const DEEP = "controller:stalewatch_internal_deep_queue:sum";
+const THROTTLED = "program:stalewatch_internal_throttled:ratio10m";
+const RESULTS = "result:stalewatch_internal_reconciles:increase15m";
 const ERRORS = "controller:stalewatch_internal_errors:increase15m";
-const ALL_RECONCILES = "controller:stalewatch_internal_reconciles:increase15m";
-const THROTTLED = "program:stalewatch_internal_throttled:ratio2h";
-const WORK = "workqueue_work_duration_seconds";
 
-const in15Minutes = (counter: string): string => `increase(${counter}[15m])`;
+const WORK = "workqueue_work_duration_seconds";
+const QUEUE: string = `${INSTANCE}, name`;
+const IN_PROCESS: string = `${INSTANCE}, controller`;
+
+const controllerStopped: AlertRule = {
+  name: "StalewatchControllerStopped",
+  severity: "critical",
+  labels: PROGRAM_ID,
+  expr: `sum by (${CONTROLLER}) (
+  ${DEPTH} and on (${IN_PROCESS})
+    sum by (${IN_PROCESS}) (increase(${RECONCILES}[10m])) == 0
+  or ${DEPTH} and on (${QUEUE})
+    (increase(${FINISHED}[10m]) == 0
+    and on (${QUEUE}) ${HAS_WORKED} == 1)
+) > 0`,
+  for: "10m",
+  keepFiringFor: "12m",
+  when: "objects are waiting, and no reconcile has finished for 10 minutes",
+  why: "The first branch is for controller-runtime and the libraries. The second is for client-go, where a queue only counts once it has finished something, because some never get a worker.",
+  summary: `${NAME} has stopped working`,
+  description: "{{ $value }} objects are waiting, and no reconcile finishes. The controller ignores all changes.",
+  next: "Save its log, and restart the process.",
+};
+
+const workerHung: AlertRule = {
+  name: "StalewatchWorkerHung",
+  severity: "warning",
+  labels: PROGRAM_ID,
+  expr: `${perProgram("max", queueAsController(last("workqueue_longest_running_processor_seconds")), "controller")} > $threshold`,
+  threshold: { value: 900, unit: "seconds" },
+  for: "10m",
+  when: "one reconcile has run for longer than the threshold",
+  why: "If all workers hang, StalewatchControllerStopped fires first.",
+  summary: `${NAME} has a hung worker`,
+  description:
+    "One reconcile has run for {{ $value | humanizeDuration }}. Changes to its object have no effect, and the controller stops when all workers hang.",
+  next: "Find the unfinished reconcile in its log, then restart the process.",
+};
+
+const queueNotDraining: AlertRule = {
+  name: "StalewatchQueueNotDraining",
+  severity: "warning",
+  labels: PROGRAM_ID,
+  records: {
+    [OVERLOADED]: `# The queues whose workers are over 80% busy while objects arrive about as fast as they finish. A start, a resync
+# or a bulk change adds its objects only once, so it doesn't count. A program that doesn't export its number of workers is
+# assumed to have one. Unlike rate(), deriv() doesn't drop after a lost scrape.
+max by (${QUEUE}) (
+  deriv(${WORK}_sum[6m]) / on (${IN_PROCESS}) group_left ()
+    max by (${IN_PROCESS}) (${last(WORKERS)})
+  or deriv(${WORK}_sum[6m])
+) > 0.8
+and on (${QUEUE}) rate(workqueue_adds_total[6m]) > on (${QUEUE}) group_left ()
+  0.8 * max by (${QUEUE}) (rate(${WORK}_count[6m]))`,
+    [DEEP]: `# The controllers for which more objects are waiting than the threshold of the next alert.
+sum by (${CONTROLLER}) (${DEPTH}) > $threshold`,
+    [THROTTLED]: `# The programs whose workers spend much of their time in the client's rate limiter, where more workers would
+# only wait. The text of the next alert then names that as the cause.
+${perProgram("sum", "rate(rest_client_rate_limiter_duration_seconds_sum[10m])")}
+/ on (${PROGRAM}, job) (${perProgram("sum", `rate(${WORK}_sum[10m])`)} > 0)
+>= ${THROTTLED_SHARE}`,
+  },
+  expr: `max by (${CONTROLLER}) (
+  ${DEPTH} > $threshold / 10
+    and on (${QUEUE}) ${OVERLOADED}
+  or last_over_time(${DEEP}[4m]) and on (${CONTROLLER})
+    count_over_time(${DEEP}[2h:1m]) > 60
+)`,
+  threshold: { value: 20, unit: "count" },
+  for: "8m",
+  keepFiringFor: "5m",
+  when: "the queue keeps refilling above a tenth of the threshold while the workers are busy, or it was above the threshold in over half of the last 2 hours",
+  why: "The second branch finds a long sync period that refills the queue only in bursts.",
+  summary: `Controller {{ $labels.controller }} of ${PROGRAM_NAME} cannot drain its queue`,
+  description: `{{ $value }} objects are waiting, and the workers can't catch up, so changes are late. {{ if ${lookUp(`${THROTTLED}{${ALERTED}}`)} }}The program is throttled: raise its client's rate limit.{{ else }}The sync period is too short, workers are too few, or requests are slow.{{ end }}`,
+  next: "Find the limit in the dashboard Sync period, or in workqueue_work_duration_seconds.",
+  dashboard: "sync-period",
+};
+
+const reconcileErrors: AlertRule = {
+  name: "StalewatchReconcileErrors",
+  severity: "warning",
+  labels: PROGRAM_ID,
+  records: {
+    [RESULTS]: promql`# The reconciles of each process and controller, by result. A library's counter comes first, because it tells
+# terminal errors apart.
+${withProgram(`max by (${IN_PROCESS}, result) (
+  increase(stalewatch_reconciles_total[15m])
+  or increase(${RECONCILES}[15m])
+    unless on (${IN_PROCESS}) increase(stalewatch_reconciles_total[15m])
+)`)}`,
+    [ERRORS]: `# The failed reconciles of each controller, minus the conflicts that a retry resolves. If the program doesn't
+# count those, all conflicts of its process are subtracted.
+sum by (${CONTROLLER}) (clamp_min(
+  ${RESULTS}{result="error"} - on (${IN_PROCESS}) group_left ()
+    max by (${IN_PROCESS}) (increase(stalewatch_reconcile_conflicts_total[15m]))
+  or ${RESULTS}{result="error"} - on (${INSTANCE}) group_left ()
+    max by (${INSTANCE}) (sum without (method, host) (increase(rest_client_requests_total{code="409", method=~"PUT|PATCH"}[15m])))
+  or ${RESULTS}{result=~"error|terminal_error"},
+  0
+))`,
+  },
+  expr: `(${ERRORS} > 5) / on (${CONTROLLER})
+  sum by (${CONTROLLER}) (${RESULTS}) > $threshold
+or group by (${CONTROLLER})
+  (max_over_time(${RESULTS}{result=~"error|terminal_error"}[3m]) > 0)
+unless on (${CONTROLLER})
+  ${RESULTS}{result!~"error|terminal_error"} > 0`,
+  threshold: { value: 0.1, unit: "share" },
+  for: "20m",
+  keepFiringFor: "5m",
+  when: "more than five reconciles have failed in 15 minutes and their share exceeds the threshold, or reconciles fail and none succeeds",
+  why: "A failing object is retried as rarely as every 1000 s, so the second branch looks 3 minutes further back.",
+  summary: `${NAME} keeps failing`,
+  description:
+    "{{ $value | humanizePercentage }} of its reconciles fail. Changes to the affected objects have no effect until a retry succeeds.",
+  next: "Find the error in its log.",
+};
 
 /** Alerts for stopped, hung, overloaded or failing controllers: of the library, controller-runtime or client-go. */
 export const controllerRules: RuleGroup = {
@@ -39,101 +150,18 @@ ${orNative(
   ),
   `histogram_quantile(1, ${WORK}) < bool 0`,
 )}`,
-    [DEPTH]: `# Internal. The objects that wait for each controller, except in a standby, which may fill its queue and not drain it.
-# Without metrics of its lease, a standby is a replica that has finished nothing while another has.
-sum by (${CONTROLLER}) (${waitingObjects(recorded, FINISHED)})`,
+    [HAS_WORKED]: `# 1 if a queue has ever finished a reconcile, and otherwise 0.
+${withProgram(`(max by (${QUEUE}) (${last(FINISHED)}) > bool 0)`)}`,
+    [DEPTH]: promql`# The objects that are waiting in each queue, except in a standby, which may fill its queue without draining it.
+# A standby is a replica that doesn't hold the lease, or that has finished nothing while another replica has.
+${withProgram(`max by (${QUEUE}, controller) (
+  ${queueAsController(`sum without (priority) (${last("workqueue_depth")})`)}
+)`)}
+unless on (${INSTANCE})
+  max by (${INSTANCE}) (${last(LEADER)}) == 0
+unless on (${QUEUE})
+  (${HAS_WORKED} == 0
+  and on (${PROGRAM}, name) ${HAS_WORKED} == 1)`,
   },
-  alerts: [
-    {
-      name: "StalewatchControllerStopped",
-      severity: "critical",
-      expr: `${DEPTH} > 0
-and ${perProgram(
-        "max",
-        `(
-  increase(${RECONCILES}[10m])
-  or ${queueAsController(`increase(${FINISHED}[10m]) and ${FINISHED} > 0`)}
-    unless on (${INSTANCE}, controller) ${RECONCILES}
-)`,
-        "controller",
-      )} == 0`,
-      coveredBy: controllerCovers(CRITICAL),
-      for: "10m",
-      when: "objects wait, and no reconcile has finished for 10 minutes",
-      why: "A queue of client-go counts only once it has finished something, because some never get a worker.",
-      summary: `${NAME} has stopped working`,
-      description: "{{ $value }} objects are waiting, and no reconcile finishes. The controller ignores all changes.",
-      next: "Save its log, and restart the process.",
-    },
-    watchStalled,
-    {
-      name: "StalewatchWorkerHung",
-      severity: "warning",
-      expr: perProgram(
-        "max",
-        queueAsController("workqueue_longest_running_processor_seconds > $threshold"),
-        "controller",
-      ),
-      coveredBy: controllerCovers(),
-      threshold: { value: 900, unit: "seconds" },
-      for: "10m",
-      when: "one reconcile has run for longer than the threshold",
-      why: "It waits for longer than the last worker needs to raise StalewatchControllerStopped.",
-      summary: `${NAME} has a hung worker`,
-      description:
-        "One reconcile has run for {{ $value | humanizeDuration }}. Changes to its object have no effect, and the controller stops when all workers hang.",
-      next: "Find the unfinished reconcile in its log, then restart the process.",
-    },
-    {
-      name: "StalewatchQueueNotDraining",
-      severity: "warning",
-      records: {
-        [THROTTLED]: `# Internal. The programs whose workers spend much of their time in the client's rate limiter, where more workers would only
-# wait. The next alert then names that as the cause.
-${perProgram("sum", "increase(rest_client_rate_limiter_duration_seconds_sum[2h])")}
-/ (${perProgram("sum", `increase(${WORK}_sum[2h])`)} > 0)
->= ${THROTTLED_SHARE}`,
-      },
-      needsNoSidecar: true,
-      // Not avg_over_time: the first list of a new process would be all of its history.
-      expr: promql`count_over_time((
-  ${expressionOf({ name: "StalewatchQueueNotDraining", expr: `${DEPTH} > $threshold`, coveredBy: controllerCovers() })}
-)[2h:1m]) / 120 > 0.5`,
-      threshold: { value: 20, unit: "count" },
-      for: "5m",
-      when: "more objects than the threshold were waiting in over half of the last 2 hours",
-      why: "The minutes that another alert covers do not count, so that this one does not follow when that one ends.",
-      summary: `Controller {{ $labels.controller }} of ${PROGRAM_NAME} cannot drain its queue`,
-      description: `The queue was deep in {{ $value | humanizePercentage }} of the last 2 hours, so changes are late. {{ if ${lookUp(`${THROTTLED}{${ALERTED}}`)} }}The program is throttled: raise its client's rate limit.{{ else }}The sync period is too short, workers are too few, or requests are slow.{{ end }}`,
-      next: "Find the limit in the dashboard Sync period, or in workqueue_work_duration_seconds.",
-      dashboard: "sync-period",
-    },
-    {
-      name: "StalewatchReconcileErrors",
-      severity: "warning",
-      records: {
-        [ERRORS]: `# Internal. The failed reconciles of each controller, without conflicts that a retry resolves. If the program does
-# not count those, all conflicts of its process are subtracted.
-${perProgram("sum", errorsWithoutConflicts(recorded, in15Minutes), "controller")}`,
-        [ALL_RECONCILES]: `# Internal. All reconciles of each controller.
-${perProgram("sum", allReconciles(recorded, in15Minutes), "controller")}`,
-      },
-      // No recording rule has the share, because vmalert would need one more interval for it.
-      expr: promql`(
-  (${ERRORS} > 5)
-    / ${ALL_RECONCILES} > $threshold
-  or ${perProgram("group", `(increase(${RECONCILES}{result="error"}[18m]) > 0)`, "controller")}
-  unless ${perProgram("group", `(increase(${RECONCILES}{result!="error"}[18m]) > 0)`, "controller")}
-)`,
-      coveredBy: controllerCovers(),
-      threshold: { value: 0.1, unit: "share" },
-      for: "20m",
-      when: "a larger share of reconciles than the threshold fails, not counting conflicts that a retry resolves, or none succeeds",
-      why: "An object is retried as rarely as every 1000 s, so the second part reads 18 minutes.",
-      summary: `${NAME} keeps failing`,
-      description:
-        "{{ $value | humanizePercentage }} of its reconciles fail. Changes to the affected objects have no effect until a retry succeeds.",
-      next: "Find the error in its log.",
-    },
-  ],
+  alerts: [controllerStopped, workerHung, queueNotDraining, reconcileErrors],
 };

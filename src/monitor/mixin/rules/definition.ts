@@ -6,29 +6,33 @@ export type DashboardName = "jobs" | "controllers" | "sync-period";
 /** Recording rules by name, in the order of evaluation. Each text is a comment, in lines that begin with #, and PromQL. */
 export type Records = Readonly<Record<string, string>>;
 
-/** What other alerts have reported, and the labels to match. */
-export type Cover = readonly [others: string, labels: string];
+/** What the user has changed about an alert. */
+export interface Overrides {
+  readonly threshold?: number | undefined;
+  readonly hasOwnFor?: boolean;
+}
 
 /** The definition of a Prometheus alert. Its name must not change, and is also that of its runbook. */
 export interface AlertRule {
   readonly name: `Stalewatch${string}`;
   /** Defaults to the severity of the finding, which `expr` keeps as a label. */
   readonly severity?: Severity;
-  /** Keeps the alert in the rules for users without a sidecar, because it reads the sidecar's metrics only to leave something out. */
-  readonly needsNoSidecar?: true;
+  /** Labels besides the severity, as templates. */
+  readonly labels?: Readonly<Record<string, string>>;
   /** Come right before the alert. Each step of a chain of rules delays vmalert by one interval, so keep it short. */
   readonly records?: Records;
   /** PromQL. It drops the labels of instances, so that a new pod or a second replica raises no second alert. */
   readonly expr: string;
-  /** Each keeps the alert silent, unless that already fires. */
-  readonly coveredBy?: readonly Cover[];
-  /** Replaces `$range` in `expr`. The default makes up for a short default of `for`, so it does not apply to the user's own. */
-  readonly range?: { readonly byDefault: string; readonly withOwnFor: string };
+  /** Replaces `expr` in an alert whose expression depends on the user's settings. */
+  readonly exprWith?: (overrides: Overrides) => string;
   /** Replaces `$threshold` in `expr` and `records`. */
   readonly threshold?: { readonly value: number; readonly unit: "seconds" | "count" | "share" };
   /** How long `expr` must be true before the alert fires. */
   readonly for: string;
-  /** How long the alert keeps firing after that. The default bridges a restart. */
+  /**
+   * How long the alert keeps firing after that. The default bridges a restart. An alert must outlast those that it inhibits, including the
+   * ranges that they read. Otherwise they would notify after the repair.
+   */
   readonly keepFiringFor?: string;
   /** When it fires, for docs/reference/all-alerts.md and the comment above the rule. */
   readonly when: string;

@@ -1,8 +1,16 @@
-import { DEFAULT_SCHEDULER, KUEUE, LEFT_BY_KUEUE, schedulerCause } from "../../findings/index.ts";
-import { promql, relabel } from "../promql.ts";
+import {
+  controllerCause,
+  DEFAULT_SCHEDULER,
+  KUEUE,
+  KUEUE_CAUSE,
+  LEFT_BY_KUEUE,
+  schedulerCause,
+} from "../../findings/index.ts";
+import { promql, relabel, type Relabeling } from "../promql.ts";
 import { AS_OF, AS_OF_VALUE } from "./annotations.ts";
 import { type AlertRule, askSidecar, listTemplate, lookUp, type RuleGroup } from "./definition.ts";
-import { firing, NOT_ANSWERING, PROGRAM_OF_CAUSE, withSeverity } from "./programs.ts";
+import { recent } from "./lost-scrapes.ts";
+import { withProgramId } from "./program-ids.ts";
 
 /** The labels that identify an alert. Alerts are per owner, not per Job: the next run of a CronJob raises no new one. */
 export const OWNER = "cluster, namespace, owner_kind, owner_name, check";
@@ -15,6 +23,14 @@ const OLD = "owner:stalewatch_old_finding:group";
 export const NEW = "owner:stalewatch_new_finding_since:min";
 const BLOCKED = "cause:stalewatch_blocked_owners:count";
 const PROGRAMS = "cause:stalewatch_program:group";
+
+/** The program behind the `cause` of blocked Jobs. A later step overrides an earlier one. */
+const PROGRAM_OF_CAUSE: readonly Relabeling[] = [
+  ["program", "$1", "cause", schedulerCause("(.+)")],
+  ["program", "kube-scheduler", "cause", schedulerCause(DEFAULT_SCHEDULER)],
+  ["program", "kube-controller-manager", "cause", Object.values(controllerCause).join("|")],
+  ["program", KUEUE, "cause", KUEUE_CAUSE],
+];
 
 const OWNER_NAME = "{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }}";
 const LIST_JOBS = "stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}";
@@ -65,6 +81,7 @@ export function inScopeOfCause(findings: string): string {
   "namespace", "", "scope", "critical,.*|[^,]*,${schedulerCause(DEFAULT_SCHEDULER)},.*")`;
 }
 
+const EXPIRED_LEASES: string = `${FINDING}{reason="LeaseNotRenewed"}`;
 const WITHOUT_LEADER =
   'count(group by (object_namespace, resource, name) (stalewatch_stuck_since_timestamp_seconds{cluster=%q, caused_by="stale-lock"}))';
 
@@ -161,17 +178,12 @@ count by (cluster, namespace, cause, severity) (${inScopeOfCause(promql`group by
 ${relabel(`group by (cluster, cause) (${FINDING} or ALERTS)`, ...PROGRAM_OF_CAUSE)}`,
       },
       expr: promql`max without (program) (
-  ${BLOCKED} * on (cluster, cause) group_left (program) ${PROGRAMS}
-  unless on (cluster, program, severity) (
-    (${firing(NOT_ANSWERING)}
-    or ${withSeverity("warning", firing(NOT_ANSWERING, "critical"))})
-    unless on (cluster, program)
-    (${PROGRAMS} and on (cluster, cause) ${firing("StalewatchJobsBlocked")})
-  )
+  ${withProgramId(`${BLOCKED} * on (cluster, cause) group_left (program) ${PROGRAMS}`, "program", PROGRAMS)}
 )`,
       for: "2m",
+      keepFiringFor: "15m",
       when: "a quota, a webhook, a node, a scheduler or a stopped controller blocks Jobs",
-      why: "It stays silent if the program behind the cause has first been reported for not answering, at least as severely.",
+      why: "If the cause is a controller or a scheduler, the alert gets its program_id.",
       summary: `Jobs are blocked by {{ $labels.cause }}${withFindings(OF_CAUSE, EXAMPLE + MESSAGE)}`,
       description: "Affected Jobs and CronJobs: {{ $value }}. They raise no alerts of their own.",
       next: askSidecar(LIST_JOBS, messagesOf(OF_CAUSE)),
@@ -180,8 +192,13 @@ ${relabel(`group by (cluster, cause) (${FINDING} or ALERTS)`, ...PROGRAM_OF_CAUS
     },
     {
       name: "StalewatchLeaderMissing",
-      expr: `time() - min by (cluster, namespace, owner_name, severity) (\n  ${FINDING}{reason="LeaseNotRenewed"}\n)`,
+      expr: withProgramId(
+        `(time() - min by (cluster, namespace, owner_name, severity) (\n  ${EXPIRED_LEASES}\n))`,
+        "lease",
+        EXPIRED_LEASES,
+      ),
       for: "2m",
+      keepFiringFor: "20m",
       when: "no replica of a controller renews its lease",
       why: "It also fires for a lease that expired before the installation, because nothing works without a leader.",
       summary: "{{ $labels.namespace }}/{{ $labels.owner_name }} has no leader",
@@ -192,7 +209,7 @@ ${relabel(`group by (cluster, cause) (${FINDING} or ALERTS)`, ...PROGRAM_OF_CAUS
     {
       name: "StalewatchOldFindings",
       severity: "warning",
-      expr: `count by (cluster) (group without (check) (${OLD}))`,
+      expr: `count by (cluster) (group without (check) (${recent(OLD)}))`,
       for: "5m",
       when: "Jobs were stuck or had failed before Stalewatch was installed",
       why: "They share one warning, so that an installation causes no flood of alerts.",

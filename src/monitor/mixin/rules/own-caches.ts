@@ -1,143 +1,171 @@
-// Alerts for the states that a program with either library exports for its own caches.
+// Alerts for what a program with either library reports about its own caches and watches.
 import { INSTANCE, PROGRAM } from "../definitions.ts";
-import { LONGEST_WAIT, MISSING_WRITE, OWN_STATE, STALE_INFO, withSilentWatches } from "../own-staleness.ts";
-import { promql } from "../promql.ts";
+import { LONGEST_WAIT, MISSING_WRITE, OWN_STATE, STALE_INFO } from "../own-staleness.ts";
 import { ADVICE } from "../stale-reasons.ts";
-import { API_SERVER_STALE } from "./api-server.ts";
-import { type AlertRule, listTemplate, lookUp } from "./definition.ts";
-import { ALERTED, CRITICAL, NAMES, ofAlerted, perProgram, PROGRAM_NAME, reported } from "./identity.ts";
-import { CONTROLLER_DOWN, firing, WATCH_LAGGING, WATCH_STALLED } from "./programs.ts";
+import { type AlertRule, listTemplate, lookUp, type Overrides, type RuleGroup } from "./definition.ts";
+import { ALERTED, ofAlerted, perProgram, PROGRAM_ID, PROGRAM_NAME } from "./identity.ts";
+import { last, recent } from "./lost-scrapes.ts";
 
 const NAMED_CACHE = "program:stalewatch_internal_named_cache:rank";
-const SYMPTOMS = "cache:stalewatch_internal_watch_symptoms:max";
-const CACHE = `${INSTANCE}, group, resource`;
-export const STALLED: string = `${OWN_STATE}{state="stalled"}`;
+const CACHE: string = `${INSTANCE}, resource`;
 const STALLED_SECONDS = 300;
-const NEVER_SYNCED = `${OWN_STATE}{state="never_synced"}`;
-const WITHOUT_WATCH = `${STALE_INFO}{state!="lagging"}`;
+
+const STALLED: string = `${OWN_STATE}{state="stalled"}`;
+const NEVER_SYNCED: string = `${OWN_STATE}{state="never_synced"}`;
+const BROKEN: string = `${OWN_STATE}{state=~"stalled|never_synced"}`;
+const LAGGING: string = `${OWN_STATE}{state="lagging"}`;
 
 /** Reasons that often end by themselves: a restart of the API server, with or without a proxy before it, and a long first list. */
 const TRANSIENT = "unreachable|server_error|listing";
 
-const SILENT_WATCHES = promql`${withSilentWatches(`group by (${CACHE}) (${LONGEST_WAIT})`).replace(" and", "\n  and")}
-  unless on (${INSTANCE}) (${NAMES} and on (${PROGRAM}) (
-    ${firing("StalewatchEventsLost")}
-    unless on (${PROGRAM}) ${firing(WATCH_STALLED)}
-  ))`;
+/** Selects the series that have been 1 for the whole range, except those that have ended or have only just begun. */
+function lasting(state: string, range: string): string {
+  return `min_over_time(${state}[${range}]) == 1
+    and ${recent(state)}
+    and last_over_time(${state}[15m] offset 4m)`;
+}
 
-/** With scrapes every 2 minutes, a single sample would outlast `for`. An API server that has just started may answer with 403 or 429. */
-const PROVEN = `(
-  ${WITHOUT_WATCH}
-    and (last_over_time(${STALE_INFO}[57s]) or count_over_time(${STALE_INFO}[5m]) > 1)
-    unless (
-      ${STALE_INFO}{reason="silent"}
-      and on (${CACHE}) ${MISSING_WRITE} > 0
-      and on () vector($threshold) > ${STALLED_SECONDS}
-    )
-  or ${SYMPTOMS}
-) unless on (${CACHE})
-  last_over_time(${STALE_INFO}{reason=~"${TRANSIENT}"}[2m])`;
+/** A user who has raised the threshold accepts a missing write up to that age, even if the library calls the cache stalled for it. */
+const EXCUSED: string = `
+  unless on (${CACHE}) (
+    ${last(MISSING_WRITE)} > 0 <= $threshold
+    unless on (${CACHE}) ${last(`${STALE_INFO}{reason!="silent"}`)}
+  )`;
 
-/** The offset leaves out a series that has only just begun. */
-const LASTING = `${STALLED} == 1
-  and min_over_time(${STALLED}[$range]) == 1
-  and last_over_time(${STALLED}[15m] offset 4m)
-  unless ignoring (state) ${MISSING_WRITE} > ${STALLED_SECONDS} <= $threshold
-or ${NEVER_SYNCED} == 1
-  and ${NEVER_SYNCED} offset 4m == 1`;
+function stalledWatches({ threshold = STALLED_SECONDS, hasOwnFor }: Overrides = {}): string {
+  // With the default `for`, this is longer than a restart of the API server, and than a library up to 0.6.0 keeps the state after a repair.
+  const range = hasOwnFor ? "270s" : "510s";
+  // A single sample counts for less than `for`. Otherwise it would page if the next scrape is lost, or comes 2 minutes later.
+  const signs = `(
+  (
+    ${last(BROKEN)} == 1 and ignoring (reason)
+      (last_over_time(${STALE_INFO}[57s]) or count_over_time(${STALE_INFO}[5m]) > 1)
+    or ${last(LONGEST_WAIT)} > $threshold
+    or ${last(MISSING_WRITE)} > $threshold
+      and ignoring (state) ${last(STALLED)} == 1
+    or 0 * (increase(stalewatch_watch_restarts_total{purpose="cache", reason="idle_timeout"}[15m]) > 2.5)
+      and on (${CACHE}) ${last(LONGEST_WAIT)}
+  ) unless on (${CACHE})
+    last_over_time(${STALE_INFO}{reason=~"${TRANSIENT}"}[3m])
+  or ${lasting(STALLED, range)}
+  or ${lasting(NEVER_SYNCED, "270s")}
+)`;
+  return perProgram("max", threshold > STALLED_SECONDS ? `(${signs}${EXCUSED})` : signs);
+}
 
-const CACHE_OF_ALERT = lookUp(`${NAMED_CACHE}{${ALERTED}}`);
-const SET_VARIABLES = `{{ $reason := "" }}{{ $type := "" }}{{ range ${CACHE_OF_ALERT} }}{{ $reason = or .Labels.reason "" }}{{ $type = .Labels.resource }}{{ end }}`;
+const CACHE_OF_ALERT: string = lookUp(`${NAMED_CACHE}{${ALERTED}}`);
+const SET_VARIABLES: string = `{{ $reason := "" }}{{ $type := "" }}{{ range ${CACHE_OF_ALERT} }}{{ $reason = or .Labels.reason "" }}{{ $type = .Labels.resource }}{{ end }}`;
 
 const HOW_TO_TELL =
   " To tell, run kubectl get {{ $type }} -A --watch and change an object. If kubectl misses the change too, restart the API server instead.";
 
-const STEPS = Object.entries(ADVICE)
+const STEPS: readonly string[] = Object.entries(ADVICE)
   .filter(([reason]) => reason !== "late")
   .map(
     ([reason, advice]) => `if eq $reason "${reason}" }}${advice.join(" ")}${reason === "silent" ? HOW_TO_TELL : ""}`,
   );
 
 /** It also covers `never_synced`, because a restart turns a stalled cache into that state while the fault is the same. */
-export const watchStalled: AlertRule = {
-  name: WATCH_STALLED,
+const watchStalled: AlertRule = {
+  name: "StalewatchWatchStalled",
   severity: "critical",
+  labels: PROGRAM_ID,
   records: {
-    [SYMPTOMS]: promql`# Internal. Signs of a broken watch that need no reason from the library: how long a write has been missing, or 1
-# if three watches have fallen silent, unless relists have already reported that as lost events.
-max by (${CACHE}) (
-  ${LONGEST_WAIT} > $threshold
-  or ${MISSING_WRITE} > $threshold and ignoring (state) ${STALLED} == 1
-  or ${SILENT_WATCHES}
-)`,
-    [NAMED_CACHE]: `# Internal. The cache that the texts of the next alert name, with its latest reason. As a label of the alert, a new
-# reason would page again.
+    [NAMED_CACHE]: `# The cache that the text of the next alert names, with its latest reason. If these were labels of the alert, a
+# new reason would page again.
 topk by (${PROGRAM}) (1, ${perProgram(
       "max",
       `(
-  4 * ${WITHOUT_WATCH}
-  or 3 * last_over_time(${WITHOUT_WATCH}[2m])
-  or 2 * (max_over_time(${OWN_STATE}{state=~"stalled|never_synced"}[2m]) == 1)
-  or 1 - 1 / max_over_time(${SYMPTOMS}[2m])
+  3 * ${STALE_INFO}{state!="lagging"}
+  or 2 * last_over_time(${STALE_INFO}{state!="lagging"}[2m])
+  or max_over_time(${BROKEN}[2m]) == 1
+  or 0 * (max_over_time(${LONGEST_WAIT}[2m]) > $threshold)
 )`,
       "resource",
       "state",
       "reason",
     )})`,
   },
-  expr: perProgram("max", promql`(\n  ${PROVEN}\n  or ${LASTING}\n)`),
-  coveredBy: [
-    [
-      `(${reported(CRITICAL)}\nor ${firing(CONTROLLER_DOWN, "critical")}\nor ${NAMES} and on (cluster) ALERTS{alertname="${API_SERVER_STALE}", ${CRITICAL}})`,
-      PROGRAM,
-    ],
-  ],
-  // Longer than a restart of the API server, and than a library up to 0.6.0 keeps the state after a repair.
-  range: { byDefault: "510s", withOwnFor: "270s" },
+  expr: stalledWatches(),
+  exprWith: stalledWatches,
   threshold: { value: STALLED_SECONDS, unit: "seconds" },
   // Longer than a cache is stalled that heals within 2 minutes. The notification arrives within 3 minutes of the state.
   for: "1m",
+  keepFiringFor: "25m",
   when: "a program reports a cache as stalled or never synced, or has waited for its own write for longer than the threshold",
-  why: "A state without a reason, or with one that often ends by itself, must have lasted for minutes, and a raised threshold excuses a missing write up to that age.",
+  why: "Three watches in a row that fall silent count too. If the library gives no reason, or one that often ends by itself, only the last two branches apply, which need the state to have lasted for minutes.",
   summary: `${PROGRAM_NAME} has {{ range ${CACHE_OF_ALERT} }}{{ if eq (or .Labels.state "") "never_synced" }}never synced its cache{{ else }}a stalled watch{{ end }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ with .Labels.reason }}: {{ . }}{{ end }}{{ else }}a stalled watch{{ end }}`,
   description: `${SET_VARIABLES}{{ if gt $value 1.0 }}A write of the controller has not reached its cache for {{ $value | humanizeDuration }}. The controller waits for it, or acts on old objects.{{ else }}The controller sees changes minutes late, or never.{{ end }}`,
   next: `{{ ${STEPS.join("{{ else ")}{{ else }}Read its log. If lists or watches fail, fix that error. Otherwise restart the process.{{ end }}`,
 };
 
-const LAGGING = `${OWN_STATE}{state="lagging"}`;
-const LAGGING_TYPES = `group by (resource) (${ofAlerted(`max_over_time(${LAGGING}[3m]) == 1`)})`;
+const LAGGING_TYPES: string = `group by (resource) (${ofAlerted(`max_over_time(${LAGGING}[5m]) == 1`)})`;
 
-export const watchLagging: AlertRule = {
-  name: WATCH_LAGGING,
+const watchLagging: AlertRule = {
+  name: "StalewatchWatchLagging",
   severity: "warning",
-  // A lagging cache may be stalled between two changes, or be ok for a moment again and again. Neither must restart `for`.
+  labels: PROGRAM_ID,
   expr: perProgram(
     "group",
     `(
-  max_over_time(${LAGGING}[2m]) == 1
-    and ignoring (state) ${OWN_STATE}{state!="ok"} == 1
-  or max_over_time(${LAGGING}[3m]) == 1
-    and resets(${LAGGING}[20m]) > 1
+  max_over_time(${LAGGING}[4m]) == 1 unless ignoring (state) (
+    ${last(`${OWN_STATE}{state="ok"}`)} == 1
+    unless ignoring (state) resets(${LAGGING}[20m]) > 1
+  )
 )`,
   ),
-  coveredBy: [
-    [
-      `(${reported()}\nor ${firing(`${WATCH_STALLED}|StalewatchStaleSkips|StalewatchStaleReads`, "warning|critical")})`,
-      PROGRAM,
-    ],
-  ],
   for: "7m",
   when: "a program reports a cache as lagging, all the time or again and again",
-  why: "It waits for longer than StalewatchCacheLagging and StalewatchStaleSkips, and stays silent if another alert has reported the program first.",
+  why: "The condition ends as soon as the cache is ok, unless it has already recovered and lagged again within 20 minutes.",
   summary: `${PROGRAM_NAME} has a late watch${listTemplate(LAGGING_TYPES, "resource", { before: " of " })}`,
   description: `${ADVICE.late[0]} The controller waits for them, or acts on old objects.`,
   next: ADVICE.late[1],
 };
 
-/** Selects the programs whose stale cache StalewatchWatchStalled has reported within the range, with its reason. */
-export function pagedWithReason(range: string): string {
-  return `(
-  last_over_time(${firing(WATCH_STALLED)}[${range}])
-  and on (${PROGRAM}) (${NAMES} and on (${INSTANCE}) last_over_time(${STALE_INFO}[${range}]))
-)`;
-}
+const watchFailing: AlertRule = {
+  name: "StalewatchWatchFailing",
+  severity: "warning",
+  labels: PROGRAM_ID,
+  expr: perProgram(
+    "max",
+    `(
+  sum without (reason) (increase(stalewatch_list_failures_total{purpose="cache"}[10m])) > $threshold
+  or sum without (reason) (increase(stalewatch_watch_restarts_total{purpose="cache", reason!~"ended|relist"}[10m])) > $threshold
+)`,
+  ),
+  threshold: { value: 5, unit: "count" },
+  for: "15m",
+  keepFiringFor: "7m",
+  when: "more lists or watches of a cache fail in 10 minutes than the threshold",
+  why: "It waits for longer than that range, so that one restart of the API server raises no alert.",
+  summary: `${PROGRAM_NAME} cannot list or watch its resources`,
+  description:
+    '{{ $value | printf "%.0f" }} requests of one cache have failed in 10 minutes. The cache is stale or empty.',
+  next: "Find the error in its log. If it is Forbidden, grant list and watch to its ServiceAccount.",
+};
+
+const eventsLost: AlertRule = {
+  name: "StalewatchEventsLost",
+  severity: "warning",
+  labels: PROGRAM_ID,
+  expr: perProgram(
+    "sum",
+    `max by (${INSTANCE}, group, version, resource, change) (
+  increase(stalewatch_missed_watch_events_total[15m]) > 0
+  and ignoring (change, reason) increase(stalewatch_relists_total{reason="verification"}[15m]) > 0
+)`,
+  ),
+  for: "1m",
+  keepFiringFor: "5m",
+  when: "a relist in the last 15 minutes found changes that a healthy-looking watch had missed",
+  why: "Only a relist for verification counts, because any other follows a known gap.",
+  summary: `Watches of ${PROGRAM_NAME} have lost events`,
+  description:
+    'A relist found {{ $value | printf "%.0f" }} changes that an open watch had not delivered. The cache is correct again. Other controllers may have lost events too, without noticing.',
+  next: "Check the API server, and each proxy before it.",
+};
+
+export const watchRules: RuleGroup = {
+  name: "stalewatch.watches",
+  alerts: [watchStalled, watchLagging, watchFailing, eventsLost],
+};

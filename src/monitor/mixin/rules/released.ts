@@ -1,13 +1,7 @@
 // Recording rules of earlier releases that no alert reads. Users may query them, so they keep their meaning, and share no code.
 import type { RuleGroup } from "./definition.ts";
 
-/** These were never part of the rules for users without a sidecar. */
-export const ONLY_WITH_SIDECAR: ReadonlySet<string> = new Set([
-  "controller:stalewatch_active_alerts:group",
-  "program:stalewatch_other_alerts:group",
-]);
-
-/** Two groups, because Mimir allows 20 rules in one. */
+/** Several groups, because Mimir allows 20 rules in one. */
 export const releasedRules: readonly RuleGroup[] = [
   {
     name: "stalewatch.unused-by-alerts.controllers",
@@ -45,27 +39,6 @@ group by (cluster, program, severity) (label_replace(label_replace(label_replace
   "program", "kube-scheduler", "cause", "scheduler default-scheduler"),
   "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller"),
   "program", "kueue", "cause", "manager Kueue")
-)`,
-      "controller:stalewatch_active_alerts:group": `# The pending and firing alerts about one controller.
-group by (alertname, cluster, namespace, job, controller, program, severity) (
-  label_replace(
-    group without (program) (ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining"}),
-    "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
-  or label_replace(
-    group without (program) (ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining"}),
-    "program", "$1", "controller", "(.+)")
-)`,
-      "program:stalewatch_other_alerts:group": `# The alerts for a program or its controllers, except StalewatchControllerNotAnswering.
-group by (cluster, program, severity) (
-  program:stalewatch_alerts:group
-  or controller:stalewatch_active_alerts:group
-    and on (alertname, cluster, namespace, job, controller) ALERTS{alertstate="firing"}
-  or label_replace(
-    min by (cluster, program) (
-      controller:stalewatch_known_program:group
-      and on (cluster, namespace, job) ALERTS{alertname="StalewatchControllerDown", alertstate="firing", severity="critical"}
-    ),
-    "severity", "critical", "", "")
 )`,
       "controller:workqueue_depth:sum": `# The objects that wait for each controller, except in a standby.
 sum by (cluster, namespace, job, controller) (
@@ -225,3 +198,47 @@ and controller:stalewatch_lag_unmeasured:group`,
     },
   },
 ];
+
+/** These were never part of the rules for users without a sidecar. */
+export const releasedSidecarRules: RuleGroup = {
+  name: "stalewatch.unused-by-alerts.sidecar",
+  alerts: [],
+  records: {
+    "controller:stalewatch_active_alerts:group": `# The pending and firing alerts about one controller.
+group by (alertname, cluster, namespace, job, controller, program, severity) (
+  label_replace(
+    group without (program) (ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining"}),
+    "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
+  or label_replace(
+    group without (program) (ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining"}),
+    "program", "$1", "controller", "(.+)")
+)`,
+    "program:stalewatch_other_alerts:group": `# The alerts for a program or its controllers, except StalewatchControllerNotAnswering.
+group by (cluster, program, severity) (
+  program:stalewatch_alerts:group
+  or controller:stalewatch_active_alerts:group
+    and on (alertname, cluster, namespace, job, controller) ALERTS{alertstate="firing"}
+  or label_replace(
+    min by (cluster, program) (
+      controller:stalewatch_known_program:group
+      and on (cluster, namespace, job) ALERTS{alertname="StalewatchControllerDown", alertstate="firing", severity="critical"}
+    ),
+    "severity", "critical", "", "")
+)`,
+    "target:stalewatch_recurring_lag_seconds:max": `# A lag that has returned twice, until StalewatchCacheLagging fires.
+max by (cluster, target) (floor(max_over_time(stalewatch_cache_lag_lower_bound_seconds[5m])))
+and on (cluster, target) max_over_time(target:stalewatch_cache_lagging:max[5m]) == 1
+and on (cluster, target) resets(target:stalewatch_cache_lagging:max[30m] offset 5m) > 1
+unless on (cluster, target) ALERTS{alertname="StalewatchCacheLagging", alertstate="firing"}`,
+    "program:stalewatch_no_answer_since:min": `# Since when each program has not answered. It stays critical while its alert is, and several objects wait.
+min by (cluster, program, severity) (
+  label_replace(
+    min by (cluster, program) (
+      (controller:stalewatch_no_answer_since:min unless on (cluster, controller) stalewatch_controller_waiting_objects == 1)
+      and on (cluster, program) ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"}
+    ),
+    "severity", "critical", "", "")
+  or controller:stalewatch_no_answer_since:min
+)`,
+  },
+};

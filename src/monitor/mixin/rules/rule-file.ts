@@ -4,30 +4,49 @@ import { type AlertLinks, annotationsOf } from "./annotations.ts";
 import { answerRules } from "./answers.ts";
 import { apiServerRules } from "./api-server.ts";
 import { availabilityRules } from "./availability.ts";
-import { waitRules } from "./cache-waits.ts";
+import { skipRules, waitRules } from "./cache-waits.ts";
 import { cacheRules } from "./caches.ts";
-import { withoutSidecar } from "./controller-only.ts";
 import { controllerRules } from "./controllers.ts";
 import type { AlertRule, Records, RuleGroup } from "./definition.ts";
 import { withoutNative } from "./histograms.ts";
 import { identityRules } from "./identity.ts";
 import { jobRules } from "./jobs.ts";
+import { watchRules } from "./own-caches.ts";
 import { ownerLabelRecords, withOwnerLabels } from "./owner-labels.ts";
-import { expressionOf } from "./programs.ts";
-import { releasedRules } from "./released.ts";
-import { selfRules } from "./self.ts";
+import { programIdRules } from "./program-ids.ts";
+import { releasedRules, releasedSidecarRules } from "./released.ts";
+import { collectorRules, selfRules } from "./self.ts";
 
-const groups: readonly RuleGroup[] = [
-  jobRules,
+/** The groups that need only the controllers' own metrics. */
+const withoutSidecar: readonly RuleGroup[] = [
   identityRules,
+  availabilityRules,
+  controllerRules,
+  watchRules,
+  skipRules,
+  waitRules,
+  collectorRules,
+  ...releasedRules,
+];
+
+const unused: readonly RuleGroup[] = [...releasedRules, releasedSidecarRules];
+
+/** Each group comes after those that it reads. */
+const groups: readonly RuleGroup[] = [
+  identityRules,
+  programIdRules,
+  jobRules,
   apiServerRules,
+  skipRules,
   cacheRules,
   answerRules,
   availabilityRules,
   controllerRules,
+  watchRules,
   waitRules,
   selfRules,
-  ...releasedRules,
+  collectorRules,
+  ...unused,
 ];
 
 /** All alerts, in the order of the generated files. */
@@ -49,6 +68,8 @@ export interface RuleSettings extends MixinSettings, AlertLinks {
   readonly keepFiringFor?: boolean;
   /** False omits what rules read from native histograms. Defaults to true. */
   readonly nativeHistograms?: boolean;
+  /** False omits the recording rules of earlier releases that no alert reads. Defaults to true. */
+  readonly unusedRules?: boolean;
   /** True omits the rules that need the sidecar. */
   readonly controllerOnly?: boolean;
 }
@@ -70,8 +91,11 @@ export interface RuleFile {
 
 /** Returns the rules for `rule_files` of Prometheus 2.42 or newer. */
 export function ruleFile(settings: RuleSettings = {}): RuleFile {
+  const chosen = (settings.controllerOnly ? withoutSidecar : groups).filter(
+    (group) => settings.unusedRules !== false || !unused.includes(group),
+  );
   return {
-    groups: (settings.controllerOnly ? withoutSidecar(groups) : groups).map((group) => {
+    groups: chosen.map((group) => {
       const records = { ...group.records, ...(group === jobRules && ownerLabelRecords(settings.ownerLabels)) };
       const ofAlerts = group.alerts.flatMap((alert) => {
         const threshold = thresholdOf(alert.name, settings);
@@ -119,15 +143,19 @@ function prometheusAlert(rule: AlertRule, settings: RuleSettings, threshold?: nu
   const setting = <T>(entries: NamedValues<T> | undefined): T | undefined => new Map(entries).get(rule.name);
   const severity = setting(settings.severities) ?? rule.severity;
   if (severity === "off") return [];
-  const range = setting(settings.durations) === undefined ? rule.range?.byDefault : rule.range?.withOwnFor;
-  const expr = withOwnerLabels(rule.name, expressionOf(rule), settings.ownerLabels).replaceAll("$range", range ?? "");
+  const overrides = { threshold, hasOwnFor: setting(settings.durations) !== undefined };
+  const expr = withOwnerLabels(rule.name, rule.exprWith?.(overrides) ?? rule.expr, settings.ownerLabels);
   return {
     alert: rule.name,
     // Findings that differ only in their severity would otherwise be duplicates.
     expr: adaptRule(severity && !rule.severity ? `max without (severity) (${expr})` : expr, settings, threshold),
     for: setting(settings.durations) ?? rule.for,
     ...(settings.keepFiringFor !== false && { keep_firing_for: rule.keepFiringFor ?? "10m" }),
-    labels: { ...Object.fromEntries(settings.labels ?? []), severity: severity ?? "{{ $labels.severity }}" },
+    labels: {
+      ...rule.labels,
+      ...Object.fromEntries(settings.labels ?? []),
+      severity: severity ?? "{{ $labels.severity }}",
+    },
     annotations: Object.fromEntries(
       Object.entries(annotationsOf(rule, settings)).map(([name, template]) => {
         return [name, template.replaceAll(/\{\{.*?\}\}/g, (action) => renameLabels(action, settings))];

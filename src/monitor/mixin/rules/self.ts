@@ -28,7 +28,6 @@ or absent_over_time(cluster:stalewatch_installed:timestamp[1d])`,
   or max by (cluster, target) (last_over_time(stalewatch_target_up[5m]))
 ) == 0`,
       for: "15m",
-      // Any longer would outlast StalewatchLeaderMissing, which inhibits this alert.
       keepFiringFor: "5m",
       when: "the sidecar cannot scrape a target",
       why: "If the sidecar itself ends, the last value bridges the time until StalewatchDown fires.",
@@ -49,10 +48,15 @@ or absent_over_time(cluster:stalewatch_installed:timestamp[1d])`,
       next: "stalewatch jobs",
       dashboard: "jobs",
     },
+  ],
+};
+
+export const collectorRules: RuleGroup = {
+  name: "stalewatch.collectors",
+  alerts: [
     {
       name: "StalewatchCollectorFailing",
       severity: "warning",
-      needsNoSidecar: true,
       expr: "min by (cluster) (last_over_time(stalewatch_scrape_collector_success[3m])) == 0",
       for: "5m",
       when: "a collector of the sidecar or of the TypeScript library keeps failing",

@@ -8,7 +8,6 @@ const program = "kube-controller-manager";
 const ROW = { controller: "deployment", program, check: "no-answer" };
 const LOOP = { controller: "widget", program: "widget", check: "write-loop" };
 const WARNING = { severity: "warning" };
-const INFO = { severity: "info" };
 
 function finding(labels: Labels): Series {
   const all = { ...ROW, severity: "critical", ...labels };
@@ -52,57 +51,26 @@ const EVIDENCE: Readonly<Record<string, readonly [string, number, string, string
   "the queue of a controller": ["StalewatchControllerStopped", 24, "critical", "widget", stopped("shop", "widget")],
 };
 
-/** An alert that fires for the program, whatever its rule says. It has every label by which an alert names a program. */
-function alreadyFiring(alertname: string, name: string, labels: Labels, from: number, until: number): Series {
-  const names = { program: name, target: name, job: name, controller: name };
-  return { ...series("ALERTS", { alertname, alertstate: "firing", ...names, ...labels }, 1), from, until };
-}
-
-/** Each order of the two alerts. Only a critical alert follows a warning. */
+/** Only a stalled cache explains a program that doesn't answer. The other alerts are its symptoms, unless they come first or page. */
 const orders: NonNullable<RuleCase["others"]> = Object.fromEntries(
   Object.entries(EVIDENCE).flatMap(([name, [other, fires, severity, own, evidence]]) => {
-    const cause = evidence["job"]?.labels?.["cause"] ?? "";
-    const foreign = (level: string): Series =>
-      alreadyFiring("OfTheUser", own, { cause, severity: level }, fires - 3, fires + 4);
-    const lasting = Object.fromEntries(Object.entries(evidence).map(([key, one]) => [key, { ...one, until: 50 }]));
-    const outlasts = fires + (other === "StalewatchCacheStalled" ? 18 : 13);
     const from = (minute: number, labels: Labels): Changes => ({
       ...evidence,
-      foreignWarning: foreign("warning"),
-      foreignCritical: foreign("critical"),
       finding: { from: minute, labels: { program: own, severity, ...labels } },
     });
-    const [before, after] = [fires - 2, fires];
+    const before = fires - 2;
+    const isCause = other === "StalewatchCacheStalled";
     const opposite = { severity: severity === "warning" ? "critical" : "warning" };
     return [
-      [`it fires before ${name}`, [from(before, {}), ALERT]],
-      [
-        `Prometheus has let it fire beside ${name}`,
-        [
-          {
-            ...lasting,
-            finding: { value: undefined },
-            tie: alreadyFiring(ALERT, own, { severity }, fires + 1, outlasts),
-          },
-          ALERT,
-          other,
-        ],
-      ],
-      [`it fires after ${name}`, [from(after, {}), other]],
-      // answerRules is evaluated before controllerRules, and after the other groups.
-      [
-        `it is due together with ${name}`,
-        [from(fires - 1, {}), other === "StalewatchControllerStopped" ? ALERT : other],
-      ],
+      [`it fires before ${name}`, [from(before, {}), ALERT, ...(isCause ? [other] : [])]],
+      [`it fires after ${name}`, [from(fires, {}), other, ...(isCause ? [] : [ALERT])]],
+      [`it is due together with ${name}`, [from(fires - 1, {}), isCause ? other : ALERT]],
       [`${name} is of another program`, [from(before, { program: "other" }), ALERT, other]],
       [
         `it is ${opposite.severity} before ${name}`,
         [from(before, opposite), ALERT, ...(severity === "critical" ? [other] : [])],
       ],
-      [
-        `it is ${opposite.severity} after ${name}`,
-        [from(after, opposite), other, ...(severity === "warning" ? [ALERT] : [])],
-      ],
+      [`it is ${opposite.severity} after ${name}`, [from(fires, opposite), other, ...(isCause ? [] : [ALERT])]],
     ];
   }),
 );
@@ -115,8 +83,8 @@ export const answerCases: readonly RuleCase[] = [
       message: message(ROW, "No answer since 00:03:00 UTC"),
       waiting: series("stalewatch_controller_waiting_objects", { controller: "deployment" }, 2, 0),
     },
-    minutes: [6, 40, 50],
-    labels: { severity: "critical", program },
+    minutes: [6, 40, 60],
+    labels: { severity: "critical", program, program_id: program },
     summary: "kube-controller-manager does not answer",
     description:
       "deployment: No answer since 00:03:00 UTC. This has lasted for 3m 0s or more. Next: stalewatch controllers kube-controller-manager",
@@ -131,8 +99,11 @@ export const answerCases: readonly RuleCase[] = [
         second: finding({ controller: "statefulset" }),
         third: finding({ controller: "daemonset", ...WARNING }),
       },
+      "a new sidecar reports only a warning for 10 minutes": {
+        finding: { isBreak: (minute) => minute >= 10 && minute < 24 },
+        later: { ...finding(WARNING), from: 14, until: 24 },
+      },
       "a warning becomes critical within a minute": { early: { ...finding(WARNING), from: 4, until: 5 } },
-      "a new sidecar reports only a warning": { finding: { until: 10 }, later: { ...finding(WARNING), from: 14 } },
     },
     others: {
       "the finding is a loop": [{ finding: { labels: { check: "write-loop", ...WARNING } } }, "StalewatchWriteLoop"],
@@ -142,10 +113,10 @@ export const answerCases: readonly RuleCase[] = [
         ALERT,
         ALERT,
       ],
-      "one forgotten object remains": [
-        { finding: { until: 10 }, later: { ...finding(WARNING), from: 10 }, waiting: { value: 1 } },
+      "a new sidecar keeps reporting only a warning": [
+        { finding: { until: 10 }, later: { ...finding(WARNING), from: 14 } },
         ALERT,
-        ALERT,
+        `${ALERT} after its cause`,
       ],
       "a stalled cache outlasts it": [
         { ...staleCache("stalled"), finding: { from: 3, until: 10 } },
@@ -157,54 +128,7 @@ export const answerCases: readonly RuleCase[] = [
         "StalewatchJobsBlocked",
         ALERT,
       ],
-      "it was critical for less than a minute, and so does not hold back a critical alert": [
-        {
-          finding: { until: 6 },
-          later: { ...finding(WARNING), from: 6 },
-          job: { ...stuck({ cause: "Job controller", severity: "critical" }), from: 10 },
-        },
-        ALERT,
-        "StalewatchJobsBlocked",
-      ],
       "a quota blocks Jobs": [blocked("quota shop/compute", "warning"), ALERT, "StalewatchJobsBlocked"],
-      "Prometheus has let a stalled cache fire beside it": [
-        { tie: alreadyFiring("StalewatchCacheStalled", program, { severity: "critical" }, 7, 20) },
-        ALERT,
-        "StalewatchCacheStalled",
-      ],
-      "the user has lowered the other alert to info": [
-        { finding: { labels: WARNING }, lowered: alreadyFiring("StalewatchCacheStalled", program, INFO, 4, 45) },
-        ALERT,
-        "StalewatchCacheStalled",
-      ],
-      "the user has lowered it to info": [
-        {
-          ...blocked("TTL controller", "warning"),
-          finding: { value: undefined },
-          lowered: alreadyFiring(ALERT, program, INFO, 4, 45),
-        },
-        ALERT,
-        "StalewatchJobsBlocked",
-      ],
-      "the user has lowered it to info, and a cache lags": [
-        {
-          ...staleCache("lagging"),
-          finding: { value: undefined },
-          lowered: alreadyFiring(ALERT, program, INFO, 4, 45),
-        },
-        ALERT,
-        "StalewatchCacheLagging",
-      ],
-      "it is still pending when blocked Jobs raise a warning": [
-        { ...blocked("TTL controller", "warning"), finding: { from: 6 } },
-        ALERT,
-        "StalewatchJobsBlocked",
-      ],
-      "it is still pending when a lagging cache raises a warning": [
-        { ...staleCache("lagging"), finding: { from: 10 } },
-        ALERT,
-        "StalewatchCacheLagging",
-      ],
       ...orders,
     },
   },

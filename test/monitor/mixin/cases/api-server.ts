@@ -45,7 +45,7 @@ export const apiServerCases: readonly RuleCase[] = [
   {
     alert: "StalewatchApiServerStale",
     series: { state: watchCache, lag: { ...watchCacheLag, value: 200 }, follower: followerLag },
-    minutes: [7, 20, 40],
+    minutes: [7, 20, 50],
     labels: { severity: "critical" },
     summary: "The API server has a stale cache of pods",
     description:
@@ -73,7 +73,7 @@ export const apiServerCases: readonly RuleCase[] = [
   {
     alert: "StalewatchApiServerUnreachable",
     series: { outage: series(UNREACHABLE, {}, 310, 0) },
-    minutes: [10, 30, 40],
+    minutes: [10, 30, 60],
     labels: { severity: "critical" },
     summary: "The API server does not answer Stalewatch",
     description:

@@ -1,7 +1,8 @@
 import type { Labels, Series } from "../evaluate.ts";
 import { type Changes, OPERATOR, type RuleCase, series, sidecar } from "../rule-case.ts";
+import { cacheState } from "./caches.ts";
 import { stuck } from "./jobs.ts";
-import { given, noAnswer, NOT_ANSWERING, RUNNER } from "./rivals.ts";
+import { IDS, noAnswer, NOT_ANSWERING, RUNNER } from "./rivals.ts";
 
 const ALERT = "StalewatchControllerDown";
 const UNREACHABLE = "StalewatchApiServerUnreachable";
@@ -29,8 +30,8 @@ export const downCase: RuleCase = {
     up: series("up", OPERATOR, 0, 1),
     workers: series("controller_runtime_max_concurrent_reconciles", RUNNER, undefined, 1),
   },
-  minutes: [15, 40, 50],
-  labels: { severity: "critical", ...OPERATOR, program: "operator" },
+  minutes: [17, 40, 55],
+  labels: { severity: "critical", ...OPERATOR, ...IDS },
   summary: "operator in ops is down",
   description:
     "Prometheus gets metrics from none of its replicas. Changes to its objects have no effect until one works again. Next: kubectl get pods -n ops",
@@ -51,7 +52,10 @@ export const downCase: RuleCase = {
       leader: leader("a", 1, 1),
       next: up("b", 0),
     },
-    "another replica runs": { other: up("b", 1, 1) },
+    "another replica runs": {
+      other: up("b", 1, 1),
+      running: series("controller_runtime_max_concurrent_reconciles", { ...RUNNER, instance: "b" }, 1, 1),
+    },
     "a standby has become the leader": {
       other: up("b", 1, 1),
       before: leader("a", undefined, 1),
@@ -77,19 +81,12 @@ export const downCase: RuleCase = {
     "a job with the same name runs in another namespace": {
       other: series("up", { ...OPERATOR, namespace: "test" }, 1, 1),
     },
-    "other alerts are pending or belong to the user": {
-      foreign: given("OfTheUser", "firing", "critical"),
-      answer: given(NOT_ANSWERING, "pending", "critical"),
-      server: given(UNREACHABLE, "pending", "critical"),
-      leader: leader("a", undefined, 1),
-      lease: series("ALERTS", { alertname: LEADER_MISSING, alertstate: "pending", owner_name: "lock" }, 1),
-    },
   },
   others: {
     "the sidecar has reported its job": [{ finding: noAnswer("operator", "critical", 8) }, NOT_ANSWERING],
     "the sidecar has warned of its controller": [{ finding: noAnswer("runner", "warning", 8) }, NOT_ANSWERING],
-    "the sidecar reports its job later": [{ finding: noAnswer("operator", "critical", 16) }, ALERT],
-    "the sidecar reports its controller later": [{ finding: noAnswer("runner", "warning", 16) }, ALERT],
+    "the sidecar reports its job later": [{ finding: noAnswer("operator", "critical", 18) }, ALERT, NOT_ANSWERING],
+    "the sidecar reports its controller later": [{ finding: noAnswer("runner", "warning", 18) }, ALERT, NOT_ANSWERING],
     "the sidecar reports another program": [{ finding: noAnswer("other", "critical", 8) }, ALERT, NOT_ANSWERING],
     "the sidecar has reported its lease": [
       { leader: leader("a", undefined, 1), lease: expired("lock") },
@@ -100,39 +97,22 @@ export const downCase: RuleCase = {
       ALERT,
       LEADER_MISSING,
     ],
-    "the sidecar has reported its cache": [{ stalled: given(STALLED, "firing", "critical") }, STALLED],
+    "the sidecar has reported its cache": [
+      {
+        state: cacheState({ target: "operator", state: "stalled" }),
+        lag: series(
+          "stalewatch_cache_lag_lower_bound_seconds",
+          { target: "operator", name: "kube-controller-manager", resource: "pods" },
+          90,
+          0,
+        ),
+      },
+      STALLED,
+    ],
     "the API server is unreachable": [
       { outage: series("stalewatch_api_server_unreachable_seconds", {}, 310, 0) },
       UNREACHABLE,
     ],
-    "the user has lowered that alert to a warning": [
-      { server: given(UNREACHABLE, "firing", "warning") },
-      ALERT,
-      UNREACHABLE,
-    ],
-    "the user has lowered the alert of its cache to info": [
-      { stalled: given(STALLED, "firing", "info") },
-      ALERT,
-      STALLED,
-    ],
-    "its cache is reported later, for a while": [
-      { stalled: { ...given(STALLED, "firing", "critical"), from: 16, until: 28 } },
-      ALERT,
-      STALLED,
-    ],
-    "it runs without answering, and an alert of the user fires": [
-      { ...RUNS, foreign: given("OfTheUser", "firing", "critical"), finding: noAnswer("operator", "critical", 8) },
-      NOT_ANSWERING,
-    ],
-    "the user has lowered it to a warning, and the sidecar reports its job": [
-      { ...RUNS, own: given(ALERT, "firing", "warning"), finding: noAnswer("operator", "critical", 8) },
-      ALERT,
-      NOT_ANSWERING,
-    ],
-    "the user has lowered the alert of the sidecar to info": [
-      { answer: given(NOT_ANSWERING, "firing", "info") },
-      ALERT,
-      NOT_ANSWERING,
-    ],
+    "it runs without answering": [{ ...RUNS, finding: noAnswer("operator", "critical", 8) }, NOT_ANSWERING],
   },
 };

@@ -1,6 +1,7 @@
 import type { Labels, Series } from "../evaluate.ts";
 import { type Changes, OPERATOR, type RuleCase, series } from "../rule-case.ts";
 import { watchCache, watchCacheLag } from "./api-server.ts";
+import { IDS } from "./rivals.ts";
 
 const target = "kube-controller-manager";
 const CACHE = { target, name: target, resource: "pods" };
@@ -19,17 +20,22 @@ function laggingIn(minutes: readonly number[], labels: Labels = {}): Changes {
   return { second, state: { labels, isScraped }, between: { ...cacheState({ ...labels, instance: "b" }), value: 0 } };
 }
 
-/** Only a critical alert of the program itself that already fires holds `alert` back. */
-function withStalledWatch(alert: string): NonNullable<RuleCase["others"]> {
-  const alertname = "StalewatchWatchStalled";
-  const reported = (alertstate: string, severity: string): Changes => ({
-    own: series("ALERTS", { alertname, alertstate, severity, job: target, program: target }, 1),
-    queue: series("workqueue_depth", { job: target, name: "job" }, 0, 0),
-  });
+/** The target reports a stalled watch itself, and exports this name. */
+function withStalledWatch(program: string): Changes {
+  const cache = { job: program, resource: "pods", state: "stalled" };
   return {
-    "the program reports a stalled watch": [reported("firing", "critical"), alertname],
-    "that report is pending": [reported("pending", "critical"), alert],
-    "that report is only a warning": [reported("firing", "warning"), alert, alertname],
+    own: series("stalewatch_own_cache_state", cache, 1, 0),
+    why: series("stalewatch_own_cache_stale_info", { ...cache, reason: "forbidden" }, 1),
+  };
+}
+
+function withOwnAlerts(alert: string): NonNullable<RuleCase["others"]> {
+  const stalled = "StalewatchWatchStalled";
+  const exported = series("stalewatch_target_program_info", { target, program: "orders" }, 1, 1);
+  return {
+    "the program reports a stalled watch": [withStalledWatch(target), stalled],
+    "it does so under the name that the target exports": [{ ...withStalledWatch("orders"), exported }, stalled],
+    "another program reports a stalled watch": [withStalledWatch("orders"), alert, stalled],
   };
 }
 
@@ -43,14 +49,14 @@ export const cacheCases: readonly RuleCase[] = [
       second: { ...cacheState({ resource: "jobs" }), isScraped: (minute) => minute < 12 || minute === 29 },
       fresh: { ...cacheState({ resource: "nodes" }), value: 0 },
     },
-    minutes: [11, 30, 40],
-    labels: { severity: "warning", target },
+    minutes: [11, 30, 55],
+    labels: { severity: "warning", target, program_id: target },
     summary: "kube-controller-manager has a stale cache of jobs, pods",
     description:
       "Changes arrive at least 1m 30s late. Its controllers act on old objects, and may create a Job twice. Next: stalewatch explain StalewatchCacheLagging",
     silent: {
-      "the lag is within the budget": { state: { labels: { state: "fresh" } } },
-      "the cache recovers after 6 minutes": { state: { until: 11 } },
+      "the lag is within the budget": { state: { labels: { state: "fresh" } }, second: { value: 0 } },
+      "the cache recovers after 6 minutes": { state: { until: 11 }, second: { until: 11 } },
       "the cache lags twice, for 2 minutes each": laggingIn([5, 6, 10, 11]),
       "the lag returns every 7 minutes": laggingIn([5, 12, 19, 26]),
       "the cache of the API server flaps": laggingIn([5, 9, 13, 17, 21], { name: "watch-cache" }),
@@ -59,10 +65,6 @@ export const cacheCases: readonly RuleCase[] = [
     firing: {
       "the cache recovers after 7 minutes": { state: { until: 12 } },
       "the lag returns every 4 minutes": laggingIn([5, 9, 13, 17]),
-      "it flaps while an alert of the user fires": {
-        ...laggingIn([5, 9, 13, 17, 21]),
-        foreign: series("ALERTS", { alertname: "OfTheUser", alertstate: "firing", target }, 1),
-      },
       "the cache lags twice, for 2 and 8 minutes": laggingIn([5, 6, 10, 11, 12, 13, 14, 15, 16, 17]),
       "the Job controller ignores a Job because of it": {
         finding: series(
@@ -73,15 +75,15 @@ export const cacheCases: readonly RuleCase[] = [
       },
     },
     others: {
-      ...withStalledWatch("StalewatchCacheLagging"),
+      ...withOwnAlerts("StalewatchCacheLagging"),
       "the cache is that of the API server": [{ state: watchCache, lag: watchCacheLag }, "StalewatchApiServerStale"],
     },
   },
   {
     alert: "StalewatchCacheStalled",
     series: { lag, state: cacheState({ state: "stalled" }) },
-    minutes: [6, 25, 40],
-    labels: { severity: "critical", target },
+    minutes: [6, 25, 48],
+    labels: { severity: "critical", target, program_id: target },
     summary: "kube-controller-manager has a stalled cache of pods",
     description:
       "It has missed all changes for at least 1m 30s. Controllers act on old objects, usually until a restart. Next: stalewatch explain StalewatchCacheStalled",
@@ -102,24 +104,20 @@ export const cacheCases: readonly RuleCase[] = [
       },
     },
     others: {
-      ...withStalledWatch("StalewatchCacheStalled"),
+      ...withOwnAlerts("StalewatchCacheStalled"),
       "the API server is as far behind": [
         { state: cacheState({ state: "unknown" }), lag: { value: 400 }, watchCache, watchCacheLag },
         "StalewatchApiServerStale",
       ],
       "changes arrive 300 s late": [{ state: cacheState({}), lag: { value: 300 } }, "StalewatchCacheLagging"],
-      "changes arrive 301 s late": [
-        { state: cacheState({}), lag: { value: 301 } },
-        "StalewatchCacheLagging",
-        "StalewatchCacheStalled",
-      ],
+      "changes arrive 301 s late": [{ state: cacheState({}), lag: { value: 301 } }, "StalewatchCacheStalled"],
     },
   },
   {
     alert: "StalewatchCacheNeverSynced",
     series: { state: cacheState({ state: "never_synced" }) },
-    minutes: [10, 25, 35],
-    labels: { severity: "critical", target },
+    minutes: [10, 25, 48],
+    labels: { severity: "critical", target, program_id: target },
     summary: "kube-controller-manager has never synced its cache of pods",
     description: "Controllers that need the cache do nothing, often without an error. Next: stalewatch doctor",
     silent: {
@@ -132,8 +130,8 @@ export const cacheCases: readonly RuleCase[] = [
     series: {
       failures: series("stalewatch_watch_restarts_total", { ...PODS, purpose: "cache", reason: "forbidden" }, 2, 0),
     },
-    minutes: [22, 40, 57],
-    labels: { severity: "warning", ...OPERATOR, program: "operator" },
+    minutes: [22, 40, 54],
+    labels: { severity: "warning", ...OPERATOR, ...IDS },
     summary: "operator in ops cannot list or watch its resources",
     description:
       "20 requests of one cache have failed in 10 minutes. The cache is stale or empty. Next: Find the error in its log. If it is Forbidden, grant list and watch to its ServiceAccount.",
@@ -160,8 +158,8 @@ export const cacheCases: readonly RuleCase[] = [
       missed: { ...series("stalewatch_missed_watch_events_total", { ...PODS, change: "updated" }, 3, 0), until: 6 },
       relists: { ...series("stalewatch_relists_total", { ...PODS, reason: "verification" }, 1, 0), until: 6 },
     },
-    minutes: [6, 60, 75],
-    labels: { severity: "warning", ...OPERATOR, program: "operator" },
+    minutes: [6, 15, 25],
+    labels: { severity: "warning", ...OPERATOR, ...IDS },
     summary: "Watches of operator in ops have lost events",
     description:
       "A relist found 3 changes that an open watch had not delivered. The cache is correct again. Other controllers may have lost events too, without noticing. Next: Check the API server, and each proxy before it.",

@@ -3,7 +3,7 @@ import { type Changes, OPERATOR, type RuleCase, series } from "../rule-case.ts";
 import { watchCache } from "./api-server.ts";
 import { cacheState } from "./caches.ts";
 import { stuck } from "./jobs.ts";
-import { given, noAnswer, NOT_ANSWERING, RUNNER, withNoAnswer } from "./rivals.ts";
+import { IDS, noAnswer, NOT_ANSWERING, RUNNER, withNoAnswer } from "./rivals.ts";
 
 const QUEUE = { ...RUNNER, name: "runner" };
 const standby = series("leader_election_master_status", OPERATOR, 0, 0);
@@ -12,7 +12,6 @@ const emptyQueue = series("workqueue_depth", QUEUE, 0, 0);
 const hung = series("workqueue_longest_running_processor_seconds", QUEUE, 1_200, 0);
 const capiSkips = series("capi_reconcile_stale_cache_skips_total", { ...RUNNER, cached_kind: "Machine" }, 90, 0);
 const WAITS = "controller_runtime_client_consistency_wait_duration_seconds";
-const LOWERED = [NOT_ANSWERING, "StalewatchApiServerStale", "StalewatchCacheLagging", "StalewatchStaleSkips"];
 const MANAGER = "kube-controller-manager";
 const JOB_QUEUE = { job: MANAGER, controller: "", name: "job" };
 
@@ -86,23 +85,29 @@ function scope(name: string): Series {
 /** One long read in 3 minutes, which is too few for the range of 15 minutes. */
 const RARE_READS: Changes = { waited: { value: 11 }, reads: { value: 1 / 3, healthy: 0 } };
 
-function lagging(alertstate: string, target: string = "other"): Series {
-  return series("ALERTS", { alertname: "StalewatchCacheLagging", alertstate, severity: "warning", target }, 1);
+/** What the sidecar exports while a cache of this target lags. */
+function laggingCache(target: string): Changes {
+  const lag = series("stalewatch_cache_lag_lower_bound_seconds", { target, name: MANAGER, resource: "pods" }, 90);
+  return { state: cacheState({ target }), lag };
 }
 
-/** One reconcile per minute is skipped all the time. From minute 20 the queue gets nothing, and from `from` one object per minute. */
-function nearlyIdle(from: number): Changes {
-  return {
-    skips: { value: 1, healthy: 1 },
-    adds: { value: 0, from: 20 },
-    few: { ...series("workqueue_adds_total", { ...QUEUE, instance: "b" }, 1, 0), from },
-  };
-}
-
-/** Only the range of 15 minutes counts. */
-const STALL_PENDING: Changes = {
-  stalled: { ...given("StalewatchWatchStalled", "pending", "critical"), from: 0, until: 60 },
+/** One worker that is busy all the time, finishes 6 objects per minute and gets as many. Three objects wait. */
+const OVERLOAD: Changes = {
+  depth: { value: 3 },
+  workers: series("controller_runtime_max_concurrent_reconciles", RUNNER, 1, 1),
+  work: series("workqueue_work_duration_seconds_sum", QUEUE, 60, 6),
+  finished: finished(QUEUE, 6, 6),
+  adds: series("workqueue_adds_total", QUEUE, 6, 6),
 };
+
+/** The overload with other values, which ends before the queue has been deep for an hour. */
+function overload(values: Readonly<Record<string, number>> = {}): Changes {
+  const changed = Object.entries(OVERLOAD).map(([name, one]) => {
+    return [name, { ...one, until: 50, ...(name in values && { value: values[name] }) }] as const;
+  });
+  return Object.fromEntries(changed);
+}
+
 /** The share of the last minute is not known. */
 const SPARSE_QUEUE: Changes = { adds: { isScraped: (minute) => minute % 2 === 0 } };
 
@@ -110,8 +115,8 @@ export const controllerCases: readonly RuleCase[] = [
   {
     alert: "StalewatchControllerStopped",
     series: { depth: series("workqueue_depth", QUEUE, 7, 0), reconciles: { ...reconciles, value: 0 } },
-    minutes: [24, 40, 50],
-    labels: { severity: "critical", ...RUNNER, program: "operator" },
+    minutes: [24, 40, 52],
+    labels: { severity: "critical", ...RUNNER, ...IDS },
     summary: "Controller runner of operator in ops has stopped working",
     description:
       "7 objects are waiting, and no reconcile finishes. The controller ignores all changes. Next: Save its log, and restart the process.",
@@ -142,16 +147,12 @@ export const controllerCases: readonly RuleCase[] = [
         { ...QUEUED_JOBS, finding: noAnswer(MANAGER, "critical", 8) },
         NOT_ANSWERING,
       ],
-      "its program does not answer, and an alert of the user fires": [
-        { foreign: given("OfTheUser", "firing", "critical"), finding: noAnswer("operator", "critical", 8) },
-        NOT_ANSWERING,
-      ],
       "its program stops answering while it is pending": [
         { finding: noAnswer("operator", "critical", 18) },
         NOT_ANSWERING,
       ],
       "a warning about the program came first": [
-        { lagging: given("StalewatchCacheLagging", "firing", "warning") },
+        laggingCache("operator"),
         "StalewatchCacheLagging",
         "StalewatchControllerStopped",
       ],
@@ -161,31 +162,20 @@ export const controllerCases: readonly RuleCase[] = [
     alert: "StalewatchWorkerHung",
     series: { hung, depth: emptyQueue },
     minutes: [15, 30, 40],
-    labels: { severity: "warning", ...RUNNER, program: "operator" },
+    labels: { severity: "warning", ...RUNNER, ...IDS },
     summary: "Controller runner of operator in ops has a hung worker",
     description:
       "One reconcile has run for 20m 0s. Changes to its object have no effect, and the controller stops when all workers hang. Next: Find the unfinished reconcile in its log, then restart the process.",
     silent: { "a reconcile has run for 900 s": { hung: { value: 900 } } },
     firing: {
       "a reconcile of client-go has run for 901 s": { hung: { value: 901, labels: { controller: "" } } },
-      "other alerts are pending or belong to the user": {
-        foreign: given("OfTheUser", "firing", "critical"),
-        answer: given(NOT_ANSWERING, "pending", "warning"),
-        server: given("StalewatchApiServerStale", "pending", "critical"),
-        reads: given("StalewatchStaleReads", "pending", "warning"),
-      },
     },
     others: {
       ...withNoAnswer("StalewatchWorkerHung", 15),
       "the API server is stale": [{ watchCache }, "StalewatchApiServerStale"],
       "another controller of the program keeps failing": [
-        { errors: given("StalewatchReconcileErrors", "firing", "warning", "other") },
+        { errors: series("stalewatch_reconciles_total", { ...OPERATOR, controller: "other", result: "error" }, 30, 0) },
         "StalewatchReconcileErrors",
-        "StalewatchWorkerHung",
-      ],
-      "the user has lowered the other alerts to info": [
-        Object.fromEntries(LOWERED.map((alert) => [alert, given(alert, "firing", "info")])),
-        ...LOWERED,
         "StalewatchWorkerHung",
       ],
     },
@@ -193,30 +183,39 @@ export const controllerCases: readonly RuleCase[] = [
   {
     alert: "StalewatchQueueNotDraining",
     series: { depth: series("workqueue_depth", QUEUE, 21, 0), reconciles },
-    minutes: [70, 85, 155],
-    labels: { severity: "warning", ...RUNNER, program: "operator" },
+    minutes: [73, 85, 94],
+    labels: { severity: "warning", ...RUNNER, ...IDS },
     summary: "Controller runner of operator in ops cannot drain its queue",
     description:
-      "The queue was deep in 55% of the last 2 hours, so changes are late. The sync period is too short, workers are too few, or requests are slow. Next: Find the limit in the dashboard Sync period, or in workqueue_work_duration_seconds.",
+      "21 objects are waiting, and the workers can't catch up, so changes are late. The sync period is too short, workers are too few, or requests are slow. Next: Find the limit in the dashboard Sync period, or in workqueue_work_duration_seconds.",
     silent: {
       "the replica is a standby": { standby },
       "20 objects wait": { depth: { value: 20 } },
       "the queue drains after an hour": { depth: { until: 65 } },
+      "two objects wait for a busy worker": overload({ depth: 2 }),
+      "the worker is busy 75% of the time": overload({ work: 45 }),
+      "one of two workers is busy": overload({ workers: 2 }),
+      "a start or a bulk change has added its objects only once": overload({ depth: 500, adds: 4 }),
+      "each resync keeps the worker busy for half of its period": {
+        ...overload(),
+        depth: { value: 100, until: 50, isBreak: (minute) => minute % 10 < 5 },
+        work: { ...overload()["work"], isBreak: (minute) => minute % 10 < 5 },
+      },
       "only another replica has ever finished work": {
         own: finished({}, 0, 0),
         leader: { ...finished({ instance: "b" }, 1, 0), from: 1, until: 2 },
+        drained: { ...emptyQueue, labels: { ...QUEUE, instance: "b" } },
       },
     },
-    firing: { "a queue of client-go has never had a worker": { ...CLIENT_GO, finished: finished({}, 0, 0) } },
+    firing: {
+      "a queue of client-go has never had a worker": { ...CLIENT_GO, finished: finished({}, 0, 0) },
+      "three objects keep waiting for a busy worker": overload(),
+      "they do in client-go": { ...overload(), workers: { ...OVERLOAD["workers"], isScraped: () => false } },
+    },
+    timed: { "the only worker is overloaded": [overload(), 17, 55] },
     // Each cause lasts for 80 minutes, and the queue is deep all the time.
     others: {
-      ...withNoAnswer("StalewatchQueueNotDraining", 70),
-      "it fires already, so that a critical alert does not hold it back": [
-        { own: given("StalewatchQueueNotDraining", "firing", "warning"), finding: noAnswer("operator", "critical", 8) },
-        NOT_ANSWERING,
-        "StalewatchQueueNotDraining",
-        "StalewatchQueueNotDraining",
-      ],
+      ...withNoAnswer("StalewatchQueueNotDraining", 73),
       "kube-controller-manager finishes no Job": [QUEUED_JOBS, "StalewatchControllerStopped"],
       "every reconcile fails": [
         { reconciles: { labels: { result: "error" }, healthy: 0 } },
@@ -236,8 +235,8 @@ export const controllerCases: readonly RuleCase[] = [
       adds: series("workqueue_adds_total", QUEUE, 100, 100),
       depth: emptyQueue,
     },
-    minutes: [11, 45, 58],
-    labels: { severity: "warning", ...RUNNER, program: "operator" },
+    minutes: [13, 45, 63],
+    labels: { severity: "warning", ...RUNNER, ...IDS },
     summary: "operator in ops keeps waiting for its stale cache of jobs",
     description:
       "Its own writes reach the cache late. Controller runner skips 70% of its reconciles to wait for them, so its work is delayed. Next: Check its CPU, its network and the API server.",
@@ -274,18 +273,8 @@ export const controllerCases: readonly RuleCase[] = [
       "Prometheus stores the reconciles, but not the queue": { adds: { metric: "controller_runtime_reconcile_total" } },
     },
     others: {
-      ...withNoAnswer("StalewatchStaleSkips", 11),
-      "the cache of the program lags": [
-        {
-          state: cacheState({ target: "operator" }),
-          lag: series(
-            "stalewatch_cache_lag_lower_bound_seconds",
-            { target: "operator", name: MANAGER, resource: "pods" },
-            90,
-          ),
-        },
-        "StalewatchCacheLagging",
-      ],
+      ...withNoAnswer("StalewatchStaleSkips", 13),
+      "the cache of the program lags": [laggingCache("operator"), "StalewatchCacheLagging"],
       "two of three upstream controllers skip reconciles": [
         { skips: { value: 0 }, ...upstream("job", 70), ...upstream("daemonset", 70), ...upstream("replicaset", 1) },
         "StalewatchStaleSkips",
@@ -296,18 +285,10 @@ export const controllerCases: readonly RuleCase[] = [
       "writes are late, and one reconcile is skipped in 3 minutes": [
         { ...lateWrites(31), skips: { value: 1 / 3 } },
         13,
-        56,
+        60,
       ],
-      "56% are skipped": [{ skips: { value: 56 } }, 11, 55],
-      "they are, and the queue is scraped every other minute": [{ ...SPARSE_QUEUE, skips: { value: 56 } }, 13, 55],
-      "the only reconcile of each minute is skipped": [nearlyIdle(20), 26, 55],
-      "the queue has had no object for two minutes before": [nearlyIdle(22), 28, 55],
-      "the alert for a stalled watch stays pending": [STALL_PENDING, 36, 58],
-      "it does, and 55% are always skipped": [
-        { ...STALL_PENDING, skips: { healthy: 55, from: 16, until: 30 } },
-        36,
-        54,
-      ],
+      "56% are skipped": [{ skips: { value: 56 } }, 13, 60],
+      "they are, and the queue is scraped every other minute": [{ ...SPARSE_QUEUE, skips: { value: 56 } }, 13, 60],
     },
   },
   {
@@ -317,53 +298,38 @@ export const controllerCases: readonly RuleCase[] = [
       reads: series(`${WAITS}_count`, OPERATOR, 100, 100),
       depth: emptyQueue,
     },
-    minutes: [11, 40, 63],
-    labels: { severity: "warning", ...OPERATOR, program: "operator" },
+    minutes: [12, 40, 58],
+    labels: { severity: "warning", ...OPERATOR, ...IDS },
     summary: "Reads of operator in ops keep waiting for a stale cache",
     description:
       "A read waits 2.25s on average until the cache contains the program's latest writes. Its work is delayed. Next: Check its CPU, its network and the API server.",
     silent: {
       "a read waits 250 ms": { waited: { value: 25 } },
       "there are 10 reads": { waited: { value: 2 }, reads: { value: 10 / 15, healthy: 0 } },
-      "reads are rare, and the alert for a lagging cache is pending": {
-        ...RARE_READS,
-        cause: lagging("pending", "operator"),
-      },
-      "reads are rare, and the alert for a stalled watch is pending": { ...RARE_READS, ...STALL_PENDING },
-      "reads wait for 30 s in 3 minutes": { ...RARE_READS, waited: { value: 10 } },
+      "reads wait for 30 s in 4 minutes": { ...RARE_READS, waited: { value: 7.5 } },
       "reads wait for one minute": { waited: { value: 5_000, until: 6 } },
     },
     firing: {
       "a read waits 260 ms": { waited: { value: 26 } },
       "reads are rare, and wait for 33 s in 3 minutes": RARE_READS,
-      "the alert for the cache of another program is pending": { ...RARE_READS, cause: lagging("pending") },
       "there are 11 reads": { waited: { value: 2 }, reads: { value: 11 / 15, healthy: 0 } },
-      "reads time out, so that reconciles fail": {
-        errors: series("controller_runtime_reconcile_total", { ...RUNNER, result: "error" }, 50, 0),
-      },
     },
     others: {
-      ...withNoAnswer("StalewatchStaleReads", 11),
+      ...withNoAnswer("StalewatchStaleReads", 12),
+      "reads time out, so that reconciles fail": [
+        { errors: series("controller_runtime_reconcile_total", { ...RUNNER, result: "error" }, 50, 0) },
+        "StalewatchReconcileErrors",
+        "StalewatchStaleReads",
+      ],
+      "the sidecar reports the cache": [{ ...RARE_READS, ...laggingCache("operator") }, "StalewatchCacheLagging"],
       "the cache of another program is reported": [
-        { ...RARE_READS, cause: lagging("firing") },
+        { ...RARE_READS, ...laggingCache("other") },
         "StalewatchCacheLagging",
         "StalewatchStaleReads",
       ],
-      "the user has lowered the alert for a stalled watch to info": [
-        { ...RARE_READS, cause: given("StalewatchWatchStalled", "firing", "info") },
-        "StalewatchStaleReads",
-        "StalewatchWatchStalled",
-      ],
     },
     timed: {
-      "a read waits 260 ms": [{ waited: { value: 26 } }, 13, 50],
-      "the alert for a stalled watch stays pending": [STALL_PENDING, 21, 63],
-      "it does, and a read waits 260 ms": [{ ...STALL_PENDING, waited: { value: 26 } }, 35, 50],
-      "it does, and a read always waits 250 ms": [
-        { ...STALL_PENDING, waited: { healthy: 25, from: 16, until: 30 } },
-        32,
-        54,
-      ],
+      "a read waits 260 ms": [{ waited: { value: 26 } }, 15, 45],
     },
   },
   {
@@ -373,8 +339,8 @@ export const controllerCases: readonly RuleCase[] = [
       rest: series("stalewatch_reconciles_total", { ...RUNNER, result: "changed" }, 90, 90),
       depth: emptyQueue,
     },
-    minutes: [27, 45, 64],
-    labels: { severity: "warning", ...RUNNER, program: "operator" },
+    minutes: [27, 45, 59],
+    labels: { severity: "warning", ...RUNNER, ...IDS },
     summary: "Controller runner of operator in ops keeps failing",
     description:
       "25% of its reconciles fail. Changes to the affected objects have no effect until a retry succeeds. Next: Find the error in its log.",

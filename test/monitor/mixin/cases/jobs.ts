@@ -61,7 +61,7 @@ export const jobCases: readonly RuleCase[] = [
   {
     alert: "StalewatchJobsBlocked",
     series: withMessage(stuck({ check: "quota-exceeded", cause: "quota shop/compute" }), "exceeded quota: compute"),
-    minutes: [7, 20, 30],
+    minutes: [7, 20, 35],
     labels: { severity: "warning", namespace: "shop", cause: "quota shop/compute" },
     summary: "Jobs are blocked by quota shop/compute: exceeded quota: compute",
     description: "Affected Jobs and CronJobs: 1. They raise no alerts of their own. Next: stalewatch jobs -n shop",
@@ -208,7 +208,7 @@ export const jobCases: readonly RuleCase[] = [
       finding: stuck({ ...LEASE, ...MANAGER, owner_kind: "Lease" }),
       effect: stuck({ ...IGNORED, caused_by: "stale-lock" }),
     },
-    minutes: [7, 20, 30],
+    minutes: [7, 20, 40],
     labels: MANAGER,
     summary: "kube-system/kube-controller-manager has no leader",
     description:
@@ -219,7 +219,7 @@ export const jobCases: readonly RuleCase[] = [
   {
     alert: "StalewatchOldFindings",
     series: { finding: stuck({}, -86_400) },
-    minutes: [10, 25, 35],
+    minutes: [10, 25, 37],
     labels: { severity: "warning" },
     summary: "Jobs and CronJobs with problems from before Stalewatch was installed: 1",
     description: "By check: 1 image-pull. They raise no alerts of their own. Next: stalewatch jobs",

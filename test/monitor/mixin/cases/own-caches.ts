@@ -3,7 +3,7 @@ import { OWN_CACHE_STATES } from "../../../../src/runtime/controller/metrics.ts"
 import type { Labels, Series } from "../evaluate.ts";
 import { OPERATOR, type RuleCase, series } from "../rule-case.ts";
 import { cacheState } from "./caches.ts";
-import { given, noAnswer, NOT_ANSWERING, RUNNER } from "./rivals.ts";
+import { IDS, noAnswer, NOT_ANSWERING, RUNNER } from "./rivals.ts";
 
 export const CACHE: Labels = { ...OPERATOR, name: "operator", group: "batch", resource: "jobs" };
 
@@ -45,7 +45,7 @@ export const laggingWatchCase: RuleCase = {
   alert: ALERT,
   series: { ...staleCache("late"), depth: series("workqueue_depth", { ...RUNNER, name: "runner" }, 0, 0) },
   minutes: [12, 35, 45],
-  labels: { severity: "warning", ...OPERATOR, program: "operator" },
+  labels: { severity: "warning", ...OPERATOR, ...IDS },
   summary: "operator in ops has a late watch of jobs",
   description:
     "Changes reach the cache late. The controller waits for them, or acts on old objects. Next: Check its CPU, its network and the API server.",
@@ -56,15 +56,30 @@ export const laggingWatchCase: RuleCase = {
       lagging: { isScraped: (minute) => minute % 4 !== 0 },
       stalled: { samples: `0 0 0 0 0 ${"0 0 0 1 ".repeat(7)}0x50` },
     },
-    "the sidecar notices it later": seenBySidecar(9),
-    "its program stops answering later": { finding: noAnswer("operator", "warning", 16) },
   },
   others: {
+    "the sidecar notices it later": [seenBySidecar(9), ALERT, "StalewatchCacheLagging"],
+    "its program stops answering later": [{ finding: noAnswer("operator", "warning", 16) }, ALERT, NOT_ANSWERING],
     "the sidecar watches the cache": [seenBySidecar(5), "StalewatchCacheLagging"],
-    "its skips are reported": [{ skips: given("StalewatchStaleSkips", "firing", "warning") }, "StalewatchStaleSkips"],
+    "its skips are reported": [
+      {
+        skips: series("stale_sync_skips_total", { ...RUNNER, resource: "jobs" }, 2, 0),
+        adds: series("workqueue_adds_total", { ...RUNNER, name: "runner" }, 100, 100),
+        late: series("stalewatch_cache_late_write_seconds", CACHE, 45, 0),
+      },
+      "StalewatchStaleSkips",
+    ],
     "its program has stopped answering before": [{ finding: noAnswer("operator", "warning", 5) }, NOT_ANSWERING],
     "another cache keeps its controllers from starting": [
-      { depth: { isScraped: () => false }, page: given("StalewatchWatchStalled", "firing", "critical") },
+      {
+        depth: { isScraped: () => false },
+        unsynced: series("stalewatch_own_cache_state", { ...CACHE, resource: "pods", state: "never_synced" }, 1, 0),
+        why: series(
+          "stalewatch_own_cache_stale_info",
+          { ...CACHE, resource: "pods", state: "never_synced", reason: "forbidden" },
+          1,
+        ),
+      },
       "StalewatchWatchStalled",
     ],
   },

@@ -2,7 +2,7 @@ import { type Changes, OPERATOR, type RuleCase, series } from "../rule-case.ts";
 import { watchCache, watchCacheLag } from "./api-server.ts";
 import { cacheState } from "./caches.ts";
 import { CACHE, staleCache, staleInfo } from "./own-caches.ts";
-import { given, noAnswer, NOT_ANSWERING, RUNNER } from "./rivals.ts";
+import { IDS, noAnswer, RUNNER } from "./rivals.ts";
 
 const ALERT = "StalewatchWatchStalled";
 const EVENTS_LOST = "StalewatchEventsLost";
@@ -47,6 +47,9 @@ function reported(...args: Parameters<typeof staleCache>): Changes {
   return { wait: { value: 0 }, ...staleCache(...args) };
 }
 
+/** The sidecar calls a cache lagging after 30 s, and a library calls it stalled after 90 s. */
+const STALE_API_SERVER: Changes = { watchCache: { ...watchCache, from: 4 }, lag: { ...watchCacheLag, from: 4 } };
+
 const neverSynced: Changes = { ...reported("forbidden", {}, "never_synced"), depth: { isScraped: () => false } };
 const unsyncedInSidecar = cacheState({ target: "operator", state: "never_synced" });
 
@@ -57,8 +60,8 @@ export const stalledWatchCase: RuleCase = {
     other: { ...wait, labels: { ...RUNNER, resource: "pods" }, value: 0 },
     depth: series("workqueue_depth", { ...RUNNER, name: "runner" }, 0, 0),
   },
-  minutes: [6, 35, 45],
-  labels: { severity: "critical", ...OPERATOR, program: "operator" },
+  minutes: [6, 35, 60],
+  labels: { severity: "critical", ...OPERATOR, ...IDS },
   summary: "operator in ops has a stalled watch of jobs",
   description:
     "A write of the controller has not reached its cache for 5m 1s. The controller waits for it, or acts on old objects. Next: Read its log. If lists or watches fail, fix that error. Otherwise restart the process.",
@@ -107,11 +110,15 @@ export const stalledWatchCase: RuleCase = {
     "they bring them after 300 s": { ...relisted, missing: { ...missing, value: 300 } },
     "the program has never written": { wait: { value: 0 }, stalled },
     "all watches fall silent": silentWatches(),
-    "three do, while other alerts are pending or belong to the user": {
-      ...silentWatches({ until: 16 }),
-      foreign: given("OfTheUser", "firing", "critical"),
-      lost: given(EVENTS_LOST, "pending", "warning"),
+    "three do": silentWatches({ until: 16 }),
+    "the sidecar also sees that the first list doesn't end": {
+      ...neverSynced,
+      info: staleInfo("listing"),
+      unsyncedInSidecar,
     },
+    "the sidecar watches the cache": seenBySidecar("operator", 5),
+    "the sidecar watches a cache that reports its own stall": { ...missingWrite, ...seenBySidecar("operator", 5) },
+    "its program stops answering at the same time": { finding: noAnswer("operator", "critical", 5) },
     "the sidecar notices it later": seenBySidecar("operator", 12),
     "its program stops answering later": { finding: noAnswer("operator", "critical", 12) },
     "its reconciles are skipped all the time": {
@@ -120,58 +127,38 @@ export const stalledWatchCase: RuleCase = {
     },
   },
   others: {
-    "the sidecar has reported the first list": [
-      { ...neverSynced, info: staleInfo("listing"), unsyncedInSidecar },
-      "StalewatchCacheNeverSynced",
-    ],
     "a stale API server explains the silence": [
-      { ...reported("silent"), watchCache, watchCacheLag },
+      { ...reported("silent"), ...STALE_API_SERVER },
       "StalewatchApiServerStale",
-    ],
-    "the sidecar watches the cache": [seenBySidecar("operator", 5), "StalewatchCacheStalled"],
-    "the sidecar watches a cache that reports its own stall": [
-      { ...missingWrite, ...seenBySidecar("operator", 5) },
-      "StalewatchCacheStalled",
     ],
     "a relist has warned of a cache that stays stalled": [{ ...relisted, ...lostEvents(7) }, EVENTS_LOST, ALERT],
     "the sidecar reports another program": [seenBySidecar("kueue", 5), "StalewatchCacheStalled", ALERT],
-    "the API server is stale": [{ watchCache, watchCacheLag }, "StalewatchApiServerStale"],
-    "its program has stopped answering before": [{ finding: noAnswer("operator", "critical", 5) }, NOT_ANSWERING],
-    "it has, and an alert of the user fires": [
-      { finding: noAnswer("operator", "critical", 5), foreign: given("OfTheUser", "firing", "critical") },
-      NOT_ANSWERING,
-    ],
+    "the API server is stale": [STALE_API_SERVER, "StalewatchApiServerStale"],
     "a warning has reported its controller": [
-      { hung: given("StalewatchWorkerHung", "firing", "warning") },
+      {
+        wait: { from: 20 },
+        hung: series("workqueue_longest_running_processor_seconds", { ...RUNNER, name: "runner" }, 1_200, 0),
+      },
       ALERT,
       "StalewatchWorkerHung",
     ],
-    "lost events are reported while it is pending": [
-      { ...silentWatches(), lost: { ...given(EVENTS_LOST, "firing", "warning"), from: 14, until: 60 } },
-      EVENTS_LOST,
-    ],
-    "a relist has reported the silent watches": [{ ...silentWatches(), ...lostEvents(7) }, EVENTS_LOST],
-    "lost events are reported later, for a while": [
-      { ...silentWatches(), lost: { ...given(EVENTS_LOST, "firing", "warning"), from: 22, until: 33 } },
-      ALERT,
-      EVENTS_LOST,
-    ],
+    "a relist has reported the silent watches": [{ ...silentWatches(), ...lostEvents(7) }, EVENTS_LOST, ALERT],
   },
   timed: {
-    "lists are forbidden": [reported("forbidden"), 6, 45],
-    "the first list is forbidden": [neverSynced, 6, 45],
-    "silent watches miss a write": [{ ...relisted, ...reported("silent") }, 6, 45],
-    "the API server stays away": [reported("unreachable"), 14, 45],
-    "the first list does not end": [reported("listing"), 10, 45],
+    "lists are forbidden": [reported("forbidden"), 6, 60],
+    "the first list is forbidden": [neverSynced, 6, 60],
+    "silent watches miss a write": [{ ...relisted, ...reported("silent") }, 6, 60],
+    "the API server stays away": [reported("unreachable"), 14, 60],
+    "the first list does not end": [reported("listing"), 10, 60],
     "a cache has never synced, without a reason": [
       { ...neverSynced, info: staleInfo("listing", { value: undefined }) },
       10,
-      45,
+      60,
     ],
     "a write is missing for 300 s, so that only the state counts": [
       { ...missingWrite, missing: { ...missing, value: 300 } },
       14,
-      45,
+      60,
     ],
   },
 };

@@ -1,0 +1,202 @@
+# Generated from src/monitor/mixin: npm run generate. Changes made here are lost.
+# Add these to the inhibit_rules of Alertmanager 0.25 or newer, so that a cause hides its symptoms. alertmanager.yaml includes them.
+# All alerts about one program have the same program_id, which contains its namespace. If your clusters are told apart by another
+# label than cluster, replace that name.
+inhibit_rules:
+  - source_matchers:
+      - alertname="StalewatchDown"
+    target_matchers:
+      - alertname=~"Stalewatch(Job.+|ApiServerStale|Cache.+|ControllerNotAnswering|WriteLoop|LeaderMissing|OldFindings|TargetDown|SeriesDropped|ApiServerUnreachable)"
+    equal:
+      - cluster
+  - source_matchers:
+      - alertname="StalewatchApiServerUnreachable"
+    target_matchers:
+      - alertname=~"Stalewatch(Job.+|ApiServerStale|Cache.+|ControllerNotAnswering|WriteLoop|LeaderMissing|OldFindings|TargetDown|SeriesDropped)"
+    equal:
+      - cluster
+  - source_matchers:
+      - alertname="StalewatchApiServerUnreachable"
+      - severity!~"info"
+    target_matchers:
+      - alertname=~"Stalewatch(Cache.+|Controller.+|Stale.+|Watch.+|EventsLost|LeaderMissing|WorkerHung|QueueNotDraining|ReconcileErrors)"
+    equal:
+      - cluster
+  - source_matchers:
+      - alertname="StalewatchApiServerStale"
+      - severity!~"info"
+    target_matchers:
+      - alertname=~"Stalewatch(Cache.+|Controller.+|Stale.+|Watch.+|EventsLost|LeaderMissing|WorkerHung|QueueNotDraining|ReconcileErrors)"
+    equal:
+      - cluster
+  - source_matchers:
+      - alertname="StalewatchApiServerStale"
+      - severity!~"info"
+    target_matchers:
+      - alertname="StalewatchJobsBlocked"
+      - cause=~".+ controller|scheduler .+"
+    equal:
+      - cluster
+  - source_matchers:
+      - alertname="StalewatchWatchStalled"
+      - severity="critical"
+      - program_id=~".+"
+    target_matchers:
+      - alertname=~"Stalewatch(CacheStalled|CacheNeverSynced|ControllerNotAnswering|JobsBlocked|CacheLagging|ControllerDown|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing|EventsLost)"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
+      - alertname=~"Stalewatch(CacheStalled|CacheNeverSynced)"
+      - severity="critical"
+      - program_id=~".+"
+    target_matchers:
+      - alertname=~"Stalewatch(ControllerNotAnswering|JobsBlocked|CacheLagging|ControllerDown|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing|EventsLost)"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
+      - alertname=~"Stalewatch(LeaderMissing|ControllerNotAnswering)"
+      - severity!~"info"
+      - program_id=~".+"
+    target_matchers:
+      - alertname="StalewatchControllerDown"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
+      - alertname="StalewatchControllerNotAnswering"
+      - severity="critical"
+      - program_id=~".+"
+      - controller!~".+"
+    target_matchers:
+      - alertname=~"Stalewatch(JobsBlocked|CacheLagging|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing)"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
+      - alertname="StalewatchControllerNotAnswering"
+      - severity="critical"
+      - program_id=~".+"
+    target_matchers:
+      - alertname=~"Stalewatch(ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining)"
+    equal:
+      - cluster
+      - program_id
+      - controller
+  - source_matchers:
+      - alertname="StalewatchControllerNotAnswering"
+      - severity!~"info"
+      - program_id=~".+"
+      - controller!~".+"
+    target_matchers:
+      - alertname=~"Stalewatch(JobsBlocked|CacheLagging|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing)"
+      - severity="warning"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
+      - alertname="StalewatchControllerNotAnswering"
+      - severity!~"info"
+      - program_id=~".+"
+    target_matchers:
+      - alertname=~"Stalewatch(ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining)"
+      - severity="warning"
+    equal:
+      - cluster
+      - program_id
+      - controller
+  - source_matchers:
+      - alertname="StalewatchJobsBlocked"
+      - severity="critical"
+      - program_id=~".+"
+    target_matchers:
+      - alertname=~"Stalewatch(ControllerStopped|WorkerHung|QueueNotDraining)"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
+      - alertname="StalewatchCacheLagging"
+      - severity!~"info"
+      - program_id=~".+"
+    target_matchers:
+      - alertname=~"Stalewatch(ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing)"
+      - severity="warning"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
+      - alertname="StalewatchControllerDown"
+      - severity="critical"
+      - program_id=~".+"
+    target_matchers:
+      - alertname=~"Stalewatch(ControllerStopped|WorkerHung|ReconcileErrors|QueueNotDraining|WatchFailing)"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
+      - alertname="StalewatchControllerStopped"
+      - severity="critical"
+      - program_id=~".+"
+    target_matchers:
+      - alertname=~"Stalewatch(WorkerHung|QueueNotDraining)"
+    equal:
+      - cluster
+      - program_id
+      - controller
+  - source_matchers:
+      - alertname=~"Stalewatch(StaleSkips|StaleReads)"
+      - severity!~"info"
+      - program_id=~".+"
+    target_matchers:
+      - alertname=~"Stalewatch(WatchLagging|QueueNotDraining)"
+      - severity="warning"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
+      - alertname="StalewatchWatchLagging"
+      - severity!~"info"
+      - program_id=~".+"
+    target_matchers:
+      - alertname="StalewatchQueueNotDraining"
+      - severity="warning"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
+      - alertname=~"Stalewatch(WorkerHung|ReconcileErrors)"
+      - severity!~"info"
+      - program_id=~".+"
+    target_matchers:
+      - alertname="StalewatchQueueNotDraining"
+      - severity="warning"
+    equal:
+      - cluster
+      - program_id
+      - controller
+  - source_matchers:
+      - alertname="StalewatchControllerNotAnswering"
+      - severity="critical"
+    target_matchers:
+      - alertname="StalewatchControllerNotAnswering"
+      - severity="warning"
+    equal:
+      - cluster
+      - program
+  - source_matchers:
+      - alertname="StalewatchLeaderMissing"
+      - owner_name="kube-controller-manager"
+    target_matchers:
+      - alertname="StalewatchTargetDown"
+      - target="kube-controller-manager"
+    equal:
+      - cluster
+  - source_matchers:
+      - alertname="StalewatchLeaderMissing"
+      - owner_name="kube-scheduler"
+    target_matchers:
+      - alertname="StalewatchTargetDown"
+      - target="kube-scheduler"
+    equal:
+      - cluster
