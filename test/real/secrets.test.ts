@@ -109,6 +109,39 @@ describeReal("a rejected write of a Secret", clusterTools, () => {
     expectNoSecret(receiver, [...outputs, ...lines, JSON.stringify(items)]);
   });
 
+  test.each(["webhook", "policy"])("leaves no value in the log if a %s denies an unrecorded write", async (judge) => {
+    const lines: string[] = [];
+    const kubeConfig = new k8s.KubeConfig();
+    kubeConfig.loadFromFile(cluster.kubeconfig());
+    const refusal = REFUSALS[judge] as Refusal;
+    const controller = new Controller("shop", {
+      for: { resource: resources.configMaps, scope: { namespace, fieldSelector: `metadata.name=${judge}` } },
+      rateLimiter,
+      async reconcile({ log }) {
+        await sendWithClientNode(kubeConfig.makeApiClient(k8s.CoreV1Api), refusal).catch((error) => {
+          const status = JSON.parse(error.body);
+          log.warn(`Cannot save: ${status.message}`, { error, body: error.body, status });
+          throw error;
+        });
+      },
+    });
+    const manager = new Manager({
+      controllers: [controller],
+      kubeconfig: cluster.kubeconfig(),
+      metricsBindAddress: "0",
+      healthProbeBindAddress: "0",
+      env: { log: createLog({ level: "debug", format: "json", write: (line) => lines.push(line) }) },
+    });
+    const stop = new AbortController();
+    const running = manager.run({ signal: stop.signal });
+    await eventually("the reconcile has failed", async () => lines.some((line) => JSON.parse(line).attempt));
+    stop.abort();
+    await running;
+    expect(lines.find((line) => line.includes("Cannot save"))).toContain(refusal.says);
+    expect(lines.find((line) => JSON.parse(line).attempt)).toContain(refusal.says);
+    expect(lines.filter((line) => PLANTED.some((value) => line.includes(value)))).toEqual([]);
+  });
+
   const wrappers = {
     "throws the client's error": (error: Error) => error,
     "throws only the API server's message": (error: k8s.ApiException<string>) =>

@@ -40,7 +40,7 @@ export { isRecord, type Json, parseJson, recordsIn, stringsIn } from "./json.ts"
 export { type NetworkErrorKind, networkErrorsOf } from "./network-errors.ts";
 export { PasteFilter, withoutEscapes, withoutPaste } from "./paste.ts";
 export { oneLine, terminalJson, withoutCredentials } from "./safe-text.ts";
-export { base64Remedy, redactSecretText, withoutQuotedSecret } from "./secret-text.ts";
+export { base64Remedy, isDenial, redactSecretText, withoutQuotedSecret } from "./secret-text.ts";
 export { TimeSlices } from "./time-slices.ts";
 export { Supervisor } from "./supervisor.ts";
 export {

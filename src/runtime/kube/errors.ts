@@ -1,4 +1,12 @@
-import { base64Remedy, isAbort, messageOf, oneLine, redactSecretText, StalewatchError } from "../base/index.ts";
+import {
+  base64Remedy,
+  isAbort,
+  isDenial,
+  messageOf,
+  oneLine,
+  redactSecretText,
+  StalewatchError,
+} from "../base/index.ts";
 import { admissionRemedy } from "./forbidden.ts";
 import { ruleToAdd } from "./permissions.ts";
 import { rbacNameOf, type Resource } from "./resource.ts";
@@ -61,6 +69,10 @@ export const isInvalid: (thrown: unknown) => thrown is ApiError = hasReason(422,
 export const isTooManyRequests: (thrown: unknown) => thrown is ApiError = hasReason(429, "TooManyRequests");
 /** The API server has not reached the requested resourceVersion yet. */
 export const isVersionTooLarge: (thrown: unknown) => thrown is ApiError = hasReason(504, "ResourceVersionTooLarge");
+/** The request failed before the API server could answer, because there was no token or no acceptable client certificate. */
+export function lacksCredentials(thrown: unknown): boolean {
+  return thrown instanceof ApiError && ["CredentialsUnavailable", "TlsClientCertificate"].includes(thrown.reason);
+}
 /** The same request may succeed later: there was no response, or its status was 429 or 5xx. */
 export function isTransient(thrown: unknown): thrown is ApiError {
   return thrown instanceof ApiError && (thrown.status === 0 || thrown.status === 429 || thrown.status >= 500);
@@ -134,8 +146,8 @@ const FAILED_WEBHOOK = /failed calling webhook |conversion webhook /;
 /** Enough of the API server's text to recognize it in another error. */
 export interface ServerText {
   readonly firstWords: readonly string[];
-  /** Whether the message of the `ApiError` omits parts of it. */
-  readonly isRedacted: boolean;
+  /** Whether only the message of the `ApiError` may be shown: it omits a Secret's values, or proves that a denial is about another type. */
+  readonly mustBeReplaced: boolean;
 }
 
 const FIRST_WORDS = 5;
@@ -170,14 +182,24 @@ export function statusError(
     retryAfterMs: seconds ? seconds * 1_000 : response.retryAfterMs,
   });
   const firstWords = said.slice(0, MAX_MESSAGE_LENGTH).match(/\w+/g)?.slice(0, FIRST_WORDS);
-  if (firstWords) serverTexts.set(error, { firstWords, isRedacted: kept !== said });
+  if (firstWords) serverTexts.set(error, { firstWords, mustBeReplaced: writesSecret(subject) || isDenial(said) });
   return error;
 }
+
+/** Mistakes in a request for which the status suggests the wrong remedy, or a vague one. The API server answers most with 500. */
+const MISTAKES: readonly (readonly [start: string, remedy: string])[] = [
+  ["failed to create typed patch object", "correct the fields that the message names"],
+  ["resourceVersion should not be set", "remove metadata.resourceVersion from the object"],
+  ["strconv.ParseUint: ", "use a metadata.resourceVersion that the API server has returned"],
+  ["the namespace of the provided object", "remove metadata.namespace, or set it to the namespace of the request"],
+  ["metadata.managedFields must be nil", "remove metadata.managedFields from the object"],
+];
 
 function remedyInText(text: string, code: number, subject: Subject): string | undefined {
   if (code === 403) return admissionRemedy(subject.verb, text);
   if (code >= 500 && FAILED_WEBHOOK.test(text)) return "repair that webhook";
-  if (code === 500 && text.startsWith("failed to create typed patch object")) return REMEDIES["Invalid"];
+  const mistake = MISTAKES.find(([start]) => text.startsWith(start));
+  if (mistake) return mistake[1];
   return writesSecret(subject) ? base64Remedy(text) : undefined;
 }
 

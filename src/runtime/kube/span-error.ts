@@ -1,4 +1,4 @@
-import { errorTree, isRecord, messageOf } from "../base/index.ts";
+import { errorTree, fullMessageOf, isRecord } from "../base/index.ts";
 import { ApiError, reasonOf } from "./errors.ts";
 
 /** Groups: the status and the reason in the message of an `ApiError`, or the status in that of another client. */
@@ -19,7 +19,7 @@ export function statusOf(error: unknown): number | undefined {
 export function spanError(thrown: unknown, quoted?: ApiError): unknown {
   const errors = [...errorTree(thrown), quoted];
   const own = errors.find((error) => error instanceof ApiError);
-  const status = own ? { code: own.status, reason: own.reason } : otherStatus(errors, messageOf(thrown));
+  const status = own ? { code: own.status, reason: own.reason } : otherStatus(errors, fullMessageOf(thrown));
   if (!status) return thrown;
   const message = status.code === 0 ? status.reason : `${status.code} ${status.reason}`;
   const error = new ApiError({ status: status.code, reason: status.reason, message });

@@ -22,6 +22,7 @@ export interface Refusal {
 }
 
 const data = { token: btoa(SENT) };
+const owner = { apiVersion: "v1", kind: "ConfigMap", name: "a", uid: "" };
 const labeled = (judge: string): object => ({ metadata: { labels: { judge } }, data });
 const created = (body: object, says: string): Refusal => ({ type: "create", name: "new", body, says });
 
@@ -50,6 +51,38 @@ export const REFUSALS: Readonly<Record<string, Refusal>> = {
   "too-long": created({ stringData: { token: SENT.repeat(60_000) } }, "data: Too long"),
   "other-type": { type: "merge", body: { type: "other", data }, says: "field is immutable" },
   immutable: { type: "merge", name: "sealed", body: { data }, says: "data: Forbidden: field is immutable" },
+  "copied-version": created(
+    { metadata: { resourceVersion: "5" }, data },
+    "objects to be created (500 InternalError): remove",
+  ),
+  "invalid-version": {
+    type: "merge",
+    body: { metadata: { resourceVersion: "x" }, data },
+    says: "metadata.resourceVersion",
+  },
+  "other-namespace": {
+    type: "merge",
+    body: { metadata: { namespace: "other" }, data },
+    says: "does not match the namespace",
+  },
+  "other-name": {
+    type: "merge",
+    body: { metadata: { name: "other" }, data },
+    says: "does not match the name on the URL",
+  },
+  "copied-managers": {
+    type: "apply",
+    body: { metadata: { managedFields: [{ manager: "a" }] }, data },
+    says: "managedFields must be nil",
+  },
+  "owner-without-uid": created({ metadata: { ownerReferences: [owner] }, data }, "must not be empty"),
+  finalizer: created({ metadata: { finalizers: ["mine"] }, data }, "nor is it fully qualified"),
+  "upper-case-name": {
+    type: "create",
+    name: "Login",
+    body: { data },
+    says: "a lowercase RFC 1123 subdomain must consist of",
+  },
   exists: { type: "create", body: { data }, says: "already exists" },
   missing: { type: "merge", name: "missing", body: { data }, says: "not found" },
   conflict: { type: "merge", body: { metadata: { resourceVersion: "1" }, data }, says: "has been modified" },

@@ -44,8 +44,67 @@ describe("the error of a write", () => {
     'secrets "a" is forbidden: exceeded quota: all, requested: secrets=1, used: secrets=2, limited: secrets=2',
     'secrets "a" is forbidden: unable to create new content in namespace b because it is being terminated',
     'Secret "a" is invalid: [data[tls.crt]: Required value, data[tls.key]: Required value]',
+    "resourceVersion should not be set on objects to be created",
+    "the namespace of the provided object does not match the namespace sent on the request",
+    "metadata.managedFields must be nil",
+    'admission webhook "a.example.com" denied the request without explanation',
   ])("keeps %s", (text) => {
     expect(rejected(text).message).toContain(`: ${text} (422`);
+  });
+
+  test.each([`unknown field "${VALUE}"`, `data[${VALUE}]: Invalid value`, `conflict with "${VALUE}"`])(
+    "redacts a webhook's reason that looks like the API server's own text: %s",
+    (reason) => {
+      expect(rejected(`admission webhook "a" denied the request: ${reason}`).message).not.toContain(VALUE);
+    },
+  );
+
+  test.each([secrets, resources.configMaps])(
+    "doesn't blame etcd for a copied resourceVersion in $resource",
+    (resource) => {
+      const remedyOf = (message: string) =>
+        statusError({ code: 500, message }, { verb: "create", name: "a", resource }).remedy;
+      expect(remedyOf("resourceVersion should not be set on objects to be created")).toContain(
+        "remove metadata.resourceVersion",
+      );
+      expect(remedyOf("etcdserver: request timed out")).toContain("etcd");
+    },
+  );
+});
+
+describe("a denial", () => {
+  const POLICY = `"a" is forbidden: ValidatingAdmissionPolicy 'p' with binding 'b' denied request: ${VALUE}`;
+
+  test.each([
+    ["an error of client-node", exception(DENIAL)],
+    ["its copied body", new Error(exception(DENIAL).body)],
+    ["a copied message", new Error(`cannot save: ${DENIAL}`)],
+    ["a cause", new Error("cannot save", { cause: new Error(DENIAL) })],
+    [
+      "the text before an ApiError",
+      new Error(`${DENIAL}; ${rejected('admission webhook "b" denied the request: no', resources.configMaps).message}`),
+    ],
+    ["a policy's copied message", new Error(`secrets ${POLICY}`)],
+  ])("that may be about a Secret loses its reason in %s", (_, thrown) => {
+    expect(messageOf(thrown)).toMatch(/denied (the )?request \[redacted\]$/);
+    expect(messageOf(thrown)).not.toContain(VALUE);
+  });
+
+  test.each([
+    ["an ApiError", rejected(DENIAL, resources.configMaps)],
+    ["its cause", new Error("cannot save", { cause: rejected(DENIAL, resources.configMaps) })],
+    ["a Job's Event", `Error creating: ${DENIAL}`],
+    ["a policy's copied message", new Error(`configmaps ${POLICY}`)],
+  ])("about another type keeps its reason in %s", (_, thrown) => {
+    expect(messageOf(thrown)).toContain(VALUE);
+  });
+
+  test("keeps its reason after a recorded write of another type, but not after an unrecorded one", () => {
+    const rejections = new Rejections();
+    expect(inspect(rejections.redact({ status: { message: DENIAL } }))).not.toContain(VALUE);
+    const write = { verb: "patch", resource: resources.configMaps, ref: { name: "a" } } as const;
+    rejections.add(rejectionOf(write, 403, [{ message: DENIAL }]));
+    expect(messageOf(rejections.redact(exception(DENIAL)))).toContain(VALUE);
   });
 });
 
@@ -87,7 +146,7 @@ describe("the error of another client", () => {
   });
 
   test.each<[string, (message: string) => unknown]>([
-    ["a parsed Status", (message) => ({ kind: "Status", message })],
+    ["a parsed Status", (message) => ({ kind: "Status", message, details: { causes: [{ message: VALUE }] } })],
     ["settled promises", (message) => [{ reason: exception(message) }]],
     ["an AggregateError", (message) => new AggregateError([exception(message)], "cannot save")],
     ["the body of an error", (message) => Object.assign(new Error("HTTP request failed"), { body: { message } })],

@@ -40,24 +40,27 @@ export class Rejections {
 
   /** Returns the fields that change, such as the message of a parsed Status, or undefined if none does. */
   #redactedFields(value: unknown, depth: number): object | undefined {
-    if (depth >= MAX_DEPTH || !this.#rejections.some(({ text }) => text.isRedacted)) return undefined;
+    if (depth >= MAX_DEPTH) return undefined;
     if (!(isRecord(value) || Array.isArray(value)) || ArrayBuffer.isView(value)) return undefined;
     if (value instanceof ApiError) return undefined;
     const changed = Object.entries(Object.getOwnPropertyDescriptors(value)).flatMap(([name, field]) => {
       const redacted = this.redact(field.value, depth + 1);
       return Object.is(redacted, field.value) ? [] : [[name, redacted] as const];
     });
-    return changed.length > 0 ? Object.fromEntries(changed) : undefined;
+    if (changed.length === 0) return undefined;
+    const fields = Object.fromEntries(changed);
+    // The causes in a Status repeat parts of its message, without the words by which we recognize it.
+    return "message" in fields && "details" in value ? { ...fields, details: "[redacted]" } : fields;
   }
 
   #redactText(message: string): string {
     let redacted = message;
     let firstStart = Number.POSITIVE_INFINITY;
-    const ofSecrets = this.#rejections.filter(({ text }) => text.isRedacted);
+    const replaced = this.#rejections.filter(({ text }) => text.mustBeReplaced);
     // A redacted message can start with the same words as the text that it replaces.
     let foreign = message;
-    for (const { error } of ofSecrets) foreign = foreign.replaceAll(error.message, "_".repeat(error.message.length));
-    for (const { error, text } of ofSecrets) {
+    for (const { error } of replaced) foreign = foreign.replaceAll(error.message, "_".repeat(error.message.length));
+    for (const { error, text } of replaced) {
       const start = startOf(text, foreign);
       if (start < 0 || start > firstStart) continue;
       firstStart = start;
