@@ -5,6 +5,7 @@ package stalewatch
 import (
 	"net/http"
 	"net/http/httptrace"
+	"net/url"
 	"strconv"
 	"time"
 
@@ -28,7 +29,8 @@ func (i *informer) attempt(request *http.Request, next http.RoundTripper) (*http
 	}
 	response, err := next.RoundTrip(request)
 	if err != nil {
-		i.health.fail(failure{reason: reasonUnreachable, message: err.Error()}, time.Now())
+		// The HTTP client wraps the error in the same way.
+		i.health.fail(failureOf(&url.Error{Op: request.Method, URL: request.URL.Redacted(), Err: err}), time.Now())
 	} else if response.StatusCode >= http.StatusTooManyRequests && response.Header.Get("Retry-After") != "" {
 		i.health.fail(failureOf(errorOf(response)), time.Now())
 	}

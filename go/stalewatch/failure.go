@@ -32,24 +32,33 @@ var (
 	brokenResponse = regexp.MustCompile(
 		`watch stream: (http2?: |net/http: |stream error|connection error|read tcp|context |(local|remote) error)` +
 			`|error when reading response body`)
+	// client-go wraps the errors of credential plugins and of the OIDC provider like those of the network.
+	missingCredentials = regexp.MustCompile(
+		`getting credentials: |failed to refresh token: |cannot refresh without refresh-token` +
+			`|remote error: tls: (.*certificate|access denied)`)
 	conversionError = regexp.MustCompile(`conversion webhook for \S+`)
 )
 
+// failureOf follows the same rules as the TypeScript library. The tests of both read testdata/failure-reasons.json.
 func failureOf(err error) failure {
 	reason, label := classify(err)
+	if conversionError.MatchString(err.Error()) {
+		reason = reasonConversion
+	}
 	return failure{reason: reason, label: label, message: err.Error()}
 }
 
 func classify(err error) (reason, label string) {
 	var status apierrors.APIStatus
 	var network net.Error
+	isNetwork := errors.As(err, &network)
 	switch text := err.Error(); {
-	case errors.As(err, &network), brokenResponse.MatchString(text):
+	case isNetwork && missingCredentials.MatchString(text):
+		return reasonUnauthorized, "unauthorized"
+	case isNetwork, brokenResponse.MatchString(text):
 		return reasonUnreachable, "unreachable"
 	case !errors.As(err, &status), strings.Contains(text, "unable to decode an event from the watch stream"):
 		return reasonUndecodable, "decode_error"
-	case conversionError.MatchString(text):
-		return reasonConversion, "server_error"
 	case apierrors.HasStatusCause(err, metav1.CauseTypeResourceVersionTooLarge):
 		return reasonServerError, "version_too_large"
 	}
@@ -64,6 +73,8 @@ func classify(err error) (reason, label string) {
 		return reasonNotServed, "not_found"
 	case code == http.StatusTooManyRequests:
 		return reasonThrottled, "throttled"
+	case code < http.StatusBadRequest: // client-go reports an unknown content type with the status of the response.
+		return reasonUndecodable, "decode_error"
 	case code < http.StatusInternalServerError:
 		return reasonServerError, "rejected"
 	default:

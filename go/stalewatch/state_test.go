@@ -6,7 +6,6 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"net/url"
 	"os"
 	"strings"
 	"testing"
@@ -56,31 +55,6 @@ func TestStatesAreThoseOfTheLibrary(t *testing.T) {
 		}
 		if row.Reason != "" && remedies[row.Reason] == "" {
 			t.Errorf("%s has no remedy", row.Reason)
-		}
-	}
-}
-
-func TestReasonsOfErrors(t *testing.T) {
-	const stream = "unable to decode an event from the watch stream: "
-	const storage = "storage is (re)initializing: "
-	for err, expected := range map[error]string{
-		statusError(401, ""): reasonUnauthorized,
-		statusError(403, ""): reasonForbidden,
-		statusError(404, ""): reasonNotServed,
-		statusError(405, ""): reasonServerError,
-		statusError(410, ""): "",
-		statusError(503, ""): reasonServerError,
-
-		statusError(429, storage+"conversion webhook for a/v1, Kind=B failed"): reasonConversion,
-		statusError(429, storage+"failed to list conversionwebhooks"):          reasonThrottled,
-		statusError(500, stream+"http2: client connection lost"):               reasonUnreachable,
-		statusError(500, stream+`time: invalid duration "http2: "`):            reasonUndecodable,
-		errors.New(`time: unknown unit "d"`):                                   reasonUndecodable,
-		errors.New("unexpected error when reading response body"):              reasonUnreachable,
-		&url.Error{Err: io.EOF}:                                                reasonUnreachable,
-	} {
-		if actual := failureOf(err).reason; actual != expected {
-			t.Errorf("%#v: %q, expected %q", err, actual, expected)
 		}
 	}
 }

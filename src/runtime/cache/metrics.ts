@@ -16,6 +16,7 @@ import {
   isTooManyRequests,
   isUnauthorized,
   isVersionTooLarge,
+  lacksCredentials,
   type Resource,
   type Scope,
   versionToMetric,
@@ -325,6 +326,7 @@ const REASONS: readonly [(thrown: unknown) => boolean, FailureReason][] = [
   [isVersionTooLarge, "version_too_large"],
   [isForbidden, "forbidden"],
   [isUnauthorized, "unauthorized"],
+  [lacksCredentials, "unauthorized"],
   [isNotFound, "not_found"],
   [(thrown) => thrown instanceof ApiError && thrown.reason === "IdleTimeout", "idle_timeout"],
 ];

@@ -7,7 +7,6 @@ import type { WatchEvidence } from "./watch-evidence.ts";
 const WORKS_AFTER_MS = 5_000;
 
 const FAILED_CONVERSION = /\bconversion webhook for /;
-const WITHOUT_CREDENTIALS: ReadonlySet<string> = new Set(["CredentialsUnavailable", "TlsClientCertificate"]);
 
 const REASONS: Readonly<Record<FailureReason, StaleReason | undefined>> = {
   unreachable: "unreachable",
@@ -24,9 +23,8 @@ const REASONS: Readonly<Record<FailureReason, StaleReason | undefined>> = {
   decode_error: "undecodable",
 };
 
-/** Returns undefined for an expired version, which is not a failure. */
+/** Returns undefined for an expired version, which is not a failure. go/stalewatch/testdata/failure-reasons.json tests both libraries. */
 function staleReasonOf(thrown: unknown): StaleReason | undefined {
-  if (thrown instanceof ApiError && WITHOUT_CREDENTIALS.has(thrown.reason)) return "unauthorized";
   return FAILED_CONVERSION.test(messageOf(thrown)) ? "conversion" : REASONS[reasonOf(thrown)];
 }
 

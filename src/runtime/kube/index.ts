@@ -20,6 +20,7 @@ export {
   isTransient,
   isUnauthorized,
   isVersionTooLarge,
+  lacksCredentials,
   statusError,
   whyFailed,
   type ServerText,

@@ -1,6 +1,6 @@
 import { type Clock, formatTime, getOrCreate, type Transport } from "../base/index.ts";
 import type { Cluster } from "./api.ts";
-import { ApiError, isVersionTooLarge, type Subject, whyFailed } from "./errors.ts";
+import { ApiError, isVersionTooLarge, lacksCredentials, type Subject, whyFailed } from "./errors.ts";
 
 /** The API server is unavailable, or was a moment ago. It explains everything that could not be read. Times are RFC 3339 in UTC. */
 export interface Outage {
@@ -17,9 +17,6 @@ export interface Outage {
 
 /** After an outage, each cache tries again within this time. */
 const RECOVERY_MS = 30_000;
-
-/** These requests fail before they are sent, or because of who sends them. */
-const OWN_FAULTS: ReadonlySet<string> = new Set(["CredentialsUnavailable", "TlsClientCertificate"]);
 
 interface Failure {
   readonly group: string;
@@ -118,7 +115,7 @@ function groupOf({ resource }: Subject): string | undefined {
 
 function isUnavailable(error: ApiError): boolean {
   const { status, reason } = error;
-  if (status === 0) return reason !== "InvalidResponse" && !OWN_FAULTS.has(reason);
+  if (status === 0) return reason !== "InvalidResponse" && !lacksCredentials(error);
   // A late watch cache has a report of its own.
   return status >= 500 && !isVersionTooLarge(error);
 }
