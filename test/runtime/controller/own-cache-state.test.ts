@@ -53,6 +53,7 @@ async function startScene({ hasBookmarks = true, canList = true }: SceneOptions 
   const cache = [...manager.informers()].find(({ resource }) => resource.resource === "configmaps")!;
   let count = 0;
   return Object.assign(scene, {
+    cluster,
     series,
     cache,
     view: () => ownCacheView(cache, clock.now()),
@@ -149,6 +150,14 @@ describe("the state that a controller exports for its cache", () => {
     scene.delayMs = 0;
     // The open watch stays frozen, as its next chunk is not due.
     expect(await scene.run(600)).toEqual(states);
+  });
+
+  it("doesn't say how long its watches have been silent if another program's change is merely late", async () => {
+    await using scene = await startScene({ hasBookmarks: false });
+    scene.delayMs = FROZEN;
+    scene.cluster.objects.create(configMaps, { metadata: { name: "foreign" } });
+    expect(await scene.run(140)).toEqual(["ok", "lagging"]);
+    expect(scene.view().message).toBe("changes reach it late");
   });
 
   it("is never_synced after 90 s without the first list", async () => {

@@ -280,6 +280,20 @@ it("a watch of Events is renewed only with proof once its version may have expir
   expect(scene.seen).toContain("shop/missed");
 });
 
+it.each([true, false])(
+  "after one expired renewal, a watch is renewed again only if it has sent a bookmark: %s",
+  async (sends) => {
+    await using scene = await start("Manager");
+    scene.faults.withholdBookmarks(jobs, !sends);
+    scene.cluster.objects.create(resources.namespaces, { metadata: { name: "other" } });
+    scene.faults.failRequests({ match: { verb: "watch" }, status: 410, times: 1 });
+    await scene.advance(200);
+    const before = await scene.renewals();
+    await scene.advance(200);
+    expect((await scene.renewals()) !== before).toBe(sends);
+  },
+);
+
 it("the sidecar neither renews nor checks a quiet watch, and exports no own state", async () => {
   await using scene = await start("sidecar");
   await scene.advance(190);
