@@ -28,6 +28,10 @@ export class TestCluster extends ClusterSnapshot implements ClusterView {
     return findFailureEvent(job, this.eventsOfRun(job) ?? []);
   }
 
+  hasScheduledAfter(): boolean {
+    return false;
+  }
+
   newestRunOf(): undefined {
     return undefined;
   }

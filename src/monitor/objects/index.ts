@@ -85,6 +85,7 @@ export {
   nextGraceEnd,
 } from "./pod/lingering.ts";
 export { hasUnreadPods, isExplainedByStatus, listPods, podLabelOf, podSelectorOf } from "./job/manual-selector.ts";
+export { followScheduleWrites, noteScheduleWrite } from "./cronjob/schedule-writes.ts";
 export { firstDue, missedFrom, OVERDUE_AFTER_MS, type OverdueRun, overdueRun } from "./cronjob/overdue-run.ts";
 export { ownerSchedule } from "./owners/fields.ts";
 export { MAX_DISCOVERED_TYPES, type OwnerType, ownerTypeOf, typeKey, typeOfOwner } from "./owners/owner-type.ts";

@@ -2,7 +2,16 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { clusterTools, describeReal, eventually, Sidecar } from "../../real/harness/index.ts";
+import {
+  clusterTools,
+  ControllerManager,
+  describeReal,
+  eventually,
+  type Json,
+  RealCluster,
+  Sidecar,
+  stalewatch,
+} from "../../real/harness/index.ts";
 import {
   type Answer,
   dumpOf,
@@ -153,6 +162,63 @@ describeReal("stuck Jobs on a real cluster", [...clusterTools, "kubectl"], () =>
     expect(seriesOf(await sidecar.metrics())).toEqual(before);
   });
 });
+
+describeReal("edited CronJobs on a real cluster", [...clusterTools, "kubectl"], () => {
+  const CRONJOBS = "/apis/batch/v1/namespaces/default/cronjobs";
+  const startMs = Math.floor(Date.now() / 60_000) * 60_000;
+  const minutesAgo = (minutes: number): Date => new Date(startMs - minutes * 60_000);
+
+  async function createCronJob({ raw }: RealCluster, name: string, spec: object, lastRun: Date): Promise<void> {
+    const template = { spec: { restartPolicy: "Never", containers: [{ name: "main", image: "busybox" }] } };
+    await raw.post(CRONJOBS, {
+      metadata: { name },
+      spec: { timeZone: "UTC", ...spec, jobTemplate: { spec: { template } } },
+    });
+    await raw.patch(`${CRONJOBS}/${name}/status`, {
+      status: { lastScheduleTime: lastRun, lastSuccessfulTime: lastRun },
+    });
+  }
+
+  test("a new schedule or time zone stays quiet, and a stopped CronJob controller is reported", async () => {
+    await using cluster = await RealCluster.start({ controllerManager: false });
+    const kubeconfig = cluster.kubeconfig();
+    const jobs = async (): Promise<Json[]> => (await cluster.raw.get("/apis/batch/v1/jobs"))["items"] as Json[];
+    await createCronJob(cluster, "moved", { schedule: daily(minutesAgo(40)) }, minutesAgo(40));
+    // The same time of day comes 30 minutes later in Karachi.
+    const inKolkata = { schedule: daily(minutesAgo(40 - 330)), timeZone: "Asia/Kolkata" };
+    await createCronJob(cluster, "rezoned", inKolkata, minutesAgo(40));
+    await createCronJob(cluster, "witness", { schedule: daily(minutesAgo(30)) }, minutesAgo(30 + 24 * 60));
+    await using manager = await ControllerManager.start(cluster, { controllers: ["cronjob-controller"] });
+    await eventually("the controller has started the missed run", async () => (await jobs()).length === 1);
+    await using watching = await Sidecar.start({ kubeconfig });
+    await cluster.raw.patch(`${CRONJOBS}/moved`, { spec: { schedule: daily(minutesAgo(10)) } });
+    await cluster.raw.patch(`${CRONJOBS}/rezoned`, { spec: { timeZone: "Asia/Karachi" } });
+    await using restarted = await Sidecar.start({ kubeconfig });
+
+    await manager.kill();
+    await createCronJob(cluster, "missed", { schedule: daily(minutesAgo(5)) }, minutesAgo(5 + 24 * 60));
+    // Kubernetes has ignored the times that were already over.
+    expect(await jobs()).toHaveLength(1);
+    const expected = [{ object: { name: "missed" }, severity: "critical", cause: "CronJob controller" }];
+    for (const sidecar of [watching, restarted]) {
+      const problems = async (): Promise<readonly Finding[]> => problemsIn(await sidecar.api<Answer>("jobs?all"));
+      await expect.poll(problems, { timeout: 60_000 }).toMatchObject(expected);
+    }
+    const listed = await stalewatch("jobs", `--kubeconfig=${kubeconfig}`, "-A", "-o", "json");
+    expect(problemsIn(JSON.parse(listed.stdout) as Answer)).toMatchObject(expected);
+    const file = join(cluster.directory, "dump.yaml");
+    writeFileSync(file, await dumpOf(cluster));
+    expect(problemsIn(await jobsInFile(file, `--at=${new Date().toISOString()}`))).toMatchObject(expected);
+  });
+});
+
+function daily(time: Date): string {
+  return `${time.getUTCMinutes()} ${time.getUTCHours()} * * *`;
+}
+
+function problemsIn({ findings }: Answer): readonly Finding[] {
+  return findings.filter(({ object, state }) => object.kind === "CronJob" && state !== "pending");
+}
 
 /** Leaves one finding per scenario. A pod that pulls its image is pending, and a Job that blocks its CronJob is `info`. */
 function ofScenarios(answer: Answer): Answer {

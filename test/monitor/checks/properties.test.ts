@@ -118,6 +118,7 @@ test("a healthy Job needs no lookup", () => {
     knowsPodsOf: () => true,
     podsOf: (uid) => cluster.podsOf(uid),
     lastFailureOf: () => undefined,
+    hasScheduledAfter: () => false,
     newestRunOf: () => undefined,
     failureEventOf: () => void lookups.push("lastWordsAbout"),
     eventsOfRun: () => void lookups.push("eventsOfRun"),

@@ -210,12 +210,12 @@ describe("the file with saved ages", () => {
     expect(readdirSync(dir)).toEqual(["observed-states.json"]);
   });
 
-  it("contains at most 10,000 states", async () => {
-    const active = Array.from({ length: 10_001 }, (_, at) => ({ name: `export-${at}`, uid: `uid-${at}` }));
+  it("contains at most 20,000 states", async () => {
+    const active = Array.from({ length: 20_001 }, (_, at) => ({ name: `export-${at}`, uid: `uid-${at}` }));
     const spec = { schedule: "0 0 1 1 *", jobTemplate: { spec: {} } };
     cluster.objects.create(resources.cronJobs, { metadata: { name: "export" }, spec, status: { active } });
     await (await start()).stop();
-    expect((saved() as { states: unknown[] }).states).toHaveLength(10_000);
+    expect((saved() as { states: unknown[] }).states).toHaveLength(20_000);
   });
 
   it.each([

@@ -52,7 +52,8 @@ const info: CheckInfo = {
   description: "A scheduled run has not started, or the schedule is invalid.",
   detects: "The next run is due but has not started, or the schedule or time zone is invalid.",
   healthyCase:
-    "The CronJob is suspended or was just resumed. Or a run missed its `startingDeadlineSeconds`, but " +
+    "The CronJob is suspended or was just resumed. Or its schedule or time zone changed after the run would have " +
+    "been due. Or a run missed its `startingDeadlineSeconds`, but " +
     "`concurrencyPolicy: Forbid` blocked that run or the next run is due within an hour. Or the run may not be " +
     "due yet in the controller's time zone. Or a condition of the owner names what the owner waits for.",
   explanation:
@@ -62,7 +63,10 @@ const info: CheckInfo = {
     "nor `--cron-time-zone` is set, Stalewatch infers the controller's time zone from the times of the last runs. " +
     "It assumes UTC if those times match the schedule in UTC. Otherwise it takes, of all matching zones, the zone " +
     "in which the next run is due last. If several zones match, the finding is pending until the run is overdue " +
-    "in all of them, for at most a day.",
+    "in all of them, for at most a day. If the schedule may have changed while Stalewatch wasn't watching, the " +
+    "finding is pending until the first run after that change is overdue. `managedFields` show when that was. " +
+    "Without them, Stalewatch assumes a change only if the last run doesn't fit the schedule, and at most a day " +
+    "after the missed run.",
   remedy: [
     "Read the events of the object. `UnparseableSchedule`, `UnknownTimeZone`, `InvalidSchedule` and `FailedCreate` name the problem.",
     "If several runs are overdue, check that their controller runs. For CronJobs this is kube-controller-manager.",
@@ -73,8 +77,8 @@ const info: CheckInfo = {
   severity:
     "warning after 2m. If the next run is due within an hour after the late run's `startingDeadlineSeconds` ends, " +
     "the warning starts only 2m after that next run was due. `RunNotStarted` is critical if the CronJob has no " +
-    "`startingDeadlineSeconds`, Stalewatch knows the CronJob's events, and Stalewatch did not have to guess the " +
-    "time zone",
+    "`startingDeadlineSeconds`, Stalewatch knows the CronJob's events, Stalewatch did not have to guess the " +
+    "time zone, and no later run of another CronJob has started",
   sources: [
     "https://github.com/mitodl/ol-infrastructure/pull/5457",
     "https://github.com/kubernetes/kube-state-metrics/blob/main/docs/metrics/workload/cronjob-metrics.md",
@@ -134,28 +138,49 @@ function invalidSchedule(cronJob: DeepReadonly<CronJob>, reason: string, why: st
 
 function describeOverdue(facts: CronJobFacts, overdue: OverdueRun, cluster: ClusterView, now: number): RawFinding {
   const { cronJob } = facts;
-  const { since, graceMs, doubtUntilMs, isCertain, skippedMs } = overdue;
+  const { since, graceMs, doubtUntilMs, editedByMs, isCertain, skippedMs } = overdue;
   // A run that is a little late is not worth a lookup.
   const events = now < since.sinceMs + graceMs ? [] : cluster.eventsAbout(cronJob);
   const rejection = newestRejection(events ?? [], since.sinceMs);
+  const isControllerWorking = cluster.hasScheduledAfter(since.sinceMs);
+  const blamesController = !isControllerWorking && editedByMs === undefined;
   // A short starting deadline can skip every run. If the events are not known, a quota may reject the Job.
   const isControllerAtFault =
-    isCertain && events !== undefined && !rejection && cronJob.spec.startingDeadlineSeconds === undefined;
+    blamesController &&
+    isCertain &&
+    events !== undefined &&
+    !rejection &&
+    cronJob.spec.startingDeadlineSeconds === undefined;
   const due = `The run that was due at ${rfc3339(since.sinceMs)}`;
+  const missed = isSkipped(overdue, now) ? skipped(cronJob, due) : notStarted(cronJob, due, blamesController);
+  const text = rejection ? notCreated(cronJob, due, rejection) : missed;
   return {
     ...since,
     thresholds: isControllerAtFault ? criticalAfter(graceMs) : warningAfter(graceMs),
     // A rejection proves that the run was due.
     ...omitUndefined({ pendingUntilMs: rejection ? undefined : doubtUntilMs, untilMs: skippedMs }),
-    ...(rejection
-      ? notCreated(cronJob, due, rejection)
-      : notStarted(cronJob, due, skippedMs !== undefined && now >= skippedMs)),
+    ...text,
     evidence: [
       `${nameOf("CronJob", cronJob)}: schedule "${quoted(cronJob.spec.schedule)}", lastScheduleTime ${quoted(cronJob.status.lastScheduleTime) || "not set"}`,
       ...(rejection ? [`Event FailedCreate: ${quoted(rejection.message)}`] : []),
-      ...zoneLines(facts, doubtUntilMs !== undefined),
+      ...excuseLines(isControllerWorking, rejection ? undefined : editedByMs),
+      ...zoneLines(facts, overdue.isZoneInDoubt),
     ],
   };
+}
+
+function isSkipped({ skippedMs }: OverdueRun, now: number): boolean {
+  return skippedMs !== undefined && now >= skippedMs;
+}
+
+/** Says why the CronJob controller is not to blame. */
+function excuseLines(isControllerWorking: boolean, editedByMs: number | undefined): readonly string[] {
+  const lines = isControllerWorking ? ["The CronJob controller has since started runs of other CronJobs"] : [];
+  if (editedByMs === undefined) return lines;
+  return [
+    ...lines,
+    `The schedule may have changed as late as ${rfc3339(editedByMs)}, in which case this run was never due`,
+  ];
 }
 
 function zoneLines({ schedule, isZoneGuessed, hasOtherRules }: CronJobFacts, isInDoubt: boolean): readonly string[] {
@@ -178,11 +203,14 @@ function notCreated(cronJob: DeepReadonly<CronJob>, due: string, { message = "" 
   };
 }
 
-function notStarted(cronJob: DeepReadonly<CronJob>, due: string, isSkipped: boolean): OverdueText {
-  if (!isSkipped) {
-    const next = [...controllerSteps, readEvents("CronJob", cronJob)];
-    return { reason: "RunNotStarted", message: `${due} has not started`, next, cause: controllerCause.cronJob };
-  }
+function notStarted(cronJob: DeepReadonly<CronJob>, due: string, blamesController: boolean): OverdueText {
+  const text = { reason: "RunNotStarted", message: `${due} has not started` };
+  const events = readEvents("CronJob", cronJob);
+  if (!blamesController) return { ...text, next: [events] };
+  return { ...text, next: [...controllerSteps, events], cause: controllerCause.cronJob };
+}
+
+function skipped(cronJob: DeepReadonly<CronJob>, due: string): OverdueText {
   const seconds = cronJob.spec.startingDeadlineSeconds ?? 0;
   const deadline = seconds === 0 ? "0s" : formatDuration(seconds * 1_000);
   return {

@@ -66,7 +66,7 @@ function startedSeriesOf(job: DeepReadonly<Job>): string | undefined {
 function dependenciesOn(resource: Resource, object: DeepReadonly<KubeObject>, withLabels: boolean): Dependency[] {
   const { namespace = "", labels = {} } = object.metadata;
   const all = [nameDependency(resource, object.metadata)];
-  if (resource === lookupResources.nodes) all.push(byType(resource));
+  if (resource === lookupResources.nodes || resource === resources.cronJobs) all.push(byType(resource));
   const owner = typeKey(resource) === JOB ? startedSeriesOf(object as DeepReadonly<Job>) : controllerOf(object)?.uid;
   if (owner !== undefined) all.push(byOwner(resource, owner));
   if (withLabels)

@@ -42,6 +42,8 @@ interface ViewParts {
   readonly objects: ObjectReader;
   readonly runs: RunMemory;
   readonly events: RememberedEvents;
+  /** When the newest run of any CronJob was due, wall time in milliseconds. */
+  readonly lastScheduledMs?: number;
   /** Undefined if the object is evaluated only once. */
   readonly states?: StateObservation | undefined;
   /** Wall time in milliseconds. */
@@ -131,6 +133,12 @@ export class EvaluationView implements ClusterView {
   newestRunOf(series: string): number | undefined {
     this.#siblings.add(byOwner(resources.jobs, series));
     return this.#parts.runs.newestRunOf(series);
+  }
+
+  hasScheduledAfter(ms: number): boolean {
+    if ((this.#parts.lastScheduledMs ?? ms) > ms) return true;
+    this.#dependencies.add(byType(resources.cronJobs));
+    return false;
   }
 
   jobsOf(uid: string): readonly DeepReadonly<Job>[] {

@@ -1,5 +1,6 @@
 import {
   controllerOf,
+  type CronJob,
   type DeepReadonly,
   isFinishedJob,
   isUndecodable,
@@ -73,6 +74,8 @@ export class Evaluator {
   readonly #heldBack: Map<string, DeepReadonly<KubeObject>> = new Map();
   /** Wall time. */
   #firstEvaluatedAt: number | undefined;
+  /** When the newest run of any CronJob was due, wall time in milliseconds. */
+  #lastScheduledMs = 0;
 
   constructor(type: EvaluatedType, options: EvaluatorOptions) {
     this.type = type;
@@ -94,7 +97,9 @@ export class Evaluator {
     const { objects, thresholds, cronTimeZone, once = false } = this.#options;
     const events = new RememberedEvents(this.#warnings.get(key));
     const states = once ? undefined : new StateObservation(object, before, seenAt);
-    const view = new EvaluationView(object, { objects, runs: this.runs, events, states, now, cronTimeZone });
+    const lastScheduledMs = this.#lastScheduledMs;
+    const parts = { objects, runs: this.runs, events, states, now, cronTimeZone, lastScheduledMs };
+    const view = new EvaluationView(object, parts);
     const own = evaluateObject({ resource, object, order }, view, now, thresholds);
     const { finding, dueAt, isWhole } = this.#withPredecessor(object, own, view, now);
     this.dependencies.set(key, view.dependencies(followsSeries(finding)));
@@ -163,7 +168,12 @@ export class Evaluator {
    * evaluate besides those of `affectedBy`.
    */
   observe(resource: Resource, object: DeepReadonly<KubeObject>): ObjectRef | undefined {
-    if (this.type.resource !== resources.jobs || isUndecodable(object)) return undefined;
+    if (isUndecodable(object)) return undefined;
+    if (resource === resources.cronJobs) {
+      const scheduledMs = Date.parse((object as DeepReadonly<CronJob>).status.lastScheduleTime ?? "");
+      if (scheduledMs > this.#lastScheduledMs) this.#lastScheduledMs = scheduledMs;
+    }
+    if (this.type.resource !== resources.jobs) return undefined;
     if (resource === resources.pods) this.runs.observePod(object as DeepReadonly<Pod>);
     const forgotten = resource === resources.jobs ? this.runs.observeJob(object as DeepReadonly<Job>) : undefined;
     return forgotten === undefined ? undefined : refOf(forgotten);

@@ -96,6 +96,8 @@ export class OfflineEvaluation implements JobsEvaluation {
   evaluateEach(evaluateAt: (object: DeepReadonly<KubeObject>, evaluate: (now: number) => void) => void): void {
     for (const schedule of this.#schedules) {
       for (const job of this.#snapshot.list(resources.jobs)) schedule.evaluator.observe(resources.jobs, job);
+      for (const cronJob of this.#snapshot.list(resources.cronJobs))
+        schedule.evaluator.observe(resources.cronJobs, cronJob);
       for (const object of this.#snapshot.list(schedule.evaluator.type.resource)) {
         evaluateAt(object, (now) => this.#evaluate(schedule, keyOf(object.metadata), now));
       }

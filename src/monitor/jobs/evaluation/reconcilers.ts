@@ -294,6 +294,7 @@ export class EvaluationControllers {
   /** For evaluators that read this type without waiting for its cache, which may never exist. */
   #evaluateOthers(resource: Resource, object: DeepReadonly<KubeObject>): [] {
     for (const { evaluator, direct, controller, hasStarted } of this.#running) {
+      evaluator.observe(resource, object);
       for (const ref of evaluator.affectedBy(resource, object)) {
         if (hasStarted) direct.add(keyOf(ref));
         else controller.enqueue(ref);

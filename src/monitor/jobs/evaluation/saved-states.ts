@@ -19,8 +19,8 @@ const FILE = "observed-states.json";
 const SPARE_FILE = "observed-states.spare.json";
 const VERSION = 1;
 const SAVE_EVERY_MS = 10_000;
-/** Limits the states to about 1 MB. */
-const MAX_SAVED = 10_000;
+/** Limits the states to about 2 MB. Each CronJob has four. */
+const MAX_SAVED = 20_000;
 /** Far above the states and the failed Jobs that are saved. */
 const MAX_FILE_BYTES = 256 << 20;
 

@@ -179,6 +179,7 @@ function viewOf(pod: DeepReadonly<Pod>, cluster: ClusterView): ClusterView {
     knowsPodsOf: () => true,
     lastFailureOf: () => undefined,
     failureEventOf: () => undefined,
+    hasScheduledAfter: () => false,
     newestRunOf: () => undefined,
     eventsOfRun: () => undefined,
     jobsOf: (uid) => cluster.jobsOf(uid),

@@ -183,6 +183,8 @@ export interface ClusterView {
    * an owner and no TTL: see `jobsOf`.
    */
   newestRunOf(series: string): number | undefined;
+  /** Whether the CronJob controller has started a run of any CronJob that was due after this wall time, which shows that it works. */
+  hasScheduledAfter(ms: number): boolean;
   /** Jobs whose controller has this UID, or that have no owner and form this series. */
   jobsOf(uid: string): readonly DeepReadonly<Job>[];
   /** False if `jobsOf` lacks a Job of this controller of which only the metadata is known. */

@@ -57,7 +57,7 @@ export interface CronJobFacts extends Pick<CronJobSource, "runs"> {
   readonly dueEverywhere: (fromMs: number) => number | undefined;
   /** When this process first saw the CronJob. */
   readonly firstSeenMs: number;
-  /** When it was last suspended or resumed or, if it has a starting deadline, got another schedule. */
+  /** When it was last suspended or resumed, or got another schedule or time zone. */
   readonly resumedMs: number | undefined;
   /** If it has a starting deadline: when a run last began or ceased to block the next one. */
   readonly unblockedMs: number | undefined;
@@ -69,9 +69,9 @@ export function cronJobFacts(cronJob: DeepReadonly<CronJob>, source: CronJobSour
   const { schedule: text = "", timeZone = cronTimeZone, suspend, startingDeadlineSeconds } = cronJob.spec;
   const firstSeenMs = seenSince("first evaluation", "");
   const ifLater = (ms: number): number | undefined => (ms > firstSeenMs ? ms : undefined);
-  // Without a deadline, the controller starts a run immediately after such changes.
-  const skipsSince = (what: string, token: string): number =>
-    startingDeadlineSeconds === undefined ? firstSeenMs : seenSince(what, token);
+  // Without a deadline, the controller starts a run as soon as nothing blocks it.
+  const blockMs =
+    startingDeadlineSeconds === undefined ? firstSeenMs : seenSince("status.active", String(isBlocked(cronJob)));
   const suspendMs = seenSince("spec.suspend", String(suspend === true));
   const parsed = CronSchedule.parse(text, timeZone);
   const given = "schedule" in parsed ? parsed.schedule : undefined;
@@ -89,9 +89,17 @@ export function cronJobFacts(cronJob: DeepReadonly<CronJob>, source: CronJobSour
     hasOtherRules: otherRules !== undefined,
     dueEverywhere: (fromMs) => otherRules?.dueEverywhere(fromMs) ?? guess(fromMs)?.dueEverywhereMs,
     firstSeenMs,
-    resumedMs: ifLater(Math.max(suspendMs, skipsSince("spec.schedule", `${text} ${cronJob.spec.timeZone}`))),
-    unblockedMs: ifLater(skipsSince("status.active", String(isBlocked(cronJob)))),
+    resumedMs: ifLater(Math.max(suspendMs, seenEditMs(cronJob, source))),
+    unblockedMs: ifLater(blockMs),
   };
+}
+
+/** Returns when this process saw the schedule or the time zone change, or -Infinity. */
+function seenEditMs({ spec }: DeepReadonly<CronJob>, { seenSince }: CronJobSource): number {
+  const sinceMs = seenSince("spec.schedule", `${spec.schedule ?? ""} ${spec.timeZone}`);
+  // The state directory of an earlier release has the first evaluation of every CronJob, but the schedule only with a starting deadline.
+  const firstMs = spec.startingDeadlineSeconds === undefined ? seenSince("first schedule", "") : 0;
+  return sinceMs > firstMs ? sinceMs : Number.NEGATIVE_INFINITY;
 }
 
 /** All checks of one evaluation ask for the same facts. */

@@ -2,6 +2,7 @@ import { latestOf, observedAt, type Since } from "../../findings/index.ts";
 import { CONTROLLER_GRACE_MS, type CronJobFacts, forbidsOverlap, isBlocked, isUnchanged, lastRun } from "./cronjob.ts";
 import { failureTimes, latestMs } from "./cronjob-run.ts";
 import { historyOf } from "../job/run-history.ts";
+import { scheduleWrittenMs, wasEdited } from "./schedule-writes.ts";
 
 /** A run that is later than this is overdue. */
 export const OVERDUE_AFTER_MS: number = 2 * 60_000;
@@ -13,8 +14,9 @@ const SOON_MS = 60 * 60_000;
 const MAX_GRACE_MS = 24 * 60 * 60_000;
 
 /**
- * Returns the time from which runs count as missed: the last run, or else when the CronJob was created or resumed. Undefined while it is
- * suspended. With a starting deadline, the controller never starts old runs, so those that were skipped for a good reason do not count.
+ * Returns the time from which runs count as missed: the last run, or else when the CronJob was created, resumed or given another
+ * schedule. Undefined while it is suspended. With a starting deadline, the controller never starts old runs, so those that were skipped
+ * for a good reason do not count.
  */
 export function missedFrom(facts: CronJobFacts, now: number): Since | undefined {
   const { cronJob, resumedMs, unblockedMs } = facts;
@@ -60,8 +62,12 @@ export interface OverdueRun {
   readonly since: Since;
   /** How late it may be without a warning. */
   readonly graceMs: number;
-  /** Until this time it may not be overdue, because the controller may run in a zone in which it is due later. */
+  /** Until this time it may not be overdue: the controller may run in a zone in which it is due later, or see `editedByMs`. */
   readonly doubtUntilMs: number | undefined;
+  /** Set while the run may never have been due, because the schedule may have changed as late as this. */
+  readonly editedByMs: number | undefined;
+  /** Whether it is due later in another zone in which the controller may run. */
+  readonly isZoneInDoubt: boolean;
   /** Whether it is overdue in every possible zone of the controller, at the latest at `doubtUntilMs`. */
   readonly isCertain: boolean;
   /** When its starting deadline expires. Undefined if it has none, or if the next run follows soon. */
@@ -74,14 +80,34 @@ export function overdueRun(facts: CronJobFacts, now: number): OverdueRun | undef
   const dueMs = from && schedule?.next(from.sinceMs);
   if (!from || dueMs === undefined || dueMs > now) return undefined;
   const { graceMs, skippedMs } = graceOf(facts, dueMs);
-  const doubtMs = (facts.dueEverywhere(from.sinceMs) ?? dueMs) - dueMs;
+  const editedByMs = unseenEditMs(facts, dueMs);
+  const sureFromMs = editedByMs ?? from.sinceMs;
+  const sureDueMs = schedule?.next(sureFromMs) ?? dueMs;
+  const zoneDoubtMs = (facts.dueEverywhere(sureFromMs) ?? sureDueMs) - sureDueMs;
+  const sureMs = sureDueMs + Math.min(Math.max(0, zoneDoubtMs) + OVERDUE_AFTER_MS, MAX_GRACE_MS);
   return {
     since: { sinceMs: dueMs, sinceSource: `${from.sinceSource} + spec.schedule` },
     graceMs: isBlocked(cronJob) ? blockedGraceMs(facts, dueMs) : graceMs,
-    doubtUntilMs: doubtMs > 0 ? dueMs + Math.min(doubtMs + OVERDUE_AFTER_MS, MAX_GRACE_MS) : undefined,
-    isCertain: !facts.isZoneGuessed && doubtMs + OVERDUE_AFTER_MS <= MAX_GRACE_MS,
+    doubtUntilMs: zoneDoubtMs > 0 || editedByMs !== undefined ? sureMs : undefined,
+    editedByMs: now < sureMs ? editedByMs : undefined,
+    isZoneInDoubt: zoneDoubtMs > 0,
+    isCertain: !facts.isZoneGuessed && zoneDoubtMs + OVERDUE_AFTER_MS <= MAX_GRACE_MS,
     skippedMs,
   };
+}
+
+/**
+ * Returns the latest time at which the schedule may have changed before this process saw the CronJob, if that is after the run was due.
+ * After an edit, the controller waits for the next time of the new schedule, so only that run proves anything.
+ */
+function unseenEditMs({ cronJob, schedule, firstSeenMs }: CronJobFacts, dueMs: number): number | undefined {
+  if (dueMs > firstSeenMs || !wasEdited(cronJob) || isBlocked(cronJob)) return undefined;
+  const writtenMs = scheduleWrittenMs(cronJob);
+  if (writtenMs !== undefined && writtenMs <= firstSeenMs) return writtenMs >= dueMs ? writtenMs : undefined;
+  // Nothing dates the edit. If the last run fits the schedule, the edit was most likely to another field.
+  const lastMs = Date.parse(cronJob.status.lastScheduleTime ?? "");
+  const fitsLastRun = !Number.isNaN(lastMs) && schedule?.startsAt(lastMs) === true;
+  return fitsLastRun ? undefined : Math.min(firstSeenMs, dueMs + MAX_GRACE_MS);
 }
 
 /** If the next run follows soon after the starting deadline, only that one is evidence of a problem. */

@@ -10,6 +10,7 @@ import {
 } from "../../../runtime/kube/index.ts";
 import {
   lookupResources,
+  noteScheduleWrite,
   type OwnerObject,
   type OwnerOptions,
   type OwnerRules,
@@ -323,6 +324,7 @@ export class Dump {
     if (type.isOtherVersion)
       this.note(file, line, `${oneLine(kind)} of ${oneLine(apiVersion)} is read as ${resource.version}`);
     const result = this.#objects.read(resource, this.#keptFields(position, resource, json));
+    noteWrites(resource, result, json);
     this.#keep(resource, { position, name, result: withDamage(result, damage) });
     return damage === undefined ? undefined : this.#keepUsablePart(resource, { position, name, result });
   }
@@ -419,4 +421,10 @@ function describeObject<T extends KubeObject>({ kind }: Resource<T>, { metadata 
 
 function safeName({ metadata }: Json): string {
   return oneLine(String(isRecord(metadata) ? metadata["name"] : ""));
+}
+
+/** Decoding drops `managedFields`, which date the last change of a CronJob's schedule. */
+function noteWrites(resource: Resource, result: DecodeResult<KubeObject>, { metadata }: Json): void {
+  if (resource === resources.cronJobs && result.object && isRecord(metadata))
+    noteScheduleWrite(result.object, metadata["managedFields"]);
 }

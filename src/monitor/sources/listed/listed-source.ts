@@ -22,7 +22,7 @@ import {
   resourceName,
   resources,
 } from "../../../runtime/kube/index.ts";
-import { type OwnerOptions, type OwnerRules, ClusterSnapshot } from "../../objects/index.ts";
+import { followScheduleWrites, type OwnerOptions, type OwnerRules, ClusterSnapshot } from "../../objects/index.ts";
 import { optionalTypes, requiredTypes } from "../checked-types.ts";
 import { OwnerDiscovery } from "../owner-discovery.ts";
 import { SavedSource } from "../saved-source.ts";
@@ -70,6 +70,7 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
     this.startedAt = env.clock.now();
     this.ownerRules = [...ownerRules];
     this.client = new KubeClient({ transport: cluster.transport, env, userAgent });
+    followScheduleWrites(this.client);
     this.#discovery = new Discovery({ transport: cluster.transport, env, userAgent });
     const discovered = (this.#discovered = new ListedDiscovered({ ...options, client: this.client, clock: env.clock }));
     this.digests = new WatchedDigests({ ...options, client: this.client, discovery: this.#discovery, discovered, env });

@@ -18,7 +18,7 @@ import {
   resources,
 } from "../../../runtime/kube/index.ts";
 import { HeadSet, type HeadWatch, LocalCaches } from "../../lag/index.ts";
-import { lookupResources, type OwnerOptions, type OwnerRules } from "../../objects/index.ts";
+import { followScheduleWrites, lookupResources, type OwnerOptions, type OwnerRules } from "../../objects/index.ts";
 import { type Target, targetCacheView, type TargetGroup, Targets } from "../../targets/index.ts";
 import { skipUndecodable } from "../skip-undecodable.ts";
 import { cachedScope } from "../scopes.ts";
@@ -100,6 +100,7 @@ export class WatchedSource implements ObjectSource {
     this.targets = new Targets({ ...options, heads, discovery, targets, intervalMs: options.targetIntervalMs, env });
     this.caches = new CheckedCaches(env.clock, (informer) => this.#localCaches.lateMs(informer));
     this.watchedResources = new WatchedResources({ ...options, client, discovery, env });
+    followScheduleWrites(client);
     if (!options.skipsDiscoveredTypes)
       this.#discovered = new WatchedDiscovered({ ...options, client, namespaces, env });
     this.digests = new WatchedDigests({
