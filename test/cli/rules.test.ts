@@ -162,13 +162,19 @@ describe("stalewatch dashboards", () => {
     });
   });
 
-  it("prints a ConfigMap with all dashboards", async () => {
+  it("prints a ConfigMap for each dashboard", async () => {
     const { out } = await stalewatch("dashboards");
-    expect(parse(out)).toMatchObject({
+    const configMap = (name: string, file: string) => ({
+      apiVersion: "v1",
       kind: "ConfigMap",
-      metadata: { labels: { grafana_dashboard: "1" } },
-      data: dashboardFiles(),
+      metadata: { name, labels: { grafana_dashboard: "1" } },
+      data: { [file]: dashboardFiles()[file] },
     });
+    expect(out.split(/^---\n/m).map((document) => parse(document))).toEqual([
+      configMap("stalewatch-dashboards", "stalewatch-jobs.json"),
+      configMap("stalewatch-dashboards-controllers", "stalewatch-controllers.json"),
+      configMap("stalewatch-dashboards-sync-period", "stalewatch-sync-period.json"),
+    ]);
     expect(out).not.toMatch(/https?:/);
   });
 

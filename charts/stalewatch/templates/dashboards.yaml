@@ -1,15 +1,22 @@
 {{- if and .Values.monitoring.enabled .Values.monitoring.dashboards }}
+{{- $files := include "stalewatch.mixin" (dict "root" . "name" "dashboards") | fromJson }}
+{{- /*
+Each dashboard has its own ConfigMap, because `kubectl apply` copies an object into an annotation of at most 256 KiB.
+The first one keeps the name of the ConfigMap that used to hold all dashboards, so applying it removes the old copies without `--prune`.
+*/}}
+{{- range $index, $name := list "jobs" "controllers" "sync-period" }}
+{{- $file := printf "stalewatch-%s.json" $name }}
+---
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ include "stalewatch.name" . }}-dashboards
-  namespace: {{ .Release.Namespace | quote }}
+  name: {{ include "stalewatch.name" $ }}-dashboards{{ if $index }}-{{ $name }}{{ end }}
+  namespace: {{ $.Release.Namespace | quote }}
   labels:
-    {{- include "stalewatch.labels" . | nindent 4 }}
+    {{- include "stalewatch.labels" $ | nindent 4 }}
     grafana_dashboard: "1"
 data:
-  {{- range $name, $dashboard := include "stalewatch.mixin" (dict "root" . "name" "dashboards") | fromJson }}
-  {{ $name }}: |
-    {{- toJson $dashboard | nindent 4 }}
-  {{- end }}
+  {{ $file }}: |
+    {{- get $files $file | toJson | nindent 4 }}
+{{- end }}
 {{- end }}

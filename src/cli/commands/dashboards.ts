@@ -8,16 +8,16 @@ export const command: Command<MixinSettings> = {
   argument: [
     "[NAME]",
     "the dashboard to print as JSON: jobs, controllers or sync-period. Without NAME, the command prints a " +
-      "ConfigMap with all dashboards",
+      "ConfigMap for each dashboard",
   ],
   flags: mixinFlags,
   fileFlags: ruleFlags,
   examples: ["stalewatch dashboards jobs", "stalewatch dashboards --cluster-label k8s_cluster_name"],
   async run(settings, { terminal, argument: name }) {
     const files = dashboardFiles(settings);
-    const text = name === undefined ? configMapOf(files) : files[`stalewatch-${name}.json`];
+    const text = name === undefined ? configMapsOf(files) : files[`stalewatch-${name}.json`];
     if (text === undefined) {
-      const names = Object.keys(files).map((file) => file.replaceAll(/^stalewatch-|\.json$/g, ""));
+      const names = Object.keys(files).map(dashboardName);
       throw unknownName("unknown dashboard", name ?? "", names, `use ${names.join(", ")}`);
     }
     terminal.out(text);
@@ -25,8 +25,20 @@ export const command: Command<MixinSettings> = {
   },
 };
 
-/** Grafana's Helm chart loads ConfigMaps with this label. */
-function configMapOf(data: Readonly<Record<string, string>>): string {
-  const metadata = { name: "stalewatch-dashboards", labels: { grafana_dashboard: "1" } };
-  return stringify({ apiVersion: "v1", kind: "ConfigMap", metadata, data }, { lineWidth: 0 });
+function dashboardName(file: string): string {
+  return file.replaceAll(/^stalewatch-|\.json$/g, "");
+}
+
+/**
+ * Gives each dashboard its own ConfigMap, because `kubectl apply` copies an object into an annotation of at most 256 KiB.
+ * The first one keeps the name of the ConfigMap that used to hold all dashboards, so applying it removes the old copies without `--prune`.
+ */
+function configMapsOf(files: Readonly<Record<string, string>>): string {
+  const documents = Object.entries(files).map(([file, text], index) => {
+    const name = index === 0 ? "stalewatch-dashboards" : `stalewatch-dashboards-${dashboardName(file)}`;
+    // Grafana's Helm chart loads ConfigMaps with this label.
+    const metadata = { name, labels: { grafana_dashboard: "1" } };
+    return stringify({ apiVersion: "v1", kind: "ConfigMap", metadata, data: { [file]: text } }, { lineWidth: 0 });
+  });
+  return documents.join("---\n");
 }

@@ -54,8 +54,8 @@ describeReal("the chart from Git", [...clusterTools, "helm", "kubectl", "git", "
     await helm("install", "stalewatch", archive, "--set=monitoring.enabled=true", ...where);
     const rules = await raw.get(`${MONITORING}/namespaces/stalewatch/prometheusrules/stalewatch`);
     expect(rules["spec"]).toEqual(ruleFile());
-    const configMap = await raw.get("/api/v1/namespaces/stalewatch/configmaps/stalewatch-dashboards");
+    const { items } = await raw.get("/api/v1/namespaces/stalewatch/configmaps");
     const { stdout } = await stalewatch("dashboards");
-    expect(dashboardsOf([configMap])).toEqual(dashboardsOf(objectsOf(stdout)));
+    expect(dashboardsOf(items)).toEqual(dashboardsOf(objectsOf(stdout)));
   }, 900_000);
 });

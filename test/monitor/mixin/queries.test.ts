@@ -216,8 +216,13 @@ describe.each(Object.entries(dashboardFiles()))("%s", (file, json) => {
   });
 });
 
-it("fits all dashboards into the annotation of kubectl apply, also with long selectors", () => {
+it("fits each dashboard into the annotation of kubectl apply, also with long settings", () => {
   const selector = `namespace=~"${"a".repeat(80)}"`;
-  const files = dashboardFiles({ selector, controllerSelector: selector, statusUrl: "https://status.test" });
-  expect(JSON.stringify(files).length).toBeLessThan(255 * 1_024);
+  const labels = { clusterLabel: "k8s_cluster_name", namespaceLabel: "exported_namespace" };
+  const files = dashboardFiles({ ...labels, selector, controllerSelector: selector, statusUrl: "https://status.test" });
+  for (const text of Object.values(files)) {
+    // kubectl writes each of these characters as an escape of six bytes.
+    const annotation = JSON.stringify(text).replaceAll(/[<>&]/g, String.raw`\u0000`);
+    expect(Buffer.byteLength(annotation)).toBeLessThan(255 * 1_024);
+  }
 });

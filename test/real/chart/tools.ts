@@ -41,10 +41,14 @@ export async function installOperatorCrds(cluster: ClusterAccess): Promise<void>
   await kubectl(cluster, "wait", "--for=condition=Established", "crd", "--all", "--timeout=90s");
 }
 
-/** The parsed files of the ConfigMap for Grafana. Helm sorts their keys. */
+/** The parsed files of each ConfigMap for Grafana, by its name. Helm sorts their keys. */
 export function dashboardsOf(objects: readonly Json[]): object {
-  const found = objects.find(({ metadata }) => metadata.labels?.["grafana_dashboard"]);
-  if (!found) throw new Error("no ConfigMap has the label grafana_dashboard");
-  const files = Object.entries(found["data"] as Record<string, string>);
-  return Object.fromEntries(files.map(([name, text]) => [name, JSON.parse(text)]));
+  const found = objects.filter(({ metadata }) => metadata.labels?.["grafana_dashboard"]);
+  if (found.length === 0) throw new Error("no ConfigMap has the label grafana_dashboard");
+  return Object.fromEntries(
+    found.map(({ metadata, data }) => {
+      const files = Object.entries(data as Record<string, string>);
+      return [metadata.name, Object.fromEntries(files.map(([name, text]) => [name, JSON.parse(text)]))];
+    }),
+  );
 }

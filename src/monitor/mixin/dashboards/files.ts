@@ -21,7 +21,7 @@ const DEFAULTS: Readonly<Record<string, unknown>> = {
   skipUrlSync: false,
 };
 
-/** Small, because `kubectl apply` keeps the ConfigMap with all dashboards in an annotation of at most 256 KiB. */
+/** Small, because `kubectl apply` copies each dashboard's ConfigMap into an annotation of at most 256 KiB. */
 function compactJson(dashboard: grafana.Dashboard): string {
   const json = JSON.stringify(dashboard, (key, value: unknown) => (DEFAULTS[key] === value ? undefined : value));
   // A line for each query and each large part keeps a diff readable. Within a string of JSON, these quotes would be escaped.
