@@ -1,8 +1,8 @@
 import { isRecord, type Json, omitUndefined, recordsIn } from "../../runtime/base/index.ts";
 import { shortened } from "../findings/index.ts";
-import { masked } from "../../formats/mask/index.ts";
 import { scalarText, timestampMs } from "../language/index.ts";
 import type { Digest, ReportedError } from "./digest.ts";
+import { failureText, quotable } from "./failure-text.ts";
 import { isErrorType, isPauseKey, isReconcileKey, mentionsError, saysDone, saysPaused } from "./meanings.ts";
 
 // Reads the JSON of one object by the conventions of most operators: whether it is answered, paused, failing or in progress.
@@ -129,13 +129,6 @@ function nameOfCondition({ type, status, reason }: ParsedCondition): string {
   return shortened(`${type}=${status}${reason && ` (${reason})`}`, MAX_NAME_LENGTH);
 }
 
-export const MAX_MESSAGE_LENGTH = 200;
-
-/** Masks and shortens a message. The copy does not keep the whole message in memory. */
-export function quotable(message: string): string {
-  return structuredClone(shortened(masked(message), MAX_MESSAGE_LENGTH));
-}
-
 /** The first condition with an error and a time. Its type may have any name, such as `poolsValid`. */
 export function reportedErrorIn(json: Json): ReportedError | undefined {
   const found = conditionsIn(json).find((one) => one.at && (isError(one) || hasErrorReason(one)));
@@ -146,8 +139,11 @@ export function reportedErrorIn(json: Json): ReportedError | undefined {
 /** Parts of a message that report no error, whatever their words: `error-pages`, `shop/retry`, `0 failed` or `errors: 0`. */
 const NAME_OR_ZERO = /\b\w+(?:[-/]\w+)+|(?:^|[,;:(] ?)0 \w+|\b\w+[:=] ?0(?=[,;)]|$)/g;
 
-/** The message of the condition or the field that makes an object failing. `writtenAt` dates one that has no time. */
-export function failureIn(json: Json, writtenAt: number | undefined): Pick<Digest, "failure" | "failedAt"> {
+/** The message of the condition or the field that makes an object failing. The last status write dates one that has no time. */
+export function failureIn(
+  json: Json,
+  { metadata, statusWrite }: Digest,
+): Pick<Digest, "failure" | "failureHashes" | "failedAt" | "mayHaveEnded"> {
   const conditions = conditionsIn(json);
   const condition = conditions.find(isError) ?? conditions.find(isUnhealthy);
   const { message, error, reason, phase, state, status } = mapIn(json, "status");
@@ -161,21 +157,38 @@ export function failureIn(json: Json, writtenAt: number | undefined): Pick<Diges
     state,
     status,
   ];
-  const failure = quotable(texts.map(scalarText).find(Boolean) ?? "");
+  const { text: failure, hashes } = failureText(texts.map(scalarText).find(Boolean) ?? "", metadata);
   if (!failure) return {};
   const hasError =
     conditions.some(isError) || mentionsError(phaseIn(json)) || mentionsError(failure.replaceAll(NAME_OR_ZERO, " "));
-  return omitUndefined({ failure, failedAt: hasError && !isFinishedIn(json) ? condition?.at || writtenAt : undefined });
+  const failedAt = hasError && !isFinishedIn(json) ? condition?.at || statusWrite?.at : undefined;
+  const mayHaveEnded = (failedAt !== undefined && mayHaveEndedIn(json)) || undefined;
+  return omitUndefined({ failure, failureHashes: hashes, failedAt, mayHaveEnded });
 }
 
 const ENDED = /^(?:Succeeded|Completed?|Finished)$/;
+const END_TIMES: readonly string[] = ["completionTime", "completionTimestamp", "finishedAt", "stoppedAt", "endTime"];
 
-/** Whether an object that runs once says that it has ended, in its phase, a condition or the time of its end. */
+/** Whether an object that runs once says that it has succeeded or failed for good, in its phase, a condition or the time of its end. */
 export function isFinishedIn(json: Json): boolean {
-  const { completionTime, completionTimestamp, finishedAt } = mapIn(json, "status");
-  if ((timestampMs(completionTime ?? completionTimestamp ?? finishedAt) ?? 0) > 0 || ENDED.test(phaseIn(json)))
-    return true;
-  return conditionsIn(json).some(({ type, status }) => status === "True" && ENDED.test(type));
+  const status = mapIn(json, "status");
+  if (END_TIMES.some((field) => (timestampMs(status[field]) ?? 0) > 0)) return true;
+  if (scalarText(status["terminalState"]) || ENDED.test(phaseIn(json))) return true;
+  const conditions = conditionsIn(json);
+  const trueTypes = conditions.filter((condition) => condition.status === "True").map(({ type }) => type);
+  return trueTypes.some((type) => ENDED.test(type)) || (trueTypes.includes("Failed") && !isLongLived(conditions));
+}
+
+/** A phase such as `Failed` is final for a backup or a migration, but a database may have it while its controller keeps trying. */
+function mayHaveEndedIn(json: Json): boolean {
+  const conditions = conditionsIn(json);
+  const isUnsuccessful = conditions.some(({ type, status }) => type === "Succeeded" && status === "False");
+  return (isUnsuccessful || /^failed/i.test(phaseIn(json))) && !isLongLived(conditions);
+}
+
+/** An object that reports its health, as with `Ready`, can recover from a failure. */
+function isLongLived(conditions: readonly ParsedCondition[]): boolean {
+  return conditions.some(({ type }) => HEALTH.test(type) && !ENDED.test(type));
 }
 
 function hasErrorReason({ type, status, reason }: ParsedCondition): boolean {

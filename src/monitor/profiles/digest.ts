@@ -55,8 +55,12 @@ export interface Digest extends KubeObject, LatestWrites {
   readonly error?: ReportedError;
   /** Only for a failing custom object: the message in its status. Masked and shortened, and never in a metric. */
   readonly failure?: string;
+  /** Only if `failure` was shortened: hashes of the whole message. */
+  readonly failureHashes?: readonly string[];
   /** The latest time at which `failure` can have begun. Missing if the object has ended, or is unready without an error. */
   readonly failedAt?: number;
+  /** The status does not say whether the failure has ended a run, or is a state from which the object can recover. */
+  readonly mayHaveEnded?: boolean;
   /** Only for a custom object that runs once, like a Job: its status says that it has ended. */
   readonly isFinished?: boolean;
 }

@@ -27,7 +27,9 @@ type RareFields = Pick<
   | "counts"
   | "error"
   | "failure"
+  | "failureHashes"
   | "failedAt"
+  | "mayHaveEnded"
   | "isFinished"
 >;
 
@@ -47,11 +49,12 @@ export function rareFieldsIn(json: Json, digest: Digest, { group }: Profile, isA
   });
 }
 
-function errorsIn(json: Json, { state, statusWrite }: Digest): RareFields {
+function errorsIn(json: Json, digest: Digest): RareFields {
+  const { state } = digest;
   if (state !== "active" && state !== "failing") return {};
   return omitUndefined({
     refusal: refusalOfConditions(json),
-    ...(state === "failing" && failureIn(json, statusWrite?.at)),
+    ...(state === "failing" && failureIn(json, digest)),
   });
 }
 

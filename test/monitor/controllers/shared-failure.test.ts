@@ -15,6 +15,30 @@ function failing(name: string, created: string, message = `pods "${name}-0" is f
   return widget(name, { created, status: { observedGeneration: 1, conditions } });
 }
 
+const wrapped = (cause: string) => `${"plan failed in the runner, ".repeat(5)}${cause}${", see its log".repeat(12)}`;
+const failedCondition = (since: string) => ({ ...condition("Failed", "True", since, "FailedJobs"), message: "failed" });
+const threeOld = (status: object) => three(status, { created: "15d" }).map(writtenLongAgo);
+
+function writtenLongAgo(object) {
+  const managedFields = object.metadata.managedFields.map((entry) => ({ ...entry, time: ago("15d") }));
+  return { ...object, metadata: { ...object.metadata, managedFields } };
+}
+
+describe("objects that failed 15 days ago", () => {
+  const unready = condition("Ready", "False", "15d", "Failed");
+  const findingOf = async (status: object) => (await inspected([...threeOld(status), ...operator(), pod()])).finding;
+
+  it.each([
+    { conditions: [failedCondition("15d")] },
+    { conditions: [condition("Succeeded", "False", "15d", "Failed")] },
+    { phase: "Failed" },
+  ])("are no finding with %j, unless they can become ready", async (status) => {
+    expect(await findingOf(status)).toBeNull();
+    const conditions = [...(status.conditions ?? []), unready];
+    expect((await findingOf({ ...status, conditions }))?.reason).toBe("ObjectsFail");
+  });
+});
+
 describe("objects that fail alike", () => {
   const others = [failing("first", "30m"), failing("second", "20m")];
 
@@ -32,6 +56,12 @@ describe("objects that fail alike", () => {
     ["a word starts with a name", [...others, failing("for", "10m")]],
     ["one is hours old", [...others, failing("third", "4h")]],
     ["the message is cut", NAMES.map((name) => failing(name, "10m", `${name} failed: ${"no route, ".repeat(30)}`))],
+    ["a long message has each name", NAMES.map((name) => failing(`x-${name}`, "10m", wrapped(`no pod x-${name}`)))],
+    [
+      "a long message has one name by chance",
+      ["plan", "b", "c"].map((name) => failing(name, "10m", wrapped("no pod"))),
+    ],
+    ["long messages differ in a number", NAMES.map((name, at) => failing(name, "10m", wrapped(`port ${at}`)))],
     ["they count failures", NAMES.map((name) => failing(name, "10m", "2 running, 10 failed"))],
     ["a phase shows it", three({ phase: "Failed", message: "no license" })],
   ])("are a warning if %s", async (_, items) => {
@@ -44,6 +74,9 @@ describe("objects that fail alike", () => {
     ["only a name has a word for an error", NAMES.map((name) => failing(name, "10m", "waiting for shop/error-pages"))],
     ["they count no failure", NAMES.map((name) => failing(name, "10m", "2 running, 0 failed"))],
     ["they have a completionTimestamp", three({ phase: "Failed", completionTimestamp: ago("10m") })],
+    ["they have a stoppedAt", three({ phase: "failed", stoppedAt: ago("10m") })],
+    ["they have a terminalState", three({ phase: "Failed", terminalState: "Failed" })],
+    ["they have the Failed condition of a Job", three({ conditions: [failedCondition("10m")] })],
     ["they have ended", three({ phase: "Failed", message: "no license", finishedAt: ago("10m") })],
   ])("are only quoted if %s", async (_, items) => {
     expect(await rowOf(...items)).toMatchObject({ finding: null, why: expect.stringMatching(/^The 3 newest/) });
@@ -57,6 +90,14 @@ describe("objects that fail alike", () => {
     ["one of the same age is ready", [failing("third", "10m"), widget("fourth", { created: "30m" })]],
   ])("are not quoted if %s", async (_, more) => {
     const { finding, observations } = await rowOf(...others, ...more);
+    expect([finding, observations]).toEqual([null, undefined]);
+  });
+
+  it("are not quoted if long messages differ only in the part that is cut", async () => {
+    const causes = ["no region", "bad login", "no module"];
+    const { finding, observations } = await rowOf(
+      ...NAMES.map((name, at) => failing(name, "10m", wrapped(causes[at]))),
+    );
     expect([finding, observations]).toEqual([null, undefined]);
   });
 

@@ -2,7 +2,7 @@
 import { oneLine } from "../../../runtime/base/index.ts";
 import { type DeepReadonly, type Event, keyOf } from "../../../runtime/kube/index.ts";
 import { firstMs, lastMs } from "../../objects/index.ts";
-import { type Digest, type ProfiledType, quotable, type Wait } from "../../profiles/index.ts";
+import { type Digest, type FailureText, failureText, type ProfiledType, type Wait } from "../../profiles/index.ts";
 import { objectText } from "../followed/object-text.ts";
 import { distinctWords } from "../process/names.ts";
 import type { AppsWorkload } from "../process/workloads.ts";
@@ -10,10 +10,8 @@ import type { QueryContext } from "../row.ts";
 import { SLACK_MS } from "./evidence.ts";
 import { keyOfSubject } from "./refusals.ts";
 
-export interface ObjectFailure {
+export interface ObjectFailure extends FailureText {
   readonly object: Digest;
-  /** Masked and shortened. */
-  readonly text: string;
   /** Wall time in milliseconds. Undefined if the failure must not raise a finding. */
   readonly since: number | undefined;
 }
@@ -36,8 +34,10 @@ export function failuresInEvents(
   for (const { object, reason, sinceMs } of waits) {
     const event = byObject.get(keyOf(object.metadata))?.toSorted((a, b) => lastMs(b) - lastMs(a))[0];
     const isChange = reason === "NeverReconciled" || reason === "ChangeNotAcknowledged";
-    if (isChange && event && lastMs(event) >= sinceMs - SLACK_MS)
-      failures.set(object, { object, text: quotable(event.message ?? ""), since: Math.max(sinceMs, firstMs(event)) });
+    if (isChange && event && lastMs(event) >= sinceMs - SLACK_MS) {
+      const since = Math.max(sinceMs, firstMs(event));
+      failures.set(object, { object, ...failureText(event.message ?? "", object.metadata), since });
+    }
   }
   return failures;
 }

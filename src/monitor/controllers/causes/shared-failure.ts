@@ -1,7 +1,7 @@
 // Finds objects that fail alike. They may share a user's mistake, so their text is only quoted: it chooses no cause and no grant.
 import { isOfKubernetes, keyOf } from "../../../runtime/kube/index.ts";
 import { noAnswer, silenceOf } from "../../checks/index.ts";
-import { type Digest, MAX_MESSAGE_LENGTH } from "../../profiles/index.ts";
+import { type Digest, failAlike } from "../../profiles/index.ts";
 import { stepFor } from "../followed/object-text.ts";
 import type { ControllerObjects, QueryContext } from "../row.ts";
 import { type CauseEvidence, stateEvidence } from "./evidence.ts";
@@ -10,8 +10,6 @@ import type { ProgramFacts } from "./program.ts";
 
 /** Fewer objects can share a message by chance. */
 export const MIN_OBJECTS = 3;
-/** Five words, with the texts between them. */
-const END_PARTS = 10;
 
 /** Returns evidence for each custom type whose newest objects fail with one message. */
 export function sharedFailures(program: ProgramFacts, context: QueryContext): readonly CauseEvidence[] {
@@ -21,6 +19,8 @@ export function sharedFailures(program: ProgramFacts, context: QueryContext): re
     const failures = isOfKubernetes(type.group) ? [] : newestFailures(objects, program, context);
     const [newest] = failures;
     if (!newest || failures.length < MIN_OBJECTS) return [];
+    // Runs that failed long ago say nothing about their controller today.
+    if (newest.object.mayHaveEnded && (newest.object.failedAt ?? 0) < recentFrom) return [];
     const isSilenced = ({ object }: ObjectFailure): number =>
       Number(silenceOf(object, noAnswer.id, now).untilMs !== undefined);
     // The object that completes the minimum dates the finding. It is a silenced one only if too few others are left.
@@ -55,8 +55,10 @@ function newestFailures(
   const objects = [...waits.objects()].filter(context.isSelected);
   const failures = objects
     .flatMap((object): ObjectFailure | [] => {
-      const { failure: text, metadata } = object;
-      return text ? { object, text, since: waits.failingSince.get(metadata.uid) } : (inEvents.get(object) ?? []);
+      const { failure: text, failureHashes: hashes, metadata } = object;
+      return text
+        ? { object, text, hashes, since: waits.failingSince.get(metadata.uid) }
+        : (inEvents.get(object) ?? []);
     })
     .toSorted((a, b) => createdAt(b.object) - createdAt(a.object));
   const [newest] = failures;
@@ -70,26 +72,4 @@ function newestFailures(
 
 function createdAt(object: Digest): number {
   return object.createdAt ?? 0;
-}
-
-/** Whether the messages differ only where each has the name of its object or namespace, or a word with a digit. */
-function failAlike(first: ObjectFailure, second: ObjectFailure): boolean {
-  const isCut = Math.max(first.text.length, second.text.length) >= MAX_MESSAGE_LENGTH;
-  const words = wordsOf(first, isCut);
-  const others = wordsOf(second, isCut);
-  if (words.length !== others.length) return false;
-  return words.every((word, index) => {
-    const other = others[index] ?? "";
-    return word === other || (mayVary(word, first.object) && mayVary(other, second.object));
-  });
-}
-
-/** Returns the words and the texts between them. Of a long message only the ends count, because a name moves the cut in its middle. */
-function wordsOf({ text }: ObjectFailure, isCut: boolean): readonly string[] {
-  const parts = text.split(/([\w.-]+)/);
-  return isCut ? [...parts.slice(0, END_PARTS), ...parts.slice(-END_PARTS)] : parts;
-}
-
-function mayVary(word: string, { metadata }: Digest): boolean {
-  return word.startsWith(metadata.name) || word === metadata.namespace || /\d/.test(word);
 }

@@ -247,8 +247,9 @@ const REFUSALS: Readonly<Record<ApiRefusal["cause"], Readonly<Record<string, str
   "type-not-served": { name: "string", group: "string" },
 };
 
-function checkRareFields({ refusal, lastRun, copies, counts, error, failure, failedAt }: Json): void {
+function checkRareFields({ refusal, lastRun, copies, counts, error, failure, failureHashes, failedAt }: Json): void {
   check({ failure, failedAt }, "a digest", { failure: "string?", failedAt: "time?" });
+  if (failureHashes !== undefined) requireList({ failureHashes }, "failureHashes");
   if (counts !== undefined) check(counts, "the counts", { wanted: "number", current: "number", ready: "number" });
   if (error !== undefined) check(error, "an error", { condition: "string", message: "string", at: "time" });
   if (lastRun !== undefined) check(lastRun, "the last run", { field: "string", at: "time", intervalMs: "time" });

@@ -1,0 +1,68 @@
+// What Stalewatch keeps of a failure's message, and whether two objects fail with the same one.
+import { createHash } from "node:crypto";
+import { masked } from "../../formats/mask/index.ts";
+import { shortened } from "../findings/index.ts";
+
+const MAX_MESSAGE_LENGTH = 200;
+
+export interface FailureText {
+  /** Masked and shortened. */
+  readonly text: string;
+  /** Set only if `text` was shortened. They stand in for the whole message in a comparison. */
+  readonly hashes?: readonly string[] | undefined;
+}
+
+interface ObjectName {
+  readonly name: string;
+  readonly namespace?: string | undefined;
+}
+
+interface FailedObject extends FailureText {
+  readonly object: { readonly metadata: ObjectName };
+}
+
+/** Masks and shortens a message. The copy does not keep the whole message in memory. */
+export function quotable(message: string): string {
+  return structuredClone(shortened(masked(message), MAX_MESSAGE_LENGTH));
+}
+
+/**
+ * A long message gets one hash without its numbers, and one without the object's name and namespace as well.
+ * The second alone would miss equal messages that contain one object's name by chance, such as "database".
+ */
+export function failureText(message: string, object: ObjectName): FailureText {
+  const text = quotable(message);
+  if (text.length < MAX_MESSAGE_LENGTH) return { text };
+  const words = wordsOf(masked(message));
+  return { text, hashes: [hashWithout(words, hasDigit), hashWithout(words, (word) => mayVary(word, object))] };
+}
+
+/** Whether the messages differ only where each has the name of its object or namespace, or a word with a digit. */
+export function failAlike(first: FailedObject, second: FailedObject): boolean {
+  if (first.hashes && second.hashes) return first.hashes.some((hash) => second.hashes?.includes(hash));
+  const words = wordsOf(first.text);
+  const others = wordsOf(second.text);
+  if (words.length !== others.length) return false;
+  return words.every((word, index) => {
+    const other = others[index] ?? "";
+    return word === other || (mayVary(word, first.object.metadata) && mayVary(other, second.object.metadata));
+  });
+}
+
+/** Returns the words and the texts between them. */
+function wordsOf(text: string): readonly string[] {
+  return text.split(/([\w.-]+)/);
+}
+
+function mayVary(word: string, { name, namespace }: ObjectName): boolean {
+  return word.startsWith(name) || word === namespace || hasDigit(word);
+}
+
+function hasDigit(word: string): boolean {
+  return /\d/.test(word);
+}
+
+function hashWithout(words: readonly string[], isLeftOut: (word: string) => boolean): string {
+  const kept = words.map((word) => (isLeftOut(word) ? "" : word));
+  return createHash("sha256").update(kept.join("")).digest().toString("base64url", 0, 9);
+}
