@@ -102,6 +102,43 @@ it.each([
   expect([...plans[2].onTime]).toEqual(names);
 });
 
+describe("next to an object that keeps changing", () => {
+  const changes = (lateMs, more = {}, times = [900, 1_900, 2_900, 3_900]) =>
+    times.map((at) => event(at, lateMs, { name: "neighbor", ...more }));
+  const failsWith = (...events) => ({ ...failing(failure(4_000)), events: [event(1_000, 300), ...events] });
+  const late = failsWith(...changes(300));
+  const onTime = failsWith(...changes(0));
+  const ofOtherType = failsWith(...changes(0, { resource: "leases" }));
+  const quiet = failsWith(...changes(300, {}, [900, 1_900, 2_900]));
+  const passes = { specs: [{ package: "", passed: 6, failed: 0 }] };
+
+  it.each([
+    ["a repeated failure is undecided", [{}, late, onTime], 1],
+    ["so is one next to an object of another type", [{}, ofOtherType, ofOtherType], 1],
+    ["a failure is a race once the object has come to rest", [{}, quiet, quiet], 10],
+    ["a test that waited for the object passes", [{}, late, passes], 0],
+    ["a test that also fails without a delay is not compared", [{}, late, onTime, onTime], 0],
+    ["a timeout for another object passes", [{}, failsWith(...changes(300), event(3_800, 300))], 0],
+    ["a timeout for an object with few changes passes", [{}, failsWith(...changes(300, {}, [2_900, 3_900]))], 0],
+    ["a timeout passes if no other object was late", [{}, { ...late, events: changes(300) }], 0],
+    ["a suite without a failure passes", [{}, { events: late.events }], 0],
+  ])("%s", async (_, script, code) => {
+    expect((await report((await play(script)).result)).code).toBe(code);
+  });
+
+  it("the repetition has that object on time, and the error names it", async () => {
+    const { result, plans } = await play([{}, late, onTime]);
+    expect([...plans[2].onTime]).toEqual(["neighbor"]);
+    expect((await report(result)).stderr).toMatch(/kept changing, such as pods\/neighbor: pause those changes/);
+  });
+
+  it("the object stays late if another test has failed with a current cache", async () => {
+    const both = { ...late, ...failing(failure(1_850, "earlier"), failure(4_000)) };
+    const { plans } = await play([{}, both]);
+    expect([...plans[2].onTime]).toEqual([]);
+  });
+});
+
 it("explains the first failure, and lists the later ones", async () => {
   const both = failing(failure(9_000, "later"), failure(2_300));
   const { result } = await play([{}, both, both]);

@@ -55,6 +55,19 @@ describeReal("stalewatch race --tests", ["etcd", "kube-apiserver"], () => {
     expect(JSON.parse(project.stdout)).toMatchObject({ runs: 2, passed: 1, otherFailures: [], failingAnyway: [] });
   });
 
+  test("does not pass that race next to an object that keeps changing", OPTIONS, async ({ expect }) => {
+    await using project = new RaceProject();
+    const code = await race(project, "TestBusyRacy", "--resource", "secrets");
+    expect(code, project.stdout + project.stderr).toBe(1);
+    expect(project.stderr).toMatch(/TestBusyRacy.*kept changing, such as configmaps\/neighbor/);
+  });
+
+  test("lets the twin pass next to that object", OPTIONS, async ({ expect }) => {
+    await using project = new RaceProject();
+    const code = await race(project, "TestBusyCorrect", "--resource", "secrets");
+    expect(code, project.stdout + project.stderr).toBe(0);
+  });
+
   test.for(["-v", "-json"])("times each failure of go test %s with two packages", OPTIONS, async (flag, { expect }) => {
     using module = new Scratch();
     const names = ["a", "b"];

@@ -26,10 +26,14 @@ const READ_LOG = "look for the cause in the output of the tests, which --artifac
 const RUN_ALL = `keep a failure from ending or skipping other tests (fail-fast, a panic, an Ordered container), or ${SHORTEN}`;
 
 /** Why a failure that is not confirmed does not count, and what would settle it. */
-export const EXCUSES: Readonly<Record<FailureVerdict, Pick<Gap, "reason" | "remedy">>> = {
+const EXCUSES: Readonly<Record<FailureVerdict, Pick<Gap, "reason" | "remedy">>> = {
   current: {
     reason: "the cache was current at a failure in only one run",
     remedy: "run the trial with only that test",
+  },
+  busy: {
+    reason: "the cache was current except for objects that kept changing",
+    remedy: "pause those changes during the test, or let the test wait until they end",
   },
   late: { reason: "events were still late at the failure, so a timeout may be too short", remedy: SHORTEN },
   undelayed: { reason: "no event had been late before the failure", remedy: READ_LOG },
@@ -47,6 +51,12 @@ export const EXCUSES: Readonly<Record<FailureVerdict, Pick<Gap, "reason" | "reme
     remedy: "run the tests one at a time, with ginkgo --procs=1 or go test -p=1 -parallel=1",
   },
 };
+
+export function excuseOf({ verdict, watches }: JudgedFailure): Pick<Gap, "reason" | "remedy"> {
+  const { reason, remedy } = EXCUSES[verdict];
+  const example = verdict === "busy" ? watches?.busy[0] : undefined;
+  return { reason: example ? `${reason}, such as ${example.resource}/${example.name}` : reason, remedy };
+}
 
 /** Returns undefined if each run has reached its end, one had a late event, and no test is left open. */
 export function firstGap(evidence: TypeEvidence, undelayed: readonly SuiteRun[]): Gap | undefined {
@@ -106,7 +116,7 @@ function openFailure({ runs, failures, confirmed }: TypeEvidence): Gap | undefin
   const judged = new Set([...confirmed, ...failures.filter(({ verdict }) => verdict === "late")].map(testKey));
   const open = failures.find((one) => !judged.has(testKey(one)) && !runs.some((run) => hasPassed(one, run, runs)));
   if (!open) return undefined;
-  const { reason, remedy } = EXCUSES[open.verdict];
+  const { reason, remedy } = excuseOf(open);
   return { reason: `${fullName(open)} has failed, but ${reason}`, remedy, isBroken: true, log: [] };
 }
 

@@ -7,13 +7,28 @@ import { isSubtest, testKey, type TestMessage, type TestResult } from "./test-re
 
 /** For this long before a failure, or for the delay if that is longer, no event may be waiting or arriving. */
 const MIN_QUIET_MS = 500;
+/** An object is busy if it has changed in this many different seconds, and is still changing at the failure. */
+const BUSY_SECONDS = 3;
 
-export type FailureVerdict = "current" | "late" | "undelayed" | "untimed" | "several-messages" | "several-servers";
+/**
+ * `busy` means that the cache was current except for busy objects. They may be unrelated to the test, or show that the controller is still
+ * at work, so such a failure is neither a timeout nor a race.
+ */
+export type FailureVerdict =
+  | "current"
+  | "busy"
+  | "late"
+  | "undelayed"
+  | "untimed"
+  | "several-messages"
+  | "several-servers";
 
 /** The state of the watches of one server at one message. */
 interface WatchesAtFailure {
   readonly message: TestMessage;
   readonly at: number;
+  /** The last event of each busy object. The next two fields leave these objects out. */
+  readonly busy: readonly SuiteEvent[];
   /** How long ago the last event was delivered. Negative if one was still waiting. */
   readonly currentMs: number;
   readonly lastLateEvent: SuiteEvent;
@@ -49,19 +64,36 @@ export function isLateEvent({ arrivedAt, deliveredAt }: SuiteEvent): boolean {
   return deliveredAt > arrivedAt;
 }
 
+/** Whether the failure is worth a repetition. */
+export function isSuspect({ verdict }: JudgedFailure): boolean {
+  return verdict === "current" || verdict === "busy";
+}
+
 /**
- * Returns the objects that were late while a test timed out before a suspect. Such a test may skip its cleanup, and so break a later one.
- * A repetition in which these objects are on time shows whether the suspect fails by itself.
+ * Returns the objects that must be on time in a repetition, to show whether a suspect fails by itself. A test may have waited for a busy
+ * object, unless another failure has a current cache: its race may need that object to be late.
  */
-export function objectsOfEarlierTimeouts(failures: readonly JudgedFailure[], run: SuiteRun): readonly string[] {
-  const suspects = failures.filter(({ verdict }) => verdict === "current");
-  return failures.flatMap((failure) => {
+export function objectsForRepetition(failures: readonly JudgedFailure[], run: SuiteRun): readonly string[] {
+  const current = failures.filter(({ verdict }) => verdict === "current");
+  const suspects = current.length > 0 ? current : failures.filter(isSuspect);
+  const busy = suspects.flatMap(({ watches }) => watches?.busy ?? []).filter(isLateEvent);
+  const others = failures.filter((failure) => !suspects.includes(failure));
+  return [...busy, ...eventsOfEarlierTimeouts(others, suspects, run)].map(({ name }) => name);
+}
+
+/** Returns the events that were late while a test timed out before a suspect. Such a test may skip its cleanup, and so break a later one. */
+function eventsOfEarlierTimeouts(
+  timeouts: readonly JudgedFailure[],
+  suspects: readonly JudgedFailure[],
+  run: SuiteRun,
+): readonly SuiteEvent[] {
+  return timeouts.flatMap((failure) => {
     const at = failure.message?.at ?? Infinity;
     const isEarlier = suspects.some(({ folder, message }) => folder === failure.folder && at < (message?.at ?? 0));
-    if (failure.verdict === "current" || !isEarlier) return [];
-    return eventsOfPackage(failure, run)
-      .filter((event) => isLateEvent(event) && event.arrivedAt >= at - failure.durationMs && event.arrivedAt <= at)
-      .map(({ name }) => name);
+    if (!isEarlier) return [];
+    return eventsOfPackage(failure, run).filter(
+      (event) => isLateEvent(event) && event.arrivedAt >= at - failure.durationMs && event.arrivedAt <= at,
+    );
   });
 }
 
@@ -78,15 +110,18 @@ function formOfMessage({ location, text }: TestMessage): string {
 
 function judgeFailure(failure: TestResult, run: SuiteRun, delayMs: number): JudgedFailure {
   const servers = [...Map.groupBy(eventsOfPackage(failure, run), ({ server }) => server).values()];
-  const isCurrent = ({ currentMs }: WatchesAtFailure): boolean => currentMs >= Math.max(MIN_QUIET_MS, delayMs);
-  const states = failure.messages.flatMap((message) => watchesAt(message, failure, servers));
+  const quietMs = Math.max(MIN_QUIET_MS, delayMs);
+  const isCurrent = ({ currentMs }: WatchesAtFailure): boolean => currentMs >= quietMs;
+  const states = failure.messages.flatMap((message) => watchesAt(message, failure, servers, quietMs));
   const [watches] = states;
   const message = watches?.message ?? failure.messages.at(-1);
   const judged = (verdict: FailureVerdict): JudgedFailure => ({ ...failure, verdict, message, watches });
   if (!watches) return judged(message?.at === undefined ? "untimed" : "undelayed");
   const contrary = states.find((state) => isCurrent(state) !== isCurrent(watches));
   if (contrary) return judged(contrary.message === message ? "several-servers" : "several-messages");
-  return judged(isCurrent(watches) ? "current" : "late");
+  if (!isCurrent(watches)) return judged("late");
+  const withBusy = states.find(({ busy }) => busy.length > 0);
+  return withBusy ? { ...judged("busy"), watches: withBusy } : judged("current");
 }
 
 /** Packages run in parallel, each in its own folder. Without the wrapper, the place of a failure may show which. */
@@ -97,7 +132,12 @@ function eventsOfPackage({ folder, messages }: TestResult, { events }: SuiteRun)
 }
 
 /** Returns the state of each server whose late events can have caused the message, the least current first. */
-function watchesAt(message: TestMessage, test: TestResult, servers: readonly SuiteEvent[][]): WatchesAtFailure[] {
+function watchesAt(
+  message: TestMessage,
+  test: TestResult,
+  servers: readonly SuiteEvent[][],
+  quietMs: number,
+): WatchesAtFailure[] {
   const { at } = message;
   if (at === undefined) return [];
   const runningSince = (time: number): SuiteEvent[][] =>
@@ -105,10 +145,28 @@ function watchesAt(message: TestMessage, test: TestResult, servers: readonly Sui
   const running = runningSince(at);
   // A test may stop its server before it checks the result.
   const states = (running.length > 0 ? running : runningSince(at - test.durationMs)).flatMap((all) => {
-    const events = all.filter(({ arrivedAt }) => arrivedAt <= at);
+    const arrived = all.filter(({ arrivedAt }) => arrivedAt <= at);
+    const { events, busy } = withoutBusyObjects(arrived, at, quietMs);
     const lastDelivery = events.reduce((last, { deliveredAt }) => Math.max(last, deliveredAt), 0);
     const lastLateEvent = events.findLast(isLateEvent);
-    return lastLateEvent ? [{ message, at, currentMs: at - lastDelivery, lastLateEvent }] : [];
+    return lastLateEvent ? [{ message, at, busy, currentMs: at - lastDelivery, lastLateEvent }] : [];
   });
   return states.toSorted((a, b) => a.currentMs - b.currentMs);
+}
+
+/** If only busy objects were ever late, the failure must be due to them, so they stay. */
+function withoutBusyObjects(
+  events: readonly SuiteEvent[],
+  at: number,
+  quietMs: number,
+): { readonly events: readonly SuiteEvent[]; readonly busy: readonly SuiteEvent[] } {
+  const histories = [...Map.groupBy(events, ({ resource, name }) => `${resource}/${name}`).values()];
+  const busy = histories.filter((history) => {
+    const seconds = new Set(history.map(({ arrivedAt }) => Math.floor((at - arrivedAt) / 1_000)));
+    return seconds.size >= BUSY_SECONDS && history.some(({ deliveredAt }) => at - deliveredAt < quietMs);
+  });
+  const ofBusy = new Set(busy.flat());
+  const others = events.filter((event) => !ofBusy.has(event));
+  if (!others.some(isLateEvent)) return { events, busy: [] };
+  return { events: others, busy: busy.flatMap((history) => history.slice(-1)) };
 }

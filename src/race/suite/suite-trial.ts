@@ -9,8 +9,8 @@ import {
   isTypeNamed,
   notTriedIfAny,
 } from "../trial/index.ts";
-import { EXCUSES, firstGap, type Gap } from "./gaps.ts";
-import { failuresIn, type JudgedFailure, newFailures, objectsOfEarlierTimeouts } from "./oracle.ts";
+import { excuseOf, firstGap, type Gap } from "./gaps.ts";
+import { failuresIn, isSuspect, type JudgedFailure, newFailures, objectsForRepetition } from "./oracle.ts";
 import type { OtherFailure, SuiteRace, SuiteResult, TestFailure } from "./result.ts";
 import type { SuitePlan, SuiteRun } from "./suite-run.ts";
 import { testKey } from "./test-results.ts";
@@ -75,7 +75,7 @@ export async function runSuiteTrial(setup: SuiteSetup): Promise<SuiteResult> {
     const ofType: TypeRuns = { type, delayMs, runs: [await play(delay, limitMs)] };
     while (needsRepetition(ofType, runs))
       ofType.runs.push(await play(delay, limitMs, ", to repeat a failure", objectsOnTime(ofType, runs)));
-    if (runs.undelayed.length === 1 && confirmedIn(ofType, runs).length > 0)
+    if (runs.undelayed.length === 1 && repeatedIn(ofType, runs).length > 0)
       runs.undelayed.push(await play(undefined, limitMs, ", in case the test also fails by itself"));
     runs.delayed.push(ofType);
     return ofType;
@@ -144,35 +144,45 @@ function wholeSeconds(ms: number): number {
   return Math.ceil(ms / 1_000) * 1_000;
 }
 
-function suspectsIn(run: SuiteRun, { undelayed }: SuiteRuns, { delayMs }: TypeRuns): readonly JudgedFailure[] {
-  return newFailures(run, undelayed, delayMs).filter(({ verdict }) => verdict === "current");
+function isCurrent({ verdict }: JudgedFailure): boolean {
+  return verdict === "current";
 }
 
 /** A race may break another test in each run, so the runs continue while each has a suspect. */
 function needsRepetition(ofType: TypeRuns, runs: SuiteRuns): boolean {
-  const isSuspect = ofType.runs.every((run) => suspectsIn(run, runs, ofType).length > 0);
-  return isSuspect && ofType.runs.length < MAX_DELAYED_RUNS && confirmedIn(ofType, runs).length === 0;
+  const hasSuspects = ofType.runs.every((run) => newFailures(run, runs.undelayed, ofType.delayMs).some(isSuspect));
+  return hasSuspects && ofType.runs.length < MAX_DELAYED_RUNS && repeatedIn(ofType, runs).length === 0;
 }
 
 /** A test that has failed just after the last delivery may be a race too. With a shorter delay, its cache is current for longer. */
 function needsShorterDelay(ofType: TypeRuns, runs: SuiteRuns): boolean {
   const [run] = ofType.runs;
-  if (!run || suspectsIn(run, runs, ofType).length > 0) return false;
-  return newFailures(run, runs.undelayed, ofType.delayMs).some(
-    ({ watches }) => watches && watches.currentMs >= ofType.delayMs,
-  );
+  if (!run || repeatedIn(ofType, runs).length > 0) return false;
+  const failures = newFailures(run, runs.undelayed, ofType.delayMs);
+  return !failures.some(isCurrent) && failures.some(({ watches }) => watches && watches.currentMs >= ofType.delayMs);
 }
 
 function objectsOnTime(ofType: TypeRuns, runs: SuiteRuns): ReadonlySet<string> {
   const names = ofType.runs.flatMap((run) =>
-    objectsOfEarlierTimeouts(newFailures(run, runs.undelayed, ofType.delayMs), run),
+    objectsForRepetition(newFailures(run, runs.undelayed, ofType.delayMs), run),
   );
   return new Set(names);
 }
 
 /** Returns the first failure of each test that has failed with a current cache in two runs. */
 function confirmedIn(ofType: TypeRuns, runs: SuiteRuns): readonly JudgedFailure[] {
-  const suspects = ofType.runs.flatMap((run) => firstOfEachTest(suspectsIn(run, runs, ofType)));
+  return repeatedIn(ofType, runs, isCurrent);
+}
+
+/** Returns the first failure of each test that has a failure that `counts` in two runs. */
+function repeatedIn(
+  ofType: TypeRuns,
+  { undelayed }: SuiteRuns,
+  counts: (failure: JudgedFailure) => boolean = isSuspect,
+): readonly JudgedFailure[] {
+  const suspects = ofType.runs.flatMap((run) =>
+    firstOfEachTest(newFailures(run, undelayed, ofType.delayMs).filter(counts)),
+  );
   return [...Map.groupBy(suspects, testKey).values()].flatMap((same) => (same.length > 1 ? same.slice(0, 1) : []));
 }
 
@@ -258,7 +268,7 @@ function otherFailuresIn(runs: SuiteRuns, races: readonly SuiteRace[]): readonly
   return [...Map.groupBy(runs.delayed, ({ type }) => type)].flatMap(([delayed, same]) =>
     firstOfEachTest(same.flatMap((ofType) => failuresOfType(ofType, runs)))
       .filter((failure) => !confirmed.has(testKey(failure)))
-      .map((failure) => ({ ...asReported(failure), delayed, reason: EXCUSES[failure.verdict].reason })),
+      .map((failure) => ({ ...asReported(failure), delayed, reason: excuseOf(failure).reason })),
   );
 }
 

@@ -86,6 +86,34 @@ func TestRacy(t *testing.T) {
 	expectOneChild(t, start(t).Config, metav1.ObjectMeta{Namespace: namespace, GenerateName: "a-"})
 }
 
+// keepChanging updates an unrelated ConfigMap five times per second, until the test ends.
+func keepChanging(t *testing.T, config *rest.Config) {
+	configMaps := kubernetes.NewForConfigOrDie(config).CoreV1().ConfigMaps("kube-public")
+	neighbor := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "neighbor"}}
+	ctx := t.Context()
+	_, err := configMaps.Create(ctx, neighbor, metav1.CreateOptions{})
+	check(t, err)
+	go func() {
+		for ctx.Err() == nil {
+			neighbor.Data = map[string]string{"at": time.Now().String()}
+			_, _ = configMaps.Update(ctx, neighbor, metav1.UpdateOptions{})
+			time.Sleep(200 * time.Millisecond)
+		}
+	}()
+}
+
+func TestBusyRacy(t *testing.T) {
+	config := start(t).Config
+	keepChanging(t, config)
+	expectOneChild(t, config, metav1.ObjectMeta{Namespace: namespace, GenerateName: "a-"})
+}
+
+func TestBusyCorrect(t *testing.T) {
+	config := start(t).Config
+	keepChanging(t, config)
+	expectOneChild(t, config, metav1.ObjectMeta{Namespace: namespace, Name: "a"})
+}
+
 func TestCorrect(t *testing.T) {
 	environment := start(t)
 	expectOneChild(t, environment.Config, metav1.ObjectMeta{Namespace: namespace, Name: "a"})
