@@ -109,6 +109,13 @@ describe("the workload", () => {
     expect((await read(two, [program], wanted)).workload?.title).toBe(title);
   });
 
+  it("is a Deployment's container that shares a whole word with the command, if no name fits", async () => {
+    const proxy = deployment({ name: "csi-node" }, {}, "proxy");
+    const app = deployment({ name: "app", command: ["node", "dist/main.js"] });
+    expect((await read([proxy, app], ["node", "src/main.ts"])).workload?.title).toBe("tasks/app");
+    await expect(read([proxy, deployment()], ["node", "src/main.ts"])).rejects.toThrow("several containers");
+  });
+
   it("has a note about each flag that is left out because it chooses a cluster", async () => {
     const notes: string[] = [];
     const installPaths = [fileOf([deployment({ args: ["--master=https://a.example", "-v=2"] })])];
@@ -163,6 +170,24 @@ describe("a workload that is not a Deployment", () => {
     expect((await read(objects, ["./bin/manager"], wanted)).workload?.title).toBe(title);
   });
 
+  const agent = other(
+    "DaemonSet",
+    "csi",
+    {},
+    { name: "csi-node", image: "example.com/node:1", command: ["node", "a.js"] },
+  );
+
+  it.each([
+    ["node operator.mjs", undefined],
+    ["env DEBUG=1 /usr/bin/node --no-warnings operator.mjs", undefined],
+    ["./bin/operator --scope node", undefined],
+    ["./bin/driver node", "csi/csi-node"],
+    ["./bin/csi-node", "csi/csi-node"],
+    ["node src/a.js", "csi/csi-node"],
+  ])("is chosen only by the name of the program: %s replaces %s", async (command, title) => {
+    expect((await read([agent], command.split(" "))).workload?.title).toBe(title);
+  });
+
   const bound = (name: string) => [database, { ...binding, roleRef: { kind: "ClusterRole", name } }];
   describe("with a role", () => {
     const withRole = (fields: object) => [...bound("db"), { ...namespaced("ClusterRole", "db"), ...fields }];
@@ -183,6 +208,15 @@ describe("a workload that is not a Deployment", () => {
       ["has all groups", true, [custom, ...allowing("patch", "*", "*")]],
     ])("that %s is replaced: %s", async (_, isReplaced, objects) => {
       expect((await read(objects)).workload !== undefined).toBe(isReplaced);
+    });
+
+    it.each([
+      ["writes ConfigMaps", allowing("create", "configmaps"), ["db/db"]],
+      ["only reads them", allowing("watch", "configmaps"), []],
+      ["belongs to the replaced container", allowing("create", "*", "example.com"), []],
+      ["is next to a Deployment", [...allowing("create", "configmaps"), deployment()], []],
+    ])("that %s is passed over as a candidate: %j", async (_, objects, titles) => {
+      expect((await read([custom, ...objects])).passedOver.map(({ title }) => title)).toEqual(titles);
     });
 
     it("that lacks the types of --crd stays", async () => {

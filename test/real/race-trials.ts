@@ -11,6 +11,8 @@ export const OPTIONS = { concurrent: true, timeout: 600_000 };
 /** A busy machine may need more than the default for the steps of a race. */
 export const DELAY = ["--delay", "2s"];
 
+const RBAC = "rbac.authorization.k8s.io/v1";
+
 const CASES = {
   duplicate: { resource: "jobs.batch", kind: "created" },
   finalizer: { resource: "jobs.batch", kind: "owner-first" },
@@ -61,6 +63,27 @@ export function testGate(name: keyof typeof CASES, server: "real" | "embedded"):
     expect(project.stdout).not.toContain("raising the generation");
     expect(project.stderr.includes("delivered together, with copies and a deleted child")).toBe(isReal);
     expect(project.remains()).toEqual([]);
+  });
+}
+
+export function testPassedOver(): void {
+  test("does not pass if a container that it has not replaced may be the controller", OPTIONS, async ({ expect }) => {
+    await using project = new RaceProject();
+    const set = { ...deployment({}, { serviceAccountName: "tasks" }), kind: "StatefulSet" };
+    const role = {
+      ...namespaced("Role", "tasks", RBAC),
+      rules: [{ apiGroups: ["batch"], resources: ["jobs"], verbs: ["*"] }],
+    };
+    const binding = {
+      ...namespaced("RoleBinding", "tasks", RBAC),
+      roleRef: { kind: "Role", name: "tasks" },
+      subjects: [{ kind: "ServiceAccount", name: "tasks" }],
+    };
+    project.write("install.json", { kind: "List", items: [set, role, binding] });
+    const flags = ["--install", "install.json", ...TASK_FILES, "--resource", "jobs", "--try", "late"];
+    expect(await project.race([...flags, "--", ...controller("duplicate", true)]), project.stderr).toBe(1);
+    expect(project.stdout).toMatch(/^The trial is unfinished, with no race so far/);
+    expect(project.stderr).toMatch(/^error: .*replaced no container.*--workload with one of tasks\/manager/m);
   });
 }
 

@@ -53,7 +53,7 @@ export async function report(result: RaceResult, place: TrialPlace, started: Rac
   // A pattern may be for a race that the trial has not reached.
   if (!unfinished) noteUnmatched(settings.accept, titles, terminal);
   if (result.races.some((race) => !isAccepted(race, settings.accept))) return EXIT.found;
-  if (unfinished) terminal.err(`error: the trial has ended early: ${unfinished.reason}\n${endOfLog(unfinished.log)}`);
+  if (unfinished) terminal.err(`error: the trial is unfinished: ${unfinished.reason}\n${endOfLog(unfinished.log)}`);
   return unfinished || result.provesNothing ? EXIT.failure : EXIT.success;
 }
 

@@ -7,6 +7,7 @@ import { ControlPlane } from "./control-plane.ts";
 import { embeddedTypeOf } from "./custom-types.ts";
 import { ExistingCluster } from "./existing-cluster.ts";
 import type { Installation } from "./install/installation.ts";
+import { workloadAdvice } from "./install/workload.ts";
 import { startInstalled } from "./install/start.ts";
 import { startBehindProxy } from "./program.ts";
 import { keepingSecrets } from "./secret-traffic.ts";
@@ -66,12 +67,22 @@ export async function runLocalTrial(options: LocalTrialOptions): Promise<RaceRes
       scenario === undefined ? undefined : (access) => startBehindProxy(["sh", "-c", scenario], variables, access),
     clock: systemClock,
   };
-  return await runTrial(keepingSecrets(setup, secrets), {
+  const result = await runTrial(keepingSecrets(setup, secrets), {
     ...options,
     onRun(run, number, description) {
       if (artifacts !== undefined) saveRun(artifacts, run, number, description, secrets);
     },
   });
+  return withPassedOver(result, options.installation);
+}
+
+/** Without the arguments of its container, a program may skip the code that has the race, so finding none is not a pass. */
+function withPassedOver(result: RaceResult, installation: Installation | undefined): RaceResult {
+  const advice = workloadAdvice(installation?.passedOver ?? []);
+  if (advice === undefined || result.unfinished) return result;
+  const problem = "the program replaced no container, although one in --install may be the controller";
+  const reason = `${problem}: ${advice}, or leave those workloads out of --install if none is the controller`;
+  return { ...result, unfinished: { reason, log: [] } };
 }
 
 function controlPlaneFor(

@@ -52,7 +52,7 @@ export interface RaceResult {
   readonly pauseSeconds?: number;
   /** What the trial has left out, or has not compared. */
   readonly notTried: readonly NotTried[];
-  /** Why the trial has broken off, and the last lines of the program. It may have missed other races. */
+  /** Why the trial has broken off or is incomplete, and the last lines of the program. It may have missed other races. */
   readonly unfinished?: { readonly reason: string; readonly log: readonly string[] };
 }
 

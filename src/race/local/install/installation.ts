@@ -20,6 +20,7 @@ import {
   webhooksIn,
 } from "./webhooks.ts";
 import {
+  candidatesAmong,
   chooseWorkload,
   containerArguments,
   type OperatorPod,
@@ -36,6 +37,8 @@ export interface Installation {
   readonly workload: OperatorPod | undefined;
   /** The containers that do not run. */
   readonly others: readonly OperatorPod[];
+  /** If no container is replaced: those that may be the controller all the same. */
+  readonly passedOver: readonly OperatorPod[];
   /** The certificate of the Secrets that were generated, if any were. */
   readonly certificate: string | undefined;
   readonly notTried: readonly NotTried[];
@@ -92,6 +95,7 @@ export async function readInstallation(
     objects: objects.toSorted((first, second) => createOrder(first) - createOrder(second)),
     workload,
     others: containers.filter(({ container }) => container !== workload?.container),
+    passedOver: workload ? [] : candidatesAmong(containers, written),
     certificate,
     notTried: [
       ...notTriedIfAny("calling the webhook", foreign, "no Service leads from there to the program"),

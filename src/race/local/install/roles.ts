@@ -13,17 +13,24 @@ export function subjectsFor(objects: readonly Json[], pod: Json): readonly Json[
   return subjects.filter(({ kind, name }) => kind === "ServiceAccount" && name === account);
 }
 
-/**
- * Whether the roles of the pod may be those of the controller under test. A database has a role too, to find its peers or elect a leader.
- * A role with unknown rules may allow anything, except for the built-in `view`.
- */
+/** Whether the roles of the pod may be those of the controller under test. A database has a role too, to find its peers or elect a leader. */
 export function mayBeController(objects: readonly Json[], pod: Json, hasCustomTypes: boolean): boolean {
+  return mayHaveRule(objects, pod, hasCustomTypes ? coversCustomType : allowsWrites);
+}
+
+/** Whether the pod may write anything but Events and Leases. */
+export function mayWrite(objects: readonly Json[], pod: Json): boolean {
+  return mayHaveRule(objects, pod, allowsWrites);
+}
+
+/** A role with unknown rules may allow anything, except for the built-in `view`. */
+function mayHaveRule(objects: readonly Json[], pod: Json, isWanted: (rule: Json) => boolean): boolean {
   const bindings = objects.filter((object) => subjectsFor([object], pod).length > 0);
   return bindings.some((binding) => {
     const { kind, name } = fieldsAt(binding, "roleRef");
     const roles = objects.filter((object) => object["kind"] === kind && readName(object) === name);
     if (roles.length === 0 || roles.some((role) => "aggregationRule" in role)) return name !== "view";
-    return roles.flatMap((role) => recordsIn(role["rules"])).some(hasCustomTypes ? coversCustomType : allowsWrites);
+    return roles.flatMap((role) => recordsIn(role["rules"])).some(isWanted);
   });
 }
 

@@ -5,7 +5,8 @@ import { fieldsAt } from "../../trial/index.ts";
 import { clusterFlagsIn } from "./cluster-flags.ts";
 import { badInstallation, readName, namespaceOf, textAt, valueAt, wordsAt } from "./objects.ts";
 import { isOfBundle } from "./olm.ts";
-import { mayBeController, subjectsFor } from "./roles.ts";
+import { fitsProgram, sharesWord } from "./program-name.ts";
+import { mayBeController, mayWrite, subjectsFor } from "./roles.ts";
 
 export interface OperatorPod {
   /** `NAME/CONTAINER`, as `--workload` takes it. */
@@ -42,7 +43,7 @@ export function chooseWorkload(
   const deployments = named.filter(({ owner }) => owner["kind"] === "Deployment" && !isOfBundle(owner));
   const possible = wanted === undefined ? named.filter(keepsRunning) : named;
   const fitting = (some: readonly OperatorPod[]): readonly OperatorPod[] =>
-    some.filter((workload) => fitsProgram(workload, program));
+    some.filter((workload) => fitsProgram(workload.container, program));
   const withRole = possible.filter(({ owner, pod }) => isOfBundle(owner) || subjectsFor(objects, pod).length > 0);
   const areControllers = withRole.every(
     ({ owner, pod }) => isOfBundle(owner) || mayBeController(objects, pod, hasCustomTypes),
@@ -50,6 +51,7 @@ export function chooseWorkload(
   const rankings = [
     deployments,
     fitting(deployments),
+    deployments.filter(({ container }) => sharesWord(container, program)),
     fitting(possible),
     wanted === undefined ? [] : named,
     deployments.length === 0 && areControllers ? withRole : [],
@@ -58,6 +60,11 @@ export function chooseWorkload(
   if (chosen || (deployments.length === 0 && wanted === undefined)) return chosen;
   const problem = named.length === 0 ? `has no workload ${wanted}` : "has several containers that the program may be";
   throw badInstallation(`the installation ${problem}`, workloadAdvice(all) ?? "remove --workload");
+}
+
+/** Returns the containers whose roles let them act as a controller. If none is replaced, the program may have lost its arguments. */
+export function candidatesAmong(all: readonly OperatorPod[], objects: readonly Json[]): readonly OperatorPod[] {
+  return all.filter(keepsRunning).filter(({ owner, pod }) => isOfBundle(owner) || mayWrite(objects, pod));
 }
 
 export function workloadAdvice(all: readonly OperatorPod[]): string | undefined {
@@ -101,12 +108,6 @@ function podFrom(template: Json, owner: Json, namespace: string): Json {
 /** A Job of an installation often has the image of the operator. */
 function keepsRunning({ pod }: OperatorPod): boolean {
   return (valueAt(pod, "spec", "restartPolicy") ?? "Always") === "Always";
-}
-
-function fitsProgram({ container }: OperatorPod, program: readonly string[]): boolean {
-  const image = basename(textAt(container, "image")).replace(/[:@].*/, "");
-  const names = [textAt(container, "name"), image, basename(wordsAt(container, "command")[0] ?? "")];
-  return program.some((word) => names.some((name) => `-${name}`.endsWith(`-${basename(word)}`)));
 }
 
 /** Returns the words of the container after its executable, or undefined if they are a script for a shell. */
