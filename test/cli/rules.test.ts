@@ -153,6 +153,13 @@ describe("stalewatch rules", () => {
   });
 });
 
+const configMap = (name: string, file: string) => ({
+  apiVersion: "v1",
+  kind: "ConfigMap",
+  metadata: { name, labels: { grafana_dashboard: "1" } },
+  data: { [file]: dashboardFiles()[file] },
+});
+
 describe("stalewatch dashboards", () => {
   it.each(["jobs", "controllers", "sync-period"])("prints the dashboard %s", async (name) => {
     expect(await stalewatch("dashboards", name)).toEqual({
@@ -164,12 +171,6 @@ describe("stalewatch dashboards", () => {
 
   it("prints a ConfigMap for each dashboard", async () => {
     const { out } = await stalewatch("dashboards");
-    const configMap = (name: string, file: string) => ({
-      apiVersion: "v1",
-      kind: "ConfigMap",
-      metadata: { name, labels: { grafana_dashboard: "1" } },
-      data: { [file]: dashboardFiles()[file] },
-    });
     expect(out.split(/^---\n/m).map((document) => parse(document))).toEqual([
       configMap("stalewatch-dashboards", "stalewatch-jobs.json"),
       configMap("stalewatch-dashboards-controllers", "stalewatch-controllers.json"),

@@ -102,10 +102,11 @@ it.each([
   expect([...plans[2].onTime]).toEqual(names);
 });
 
+const changes = (lateMs, more = {}, times = [900, 1_900, 2_900, 3_900]) =>
+  times.map((at) => event(at, lateMs, { name: "neighbor", ...more }));
+const failsWith = (...events) => ({ ...failing(failure(4_000)), events: [event(1_000, 300), ...events] });
+
 describe("next to an object that keeps changing", () => {
-  const changes = (lateMs, more = {}, times = [900, 1_900, 2_900, 3_900]) =>
-    times.map((at) => event(at, lateMs, { name: "neighbor", ...more }));
-  const failsWith = (...events) => ({ ...failing(failure(4_000)), events: [event(1_000, 300), ...events] });
   const late = failsWith(...changes(300));
   const onTime = failsWith(...changes(0));
   const ofOtherType = failsWith(...changes(0, { resource: "leases" }));

@@ -30,8 +30,9 @@ async function printed(...args: readonly string[]): Promise<string> {
   return stdout;
 }
 
+const forms = (examples) => examples.map(({ document, file }) => `${file ? "file" : "line"} in ${document}`);
+
 test("the docs have examples of each form", () => {
-  const forms = (examples) => examples.map(({ document, file }) => `${file ? "file" : "line"} in ${document}`);
   expect(forms(chartExamples())).toEqual(
     expect.arrayContaining([
       "file in docs/reference/chart.md",
@@ -43,6 +44,9 @@ test("the docs have examples of each form", () => {
     expect.arrayContaining(["file in docs/alerts.md", "line in docs/alerts.md"]),
   );
 });
+
+const ofCommand = () => printed("dashboards");
+const ofChart = () => template("-f", fileWith(MONITORED), "--show-only=templates/dashboards.yaml");
 
 describeReal("client-side apply", [...clusterTools, "helm", "kubectl"], () => {
   let shop: ShopCluster;
@@ -77,13 +81,12 @@ describeReal("client-side apply", [...clusterTools, "helm", "kubectl"], () => {
 
     async function expectEachDashboardOnce(): Promise<void> {
       const { items } = JSON.parse(await kubectl(shop.cluster, "get", ...DASHBOARDS, "-o", "json")) as Json;
-      const dashboards = items.flatMap(({ data }) => Object.values(data).map((text) => JSON.parse(text)));
+      const dashboards: { uid: string }[] = items.flatMap(({ data }) =>
+        Object.values(data).map((text) => JSON.parse(text)),
+      );
       expect(dashboards.map(({ uid }) => uid).toSorted()).toEqual(UIDS);
       for (const dashboard of dashboards) expect(dashboard).toHaveProperty("panels");
     }
-
-    const ofCommand = () => printed("dashboards");
-    const ofChart = () => template("-f", fileWith(MONITORED), "--show-only=templates/dashboards.yaml");
 
     test.each([
       ["the command", "client", ofCommand],

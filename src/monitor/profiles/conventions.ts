@@ -2,7 +2,7 @@ import { isRecord, type Json, omitUndefined, recordsIn } from "../../runtime/bas
 import { shortened } from "../findings/index.ts";
 import { scalarText, timestampMs } from "../language/index.ts";
 import type { Digest, ReportedError } from "./digest.ts";
-import { failureText, quotable } from "./failure-text.ts";
+import { failureMessage, quotable } from "./failure-message.ts";
 import { isErrorType, isPauseKey, isReconcileKey, mentionsError, saysDone, saysPaused } from "./meanings.ts";
 
 // Reads the JSON of one object by the conventions of most operators: whether it is answered, paused, failing or in progress.
@@ -142,7 +142,7 @@ const NAME_OR_ZERO = /\b\w+(?:[-/]\w+)+|(?:^|[,;:(] ?)0 \w+|\b\w+[:=] ?0(?=[,;)]
 /** The message of the condition or the field that makes an object failing. The last status write dates one that has no time. */
 export function failureIn(
   json: Json,
-  { metadata, statusWrite }: Digest,
+  digest: Digest,
 ): Pick<Digest, "failure" | "failureHashes" | "failedAt" | "mayHaveEnded"> {
   const conditions = conditionsIn(json);
   const condition = conditions.find(isError) ?? conditions.find(isUnhealthy);
@@ -157,11 +157,11 @@ export function failureIn(
     state,
     status,
   ];
-  const { text: failure, hashes } = failureText(texts.map(scalarText).find(Boolean) ?? "", metadata);
+  const { text: failure, hashes } = failureMessage(texts.map(scalarText).find(Boolean) ?? "", digest);
   if (!failure) return {};
   const hasError =
     conditions.some(isError) || mentionsError(phaseIn(json)) || mentionsError(failure.replaceAll(NAME_OR_ZERO, " "));
-  const failedAt = hasError && !isFinishedIn(json) ? condition?.at || statusWrite?.at : undefined;
+  const failedAt = hasError && !isFinishedIn(json) ? condition?.at || digest.statusWrite?.at : undefined;
   const mayHaveEnded = (failedAt !== undefined && mayHaveEndedIn(json)) || undefined;
   return omitUndefined({ failure, failureHashes: hashes, failedAt, mayHaveEnded });
 }

@@ -17,7 +17,7 @@ export { namesSelection } from "./namespace-scope.ts";
 export { rules } from "./rules/order.ts";
 export { builtInProfiles, CONTROLLER_MANAGER, controlPlaneProfiles, frameworks, scheduler } from "./built-in.ts";
 export { domainOf, mapIn } from "./conventions.ts";
-export { failAlike, type FailureText, failureText } from "./failure-text.ts";
+export { failAlike, type FailureMessage, failureMessage } from "./failure-message.ts";
 export { type Digest, type NamespaceScope, GARBAGE_COLLECTOR, type ScheduledRun } from "./digest.ts";
 export type { TypeOrigin } from "./policy.ts";
 export type { Profile } from "./profile.ts";

@@ -76,7 +76,7 @@ export async function runLocalTrial(options: LocalTrialOptions): Promise<RaceRes
   return withPassedOver(result, options.installation);
 }
 
-/** Without the arguments of its container, a program may skip the code that has the race, so finding none is not a pass. */
+/** Without the arguments of its container, a program may skip the code that has the race, so finding none proves nothing. */
 function withPassedOver(result: RaceResult, installation: Installation | undefined): RaceResult {
   const advice = workloadAdvice(installation?.passedOver ?? []);
   if (advice === undefined || result.unfinished) return result;

@@ -24,15 +24,16 @@ function writtenLongAgo(object) {
   return { ...object, metadata: { ...object.metadata, managedFields } };
 }
 
+const findingOf = async (status: object) => (await inspected([...threeOld(status), ...operator(), pod()])).finding;
+
 describe("objects that failed 15 days ago", () => {
   const unready = condition("Ready", "False", "15d", "Failed");
-  const findingOf = async (status: object) => (await inspected([...threeOld(status), ...operator(), pod()])).finding;
 
   it.each([
     { conditions: [failedCondition("15d")] },
     { conditions: [condition("Succeeded", "False", "15d", "Failed")] },
     { phase: "Failed" },
-  ])("are no finding with %j, unless they can become ready", async (status) => {
+  ])("are not reported with %j, unless they can become ready", async (status) => {
     expect(await findingOf(status)).toBeNull();
     const conditions = [...(status.conditions ?? []), unready];
     expect((await findingOf({ ...status, conditions }))?.reason).toBe("ObjectsFail");

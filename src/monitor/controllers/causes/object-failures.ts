@@ -2,7 +2,13 @@
 import { oneLine } from "../../../runtime/base/index.ts";
 import { type DeepReadonly, type Event, keyOf } from "../../../runtime/kube/index.ts";
 import { firstMs, lastMs } from "../../objects/index.ts";
-import { type Digest, type FailureText, failureText, type ProfiledType, type Wait } from "../../profiles/index.ts";
+import {
+  type Digest,
+  type FailureMessage,
+  failureMessage,
+  type ProfiledType,
+  type Wait,
+} from "../../profiles/index.ts";
 import { objectText } from "../followed/object-text.ts";
 import { distinctWords } from "../process/names.ts";
 import type { AppsWorkload } from "../process/workloads.ts";
@@ -10,7 +16,7 @@ import type { QueryContext } from "../row.ts";
 import { SLACK_MS } from "./evidence.ts";
 import { keyOfSubject } from "./refusals.ts";
 
-export interface ObjectFailure extends FailureText {
+export interface ObjectFailure extends FailureMessage {
   readonly object: Digest;
   /** Wall time in milliseconds. Undefined if the failure must not raise a finding. */
   readonly since: number | undefined;
@@ -36,7 +42,7 @@ export function failuresInEvents(
     const isChange = reason === "NeverReconciled" || reason === "ChangeNotAcknowledged";
     if (isChange && event && lastMs(event) >= sinceMs - SLACK_MS) {
       const since = Math.max(sinceMs, firstMs(event));
-      failures.set(object, { object, ...failureText(event.message ?? "", object.metadata), since });
+      failures.set(object, { object, ...failureMessage(event.message ?? "", object), since });
     }
   }
   return failures;

@@ -37,7 +37,7 @@ export interface Installation {
   readonly workload: OperatorPod | undefined;
   /** The containers that do not run. */
   readonly others: readonly OperatorPod[];
-  /** If no container is replaced: those that may be the controller all the same. */
+  /** If no container is replaced: those that may be the controller anyway. */
   readonly passedOver: readonly OperatorPod[];
   /** The certificate of the Secrets that were generated, if any were. */
   readonly certificate: string | undefined;
@@ -56,16 +56,9 @@ export async function readInstallation(
   program: readonly string[],
   note: (message: string) => void,
 ): Promise<Installation> {
-  const byTitle = new Map<string, Json>();
-  for (const path of installPaths) {
-    const found = await readObjects(path, note);
-    if (found.length === 0)
-      throw badInstallation(`--install ${path} has no objects`, "pass the output of kustomize build or helm template");
-    for (const object of found)
-      byTitle.set([object["apiVersion"], object["kind"], namespaceOf(object, ""), readName(object)].join("/"), object);
-  }
-  const hooks = [...byTitle.values()].filter(isLaterHook);
-  const written = withBundles([...byTitle.values()].filter((object) => !hooks.includes(object)));
+  const manifests = await readManifests(installPaths, note);
+  const hooks = manifests.filter(isLaterHook);
+  const written = withBundles(manifests.filter((object) => !hooks.includes(object)));
   const hasCustomTypes = typePaths.length > 0 || written.some(isType);
   const workload = placedWorkload(written, { program, wanted, hasCustomTypes }, note);
   const containers = workloadsIn(written, workload?.namespace ?? "default");
@@ -105,6 +98,22 @@ export async function readInstallation(
       ...notTriedIfAny("generating the keystore of", withKeystores(written).map(readName), "the trial writes only PEM"),
     ],
   };
+}
+
+/** If several files have the same object, the last one wins. */
+async function readManifests(
+  installPaths: readonly string[],
+  note: (message: string) => void,
+): Promise<readonly Json[]> {
+  const byTitle = new Map<string, Json>();
+  for (const path of installPaths) {
+    const found = await readObjects(path, note);
+    if (found.length === 0)
+      throw badInstallation(`--install ${path} has no objects`, "pass the output of kustomize build or helm template");
+    for (const object of found)
+      byTitle.set([object["apiVersion"], object["kind"], namespaceOf(object, ""), readName(object)].join("/"), object);
+  }
+  return [...byTitle.values()];
 }
 
 /** Orders the creates. A pod may need a class of the installation. Webhooks come last, because nothing answers them yet. */

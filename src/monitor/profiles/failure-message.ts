@@ -2,23 +2,19 @@
 import { createHash } from "node:crypto";
 import { masked } from "../../formats/mask/index.ts";
 import { shortened } from "../findings/index.ts";
+import type { Digest } from "./digest.ts";
 
 const MAX_MESSAGE_LENGTH = 200;
 
-export interface FailureText {
+export interface FailureMessage {
   /** Masked and shortened. */
   readonly text: string;
-  /** Set only if `text` was shortened. They stand in for the whole message in a comparison. */
+  /** Set only if `text` was shortened. They represent the whole message in a comparison. */
   readonly hashes?: readonly string[] | undefined;
 }
 
-interface ObjectName {
-  readonly name: string;
-  readonly namespace?: string | undefined;
-}
-
-interface FailedObject extends FailureText {
-  readonly object: { readonly metadata: ObjectName };
+interface FailedObject extends FailureMessage {
+  readonly object: Digest;
 }
 
 /** Masks and shortens a message. The copy does not keep the whole message in memory. */
@@ -30,7 +26,7 @@ export function quotable(message: string): string {
  * A long message gets one hash without its numbers, and one without the object's name and namespace as well.
  * The second alone would miss equal messages that contain one object's name by chance, such as "database".
  */
-export function failureText(message: string, object: ObjectName): FailureText {
+export function failureMessage(message: string, object: Digest): FailureMessage {
   const text = quotable(message);
   if (text.length < MAX_MESSAGE_LENGTH) return { text };
   const words = wordsOf(masked(message));
@@ -45,7 +41,7 @@ export function failAlike(first: FailedObject, second: FailedObject): boolean {
   if (words.length !== others.length) return false;
   return words.every((word, index) => {
     const other = others[index] ?? "";
-    return word === other || (mayVary(word, first.object.metadata) && mayVary(other, second.object.metadata));
+    return word === other || (mayVary(word, first.object) && mayVary(other, second.object));
   });
 }
 
@@ -54,8 +50,8 @@ function wordsOf(text: string): readonly string[] {
   return text.split(/([\w.-]+)/);
 }
 
-function mayVary(word: string, { name, namespace }: ObjectName): boolean {
-  return word.startsWith(name) || word === namespace || hasDigit(word);
+function mayVary(word: string, { metadata }: Digest): boolean {
+  return word.startsWith(metadata.name) || word === metadata.namespace || hasDigit(word);
 }
 
 function hasDigit(word: string): boolean {
