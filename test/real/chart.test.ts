@@ -32,6 +32,22 @@ describeReal("the templates of the chart", ["helm"], () => {
     await expect(text.replaceAll(/\n+(?=\n---\n|\n$)/g, "")).toMatchFileSnapshot(`chart/${mode}.snap`);
   });
 
+  test.each<[string, readonly string[], boolean]>([
+    ["the rules but no receiver", [], true],
+    ["monitoring.inhibitions=false", ["--set=monitoring.inhibitions=false"], false],
+    ["no rules", ["--set=monitoring.rules=false"], false],
+    ["mode namespace", ["--set=mode=namespace"], false],
+  ])("yield the inhibitions as an object of their own, or don't, with %s", async (_, flags, isExpected) => {
+    const served = "--api-versions=monitoring.coreos.com/v1alpha1/AlertmanagerConfig";
+    const objects = objectsOf(await template("--set=monitoring.enabled=true", served, ...flags));
+    const { inhibitRules } = parse((await stalewatch("rules", "--alertmanager", "--operator")).stdout).spec;
+    expect(ofKind(objects, "AlertmanagerConfig")?.["spec"]).toEqual(isExpected ? { inhibitRules } : undefined);
+  });
+
+  test("yield no AlertmanagerConfig if the cluster doesn't serve that type, and nobody asked for a route", async () => {
+    expect(ofKind(objectsOf(await template("--set=monitoring.enabled=true")), "AlertmanagerConfig")).toBeUndefined();
+  });
+
   test.each(Object.entries(MIXIN_CONFIGS))("yield what the commands print with %s", async (_, config) => {
     const { "owner-labels": owners, ...others } = config;
     const values = { config: { "owner-labels": owners }, monitoring: { enabled: true, config: others } };
@@ -95,6 +111,25 @@ describeReal(
       expect(items).toMatchObject(objectsOf(wanted));
       const { data } = await cluster.raw.get("/api/v1/namespaces/shop/configmaps/stalewatch");
       expect(parse(data["config.yaml"] as string)).toMatchObject(values["config"] as object);
+    });
+
+    test("installs the inhibitions without a receiver, and removes them from there once the route has them", async () => {
+      const names = async (): Promise<string[]> => {
+        const { items = [] } = await cluster.raw.get(`${MONITORING}alpha1/namespaces/shop/alertmanagerconfigs`);
+        return items.map(({ metadata }) => metadata.name);
+      };
+      await shop.install(CHART, "--set=monitoring.enabled=true");
+      expect(await shop.helm("get", "notes", "stalewatch")).toContain("It put the inhibitions into namespace shop.");
+      expect(await names()).toEqual(["stalewatch-inhibitions"]);
+      const receiver = { webhookConfigs: [{ urlSecret: { name: "webhook", key: "url" } }] };
+      await shop.helm(
+        "upgrade",
+        "stalewatch",
+        CHART,
+        "--reuse-values",
+        `--set-json=monitoring.receiver=${JSON.stringify(receiver)}`,
+      );
+      expect(await names()).toEqual(["stalewatch"]);
     });
 
     test("is selected and scraped by a default kube-prometheus-stack after the command in the install guide", async () => {

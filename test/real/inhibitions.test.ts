@@ -10,6 +10,7 @@ import {
 } from "../../src/monitor/mixin/index.ts";
 import { stuck } from "../monitor/mixin/cases/jobs.ts";
 import { firedAlerts, type Labels, type Series } from "../monitor/mixin/evaluate.ts";
+import { notifiedAlerts } from "../monitor/mixin/notifications.ts";
 import { series, sidecar } from "../monitor/mixin/rule-case.ts";
 import { withLabels } from "../monitor/mixin/scenarios.ts";
 import { shortened } from "./alerts/monitoring.ts";
@@ -231,6 +232,37 @@ describeReal("the generated configuration of Alertmanager", ["prometheus-alertma
       await send(receivers, [...foreign, ...[...own.values()].flat()]);
       await expectActive(receivers, names, expected);
     }
+  });
+
+  test("inhibits exactly what the model in the tests of the rules does", async () => {
+    const config = alertmanagerFile();
+    await using receivers = await start(config);
+    const kinds = alerts.flatMap(({ name: alertname }) => {
+      return ["critical", "warning"].map((severity): Labels => ({ alertname, severity }));
+    });
+    const about = (controller: string): Labels => {
+      return { namespace: "shop", program: "orders", program_id: "shop/orders", ...(controller && { controller }) };
+    };
+    // Each cluster has one pair of alerts.
+    const relevant = kinds.filter(
+      ({ alertname = "" }) => !/Job(?:Stuck|Failed|Owner)|Old|Series|Write|Target|Collector/.test(alertname),
+    );
+    const pairs = relevant.flatMap((cause) => relevant.map((symptom) => [cause, symptom]));
+    const sent = pairs.map(([cause, symptom], index): Labels[] => {
+      const cluster = `${index}`;
+      const controller = index % 3 === 0 ? "order" : "";
+      return [
+        { ...cause, ...about(controller), cluster, role: "cause" },
+        { ...symptom, ...about(index % 2 === 0 ? "order" : "refund"), cluster, role: "symptom" },
+      ];
+    });
+    const expected = sent.flatMap((pair) => {
+      const fired = pair.map((labels) => ({ labels, from: 0, until: 1, wasInterrupted: false }));
+      return notifiedAlerts(fired).map(({ labels }) => valuesOf(labels, "cluster role"));
+    });
+    await send(receivers, sent.flat());
+    await expectActive(receivers, "cluster role", expected.toSorted());
+    expect(expected.length).toBeLessThan(sent.flat().length - 200);
   });
 
   test("a stale API server inhibits its effects, in its own cluster only", async () => {

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Dashboard } from "../../../tools/grafana/dashboard.ts";
 import { type Drawing, type DrawOptions, Easel } from "../../../tools/grafana/draw.ts";
 import { flawsOf } from "../../../tools/grafana/flaws.ts";
+import { notifiedAlerts } from "../../monitor/mixin/notifications.ts";
 import { headOf, type Notification, textOf } from "../../real/alerts/monitoring.ts";
 import { describeReal, pause, type Prometheus, RealCluster, requireTool } from "../../real/harness/index.ts";
 import { FAULTS } from "./ordinary-stack/faults.ts";
@@ -107,10 +108,10 @@ describeReal("an operator in an ordinary monitoring stack", TOOLS, () => {
     expect(own.map(textOf).join()).toMatch(text);
   });
 
-  test.each(FAULTS)("$name has no second alert that is pending", async ({ namespace }) => {
-    expect(await prometheus.query(`ALERTS{namespace="${namespace}", alertstate="pending"} @ ${ends.broken}`)).toEqual(
-      [],
-    );
+  test.each(FAULTS)("$name has no second alert that could still notify", async ({ namespace, alert }) => {
+    const active = await prometheus.query(`ALERTS{namespace="${namespace}"} @ ${ends.broken}`);
+    const alerts = active.map(({ metric }) => ({ labels: metric, from: 0, until: 1, wasInterrupted: false }));
+    expect(notifiedAlerts(alerts).map(({ labels }) => labels["alertname"])).toEqual([alert]);
   });
 
   test("no alert is ever pending elsewhere, although one healthy reconcile in six has a conflict", async () => {

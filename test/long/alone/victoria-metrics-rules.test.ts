@@ -2,21 +2,24 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { ruleFile } from "../../../src/monitor/mixin/index.ts";
 import { type FiredAlert, type Labels, withoutTimes } from "../../monitor/mixin/evaluate.ts";
 import {
-  alertsIn,
   cases,
   disruptionsOf,
+  firedIn,
   type Scenario,
   seriesOf,
   variantsOf,
   withLabels,
 } from "../../monitor/mixin/scenarios.ts";
+import { withRulerLabels } from "../../monitor/mixin/rulers.ts";
 import { PORTABLE } from "../../monitor/mixin/shipped-queries.ts";
 import { Alertmanager, describeReal, eventually, VictoriaMetrics } from "../../real/harness/index.ts";
 import { differencesOf, severityOf } from "./victoria-metrics-rules/differences.ts";
 import { firedAlerts, type Order, secondsAt } from "./victoria-metrics-rules/evaluate.ts";
 import { KNOWN_DIFFERENCES } from "./victoria-metrics-rules/known-differences.ts";
 
-const file = ruleFile(PORTABLE);
+const file = ruleFile({ ...PORTABLE, unusedRules: false });
+/** vmalert adds its external labels to the result of every rule. */
+const EXTERNAL: Labels = { env: "prod" };
 const byLength = Map.groupBy(cases, ({ minutes }) => Math.ceil((minutes[2] + 5) / 80) * 80);
 
 function scenariosOf(group: typeof cases): Scenario[] {
@@ -46,14 +49,14 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "promtool", "pro
     let inPrometheus: FiredAlert[][];
 
     beforeAll(() => {
-      const described = scenarios.map((one) => ({ ...one, describe: (alert: FiredAlert) => JSON.stringify(alert) }));
-      inPrometheus = alertsIn(described, file, minutes).map((all) => all.map((json) => JSON.parse(json) as FiredAlert));
+      inPrometheus = firedIn(scenarios, file, minutes);
     }, 600_000);
 
     async function expectKnownDifferences(order: Order, toleratedMinutes: number): Promise<void> {
       await using server = await VictoriaMetrics.start();
       const series = scenarios.flatMap((one, index) => withLabels(one.series, { cluster: `${index}` }));
-      const all = await firedAlerts(server, file, series, minutes, order);
+      const rules = order === "vmalert" ? withRulerLabels(file, EXTERNAL) : file;
+      const all = await firedAlerts(server, rules, series, minutes, order);
       for (const [index, { name }] of scenarios.entries()) {
         const fired = all.filter(({ labels: { cluster = `${index}` } }) => cluster === `${index}`);
         const expected = inPrometheus[index] ?? [];
@@ -69,7 +72,7 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "promtool", "pro
       await expectKnownDifferences("Prometheus", 1);
     });
 
-    it("raises them within two minutes in the order of vmalert", async () => {
+    it("raises them within two minutes in the order of vmalert, with an external label", async () => {
       await expectKnownDifferences("vmalert", 2);
     });
   });
@@ -78,7 +81,8 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "promtool", "pro
     await using server = await VictoriaMetrics.start();
     await using alertmanager = await Alertmanager.start({ route: { receiver: "none" }, receivers: [{ name: "none" }] });
     const series = cases.flatMap((one) => withLabels(seriesOf(one), { cluster: one.alert }));
-    await firedAlerts(server, file, series, Math.max(...cases.map(({ minutes }) => minutes[0])), "Prometheus");
+    const lastMinute = Math.max(...cases.map(({ minutes }) => minutes[0]));
+    await firedAlerts(server, withRulerLabels(file, EXTERNAL), series, lastMinute, "Prometheus");
     // Each rule looks at the minute in which its case begins to fire.
     const rules = file.groups.flatMap((group) => group.rules);
     const groups = cases.map(({ alert, minutes: [fires] }) => ({
@@ -86,7 +90,7 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "promtool", "pro
       params: { time: [`${secondsAt(fires)}`] },
       rules: rules.filter((rule) => rule.alert === alert).map((rule) => ({ ...rule, for: "0s" })),
     }));
-    await using _vmalert = await server.startVmalert({ groups }, alertmanager.url);
+    await using _vmalert = await server.startVmalert({ groups }, alertmanager.url, ["-external.label=env=prod"]);
     const received = async (): Promise<Labels[]> => {
       const response = await fetch(`${alertmanager.url}/api/v2/alerts`);
       const alerts = (await response.json()) as Record<"labels" | "annotations", Labels>[];
@@ -105,6 +109,7 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "promtool", "pro
           alertname: alert,
           alertgroup: alert,
           cluster: alert,
+          ...EXTERNAL,
           ...labels,
           summary: `[${alert}] ${summary}`,
           description,

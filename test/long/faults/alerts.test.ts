@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { ruleFile } from "../../../src/monitor/mixin/index.ts";
 import { clusterTools, describeReal, eventually, pause } from "../../real/harness/index.ts";
 import { createJob, forEach, jobNames } from "../../real/jobs.ts";
 import { rounds } from "./alerts/faults.ts";
@@ -11,13 +10,10 @@ import { DashboardReader, testDashboards } from "./alerts/reader.ts";
 
 const WAIT = { timeoutMs: 300_000, everyMs: 500 };
 
-/** Longer than any `keep_firing_for`, so that an alert that the new sidecar does not confirm ends. */
-const AFTER_RESTART_MS = 50_000;
+/** Longer than the `keep_firing_for` of any alert that these faults raise, so that one that the new sidecar does not confirm ends. */
+const AFTER_RESTART_MS = 75_000;
 /** Longer than any `for` and `group_wait` together. */
 const QUIET_MS = 70_000;
-
-/** The range of StalewatchQueueNotDraining has a third of its length and as many steps. Otherwise its fault would take eight minutes. */
-const rules = JSON.parse(JSON.stringify(ruleFile()).replace("[2h:1m]", "[40m:20s]")) as object;
 
 /** Injects the faults in rounds. Prints each notification, and what the first row of each dashboard shows. */
 describeReal("notifications", [...clusterTools, "prometheus", "prometheus-alertmanager", "grafana-data"], () => {
@@ -49,7 +45,6 @@ describeReal("notifications", [...clusterTools, "prometheus", "prometheus-alertm
       { ...WAIT, everyMs: 2_000 },
     );
     monitoring = await startMonitoring({
-      rules,
       config: monitored.scrapeConfig,
       args: ["--enable-feature=exemplar-storage"],
     });

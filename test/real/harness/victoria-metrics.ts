@@ -37,7 +37,7 @@ export class VictoriaMetrics implements AsyncDisposable {
   }
 
   /** Starts vmalert with a rule file. Throws with its log if it refuses the file. */
-  async startVmalert(rules: object, alertmanagerUrl: string): Promise<Daemon> {
+  async startVmalert(rules: object, alertmanagerUrl: string, flags: readonly string[] = []): Promise<Daemon> {
     const address = `127.0.0.1:${await freePort()}`;
     writeFileSync(join(this.#directory, "rules.yml"), JSON.stringify(rules));
     const vmalert = this.#run("vmalert", [
@@ -47,6 +47,7 @@ export class VictoriaMetrics implements AsyncDisposable {
       `-datasource.url=${this.url}`,
       `-remoteWrite.url=${this.url}`,
       `-notifier.url=${alertmanagerUrl}`,
+      ...flags,
     ]);
     await vmalert.whenReady(async () => (await fetch(`http://${address}/health`)).ok);
     return vmalert;

@@ -32,7 +32,7 @@ function changesOf(alert: FiredAlert, expected: FiredAlert, toleratedMinutes: nu
 }
 
 function labelsOf({ labels }: FiredAlert): string {
-  return keyOf({ ...labels, cluster: "" });
+  return keyOf({ ...labels, cluster: "", env: "" });
 }
 
 function nameOf({ labels }: FiredAlert): string {

@@ -1,4 +1,4 @@
-// The rules read their own results and ALERTS, so the replay of vmalert, which finishes one rule before the next, cannot run them.
+// The rules about Jobs read their own results, so the replay of vmalert, which finishes one rule before the next, cannot run them.
 // This asks VictoriaMetrics minute by minute instead.
 import type { PrometheusRule, RuleFile } from "../../../../src/monitor/mixin/index.ts";
 import { parseDuration } from "../../../../src/runtime/base/index.ts";
@@ -66,7 +66,8 @@ function evaluatorOf(server: VictoriaMetrics, rule: PrometheusRule): (atSeconds:
     const results = await server.query(rule.expr, atSeconds);
     const active = new Map<string, number>();
     const points = results.map(({ metric, value }): Point => {
-      if (rule.record) return { labels: { ...metric, __name__: rule.record }, atSeconds, value: Number(value[1]) };
+      if (rule.record)
+        return { labels: { ...metric, ...rule.labels, __name__: rule.record }, atSeconds, value: Number(value[1]) };
       const labels = { ...metric, ...labelsOf(rule, metric), __name__: "ALERTS" };
       const since = activeSince.get(keyOf(labels)) ?? atSeconds;
       active.set(keyOf(labels), since);
@@ -83,10 +84,12 @@ function evaluatorOf(server: VictoriaMetrics, rule: PrometheusRule): (atSeconds:
 
 function labelsOf({ alert = "", labels = {} }: PrometheusRule, metric: Labels): Labels {
   const filled = Object.entries(labels).map(([name, template]) => {
-    return [
-      name,
-      template.replaceAll(/\{\{ \$labels\.(\w+) \}\}/g, (_, label: string) => metric[label] ?? ""),
-    ] as const;
+    const text = template
+      .replaceAll(/\{\{ with \$labels\.(\w+) \}\}\{\{ \. \}\}(.*?)\{\{ end \}\}/g, (_, label: string, rest: string) => {
+        return metric[label] ? metric[label] + rest : "";
+      })
+      .replaceAll(/\{\{ \$labels\.(\w+) \}\}/g, (_, label: string) => metric[label] ?? "");
+    return [name, text] as const;
   });
   return { ...Object.fromEntries(filled), alertname: alert };
 }
