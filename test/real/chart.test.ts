@@ -36,7 +36,7 @@ describeReal("the templates of the chart", ["helm"], () => {
     ["the rules but no receiver", [], true],
     ["monitoring.inhibitions=false", ["--set=monitoring.inhibitions=false"], false],
     ["no rules", ["--set=monitoring.rules=false"], false],
-    ["mode namespace", ["--set=mode=namespace"], false],
+    ["mode namespace", ["--set=mode=namespace,prometheus.namespace=monitoring"], false],
   ])("yield the inhibitions as an object of their own, or don't, with %s", async (_, flags, isExpected) => {
     const served = "--api-versions=monitoring.coreos.com/v1alpha1/AlertmanagerConfig";
     const objects = objectsOf(await template("--set=monitoring.enabled=true", served, ...flags));

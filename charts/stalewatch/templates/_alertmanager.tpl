@@ -38,7 +38,9 @@
   {{- end }}
 {{- else }}
   {{- $found = list (printf "The chart found no Alertmanager, or did not look. It put the %s into namespace %s.%s" $what $namespace $secrets) }}
-  {{- if ne .Values.mode "namespace" }}
+  {{- if not $values.receiver }}
+    {{- $found = append $found "If your Alertmanager doesn't load them from there, set monitoring.alertmanagerNamespace, or add alerts/inhibitions.yaml to its configuration." }}
+  {{- else if ne .Values.mode "namespace" }}
     {{- $left = list (printf "Set monitoring.alertmanagerNamespace to the namespace of your Alertmanager, and its alertmanagerConfigMatcherStrategy.type to %s. %s" $strategy $older) }}
   {{- end }}
 {{- end }}
