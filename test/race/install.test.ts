@@ -153,6 +153,14 @@ describe("the workload", () => {
   });
 });
 
+it.each(["go run . --v=2 controller", "./bin/app --mode controller", "make -s controller"])(
+  "chooses among Deployments by any word of %s",
+  async (command) => {
+    const both = ["controller", "webhook"].map((name) => other("Deployment", name, {}, { name: `tasks-${name}` }));
+    expect((await read(both, command.split(" "))).workload?.title).toBe("controller/tasks-controller");
+  },
+);
+
 describe("a workload that is not a Deployment", () => {
   const binding = { ...namespaced("RoleBinding", "a"), subjects: [{ kind: "ServiceAccount", name: "ops" }] };
   const database = other("StatefulSet", "db", { serviceAccountName: "ops" }, { name: "db" });
@@ -217,6 +225,15 @@ describe("a workload that is not a Deployment", () => {
       ["is next to a Deployment", [...allowing("create", "configmaps"), deployment()], []],
     ])("that %s is passed over as a candidate: %j", async (_, objects, titles) => {
       expect((await read([custom, ...objects])).passedOver.map(({ title }) => title)).toEqual(titles);
+    });
+
+    it.each([
+      ["example.com", "db/db"],
+      ["", "tasks/redis"],
+    ])("for the group %j competes with a Deployment that has none, and %s is replaced", async (group, title) => {
+      const redis = deployment({ name: "redis", image: "redis", command: ["redis-server"] });
+      const { workload } = await read([custom, ...allowing("patch", "*", group), redis], ["./bin/operator"]);
+      expect(workload?.title).toBe(title);
     });
 
     it("that lacks the types of --crd stays", async () => {

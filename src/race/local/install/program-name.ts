@@ -15,11 +15,14 @@ export function fitsProgram(container: Json, program: readonly string[]): boolea
   return namingWords(program).some((word) => names.some((name) => `-${name}`.endsWith(`-${word}`)));
 }
 
-/** Whether any word, even an interpreter or a flag's value, is exactly a name of the container. That is only enough to break a tie. */
+/** Whether a name of the container ends in any word, even a flag's value, or is exactly the interpreter. That only breaks a tie. */
 export function sharesWord(container: Json, program: readonly string[]): boolean {
   const executable = basename(wordsAt(container, "command")[0] ?? "");
-  const names = new Set([textAt(container, "name"), imageName(container), executable]);
-  return program.some((word) => names.has(basename(word)));
+  const names = [textAt(container, "name"), imageName(container), executable];
+  const words = program.map((word) => basename(word));
+  return words.some((word) =>
+    names.some((name) => name === word || (!LAUNCHER.test(word) && name.endsWith(`-${word}`))),
+  );
 }
 
 /** Returns the words between the launcher and the program's first flag, without their folders. */

@@ -48,13 +48,17 @@ export function chooseWorkload(
   const areControllers = withRole.every(
     ({ owner, pod }) => isOfBundle(owner) || mayBeController(objects, pod, hasCustomTypes),
   );
+  // A database may be the only Deployment, while the operator is a StatefulSet.
+  const controllers = withRole.filter(({ pod }) => hasCustomTypes && mayBeController(objects, pod, true));
+  const areBystanders = controllers.length > 0 && !controllers.some((workload) => deployments.includes(workload));
   const rankings = [
-    deployments,
+    areBystanders ? [] : deployments,
     fitting(deployments),
     deployments.filter(({ container }) => sharesWord(container, program)),
     fitting(possible),
     wanted === undefined ? [] : named,
     deployments.length === 0 && areControllers ? withRole : [],
+    deployments.length > 0 && areBystanders ? controllers : [],
   ];
   const [chosen] = rankings.find(({ length }) => length === 1) ?? [];
   if (chosen || (deployments.length === 0 && wanted === undefined)) return chosen;
