@@ -152,6 +152,14 @@ describe("in a dump of a CronJob that last ran on Monday at 02:00", () => {
   });
 
   it.each([
+    ["fits", "0 2 * * *", ["CronJob controller"]],
+    ["doesn't fit", "0 3 * * *", []],
+  ])("weighs a deployment ten days later if the last run %s the schedule", async (_, schedule, causes) => {
+    const cronJob = dumped("report", schedule, { generation: 9, writtenMs: 10 * DAY + 9 * HOUR });
+    expect(await causesAt(10 * DAY + 12 * HOUR, cronJob)).toEqual(causes);
+  });
+
+  it.each([
     ["later", 3, undefined],
     ["earlier", 1, "CronJob controller"],
   ])("weighs the %s run of another CronJob", async (_, hour, cause) => {

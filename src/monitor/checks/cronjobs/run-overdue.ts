@@ -64,7 +64,8 @@ const info: CheckInfo = {
     "It assumes UTC if those times match the schedule in UTC. Otherwise it takes, of all matching zones, the zone " +
     "in which the next run is due last. If several zones match, the finding is pending until the run is overdue " +
     "in all of them, for at most a day. If the schedule may have changed while Stalewatch wasn't watching, the " +
-    "finding is pending until the first run after that change is overdue. `managedFields` show when that was. " +
+    "finding is pending until the first run after that change is overdue. `managedFields` show when that was, " +
+    "but if the last run fits the schedule, they excuse a missed run for at most a day. " +
     "Without them, Stalewatch assumes a change only if the last run doesn't fit the schedule, and at most a day " +
     "after the missed run.",
   remedy: [

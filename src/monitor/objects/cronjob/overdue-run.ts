@@ -80,11 +80,13 @@ export function overdueRun(facts: CronJobFacts, now: number): OverdueRun | undef
   const dueMs = from && schedule?.next(from.sinceMs);
   if (!from || dueMs === undefined || dueMs > now) return undefined;
   const { graceMs, skippedMs } = graceOf(facts, dueMs);
-  const editedByMs = unseenEditMs(facts, dueMs);
+  const edit = unseenEdit(facts, dueMs);
+  const editedByMs = edit && now < edit.plausibleUntilMs ? edit.byMs : undefined;
   const sureFromMs = editedByMs ?? from.sinceMs;
   const sureDueMs = schedule?.next(sureFromMs) ?? dueMs;
   const zoneDoubtMs = (facts.dueEverywhere(sureFromMs) ?? sureDueMs) - sureDueMs;
-  const sureMs = sureDueMs + Math.min(Math.max(0, zoneDoubtMs) + OVERDUE_AFTER_MS, MAX_GRACE_MS);
+  const provenMs = sureDueMs + Math.min(Math.max(0, zoneDoubtMs) + OVERDUE_AFTER_MS, MAX_GRACE_MS);
+  const sureMs = edit && editedByMs !== undefined ? Math.min(provenMs, edit.plausibleUntilMs) : provenMs;
   return {
     since: { sinceMs: dueMs, sinceSource: `${from.sinceSource} + spec.schedule` },
     graceMs: isBlocked(cronJob) ? blockedGraceMs(facts, dueMs) : graceMs,
@@ -96,18 +98,29 @@ export function overdueRun(facts: CronJobFacts, now: number): OverdueRun | undef
   };
 }
 
+/** A change of the schedule that this process may have missed. Times are wall time in milliseconds. */
+interface UnseenEdit {
+  /** The latest time at which it can have happened. */
+  readonly byMs: number;
+  /** After this, it no longer excuses the missed run. */
+  readonly plausibleUntilMs: number;
+}
+
 /**
- * Returns the latest time at which the schedule may have changed before this process saw the CronJob, if that is after the run was due.
- * After an edit, the controller waits for the next time of the new schedule, so only that run proves anything.
+ * Returns the edit that may have come after the run was due, and before this process saw the CronJob. After an edit, the controller waits
+ * for the next time of the new schedule, so only that run proves anything.
  */
-function unseenEditMs({ cronJob, schedule, firstSeenMs }: CronJobFacts, dueMs: number): number | undefined {
+function unseenEdit({ cronJob, schedule, firstSeenMs }: CronJobFacts, dueMs: number): UnseenEdit | undefined {
   if (dueMs > firstSeenMs || !wasEdited(cronJob) || isBlocked(cronJob)) return undefined;
-  const writtenMs = scheduleWrittenMs(cronJob);
-  if (writtenMs !== undefined && writtenMs <= firstSeenMs) return writtenMs >= dueMs ? writtenMs : undefined;
-  // Nothing dates the edit. If the last run fits the schedule, the edit was most likely to another field.
+  // If the last run fits the schedule, the edit was most likely to another field, as with each deployment.
   const lastMs = Date.parse(cronJob.status.lastScheduleTime ?? "");
   const fitsLastRun = !Number.isNaN(lastMs) && schedule?.startsAt(lastMs) === true;
-  return fitsLastRun ? undefined : Math.min(firstSeenMs, dueMs + MAX_GRACE_MS);
+  const plausibleUntilMs = fitsLastRun ? dueMs + MAX_GRACE_MS : Number.POSITIVE_INFINITY;
+  const writtenMs = scheduleWrittenMs(cronJob);
+  if (writtenMs !== undefined && writtenMs <= firstSeenMs) {
+    return writtenMs >= dueMs ? { byMs: writtenMs, plausibleUntilMs } : undefined;
+  }
+  return fitsLastRun ? undefined : { byMs: Math.min(firstSeenMs, dueMs + MAX_GRACE_MS), plausibleUntilMs };
 }
 
 /** If the next run follows soon after the starting deadline, only that one is evidence of a problem. */
