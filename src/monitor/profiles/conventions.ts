@@ -174,15 +174,15 @@ export function isFinishedIn(json: Json): boolean {
   const status = mapIn(json, "status");
   if (END_TIMES.some((field) => (timestampMs(status[field]) ?? 0) > 0)) return true;
   if (scalarText(status["terminalState"]) || ENDED.test(phaseIn(json))) return true;
-  const conditions = conditionsIn(json);
-  const trueTypes = conditions.filter((condition) => condition.status === "True").map(({ type }) => type);
-  return trueTypes.some((type) => ENDED.test(type)) || (trueTypes.includes("Failed") && !isLongLived(conditions));
+  return conditionsIn(json).some((condition) => condition.status === "True" && ENDED.test(condition.type));
 }
 
-/** A phase such as `Failed` is final for a backup or a migration, but a database may have it while its controller keeps trying. */
+/** A phase or a condition such as `Failed` is final for a backup or a migration, but a database may have it while its controller keeps trying. */
 function mayHaveEndedIn(json: Json): boolean {
   const conditions = conditionsIn(json);
-  const isUnsuccessful = conditions.some(({ type, status }) => type === "Succeeded" && status === "False");
+  const isUnsuccessful = conditions.some(({ type, status }) =>
+    /^(?:Succeeded=False|Failed=True)$/.test(`${type}=${status}`),
+  );
   return (isUnsuccessful || /^failed/i.test(phaseIn(json))) && !isLongLived(conditions);
 }
 

@@ -62,6 +62,7 @@ describe("objects that fail alike", () => {
       "a long message has one name by chance",
       ["plan", "b", "c"].map((name) => failing(name, "10m", wrapped("no pod"))),
     ],
+    ["they have only just got a Failed condition", three({ conditions: [failedCondition("10m")] })],
     ["long messages differ in a number", NAMES.map((name, at) => failing(name, "10m", wrapped(`port ${at}`)))],
     ["they count failures", NAMES.map((name) => failing(name, "10m", "2 running, 10 failed"))],
     ["a phase shows it", three({ phase: "Failed", message: "no license" })],
@@ -77,7 +78,6 @@ describe("objects that fail alike", () => {
     ["they have a completionTimestamp", three({ phase: "Failed", completionTimestamp: ago("10m") })],
     ["they have a stoppedAt", three({ phase: "failed", stoppedAt: ago("10m") })],
     ["they have a terminalState", three({ phase: "Failed", terminalState: "Failed" })],
-    ["they have the Failed condition of a Job", three({ conditions: [failedCondition("10m")] })],
     ["they have ended", three({ phase: "Failed", message: "no license", finishedAt: ago("10m") })],
   ])("are only quoted if %s", async (_, items) => {
     expect(await rowOf(...items)).toMatchObject({ finding: null, why: expect.stringMatching(/^The 3 newest/) });
