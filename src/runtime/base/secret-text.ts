@@ -36,7 +36,7 @@ const NAMES_SECRET =
 const DENIAL =
   /(?<!Error creating: )admission webhook \\*"[\w.-]+\\*" denied the request(?=: )|secrets \\*"[\w.-]*\\*" is forbidden: ValidatingAdmissionPolicy .*? denied request(?=: )/g;
 /** What follows the API server's text in an `ApiError`. It knows the resource type, and has already redacted a Secret. */
-const OWN_STATUS = / \([45]\d\d [A-Z][A-Za-z]+\)(?=:|\)|$)/;
+const OWN_STATUS = / \([45]\d\d [A-Za-z][\w-]+\)(?=:|\)|$)/;
 
 /** Returns true if `withoutQuotedSecret` would remove the reason from this text of the API server, for lack of its request. */
 export function isDenial(text: string): boolean {
