@@ -26,25 +26,17 @@ route:
       repeat_interval: 4h
       routes:
         - matchers:
-            - alertname="StalewatchLeaderMissing"
-          group_by:
-            - cluster
-            - namespace
-            - alertname
-            - check
-            - cause
-            - program
-            - target
-            - job
-            - controller
-            - owner_name
-        - matchers:
             - alertname="StalewatchJobsBlocked"
             - cause="manager Kueue"
           group_by:
             - cluster
             - alertname
             - cause
+        - matchers:
+            - program_id=~".+"
+          group_by:
+            - cluster
+            - program_id
     - matchers:
         - alertname="StalewatchJobsBlocked"
         - cause="manager Kueue"
@@ -57,55 +49,24 @@ route:
       receiver: team-shop
       routes:
         - matchers:
-            - alertname="StalewatchStaleSkips"
+            - program_id=~".+"
           group_by:
             - cluster
-            - namespace
-            - alertname
-            - check
-            - cause
-            - program
-            - target
-            - job
+            - program_id
     - matchers:
         - namespace=~"data|data-.+"
       receiver: team-data
       routes:
         - matchers:
-            - alertname="StalewatchStaleSkips"
+            - program_id=~".+"
           group_by:
             - cluster
-            - namespace
-            - alertname
-            - check
-            - cause
-            - program
-            - target
-            - job
+            - program_id
     - matchers:
-        - alertname="StalewatchLeaderMissing"
+        - program_id=~".+"
       group_by:
         - cluster
-        - namespace
-        - alertname
-        - check
-        - cause
-        - program
-        - target
-        - job
-        - controller
-        - owner_name
-    - matchers:
-        - alertname="StalewatchStaleSkips"
-      group_by:
-        - cluster
-        - namespace
-        - alertname
-        - check
-        - cause
-        - program
-        - target
-        - job
+        - program_id
 inhibit_rules:
   - source_matchers:
       - alertname="StalewatchDown"
@@ -143,36 +104,66 @@ inhibit_rules:
       - cluster
   - source_matchers:
       - alertname="StalewatchWatchStalled"
-      - severity="critical"
       - program_id=~".+"
+      - severity="critical"
     target_matchers:
       - alertname=~"Stalewatch(CacheStalled|CacheNeverSynced|ControllerNotAnswering|JobsBlocked|CacheLagging|ControllerDown|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing|EventsLost)"
     equal:
       - cluster
       - program_id
   - source_matchers:
-      - alertname=~"Stalewatch(CacheStalled|CacheNeverSynced)"
-      - severity="critical"
+      - alertname="StalewatchWatchStalled"
       - program_id=~".+"
+      - severity!~"info"
+    target_matchers:
+      - alertname=~"Stalewatch(CacheStalled|CacheNeverSynced|ControllerNotAnswering|JobsBlocked|CacheLagging|ControllerDown|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing|EventsLost)"
+      - severity="warning"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
+      - alertname=~"Stalewatch(CacheStalled|CacheNeverSynced)"
+      - program_id=~".+"
+      - severity="critical"
     target_matchers:
       - alertname=~"Stalewatch(ControllerNotAnswering|JobsBlocked|CacheLagging|ControllerDown|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing|EventsLost)"
     equal:
       - cluster
       - program_id
   - source_matchers:
-      - alertname=~"Stalewatch(LeaderMissing|ControllerNotAnswering)"
-      - severity!~"info"
+      - alertname=~"Stalewatch(CacheStalled|CacheNeverSynced)"
       - program_id=~".+"
+      - severity!~"info"
+    target_matchers:
+      - alertname=~"Stalewatch(ControllerNotAnswering|JobsBlocked|CacheLagging|ControllerDown|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing|EventsLost)"
+      - severity="warning"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
+      - alertname=~"Stalewatch(LeaderMissing|ControllerNotAnswering)"
+      - program_id=~".+"
+      - severity="critical"
     target_matchers:
       - alertname="StalewatchControllerDown"
     equal:
       - cluster
       - program_id
   - source_matchers:
+      - alertname=~"Stalewatch(LeaderMissing|ControllerNotAnswering)"
+      - program_id=~".+"
+      - severity!~"info"
+    target_matchers:
+      - alertname="StalewatchControllerDown"
+      - severity="warning"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
       - alertname="StalewatchControllerNotAnswering"
-      - severity="critical"
       - program_id=~".+"
       - controller!~".+"
+      - severity="critical"
     target_matchers:
       - alertname=~"Stalewatch(JobsBlocked|CacheLagging|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing)"
     equal:
@@ -180,19 +171,9 @@ inhibit_rules:
       - program_id
   - source_matchers:
       - alertname="StalewatchControllerNotAnswering"
-      - severity="critical"
-      - program_id=~".+"
-    target_matchers:
-      - alertname=~"Stalewatch(ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining)"
-    equal:
-      - cluster
-      - program_id
-      - controller
-  - source_matchers:
-      - alertname="StalewatchControllerNotAnswering"
-      - severity!~"info"
       - program_id=~".+"
       - controller!~".+"
+      - severity!~"info"
     target_matchers:
       - alertname=~"Stalewatch(JobsBlocked|CacheLagging|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing)"
       - severity="warning"
@@ -201,8 +182,18 @@ inhibit_rules:
       - program_id
   - source_matchers:
       - alertname="StalewatchControllerNotAnswering"
-      - severity!~"info"
       - program_id=~".+"
+      - severity="critical"
+    target_matchers:
+      - alertname=~"Stalewatch(ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining)"
+    equal:
+      - cluster
+      - program_id
+      - controller
+  - source_matchers:
+      - alertname="StalewatchControllerNotAnswering"
+      - program_id=~".+"
+      - severity!~"info"
     target_matchers:
       - alertname=~"Stalewatch(ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining)"
       - severity="warning"
@@ -212,17 +203,27 @@ inhibit_rules:
       - controller
   - source_matchers:
       - alertname="StalewatchJobsBlocked"
-      - severity="critical"
       - program_id=~".+"
+      - severity="critical"
     target_matchers:
       - alertname=~"Stalewatch(ControllerStopped|WorkerHung|QueueNotDraining)"
     equal:
       - cluster
       - program_id
   - source_matchers:
-      - alertname="StalewatchCacheLagging"
-      - severity!~"info"
+      - alertname="StalewatchJobsBlocked"
       - program_id=~".+"
+      - severity!~"info"
+    target_matchers:
+      - alertname=~"Stalewatch(ControllerStopped|WorkerHung|QueueNotDraining)"
+      - severity="warning"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
+      - alertname="StalewatchCacheLagging"
+      - program_id=~".+"
+      - severity!~"info"
     target_matchers:
       - alertname=~"Stalewatch(ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing)"
       - severity="warning"
@@ -231,17 +232,27 @@ inhibit_rules:
       - program_id
   - source_matchers:
       - alertname="StalewatchControllerDown"
-      - severity="critical"
       - program_id=~".+"
+      - severity="critical"
     target_matchers:
       - alertname=~"Stalewatch(ControllerStopped|WorkerHung|ReconcileErrors|QueueNotDraining|WatchFailing)"
     equal:
       - cluster
       - program_id
   - source_matchers:
-      - alertname="StalewatchControllerStopped"
-      - severity="critical"
+      - alertname="StalewatchControllerDown"
       - program_id=~".+"
+      - severity!~"info"
+    target_matchers:
+      - alertname=~"Stalewatch(ControllerStopped|WorkerHung|ReconcileErrors|QueueNotDraining|WatchFailing)"
+      - severity="warning"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
+      - alertname="StalewatchControllerStopped"
+      - program_id=~".+"
+      - severity="critical"
     target_matchers:
       - alertname=~"Stalewatch(WorkerHung|QueueNotDraining)"
     equal:
@@ -249,9 +260,20 @@ inhibit_rules:
       - program_id
       - controller
   - source_matchers:
-      - alertname=~"Stalewatch(StaleSkips|StaleReads)"
-      - severity!~"info"
+      - alertname="StalewatchControllerStopped"
       - program_id=~".+"
+      - severity!~"info"
+    target_matchers:
+      - alertname=~"Stalewatch(WorkerHung|QueueNotDraining)"
+      - severity="warning"
+    equal:
+      - cluster
+      - program_id
+      - controller
+  - source_matchers:
+      - alertname=~"Stalewatch(StaleSkips|StaleReads)"
+      - program_id=~".+"
+      - severity!~"info"
     target_matchers:
       - alertname=~"Stalewatch(WatchLagging|QueueNotDraining)"
       - severity="warning"
@@ -260,8 +282,8 @@ inhibit_rules:
       - program_id
   - source_matchers:
       - alertname="StalewatchWatchLagging"
-      - severity!~"info"
       - program_id=~".+"
+      - severity!~"info"
     target_matchers:
       - alertname="StalewatchQueueNotDraining"
       - severity="warning"
@@ -270,8 +292,8 @@ inhibit_rules:
       - program_id
   - source_matchers:
       - alertname=~"Stalewatch(WorkerHung|ReconcileErrors)"
-      - severity!~"info"
       - program_id=~".+"
+      - severity!~"info"
     target_matchers:
       - alertname="StalewatchQueueNotDraining"
       - severity="warning"

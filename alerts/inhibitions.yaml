@@ -39,36 +39,66 @@ inhibit_rules:
       - cluster
   - source_matchers:
       - alertname="StalewatchWatchStalled"
-      - severity="critical"
       - program_id=~".+"
+      - severity="critical"
     target_matchers:
       - alertname=~"Stalewatch(CacheStalled|CacheNeverSynced|ControllerNotAnswering|JobsBlocked|CacheLagging|ControllerDown|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing|EventsLost)"
     equal:
       - cluster
       - program_id
   - source_matchers:
-      - alertname=~"Stalewatch(CacheStalled|CacheNeverSynced)"
-      - severity="critical"
+      - alertname="StalewatchWatchStalled"
       - program_id=~".+"
+      - severity!~"info"
+    target_matchers:
+      - alertname=~"Stalewatch(CacheStalled|CacheNeverSynced|ControllerNotAnswering|JobsBlocked|CacheLagging|ControllerDown|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing|EventsLost)"
+      - severity="warning"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
+      - alertname=~"Stalewatch(CacheStalled|CacheNeverSynced)"
+      - program_id=~".+"
+      - severity="critical"
     target_matchers:
       - alertname=~"Stalewatch(ControllerNotAnswering|JobsBlocked|CacheLagging|ControllerDown|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing|EventsLost)"
     equal:
       - cluster
       - program_id
   - source_matchers:
-      - alertname=~"Stalewatch(LeaderMissing|ControllerNotAnswering)"
-      - severity!~"info"
+      - alertname=~"Stalewatch(CacheStalled|CacheNeverSynced)"
       - program_id=~".+"
+      - severity!~"info"
+    target_matchers:
+      - alertname=~"Stalewatch(ControllerNotAnswering|JobsBlocked|CacheLagging|ControllerDown|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing|EventsLost)"
+      - severity="warning"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
+      - alertname=~"Stalewatch(LeaderMissing|ControllerNotAnswering)"
+      - program_id=~".+"
+      - severity="critical"
     target_matchers:
       - alertname="StalewatchControllerDown"
     equal:
       - cluster
       - program_id
   - source_matchers:
+      - alertname=~"Stalewatch(LeaderMissing|ControllerNotAnswering)"
+      - program_id=~".+"
+      - severity!~"info"
+    target_matchers:
+      - alertname="StalewatchControllerDown"
+      - severity="warning"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
       - alertname="StalewatchControllerNotAnswering"
-      - severity="critical"
       - program_id=~".+"
       - controller!~".+"
+      - severity="critical"
     target_matchers:
       - alertname=~"Stalewatch(JobsBlocked|CacheLagging|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing)"
     equal:
@@ -76,19 +106,9 @@ inhibit_rules:
       - program_id
   - source_matchers:
       - alertname="StalewatchControllerNotAnswering"
-      - severity="critical"
-      - program_id=~".+"
-    target_matchers:
-      - alertname=~"Stalewatch(ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining)"
-    equal:
-      - cluster
-      - program_id
-      - controller
-  - source_matchers:
-      - alertname="StalewatchControllerNotAnswering"
-      - severity!~"info"
       - program_id=~".+"
       - controller!~".+"
+      - severity!~"info"
     target_matchers:
       - alertname=~"Stalewatch(JobsBlocked|CacheLagging|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing)"
       - severity="warning"
@@ -97,8 +117,18 @@ inhibit_rules:
       - program_id
   - source_matchers:
       - alertname="StalewatchControllerNotAnswering"
-      - severity!~"info"
       - program_id=~".+"
+      - severity="critical"
+    target_matchers:
+      - alertname=~"Stalewatch(ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining)"
+    equal:
+      - cluster
+      - program_id
+      - controller
+  - source_matchers:
+      - alertname="StalewatchControllerNotAnswering"
+      - program_id=~".+"
+      - severity!~"info"
     target_matchers:
       - alertname=~"Stalewatch(ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining)"
       - severity="warning"
@@ -108,17 +138,27 @@ inhibit_rules:
       - controller
   - source_matchers:
       - alertname="StalewatchJobsBlocked"
-      - severity="critical"
       - program_id=~".+"
+      - severity="critical"
     target_matchers:
       - alertname=~"Stalewatch(ControllerStopped|WorkerHung|QueueNotDraining)"
     equal:
       - cluster
       - program_id
   - source_matchers:
-      - alertname="StalewatchCacheLagging"
-      - severity!~"info"
+      - alertname="StalewatchJobsBlocked"
       - program_id=~".+"
+      - severity!~"info"
+    target_matchers:
+      - alertname=~"Stalewatch(ControllerStopped|WorkerHung|QueueNotDraining)"
+      - severity="warning"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
+      - alertname="StalewatchCacheLagging"
+      - program_id=~".+"
+      - severity!~"info"
     target_matchers:
       - alertname=~"Stalewatch(ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing)"
       - severity="warning"
@@ -127,17 +167,27 @@ inhibit_rules:
       - program_id
   - source_matchers:
       - alertname="StalewatchControllerDown"
-      - severity="critical"
       - program_id=~".+"
+      - severity="critical"
     target_matchers:
       - alertname=~"Stalewatch(ControllerStopped|WorkerHung|ReconcileErrors|QueueNotDraining|WatchFailing)"
     equal:
       - cluster
       - program_id
   - source_matchers:
-      - alertname="StalewatchControllerStopped"
-      - severity="critical"
+      - alertname="StalewatchControllerDown"
       - program_id=~".+"
+      - severity!~"info"
+    target_matchers:
+      - alertname=~"Stalewatch(ControllerStopped|WorkerHung|ReconcileErrors|QueueNotDraining|WatchFailing)"
+      - severity="warning"
+    equal:
+      - cluster
+      - program_id
+  - source_matchers:
+      - alertname="StalewatchControllerStopped"
+      - program_id=~".+"
+      - severity="critical"
     target_matchers:
       - alertname=~"Stalewatch(WorkerHung|QueueNotDraining)"
     equal:
@@ -145,9 +195,20 @@ inhibit_rules:
       - program_id
       - controller
   - source_matchers:
-      - alertname=~"Stalewatch(StaleSkips|StaleReads)"
-      - severity!~"info"
+      - alertname="StalewatchControllerStopped"
       - program_id=~".+"
+      - severity!~"info"
+    target_matchers:
+      - alertname=~"Stalewatch(WorkerHung|QueueNotDraining)"
+      - severity="warning"
+    equal:
+      - cluster
+      - program_id
+      - controller
+  - source_matchers:
+      - alertname=~"Stalewatch(StaleSkips|StaleReads)"
+      - program_id=~".+"
+      - severity!~"info"
     target_matchers:
       - alertname=~"Stalewatch(WatchLagging|QueueNotDraining)"
       - severity="warning"
@@ -156,8 +217,8 @@ inhibit_rules:
       - program_id
   - source_matchers:
       - alertname="StalewatchWatchLagging"
-      - severity!~"info"
       - program_id=~".+"
+      - severity!~"info"
     target_matchers:
       - alertname="StalewatchQueueNotDraining"
       - severity="warning"
@@ -166,8 +227,8 @@ inhibit_rules:
       - program_id
   - source_matchers:
       - alertname=~"Stalewatch(WorkerHung|ReconcileErrors)"
-      - severity!~"info"
       - program_id=~".+"
+      - severity!~"info"
     target_matchers:
       - alertname="StalewatchQueueNotDraining"
       - severity="warning"

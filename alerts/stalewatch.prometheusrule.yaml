@@ -283,13 +283,14 @@ spec:
         - alert: StalewatchJobsBlocked
           expr: |-
             max without (program) (
-              cause:stalewatch_blocked_owners:count * on (cluster, cause) group_left (program) cause:stalewatch_program:group
+              cause:stalewatch_blocked_owners:count{cause=~"scheduler (.+)|scheduler default-scheduler|Job controller|CronJob controller|TTL controller|manager Kueue"} * on (cluster, cause) group_left (program) cause:stalewatch_program:group
               * on (cluster, program) group_left (program_id) topk by (cluster, program) (1,
                 2 * (program:stalewatch_internal_id:info)
                 or label_replace(
                   group by (cluster, program) (cause:stalewatch_program:group),
                   "program_id", "$1", "program", "(.+)")
               ) ^ 0
+              or cause:stalewatch_blocked_owners:count{cause!~"scheduler (.+)|scheduler default-scheduler|Job controller|CronJob controller|TTL controller|manager Kueue"}
             )
           for: 2m
           keep_firing_for: 15m
@@ -326,7 +327,7 @@ spec:
                 "program_id", "$1", "owner_name", "(.+)")
             ) ^ 0
           for: 2m
-          keep_firing_for: 20m
+          keep_firing_for: 22m
           labels:
             severity: "{{ $labels.severity }}"
           annotations:
@@ -569,7 +570,7 @@ spec:
                 "program_id", "$1", "target", "(.+)")
             ) ^ 0
           for: 1m
-          keep_firing_for: 23m
+          keep_firing_for: 25m
           labels:
             severity: critical
           annotations:
@@ -599,7 +600,7 @@ spec:
                 "program_id", "$1", "target", "(.+)")
             ) ^ 0
           for: 5m
-          keep_firing_for: 23m
+          keep_firing_for: 25m
           labels:
             severity: critical
           annotations:
@@ -636,7 +637,7 @@ spec:
                 "program_id", "$1", "program", "(.+)")
             ) ^ 0
           for: 1m
-          keep_firing_for: 20m
+          keep_firing_for: 22m
           labels:
             severity: "{{ $labels.severity }}"
           annotations:
@@ -725,7 +726,7 @@ spec:
               or 1 * instance:stalewatch_internal_program:info
                 and on (cluster, namespace, job, instance) leader_election_master_status
               or 3 * instance:stalewatch_internal_program:info
-                and on (cluster, namespace, job, instance) instance:stalewatch_internal_seen:timestamp
+                and on (cluster, namespace, job, instance) (stalewatch_program_info or controller_runtime_max_concurrent_reconciles)
             )
         # The programs that should be running. In the order of the branches: the program still has a process, one of
         # its targets is down or crashing, or its whole scrape job is down. For an hour, a program also counts if
@@ -759,7 +760,7 @@ spec:
             ) < 3
             and on (cluster, namespace, job, program) program:stalewatch_internal_expected:group
           for: 10m
-          keep_firing_for: 15m
+          keep_firing_for: 20m
           labels:
             program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
             severity: critical
@@ -803,18 +804,24 @@ spec:
             unless on (cluster, namespace, job, instance, name)
               (queue:stalewatch_internal_has_worked:bool == 0
               and on (cluster, namespace, program, name) queue:stalewatch_internal_has_worked:bool == 1)
-        # Fires if objects are waiting, and no reconcile has finished for 10 minutes. The first branch is for
-        # controller-runtime and the libraries. The second is for client-go, where a queue only counts once it has
-        # finished something, because some never get a worker.
+        # How many reconciles the busiest replica of each controller has finished in 10 minutes. A client-go queue
+        # only counts once it has finished something, because some never get a worker.
+        - record: controller:stalewatch_internal_finished:increase10m
+          expr: |-
+            max by (cluster, namespace, job, program, controller) (
+              (
+                increase(controller_runtime_reconcile_total[10m])
+                or label_replace(increase(queue:workqueue_finished:total[10m]), "controller", "$1", "name", "(.+)")
+                  and on (cluster, namespace, job, instance, name) queue:stalewatch_internal_has_worked:bool == 1
+              )
+                * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
+            )
+        # Fires if objects are waiting, and no reconcile has finished for 10 minutes. With the default wait, that is
+        # 20 minutes after the last reconcile.
         - alert: StalewatchControllerStopped
           expr: |-
-            sum by (cluster, namespace, job, program, controller) (
-              queue:stalewatch_internal_depth:sum and on (cluster, namespace, job, instance, controller)
-                sum by (cluster, namespace, job, instance, controller) (increase(controller_runtime_reconcile_total[10m])) == 0
-              or queue:stalewatch_internal_depth:sum and on (cluster, namespace, job, instance, name)
-                (increase(queue:workqueue_finished:total[10m]) == 0
-                and on (cluster, namespace, job, instance, name) queue:stalewatch_internal_has_worked:bool == 1)
-            ) > 0
+            sum by (cluster, namespace, job, program, controller) (queue:stalewatch_internal_depth:sum) > 0
+            and on (cluster, namespace, job, program, controller) controller:stalewatch_internal_finished:increase10m == 0
           for: 10m
           keep_firing_for: 12m
           labels:
@@ -829,8 +836,8 @@ spec:
             description: >-
               {{ $value }} objects are waiting, and no reconcile finishes. The controller ignores all changes. Next:
               Save its log, and restart the process.
-        # Fires if one reconcile has run for longer than the threshold. If all workers hang,
-        # StalewatchControllerStopped fires first.
+        # Fires if one reconcile has run for longer than the threshold. With the defaults, that is 25 minutes after
+        # it began.
         - alert: StalewatchWorkerHung
           expr: |-
             max by (cluster, namespace, job, program, controller) (
@@ -853,21 +860,26 @@ spec:
               controller stops when all workers hang. Next: Find the unfinished reconcile in its log, then restart the
               process.
         # The queues whose workers are over 80% busy while objects arrive about as fast as they finish. A start, a
-        # resync or a bulk change adds its objects only once, so it doesn't count. A program that doesn't export its
-        # number of workers is assumed to have one. Unlike rate(), deriv() doesn't drop after a lost scrape.
-        - record: queue:stalewatch_internal_overloaded:ratio
+        # resync or a bulk change adds its objects only once, so it doesn't count. client-go doesn't export its
+        # number of workers, so there objects must wait for over 30 s on average instead. Unlike rate(), deriv()
+        # doesn't drop after a lost scrape.
+        - record: queue:stalewatch_internal_overloaded:max
           expr: |-
             max by (cluster, namespace, job, instance, name) (
-              deriv(workqueue_work_duration_seconds_sum[6m]) / on (cluster, namespace, job, instance, controller) group_left ()
-                max by (cluster, namespace, job, instance, controller) (last_over_time(controller_runtime_max_concurrent_reconciles[5m]))
-              or deriv(workqueue_work_duration_seconds_sum[6m])
-            ) > 0.8
+              label_replace(deriv(workqueue_work_duration_seconds_sum[6m]), "controller", "$1", "name", "(.+)")
+                / on (cluster, namespace, job, instance, controller) group_left ()
+                max by (cluster, namespace, job, instance, controller) (last_over_time(controller_runtime_max_concurrent_reconciles[5m])) > 0.8
+              or rate(workqueue_queue_duration_seconds_sum[6m]) / rate(workqueue_queue_duration_seconds_count[6m]) > 30
+                unless on (cluster, namespace, job, instance) last_over_time(controller_runtime_max_concurrent_reconciles[5m])
+            )
             and on (cluster, namespace, job, instance, name) rate(workqueue_adds_total[6m]) > on (cluster, namespace, job, instance, name) group_left ()
               0.8 * max by (cluster, namespace, job, instance, name) (rate(workqueue_work_duration_seconds_count[6m]))
-        # The controllers for which more objects are waiting than the threshold of the next alert.
+        # The controllers for which more objects are waiting than the threshold of the next alert. The backlog of a
+        # stopped controller doesn't count, or that alert would follow its repair.
         - record: controller:stalewatch_internal_deep_queue:sum
           expr: |-
             sum by (cluster, namespace, job, program, controller) (queue:stalewatch_internal_depth:sum) > 20
+            unless on (cluster, namespace, job, program, controller) controller:stalewatch_internal_finished:increase10m == 0
         # The programs whose workers spend much of their time in the client's rate limiter, where more workers would
         # only wait. The text of the next alert then names that as the cause.
         - record: program:stalewatch_internal_throttled:ratio10m
@@ -888,7 +900,7 @@ spec:
           expr: |-
             max by (cluster, namespace, job, program, controller) (
               queue:stalewatch_internal_depth:sum > 20 / 10
-                and on (cluster, namespace, job, instance, name) queue:stalewatch_internal_overloaded:ratio
+                and on (cluster, namespace, job, instance, name) queue:stalewatch_internal_overloaded:max
               or last_over_time(controller:stalewatch_internal_deep_queue:sum[4m]) and on (cluster, namespace, job, program, controller)
                 count_over_time(controller:stalewatch_internal_deep_queue:sum[2h:1m]) > 60
             )
@@ -918,27 +930,23 @@ spec:
                 unless on (cluster, namespace, job, instance, controller) increase(stalewatch_reconciles_total[15m])
             )
               * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
-        # The failed reconciles of each controller, minus the conflicts that a retry resolves. If the program
-        # doesn't count those, all conflicts of its process are subtracted.
-        - record: controller:stalewatch_internal_errors:increase15m
+        # Fires if more than five reconciles have failed in 15 minutes and their share exceeds the threshold, or
+        # reconciles fail and none succeeds. The share leaves out conflicts that a retry resolves, or all conflicts
+        # of the process if the program doesn't count those. A failing object is retried as rarely as every 1000 s,
+        # so the second condition looks 4 minutes further back.
+        - alert: StalewatchReconcileErrors
           expr: |-
-            sum by (cluster, namespace, job, program, controller) (clamp_min(
+            (sum by (cluster, namespace, job, program, controller) (clamp_min(
               result:stalewatch_internal_reconciles:increase15m{result="error"} - on (cluster, namespace, job, instance, controller) group_left ()
                 max by (cluster, namespace, job, instance, controller) (increase(stalewatch_reconcile_conflicts_total[15m]))
               or result:stalewatch_internal_reconciles:increase15m{result="error"} - on (cluster, namespace, job, instance) group_left ()
                 max by (cluster, namespace, job, instance) (sum without (method, host) (increase(rest_client_requests_total{code="409", method=~"PUT|PATCH"}[15m])))
               or result:stalewatch_internal_reconciles:increase15m{result=~"error|terminal_error"},
               0
-            ))
-        # Fires if more than five reconciles have failed in 15 minutes and their share exceeds the threshold, or
-        # reconciles fail and none succeeds. A failing object is retried as rarely as every 1000 s, so the second
-        # branch looks 3 minutes further back.
-        - alert: StalewatchReconcileErrors
-          expr: |-
-            (controller:stalewatch_internal_errors:increase15m > 5) / on (cluster, namespace, job, program, controller)
-              sum by (cluster, namespace, job, program, controller) (result:stalewatch_internal_reconciles:increase15m) > 0.1
+            )) > 5)
+            / on (cluster, namespace, job, program, controller) sum by (cluster, namespace, job, program, controller) (result:stalewatch_internal_reconciles:increase15m) > 0.1
             or group by (cluster, namespace, job, program, controller)
-              (max_over_time(result:stalewatch_internal_reconciles:increase15m{result=~"error|terminal_error"}[3m]) > 0)
+              (max_over_time(result:stalewatch_internal_reconciles:increase15m{result=~"error|terminal_error"}[4m]) > 0)
             unless on (cluster, namespace, job, program, controller)
               result:stalewatch_internal_reconciles:increase15m{result!~"error|terminal_error"} > 0
           for: 20m
@@ -971,15 +979,20 @@ spec:
                 * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
             ))
         # Fires if a program reports a cache as stalled or never synced, or has waited for its own write for longer
-        # than the threshold. Three watches in a row that fall silent count too. If the library gives no reason, or
-        # one that often ends by itself, only the last two branches apply, which need the state to have lasted for
-        # minutes.
+        # than the threshold. A lost scrape is bridged only for a stall of 3 minutes, and one sample counts for just
+        # 57 s, so that a brief stall doesn't page. Three watches that fall silent within 15 minutes count too. If
+        # the library gives no reason, or one that often ends by itself, only the last two branches apply, which
+        # need the state to have lasted for minutes.
         - alert: StalewatchWatchStalled
           expr: |-
             max by (cluster, namespace, job, program) (
               (
                 (
-                  last_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[5m]) == 1 and ignoring (reason)
+                  (
+                    stalewatch_own_cache_state{state=~"stalled|never_synced"} == 1
+                    or min_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[3m]) == 1
+                      and last_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[150s])
+                  ) and ignoring (reason)
                     (last_over_time(stalewatch_own_cache_stale_info[57s]) or count_over_time(stalewatch_own_cache_stale_info[5m]) > 1)
                   or last_over_time(stalewatch_longest_stale_sync_wait_seconds[5m]) > 300
                   or last_over_time(stalewatch_cache_missing_write_seconds[5m]) > 300
@@ -998,7 +1011,7 @@ spec:
                 * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
             )
           for: 1m
-          keep_firing_for: 25m
+          keep_firing_for: 27m
           labels:
             program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
             severity: critical
@@ -1088,8 +1101,8 @@ spec:
             description: >-
               {{ $value | printf "%.0f" }} requests of one cache have failed in 10 minutes. The cache is stale or empty.
               Next: Find the error in its log. If it is Forbidden, grant list and watch to its ServiceAccount.
-        # Fires if a relist in the last 15 minutes found changes that a healthy-looking watch had missed. Only a
-        # relist for verification counts, because any other follows a known gap.
+        # Fires if a recent relist found changes that a healthy-looking watch had missed. Only a relist for
+        # verification counts, because any other follows a known gap.
         - alert: StalewatchEventsLost
           expr: |-
             sum by (cluster, namespace, job, program) (

@@ -59,7 +59,7 @@ describe("stalewatch rules", () => {
     const { out } = await stalewatch("rules", "--config", fileOf(CONFIG));
     const rules = (parse(out) as RuleFile).groups.flatMap((group) => group.rules);
     expect(rules.find(({ record }) => record === "target:stalewatch_high_lag_seconds:max")).toMatchObject({
-      expr: containing('{job="stalewatch", env=~"a|b"} > 600'),
+      expr: containing('{job="stalewatch", env=~"a|b"}\n) > 600'),
     });
     expect(rules.find(({ alert }) => alert === "StalewatchCacheStalled")).toMatchObject({
       expr: containing("target:stalewatch_high_lag_seconds:max"),
@@ -96,7 +96,7 @@ describe("stalewatch rules", () => {
     ["a={{- /* it's {{ */ -}} }} {", { a: "{{- /* it's {{ */ -}} }} {" }],
   ])("reads --label %s", async (label, labels) => {
     const { groups } = parse((await stalewatch("rules", "--label", label)).out) as RuleFile;
-    const { severity: _, ...own } = groups[0]?.rules.find(({ alert }) => alert)?.labels ?? {};
+    const { severity: _, ...own } = groups.flatMap(({ rules }) => rules).find(({ alert }) => alert)?.labels ?? {};
     expect(own).toEqual(labels);
   });
 

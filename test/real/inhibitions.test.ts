@@ -69,8 +69,11 @@ function start(config: AlertmanagerFile): Promise<Receivers> {
   return startReceivers(JSON.parse(text) as AlertmanagerFile);
 }
 
-async function send({ alertmanager }: Receivers, all: readonly Labels[]): Promise<void> {
-  const endsAt = new Date(Date.now() + 3_600_000);
+async function send(
+  { alertmanager }: Receivers,
+  all: readonly Labels[],
+  endsAt: Date = new Date(Date.now() + 3_600_000),
+): Promise<void> {
   const response = await fetch(`${alertmanager.url}/api/v2/alerts`, {
     method: "POST",
     headers: { "content-type": "application/json" },
@@ -195,6 +198,21 @@ describeReal("the generated configuration of Alertmanager", ["prometheus-alertma
         "platform: a job, a replicaset",
         "platform: b job, b replicaset",
       ]);
+    });
+
+    test("a page that its cause has inhibited later is closed when that cause resolves", async () => {
+      await using receivers = await start(config);
+      const { notifications } = receivers;
+      const page = { severity: "critical", site: "prod", program_id: "shop/orders" };
+      const symptom = { ...page, alertname: "StalewatchControllerDown", namespace: "shop" };
+      const cause = { ...page, alertname: "StalewatchControllerNotAnswering" };
+      await send(receivers, [symptom]);
+      await eventually("the symptom has paged", () => notifications.length === 1);
+      await send(receivers, [cause]);
+      await eventually("the cause has joined it", () => notifications.length === 2);
+      await send(receivers, [symptom, cause], new Date());
+      await eventually("the incident is resolved", () => notifications.at(-1)?.status === "resolved");
+      expect(new Set(notifications.map(({ groupKey }) => groupKey)).size).toBe(1);
     });
 
     test.each(["StalewatchDown", "StalewatchApiServerUnreachable"])(

@@ -97,7 +97,7 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
   ],
   "failed scrapes of a process that keeps running": [[...pod("orders", inCrashLoop), started(() => 0)]],
   "a crash loop of one of two replicas": [[...pod("orders", inCrashLoop), ...withLabels(orders, { instance: "b" })]],
-  "pushed metrics that end": [pushed("orders", before(5)), `${DOWN} until 79`],
+  "pushed metrics that end": [pushed("orders", before(5)), `${DOWN} until 84`],
   "pushed metrics of a new pod": [
     [...pushed("orders", before(5)), ...withLabels(pushed("orders", since(7)), { instance: "b" })],
   ],
@@ -153,7 +153,7 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
   "a stall in one scrape of 120 s": [stalled.map((one) => ({ ...one, samples: `_x6 ${one.value} _ stale` }))],
   "a stall in two": [
     stalled.map((one) => ({ ...one, samples: `_x6 ${one.value} _ ${one.value} _ stale` })),
-    "WatchStalled ops/operator from 9 until 37",
+    "WatchStalled ops/operator from 9 until 38",
   ],
 };
 

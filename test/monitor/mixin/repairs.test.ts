@@ -11,7 +11,7 @@ import { cases, firedIn, nameOf, seriesOf } from "./scenarios.ts";
 const CONFIG = { ...alertmanagerFile() };
 /** Late enough for the slowest alert to fire. */
 const REPAIR = 90;
-const MINUTES = 125;
+const MINUTES = 127;
 
 function labelsOf(alertname: string, more: Labels = {}): Labels {
   const { severity = "critical" } = alerts.find(({ name }) => name === alertname) ?? {};
@@ -127,15 +127,14 @@ describe("the inhibitions", () => {
     expect(hidden.map(({ name }) => name)).toEqual([]);
   });
 
-  it("hide a page behind a warning only if the sidecar has reported a dead program", () => {
+  it.each([
+    ["critical", 0],
+    ["warning", ofPrograms.length],
+  ])("let a cause that is a warning hide a symptom that is %s in %i pairs", (severity, count) => {
     const hidden = ofPrograms.filter(({ cause, symptom }) => {
-      const page = labelsOf(symptom.alert, { severity: "critical" });
-      return isInhibited(CONFIG, labelsOf(cause.alert, { severity: "warning" }), page);
+      return isInhibited(CONFIG, labelsOf(cause.alert, { severity: "warning" }), labelsOf(symptom.alert, { severity }));
     });
-    expect(hidden.map(({ name }) => name).toSorted()).toEqual([
-      "StalewatchControllerNotAnswering and StalewatchControllerDown",
-      "StalewatchLeaderMissing and StalewatchControllerDown",
-    ]);
+    expect(hidden).toHaveLength(count);
   });
 
   it("never go in a circle, in which all alerts would be silent", () => {

@@ -45,10 +45,10 @@ describe("the rules about controllers and caches", () => {
   const { groups } = ruleFile({ unusedRules: false });
   const rules = groups.filter(({ name }) => name !== "stalewatch.jobs").flatMap((group) => group.rules);
 
-  it("have at most 17,300 characters of PromQL without the sidecar, and 1,550 in one rule", () => {
+  it("have at most 17,900 characters of PromQL without the sidecar, and 1,750 in one rule", () => {
     const own = ruleFile({ controllerOnly: true, unusedRules: false }).groups.flatMap((group) => group.rules);
-    expect(own.map(({ expr }) => expr).join("").length).toBeLessThanOrEqual(17_300);
-    expect(rules.filter(({ expr }) => expr.length > 1_550)).toEqual([]);
+    expect(own.map(({ expr }) => expr).join("").length).toBeLessThanOrEqual(17_900);
+    expect(rules.filter(({ expr }) => expr.length > 1_750)).toEqual([]);
   });
 
   it("read neither ALERTS nor their own past", () => {

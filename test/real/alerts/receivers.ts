@@ -7,6 +7,7 @@ import { Alertmanager } from "../harness/index.ts";
 /** The body of a webhook request from Alertmanager. */
 export interface Notification {
   readonly receiver: string;
+  readonly groupKey: string;
   readonly status: "firing" | "resolved";
   readonly alerts: readonly (Record<"labels" | "annotations", Readonly<Record<string, string>>> &
     Record<"status" | "startsAt", string>)[];

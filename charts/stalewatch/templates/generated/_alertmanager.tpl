@@ -15,22 +15,12 @@ generated: {
         "receiver": "on-call",
         "repeatInterval": "4h",
         "routes": [
-          {
-            "matchers": [{"name":"alertname","matchType":"=","value":"StalewatchLeaderMissing"}],
-            "groupBy": ["{{ $.clusterLabel }}","namespace","alertname","check","cause","program","target","job","controller",{{ range $.ownerLabels }}{{ quote . }},{{ end }}"owner_name"],
-          },
           {"matchers":[{"name":"alertname","matchType":"=","value":"StalewatchJobsBlocked"},{"name":"cause","matchType":"=","value":"manager Kueue"}],"groupBy":["{{ $.clusterLabel }}","alertname","cause"]},
+          {"matchers":[{"name":"program_id","matchType":"=~","value":".+"}],"groupBy":["{{ $.clusterLabel }}","program_id"{{ range $.ownerLabels }},{{ quote . }}{{ end }}]},
         ],
       },
       {"matchers":[{"name":"alertname","matchType":"=","value":"StalewatchJobsBlocked"},{"name":"cause","matchType":"=","value":"manager Kueue"}],"groupBy":["{{ $.clusterLabel }}","alertname","cause"]},
-      {
-        "matchers": [{"name":"alertname","matchType":"=","value":"StalewatchLeaderMissing"}],
-        "groupBy": ["{{ $.clusterLabel }}","namespace","alertname","check","cause","program","target","job","controller",{{ range $.ownerLabels }}{{ quote . }},{{ end }}"owner_name"],
-      },
-      {
-        "matchers": [{"name":"alertname","matchType":"=","value":"StalewatchStaleSkips"}],
-        "groupBy": ["{{ $.clusterLabel }}","namespace","alertname","check","cause","program","target","job"{{ range $.ownerLabels }},{{ quote . }}{{ end }}],
-      },
+      {"matchers":[{"name":"program_id","matchType":"=~","value":".+"}],"groupBy":["{{ $.clusterLabel }}","program_id"{{ range $.ownerLabels }},{{ quote . }}{{ end }}]},
     ],
   },
   "inhibitRules": [
@@ -60,7 +50,7 @@ generated: {
       "equal": ["{{ $.clusterLabel }}"],
     },
     {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchWatchStalled"},{"name":"severity","matchType":"=","value":"critical"},{"name":"program_id","matchType":"=~","value":".+"}],
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchWatchStalled"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"=","value":"critical"}],
       "targetMatch": [
         {
           "name": "alertname",
@@ -71,7 +61,19 @@ generated: {
       "equal": ["{{ $.clusterLabel }}","program_id"],
     },
     {
-      "sourceMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(CacheStalled|CacheNeverSynced)"},{"name":"severity","matchType":"=","value":"critical"},{"name":"program_id","matchType":"=~","value":".+"}],
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchWatchStalled"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"!~","value":"info"}],
+      "targetMatch": [
+        {
+          "name": "alertname",
+          "matchType": "=~",
+          "value": "Stalewatch(CacheStalled|CacheNeverSynced|ControllerNotAnswering|JobsBlocked|CacheLagging|ControllerDown|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing|EventsLost)",
+        },
+        {"name":"severity","matchType":"=","value":"warning"},
+      ],
+      "equal": ["{{ $.clusterLabel }}","program_id"],
+    },
+    {
+      "sourceMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(CacheStalled|CacheNeverSynced)"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"=","value":"critical"}],
       "targetMatch": [
         {
           "name": "alertname",
@@ -82,35 +84,51 @@ generated: {
       "equal": ["{{ $.clusterLabel }}","program_id"],
     },
     {
+      "sourceMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(CacheStalled|CacheNeverSynced)"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"!~","value":"info"}],
+      "targetMatch": [
+        {
+          "name": "alertname",
+          "matchType": "=~",
+          "value": "Stalewatch(ControllerNotAnswering|JobsBlocked|CacheLagging|ControllerDown|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing|EventsLost)",
+        },
+        {"name":"severity","matchType":"=","value":"warning"},
+      ],
+      "equal": ["{{ $.clusterLabel }}","program_id"],
+    },
+    {
       "sourceMatch": [
         {"name":"alertname","matchType":"=~","value":"Stalewatch(LeaderMissing|ControllerNotAnswering)"},
-        {"name":"severity","matchType":"!~","value":"info"},
         {"name":"program_id","matchType":"=~","value":".+"},
+        {"name":"severity","matchType":"=","value":"critical"},
       ],
       "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerDown"}],
       "equal": ["{{ $.clusterLabel }}","program_id"],
     },
     {
       "sourceMatch": [
+        {"name":"alertname","matchType":"=~","value":"Stalewatch(LeaderMissing|ControllerNotAnswering)"},
+        {"name":"program_id","matchType":"=~","value":".+"},
+        {"name":"severity","matchType":"!~","value":"info"},
+      ],
+      "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerDown"},{"name":"severity","matchType":"=","value":"warning"}],
+      "equal": ["{{ $.clusterLabel }}","program_id"],
+    },
+    {
+      "sourceMatch": [
         {"name":"alertname","matchType":"=","value":"StalewatchControllerNotAnswering"},
-        {"name":"severity","matchType":"=","value":"critical"},
         {"name":"program_id","matchType":"=~","value":".+"},
         {"name":"controller","matchType":"!~","value":".+"},
+        {"name":"severity","matchType":"=","value":"critical"},
       ],
       "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(JobsBlocked|CacheLagging|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing)"}],
       "equal": ["{{ $.clusterLabel }}","program_id"],
     },
     {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerNotAnswering"},{"name":"severity","matchType":"=","value":"critical"},{"name":"program_id","matchType":"=~","value":".+"}],
-      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining)"}],
-      "equal": ["{{ $.clusterLabel }}","program_id","controller"],
-    },
-    {
       "sourceMatch": [
         {"name":"alertname","matchType":"=","value":"StalewatchControllerNotAnswering"},
-        {"name":"severity","matchType":"!~","value":"info"},
         {"name":"program_id","matchType":"=~","value":".+"},
         {"name":"controller","matchType":"!~","value":".+"},
+        {"name":"severity","matchType":"!~","value":"info"},
       ],
       "targetMatch": [
         {"name":"alertname","matchType":"=~","value":"Stalewatch(JobsBlocked|CacheLagging|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing)"},
@@ -119,17 +137,27 @@ generated: {
       "equal": ["{{ $.clusterLabel }}","program_id"],
     },
     {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerNotAnswering"},{"name":"severity","matchType":"!~","value":"info"},{"name":"program_id","matchType":"=~","value":".+"}],
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerNotAnswering"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"=","value":"critical"}],
+      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining)"}],
+      "equal": ["{{ $.clusterLabel }}","program_id","controller"],
+    },
+    {
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerNotAnswering"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"!~","value":"info"}],
       "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining)"},{"name":"severity","matchType":"=","value":"warning"}],
       "equal": ["{{ $.clusterLabel }}","program_id","controller"],
     },
     {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchJobsBlocked"},{"name":"severity","matchType":"=","value":"critical"},{"name":"program_id","matchType":"=~","value":".+"}],
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchJobsBlocked"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"=","value":"critical"}],
       "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(ControllerStopped|WorkerHung|QueueNotDraining)"}],
       "equal": ["{{ $.clusterLabel }}","program_id"],
     },
     {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchCacheLagging"},{"name":"severity","matchType":"!~","value":"info"},{"name":"program_id","matchType":"=~","value":".+"}],
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchJobsBlocked"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"!~","value":"info"}],
+      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(ControllerStopped|WorkerHung|QueueNotDraining)"},{"name":"severity","matchType":"=","value":"warning"}],
+      "equal": ["{{ $.clusterLabel }}","program_id"],
+    },
+    {
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchCacheLagging"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"!~","value":"info"}],
       "targetMatch": [
         {"name":"alertname","matchType":"=~","value":"Stalewatch(ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing)"},
         {"name":"severity","matchType":"=","value":"warning"},
@@ -137,27 +165,37 @@ generated: {
       "equal": ["{{ $.clusterLabel }}","program_id"],
     },
     {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerDown"},{"name":"severity","matchType":"=","value":"critical"},{"name":"program_id","matchType":"=~","value":".+"}],
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerDown"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"=","value":"critical"}],
       "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(ControllerStopped|WorkerHung|ReconcileErrors|QueueNotDraining|WatchFailing)"}],
       "equal": ["{{ $.clusterLabel }}","program_id"],
     },
     {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerStopped"},{"name":"severity","matchType":"=","value":"critical"},{"name":"program_id","matchType":"=~","value":".+"}],
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerDown"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"!~","value":"info"}],
+      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(ControllerStopped|WorkerHung|ReconcileErrors|QueueNotDraining|WatchFailing)"},{"name":"severity","matchType":"=","value":"warning"}],
+      "equal": ["{{ $.clusterLabel }}","program_id"],
+    },
+    {
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerStopped"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"=","value":"critical"}],
       "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(WorkerHung|QueueNotDraining)"}],
       "equal": ["{{ $.clusterLabel }}","program_id","controller"],
     },
     {
-      "sourceMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(StaleSkips|StaleReads)"},{"name":"severity","matchType":"!~","value":"info"},{"name":"program_id","matchType":"=~","value":".+"}],
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerStopped"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"!~","value":"info"}],
+      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(WorkerHung|QueueNotDraining)"},{"name":"severity","matchType":"=","value":"warning"}],
+      "equal": ["{{ $.clusterLabel }}","program_id","controller"],
+    },
+    {
+      "sourceMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(StaleSkips|StaleReads)"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"!~","value":"info"}],
       "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(WatchLagging|QueueNotDraining)"},{"name":"severity","matchType":"=","value":"warning"}],
       "equal": ["{{ $.clusterLabel }}","program_id"],
     },
     {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchWatchLagging"},{"name":"severity","matchType":"!~","value":"info"},{"name":"program_id","matchType":"=~","value":".+"}],
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchWatchLagging"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"!~","value":"info"}],
       "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchQueueNotDraining"},{"name":"severity","matchType":"=","value":"warning"}],
       "equal": ["{{ $.clusterLabel }}","program_id"],
     },
     {
-      "sourceMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(WorkerHung|ReconcileErrors)"},{"name":"severity","matchType":"!~","value":"info"},{"name":"program_id","matchType":"=~","value":".+"}],
+      "sourceMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(WorkerHung|ReconcileErrors)"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"!~","value":"info"}],
       "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchQueueNotDraining"},{"name":"severity","matchType":"=","value":"warning"}],
       "equal": ["{{ $.clusterLabel }}","program_id","controller"],
     },

@@ -184,7 +184,7 @@ generated: {
         },
         {
           "alert": "StalewatchJobsBlocked",
-          "expr": "(max without (program) (\n  cause:stalewatch_blocked_owners:count * on ({{ $.clusterLabel }}, cause) group_left (program) cause:stalewatch_program:group\n  * on ({{ $.clusterLabel }}, program) group_left (program_id) topk by ({{ $.clusterLabel }}, program) (1,\n    2 * (program:stalewatch_internal_id:info)\n    or label_replace(\n      group by ({{ $.clusterLabel }}, program) (cause:stalewatch_program:group),\n      \"program_id\", \"$1\", \"program\", \"(.+)\")\n  ) ^ 0\n)){{ range $name := $.ownerLabels }}\n* on ({{ $.clusterLabel }}, namespace, cause, severity) group_left ({{ $name }})\ntopk by ({{ $.clusterLabel }}, namespace, cause, severity) (1,\n  label_replace(\n    count by ({{ $.clusterLabel }}, namespace, cause, severity, label_{{ $name }}) (cause:stalewatch_labels:group)\n    == on ({{ $.clusterLabel }}, namespace, cause, severity) group_left () count by ({{ $.clusterLabel }}, namespace, cause, severity) (cause:stalewatch_labels:group),\n    \"{{ $name }}\", \"$1\", \"label_{{ $name }}\", \"(.*)\")\n  unless on ({{ $.clusterLabel }}, namespace, cause)\n    ALERTS{alertname=\"StalewatchJobsBlocked\", alertstate=\"firing\", {{ $name }}=\"\"}\n  or -group by ({{ $.clusterLabel }}, namespace, cause, severity) (cause:stalewatch_labels:group)\n) ^ 0{{ end }}",
+          "expr": "(max without (program) (\n  cause:stalewatch_blocked_owners:count{cause=~\"scheduler (.+)|scheduler default-scheduler|Job controller|CronJob controller|TTL controller|manager Kueue\"} * on ({{ $.clusterLabel }}, cause) group_left (program) cause:stalewatch_program:group\n  * on ({{ $.clusterLabel }}, program) group_left (program_id) topk by ({{ $.clusterLabel }}, program) (1,\n    2 * (program:stalewatch_internal_id:info)\n    or label_replace(\n      group by ({{ $.clusterLabel }}, program) (cause:stalewatch_program:group),\n      \"program_id\", \"$1\", \"program\", \"(.+)\")\n  ) ^ 0\n  or cause:stalewatch_blocked_owners:count{cause!~\"scheduler (.+)|scheduler default-scheduler|Job controller|CronJob controller|TTL controller|manager Kueue\"}\n)){{ range $name := $.ownerLabels }}\n* on ({{ $.clusterLabel }}, namespace, cause, severity) group_left ({{ $name }})\ntopk by ({{ $.clusterLabel }}, namespace, cause, severity) (1,\n  label_replace(\n    count by ({{ $.clusterLabel }}, namespace, cause, severity, label_{{ $name }}) (cause:stalewatch_labels:group)\n    == on ({{ $.clusterLabel }}, namespace, cause, severity) group_left () count by ({{ $.clusterLabel }}, namespace, cause, severity) (cause:stalewatch_labels:group),\n    \"{{ $name }}\", \"$1\", \"label_{{ $name }}\", \"(.*)\")\n  unless on ({{ $.clusterLabel }}, namespace, cause)\n    ALERTS{alertname=\"StalewatchJobsBlocked\", alertstate=\"firing\", {{ $name }}=\"\"}\n  or -group by ({{ $.clusterLabel }}, namespace, cause, severity) (cause:stalewatch_labels:group)\n) ^ 0{{ end }}",
           "for": "2m",
           {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "15m",
@@ -221,7 +221,7 @@ generated: {
           "expr": "(time() - min by ({{ $.clusterLabel }}, namespace, owner_name, severity) (\n  owner:stalewatch_finding_since:min{reason=\"LeaseNotRenewed\"}\n))\n* on ({{ $.clusterLabel }}, namespace, owner_name) group_left (program_id) topk by ({{ $.clusterLabel }}, namespace, owner_name) (1,\n  2 * (topk by ({{ $.clusterLabel }}, namespace, owner_name) (1, last_over_time(lease:stalewatch_internal_id:timestamp[1d])) > bool 0)\n  or label_replace(\n    group by ({{ $.clusterLabel }}, namespace, owner_name) (owner:stalewatch_finding_since:min{reason=\"LeaseNotRenewed\"}),\n    \"program_id\", \"$1\", \"owner_name\", \"(.+)\")\n) ^ 0",
           "for": "2m",
           {{- if not $.noKeepFiringFor }}
-          "keep_firing_for": "20m",
+          "keep_firing_for": "22m",
           {{- end }}
           "labels": {"severity":"{{ "{{" }} $labels.severity }}"},
           "annotations": {
@@ -419,7 +419,7 @@ generated: {
         },
         {
           "alert": "StalewatchJobsBlocked",
-          "expr": "max without (program) (\n  cause:stalewatch_blocked_owners:count * on ({{ $.clusterLabel }}, cause) group_left (program) cause:stalewatch_program:group\n  * on ({{ $.clusterLabel }}, program) group_left (program_id) topk by ({{ $.clusterLabel }}, program) (1,\n    2 * (program:stalewatch_internal_id:info)\n    or label_replace(\n      group by ({{ $.clusterLabel }}, program) (cause:stalewatch_program:group),\n      \"program_id\", \"$1\", \"program\", \"(.+)\")\n  ) ^ 0\n)",
+          "expr": "max without (program) (\n  cause:stalewatch_blocked_owners:count{cause=~\"scheduler (.+)|scheduler default-scheduler|Job controller|CronJob controller|TTL controller|manager Kueue\"} * on ({{ $.clusterLabel }}, cause) group_left (program) cause:stalewatch_program:group\n  * on ({{ $.clusterLabel }}, program) group_left (program_id) topk by ({{ $.clusterLabel }}, program) (1,\n    2 * (program:stalewatch_internal_id:info)\n    or label_replace(\n      group by ({{ $.clusterLabel }}, program) (cause:stalewatch_program:group),\n      \"program_id\", \"$1\", \"program\", \"(.+)\")\n  ) ^ 0\n  or cause:stalewatch_blocked_owners:count{cause!~\"scheduler (.+)|scheduler default-scheduler|Job controller|CronJob controller|TTL controller|manager Kueue\"}\n)",
           "for": "2m",
           {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "15m",
@@ -456,7 +456,7 @@ generated: {
           "expr": "(time() - min by ({{ $.clusterLabel }}, namespace, owner_name, severity) (\n  owner:stalewatch_finding_since:min{reason=\"LeaseNotRenewed\"}\n))\n* on ({{ $.clusterLabel }}, namespace, owner_name) group_left (program_id) topk by ({{ $.clusterLabel }}, namespace, owner_name) (1,\n  2 * (topk by ({{ $.clusterLabel }}, namespace, owner_name) (1, last_over_time(lease:stalewatch_internal_id:timestamp[1d])) > bool 0)\n  or label_replace(\n    group by ({{ $.clusterLabel }}, namespace, owner_name) (owner:stalewatch_finding_since:min{reason=\"LeaseNotRenewed\"}),\n    \"program_id\", \"$1\", \"owner_name\", \"(.+)\")\n) ^ 0",
           "for": "2m",
           {{- if not $.noKeepFiringFor }}
-          "keep_firing_for": "20m",
+          "keep_firing_for": "22m",
           {{- end }}
           "labels": {"severity":"{{ "{{" }} $labels.severity }}"},
           "annotations": {
@@ -682,7 +682,7 @@ generated: {
           "expr": "max by ({{ $.clusterLabel }}, target) (\n  target:stalewatch_high_lag_seconds:max\n  or last_over_time(stalewatch_cache_lag_lower_bound_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[5m]) and ignoring (state) (\n    stalewatch_cache_state{state=\"stalled\"{{ with $.selector }}, {{ . }}{{ end }}}\n    or last_over_time(stalewatch_cache_state{state=\"stalled\"{{ with $.selector }}, {{ . }}{{ end }}}[150s])\n      unless on ({{ $.clusterLabel }}, job, instance) stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n  ) == 1\n  or -((\n    stalewatch_cache_state{target!=\"self\", state=\"rewind\"{{ with $.selector }}, {{ . }}{{ end }}}\n    or last_over_time(stalewatch_cache_state{target!=\"self\", state=\"rewind\"{{ with $.selector }}, {{ . }}{{ end }}}[150s])\n      unless on ({{ $.clusterLabel }}, job, instance) stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n  ) == 1)\n)\n* on ({{ $.clusterLabel }}, target) group_left (program_id) topk by ({{ $.clusterLabel }}, target) (1,\n  2 * (target:stalewatch_internal_id:info)\n  or label_replace(\n    group by ({{ $.clusterLabel }}, target) (last_over_time(stalewatch_cache_state{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[5m])),\n    \"program_id\", \"$1\", \"target\", \"(.+)\")\n) ^ 0",
           "for": "1m",
           {{- if not $.noKeepFiringFor }}
-          "keep_firing_for": "23m",
+          "keep_firing_for": "25m",
           {{- end }}
           "labels": {"severity":"critical"},
           "annotations": {
@@ -716,7 +716,7 @@ generated: {
           "expr": "group by ({{ $.clusterLabel }}, target) ((\n  stalewatch_cache_state{target!=\"self\", state=\"never_synced\"{{ with $.selector }}, {{ . }}{{ end }}}\n  or last_over_time(stalewatch_cache_state{target!=\"self\", state=\"never_synced\"{{ with $.selector }}, {{ . }}{{ end }}}[150s])\n    unless on ({{ $.clusterLabel }}, job, instance) stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n) == 1)\n* on ({{ $.clusterLabel }}, target) group_left (program_id) topk by ({{ $.clusterLabel }}, target) (1,\n  2 * (target:stalewatch_internal_id:info)\n  or label_replace(\n    group by ({{ $.clusterLabel }}, target) (last_over_time(stalewatch_cache_state{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}[5m])),\n    \"program_id\", \"$1\", \"target\", \"(.+)\")\n) ^ 0",
           "for": "5m",
           {{- if not $.noKeepFiringFor }}
-          "keep_firing_for": "23m",
+          "keep_firing_for": "25m",
           {{- end }}
           "labels": {"severity":"critical"},
           "annotations": {
@@ -759,7 +759,7 @@ generated: {
           "expr": "(time() - min by ({{ $.clusterLabel }}, program, severity) (\n  controller:stalewatch_no_answer_since:min{severity=\"critical\"}\n  or controller:stalewatch_no_answer_since:min unless on ({{ $.clusterLabel }}, program) controller:stalewatch_no_answer_since:min{severity=\"critical\"}\n))\n* on ({{ $.clusterLabel }}, program) group_left (program_id, controller) topk by ({{ $.clusterLabel }}, program) (1,\n  2 * (program:stalewatch_internal_id:info)\n  or label_replace(\n    group by ({{ $.clusterLabel }}, program) (controller:stalewatch_no_answer_since:min),\n    \"program_id\", \"$1\", \"program\", \"(.+)\")\n) ^ 0",
           "for": "1m",
           {{- if not $.noKeepFiringFor }}
-          "keep_firing_for": "20m",
+          "keep_firing_for": "22m",
           {{- end }}
           "labels": {"severity":"{{ "{{" }} $labels.severity }}"},
           "annotations": {
@@ -838,7 +838,7 @@ generated: {
         },
         {
           "record": "instance:stalewatch_internal_health:score",
-          "expr": "max by ({{ $.clusterLabel }}, namespace, job, instance, program) (\n  3 * instance:stalewatch_internal_program:info and on ({{ $.clusterLabel }}, namespace, job, instance) (\n    leader_election_master_status{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} and on ({{ $.clusterLabel }}, namespace, job, name) (\n      leader_election_master_status{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} == 1\n      unless on ({{ $.clusterLabel }}, namespace, job, instance) instance:stalewatch_internal_crash_loop:group\n    )\n  )\n  or 2 * instance:stalewatch_internal_program:info\n    and on ({{ $.clusterLabel }}, namespace, job, instance) instance:stalewatch_internal_crash_loop:group\n  or 1 * instance:stalewatch_internal_program:info\n    and on ({{ $.clusterLabel }}, namespace, job, instance) leader_election_master_status{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n  or 3 * instance:stalewatch_internal_program:info\n    and on ({{ $.clusterLabel }}, namespace, job, instance) instance:stalewatch_internal_seen:timestamp\n)",
+          "expr": "max by ({{ $.clusterLabel }}, namespace, job, instance, program) (\n  3 * instance:stalewatch_internal_program:info and on ({{ $.clusterLabel }}, namespace, job, instance) (\n    leader_election_master_status{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} and on ({{ $.clusterLabel }}, namespace, job, name) (\n      leader_election_master_status{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} == 1\n      unless on ({{ $.clusterLabel }}, namespace, job, instance) instance:stalewatch_internal_crash_loop:group\n    )\n  )\n  or 2 * instance:stalewatch_internal_program:info\n    and on ({{ $.clusterLabel }}, namespace, job, instance) instance:stalewatch_internal_crash_loop:group\n  or 1 * instance:stalewatch_internal_program:info\n    and on ({{ $.clusterLabel }}, namespace, job, instance) leader_election_master_status{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n  or 3 * instance:stalewatch_internal_program:info\n    and on ({{ $.clusterLabel }}, namespace, job, instance) (stalewatch_program_info{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} or controller_runtime_max_concurrent_reconciles{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }})\n)",
         },
         {
           "record": "program:stalewatch_internal_expected:group",
@@ -849,7 +849,7 @@ generated: {
           "expr": "max by ({{ $.clusterLabel }}, namespace, job, program) (\n  last_over_time(instance:stalewatch_internal_health:score[150s])\n  or 0 * program:stalewatch_internal_expected:group\n) < 3\nand on ({{ $.clusterLabel }}, namespace, job, program) program:stalewatch_internal_expected:group",
           "for": "10m",
           {{- if not $.noKeepFiringFor }}
-          "keep_firing_for": "15m",
+          "keep_firing_for": "20m",
           {{- end }}
           "labels": {"program_id":"{{ "{{" }} with $labels.namespace }}{{ "{{" }} . }}/{{ "{{" }} end }}{{ "{{" }} $labels.program }}","severity":"critical"},
           "annotations": {
@@ -889,8 +889,12 @@ generated: {
           "expr": "max by ({{ $.clusterLabel }}, namespace, job, instance, name, controller) (\n  label_replace(sum without (priority) (last_over_time(workqueue_depth{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])), \"controller\", \"$1\", \"name\", \"(.+)\")\n)\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info\nunless on ({{ $.clusterLabel }}, namespace, job, instance)\n  max by ({{ $.clusterLabel }}, namespace, job, instance) (last_over_time(leader_election_master_status{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])) == 0\nunless on ({{ $.clusterLabel }}, namespace, job, instance, name)\n  (queue:stalewatch_internal_has_worked:bool == 0\n  and on ({{ $.clusterLabel }}, namespace, program, name) queue:stalewatch_internal_has_worked:bool == 1)",
         },
         {
+          "record": "controller:stalewatch_internal_finished:increase10m",
+          "expr": "max by ({{ $.clusterLabel }}, namespace, job, program, controller) (\n  (\n    increase(controller_runtime_reconcile_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[10m])\n    or label_replace(increase(queue:workqueue_finished:total[10m]), \"controller\", \"$1\", \"name\", \"(.+)\")\n      and on ({{ $.clusterLabel }}, namespace, job, instance, name) queue:stalewatch_internal_has_worked:bool == 1\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info\n)",
+        },
+        {
           "alert": "StalewatchControllerStopped",
-          "expr": "sum by ({{ $.clusterLabel }}, namespace, job, program, controller) (\n  queue:stalewatch_internal_depth:sum and on ({{ $.clusterLabel }}, namespace, job, instance, controller)\n    sum by ({{ $.clusterLabel }}, namespace, job, instance, controller) (increase(controller_runtime_reconcile_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[10m])) == 0\n  or queue:stalewatch_internal_depth:sum and on ({{ $.clusterLabel }}, namespace, job, instance, name)\n    (increase(queue:workqueue_finished:total[10m]) == 0\n    and on ({{ $.clusterLabel }}, namespace, job, instance, name) queue:stalewatch_internal_has_worked:bool == 1)\n) > 0",
+          "expr": "sum by ({{ $.clusterLabel }}, namespace, job, program, controller) (queue:stalewatch_internal_depth:sum) > 0\nand on ({{ $.clusterLabel }}, namespace, job, program, controller) controller:stalewatch_internal_finished:increase10m == 0",
           "for": "10m",
           {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "12m",
@@ -935,17 +939,20 @@ generated: {
           },
         },
         {
-          "record": "queue:stalewatch_internal_overloaded:ratio",
-          "expr": "max by ({{ $.clusterLabel }}, namespace, job, instance, name) (\n  deriv(workqueue_work_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]) / on ({{ $.clusterLabel }}, namespace, job, instance, controller) group_left ()\n    max by ({{ $.clusterLabel }}, namespace, job, instance, controller) (last_over_time(controller_runtime_max_concurrent_reconciles{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]))\n  or deriv(workqueue_work_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m])\n) > 0.8\nand on ({{ $.clusterLabel }}, namespace, job, instance, name) rate(workqueue_adds_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]) > on ({{ $.clusterLabel }}, namespace, job, instance, name) group_left ()\n  0.8 * max by ({{ $.clusterLabel }}, namespace, job, instance, name) (rate(workqueue_work_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]))",
+          "record": "queue:stalewatch_internal_overloaded:max",
+          "expr": "max by ({{ $.clusterLabel }}, namespace, job, instance, name) (\n  label_replace(deriv(workqueue_work_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]), \"controller\", \"$1\", \"name\", \"(.+)\")\n    / on ({{ $.clusterLabel }}, namespace, job, instance, controller) group_left ()\n    max by ({{ $.clusterLabel }}, namespace, job, instance, controller) (last_over_time(controller_runtime_max_concurrent_reconciles{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])) > 0.8\n  or rate(workqueue_queue_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]) / rate(workqueue_queue_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]) > 30\n    unless on ({{ $.clusterLabel }}, namespace, job, instance) last_over_time(controller_runtime_max_concurrent_reconciles{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])\n)\nand on ({{ $.clusterLabel }}, namespace, job, instance, name) rate(workqueue_adds_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]) > on ({{ $.clusterLabel }}, namespace, job, instance, name) group_left ()\n  0.8 * max by ({{ $.clusterLabel }}, namespace, job, instance, name) (rate(workqueue_work_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[6m]))",
         },
-        {"record":"controller:stalewatch_internal_deep_queue:sum","expr":"sum by ({{ $.clusterLabel }}, namespace, job, program, controller) (queue:stalewatch_internal_depth:sum) > 20"},
+        {
+          "record": "controller:stalewatch_internal_deep_queue:sum",
+          "expr": "sum by ({{ $.clusterLabel }}, namespace, job, program, controller) (queue:stalewatch_internal_depth:sum) > 20\nunless on ({{ $.clusterLabel }}, namespace, job, program, controller) controller:stalewatch_internal_finished:increase10m == 0",
+        },
         {
           "record": "program:stalewatch_internal_throttled:ratio10m",
           "expr": "sum by ({{ $.clusterLabel }}, namespace, job, program) (\n  rate(rest_client_rate_limiter_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[10m])\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info\n)\n/ on ({{ $.clusterLabel }}, namespace, program, job) (sum by ({{ $.clusterLabel }}, namespace, job, program) (\n  rate(workqueue_work_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[10m])\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info\n) > 0)\n>= 0.2",
         },
         {
           "alert": "StalewatchQueueNotDraining",
-          "expr": "max by ({{ $.clusterLabel }}, namespace, job, program, controller) (\n  queue:stalewatch_internal_depth:sum > 20 / 10\n    and on ({{ $.clusterLabel }}, namespace, job, instance, name) queue:stalewatch_internal_overloaded:ratio\n  or last_over_time(controller:stalewatch_internal_deep_queue:sum[4m]) and on ({{ $.clusterLabel }}, namespace, job, program, controller)\n    count_over_time(controller:stalewatch_internal_deep_queue:sum[2h:1m]) > 60\n)",
+          "expr": "max by ({{ $.clusterLabel }}, namespace, job, program, controller) (\n  queue:stalewatch_internal_depth:sum > 20 / 10\n    and on ({{ $.clusterLabel }}, namespace, job, instance, name) queue:stalewatch_internal_overloaded:max\n  or last_over_time(controller:stalewatch_internal_deep_queue:sum[4m]) and on ({{ $.clusterLabel }}, namespace, job, program, controller)\n    count_over_time(controller:stalewatch_internal_deep_queue:sum[2h:1m]) > 60\n)",
           "for": "8m",
           {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "5m",
@@ -971,12 +978,8 @@ generated: {
           "expr": "max by ({{ $.clusterLabel }}, namespace, job, instance, controller, result) (\n  increase(stalewatch_reconciles_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])\n  or increase(controller_runtime_reconcile_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])\n    unless on ({{ $.clusterLabel }}, namespace, job, instance, controller) increase(stalewatch_reconciles_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m])\n)\n  * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info",
         },
         {
-          "record": "controller:stalewatch_internal_errors:increase15m",
-          "expr": "sum by ({{ $.clusterLabel }}, namespace, job, program, controller) (clamp_min(\n  result:stalewatch_internal_reconciles:increase15m{result=\"error\"} - on ({{ $.clusterLabel }}, namespace, job, instance, controller) group_left ()\n    max by ({{ $.clusterLabel }}, namespace, job, instance, controller) (increase(stalewatch_reconcile_conflicts_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m]))\n  or result:stalewatch_internal_reconciles:increase15m{result=\"error\"} - on ({{ $.clusterLabel }}, namespace, job, instance) group_left ()\n    max by ({{ $.clusterLabel }}, namespace, job, instance) (sum without (method, host) (increase(rest_client_requests_total{code=\"409\", method=~\"PUT|PATCH\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m])))\n  or result:stalewatch_internal_reconciles:increase15m{result=~\"error|terminal_error\"},\n  0\n))",
-        },
-        {
           "alert": "StalewatchReconcileErrors",
-          "expr": "(controller:stalewatch_internal_errors:increase15m > 5) / on ({{ $.clusterLabel }}, namespace, job, program, controller)\n  sum by ({{ $.clusterLabel }}, namespace, job, program, controller) (result:stalewatch_internal_reconciles:increase15m) > 0.1\nor group by ({{ $.clusterLabel }}, namespace, job, program, controller)\n  (max_over_time(result:stalewatch_internal_reconciles:increase15m{result=~\"error|terminal_error\"}[3m]) > 0)\nunless on ({{ $.clusterLabel }}, namespace, job, program, controller)\n  result:stalewatch_internal_reconciles:increase15m{result!~\"error|terminal_error\"} > 0",
+          "expr": "(sum by ({{ $.clusterLabel }}, namespace, job, program, controller) (clamp_min(\n  result:stalewatch_internal_reconciles:increase15m{result=\"error\"} - on ({{ $.clusterLabel }}, namespace, job, instance, controller) group_left ()\n    max by ({{ $.clusterLabel }}, namespace, job, instance, controller) (increase(stalewatch_reconcile_conflicts_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m]))\n  or result:stalewatch_internal_reconciles:increase15m{result=\"error\"} - on ({{ $.clusterLabel }}, namespace, job, instance) group_left ()\n    max by ({{ $.clusterLabel }}, namespace, job, instance) (sum without (method, host) (increase(rest_client_requests_total{code=\"409\", method=~\"PUT|PATCH\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m])))\n  or result:stalewatch_internal_reconciles:increase15m{result=~\"error|terminal_error\"},\n  0\n)) > 5)\n/ on ({{ $.clusterLabel }}, namespace, job, program, controller) sum by ({{ $.clusterLabel }}, namespace, job, program, controller) (result:stalewatch_internal_reconciles:increase15m) > 0.1\nor group by ({{ $.clusterLabel }}, namespace, job, program, controller)\n  (max_over_time(result:stalewatch_internal_reconciles:increase15m{result=~\"error|terminal_error\"}[4m]) > 0)\nunless on ({{ $.clusterLabel }}, namespace, job, program, controller)\n  result:stalewatch_internal_reconciles:increase15m{result!~\"error|terminal_error\"} > 0",
           "for": "20m",
           {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "5m",
@@ -1008,10 +1011,10 @@ generated: {
         },
         {
           "alert": "StalewatchWatchStalled",
-          "expr": "max by ({{ $.clusterLabel }}, namespace, job, program) (\n  (\n    (\n      last_over_time(stalewatch_own_cache_state{state=~\"stalled|never_synced\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[5m]) == 1 and ignoring (reason)\n        (last_over_time(stalewatch_own_cache_stale_info{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[57s]) or count_over_time(stalewatch_own_cache_stale_info{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]) > 1)\n      or last_over_time(stalewatch_longest_stale_sync_wait_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]) > 300\n      or last_over_time(stalewatch_cache_missing_write_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]) > 300\n        and ignoring (state) last_over_time(stalewatch_own_cache_state{state=\"stalled\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[5m]) == 1\n      or 0 * (increase(stalewatch_watch_restarts_total{purpose=\"cache\", reason=\"idle_timeout\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m]) > 2.5)\n        and on ({{ $.clusterLabel }}, namespace, job, instance, resource) last_over_time(stalewatch_longest_stale_sync_wait_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])\n    ) unless on ({{ $.clusterLabel }}, namespace, job, instance, resource)\n      last_over_time(stalewatch_own_cache_stale_info{reason=~\"unreachable|server_error|listing\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[3m])\n    or min_over_time(stalewatch_own_cache_state{state=\"stalled\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[510s]) == 1\n      and last_over_time(stalewatch_own_cache_state{state=\"stalled\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[150s])\n      and last_over_time(stalewatch_own_cache_state{state=\"stalled\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m] offset 4m)\n    or min_over_time(stalewatch_own_cache_state{state=\"never_synced\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[270s]) == 1\n      and last_over_time(stalewatch_own_cache_state{state=\"never_synced\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[150s])\n      and last_over_time(stalewatch_own_cache_state{state=\"never_synced\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m] offset 4m)\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info\n)",
+          "expr": "max by ({{ $.clusterLabel }}, namespace, job, program) (\n  (\n    (\n      (\n        stalewatch_own_cache_state{state=~\"stalled|never_synced\"{{ with $.controllerSelector }}, {{ . }}{{ end }}} == 1\n        or min_over_time(stalewatch_own_cache_state{state=~\"stalled|never_synced\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[3m]) == 1\n          and last_over_time(stalewatch_own_cache_state{state=~\"stalled|never_synced\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[150s])\n      ) and ignoring (reason)\n        (last_over_time(stalewatch_own_cache_stale_info{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[57s]) or count_over_time(stalewatch_own_cache_stale_info{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]) > 1)\n      or last_over_time(stalewatch_longest_stale_sync_wait_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]) > 300\n      or last_over_time(stalewatch_cache_missing_write_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m]) > 300\n        and ignoring (state) last_over_time(stalewatch_own_cache_state{state=\"stalled\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[5m]) == 1\n      or 0 * (increase(stalewatch_watch_restarts_total{purpose=\"cache\", reason=\"idle_timeout\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m]) > 2.5)\n        and on ({{ $.clusterLabel }}, namespace, job, instance, resource) last_over_time(stalewatch_longest_stale_sync_wait_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])\n    ) unless on ({{ $.clusterLabel }}, namespace, job, instance, resource)\n      last_over_time(stalewatch_own_cache_stale_info{reason=~\"unreachable|server_error|listing\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[3m])\n    or min_over_time(stalewatch_own_cache_state{state=\"stalled\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[510s]) == 1\n      and last_over_time(stalewatch_own_cache_state{state=\"stalled\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[150s])\n      and last_over_time(stalewatch_own_cache_state{state=\"stalled\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m] offset 4m)\n    or min_over_time(stalewatch_own_cache_state{state=\"never_synced\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[270s]) == 1\n      and last_over_time(stalewatch_own_cache_state{state=\"never_synced\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[150s])\n      and last_over_time(stalewatch_own_cache_state{state=\"never_synced\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m] offset 4m)\n  )\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info\n)",
           "for": "1m",
           {{- if not $.noKeepFiringFor }}
-          "keep_firing_for": "25m",
+          "keep_firing_for": "27m",
           {{- end }}
           "labels": {"program_id":"{{ "{{" }} with $labels.namespace }}{{ "{{" }} . }}/{{ "{{" }} end }}{{ "{{" }} $labels.program }}","severity":"critical"},
           "annotations": {
@@ -1464,12 +1467,8 @@ generated: {
   "StalewatchControllerNotAnswering": ["# Fires if a controller has no leader or no ready pod, or objects wait for it. There is one alert for each","# program, with the highest severity of its controllers."],
   "StalewatchWriteLoop": ["# Fires if an object is rewritten every second or more often. There is one alert for each program, because a","# loop often affects many objects."],
   "StalewatchControllerDown": ["# Fires if each replica of a program is down, in a crash loop, or not the leader. The value is the best","# score of its replicas, or 0 if Prometheus has not reached any for 150 s."],
-  "StalewatchControllerStopped": [
-    "# Fires if objects are waiting, and no reconcile has finished for 10 minutes. The first branch is for",
-    "# controller-runtime and the libraries. The second is for client-go, where a queue only counts once it has",
-    "# finished something, because some never get a worker.",
-  ],
-  "StalewatchWorkerHung": ["# Fires if one reconcile has run for longer than the threshold. If all workers hang,","# StalewatchControllerStopped fires first."],
+  "StalewatchControllerStopped": ["# Fires if objects are waiting, and no reconcile has finished for 10 minutes. With the default wait, that is","# 20 minutes after the last reconcile."],
+  "StalewatchWorkerHung": ["# Fires if one reconcile has run for longer than the threshold. With the defaults, that is 25 minutes after","# it began."],
   "StalewatchQueueNotDraining": [
     "# Fires if the queue keeps refilling above a tenth of the threshold while the workers are busy, or it was",
     "# above the threshold in over half of the last 2 hours. The second branch finds a long sync period that",
@@ -1477,21 +1476,23 @@ generated: {
   ],
   "StalewatchReconcileErrors": [
     "# Fires if more than five reconciles have failed in 15 minutes and their share exceeds the threshold, or",
-    "# reconciles fail and none succeeds. A failing object is retried as rarely as every 1000 s, so the second",
-    "# branch looks 3 minutes further back.",
+    "# reconciles fail and none succeeds. The share leaves out conflicts that a retry resolves, or all conflicts",
+    "# of the process if the program doesn't count those. A failing object is retried as rarely as every 1000 s,",
+    "# so the second condition looks 4 minutes further back.",
   ],
   "StalewatchWatchStalled": [
     "# Fires if a program reports a cache as stalled or never synced, or has waited for its own write for longer",
-    "# than the threshold. Three watches in a row that fall silent count too. If the library gives no reason, or",
-    "# one that often ends by itself, only the last two branches apply, which need the state to have lasted for",
-    "# minutes.",
+    "# than the threshold. A lost scrape is bridged only for a stall of 3 minutes, and one sample counts for just",
+    "# 57 s, so that a brief stall doesn't page. Three watches that fall silent within 15 minutes count too. If",
+    "# the library gives no reason, or one that often ends by itself, only the last two branches apply, which",
+    "# need the state to have lasted for minutes.",
   ],
   "StalewatchWatchLagging": [
     "# Fires if a program reports a cache as lagging, all the time or again and again. The condition ends as soon",
     "# as the cache is ok, unless it has already recovered and lagged again within 20 minutes.",
   ],
   "StalewatchWatchFailing": ["# Fires if more lists or watches of a cache fail in 10 minutes than the threshold. It waits for longer than","# that range, so that one restart of the API server raises no alert."],
-  "StalewatchEventsLost": ["# Fires if a relist in the last 15 minutes found changes that a healthy-looking watch had missed. Only a","# relist for verification counts, because any other follows a known gap."],
+  "StalewatchEventsLost": ["# Fires if a recent relist found changes that a healthy-looking watch had missed. Only a relist for","# verification counts, because any other follows a known gap."],
   "StalewatchStaleSkips": [
     "# Fires if reconciles are skipped for a cache that gets the program's writes over 30 s late or, if nothing",
     "# measures the cache, their share exceeds the threshold. A healthy controller also skips whenever an event",
@@ -1602,15 +1603,16 @@ generated: {
   "cause:stalewatch_program:group": ["# The program behind the cause of each finding or lingering alert, so that no two alerts report the same","# program."],
   "target:stalewatch_high_lag_seconds:max": ["# A lag above the threshold of StalewatchCacheStalled, unless the API server itself is the cause."],
   "cache:stalewatch_stalled:group": ["# The caches that the summary of the next alert names. With a high --lag-budget, the worst may still be","# fresh."],
-  "queue:stalewatch_internal_overloaded:ratio": [
+  "controller:stalewatch_internal_finished:increase10m": ["# How many reconciles the busiest replica of each controller has finished in 10 minutes. A client-go queue","# only counts once it has finished something, because some never get a worker."],
+  "queue:stalewatch_internal_overloaded:max": [
     "# The queues whose workers are over 80% busy while objects arrive about as fast as they finish. A start, a",
-    "# resync or a bulk change adds its objects only once, so it doesn't count. A program that doesn't export its",
-    "# number of workers is assumed to have one. Unlike rate(), deriv() doesn't drop after a lost scrape.",
+    "# resync or a bulk change adds its objects only once, so it doesn't count. client-go doesn't export its",
+    "# number of workers, so there objects must wait for over 30 s on average instead. Unlike rate(), deriv()",
+    "# doesn't drop after a lost scrape.",
   ],
-  "controller:stalewatch_internal_deep_queue:sum": ["# The controllers for which more objects are waiting than the threshold of the next alert."],
+  "controller:stalewatch_internal_deep_queue:sum": ["# The controllers for which more objects are waiting than the threshold of the next alert. The backlog of a","# stopped controller doesn't count, or that alert would follow its repair."],
   "program:stalewatch_internal_throttled:ratio10m": ["# The programs whose workers spend much of their time in the client's rate limiter, where more workers would","# only wait. The text of the next alert then names that as the cause."],
   "result:stalewatch_internal_reconciles:increase15m": ["# The reconciles of each process and controller, by result. A library's counter comes first, because it","# tells terminal errors apart."],
-  "controller:stalewatch_internal_errors:increase15m": ["# The failed reconciles of each controller, minus the conflicts that a retry resolves. If the program","# doesn't count those, all conflicts of its process are subtracted."],
   "program:stalewatch_internal_named_cache:rank": ["# The cache that the text of the next alert names, with its latest reason. If these were labels of the","# alert, a new reason would page again."],
   "controller:stalewatch_internal_attempts:total": ["# The reconciles of each controller, skipped or not. Both counters are recorded, so their ratio doesn't","# depend on the scrape interval."],
   "controller:stalewatch_internal_skipped:ratio3m": ["# The share of skipped reconciles in 3 minutes."],

@@ -35,8 +35,8 @@ const ofClusters: readonly Inhibition[] = [
 interface Explanation {
   readonly cause: string;
   readonly symptoms: string;
-  /** `critical`: only if the cause pages. `warning`: only symptoms that are warnings. `any`: whatever their severities are. */
-  readonly severity: "critical" | "warning" | "any";
+  /** The cause is critical by default, or if its finding is. */
+  readonly canPage?: true;
   /** `same`: only the symptoms of the cause's controller. `none`: only if the cause names no controller. */
   readonly controller?: "same" | "none";
 }
@@ -50,48 +50,46 @@ const OF_STALLED_CACHE: string = `ControllerNotAnswering|JobsBlocked|CacheLaggin
  * cause has a longer `keep_firing_for` than its symptoms, so that none of them notifies after the repair.
  */
 const EXPLANATIONS: readonly Explanation[] = [
-  { cause: "WatchStalled", symptoms: `CacheStalled|CacheNeverSynced|${OF_STALLED_CACHE}`, severity: "critical" },
-  { cause: "CacheStalled|CacheNeverSynced", symptoms: OF_STALLED_CACHE, severity: "critical" },
-  // The sidecar pages for a dead program only if it has work to do, and then this would be a second page.
-  { cause: "LeaderMissing|ControllerNotAnswering", symptoms: "ControllerDown", severity: "any" },
-  ...(["critical", "warning"] as const).flatMap((severity): Explanation[] => [
-    {
-      cause: "ControllerNotAnswering",
-      symptoms: `JobsBlocked|CacheLagging|${OF_PROCESS}`,
-      severity,
-      controller: "none",
-    },
-    { cause: "ControllerNotAnswering", symptoms: OF_CONTROLLER, severity, controller: "same" },
-  ]),
-  { cause: "JobsBlocked", symptoms: "ControllerStopped|WorkerHung|QueueNotDraining", severity: "critical" },
-  { cause: "CacheLagging", symptoms: OF_PROCESS, severity: "warning" },
+  { cause: "WatchStalled", symptoms: `CacheStalled|CacheNeverSynced|${OF_STALLED_CACHE}`, canPage: true },
+  { cause: "CacheStalled|CacheNeverSynced", symptoms: OF_STALLED_CACHE, canPage: true },
+  { cause: "LeaderMissing|ControllerNotAnswering", symptoms: "ControllerDown", canPage: true },
+  {
+    cause: "ControllerNotAnswering",
+    symptoms: `JobsBlocked|CacheLagging|${OF_PROCESS}`,
+    canPage: true,
+    controller: "none",
+  },
+  { cause: "ControllerNotAnswering", symptoms: OF_CONTROLLER, canPage: true, controller: "same" },
+  { cause: "JobsBlocked", symptoms: "ControllerStopped|WorkerHung|QueueNotDraining", canPage: true },
+  { cause: "CacheLagging", symptoms: OF_PROCESS },
   {
     cause: "ControllerDown",
     symptoms: "ControllerStopped|WorkerHung|ReconcileErrors|QueueNotDraining|WatchFailing",
-    severity: "critical",
+    canPage: true,
   },
-  { cause: "ControllerStopped", symptoms: "WorkerHung|QueueNotDraining", severity: "critical", controller: "same" },
-  { cause: "StaleSkips|StaleReads", symptoms: "WatchLagging|QueueNotDraining", severity: "warning" },
-  { cause: "WatchLagging", symptoms: "QueueNotDraining", severity: "warning" },
-  { cause: "WorkerHung|ReconcileErrors", symptoms: "QueueNotDraining", severity: "warning", controller: "same" },
+  { cause: "ControllerStopped", symptoms: "WorkerHung|QueueNotDraining", canPage: true, controller: "same" },
+  { cause: "StaleSkips|StaleReads", symptoms: "WatchLagging|QueueNotDraining" },
+  { cause: "WatchLagging", symptoms: "QueueNotDraining" },
+  { cause: "WorkerHung|ReconcileErrors", symptoms: "QueueNotDraining", controller: "same" },
 ];
 
-/** `program_id` contains the namespace, so these never hide an alert about another installation of the program. */
-function inhibitionOf({ cause, symptoms, severity, controller }: Explanation): Inhibition {
-  const named = (pattern: string): Matcher => alertNamed(pattern.includes("|") ? `(${pattern})` : pattern);
-  const source: Matcher[] = [named(cause), severity === "critical" ? hasSeverity("critical") : NOTIFIES];
-  source.push(["program_id", "=~", ".+"]);
+function anyOf(pattern: string): Matcher {
+  return alertNamed(pattern.includes("|") ? `(${pattern})` : pattern);
+}
+
+/** A warning hides only warnings. `program_id` contains the namespace, so no alert about another installation is hidden. */
+function inhibitionsOf({ cause, symptoms, canPage, controller }: Explanation): readonly Inhibition[] {
+  const source: Matcher[] = [anyOf(cause), ["program_id", "=~", ".+"]];
   if (controller === "none") source.push(["controller", "!~", ".+"]);
-  return {
-    source,
-    target: severity === "warning" ? [named(symptoms), hasSeverity("warning")] : [named(symptoms)],
-    equal: controller === "same" ? ["program_id", "controller"] : ["program_id"],
-  };
+  const equal = controller === "same" ? ["program_id", "controller"] : ["program_id"];
+  const ofWarnings = { source: [...source, NOTIFIES], target: [anyOf(symptoms), hasSeverity("warning")], equal };
+  const ofPages = { source: [...source, hasSeverity("critical")], target: [anyOf(symptoms)], equal };
+  return canPage ? [ofPages, ofWarnings] : [ofWarnings];
 }
 
 export const inhibitions: readonly Inhibition[] = [
   ...ofClusters,
-  ...EXPLANATIONS.map(inhibitionOf),
+  ...EXPLANATIONS.flatMap(inhibitionsOf),
   // A warning that has become critical must not be sent as resolved.
   {
     source: [alertNamed("ControllerNotAnswering"), hasSeverity("critical")],

@@ -30,23 +30,18 @@ export function rootRoute(
 ): Route {
   const names = ownerLabels.map(ownerLabelName);
   const groupBy = [clusterLabel, ...CAUSE, ...names];
-  // Only the name of its lease shows which program has no leader.
-  const leases: Route = { matchers: [alertNamed("LeaderMissing")], groupBy: [...groupBy, "owner_name"] };
+  // One program is one incident. Alertmanager never resolves an inhibited alert, so the end of its cause must close the same group.
+  const programs: Route = { matchers: [["program_id", "=~", ".+"]], groupBy: [clusterLabel, "program_id", ...names] };
   // Kueue raises an alert in each namespace, but no team can fix it.
   const kueue: Route = {
     matchers: [alertNamed("JobsBlocked"), ["cause", "=", KUEUE_CAUSE]],
     groupBy: [clusterLabel, "alertname", "cause"],
   };
-  // The controllers of a process share their caches.
-  const skips: Route = {
-    matchers: [alertNamed("StaleSkips")],
-    groupBy: groupBy.filter((label) => label !== "controller"),
-  };
   const [teamLabel] = names;
   const ofTeams = teams.map((team): Route => ({
     matchers: [teamLabel === undefined ? ["namespace", "=~", `${team}|${team}-.+`] : [teamLabel, "=", team]],
     receiver: `team-${team}`,
-    routes: [skips],
+    routes: [programs],
   }));
   return {
     receiver: "platform",
@@ -56,11 +51,10 @@ export function rootRoute(
     repeatInterval: "24h",
     routes: [
       { matchers: [hasSeverity("info")], receiver: "nobody" },
-      { matchers: [hasSeverity("critical")], receiver: "on-call", repeatInterval: "4h", routes: [leases, kueue] },
+      { matchers: [hasSeverity("critical")], receiver: "on-call", repeatInterval: "4h", routes: [kueue, programs] },
       kueue,
       ...ofTeams,
-      leases,
-      skips,
+      programs,
     ],
   };
 }

@@ -52,7 +52,7 @@ max by (${INSTANCE}, program) (
   or 1 * ${NAMES}
     and on (${INSTANCE}) ${LEADER}
   or 3 * ${NAMES}
-    and on (${INSTANCE}) ${SEEN}
+    and on (${INSTANCE}) (${PROGRAM_INFO} or ${WORKERS})
 )`,
     [EXPECTED]: promql`# The programs that should be running. In the order of the branches: the program still has a process, one of its targets
 # is down or crashing, or its whole scrape job is down. For an hour, a program also counts if its job has a new target that
@@ -86,7 +86,7 @@ group by (${PROGRAM_IN_JOB}) (
 and on (${PROGRAM_IN_JOB}) ${EXPECTED}`,
       // Longer than a rollout, and than the sidecar needs to report the same program.
       for: "10m",
-      keepFiringFor: "15m",
+      keepFiringFor: "20m",
       when: "each replica of a program is down, in a crash loop, or not the leader",
       why: "The value is the best score of its replicas, or 0 if Prometheus has not reached any for 150 s.",
       summary: `${PROGRAM_NAME} {{ if eq $value 2.0 }}keeps crashing{{ else if eq $value 1.0 }}has no leader{{ else }}is down{{ end }}`,

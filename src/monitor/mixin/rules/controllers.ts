@@ -12,11 +12,11 @@ const NAME = `Controller {{ if ne (or $labels.program "") (or $labels.controller
 const FINISHED = "queue:workqueue_finished:total";
 const HAS_WORKED = "queue:stalewatch_internal_has_worked:bool";
 const DEPTH = "queue:stalewatch_internal_depth:sum";
-const OVERLOADED = "queue:stalewatch_internal_overloaded:ratio";
+const PROGRESS = "controller:stalewatch_internal_finished:increase10m";
+const OVERLOADED = "queue:stalewatch_internal_overloaded:max";
 const DEEP = "controller:stalewatch_internal_deep_queue:sum";
 const THROTTLED = "program:stalewatch_internal_throttled:ratio10m";
 const RESULTS = "result:stalewatch_internal_reconciles:increase15m";
-const ERRORS = "controller:stalewatch_internal_errors:increase15m";
 
 const WORK = "workqueue_work_duration_seconds";
 const QUEUE: string = `${INSTANCE}, name`;
@@ -26,17 +26,25 @@ const controllerStopped: AlertRule = {
   name: "StalewatchControllerStopped",
   severity: "critical",
   labels: PROGRAM_ID,
-  expr: `sum by (${CONTROLLER}) (
-  ${DEPTH} and on (${IN_PROCESS})
-    sum by (${IN_PROCESS}) (increase(${RECONCILES}[10m])) == 0
-  or ${DEPTH} and on (${QUEUE})
-    (increase(${FINISHED}[10m]) == 0
-    and on (${QUEUE}) ${HAS_WORKED} == 1)
-) > 0`,
+  records: {
+    [PROGRESS]: `# How many reconciles the busiest replica of each controller has finished in 10 minutes. A client-go queue only
+# counts once it has finished something, because some never get a worker.
+${perProgram(
+  "max",
+  `(
+  increase(${RECONCILES}[10m])
+  or ${queueAsController(`increase(${FINISHED}[10m])`)}
+    and on (${QUEUE}) ${HAS_WORKED} == 1
+)`,
+  "controller",
+)}`,
+  },
+  expr: `sum by (${CONTROLLER}) (${DEPTH}) > 0
+and on (${CONTROLLER}) ${PROGRESS} == 0`,
   for: "10m",
   keepFiringFor: "12m",
   when: "objects are waiting, and no reconcile has finished for 10 minutes",
-  why: "The first branch is for controller-runtime and the libraries. The second is for client-go, where a queue only counts once it has finished something, because some never get a worker.",
+  why: "With the default wait, that is 20 minutes after the last reconcile.",
   summary: `${NAME} has stopped working`,
   description: "{{ $value }} objects are waiting, and no reconcile finishes. The controller ignores all changes.",
   next: "Save its log, and restart the process.",
@@ -50,7 +58,7 @@ const workerHung: AlertRule = {
   threshold: { value: 900, unit: "seconds" },
   for: "10m",
   when: "one reconcile has run for longer than the threshold",
-  why: "If all workers hang, StalewatchControllerStopped fires first.",
+  why: "With the defaults, that is 25 minutes after it began.",
   summary: `${NAME} has a hung worker`,
   description:
     "One reconcile has run for {{ $value | humanizeDuration }}. Changes to its object have no effect, and the controller stops when all workers hang.",
@@ -63,17 +71,21 @@ const queueNotDraining: AlertRule = {
   labels: PROGRAM_ID,
   records: {
     [OVERLOADED]: `# The queues whose workers are over 80% busy while objects arrive about as fast as they finish. A start, a resync
-# or a bulk change adds its objects only once, so it doesn't count. A program that doesn't export its number of workers is
-# assumed to have one. Unlike rate(), deriv() doesn't drop after a lost scrape.
+# or a bulk change adds its objects only once, so it doesn't count. client-go doesn't export its number of workers, so there
+# objects must wait for over 30 s on average instead. Unlike rate(), deriv() doesn't drop after a lost scrape.
 max by (${QUEUE}) (
-  deriv(${WORK}_sum[6m]) / on (${IN_PROCESS}) group_left ()
-    max by (${IN_PROCESS}) (${last(WORKERS)})
-  or deriv(${WORK}_sum[6m])
-) > 0.8
+  ${queueAsController(`deriv(${WORK}_sum[6m])`)}
+    / on (${IN_PROCESS}) group_left ()
+    max by (${IN_PROCESS}) (${last(WORKERS)}) > 0.8
+  or rate(workqueue_queue_duration_seconds_sum[6m]) / rate(workqueue_queue_duration_seconds_count[6m]) > 30
+    unless on (${INSTANCE}) ${last(WORKERS)}
+)
 and on (${QUEUE}) rate(workqueue_adds_total[6m]) > on (${QUEUE}) group_left ()
   0.8 * max by (${QUEUE}) (rate(${WORK}_count[6m]))`,
-    [DEEP]: `# The controllers for which more objects are waiting than the threshold of the next alert.
-sum by (${CONTROLLER}) (${DEPTH}) > $threshold`,
+    [DEEP]: `# The controllers for which more objects are waiting than the threshold of the next alert. The backlog of a
+# stopped controller doesn't count, or that alert would follow its repair.
+sum by (${CONTROLLER}) (${DEPTH}) > $threshold
+unless on (${CONTROLLER}) ${PROGRESS} == 0`,
     [THROTTLED]: `# The programs whose workers spend much of their time in the client's rate limiter, where more workers would
 # only wait. The text of the next alert then names that as the cause.
 ${perProgram("sum", "rate(rest_client_rate_limiter_duration_seconds_sum[10m])")}
@@ -109,28 +121,25 @@ ${withProgram(`max by (${IN_PROCESS}, result) (
   or increase(${RECONCILES}[15m])
     unless on (${IN_PROCESS}) increase(stalewatch_reconciles_total[15m])
 )`)}`,
-    [ERRORS]: `# The failed reconciles of each controller, minus the conflicts that a retry resolves. If the program doesn't
-# count those, all conflicts of its process are subtracted.
-sum by (${CONTROLLER}) (clamp_min(
+  },
+  expr: `(sum by (${CONTROLLER}) (clamp_min(
   ${RESULTS}{result="error"} - on (${IN_PROCESS}) group_left ()
     max by (${IN_PROCESS}) (increase(stalewatch_reconcile_conflicts_total[15m]))
   or ${RESULTS}{result="error"} - on (${INSTANCE}) group_left ()
     max by (${INSTANCE}) (sum without (method, host) (increase(rest_client_requests_total{code="409", method=~"PUT|PATCH"}[15m])))
   or ${RESULTS}{result=~"error|terminal_error"},
   0
-))`,
-  },
-  expr: `(${ERRORS} > 5) / on (${CONTROLLER})
-  sum by (${CONTROLLER}) (${RESULTS}) > $threshold
+)) > 5)
+/ on (${CONTROLLER}) sum by (${CONTROLLER}) (${RESULTS}) > $threshold
 or group by (${CONTROLLER})
-  (max_over_time(${RESULTS}{result=~"error|terminal_error"}[3m]) > 0)
+  (max_over_time(${RESULTS}{result=~"error|terminal_error"}[4m]) > 0)
 unless on (${CONTROLLER})
   ${RESULTS}{result!~"error|terminal_error"} > 0`,
   threshold: { value: 0.1, unit: "share" },
   for: "20m",
   keepFiringFor: "5m",
   when: "more than five reconciles have failed in 15 minutes and their share exceeds the threshold, or reconciles fail and none succeeds",
-  why: "A failing object is retried as rarely as every 1000 s, so the second branch looks 3 minutes further back.",
+  why: "The share leaves out conflicts that a retry resolves, or all conflicts of the process if the program doesn't count those. A failing object is retried as rarely as every 1000 s, so the second condition looks 4 minutes further back.",
   summary: `${NAME} keeps failing`,
   description:
     "{{ $value | humanizePercentage }} of its reconciles fail. Changes to the affected objects have no effect until a retry succeeds.",

@@ -32,6 +32,8 @@ const PROGRAM_OF_CAUSE: readonly Relabeling[] = [
   ["program", KUEUE, "cause", KUEUE_CAUSE],
 ];
 
+const OF_PROGRAMS: string = PROGRAM_OF_CAUSE.map(([, , , pattern]) => pattern).join("|");
+
 const OWNER_NAME = "{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }}";
 const LIST_JOBS = "stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}";
 /** Such a Job may be healthy. */
@@ -177,8 +179,10 @@ count by (cluster, namespace, cause, severity) (${inScopeOfCause(promql`group by
         [PROGRAMS]: `# The program behind the cause of each finding or lingering alert, so that no two alerts report the same program.
 ${relabel(`group by (cluster, cause) (${FINDING} or ALERTS)`, ...PROGRAM_OF_CAUSE)}`,
       },
+      // The selectors keep other causes away from PROGRAMS, where VictoriaMetrics 1.79 gives them a wrong program.
       expr: promql`max without (program) (
-  ${withProgramId(`${BLOCKED} * on (cluster, cause) group_left (program) ${PROGRAMS}`, "program", PROGRAMS)}
+  ${withProgramId(`${BLOCKED}{cause=~"${OF_PROGRAMS}"} * on (cluster, cause) group_left (program) ${PROGRAMS}`, "program", PROGRAMS)}
+  or ${BLOCKED}{cause!~"${OF_PROGRAMS}"}
 )`,
       for: "2m",
       keepFiringFor: "15m",
@@ -198,7 +202,7 @@ ${relabel(`group by (cluster, cause) (${FINDING} or ALERTS)`, ...PROGRAM_OF_CAUS
         EXPIRED_LEASES,
       ),
       for: "2m",
-      keepFiringFor: "20m",
+      keepFiringFor: "22m",
       when: "no replica of a controller renews its lease",
       why: "It also fires for a lease that expired before the installation, because nothing works without a leader.",
       summary: "{{ $labels.namespace }}/{{ $labels.owner_name }} has no leader",

@@ -35,10 +35,13 @@ const EXCUSED: string = `
 function stalledWatches({ threshold = STALLED_SECONDS, hasOwnFor }: Overrides = {}): string {
   // With the default `for`, this is longer than a restart of the API server, and than a library up to 0.6.0 keeps the state after a repair.
   const range = hasOwnFor ? "270s" : "510s";
-  // A single sample counts for less than `for`. Otherwise it would page if the next scrape is lost, or comes 2 minutes later.
   const signs = `(
   (
-    ${last(BROKEN)} == 1 and ignoring (reason)
+    (
+      ${BROKEN} == 1
+      or min_over_time(${BROKEN}[3m]) == 1
+        and ${recent(BROKEN)}
+    ) and ignoring (reason)
       (last_over_time(${STALE_INFO}[57s]) or count_over_time(${STALE_INFO}[5m]) > 1)
     or ${last(LONGEST_WAIT)} > $threshold
     or ${last(MISSING_WRITE)} > $threshold
@@ -91,9 +94,9 @@ topk by (${PROGRAM}) (1, ${perProgram(
   threshold: { value: STALLED_SECONDS, unit: "seconds" },
   // Longer than a cache is stalled that heals within 2 minutes. The notification arrives within 3 minutes of the state.
   for: "1m",
-  keepFiringFor: "25m",
+  keepFiringFor: "27m",
   when: "a program reports a cache as stalled or never synced, or has waited for its own write for longer than the threshold",
-  why: "Three watches in a row that fall silent count too. If the library gives no reason, or one that often ends by itself, only the last two branches apply, which need the state to have lasted for minutes.",
+  why: "A lost scrape is bridged only for a stall of 3 minutes, and one sample counts for just 57 s, so that a brief stall doesn't page. Three watches that fall silent within 15 minutes count too. If the library gives no reason, or one that often ends by itself, only the last two branches apply, which need the state to have lasted for minutes.",
   summary: `${PROGRAM_NAME} has {{ range ${CACHE_OF_ALERT} }}{{ if eq (or .Labels.state "") "never_synced" }}never synced its cache{{ else }}a stalled watch{{ end }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ with .Labels.reason }}: {{ . }}{{ end }}{{ else }}a stalled watch{{ end }}`,
   description: `${SET_VARIABLES}{{ if gt $value 1.0 }}A write of the controller has not reached its cache for {{ $value | humanizeDuration }}. The controller waits for it, or acts on old objects.{{ else }}The controller sees changes minutes late, or never.{{ end }}`,
   next: `{{ ${STEPS.join("{{ else ")}{{ else }}Read its log. If lists or watches fail, fix that error. Otherwise restart the process.{{ end }}`,
@@ -144,20 +147,27 @@ const watchFailing: AlertRule = {
   next: "Find the error in its log. If it is Forbidden, grant list and watch to its ServiceAccount.",
 };
 
+function lostEvents({ hasOwnFor }: Overrides = {}): string {
+  // A short range ends before StalewatchWatchStalled, which inhibits this alert. A longer `for` needs a range that outlasts it.
+  const range = hasOwnFor ? "1h" : "15m";
+  return perProgram(
+    "sum",
+    `max by (${INSTANCE}, group, version, resource, change) (
+  increase(stalewatch_missed_watch_events_total[${range}]) > 0
+  and ignoring (change, reason) increase(stalewatch_relists_total{reason="verification"}[${range}]) > 0
+)`,
+  );
+}
+
 const eventsLost: AlertRule = {
   name: "StalewatchEventsLost",
   severity: "warning",
   labels: PROGRAM_ID,
-  expr: perProgram(
-    "sum",
-    `max by (${INSTANCE}, group, version, resource, change) (
-  increase(stalewatch_missed_watch_events_total[15m]) > 0
-  and ignoring (change, reason) increase(stalewatch_relists_total{reason="verification"}[15m]) > 0
-)`,
-  ),
+  expr: lostEvents(),
+  exprWith: lostEvents,
   for: "1m",
   keepFiringFor: "5m",
-  when: "a relist in the last 15 minutes found changes that a healthy-looking watch had missed",
+  when: "a recent relist found changes that a healthy-looking watch had missed",
   why: "Only a relist for verification counts, because any other follows a known gap.",
   summary: `Watches of ${PROGRAM_NAME} have lost events`,
   description:

@@ -83,7 +83,7 @@ export const answerCases: readonly RuleCase[] = [
       message: message(ROW, "No answer since 00:03:00 UTC"),
       waiting: series("stalewatch_controller_waiting_objects", { controller: "deployment" }, 2, 0),
     },
-    minutes: [6, 40, 60],
+    minutes: [6, 40, 62],
     labels: { severity: "critical", program, program_id: program },
     summary: "kube-controller-manager does not answer",
     description:

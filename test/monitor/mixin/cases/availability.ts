@@ -30,7 +30,7 @@ export const downCase: RuleCase = {
     up: series("up", OPERATOR, 0, 1),
     workers: series("controller_runtime_max_concurrent_reconciles", RUNNER, undefined, 1),
   },
-  minutes: [17, 40, 55],
+  minutes: [17, 40, 60],
   labels: { severity: "critical", ...OPERATOR, ...IDS },
   summary: "operator in ops is down",
   description:
@@ -84,7 +84,8 @@ export const downCase: RuleCase = {
   },
   others: {
     "the sidecar has reported its job": [{ finding: noAnswer("operator", "critical", 8) }, NOT_ANSWERING],
-    "the sidecar has warned of its controller": [{ finding: noAnswer("runner", "warning", 8) }, NOT_ANSWERING],
+    "the sidecar has warned of its controller": [{ finding: noAnswer("runner", "warning", 8) }, ALERT, NOT_ANSWERING],
+    "the sidecar has paged for its controller": [{ finding: noAnswer("runner", "critical", 8) }, NOT_ANSWERING],
     "the sidecar reports its job later": [{ finding: noAnswer("operator", "critical", 18) }, ALERT, NOT_ANSWERING],
     "the sidecar reports its controller later": [{ finding: noAnswer("runner", "warning", 18) }, ALERT, NOT_ANSWERING],
     "the sidecar reports another program": [{ finding: noAnswer("other", "critical", 8) }, ALERT, NOT_ANSWERING],

@@ -82,7 +82,7 @@ export const cacheCases: readonly RuleCase[] = [
   {
     alert: "StalewatchCacheStalled",
     series: { lag, state: cacheState({ state: "stalled" }) },
-    minutes: [6, 25, 48],
+    minutes: [6, 25, 50],
     labels: { severity: "critical", target, program_id: target },
     summary: "kube-controller-manager has a stalled cache of pods",
     description:
@@ -116,7 +116,7 @@ export const cacheCases: readonly RuleCase[] = [
   {
     alert: "StalewatchCacheNeverSynced",
     series: { state: cacheState({ state: "never_synced" }) },
-    minutes: [10, 25, 48],
+    minutes: [10, 25, 50],
     labels: { severity: "critical", target, program_id: target },
     summary: "kube-controller-manager has never synced its cache of pods",
     description: "Controllers that need the cache do nothing, often without an error. Next: stalewatch doctor",

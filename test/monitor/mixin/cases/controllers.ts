@@ -108,6 +108,15 @@ function overload(values: Readonly<Record<string, number>> = {}): Changes {
   return Object.fromEntries(changed);
 }
 
+function waitsInClientGo(seconds: number): Changes {
+  return {
+    ...overload(),
+    workers: { ...OVERLOAD["workers"], isScraped: () => false },
+    waited: series("workqueue_queue_duration_seconds_sum", QUEUE, 6 * seconds, 0),
+    taken: series("workqueue_queue_duration_seconds_count", QUEUE, 6, 6),
+  };
+}
+
 /** The share of the last minute is not known. */
 const SPARSE_QUEUE: Changes = { adds: { isScraped: (minute) => minute % 2 === 0 } };
 
@@ -127,6 +136,9 @@ export const controllerCases: readonly RuleCase[] = [
       "Prometheus does not store the reconciles": { reconciles: { isScraped: () => false } },
       "a queue of client-go finishes work": { ...CLIENT_GO, finished: finished({}, 0.1, 5) },
       "a queue of client-go has never had a worker": { ...CLIENT_GO, finished: finished({}, 0, 0) },
+      "a former leader stays alive, and another replica works": {
+        leader: { ...reconciles, labels: { ...reconciles.labels, instance: "b" } },
+      },
     },
     firing: {
       "another replica is a standby": { standby: { ...standby, labels: { ...OPERATOR, instance: "b" } } },
@@ -194,6 +206,7 @@ export const controllerCases: readonly RuleCase[] = [
       "the queue drains after an hour": { depth: { until: 65 } },
       "two objects wait for a busy worker": overload({ depth: 2 }),
       "the worker is busy 75% of the time": overload({ work: 45 }),
+      "objects keep waiting for 30 s in client-go, which may have more workers": waitsInClientGo(30),
       "one of two workers is busy": overload({ workers: 2 }),
       "a start or a bulk change has added its objects only once": overload({ depth: 500, adds: 4 }),
       "each resync keeps the worker busy for half of its period": {
@@ -210,12 +223,20 @@ export const controllerCases: readonly RuleCase[] = [
     firing: {
       "a queue of client-go has never had a worker": { ...CLIENT_GO, finished: finished({}, 0, 0) },
       "three objects keep waiting for a busy worker": overload(),
-      "they do in client-go": { ...overload(), workers: { ...OVERLOAD["workers"], isScraped: () => false } },
+      "an older controller-runtime has no controller label on its queue": {
+        ...overload(),
+        work: { ...overload()["work"], labels: { ...QUEUE, controller: "" } },
+      },
+      "objects keep waiting for 31 s in client-go": waitsInClientGo(31),
     },
     timed: { "the only worker is overloaded": [overload(), 17, 55] },
     // Each cause lasts for 80 minutes, and the queue is deep all the time.
     others: {
       ...withNoAnswer("StalewatchQueueNotDraining", 73),
+      "a controller that has stopped for over an hour needs 10 minutes for its backlog": [
+        { reconciles: { value: 0, until: 75 } },
+        "StalewatchControllerStopped",
+      ],
       "kube-controller-manager finishes no Job": [QUEUED_JOBS, "StalewatchControllerStopped"],
       "every reconcile fails": [
         { reconciles: { labels: { result: "error" }, healthy: 0 } },

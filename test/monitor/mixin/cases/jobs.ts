@@ -208,8 +208,8 @@ export const jobCases: readonly RuleCase[] = [
       finding: stuck({ ...LEASE, ...MANAGER, owner_kind: "Lease" }),
       effect: stuck({ ...IGNORED, caused_by: "stale-lock" }),
     },
-    minutes: [7, 20, 40],
-    labels: MANAGER,
+    minutes: [7, 20, 42],
+    labels: { ...MANAGER, program_id: "kube-controller-manager" },
     summary: "kube-system/kube-controller-manager has no leader",
     description:
       "Its lease expired 2m 0s ago. Its controllers do nothing until a replica acquires it. Jobs and CronJobs that are waiting for a leader: 1. Next: kubectl -n kube-system get pods",

@@ -60,13 +60,17 @@ export const stalledWatchCase: RuleCase = {
     other: { ...wait, labels: { ...RUNNER, resource: "pods" }, value: 0 },
     depth: series("workqueue_depth", { ...RUNNER, name: "runner" }, 0, 0),
   },
-  minutes: [6, 35, 60],
+  minutes: [6, 35, 62],
   labels: { severity: "critical", ...OPERATOR, ...IDS },
   summary: "operator in ops has a stalled watch of jobs",
   description:
     "A write of the controller has not reached its cache for 5m 1s. The controller waits for it, or acts on old objects. Next: Read its log. If lists or watches fail, fix that error. Otherwise restart the process.",
   silent: {
     "the cache heals after one scrape": reported("silent", { until: 6 }),
+    "it heals after one scrape, and the next one fails": reported("silent", {
+      until: 6,
+      isLost: (minute) => minute === 6,
+    }),
     "the API server is away for 8 minutes": reported("unreachable", { until: 13 }),
     "a write waits for it all that time": { ...reported("unreachable", { until: 13 }), wait: { until: 13 } },
     "a proxy answers in its place": reported("server_error", { until: 13 }),
@@ -145,20 +149,20 @@ export const stalledWatchCase: RuleCase = {
     "a relist has reported the silent watches": [{ ...silentWatches(), ...lostEvents(7) }, EVENTS_LOST, ALERT],
   },
   timed: {
-    "lists are forbidden": [reported("forbidden"), 6, 60],
-    "the first list is forbidden": [neverSynced, 6, 60],
-    "silent watches miss a write": [{ ...relisted, ...reported("silent") }, 6, 60],
-    "the API server stays away": [reported("unreachable"), 14, 60],
-    "the first list does not end": [reported("listing"), 10, 60],
+    "lists are forbidden": [reported("forbidden"), 6, 62],
+    "the first list is forbidden": [neverSynced, 6, 62],
+    "silent watches miss a write": [{ ...relisted, ...reported("silent") }, 6, 62],
+    "the API server stays away": [reported("unreachable"), 14, 62],
+    "the first list does not end": [reported("listing"), 10, 62],
     "a cache has never synced, without a reason": [
       { ...neverSynced, info: staleInfo("listing", { value: undefined }) },
       10,
-      60,
+      62,
     ],
     "a write is missing for 300 s, so that only the state counts": [
       { ...missingWrite, missing: { ...missing, value: 300 } },
       14,
-      60,
+      62,
     ],
   },
 };
