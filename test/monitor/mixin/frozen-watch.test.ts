@@ -57,8 +57,10 @@ describe.skipIf(promtoolMissing)("a watch that is frozen for 25 minutes, without
     expect(alertsOf(() => 0, settings)).toEqual([`${ALERT} from ${6 + minutes} until 52`]);
   });
 
-  it("pages although a list brings the missing write every two minutes", () => {
-    expect(alertsOf((seconds) => seconds % 120)).toEqual([`${ALERT} from 11 until 52`]);
+  it.each([300, 900])("pages although a list brings the write every two minutes, with a threshold of %i s", (limit) => {
+    expect(alertsOf((seconds) => seconds % 120, { thresholds: [[ALERT, limit]] })).toEqual([
+      `${ALERT} from 11 until 52`,
+    ]);
   });
 
   it.each([0, 600])("names the stalled cache, if a write is missing for %i s", (seconds) => {

@@ -26,11 +26,14 @@ function lasting(state: string, range: string): string {
 }
 
 /** A user who has raised the threshold accepts a missing write up to that age, even if the library calls the cache stalled for it. */
-const EXCUSED: string = `
-  unless on (${CACHE}) (
-    ${last(MISSING_WRITE)} > 0 <= $threshold
-    unless on (${CACHE}) ${last(`${STALE_INFO}{reason!="silent"}`)}
-  )`;
+function unlessExcused(threshold: number, missingSeconds: number): string {
+  if (threshold <= STALLED_SECONDS) return "";
+  return `
+    unless on (${CACHE}) (
+      ${last(MISSING_WRITE)} > ${missingSeconds} <= $threshold
+      unless on (${CACHE}) ${last(`${STALE_INFO}{reason!="silent"}`)}
+    )`;
+}
 
 function stalledWatches({ threshold = STALLED_SECONDS, hasOwnFor }: Overrides = {}): string {
   // With the default `for`, this is longer than a restart of the API server, and than a library up to 0.6.0 keeps the state after a repair.
@@ -42,7 +45,7 @@ function stalledWatches({ threshold = STALLED_SECONDS, hasOwnFor }: Overrides = 
       or min_over_time(${BROKEN}[3m]) == 1
         and ${recent(BROKEN)}
     ) and ignoring (reason)
-      (last_over_time(${STALE_INFO}[57s]) or count_over_time(${STALE_INFO}[5m]) > 1)
+      (last_over_time(${STALE_INFO}[57s]) or count_over_time(${STALE_INFO}[5m]) > 1)${unlessExcused(threshold, 0)}
     or ${last(LONGEST_WAIT)} > $threshold
     or ${last(MISSING_WRITE)} > $threshold
       and ignoring (state) ${last(STALLED)} == 1
@@ -50,10 +53,10 @@ function stalledWatches({ threshold = STALLED_SECONDS, hasOwnFor }: Overrides = 
       and on (${CACHE}) ${last(LONGEST_WAIT)}
   ) unless on (${CACHE})
     last_over_time(${STALE_INFO}{reason=~"${TRANSIENT}"}[3m])
-  or ${lasting(STALLED, range)}
+  or ${lasting(STALLED, range)}${unlessExcused(threshold, STALLED_SECONDS)}
   or ${lasting(NEVER_SYNCED, "270s")}
 )`;
-  return perProgram("max", threshold > STALLED_SECONDS ? `(${signs}${EXCUSED})` : signs);
+  return perProgram("max", signs);
 }
 
 const CACHE_OF_ALERT: string = lookUp(`${NAMED_CACHE}{${ALERTED}}`);
