@@ -6,7 +6,6 @@ swap:
   "stuck[ -]kinds?": check
   "verdicts?": finding
   'judge(?:[sd](?!\.ts))?|judging(?!-)': evaluate
-  "symptoms?": finding
   "sightings?": observation
   "rescues?": recovered trigger
   "look-alikes?": healthy case
