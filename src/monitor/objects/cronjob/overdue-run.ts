@@ -80,21 +80,30 @@ export function overdueRun(facts: CronJobFacts, now: number): OverdueRun | undef
   const dueMs = from && schedule?.next(from.sinceMs);
   if (!from || dueMs === undefined || dueMs > now) return undefined;
   const { graceMs, skippedMs } = graceOf(facts, dueMs);
+  return {
+    since: { sinceMs: dueMs, sinceSource: `${from.sinceSource} + spec.schedule` },
+    graceMs: isBlocked(cronJob) ? blockedGraceMs(facts, dueMs) : graceMs,
+    ...doubtAbout(facts, from.sinceMs, dueMs, now),
+    skippedMs,
+  };
+}
+
+type Doubt = Pick<OverdueRun, "doubtUntilMs" | "editedByMs" | "isZoneInDoubt" | "isCertain">;
+
+/** Returns the reasons to doubt that a run was due, which are an unseen edit and the controller's time zone. */
+function doubtAbout(facts: CronJobFacts, fromMs: number, dueMs: number, now: number): Doubt {
   const edit = unseenEdit(facts, dueMs);
   const editedByMs = edit && now < edit.plausibleUntilMs ? edit.byMs : undefined;
-  const sureFromMs = editedByMs ?? from.sinceMs;
-  const sureDueMs = schedule?.next(sureFromMs) ?? dueMs;
+  const sureFromMs = editedByMs ?? fromMs;
+  const sureDueMs = facts.schedule?.next(sureFromMs) ?? dueMs;
   const zoneDoubtMs = (facts.dueEverywhere(sureFromMs) ?? sureDueMs) - sureDueMs;
   const provenMs = sureDueMs + Math.min(Math.max(0, zoneDoubtMs) + OVERDUE_AFTER_MS, MAX_GRACE_MS);
   const sureMs = edit && editedByMs !== undefined ? Math.min(provenMs, edit.plausibleUntilMs) : provenMs;
   return {
-    since: { sinceMs: dueMs, sinceSource: `${from.sinceSource} + spec.schedule` },
-    graceMs: isBlocked(cronJob) ? blockedGraceMs(facts, dueMs) : graceMs,
     doubtUntilMs: zoneDoubtMs > 0 || editedByMs !== undefined ? sureMs : undefined,
     editedByMs: now < sureMs ? editedByMs : undefined,
     isZoneInDoubt: zoneDoubtMs > 0,
     isCertain: !facts.isZoneGuessed && zoneDoubtMs + OVERDUE_AFTER_MS <= MAX_GRACE_MS,
-    skippedMs,
   };
 }
 

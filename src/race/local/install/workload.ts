@@ -48,20 +48,22 @@ export function chooseWorkload(
   const areControllers = withRole.every(
     ({ owner, pod }) => isOfBundle(owner) || mayBeController(objects, pod, hasCustomTypes),
   );
+  const hasDeployment = deployments.length > 0;
   // A database may be the only Deployment, while the operator is a StatefulSet.
   const controllers = withRole.filter(({ pod }) => hasCustomTypes && mayBeController(objects, pod, true));
   const areBystanders = controllers.length > 0 && !controllers.some((workload) => deployments.includes(workload));
+  const insteadOfBystanders = areBystanders ? controllers : [];
+  const onlyControllers = areControllers ? withRole : [];
   const rankings = [
     areBystanders ? [] : deployments,
     fitting(deployments),
     deployments.filter(({ container }) => sharesWord(container, program)),
     fitting(possible),
     wanted === undefined ? [] : named,
-    deployments.length === 0 && areControllers ? withRole : [],
-    deployments.length > 0 && areBystanders ? controllers : [],
+    hasDeployment ? insteadOfBystanders : onlyControllers,
   ];
   const [chosen] = rankings.find(({ length }) => length === 1) ?? [];
-  if (chosen || (deployments.length === 0 && wanted === undefined)) return chosen;
+  if (chosen || (!hasDeployment && wanted === undefined)) return chosen;
   const problem = named.length === 0 ? `has no workload ${wanted}` : "has several containers that the program may be";
   throw badInstallation(`the installation ${problem}`, workloadAdvice(all) ?? "remove --workload");
 }
