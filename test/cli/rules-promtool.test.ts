@@ -130,6 +130,6 @@ describe.skipIf(promtoolMissing)("stalewatch rules and promtool", () => {
     const { out } = await rules("--config", fileOf(escaped));
     expect(promtoolOn(out, ["check", "rules"])).toBe("");
     const { groups } = parse(out, { version: "1.1" }) as RuleFile;
-    expect(groups[0]?.rules.find(({ alert }) => alert)?.labels).toMatchObject(labels);
+    expect(groups.flatMap((group) => group.rules).find(({ alert }) => alert)?.labels).toMatchObject(labels);
   });
 });

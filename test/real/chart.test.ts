@@ -114,8 +114,9 @@ describeReal(
     });
 
     test("installs the inhibitions without a receiver, and removes them from there once the route has them", async () => {
+      const path = `${MONITORING}alpha1/namespaces/shop/alertmanagerconfigs`;
       const names = async (): Promise<string[]> => {
-        const { items = [] } = await cluster.raw.get(`${MONITORING}alpha1/namespaces/shop/alertmanagerconfigs`);
+        const { items = [] } = await cluster.raw.get(path);
         return items.map(({ metadata }) => metadata.name);
       };
       await shop.install(CHART, "--set=monitoring.enabled=true");

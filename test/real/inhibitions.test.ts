@@ -258,9 +258,8 @@ describeReal("the generated configuration of Alertmanager", ["prometheus-alertma
     const kinds = alerts.flatMap(({ name: alertname }) => {
       return ["critical", "warning"].map((severity): Labels => ({ alertname, severity }));
     });
-    const about = (controller: string): Labels => {
-      return { namespace: "shop", program: "orders", program_id: "shop/orders", ...(controller && { controller }) };
-    };
+    const program = { namespace: "shop", program: "orders", program_id: "shop/orders" };
+    const about = (controller: string): Labels => ({ ...program, ...(controller && { controller }) });
     // Each cluster has one pair of alerts.
     const relevant = kinds.filter(
       ({ alertname = "" }) => !/Job(?:Stuck|Failed|Owner)|Old|Series|Write|Target|Collector/.test(alertname),

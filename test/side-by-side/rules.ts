@@ -65,14 +65,24 @@ export function differencesOf(before: readonly NotifiedAlert[], after: readonly 
   if (after.length > before.length) kinds.add("one more notification");
   if (after.length < before.length) kinds.add("one notification fewer");
   if (firstMinute(after) > firstMinute(before) + TOLERATED_MINUTES) kinds.add("a later start");
-  for (const { labels, wasInterrupted } of before) {
-    const named = after.filter((other) => other.labels["alertname"] === labels["alertname"]);
-    const same = named.find((other) => hasAll(other.labels, labels));
-    if (named.length > 0 && !same) kinds.add("a lost label");
-    if (named.length === 0 && after.length >= before.length) kinds.add("another alert instead");
-    if (same?.wasInterrupted && !wasInterrupted) kinds.add("an interruption");
+  for (const alert of before) {
+    const kind = changeOf(alert, after);
+    // If there are fewer notifications, that already accounts for an alert that is gone.
+    if (kind && (kind !== "another alert instead" || after.length >= before.length)) kinds.add(kind);
   }
   return [...kinds];
+}
+
+/** Says what has become of one alert. */
+function changeOf(
+  { labels, wasInterrupted }: NotifiedAlert,
+  after: readonly NotifiedAlert[],
+): DifferenceKind | undefined {
+  const named = after.filter((other) => other.labels["alertname"] === labels["alertname"]);
+  if (named.length === 0) return "another alert instead";
+  const same = named.find((other) => hasAll(other.labels, labels));
+  if (!same) return "a lost label";
+  return same.wasInterrupted && !wasInterrupted ? "an interruption" : undefined;
 }
 
 function pages(alerts: readonly NotifiedAlert[]): boolean {

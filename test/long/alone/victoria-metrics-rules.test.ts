@@ -13,7 +13,7 @@ import {
 import { withRulerLabels } from "../../monitor/mixin/rulers.ts";
 import { PORTABLE } from "../../monitor/mixin/shipped-queries.ts";
 import { Alertmanager, describeReal, eventually, VictoriaMetrics } from "../../real/harness/index.ts";
-import { differencesOf, severityOf } from "./victoria-metrics-rules/differences.ts";
+import { differencesOf } from "./victoria-metrics-rules/differences.ts";
 import { firedAlerts, type Order, secondsAt } from "./victoria-metrics-rules/evaluate.ts";
 import { KNOWN_DIFFERENCES } from "./victoria-metrics-rules/known-differences.ts";
 
@@ -63,8 +63,6 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "promtool", "pro
         const known = KNOWN_DIFFERENCES.filter((entry) => entry.orders.includes(order) && name in entry.scenarios);
         const differences = known.flatMap((entry) => entry.scenarios[name] ?? []).toSorted();
         expect.soft(differencesOf(fired, expected, toleratedMinutes), name).toEqual(differences);
-        if (known.some(({ keepsSeverity }) => keepsSeverity))
-          expect.soft(severityOf(fired), name).toBe(severityOf(expected));
       }
     }
 

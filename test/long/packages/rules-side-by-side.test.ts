@@ -150,7 +150,7 @@ describeReal("the rules of the checkout", ["promtool"], () => {
       ["gains a label", { labels: { tier: "batch" } }, []],
       ["has another value in a label", { labels: { check: "other" } }, ["a lost label"]],
       ["has another name", { alert: "StalewatchOther" }, ["another alert instead"]],
-    ])("judges an alert that %s", ([, change, kinds]) => {
+    ])("classifies an alert that %s", ([, change, kinds]) => {
       const groups = monitoring.rules.groups.map(({ name, rules }) => ({
         name,
         rules: rules.map((rule) => (rule.alert === ALERT ? { ...rule, ...change } : rule)),

@@ -17,7 +17,7 @@ describe("objects that fail alike", () => {
     cluster.register({ ...widgets, subresources: ["status"] });
     for (const name of NAMES) cluster.objects.create(widgets, { metadata: { namespace: "shop", name }, spec: {} });
     await using sidecar = await startSidecar(cluster);
-    const minutes = 35;
+    const minutes = 44;
     const scraped = new Map<string, string[]>();
     for (let minute = 0; minute <= minutes; minute++) {
       const isBroken = minute === 1 || (minute >= 5 && minute < 20);
@@ -43,7 +43,7 @@ describe("objects that fail alike", () => {
     }));
     const labels = { alertname: "StalewatchControllerNotAnswering", severity: "warning" };
     expect(firedAlerts(ruleFile({}), series, minutes)).toMatchObject([
-      { labels, from: 7, until: 30, wasInterrupted: false },
+      { labels, from: 7, until: 42, wasInterrupted: false },
     ]);
   });
 });

@@ -30,7 +30,10 @@ function labelsOf(alertname: string, more: Labels = {}): Labels {
 const causes = cases.filter(({ alert }) => alert !== "StalewatchDown");
 const symptoms = cases.filter(({ labels }) => labels["program_id"] !== undefined || labels["cause"] !== undefined);
 const pairs = causes.flatMap((cause) => {
-  const hidden = symptoms.filter(({ alert }) => isInhibited(CONFIG, labelsOf(cause.alert), labelsOf(alert)));
+  const hidden = symptoms
+    .filter(({ alert }) => isInhibited(CONFIG, labelsOf(cause.alert), labelsOf(alert)))
+    // These two can't be due together, because only a controller that finishes reconciles fails to drain its queue.
+    .filter(({ alert }) => cause.alert !== "StalewatchControllerStopped" || alert !== "StalewatchQueueNotDraining");
   return hidden.map((symptom) => ({ name: `${cause.alert} and ${symptom.alert}`, cause, symptom }));
 });
 

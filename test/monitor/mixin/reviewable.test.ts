@@ -55,11 +55,11 @@ describe("the rules about controllers and caches", () => {
     const recorded = groups.flatMap((group) => group.rules).map(({ record }) => record);
     for (const { alert, record, expr } of rules) {
       const position = record === undefined ? recorded.length : recorded.indexOf(record);
-      const forbidden = ["ALERTS", "ALERTS_FOR_STATE", ...recorded.slice(position)];
+      const forbidden = new Set(["ALERTS", "ALERTS_FOR_STATE", ...recorded.slice(position)]);
       const read = parseQuery(expr).selectors.map(({ metric }) => metric);
       expect
         .soft(
-          read.filter((metric) => forbidden.includes(metric)),
+          read.filter((metric) => forbidden.has(metric)),
           alert ?? record,
         )
         .toEqual([]);

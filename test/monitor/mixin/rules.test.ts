@@ -271,7 +271,7 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
       seriesNamed("stalewatch_cache_state", { ...cache, instance, state: "lagging" }, value, 0);
     const series = [
       seriesNamed("stalewatch_cache_state", { target: "kueue", resource: "jobs", state: "rewind" }, 1),
-      { ...lagging("a", 1), isScraped: (minute: number) => minute % 4 === 1 },
+      { ...lagging("a", 1), isBreak: (minute: number) => minute % 4 !== 1 },
       lagging("b", 0),
       { ...seriesNamed("stalewatch_cache_lag_lower_bound_seconds", { ...cache, instance: "a" }, 40, 0), until: 22 },
     ];

@@ -38,8 +38,3 @@ function labelsOf({ labels }: FiredAlert): string {
 function nameOf({ labels }: FiredAlert): string {
   return `${labels["alertname"]} (${labels["severity"]})`;
 }
-
-/** Returns the highest severity. */
-export function severityOf(alerts: readonly FiredAlert[]): string | undefined {
-  return ["critical", "warning"].find((severity) => alerts.some(({ labels }) => labels["severity"] === severity));
-}

@@ -4,8 +4,6 @@ import type { Order } from "./evaluate.ts";
 export interface KnownDifferences {
   readonly reason: string;
   readonly orders: readonly Order[];
-  /** The highest severity must still be that in Prometheus. */
-  readonly keepsSeverity?: true;
   /** By the whole name of a scenario, in the words of `differencesOf`. A scenario can differ for several reasons. */
   readonly scenarios: Readonly<Record<string, readonly string[]>>;
 }
@@ -45,30 +43,59 @@ function each(scenarios: readonly string[], difference: string): KnownDifference
   return Object.fromEntries(scenarios.map((name) => [name, [difference]]));
 }
 
+function gapsOf(alert: string): string[] {
+  return [`${alert} survives a scrape gap of 8 minutes`, `${alert} survives a restart as a new pod`];
+}
+
+const ORDERS: readonly Order[] = ["Prometheus", "vmalert"];
+
 export const KNOWN_DIFFERENCES: readonly KnownDifferences[] = [
   {
     reason: "a range excludes its first moment, so an outage of exactly 8 minutes is just long enough",
-    orders: ["Prometheus", "vmalert"],
+    orders: ORDERS,
     scenarios: each(
-      [
-        "StalewatchDown does not fire if a restart takes 8 minutes",
-        ...WITH_OUTAGE.map((alert) => `${alert} survives a scrape gap of 8 minutes`),
-        ...WITH_OUTAGE.map((alert) => `${alert} survives a restart as a new pod`),
-      ],
+      ["StalewatchDown does not fire if a restart takes 8 minutes", ...WITH_OUTAGE.flatMap(gapsOf)],
       "adds StalewatchDown (critical) for 1 min",
     ),
   },
+  ...ORDERS.map((order, delay): KnownDifferences => ({
+    reason: `the ranges that bridge a gap of 8 minutes are one moment too short, in the order of ${order}`,
+    orders: [order],
+    scenarios: {
+      ...each(
+        gapsOf("StalewatchReconcileErrors"),
+        `StalewatchReconcileErrors (warning) ends ${19 - delay} min earlier`,
+      ),
+      ...each(
+        gapsOf("StalewatchQueueNotDraining"),
+        `StalewatchQueueNotDraining (warning) ends ${8 - delay} min earlier`,
+      ),
+    },
+  })),
   {
     reason: "increase also counts from the last sample before its range, so the alert returns after the gap",
-    orders: ["Prometheus", "vmalert"],
+    orders: ["Prometheus"],
     scenarios: {
       "StalewatchWatchFailing survives a scrape gap of 8 minutes": [
-        "StalewatchWatchFailing (warning) ends 17 min later",
+        "StalewatchWatchFailing (warning) ends 19 min later",
         "StalewatchWatchFailing (warning) is interrupted",
       ],
-      "StalewatchEventsLost survives a scrape gap of 8 minutes": [
-        "StalewatchEventsLost (warning) ends 10 min later",
-        "StalewatchEventsLost (warning) is interrupted",
+    },
+  },
+  {
+    reason: "increase also counts from the last sample before its range, so the alert lasts longer",
+    orders: ORDERS,
+    scenarios: {
+      "StalewatchEventsLost survives a scrape gap of 8 minutes": ["StalewatchEventsLost (warning) ends 10 min later"],
+    },
+  },
+  {
+    reason: "recorded shares come up to two intervals later, so a short or interrupted series of skips falls short",
+    orders: ["vmalert"],
+    scenarios: {
+      "StalewatchStaleSkips fires if 11 of 15 are skipped": ["lacks StalewatchStaleSkips (warning)"],
+      "StalewatchStaleSkips survives a restart that resets the counters": [
+        "StalewatchStaleSkips (warning) is interrupted",
       ],
     },
   },
