@@ -3,10 +3,13 @@
 package stalewatch
 
 import (
+	"context"
+	"errors"
+	"net"
 	"net/http"
 	"net/http/httptrace"
 	"net/url"
-	"strconv"
+	"sync/atomic"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -14,25 +17,42 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 )
 
-// attempt sends one request of the informer. client-go repeats a request up to ten times before the source learns of
-// the error, which can take minutes. So the failures that it repeats are noted here.
-func (i *informer) attempt(request *http.Request, next http.RoundTripper) (*http.Response, error) {
-	if query := request.URL.Query(); query.Has("watch") && i.cluster.renews {
-		i.connection.Store(nil)
-		trace := &httptrace.ClientTrace{GotConn: func(got httptrace.GotConnInfo) { i.connection.Store(&got.Conn) }}
-		request = request.WithContext(httptrace.WithClientTrace(request.Context(), trace))
-		// A dead watch may not even get its headers.
-		if seconds, _ := strconv.Atoi(query.Get("timeoutSeconds")); seconds > 0 {
-			overdue := time.AfterFunc(time.Duration(seconds)*time.Second+i.grace(), i.closeConnection)
-			defer overdue.Stop()
+// call is one list or watch of an informer. client-go may need several attempts for it.
+type call struct {
+	informer *informer
+	// lifetime ends a watch, and is nil for a list. controller-runtime 0.20 doesn't pass any context on.
+	lifetime context.Context
+	// isRenewal means that another watch is still open, so a failure says nothing about the cache.
+	isRenewal bool
+	// needsNewConnection is true until the first attempt.
+	needsNewConnection atomic.Bool
+	// connection is the net.Conn of a renewal's last attempt.
+	connection atomic.Pointer[net.Conn]
+}
+
+// attempt sends one request. client-go repeats a request up to ten times before the source learns of the error, which
+// can take minutes. So the failures that it repeats are noted here.
+func (c *call) attempt(request *http.Request, next http.RoundTripper) (*http.Response, error) {
+	if c.lifetime != nil {
+		ctx, cancel := context.WithCancel(request.Context())
+		context.AfterFunc(c.lifetime, cancel)
+		request = request.WithContext(ctx)
+	}
+	if c.isRenewal {
+		if c.needsNewConnection.Swap(false) {
+			retireConnection(request, next)
 		}
+		trace := &httptrace.ClientTrace{GotConn: func(got httptrace.GotConnInfo) { c.connection.Store(&got.Conn) }}
+		return next.RoundTrip(request.WithContext(httptrace.WithClientTrace(request.Context(), trace)))
 	}
 	response, err := next.RoundTrip(request)
-	if err != nil {
+	switch health := &c.informer.health; {
+	case errors.Is(request.Context().Err(), context.Canceled):
+	case err != nil:
 		// The HTTP client wraps the error in the same way.
-		i.health.fail(failureOf(&url.Error{Op: request.Method, URL: request.URL.Redacted(), Err: err}), time.Now())
-	} else if response.StatusCode >= http.StatusTooManyRequests && response.Header.Get("Retry-After") != "" {
-		i.health.fail(failureOf(errorOf(response)), time.Now())
+		health.fail(failureOf(&url.Error{Op: request.Method, URL: request.URL.Redacted(), Err: err}), time.Now())
+	case response.StatusCode >= http.StatusTooManyRequests && response.Header.Get("Retry-After") != "":
+		health.fail(failureOf(errorOf(response)), time.Now())
 	}
 	return response, err
 }
@@ -46,10 +66,15 @@ func errorOf(response *http.Response) error {
 	return &apierrors.StatusError{ErrStatus: status}
 }
 
-// closeConnection makes the next watch use a new connection. Other requests on the old one fail, and watches resume.
-func (i *informer) closeConnection() {
-	if connection := i.connection.Swap(nil); connection != nil {
-		i.cluster.logger.Info("Closing the connection of a dead watch", "type", i.kind)
-		_ = (*connection).Close()
+// retireConnection makes later requests use a new connection. After a request with Close, Go's HTTP client starts no
+// other on that connection, but lets those in flight finish. We don't need the response, so we cancel the request as
+// soon as it's sent.
+func retireConnection(request *http.Request, next http.RoundTripper) {
+	ctx, cancel := context.WithCancel(request.Context())
+	defer cancel()
+	last := request.Clone(httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{WroteHeaders: cancel}))
+	last.Close = true
+	if response, err := next.RoundTrip(last); err == nil {
+		_ = response.Body.Close()
 	}
 }

@@ -3,6 +3,7 @@
 package stalewatch
 
 import (
+	"net"
 	"net/http"
 	"sync"
 	"sync/atomic"
@@ -31,6 +32,8 @@ type cluster struct {
 	exempt         map[schema.GroupKind]bool
 	hasInformer    atomic.Bool
 	replays        replays
+	// retiredConnection is the last one that has had a dead watch.
+	retiredConnection atomic.Pointer[net.Conn]
 	// controllers has the name of each running gate as a key.
 	controllers sync.Map
 	// pendingEvents has the *pendingEvents of each gate's queue as a key.
@@ -78,6 +81,8 @@ type newInformerFunc = func(
 
 // wrapNewInformer follows each informer that the option creates, or client-go if it is nil.
 func (c *cluster) wrapNewInformer(create newInformerFunc) newInformerFunc {
+	// A program with its own informers may rely on their type.
+	timesHandlers := create == nil
 	if create == nil {
 		create = toolscache.NewSharedIndexInformer
 	}
@@ -91,6 +96,9 @@ func (c *cluster) wrapNewInformer(create newInformerFunc) newInformerFunc {
 		created := create(observeSource(followed, source), example, resync, indexers)
 		followed.follow(created)
 		c.hasInformer.Store(true)
+		if timesHandlers {
+			return timeHandlers(created, &followed.handlers)
+		}
 		return created
 	}
 }

@@ -5,6 +5,7 @@ package stalewatch
 import (
 	"cmp"
 	"context"
+	"errors"
 	"reflect"
 	"time"
 
@@ -132,4 +133,28 @@ func storeVersion(store toolscache.Store) string {
 		return versioned.LastStoreSyncResourceVersion()
 	}
 	return ""
+}
+
+// timeHandlers wraps the informer in a timedInformer. Since client-go 0.33, handlers are added with a method whose
+// options have a new type, which this source can't name. So the compiler infers it: the selector below finds the
+// informer's method if there is one, and otherwise the stand-in, which is embedded one level deeper.
+func timeHandlers(shared toolscache.SharedIndexInformer, timed *handlers) toolscache.SharedIndexInformer {
+	type deeper struct{ withoutHandlerOptions }
+	either := struct {
+		toolscache.SharedIndexInformer
+		deeper
+	}{SharedIndexInformer: shared}
+	return newTimedInformer(shared, timed, either.AddEventHandlerWithOptions).(toolscache.SharedIndexInformer)
+}
+
+func newTimedInformer[options any](
+	shared toolscache.SharedIndexInformer, timed *handlers, add func(eventHandler, options) (registration, error),
+) any {
+	return &timedInformer[options]{SharedIndexInformer: shared, handlers: timed, addWithOptions: add}
+}
+
+type withoutHandlerOptions struct{}
+
+func (withoutHandlerOptions) AddEventHandlerWithOptions(eventHandler, struct{}) (registration, error) {
+	return nil, errors.ErrUnsupported
 }

@@ -103,7 +103,7 @@ func TestMissingCredentialsCountWhileClientGoRepeatsTheRequest(t *testing.T) {
 		"remote error: tls: internal error":       reasonUnreachable,
 	} {
 		idle := idleInformer()
-		_, _ = idle.attempt(httptest.NewRequest("GET", "/", nil), roundTripper(func(*http.Request) (*http.Response, error) {
+		_, _ = (&call{informer: idle}).attempt(httptest.NewRequest("GET", "/", nil), roundTripper(func(*http.Request) (*http.Response, error) {
 			return nil, errors.New(text)
 		}))
 		if actual := idle.health.lastReason(); actual != expected {

@@ -201,7 +201,7 @@ func start(t *testing.T, with setup) *operator {
 }
 
 func (o *operator) createManager(with setup) {
-	options := manager.Options{Metrics: server.Options{BindAddress: "0"}, Logger: funcr.New(o.addToLog, funcr.Options{})}
+	options := manager.Options{Metrics: server.Options{BindAddress: "0"}, Logger: o.logger()}
 	options.Cache = cache.Options{DefaultNamespaces: map[string]cache.Config{o.name: {}}}
 	if with.cache != nil {
 		options.Cache = with.cache(o.name)
@@ -211,7 +211,7 @@ func (o *operator) createManager(with setup) {
 	}
 	config := rest.CopyConfig(serverConfig)
 	if with.timing == hasty {
-		// The operator may close its connection, and so gets one of its own.
+		// The operator may retire its connection, and so gets one of its own.
 		config.Dial = (&net.Dialer{}).DialContext
 	}
 	config.Wrap(o.wrap)
@@ -314,6 +314,10 @@ func queueOf(t *testing.T, of controller.Controller) <-chan requestQueue {
 		t.Fatal(err)
 	}
 	return started
+}
+
+func (o *operator) logger() logr.Logger {
+	return funcr.New(o.addToLog, funcr.Options{})
 }
 
 func (o *operator) addToLog(_, line string) {

@@ -78,10 +78,12 @@ func (h *health) noteAlive(honorsTimeouts bool) {
 	h.honorsTimeouts = h.honorsTimeouts || honorsTimeouts
 }
 
-func (h *health) noteDead() {
+// noteDead returns the number of dead watches in a row.
+func (h *health) noteDead() int {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.deadWatches++
+	return h.deadWatches
 }
 
 func (h *health) deadInARow() int {

@@ -3,12 +3,12 @@
 package stalewatch
 
 import (
-	"net"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/go-logr/logr"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	toolscache "k8s.io/client-go/tools/cache"
@@ -17,8 +17,7 @@ import (
 
 // informer is what the package knows about one informer of the manager's cache.
 //
-// HasSynced, IsStopped and LastSyncResourceVersion take a lock that client-go also holds while it waits for event
-// handlers. So only poll and a scrape call them, and hold no mutex meanwhile. Writes and handlers read just the store.
+// Each call of the shared informer or its store goes through a foreignLock.
 type informer struct {
 	cluster *cluster
 	// kind names the type in the log.
@@ -39,12 +38,15 @@ type informer struct {
 	// hasAnswer means that a list or a watch has succeeded. Before that, the informer serves no reads.
 	hasAnswer atomic.Bool
 	// isUnserved means that its requests get 404, as after the removal of a version from a CRD. It keeps running then.
-	isUnserved atomic.Bool
-	isStopped  atomic.Bool
-	isSynced   atomic.Bool
-	// connection is that of the last watch, or nil.
-	connection atomic.Pointer[net.Conn]
+	isUnserved   atomic.Bool
+	isStopped    atomic.Bool
+	isSynced     atomic.Bool
+	informerLock foreignLock
+	storeLock    foreignLock
+	// snapshot is the last result of look.
+	snapshot atomic.Pointer[snapshot]
 
+	handlers     handlers
 	health       health
 	progress     progress
 	loggedReason string
@@ -57,11 +59,8 @@ type informer struct {
 	// before. An event can be faster than the response to its write, and nothing in the store would tell of it.
 	removals      map[string]removal
 	olderRemovals map[string]removal
-	// watched is the version that the watch had at the last poll, and stored the one that it had at the poll before.
-	// stored stands in for the version of a store that has none. The watch is ahead of the store by a queue that has no
-	// global order, but is drained within a period.
-	watched uint64
-	stored  uint64
+	backlog       backlog
+	polledAt      time.Time
 	staleness
 }
 
@@ -99,7 +98,8 @@ func (i *informer) noteRunning() {
 // poll finds what no event tells: that a wait has reached its limit, that a bookmark or a new list has passed a write,
 // and that the informer has stopped. It repeats until then.
 func (i *informer) poll() {
-	if i.shared.IsStopped() {
+	seen := i.look(readLimit)
+	if seen.isStopped {
 		i.isStopped.Store(true)
 		allInformers.remove(i)
 	} else {
@@ -110,26 +110,60 @@ func (i *informer) poll() {
 	if !i.hasAnswer.Load() && i.isSynced.Load() {
 		i.revealing.Do(func() { go i.source.revealScope() })
 	}
-	for _, key := range i.advance(parseVersion(i.shared.LastSyncResourceVersion()), time.Now()) {
+	for _, key := range i.advance(seen, time.Now()) {
 		i.check(key, 0)
 	}
+	i.handlers.poll(time.Now())
 	i.logState(time.Now())
 }
 
-// hasSynced asks client-go only until a poll has seen it synced, because a blocked Transform also blocks HasSynced.
+// snapshot is what client-go reports about an informer.
+type snapshot struct {
+	isStopped bool
+	// watched is the version of the watch, and stored that of the store, if it has one.
+	watched string
+	stored  string
+}
+
+// look keeps the last known values if the informer or its store is blocked.
+func (i *informer) look(limit time.Duration) snapshot {
+	var seen snapshot
+	if last := i.snapshot.Load(); last != nil {
+		seen = *last
+	}
+	if current, isRead := readBehind(&i.informerLock, limit, func() snapshot {
+		return snapshot{isStopped: i.shared.IsStopped(), watched: i.shared.LastSyncResourceVersion()}
+	}); isRead {
+		seen.isStopped = current.isStopped
+		seen.watched = current.watched
+	}
+	if entry, isRead := i.readStore("", limit); isRead {
+		seen.stored = entry.version
+	}
+	i.snapshot.Store(&seen)
+	return seen
+}
+
+// hasSynced asks client-go only until a poll has seen it synced.
 func (i *informer) hasSynced() bool {
-	return i.isSynced.Load() || i.shared.HasSynced()
+	if i.isSynced.Load() {
+		return true
+	}
+	isSynced, _ := readBehind(&i.informerLock, scrapeLimit, i.shared.HasSynced)
+	return isSynced
 }
 
 // advance starts the next period, and returns the keys of which the store lacks a write.
-func (i *informer) advance(watched uint64, now time.Time) []string {
+func (i *informer) advance(seen snapshot, now time.Time) []string {
+	watched := mark{version: parseVersion(seen.watched), changed: i.progress.lastChange(), at: now}
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	i.stored = i.watched
-	i.watched = watched
+	i.polledAt = now
+	i.backlog.advance(watched, parseVersion(seen.stored), i.storeLock.blockedFor(now) > 0)
 	i.olderRemovals = i.removals
 	i.removals = nil
-	i.noteVersion(i.reached(), now)
+	i.noteVersion(i.reached(seen.stored), now)
+	i.noteRelisted()
 	keys := make([]string, 0, len(i.missing)+len(i.overdue))
 	for key := range i.missing {
 		keys = append(keys, key)
@@ -148,7 +182,7 @@ func (i *informer) onAdd(item any, isInFirstList bool) {
 	if !isInFirstList {
 		i.cluster.replays.noteChange(object, currentMoment())
 	}
-	i.checkEvent(object)
+	i.checkEvent(object, true)
 }
 
 func (i *informer) onUpdate(oldItem, item any) {
@@ -156,17 +190,22 @@ func (i *informer) onUpdate(oldItem, item any) {
 	if err != nil {
 		return
 	}
-	if old, ok := oldItem.(metav1.Object); ok && old.GetResourceVersion() == object.GetResourceVersion() {
+	old, ok := oldItem.(metav1.Object)
+	isResync := ok && old.GetResourceVersion() == object.GetResourceVersion()
+	if isResync {
 		i.cluster.replays.noteResync(currentMoment())
 	} else {
 		i.cluster.replays.noteChange(object, currentMoment())
 	}
-	i.checkEvent(object)
+	i.checkEvent(object, !isResync)
 }
 
 // checkEvent spares most events the cost of their key.
-func (i *informer) checkEvent(object metav1.Object) {
+func (i *informer) checkEvent(object metav1.Object, isChange bool) {
 	i.mu.Lock()
+	if isChange {
+		i.backlog.noteHandled(versionOf(object))
+	}
 	lacksWrites := len(i.missing)+len(i.overdue) > 0
 	i.mu.Unlock()
 	if lacksWrites {
@@ -185,6 +224,7 @@ func (i *informer) onRemoval(item any) {
 	i.cluster.replays.noteChange(object, currentMoment())
 	key := keyOf(object)
 	i.mu.Lock()
+	i.backlog.noteHandled(versionOf(object))
 	if i.removals == nil {
 		i.removals = map[string]removal{}
 	}
@@ -193,19 +233,35 @@ func (i *informer) onRemoval(item any) {
 	i.check(key, 0)
 }
 
-// get returns nil if the store lacks the key.
+// storeEntry is what a store has under one key, and its version from just before.
+type storeEntry struct {
+	object  metav1.Object
+	version string
+}
+
+func (i *informer) readStore(key string, limit time.Duration) (storeEntry, bool) {
+	return readBehind(&i.storeLock, limit, func() storeEntry {
+		store := i.shared.GetStore()
+		// The version comes first, so that the object is at least as new.
+		version := storeVersion(store)
+		item, _, _ := store.GetByKey(key)
+		object, _ := item.(metav1.Object)
+		return storeEntry{object: object, version: version}
+	})
+}
+
+// get returns nil if the store lacks the key, or is blocked.
 func (i *informer) get(key string) metav1.Object {
-	item, _, _ := i.shared.GetStore().GetByKey(key)
-	object, _ := item.(metav1.Object)
-	return object
+	entry, _ := i.readStore(key, readLimit)
+	return entry.object
 }
 
 // reached returns a version up to which the store has all changes. The caller holds the mutex.
-func (i *informer) reached() uint64 {
-	if version := storeVersion(i.shared.GetStore()); version != "" {
-		return parseVersion(version)
+func (i *informer) reached(ofStore string) uint64 {
+	if ofStore != "" {
+		return parseVersion(ofStore)
 	}
-	return i.stored
+	return i.backlog.stored
 }
 
 // view returns what the informer knows of a key. seen is the version of an event for that key, or 0. The caller holds
@@ -215,9 +271,22 @@ func (i *informer) view(key string, seen uint64) cacheView {
 	if !ok {
 		removed = i.olderRemovals[key]
 	}
-	// The version comes first, so that the object is at least as new.
-	reached := max(seen, removed.version, i.reached())
-	return cacheView{reached: reached, cached: i.get(key), removed: removed}
+	entry, isRead := i.readStore(key, readLimit)
+	reached := max(seen, removed.version, i.reached(entry.version))
+	return cacheView{reached: reached, cached: entry.object, removed: removed, isBlocked: !isRead}
+}
+
+// logger names the informer in each line.
+func (i *informer) logger() logr.Logger {
+	scope := i.scope.Load()
+	if scope == nil {
+		return i.cluster.logger.WithValues("type", i.kind)
+	}
+	logger := i.cluster.logger.WithValues("resource", resourceName(scope.GroupVersionResource))
+	if scope.namespace != "" {
+		logger = logger.WithValues("namespace", scope.namespace)
+	}
+	return logger
 }
 
 // isDead says that no further event is to be expected.

@@ -93,7 +93,7 @@ func TestAnEventBeforeTheResponseEndsTheWait(t *testing.T) {
 	for removed, waits := range map[string]int{"a": 0, "another": 1} {
 		idle := idleInformer()
 		idle.onRemoval(withVersion(removed, "11", "gold"))
-		idle.advance(0, time.Now())
+		idle.advance(snapshot{}, time.Now())
 		if missing := idle.await([]write{writeOf(withVersion("a", "11", "gold"), true)}, nil); len(missing) != waits {
 			t.Errorf("after the removal of %s, %d writes are missing", removed, len(missing))
 		}
@@ -103,8 +103,8 @@ func TestAnEventBeforeTheResponseEndsTheWait(t *testing.T) {
 func TestRemovalsAreForgottenOnceTheVersionCoversThem(t *testing.T) {
 	idle := idleInformer()
 	idle.onRemoval(withVersion("a", "11", "gold"))
-	idle.advance(11, time.Now())
-	idle.advance(11, time.Now())
+	idle.advance(snapshot{watched: "11"}, time.Now())
+	idle.advance(snapshot{watched: "11"}, time.Now())
 	if view := idle.view("a", 0); view.removed.version != 0 || view.reached != 11 {
 		t.Errorf("the view is %+v", view)
 	}

@@ -19,8 +19,8 @@ import (
 )
 
 // NewManager is manager.New for a program with a [Gate]. It follows each write until the manager's cache contains it.
-// That covers the manager's client, and any client that is built from GetConfig. It starts no informer, and sends no
-// request of its own. It ends a quiet watch, so that client-go replaces one that is frozen.
+// That covers the manager's client, and any client that is built from GetConfig. It starts no informer. Its only
+// requests are watches that replace a quiet one, in case that is frozen.
 //
 // The name is the label "name" of the metrics about caches. That of the first manager also names the program in alerts
 // and dashboards.
@@ -41,8 +41,8 @@ type Settings struct {
 	// the API server's version has gone back, as after a restore of etcd. To find such proof, the package lists one
 	// object of each informer that has been quiet for 70 to 90 seconds. It needs no further permission.
 	Relist bool
-	// DisableWatchRenewal leaves quiet watches and their connections open. By default, the package ends a watch that
-	// has been quiet for 70 to 90 seconds, and client-go resumes it without a list.
+	// DisableWatchRenewal leaves quiet watches alone. By default, the package replaces a watch that has been quiet for
+	// 70 to 90 seconds as soon as a new one works, without a list.
 	DisableWatchRenewal bool
 }
 

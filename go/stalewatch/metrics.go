@@ -195,7 +195,7 @@ func runningCaches(yield func(*informer, []string) bool) {
 	for _, each := range allInformers.list() {
 		scope := each.scope.Load()
 		// A stopped informer would look like a dead watch until its next poll.
-		if scope == nil || each.shared.IsStopped() {
+		if scope == nil || each.look(scrapeLimit).isStopped {
 			continue
 		}
 		labels := [4]string{each.cluster.name, scope.Group, scope.Version, scope.Resource}
@@ -236,9 +236,11 @@ func collectStates(out chan<- prometheus.Metric) {
 
 func collectVersions(out chan<- prometheus.Metric) {
 	for each, labels := range runningCaches {
-		version := storeVersion(each.shared.GetStore())
+		// runningCaches has just looked.
+		seen := each.snapshot.Load()
+		version := seen.stored
 		if version == "" && each.hasSynced() {
-			version = each.shared.LastSyncResourceVersion()
+			version = seen.watched
 		}
 		// The version is empty before the first list, which gives 0. A float holds 15 digits exactly.
 		if number := parseVersion(version); number > 0 || version == "" {

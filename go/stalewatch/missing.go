@@ -39,6 +39,8 @@ type cacheView struct {
 	reached uint64
 	// removed is zero unless the key has recently left the store.
 	removed removal
+	// isBlocked means that the store can't be read, so cached says nothing.
+	isBlocked bool
 }
 
 // removal is the event with which an object has left a store.
@@ -54,7 +56,7 @@ func mayBeSame(one, other types.UID) bool {
 
 // isShownBy says whether the informer has received the write.
 func (m *missingWrite) isShownBy(view cacheView) bool {
-	if m.isUnknown {
+	if m.isUnknown || view.isBlocked {
 		return false
 	}
 	isRemoved := m.isDeletion && mayBeSame(view.removed.uid, m.uid) &&

@@ -17,6 +17,9 @@ import (
 type progress struct {
 	mu sync.Mutex
 	position
+	// changed is the version of the last list or change, and listed that of the last list.
+	changed   string
+	listed    string
 	checkedAt time.Time
 	// behindSince is the time at which a check has found a change that is still missing, or zero.
 	behindSince time.Time
@@ -44,6 +47,12 @@ func (p *progress) current() position {
 	return p.position
 }
 
+func (p *progress) lastChange() uint64 {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return parseVersion(p.changed)
+}
+
 // beginList is also for a watch with initial events.
 func (p *progress) beginList() {
 	p.mu.Lock()
@@ -69,6 +78,8 @@ func (p *progress) endList(version string, now time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.version = version
+	p.changed = version
+	p.listed = version
 	p.movedAt = now
 	p.behindSince = time.Time{}
 	p.isRewound = false
@@ -91,6 +102,9 @@ func (p *progress) noteEvent(kind watch.EventType, version string, now time.Time
 		p.objects--
 	case kind == watch.Bookmark && version == p.version:
 		return false
+	}
+	if kind != watch.Bookmark {
+		p.changed = version
 	}
 	p.version = version
 	p.movedAt = now

@@ -36,8 +36,6 @@ var (
 
 	// errRelist makes client-go list when a watch ends with it, and list consistently when a list fails with it.
 	errRelist = apierrors.NewResourceExpired("Stalewatch has found the cache stale, and asks for a consistent list")
-	// errNoWatchList makes client-go send a list. Initial events come from the API server's cache, which may be stuck.
-	errNoWatchList = apierrors.NewBadRequest(errRelist.Error())
 )
 
 // claimCheck returns true at most once in each quiet period.
@@ -141,15 +139,47 @@ func (p *progress) lastRelist() (askedAt time.Time, isPending bool) {
 	return p.relistedAt, p.needsList
 }
 
-// noteRelisted gives up the writes before a consistent list that the store has taken in. One that the store still
-// lacks will never come, as after a restore of etcd.
+// isAfterList says whether a store with this version has taken in the last list. One from before a restore of etcd
+// is ahead of the watch.
+func (p *progress) isAfterList(stored uint64) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return parseVersion(p.listed) <= stored && stored <= parseVersion(p.version)
+}
+
+// noteRelisted gives up the writes before a consistent list, once the store has taken it in. One that the store still
+// lacks then will never come, as after a restore of etcd. The caller holds the mutex.
 func (i *informer) noteRelisted() {
 	askedAt, isPending := i.progress.lastRelist()
-	version := parseVersion(i.progress.current().version)
-	i.mu.Lock()
-	defer i.mu.Unlock()
-	if !isPending && askedAt.After(i.listedUntil) {
+	if !isPending && askedAt.After(i.listedUntil) && i.progress.isAfterList(i.version) {
 		i.listedUntil = askedAt
-		i.highestWritten = min(i.highestWritten, version)
+		i.highestWritten = min(i.highestWritten, i.version)
 	}
+}
+
+// relist looks for proof that the cache is stale, and returns true if it has told client-go to list.
+func (w *observedWatch) relist(ctx context.Context, now time.Time) bool {
+	informer := w.informer
+	if informer.progress.claimCheck(w.quiet, now) {
+		go w.source.check(ctx, w.options)
+	}
+	found := evidence{cacheLag: informer.lag(now)}
+	informer.progress.addTo(&found, now)
+	// A list would only join the queue of a store that is behind its watch.
+	if found.backlog > w.timing.settle {
+		return false
+	}
+	// A new watch or a new connection may still bring the missing change, and costs less.
+	if !found.isRewound && w.renewal != nil && informer.health.deadInARow() < stalledDeadWatches {
+		return false
+	}
+	reason := informer.progress.claimRelist(found, now.Sub(w.openedAt), now)
+	if reason == "" {
+		return false
+	}
+	informer.logger().Info("Relisting stale cache", "type", informer.kind, "reason", reason)
+	informer.count(relists, reason)
+	informer.count(watchRestarts, restartRelist, purposeCache)
+	w.sendError(ctx, errRelist)
+	return true
 }

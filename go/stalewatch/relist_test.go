@@ -1,6 +1,7 @@
 package stalewatch
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -125,8 +126,8 @@ func TestOnlyARewindMakesAQuietCacheListAndForgetItsWrites(t *testing.T) {
 	followed.awaitUpdate(withVersion("undone", "90000001"))
 	followed.progress.noteEvent(watch.Bookmark, "90000000", time.Now())
 	o.eventually("the write is given up", func() bool { return followed.lag(time.Now()).missing == 0 })
-	// A list without any parameter is consistent.
-	if count := faulty.lists.Load() - lists; count != 1 || faulty.lastList.Load() != "" {
+	// A list without a version is consistent.
+	if count := faulty.lists.Load() - lists; count != 1 || strings.Contains(faulty.lastList.Load().(string), "resourceVersion=") {
 		t.Errorf("%d lists, the last with %v", count, faulty.lastList.Load())
 	}
 	o.expectToReceive("later")

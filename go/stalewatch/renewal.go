@@ -3,10 +3,10 @@
 package stalewatch
 
 import (
-	"math/rand/v2"
-	"slices"
+	"context"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/watch"
 )
@@ -20,11 +20,13 @@ type watchTiming struct {
 	// usual minute between two bookmarks.
 	quiet  time.Duration
 	jitter time.Duration
-	// probe is the timeout of the watch after a renewal. A watch may outlive its timeout by grace.
-	probe time.Duration
+	// trial is the timeout of a renewal's first watch. A watch may outlive its timeout by grace.
+	trial time.Duration
 	grace time.Duration
-	// patience adds to grace once the cache has stalled. Otherwise a watch that is only very late would never deliver.
+	// patience adds to grace wherever a watch that is only very late would otherwise never deliver.
 	patience time.Duration
+	// listIdle is how long a streamed list may stand still.
+	listIdle time.Duration
 }
 
 var defaultTiming = watchTiming{
@@ -32,19 +34,14 @@ var defaultTiming = watchTiming{
 	settle:   5 * time.Second,
 	quiet:    70 * time.Second,
 	jitter:   20 * time.Second,
-	probe:    30 * time.Second,
+	trial:    30 * time.Second,
 	grace:    25 * time.Second,
 	patience: 145 * time.Second,
+	listIdle: 30 * time.Second,
 }
 
-const (
-	// resumableFor leaves time for a probe within the 5 minutes of history that etcd keeps by default.
-	resumableFor = 4 * time.Minute
-	// replayTime is the time within which a new watch starts to deliver earlier changes.
-	replayTime = 2 * time.Second
-	// deadWatchesPerConnection spares the other requests on the connection if a new one has not helped.
-	deadWatchesPerConnection = 3
-)
+// deadWatchesPerConnection keeps a fault that a new connection doesn't fix from causing one after another.
+const deadWatchesPerConnection = 3
 
 // The values of the label "result" of stalewatch_watch_renewals_total.
 const (
@@ -52,81 +49,141 @@ const (
 	renewalMissedChanges = "missed_changes"
 )
 
-// planWatch returns a watch that is yet to be opened, with the options for its request.
-func (s *observedSource) planWatch(options metav1.ListOptions, now time.Time) *observedWatch {
-	timing := s.informer.cluster.timing
-	planned := &observedWatch{
-		source:    s,
-		informer:  s.informer,
-		timing:    timing,
-		options:   options,
-		out:       make(chan watch.Event),
-		ended:     make(chan struct{}),
-		openedAt:  now,
-		movedAt:   now,
-		quiet:     timing.quiet + rand.N(timing.jitter+1),
-		isListing: options.SendInitialEvents != nil && *options.SendInitialEvents,
-		isRenewal: s.hasRenewed.Swap(false),
-	}
-	planned.isProbe = !planned.isListing && (planned.isRenewal || s.informer.health.deadInARow() > 0)
-	if planned.isProbe {
-		seconds := int64(timing.probe.Seconds())
-		planned.options.TimeoutSeconds = &seconds
-	}
-	return planned
+// renewal looks for a replacement of a quiet watch. That watch stays open meanwhile, and cancels the renewal as soon as
+// it delivers a new version.
+//
+// A new watch that is silent may be healthy or late, so the first one is a trial with a short timeout:
+//
+//   - If the trial delivers a change, the old watch has missed it, and the trial takes over.
+//   - If it ends on time, new watches work. A watch with the usual timeout takes over once it's open.
+//   - If it fails, the old watch stays.
+//   - If it does none of these, it's dead. The old watch stays, and the next trial starts.
+type renewal struct {
+	source  *observedSource
+	timing  watchTiming
+	options metav1.ListOptions
+	cancel  context.CancelFunc
+	result  chan replacement
 }
 
-// renew returns true if the watch must be replaced.
-func (w *observedWatch) renew(now time.Time) bool {
-	silence := now.Sub(w.movedAt)
-	isOverdue := w.timeout() > 0 && now.Sub(w.openedAt) >= w.timeout()+w.informer.grace() && silence >= w.timing.grace
-	isQuiet := silence >= w.quiet && !w.isProbe && !w.isListing && w.source.canResume(now)
-	if !isOverdue && !isQuiet {
-		return false
+// replacement is what has become of a renewal's watch.
+type replacement struct {
+	// request is nil unless the watch can take over.
+	request *watchRequest
+	// missed is its first change, if it has delivered one.
+	missed *watch.Event
+	// isExpired means that no new watch can start at this version, as is usual for Events after a few minutes.
+	isExpired bool
+	hasEnded  bool
+	isSilent  bool
+}
+
+// renew starts a renewal from the version in the options. The replacement ends with cancel too.
+func (s *observedSource) renew(ctx context.Context, options metav1.ListOptions) *renewal {
+	started := &renewal{source: s, timing: s.informer.cluster.timing, options: options, result: make(chan replacement, 1)}
+	ctx, started.cancel = context.WithCancel(ctx)
+	go func() { started.result <- started.run(ctx) }()
+	return started
+}
+
+func (r *renewal) run(ctx context.Context) replacement {
+	informer := r.source.informer
+	options := r.options
+	seconds := int64(r.timing.trial.Seconds())
+	options.TimeoutSeconds = &seconds
+	needsNewConnection := false
+	for {
+		sent := &call{informer: informer, isRenewal: true}
+		sent.needsNewConnection.Store(needsNewConnection)
+		trial := r.source.send(ctx, options, sent)
+		found := r.await(ctx, trial, r.trialLimit(), r.trialLimit())
+		if found.missed != nil {
+			return found
+		}
+		trial.cancel()
+		switch {
+		case found.hasEnded:
+			informer.health.noteAlive(time.Since(trial.sentAt) >= trial.timeout-r.timing.settle)
+			return r.openSuccessor(ctx)
+		case !found.isSilent:
+			return found
+		}
+		needsNewConnection = informer.health.noteDead()%deadWatchesPerConnection == 1 && informer.claimConnectionOf(sent)
 	}
-	if isOverdue && !w.hasDelivered {
-		w.informer.health.noteDead()
-		if w.informer.health.deadInARow()%deadWatchesPerConnection == 1 {
-			w.informer.closeConnection()
+}
+
+func (r *renewal) trialLimit() time.Duration {
+	if r.source.informer.health.deadInARow() < stalledDeadWatches {
+		return r.timing.trial + r.timing.grace
+	}
+	return r.timing.trial + r.timing.grace + r.timing.patience
+}
+
+// openSuccessor waits until the watch has settled, because the API server can accept it and then send an error.
+func (r *renewal) openSuccessor(ctx context.Context) replacement {
+	successor := r.source.send(ctx, r.options, &call{informer: r.source.informer, isRenewal: true})
+	found := r.await(ctx, successor, r.timing.grace, r.timing.settle)
+	if found.isSilent && successor.isAnswered() && successor.err == nil {
+		return replacement{request: successor}
+	}
+	return found
+}
+
+// await follows a watch up to its first change. It drops bookmarks, because the cache's version must not move while
+// two watches depend on it. Both limits start with the request.
+func (r *renewal) await(ctx context.Context, request *watchRequest, forHeaders, forEvents time.Duration) replacement {
+	select {
+	case <-ctx.Done():
+		return replacement{}
+	case <-time.After(forHeaders):
+		return replacement{isSilent: true}
+	case <-request.answered:
+	}
+	if request.err != nil {
+		return r.failed(request.err)
+	}
+	deadline := time.After(max(forEvents-time.Since(request.sentAt), r.timing.settle))
+	for {
+		select {
+		case <-ctx.Done():
+			return replacement{}
+		case <-deadline:
+			return replacement{isSilent: true}
+		case event, isOpen := <-request.events:
+			switch {
+			case ctx.Err() != nil:
+				return replacement{}
+			case !isOpen:
+				return replacement{hasEnded: time.Since(request.sentAt) >= r.timing.settle}
+			case event.Type == watch.Error:
+				return r.failed(apierrors.FromObject(event.Object))
+			case event.Type == watch.Bookmark:
+				r.source.informer.health.noteAlive(true)
+			default:
+				// A change that has only just happened is about to reach the old watch too.
+				time.Sleep(r.timing.tick)
+				return replacement{request: request, missed: &event}
+			}
 		}
 	}
-	w.source.hasRenewed.Store(!w.isListing)
-	return true
 }
 
-// grace is the time by which the current watch may outlive its timeout.
-func (i *informer) grace() time.Duration {
-	timing := i.cluster.timing
-	if i.health.deadInARow() < stalledDeadWatches {
-		return timing.grace
-	}
-	return timing.grace + timing.patience
+func (r *renewal) failed(err error) replacement {
+	failed := failureOf(err)
+	r.source.informer.logger().V(1).Info("Cannot renew quiet watch", "reason", failed.label)
+	return replacement{isExpired: failed.label == "expired"}
 }
 
-// canResume is false if a new watch could cost a list. A type without a watch cache, such as Events, gets no bookmarks,
-// so its version expires although the open watch works.
-func (s *observedSource) canResume(now time.Time) bool {
-	if s.hasExpired.Load() && s.hasShortHistory.Load() {
+// claimConnectionOf returns true for the first dead watch on a connection, which all informers may share.
+func (i *informer) claimConnectionOf(dead *call) bool {
+	connection := dead.connection.Load()
+	if connection == nil {
 		return false
 	}
-	scope := s.informer.scope.Load()
-	isEvent := scope != nil && scope.Resource == "events" && (scope.Group == "" || scope.Group == "events.k8s.io")
-	expires := isEvent || s.hasExpired.Load()
-	return !expires || now.Sub(s.informer.progress.current().movedAt) < resumableFor
-}
-
-// wasMissed says whether a change is older than the watch that delivers it. Timestamps are rounded down to seconds.
-func (w *observedWatch) wasMissed(changed metav1.Object, now time.Time) bool {
-	isNew := func(at *metav1.Time) bool { return at != nil && w.openedAt.Sub(at.Time) <= time.Second }
-	isNewEntry := func(entry metav1.ManagedFieldsEntry) bool { return isNew(entry.Time) }
-	created := changed.GetCreationTimestamp()
-	return now.Sub(w.openedAt) <= replayTime &&
-		!isNew(&created) && !slices.ContainsFunc(changed.GetManagedFields(), isNewEntry)
-}
-
-func (w *observedWatch) countRenewal(result string) {
-	if w.isRenewal {
-		w.isRenewal = false
-		w.informer.count(watchRenewals, result)
+	before := i.cluster.retiredConnection.Swap(connection)
+	if before != nil && *before == *connection {
+		return false
 	}
+	i.logger().Info("Moving to a new connection after a dead watch")
+	return true
 }

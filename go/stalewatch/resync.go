@@ -24,12 +24,14 @@ type resyncEstimate struct {
 	mu      sync.Mutex
 	cluster *cluster
 	// last has the duration of the last reconcile of each object.
-	last map[types.NamespacedName]*time.Duration
+	last durations
 	// kept is the size of last after deleted objects were last removed from it.
 	kept int
 	// votes counts, for each type, how many objects its cache had at their first reconcile. The type of the controller
 	// has the most. Others get a vote only from an object of the same name, such as the Service of a Deployment.
 	votes map[schema.GroupResource]int
+	// costs is the result of the last sweep that could read all stores.
+	costs map[schema.GroupResource]resyncCost
 
 	since      time.Time
 	busy       time.Duration
@@ -68,7 +70,7 @@ func (e *resyncEstimate) begin(ctx context.Context, controller string, req any) 
 			return estimated{}
 		}
 		e.since = time.Now()
-		e.last = map[types.NamespacedName]*time.Duration{}
+		e.last = durations{}
 		e.votes = map[schema.GroupResource]int{}
 		resyncEstimates.Store(controller, e)
 	}
@@ -76,7 +78,7 @@ func (e *resyncEstimate) begin(ctx context.Context, controller string, req any) 
 	e.workers = max(e.workers, e.running)
 	begun := estimated{isCounted: true, known: e.last[name]}
 	if begun.known == nil {
-		for _, resource := range typesWith(name, e.caches()) {
+		for _, resource := range e.typesWith(name) {
 			e.votes[resource]++
 			begun.added = name
 		}
@@ -115,29 +117,54 @@ type resyncCost struct {
 	work    time.Duration
 }
 
-// sweep forgets deleted objects, and returns the cost of the others by type. The caller holds the mutex.
-func (e *resyncEstimate) sweep() map[schema.GroupResource]resyncCost {
-	byNamespace := map[string][]typedCache{}
-	for _, each := range e.caches() {
-		if e.votes[each.resource] > 0 {
-			byNamespace[each.namespace] = append(byNamespace[each.namespace], each)
+// sweep forgets deleted objects, and updates the cost of the others. The caller holds the mutex.
+func (e *resyncEstimate) sweep() {
+	known := maps.Clone(e.last)
+	caches := slices.DeleteFunc(e.caches(), func(each *informer) bool {
+		return e.votes[each.scope.Load().GroupResource()] == 0
+	})
+	// Reconciles need not wait for the stores.
+	e.mu.Unlock()
+	byType, isRead := cachedAmong(known, caches)
+	e.mu.Lock()
+	if !isRead {
+		return
+	}
+	e.costs = map[schema.GroupResource]resyncCost{}
+	for resource, cached := range byType {
+		for name, took := range cached {
+			e.costs[resource] = resyncCost{e.costs[resource].objects + 1, e.costs[resource].work + *took}
+			delete(known, name)
 		}
 	}
-	costs := map[schema.GroupResource]resyncCost{}
-	for name, took := range e.last {
-		resources := typesWith(name, byNamespace[name.Namespace], byNamespace[""])
-		if len(resources) == 0 {
-			delete(e.last, name)
-		}
-		for _, resource := range resources {
-			costs[resource] = resyncCost{costs[resource].objects + 1, costs[resource].work + *took}
-		}
-		// Reconciles need not wait for the whole loop. Go allows them to change the map meanwhile.
-		e.mu.Unlock()
-		e.mu.Lock()
+	for name := range known {
+		delete(e.last, name)
 	}
 	e.kept = len(e.last)
-	return costs
+}
+
+type durations = map[types.NamespacedName]*time.Duration
+
+// cachedAmong returns those of the known objects that the caches have, by type. It fails if a store is blocked.
+func cachedAmong(known durations, caches []*informer) (byType map[schema.GroupResource]durations, isRead bool) {
+	byType = map[schema.GroupResource]durations{}
+	for _, each := range caches {
+		keys, isRead := readBehind(&each.storeLock, scrapeLimit, each.shared.GetStore().ListKeys)
+		if !isRead {
+			return nil, false
+		}
+		resource := each.scope.Load().GroupResource()
+		if byType[resource] == nil {
+			byType[resource] = durations{}
+		}
+		for _, key := range keys {
+			name, _ := toolscache.ParseObjectName(key)
+			if took := known[name.AsNamespacedName()]; took != nil {
+				byType[resource][name.AsNamespacedName()] = took
+			}
+		}
+	}
+	return byType, true
 }
 
 // cost returns false until a request has named a cached object. The caller holds the mutex.
@@ -145,47 +172,37 @@ func (e *resyncEstimate) cost() (resyncCost, bool) {
 	if len(e.votes) == 0 {
 		return resyncCost{}, false
 	}
-	costs := e.sweep()
+	e.sweep()
 	most := slices.Max(slices.Collect(maps.Values(e.votes)))
 	var candidates []resyncCost
 	for resource, votes := range e.votes {
 		if votes == most {
-			candidates = append(candidates, costs[resource])
+			candidates = append(candidates, e.costs[resource])
 		}
 	}
 	// If each object has had a namesake, the namesakes may outlive them.
-	return slices.MinFunc(candidates, func(a, b resyncCost) int { return a.objects - b.objects }), true
+	return slices.MinFunc(candidates, func(a, b resyncCost) int { return a.objects - b.objects }), e.costs != nil
 }
 
-// typedCache is the store of one informer. An empty namespace means all.
-type typedCache struct {
-	resource  schema.GroupResource
-	namespace string
-	store     toolscache.Store
-}
-
-func (e *resyncEstimate) caches() []typedCache {
-	var found []typedCache
+func (e *resyncEstimate) caches() []*informer {
+	var found []*informer
 	for _, each := range allInformers.list() {
-		if scope := each.scope.Load(); each.cluster == e.cluster && scope != nil && !each.isDead() {
-			found = append(found, typedCache{scope.GroupResource(), scope.namespace, each.shared.GetStore()})
+		if each.cluster == e.cluster && each.scope.Load() != nil && !each.isDead() {
+			found = append(found, each)
 		}
 	}
 	return found
 }
 
-// typesWith returns each type of which one of the caches has an object with this name.
-func typesWith(name types.NamespacedName, caches ...[]typedCache) []schema.GroupResource {
+// typesWith returns each type of which a cache has an object with this name.
+func (e *resyncEstimate) typesWith(name types.NamespacedName) []schema.GroupResource {
 	var found []schema.GroupResource
 	key := toolscache.NamespacedNameAsObjectName(name).String()
-	for _, list := range caches {
-		for _, each := range list {
-			if (each.namespace != "" && each.namespace != name.Namespace) || slices.Contains(found, each.resource) {
-				continue
-			}
-			if _, exists, _ := each.store.GetByKey(key); exists {
-				found = append(found, each.resource)
-			}
+	for _, each := range e.caches() {
+		scope := each.scope.Load()
+		mayHave := scope.namespace == "" || scope.namespace == name.Namespace
+		if mayHave && !slices.Contains(found, scope.GroupResource()) && each.get(key) != nil {
+			found = append(found, scope.GroupResource())
 		}
 	}
 	return found

@@ -28,12 +28,10 @@ type observedSource struct {
 	dropsContext bool
 	// hasWatched stays false if a custom informer only lists with this source.
 	hasWatched atomic.Bool
-	// hasRenewed is true from the end of a quiet watch until the next one.
-	hasRenewed atomic.Bool
-	// hasExpired means that a renewal has found its version expired, and that no bookmark has come since.
-	hasExpired atomic.Bool
-	// hasShortHistory means that this version was younger than resumableFor.
-	hasShortHistory atomic.Bool
+	// sendsBookmarks is false for a type without a watch cache, such as Events.
+	sendsBookmarks atomic.Bool
+	// hasStuckCache means that the API server's own cache was too far behind for the last streamed list.
+	hasStuckCache atomic.Bool
 }
 
 func observeSource(informer *informer, source toolscache.ListerWatcher) toolscache.ListerWatcher {
@@ -52,7 +50,7 @@ const scopeOnlyVersion = "stalewatch-scope"
 // assumes the namespace and the selectors of the cache's options, which a watch of this source shows to the transport.
 func (s *observedSource) revealScope() {
 	options := metav1.ListOptions{ResourceVersion: scopeOnlyVersion}
-	events, err := observeCall(context.Background(), s, options, s.next.WatchWithContext)
+	events, err := observeCall(context.Background(), &call{informer: s.informer}, options, s.next.WatchWithContext)
 	if err != nil {
 		log.Log.Error(err, "No reconcile waits for an informer, because Stalewatch does not see its requests: "+
 			"let NewInformer use the ListerWatcher that it gets", "type", s.informer.kind)
@@ -70,7 +68,7 @@ func (s *observedSource) ListWithContext(ctx context.Context, options metav1.Lis
 		informer.health.expectStep(reasonUnreachable, time.Now())
 		defer func() { informer.health.expectStep(reasonStopped, time.Now()) }()
 	}
-	page, err := observeCall(ctx, s, options, s.next.ListWithContext)
+	page, err := observeCall(ctx, &call{informer: informer}, options, s.next.ListWithContext)
 	if err != nil {
 		failed := failureOf(err)
 		informer.health.fail(failed, time.Now())
@@ -87,50 +85,39 @@ func (s *observedSource) ListWithContext(ctx context.Context, options metav1.Lis
 func (s *observedSource) openWatch(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
 	informer := s.informer
 	if !informer.isFollowed.Load() {
-		return observeCall(ctx, s, options, s.next.WatchWithContext)
+		return observeCall(ctx, &call{informer: informer}, options, s.next.WatchWithContext)
 	}
 	s.hasWatched.Store(true)
 	observed := s.planWatch(options, time.Now())
 	if _, isPending := informer.progress.lastRelist(); isPending && observed.isListing {
-		return nil, errNoWatchList
+		// Only a plain list can bypass that cache and read etcd. It needs more memory, so it comes second.
+		if s.hasStuckCache.Swap(false) {
+			return nil, errNoWatchList
+		}
+		// Without a version, the initial events are consistent.
+		observed.options.ResourceVersion = ""
 	}
-	// A proxy may keep the headers back until the first event.
-	informer.health.expectStep(reasonUnreachable, observed.openedAt.Add(observed.timeout()))
-	inner, err := observeCall(ctx, s, observed.options, s.next.WatchWithContext)
-	if err != nil {
-		observed.noteError(err)
-		observed.countRenewal(renewalQuiet)
-		informer.health.expectStep(reasonStopped, time.Now())
+	if err := observed.open(ctx); err != nil {
 		return nil, err
 	}
-	// The time of failed attempts is not part of the watch.
-	if informer.health.hasFailedSince(observed.openedAt) {
-		observed.openedAt = time.Now()
-		observed.movedAt = observed.openedAt
-	}
-	if observed.isListing {
-		informer.progress.beginList()
-	}
-	ctx, observed.cancel = context.WithCancel(ctx)
-	go observed.run(ctx, inner)
 	return observed, nil
 }
 
 func observeCall[result any](
 	ctx context.Context,
-	source *observedSource,
+	sent *call,
 	options metav1.ListOptions,
-	call func(context.Context, metav1.ListOptions) (result, error),
+	send func(context.Context, metav1.ListOptions) (result, error),
 ) (result, error) {
-	informer := source.informer
+	informer := sent.informer
 	informer.noteRunning()
 	bypassesTransport := informer.hasAnswer.Load() && informer.scope.Load() == nil
-	if source.dropsContext && !bypassesTransport {
-		unmark := markPageSize(informer, &options)
+	if informer.source.dropsContext && !bypassesTransport {
+		unmark := markPageSize(sent, &options)
 		defer unmark()
 	}
-	answer, err := call(context.WithValue(ctx, informerKey{}, informer), options)
-	if apierrors.IsNotFound(err) {
+	answer, err := send(context.WithValue(ctx, callKey{}, sent), options)
+	if apierrors.IsNotFound(err) && !sent.isRenewal {
 		informer.isUnserved.Store(true)
 	} else if err == nil {
 		informer.isUnserved.Store(false)
@@ -142,8 +129,8 @@ func observeCall[result any](
 	return answer, err
 }
 
-// informerKey is the usual mark: a value in the context of the request.
-type informerKey struct{}
+// callKey is the usual mark: a value in the context of the request.
+type callKey struct{}
 
 // Without a context, only the ListOptions reach the transport. The mark is then a page size that no program uses, and
 // the transport restores the real one. Should a mark bypass the transport, the first list merely comes in one page.
@@ -156,27 +143,27 @@ var (
 )
 
 type pageSizeMark struct {
-	informer *informer
-	limit    int64
+	call  *call
+	limit int64
 }
 
-func markPageSize(informer *informer, options *metav1.ListOptions) (unmark func()) {
-	original := pageSizeMark{informer: informer, limit: options.Limit}
+func markPageSize(sent *call, options *metav1.ListOptions) (unmark func()) {
+	original := pageSizeMark{call: sent, limit: options.Limit}
 	options.Limit = firstPageSizeMark + pageSizeMarkCount.Add(1)
 	key := strconv.FormatInt(options.Limit, 10)
 	pageSizeMarks.Store(key, original)
 	return func() { pageSizeMarks.Delete(key) }
 }
 
-// senderOf returns the informer of this cluster that has sent a GET, or nil. It also returns the request to pass on.
-func (c *cluster) senderOf(request *http.Request) (*informer, *http.Request) {
-	if sender, ok := request.Context().Value(informerKey{}).(*informer); ok && sender.cluster == c {
+// senderOf returns the call of this cluster's informers that has sent a GET, or nil. It also returns the request to pass on.
+func (c *cluster) senderOf(request *http.Request) (*call, *http.Request) {
+	if sender, ok := request.Context().Value(callKey{}).(*call); ok && sender.informer.cluster == c {
 		return sender, request
 	}
 	query := request.URL.Query()
 	found, _ := pageSizeMarks.Load(query.Get("limit"))
 	mark, ok := found.(pageSizeMark)
-	if !ok || mark.informer.cluster != c {
+	if !ok || mark.call.informer.cluster != c {
 		return nil, request
 	}
 	query.Del("limit")
@@ -185,5 +172,5 @@ func (c *cluster) senderOf(request *http.Request) (*informer, *http.Request) {
 	}
 	request = request.Clone(request.Context())
 	request.URL.RawQuery = query.Encode()
-	return mark.informer, request
+	return mark.call, request
 }

@@ -65,6 +65,8 @@ type cacheLag struct {
 	late time.Duration
 	// unchanged is the time for which the version of the store has stood still.
 	unchanged time.Duration
+	// backlog is the time for which an event has been waiting between the watch and the store.
+	backlog time.Duration
 	// running is the time since the informer's first request.
 	running time.Duration
 }
@@ -85,6 +87,9 @@ func (i *informer) lag(now time.Time) cacheLag {
 	}
 	i.lateness.lagged(lag.missing, now)
 	lag.late = i.lateness.held(now)
+	if i.isSynced.Load() {
+		lag.backlog = i.backlog.age(i.polledAt)
+	}
 	lag.hasWrites = i.highestWritten > 0 || lag.missing > 0
 	if !i.startedAt.IsZero() {
 		lag.unchanged = now.Sub(i.movedAt)

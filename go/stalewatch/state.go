@@ -29,35 +29,39 @@ var cacheStates = []string{stateOK, stateLagging, stateStalled, stateNeverSynced
 
 // The values of the label "reason" of stalewatch_own_cache_stale_info.
 const (
-	reasonForbidden    = "forbidden"
-	reasonUnauthorized = "unauthorized"
-	reasonNotServed    = "not_served"
-	reasonUndecodable  = "undecodable"
-	reasonConversion   = "conversion"
-	reasonThrottled    = "throttled"
-	reasonServerError  = "server_error"
-	reasonUnreachable  = "unreachable"
-	reasonSilent       = "silent"
-	reasonRewound      = "rewound"
-	reasonStopped      = "stopped"
-	reasonLate         = "late"
-	reasonListing      = "listing"
+	reasonForbidden      = "forbidden"
+	reasonUnauthorized   = "unauthorized"
+	reasonNotServed      = "not_served"
+	reasonUndecodable    = "undecodable"
+	reasonConversion     = "conversion"
+	reasonThrottled      = "throttled"
+	reasonServerError    = "server_error"
+	reasonUnreachable    = "unreachable"
+	reasonSilent         = "silent"
+	reasonRewound        = "rewound"
+	reasonStopped        = "stopped"
+	reasonLate           = "late"
+	reasonListing        = "listing"
+	reasonBacklog        = "backlog"
+	reasonBlockedHandler = "blocked_handler"
 )
 
 var remedies = map[string]string{
-	reasonForbidden:    "Grant the program's ServiceAccount list and watch on this type. A restart does not help.",
-	reasonUnauthorized: "Check that the ServiceAccount exists, then replace the pod so that it gets a new token.",
-	reasonNotServed:    "Serve this version in the CRD again, or stop watching it. A restart does not help.",
-	reasonUndecodable:  "Correct the object that does not fit the program's Go type. A restart does not help.",
-	reasonConversion:   "Repair the conversion webhook that the CRD names.",
-	reasonThrottled:    "Raise the rate limit of the API server, or of the gateway in front of it.",
-	reasonServerError:  "Look for this error in the log of the API server.",
-	reasonUnreachable:  "Check that the API server is up, and that the pod can reach it.",
-	reasonSilent:       "Check each proxy in front of the API server. If other watches are silent too, restart the API server.",
-	reasonRewound:      "The API server has lost changes, as after a restore of etcd. If this lasts, restart the program.",
-	reasonStopped:      "Look for a blocked Transform or index function in a goroutine dump, then restart the program.",
-	reasonLate:         "Check the CPU limit of the program and the load of the API server.",
-	reasonListing:      "Check the load of the API server, or cache fewer objects with a selector.",
+	reasonForbidden:      "Grant the program's ServiceAccount list and watch on this type. A restart does not help.",
+	reasonUnauthorized:   "Check that the ServiceAccount exists, then replace the pod so that it gets a new token.",
+	reasonNotServed:      "Serve this version in the CRD again, or stop watching it. A restart does not help.",
+	reasonUndecodable:    "Correct the object that does not fit the program's Go type. A restart does not help.",
+	reasonConversion:     "Repair the conversion webhook that the CRD names.",
+	reasonThrottled:      "Raise the rate limit of the API server, or of the gateway in front of it.",
+	reasonServerError:    "Look for this error in the log of the API server.",
+	reasonUnreachable:    "Check that the API server is up, and that the pod can reach it.",
+	reasonSilent:         "Check each proxy in front of the API server. If other watches are silent too, restart the API server.",
+	reasonRewound:        "The API server has lost changes, as after a restore of etcd. If this lasts, restart the program.",
+	reasonStopped:        "Look for a blocked Transform or index function in a goroutine dump, then restart the program.",
+	reasonLate:           "Check the CPU limit of the program and the load of the API server.",
+	reasonListing:        "Check the load of the API server, or cache fewer objects with a selector.",
+	reasonBacklog:        "Check the CPU limit of the program, and look for a slow Transform or index function in a CPU profile.",
+	reasonBlockedHandler: "Look for a blocked event handler, predicate or map function in a goroutine dump.",
 }
 
 // evidence is all that the state of a cache depends on.
@@ -72,9 +76,12 @@ type evidence struct {
 	message     string
 	deadWatches int
 	isRewound   bool
+	// handling is the time for which an event handler has been in one call.
+	handling time.Duration
 }
 
-// decide is the same rule as in the TypeScript library. The tests of both read testdata/cache-states.json.
+// decide is the same rule as in the TypeScript library, whose store and handlers can't fall behind its watch. The tests
+// of both read testdata/cache-states.json.
 func (e evidence) decide() (state, reason string) {
 	switch {
 	case e.unsynced > stalledAfter:
@@ -83,20 +90,31 @@ func (e evidence) decide() (state, reason string) {
 		return stateStalled, e.failure
 	case e.isRewound:
 		return stateStalled, reasonRewound
-	case e.deadWatches >= stalledDeadWatches, min(e.missing, e.unchanged) >= stalledAfter:
+	case min(e.backlog, e.unchanged) >= stalledAfter:
+		return stateStalled, reasonStopped
+	case e.deadWatches >= stalledDeadWatches:
+		return stateStalled, cmp.Or(e.failure, reasonSilent)
+	case e.backlog > lagBudget:
+		return stateLagging, reasonBacklog
+	case min(e.missing, e.unchanged) >= stalledAfter:
 		return stateStalled, cmp.Or(e.failure, reasonSilent)
 	case max(e.missing, e.late) > lagBudget:
 		return stateLagging, reasonLate
+	case e.handling > lagBudget:
+		return stateLagging, reasonBlockedHandler
 	default:
 		return stateOK, ""
 	}
 }
 
-// evidence is for a poll or a scrape, because hasSynced may take the informer's lock.
 func (i *informer) evidence(now time.Time) evidence {
-	found := evidence{cacheLag: i.lag(now)}
+	found := evidence{cacheLag: i.lag(now), handling: time.Duration(i.handlers.longestCall.Load())}
 	i.health.addTo(&found, now)
 	i.progress.addTo(&found, now)
+	if blocked := i.storeLock.blockedFor(now); blocked >= stalledAfter {
+		found.failure = reasonStopped
+		found.failing = blocked
+	}
 	if found.running > stalledAfter && !i.hasSynced() {
 		found.unsynced = found.running
 		found.failure = i.health.lastReason()
@@ -113,10 +131,7 @@ func (i *informer) logState(now time.Time) {
 		return
 	}
 	i.loggedReason = reason
-	logger := i.cluster.logger.WithValues("resource", resourceName(scope.GroupVersionResource))
-	if scope.namespace != "" {
-		logger = logger.WithValues("namespace", scope.namespace)
-	}
+	logger := i.logger()
 	if state == stateOK {
 		logger.Info("Cache has recovered")
 		return

@@ -77,7 +77,7 @@ func TestAFailureCountsWhileClientGoRepeatsTheRequest(t *testing.T) {
 		`{"kind":"Status","apiVersion":"v1","code":429,"message":"conversion webhook for a/v1 failed"}`: reasonConversion,
 	} {
 		idle := idleInformer()
-		response, _ := idle.attempt(httptest.NewRequest("GET", "/", nil), roundTripper(func(*http.Request) (*http.Response, error) {
+		response, _ := (&call{informer: idle}).attempt(httptest.NewRequest("GET", "/", nil), roundTripper(func(*http.Request) (*http.Response, error) {
 			return &http.Response{StatusCode: 429, Header: http.Header{"Retry-After": {"30"}}, Body: io.NopCloser(strings.NewReader(body))}, nil
 		}))
 		if kept, _ := io.ReadAll(response.Body); string(kept) != body || idle.health.lastReason() != expected {

@@ -53,7 +53,8 @@ func (t *transport) RoundTrip(request *http.Request) (*http.Response, error) {
 }
 
 // sendForInformer learns from a list or a watch which objects the informer holds, and where they come from.
-func (t *transport) sendForInformer(request *http.Request, sender *informer) (*http.Response, error) {
+func (t *transport) sendForInformer(request *http.Request, sent *call) (*http.Response, error) {
+	sender := sent.informer
 	// An informer that keeps no scope is not followed, which observeCall logs.
 	if scope, err := t.cluster.parseScope(request.URL); err == nil && request.URL.Host == t.cluster.host {
 		if isFirst := sender.scope.Swap(scope) == nil; isFirst {
@@ -66,7 +67,7 @@ func (t *transport) sendForInformer(request *http.Request, sender *informer) (*h
 		return &http.Response{StatusCode: http.StatusOK, Header: header, Body: http.NoBody, Request: request}, nil
 	}
 	apiPath := strings.TrimPrefix(request.URL.Path, t.cluster.pathPrefix)
-	response, err := sender.attempt(request, t.next)
+	response, err := sent.attempt(request, t.next)
 	if err == nil {
 		sender.server.Store(serverOf(answeredURL(request, response), apiPath))
 	}

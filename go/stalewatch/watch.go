@@ -5,6 +5,7 @@ package stalewatch
 import (
 	"cmp"
 	"context"
+	"math/rand/v2"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -13,8 +14,12 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 )
 
-// observedWatch passes the events of one watch to client-go, and learns from them whether it works. When it closes its
-// channel, client-go opens the next watch at the last version.
+// errNoWatchList makes client-go send a plain list.
+var errNoWatchList = apierrors.NewBadRequest("Stalewatch asks for a plain list, because a streamed one has failed")
+
+// observedWatch is what client-go takes for one watch. It passes on the events of a request, and learns from them
+// whether that works. A renewal can swap the request for another. When the channel closes, client-go opens the next
+// watch at the last version.
 type observedWatch struct {
 	source   *observedSource
 	informer *informer
@@ -25,17 +30,91 @@ type observedWatch struct {
 	ended    chan struct{}
 
 	// Only the goroutine of run uses the other fields.
+	request *watchRequest
+	// events is nil until the request has its headers.
+	events   <-chan watch.Event
 	openedAt time.Time
+	version  string
 	movedAt  time.Time
 	// quiet is timing.quiet with this watch's jitter.
 	quiet time.Duration
-	// isListing is true until the initial events have ended.
+	// isListing is true until the initial events have ended. After their first change, that end is due.
 	isListing    bool
+	isEndDue     bool
 	hasDelivered bool
-	// isProbe means that the watch has a short timeout, at which a healthy API server ends it.
-	isProbe bool
-	// isRenewal means that it replaces a quiet watch, and that the result is yet to be counted.
-	isRenewal bool
+	renewal      *renewal
+	renewedAt    time.Time
+	// expiredVersion is one from which no renewal can start.
+	expiredVersion string
+}
+
+// planWatch returns a watch that is yet to be requested.
+func (s *observedSource) planWatch(options metav1.ListOptions, now time.Time) *observedWatch {
+	timing := s.informer.cluster.timing
+	return &observedWatch{
+		source:    s,
+		informer:  s.informer,
+		timing:    timing,
+		options:   options,
+		out:       make(chan watch.Event),
+		ended:     make(chan struct{}),
+		request:   &watchRequest{timeout: timeoutOf(options)},
+		openedAt:  now,
+		version:   options.ResourceVersion,
+		movedAt:   now,
+		quiet:     timing.quiet + rand.N(timing.jitter+1),
+		isListing: options.SendInitialEvents != nil && *options.SendInitialEvents,
+	}
+}
+
+// open sends the request, and returns its error. If nothing answers, it returns in time for run to deal with that.
+func (w *observedWatch) open(ctx context.Context) error {
+	health := &w.informer.health
+	// A proxy may keep the headers back until the first event.
+	health.expectStep(reasonUnreachable, w.openedAt.Add(w.request.timeout))
+	ctx, w.cancel = context.WithCancel(ctx)
+	w.request = w.source.send(ctx, w.options, &call{informer: w.informer})
+	limit := w.quiet
+	if w.isListing {
+		limit = w.timing.listIdle
+	}
+	for isRetrying := true; isRetrying && !w.request.isAnswered(); {
+		select {
+		case <-w.request.answered:
+		case <-time.After(limit):
+		}
+		// The time of failed attempts is not part of the watch.
+		if isRetrying = health.hasFailedSince(w.openedAt); isRetrying {
+			w.openedAt = time.Now()
+			w.movedAt = w.openedAt
+		}
+	}
+	if err := w.takeAnswer(ctx); err != nil {
+		w.cancel()
+		health.expectStep(reasonStopped, time.Now())
+		return err
+	}
+	go w.run(ctx)
+	return nil
+}
+
+// takeAnswer does nothing while the request has no headers.
+func (w *observedWatch) takeAnswer(ctx context.Context) error {
+	if !w.request.isAnswered() {
+		return nil
+	}
+	if err := w.request.err; err != nil {
+		if ctx.Err() == nil {
+			w.noteError(err)
+		}
+		return err
+	}
+	w.events = w.request.events
+	if w.isListing {
+		w.informer.progress.beginList()
+	}
+	w.expectEvent()
+	return nil
 }
 
 func (w *observedWatch) ResultChan() <-chan watch.Event {
@@ -48,32 +127,16 @@ func (w *observedWatch) Stop() {
 	<-w.ended
 }
 
-// timeout is 0 if the watch has none.
-func (w *observedWatch) timeout() time.Duration {
-	if w.options.TimeoutSeconds == nil {
-		return 0
-	}
-	return time.Duration(*w.options.TimeoutSeconds) * time.Second
-}
-
-func (w *observedWatch) run(ctx context.Context, inner watch.Interface) {
-	w.forward(ctx, inner.ResultChan())
-	w.countRenewal(renewalQuiet)
+func (w *observedWatch) run(ctx context.Context) {
+	w.forward(ctx)
+	w.cancelRenewal()
+	w.cancel()
 	w.informer.health.expectStep(reasonStopped, time.Now())
 	close(w.out)
 	close(w.ended)
-	inner.Stop()
-	// The goroutine of a watch.Filter ends only when its last event is taken. A ProxyWatcher never closes its channel.
-	for isOpen := true; isOpen; {
-		select {
-		case _, isOpen = <-inner.ResultChan():
-		case <-time.After(w.timing.settle):
-			return
-		}
-	}
 }
 
-func (w *observedWatch) forward(ctx context.Context, events <-chan watch.Event) {
+func (w *observedWatch) forward(ctx context.Context) {
 	// Each event pays for this select, and one plain channel costs less than those of a ticker and a context.
 	woken := make(chan struct{}, 1)
 	wake := func() {
@@ -85,7 +148,6 @@ func (w *observedWatch) forward(ctx context.Context, events <-chan watch.Event) 
 	ticker := time.AfterFunc(w.timing.tick, wake)
 	defer ticker.Stop()
 	defer context.AfterFunc(ctx, wake)()
-	w.expectEvent()
 	for {
 		select {
 		case <-woken:
@@ -93,7 +155,7 @@ func (w *observedWatch) forward(ctx context.Context, events <-chan watch.Event) 
 			if ctx.Err() != nil || w.tick(ctx, time.Now()) {
 				return
 			}
-		case event, isOpen := <-events:
+		case event, isOpen := <-w.events:
 			switch {
 			case ctx.Err() != nil:
 				return
@@ -105,21 +167,26 @@ func (w *observedWatch) forward(ctx context.Context, events <-chan watch.Event) 
 				w.send(ctx, event)
 				return
 			}
-			// Once client-go has the object, a Transform may change it.
-			now := time.Now()
-			hasMoved := w.noteEvent(event, now)
-			select {
-			case w.out <- event:
-			default:
-				w.send(ctx, event)
-				now = time.Now()
-			}
-			if hasMoved {
-				w.movedAt = now
-			}
-			w.expectEvent()
+			w.pass(ctx, event)
 		}
 	}
+}
+
+func (w *observedWatch) pass(ctx context.Context, event watch.Event) {
+	// Once client-go has the object, a Transform may change it.
+	now := time.Now()
+	hasMoved := w.noteEvent(event, now)
+	select {
+	case w.out <- event:
+	default:
+		w.send(ctx, event)
+		now = time.Now()
+	}
+	if hasMoved {
+		w.movedAt = now
+		w.cancelRenewal()
+	}
+	w.expectEvent()
 }
 
 // expectEvent sets a deadline only for initial events.
@@ -139,29 +206,34 @@ func (w *observedWatch) send(ctx context.Context, event watch.Event) {
 	}
 }
 
+func (w *observedWatch) sendError(ctx context.Context, err *apierrors.StatusError) {
+	w.send(ctx, watch.Event{Type: watch.Error, Object: err.ErrStatus.DeepCopy()})
+}
+
 func (w *observedWatch) noteEvent(event watch.Event, now time.Time) (hasMoved bool) {
 	object, err := meta.Accessor(event.Object)
 	if err != nil {
 		return false
 	}
 	w.hasDelivered = true
+	w.version = object.GetResourceVersion()
 	if !w.isListing {
 		w.informer.announceEvent(event)
 	}
-	hasMoved = w.informer.progress.noteEvent(event.Type, object.GetResourceVersion(), now)
+	hasMoved = w.informer.progress.noteEvent(event.Type, w.version, now)
 	isBookmark := event.Type == watch.Bookmark
-	switch {
-	case isBookmark && object.GetAnnotations()[metav1.InitialEventsAnnotationKey] == "true":
+	if isBookmark && object.GetAnnotations()[metav1.InitialEventsAnnotationKey] == "true" {
 		w.isListing = false
-		w.informer.progress.endList(object.GetResourceVersion(), now)
-	case isBookmark:
-		w.source.hasExpired.Store(false)
-	case w.isRenewal && w.wasMissed(object, now):
-		w.countRenewal(renewalMissedChanges)
+		w.informer.progress.endList(w.version, now)
+		hasMoved = true
+	} else if isBookmark {
+		w.source.sendsBookmarks.Store(true)
 	}
-	if !w.isListing {
-		w.informer.health.noteAlive(isBookmark)
+	if w.isListing {
+		w.isEndDue = w.isEndDue || event.Type != watch.Added
+		return !w.isEndDue
 	}
+	w.informer.health.noteAlive(isBookmark)
 	return hasMoved
 }
 
@@ -170,9 +242,8 @@ func (w *observedWatch) noteError(err error) {
 	if w.isListing && failed.mayRefuseWatchList() {
 		return
 	}
-	if w.isRenewal && failed.label == "expired" {
-		w.source.hasExpired.Store(true)
-		w.source.hasShortHistory.Store(w.openedAt.Sub(w.informer.progress.current().movedAt) < resumableFor)
+	if w.isListing && failed.label == "version_too_large" && w.options.ResourceVersion == "" {
+		w.source.hasStuckCache.Store(true)
 	}
 	w.informer.health.fail(failed, time.Now())
 	w.informer.count(watchRestarts, failed.label, purposeCache)
@@ -182,12 +253,12 @@ func (w *observedWatch) noteError(err error) {
 func (w *observedWatch) noteEnd(now time.Time) {
 	health := &w.informer.health
 	label := restartEnded
-	switch age := now.Sub(w.openedAt); {
+	switch age, timeout := now.Sub(w.openedAt), w.request.timeout; {
 	case w.isListing, !w.hasDelivered && age < w.timing.settle:
 		label = restartEndedEarly
 		reason := cmp.Or(health.lastReason(), reasonServerError)
 		health.fail(failure{reason: reason, message: "the watch has ended early"}, now)
-	case w.timeout() > 0 && age >= w.timeout()-w.timing.settle:
+	case timeout > 0 && age >= timeout-w.timing.settle:
 		health.noteAlive(true)
 	default:
 		health.noteOpen()
@@ -197,39 +268,106 @@ func (w *observedWatch) noteEnd(now time.Time) {
 
 // tick returns true if the watch must end.
 func (w *observedWatch) tick(ctx context.Context, now time.Time) bool {
+	if w.events == nil && w.takeAnswer(ctx) != nil {
+		// The next watch meets a lasting error in time to return it to client-go.
+		return true
+	}
+	if w.isListing {
+		return w.giveUpList(ctx, now)
+	}
 	if now.Sub(w.openedAt) < w.timing.settle {
 		return false
 	}
-	w.countRenewal(renewalQuiet)
-	if !w.isListing {
+	if w.events != nil {
 		w.informer.health.noteOpen()
-		if w.informer.cluster.relists && w.relist(ctx, now) {
+	}
+	if w.informer.cluster.renews {
+		w.renew(ctx, now)
+		// Bookmarks keep the version of a working watch from expiring. That of a frozen one expires quickly if its type is
+		// busy.
+		if (w.isExpired() && w.source.sendsBookmarks.Load()) || w.isOverdue(now) {
 			return true
 		}
 	}
-	return w.informer.cluster.renews && w.renew(now)
+	return w.informer.cluster.relists && w.relist(ctx, now)
 }
 
-// relist looks for proof that the cache is stale, and returns true if it has told client-go to list.
-func (w *observedWatch) relist(ctx context.Context, now time.Time) bool {
-	informer := w.informer
-	informer.noteRelisted()
-	if informer.progress.claimCheck(w.quiet, now) {
-		go w.source.check(ctx, w.options)
-	}
-	found := evidence{cacheLag: informer.lag(now)}
-	informer.progress.addTo(&found, now)
-	// A new watch or a new connection may still bring the missing change, and costs less.
-	if !found.isRewound && w.isProbe && informer.health.deadInARow() < stalledDeadWatches {
+// giveUpList returns true if it has told client-go to send a plain list. A proxy or an aggregated API may drop the
+// bookmark that ends the initial events, and client-go would wait for it forever.
+func (w *observedWatch) giveUpList(ctx context.Context, now time.Time) bool {
+	if now.Sub(w.movedAt) < w.timing.listIdle {
 		return false
 	}
-	reason := informer.progress.claimRelist(found, now.Sub(w.openedAt), now)
-	if reason == "" {
-		return false
-	}
-	informer.cluster.logger.Info("Relisting stale cache", "type", informer.kind, "reason", reason)
-	informer.count(relists, reason)
-	informer.count(watchRestarts, restartRelist, purposeCache)
-	w.send(ctx, watch.Event{Type: watch.Error, Object: errRelist.ErrStatus.DeepCopy()})
+	w.informer.logger().Info("Falling back to a plain list, because the streamed list doesn't end")
+	w.sendError(ctx, errNoWatchList)
 	return true
+}
+
+// renew starts a renewal when the watch is quiet, and takes its result.
+func (w *observedWatch) renew(ctx context.Context, now time.Time) {
+	if w.renewal != nil {
+		select {
+		case found := <-w.renewal.result:
+			w.endRenewal(ctx, found, now)
+		default:
+		}
+		return
+	}
+	isQuiet := min(now.Sub(w.movedAt), now.Sub(w.renewedAt)) >= w.quiet
+	// From these two, a watch would start with all objects.
+	canResume := w.version != "" && w.version != "0" && !w.isExpired()
+	if isQuiet && canResume {
+		options := w.options
+		options.ResourceVersion = w.version
+		options.ResourceVersionMatch = ""
+		options.SendInitialEvents = nil
+		w.renewal = w.source.renew(ctx, options)
+	}
+}
+
+func (w *observedWatch) endRenewal(ctx context.Context, found replacement, now time.Time) {
+	w.renewedAt = now
+	if found.isExpired {
+		w.expiredVersion = w.version
+	}
+	if found.request == nil {
+		w.cancelRenewal()
+		return
+	}
+	w.request.cancel()
+	w.request = found.request
+	w.request.cancel = w.renewal.cancel
+	w.renewal = nil
+	w.events = found.request.events
+	w.openedAt = found.request.sentAt
+	w.hasDelivered = false
+	w.expectEvent()
+	if found.missed == nil {
+		w.informer.count(watchRenewals, renewalQuiet)
+		return
+	}
+	w.informer.count(watchRenewals, renewalMissedChanges)
+	w.informer.logger().Info("Replaced a watch that had missed changes")
+	w.pass(ctx, *found.missed)
+}
+
+func (w *observedWatch) cancelRenewal() {
+	if w.renewal != nil {
+		w.renewal.cancel()
+		w.renewal = nil
+		w.informer.count(watchRenewals, renewalQuiet)
+	}
+}
+
+func (w *observedWatch) isExpired() bool {
+	return w.version != "" && w.version == w.expiredVersion
+}
+
+// isOverdue is true for a silent watch that has outlived its timeout, although no renewal has found a better one.
+func (w *observedWatch) isOverdue(now time.Time) bool {
+	limit := w.request.timeout + w.timing.grace
+	if !w.isExpired() {
+		limit += w.timing.patience
+	}
+	return w.request.timeout > 0 && now.Sub(w.openedAt) >= limit && now.Sub(w.movedAt) >= w.timing.grace
 }

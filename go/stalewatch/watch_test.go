@@ -6,12 +6,15 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptrace"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/client-go/kubernetes"
 	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
@@ -19,7 +22,7 @@ import (
 // hasty keeps a watch for over a second, because client-go lists after a shorter one.
 var hasty = watchTiming{
 	tick: 20 * time.Millisecond, settle: 200 * time.Millisecond, quiet: 1500 * time.Millisecond,
-	probe: 2 * time.Second, grace: 2 * time.Second,
+	trial: 2 * time.Second, grace: 2 * time.Second, patience: time.Minute, listIdle: time.Minute,
 }
 
 // idleSource has listed at version 10, and opens these events as its watch.
@@ -33,72 +36,35 @@ func idleSource(now time.Time, events watch.Interface) *observedSource {
 	return idle.source
 }
 
-func TestWhenAWatchIsRenewed(t *testing.T) {
+func TestWhenAWatchIsRenewedOrEnded(t *testing.T) {
 	now := time.Now()
 	nothing := func(*observedWatch) {}
-	ofEvents := func(w *observedWatch) { w.informer.scope.Load().Resource = "events" }
-	expire := func(w *observedWatch) {
-		w.isRenewal = true
-		w.noteError(statusError(410, ""))
-	}
+	expire := func(w *observedWatch) { w.expiredVersion = "10" }
 	for name, each := range map[string]struct {
-		prepare  func(*observedWatch)
-		after    time.Duration
-		expected bool
+		prepare      func(*observedWatch)
+		after        time.Duration
+		renews, ends bool
 	}{
-		"too soon":       {nothing, 69 * time.Second, false},
-		"quiet":          {nothing, 90 * time.Second, true},
-		"quiet for long": {nothing, resumableFor, true},
-		"turned off":     {func(w *observedWatch) { w.informer.cluster.renews = false }, resumableFor, false},
-		"initial events": {func(w *observedWatch) { w.isListing = true }, resumableFor, false},
-		"recent Events":  {ofEvents, resumableFor - time.Second, true},
-		"old Events":     {ofEvents, resumableFor, false},
-		"expired before": {expire, resumableFor, false},
-		"expired early":  {expire, 90 * time.Second, false},
-		"expired late": {func(w *observedWatch) {
-			w.informer.progress.endList("9", now.Add(-resumableFor))
-			expire(w)
-			w.informer.progress.endList("10", now)
-		}, 90 * time.Second, true},
-		"a bookmark since": {func(w *observedWatch) {
+		"too soon":            {nothing, 69 * time.Second, false, false},
+		"quiet":               {nothing, 90 * time.Second, true, false},
+		"turned off":          {func(w *observedWatch) { w.informer.cluster.renews = false }, time.Hour, false, false},
+		"without a version":   {func(w *observedWatch) { w.version = "" }, 90 * time.Second, false, false},
+		"expired":             {expire, 324 * time.Second, false, false},
+		"expired and overdue": {expire, 325 * time.Second, false, true},
+		"expired despite bookmarks": {func(w *observedWatch) {
 			expire(w)
 			w.noteEvent(watch.Event{Type: watch.Bookmark, Object: withVersion("", "10")}, now)
-		}, resumableFor, true},
+		}, 90 * time.Second, false, true},
+		"perhaps only late": {nothing, 469 * time.Second, true, false},
+		"overdue":           {nothing, 470 * time.Second, true, true},
 	} {
-		planned := idleSource(now, nil).planWatch(metav1.ListOptions{}, now)
+		seconds := int64(300)
+		planned := idleSource(now, watch.NewFake()).planWatch(metav1.ListOptions{ResourceVersion: "10", TimeoutSeconds: &seconds}, now)
 		each.prepare(planned)
-		if actual := planned.tick(context.Background(), now.Add(each.after)); actual != each.expected {
-			t.Errorf("%s: renewed is %v", name, actual)
+		if ends := planned.tick(context.Background(), now.Add(each.after)); ends != each.ends || (planned.renewal != nil) != each.renews {
+			t.Errorf("%s: it ends: %v, and has the renewal %v", name, ends, planned.renewal)
 		}
-	}
-}
-
-func TestTwoDeadWatchesProveSilenceExceptOnAMock(t *testing.T) {
-	for honorsTimeouts, expected := range map[bool]string{true: reasonSilent, false: ""} {
-		now := time.Now()
-		source := idleSource(now, nil)
-		source.informer.health.noteAlive(honorsTimeouts)
-		for _, lasts := range []time.Duration{90 * time.Second, 55 * time.Second, 55 * time.Second} {
-			expectReason(t, source.informer, now, "")
-			source.planWatch(metav1.ListOptions{}, now).renew(now.Add(lasts))
-		}
-		// Another informer closes the connection.
-		source.planWatch(metav1.ListOptions{}, now).noteEnd(now.Add(10 * time.Second))
-		expectReason(t, source.informer, now, expected)
-		source.planWatch(metav1.ListOptions{}, now).noteEnd(now.Add(30 * time.Second))
-		expectReason(t, source.informer, now, "")
-	}
-}
-
-func TestALateWatchGetsTimeToDeliver(t *testing.T) {
-	now := time.Now()
-	source := idleSource(now, nil)
-	source.hasRenewed.Store(true)
-	for dead, limit := range []time.Duration{55 * time.Second, 55 * time.Second, 200 * time.Second} {
-		probe := source.planWatch(metav1.ListOptions{}, now)
-		if probe.renew(now.Add(limit-time.Second)) || !probe.renew(now.Add(limit)) {
-			t.Errorf("after %d dead watches, the next does not end after %v", dead, limit)
-		}
+		planned.cancelRenewal()
 	}
 }
 
@@ -123,22 +89,12 @@ func TestWhatEndsAndProlongsAFailure(t *testing.T) {
 	} {
 		source := idleSource(now, nil)
 		source.informer.health.fail(failure{reason: reasonUndecodable}, now)
-		each.then(source.planWatch(metav1.ListOptions{SendInitialEvents: &each.isListing}, now))
+		planned := source.planWatch(metav1.ListOptions{SendInitialEvents: &each.isListing}, now)
+		planned.events = make(chan watch.Event)
+		each.then(planned)
 		if actual := source.informer.health.lastReason(); actual != each.expected {
 			t.Errorf("after %s: %q", name, actual)
 		}
-	}
-}
-
-func TestOnlyAnOldChangeAtTheStartWasMissed(t *testing.T) {
-	now := time.Now()
-	opened := &observedWatch{openedAt: now}
-	updated := func(at time.Time) metav1.Object {
-		return &metav1.ObjectMeta{ManagedFields: []metav1.ManagedFieldsEntry{{Time: &metav1.Time{Time: at}}}}
-	}
-	old := updated(now.Add(-time.Minute))
-	if !opened.wasMissed(old, now) || opened.wasMissed(old, now.Add(2*replayTime)) || opened.wasMissed(updated(now), now) {
-		t.Error("only the first change was missed")
 	}
 }
 
@@ -173,6 +129,9 @@ func (n *faultyNetwork) wrap(next http.RoundTripper) http.RoundTripper {
 	return roundTripper(func(request *http.Request) (*http.Response, error) {
 		if status := n.refusal.Load(); status != 0 {
 			return &http.Response{StatusCode: int(status), Body: http.NoBody, Request: request}, nil
+		}
+		if !strings.HasSuffix(request.URL.Path, "/configmaps") {
+			return next.RoundTrip(request)
 		}
 		query := request.URL.Query()
 		if query.Get("limit") == "1" {
@@ -232,9 +191,16 @@ func (o *operator) expectToReceive(name string) {
 func TestASilentConnectionIsReplacedWithoutAList(t *testing.T) {
 	o, faulty := startFaulty(t, Settings{})
 	lists := faulty.lists.Load()
+	other, err := kubernetes.NewForConfigOrDie(o.manager.GetConfig()).CoreV1().Secrets(o.name).Watch(context.Background(), metav1.ListOptions{})
+	o.must(err)
+	defer other.Stop()
 	faulty.silenced.Store(faulty.connection.Load())
 	o.expectToReceive("missed")
-	o.expectLog("Closing the connection")
+	o.expectLog("Moving to a new connection")
+	o.must(o.direct().Create(context.Background(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "a"}}))
+	if event := receive(t, other.ResultChan()); event.Type != watch.Added {
+		t.Errorf("another request on the old connection was cut: %+v", event)
+	}
 	if faulty.lists.Load() != lists || faulty.checks.Load() > 0 {
 		t.Error("the package has caused a list")
 	}
@@ -243,6 +209,8 @@ func TestASilentConnectionIsReplacedWithoutAList(t *testing.T) {
 func TestAForbiddenReaderIsStalledUntilItMayWatch(t *testing.T) {
 	o, faulty := startFaulty(t, Settings{})
 	faulty.refusal.Store(http.StatusForbidden)
+	// The open watch would outlast the permission.
+	o.must(faulty.connection.Load().(net.Conn).Close())
 	health := &o.informer().health
 	o.eventually("a request fails", func() bool { return health.lastReason() != "" })
 	health.mu.Lock()

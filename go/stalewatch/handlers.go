@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package stalewatch
+
+import (
+	"sync"
+	"sync/atomic"
+	"time"
+
+	toolscache "k8s.io/client-go/tools/cache"
+)
+
+type (
+	eventHandler = toolscache.ResourceEventHandler
+	registration = toolscache.ResourceEventHandlerRegistration
+)
+
+// handlers are the program's event handlers of one informer. If one of them blocks, the store stays fresh, but its
+// controller gets no more events.
+type handlers struct {
+	mu  sync.Mutex
+	all map[registration]*timedHandler
+	// longestCall is that of the last poll.
+	longestCall atomic.Int64
+}
+
+func (h *handlers) add(handler eventHandler, register func(eventHandler) (registration, error)) (registration, error) {
+	timed := &timedHandler{next: handler}
+	registered, err := register(timed)
+	if err != nil {
+		return registered, err
+	}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.all == nil {
+		h.all = map[registration]*timedHandler{}
+	}
+	h.all[registered] = timed
+	return registered, nil
+}
+
+func (h *handlers) remove(registered registration) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	delete(h.all, registered)
+}
+
+// poll finds the calls that were already running at an earlier poll.
+func (h *handlers) poll(now time.Time) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	var longest time.Duration
+	for _, each := range h.all {
+		if steps := each.steps.Load(); steps != each.polledSteps || steps%2 == 0 {
+			each.polledSteps = steps
+			each.since = now
+		}
+		longest = max(longest, now.Sub(each.since))
+	}
+	h.longestCall.Store(int64(longest))
+}
+
+// timedHandler doesn't read the clock, because every event would pay for that.
+type timedHandler struct {
+	next eventHandler
+	// steps counts the starts and ends of calls, so it's odd during one.
+	steps       atomic.Uint64
+	polledSteps uint64
+	since       time.Time
+}
+
+func (t *timedHandler) OnAdd(object any, isInFirstList bool) {
+	t.steps.Add(1)
+	defer t.steps.Add(1)
+	t.next.OnAdd(object, isInFirstList)
+}
+
+func (t *timedHandler) OnUpdate(old, object any) {
+	t.steps.Add(1)
+	defer t.steps.Add(1)
+	t.next.OnUpdate(old, object)
+}
+
+func (t *timedHandler) OnDelete(object any) {
+	t.steps.Add(1)
+	defer t.steps.Add(1)
+	t.next.OnDelete(object)
+}
+
+// timedInformer times each handler that the program adds. See timeHandlers for the type parameter.
+type timedInformer[options any] struct {
+	toolscache.SharedIndexInformer
+	handlers       *handlers
+	addWithOptions func(eventHandler, options) (registration, error)
+}
+
+func (t *timedInformer[options]) AddEventHandler(handler eventHandler) (registration, error) {
+	return t.handlers.add(handler, t.SharedIndexInformer.AddEventHandler)
+}
+
+func (t *timedInformer[options]) AddEventHandlerWithResyncPeriod(
+	handler eventHandler, period time.Duration,
+) (registration, error) {
+	return t.handlers.add(handler, func(timed eventHandler) (registration, error) {
+		return t.SharedIndexInformer.AddEventHandlerWithResyncPeriod(timed, period)
+	})
+}
+
+func (t *timedInformer[options]) AddEventHandlerWithOptions(handler eventHandler, with options) (registration, error) {
+	return t.handlers.add(handler, func(timed eventHandler) (registration, error) { return t.addWithOptions(timed, with) })
+}
+
+func (t *timedInformer[options]) RemoveEventHandler(registered registration) error {
+	err := t.SharedIndexInformer.RemoveEventHandler(registered)
+	if err == nil {
+		t.handlers.remove(registered)
+	}
+	return err
+}

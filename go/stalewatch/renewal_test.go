@@ -1,0 +1,235 @@
+package stalewatch
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/watch"
+	toolscache "k8s.io/client-go/tools/cache"
+)
+
+// eager renews at once, and never gives up on a watch.
+var eager = watchTiming{
+	tick: time.Millisecond, settle: time.Millisecond, quiet: time.Millisecond,
+	trial: time.Second, grace: time.Hour, listIdle: time.Hour,
+}
+
+// scriptedWatch is a request that has no headers until the test answers it.
+type scriptedWatch struct {
+	*watch.RaceFreeFakeWatcher
+	options metav1.ListOptions
+	answer  chan error
+}
+
+func (s *scriptedWatch) accept() *scriptedWatch {
+	s.answer <- nil
+	return s
+}
+
+// script plays the API server for one watch of client-go.
+type script struct {
+	*operator
+	informer *informer
+	requests chan *scriptedWatch
+	opened   chan watch.Interface
+}
+
+func startScript(t *testing.T, timing watchTiming, options metav1.ListOptions, prepare func(*informer)) *script {
+	s := &script{operator: &operator{T: t}, informer: idleInformer()}
+	s.requests = make(chan *scriptedWatch, 1000)
+	s.opened = make(chan watch.Interface, 1)
+	s.informer.cluster.timing = timing
+	s.informer.cluster.renews = true
+	s.informer.cluster.logger = s.logger()
+	s.informer.isFollowed.Store(true)
+	s.informer.progress.endList("10", time.Now())
+	ctx, cancel := context.WithCancel(context.Background())
+	t.Cleanup(cancel)
+	observeSource(s.informer, &toolscache.ListWatch{WatchFunc: func(options metav1.ListOptions) (watch.Interface, error) {
+		request := &scriptedWatch{watch.NewRaceFreeFake(), options, make(chan error, 1)}
+		s.requests <- request
+		select {
+		case err := <-request.answer:
+			return request, err
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	}})
+	if prepare != nil {
+		prepare(s.informer)
+	}
+	go func() {
+		opened, _ := s.informer.source.WatchWithContext(ctx, options)
+		s.opened <- opened
+	}()
+	return s
+}
+
+// startQuiet returns the first watch, its trial, and what client-go receives.
+func startQuiet(t *testing.T, timing watchTiming) (s *script, old, trial *scriptedWatch, out <-chan watch.Event) {
+	seconds := int64(36000)
+	s = startScript(t, timing, metav1.ListOptions{ResourceVersion: "10", TimeoutSeconds: &seconds}, nil)
+	old = receive(t, s.requests).accept()
+	out = receive(t, s.opened).ResultChan()
+	return s, old, receive(t, s.requests), out
+}
+
+func (s *script) expectDelivery(from *scriptedWatch, version string, out <-chan watch.Event) {
+	s.Helper()
+	from.Add(withVersion("a", version))
+	if event := receive(s.T, out); event.Type != watch.Added || event.Object.(metav1.Object).GetResourceVersion() != version {
+		s.Fatalf("got %+v, expected version %s", event, version)
+	}
+}
+
+// end lets the watch reach the age at which its end counts.
+func (s *scriptedWatch) end() {
+	time.Sleep(2 * eager.settle)
+	s.Stop()
+}
+
+func TestATrialTakesOverIfTheOldWatchHasMissedAChange(t *testing.T) {
+	s, old, trial, out := startQuiet(t, eager)
+	if trial.options.ResourceVersion != "10" || *trial.options.TimeoutSeconds != 1 {
+		t.Errorf("the trial has %+v", trial.options)
+	}
+	s.expectDelivery(trial.accept(), "11", out)
+	s.eventually("the old watch has ended", old.IsStopped)
+	s.expectLog("missed changes")
+	s.expectDelivery(trial, "12", out)
+}
+
+func TestAQuietWatchStaysUntilItsSuccessorIsOpen(t *testing.T) {
+	s, old, trial, out := startQuiet(t, eager)
+	trial.accept().end()
+	successor := receive(t, s.requests)
+	if old.IsStopped() || *successor.options.TimeoutSeconds != 36000 {
+		t.Fatalf("the old watch has ended, or its successor has %+v", successor.options)
+	}
+	successor.accept()
+	s.eventually("the old watch has ended", old.IsStopped)
+	s.expectDelivery(successor, "11", out)
+}
+
+func TestAQuietWatchOutlastsARenewalThatFailsOrIsLate(t *testing.T) {
+	impatient := eager
+	impatient.trial, impatient.grace = time.Millisecond, time.Millisecond
+	for name, each := range map[string]struct {
+		timing watchTiming
+		then   func(*script, *scriptedWatch)
+	}{
+		"a refused trial": {eager, func(_ *script, trial *scriptedWatch) { trial.answer <- statusError(500, "") }},
+		"an error event":  {eager, func(_ *script, trial *scriptedWatch) { trial.accept().Error(&metav1.Status{Code: 403}) }},
+		"a late trial":    {impatient, func(_ *script, trial *scriptedWatch) { trial.accept() }},
+		"no headers":      {impatient, func(*script, *scriptedWatch) {}},
+		"a refused successor": {eager, func(s *script, trial *scriptedWatch) {
+			trial.accept().end()
+			receive(t, s.requests).answer <- statusError(500, "")
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, old, trial, out := startQuiet(t, each.timing)
+			each.then(s, trial)
+			receive(t, s.requests)
+			s.expectDelivery(old, "11", out)
+			expectReason(t, s.informer, time.Now(), "")
+		})
+	}
+}
+
+func TestAChangeOnTheOldWatchCancelsItsTrial(t *testing.T) {
+	s, old, trial, out := startQuiet(t, eager)
+	trial.accept()
+	s.expectDelivery(old, "11", out)
+	s.eventually("the trial has ended", trial.IsStopped)
+	if next := receive(t, s.requests); next.options.ResourceVersion != "11" {
+		t.Errorf("the next trial starts at %s", next.options.ResourceVersion)
+	}
+}
+
+func TestAnExpiredVersionCostsNoList(t *testing.T) {
+	s, old, trial, out := startQuiet(t, eager)
+	trial.accept().Error(&metav1.Status{Code: 410})
+	s.eventually("the trial has ended", trial.IsStopped)
+	s.expectDelivery(old, "11", out)
+	if next := receive(t, s.requests); next.options.ResourceVersion != "11" {
+		t.Error("a second trial has started at the expired version")
+	}
+}
+
+func TestAWatchWithoutHeadersIsRenewed(t *testing.T) {
+	s := startScript(t, eager, metav1.ListOptions{ResourceVersion: "10"}, nil)
+	out := receive(t, s.opened).ResultChan()
+	// Either request may be the first to arrive here.
+	for range 2 {
+		if request := receive(t, s.requests); request.options.TimeoutSeconds != nil {
+			s.expectDelivery(request.accept(), "11", out)
+			return
+		}
+	}
+	t.Error("no trial has started")
+}
+
+func TestTwoDeadTrialsProveSilenceExceptOnAMock(t *testing.T) {
+	impatient := eager
+	impatient.trial, impatient.grace, impatient.patience = time.Millisecond, time.Millisecond, time.Hour
+	for honorsTimeouts, expected := range map[bool]string{true: reasonSilent, false: ""} {
+		s := startScript(t, impatient, metav1.ListOptions{ResourceVersion: "10"}, func(idle *informer) {
+			idle.health.noteAlive(honorsTimeouts)
+		})
+		out := receive(t, s.opened).ResultChan()
+		var trial *scriptedWatch
+		for range 4 {
+			trial = receive(t, s.requests)
+		}
+		expectReason(t, s.informer, time.Now(), expected)
+		// The third trial has time to deliver, however late it is.
+		s.expectDelivery(trial.accept(), "11", out)
+	}
+}
+
+func TestAStreamedListThatDoesNotEndFallsBackToAPlainOne(t *testing.T) {
+	now := time.Now()
+	later := now.Add(defaultTiming.listIdle)
+	for name, each := range map[string]struct {
+		kinds    []watch.EventType
+		expected bool
+	}{
+		"nothing":                {nil, true},
+		"another object":         {[]watch.EventType{watch.Added}, false},
+		"changes instead of end": {[]watch.EventType{watch.Modified, watch.Added}, true},
+	} {
+		isListing := true
+		planned := idleSource(now, nil).planWatch(metav1.ListOptions{SendInitialEvents: &isListing}, now)
+		planned.out = make(chan watch.Event, 1)
+		for _, kind := range each.kinds {
+			if planned.noteEvent(watch.Event{Type: kind, Object: withVersion("a", "11")}, later) {
+				planned.movedAt = later
+			}
+		}
+		if planned.tick(context.Background(), later.Add(-time.Second)) {
+			t.Errorf("%s: it has given up early", name)
+		}
+		if actual := planned.tick(context.Background(), later); actual != each.expected || (len(planned.out) == 1) != actual {
+			t.Errorf("%s: it has given up: %v", name, actual)
+		}
+	}
+}
+
+func TestAForcedRelistStreamsUnlessTheWatchCacheIsStuck(t *testing.T) {
+	isListing := true
+	options := metav1.ListOptions{ResourceVersion: "10", SendInitialEvents: &isListing}
+	s := startScript(t, defaultTiming, options, func(idle *informer) { idle.progress.needsList = true })
+	stream := receive(t, s.requests).accept()
+	if stream.options.ResourceVersion != "" {
+		t.Errorf("the stream isn't consistent: %+v", stream.options)
+	}
+	causes := []metav1.StatusCause{{Type: metav1.CauseTypeResourceVersionTooLarge}}
+	stream.Error(&metav1.Status{Code: 504, Details: &metav1.StatusDetails{Causes: causes}})
+	receive(t, receive(t, s.opened).ResultChan())
+	if _, err := s.informer.source.WatchWithContext(context.Background(), options); err != error(errNoWatchList) {
+		t.Errorf("the second attempt gives %v", err)
+	}
+}
