@@ -3,7 +3,10 @@ import { compareVersions, type KubeObject, type ListPage, metadataOf, resourceNa
 import { type ListSource, readVersion } from "./list.ts";
 import type { WatchEvidence } from "./watch-evidence.ts";
 
-export interface CheckedCache extends Pick<ListSource<KubeObject>, "client" | "resource" | "scope" | "env"> {
+export interface CheckedCache<T extends KubeObject = KubeObject> extends Pick<
+  ListSource<T>,
+  "client" | "resource" | "scope" | "env"
+> {
   /** Returns the number of cached objects. */
   readonly size: () => number;
 }
@@ -28,10 +31,6 @@ export class ContentCheck {
 
   constructor(cache: CheckedCache) {
     this.#cache = cache;
-  }
-
-  get hasProof(): boolean {
-    return this.#proof !== undefined;
   }
 
   evidence(): WatchEvidence {

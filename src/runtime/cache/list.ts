@@ -64,12 +64,15 @@ export async function listByWatch<T extends KubeObject>(
   const idle = new AbortController();
   const timer = new IdleTimer(env.clock, MAX_IDLE_MS, () => idle.abort(idleTimeout(resource)));
   const stream = open(AbortSignal.any([signal, idle.signal]))[Symbol.asyncIterator]();
+  let isEndDue = false;
   try {
     for (;;) {
       const { done, value: events } = await stream.next();
       if (done)
         throw readError("list", resource, "Unreachable", "the watch ended before all initial events had arrived");
-      timer.reset();
+      // After the first change or bookmark, the end is due. Otherwise a busy type would hide that it's missing.
+      isEndDue ||= events.some(({ type }) => type !== "ADDED" && type !== "UNDECODABLE");
+      if (!isEndDue) timer.reset();
       const end = events.findIndex((event) => event.type === "BOOKMARK" && event.initialEventsEnd);
       const initial = (end < 0 ? events : events.slice(0, end)).map((event) => source.validator.validate(event));
       // A paged list distinguishes an undecodable object from a damaged response; a watch does not.

@@ -1,7 +1,6 @@
 import type { KubeObject } from "../kube/index.ts";
 import type { CompleteList } from "./list.ts";
 import type { RelistReason } from "./metrics.ts";
-import type { WatchSilence } from "./watch-renewals.ts";
 
 /** What the reflector is doing. In each state, `version` is the last resourceVersion received. */
 export type State<T extends KubeObject> = Listing | Watching<T> | Checking | BackingOff;
@@ -49,11 +48,9 @@ export interface Progress {
 
 /** What is known about a watch when it ends. */
 export interface Outcome {
-  /** It follows a renewal, which has checked the version of the API server. */
-  readonly isTrial: boolean;
   isEmpty: boolean;
-  /** Set if this reflector has ended it for silence. */
-  silence?: WatchSilence;
+  /** A reflector without renewals has ended it, because its bookmarks had stopped. */
+  isIdle?: boolean;
   failure?: unknown;
 }
 

@@ -19,7 +19,8 @@ import { requestedDelay, Retries, type RetriesOptions } from "./retries.ts";
 import type { WatchSource } from "./watch-evidence.ts";
 import { isWatchListRefused, WatchFailures } from "./watch-failures.ts";
 import { WatchLog } from "./watch-log.ts";
-import { type WatchSilence, WatchRenewals } from "./watch-renewals.ts";
+import { usualTimeoutSeconds, WatchRenewals } from "./watch-renewals.ts";
+import { type Chunk, WatchRequest } from "./watch-request.ts";
 import { type Restart, WatchRestarts } from "./watch-restarts.ts";
 
 /** The API server sends about one bookmark per minute. Without `supervise`, a watch is replaced after three missing ones. */
@@ -59,7 +60,7 @@ export class Reflector<T extends KubeObject> {
   readonly #restarts: WatchRestarts;
   readonly #log: WatchLog;
   readonly #failures: WatchFailures;
-  #renewals: WatchRenewals | undefined;
+  #renewals: WatchRenewals<T> | undefined;
   /** Only `run` changes it. */
   #state: State<T> | { readonly name: "starting" | "stopped" } = { name: "starting" };
   /** Ends the current step. */
@@ -68,6 +69,8 @@ export class Reflector<T extends KubeObject> {
   #request: RelistRequest | undefined;
   /** The last watch request. */
   #opened: ObservedWatch = { openedAt: Number.NEGATIVE_INFINITY };
+  /** Ends only that request, if a renewal replaces it. */
+  #replaced: AbortController = new AbortController();
   #lastError: string | undefined;
   /** Monotonic time of the first status 429 since the last event or bookmark. A watch that only opens can still end with that status. */
   #throttledAt: number | undefined;
@@ -110,7 +113,7 @@ export class Reflector<T extends KubeObject> {
 
   /** Renews quiet watches, and collects evidence of a stale sink. `size` returns the number of its objects. */
   supervise(size: () => number): WatchSource {
-    const renewals = new WatchRenewals({ ...this.#options, size });
+    const renewals = new WatchRenewals({ ...this.#options, size }, this.#failures);
     this.#renewals = renewals;
     return {
       evidence: () => ({ ...renewals.evidence(), ...this.#failures.current }),
@@ -267,36 +270,44 @@ export class Reflector<T extends KubeObject> {
     const { client, resource, scope, sink, env } = this.#options;
     const isList = resourceVersion === "";
     this.#opened = { openedAt: env.clock.monotonic() };
+    this.#replaced = new AbortController();
     return client.watch(resource, {
       ...scope,
       resourceVersion,
       sendInitialEvents: isList,
-      // Random, so that watches that start together do not end together.
-      timeoutSeconds: 300 + Math.floor(env.random() * 300),
-      ...(!isList && this.#renewals?.trial),
+      timeoutSeconds: usualTimeoutSeconds(env.random),
       ...(this.scan && { scan: this.scan }),
       onOpen: () => {
         this.#succeeded();
         if (!isList) this.#failures.opened();
         sink.opened?.();
       },
-      signal,
+      signal: this.#renewals ? AbortSignal.any([signal, this.#replaced.signal]) : signal,
     });
+  }
+
+  #withRenewals(watch: AsyncIterable<Chunk<T>>, progress: Progress): AsyncIterable<Chunk<T>> {
+    if (!this.#renewals) return watch;
+    const request = new WatchRequest(watch, this.#replaced, this.#opened.openedAt);
+    const onReplaced = ({ openedAt }: ObservedWatch): void => {
+      for (const observer of this.observers) observer.ended(this.#opened, undefined);
+      this.#opened = { openedAt };
+      this.#succeeded();
+      this.#failures.opened();
+    };
+    return this.#renewals.follow({ request, progress, onReplaced }, this.#attempt.signal);
   }
 
   async #watch({ version, stream, hasSkipped = false }: Watching<T>): Promise<State<T>> {
     const { counters, sink, env } = this.#options;
     const { signal } = this.#attempt;
-    const watch = stream ?? this.#openWatch(version);
     const progress: Progress = { version, hasSkipped };
+    const watch = this.#withRenewals(stream ?? this.#openWatch(version), progress);
     const startedAt = env.clock.monotonic();
     const elapsedMs = (): number => env.clock.monotonic() - startedAt;
-    const outcome: Outcome = { isTrial: this.#renewals?.trial !== undefined, isEmpty: true };
+    const outcome: Outcome = { isEmpty: true };
     if (stream) this.#failures.opened();
-    const timer = this.#endIfSilent((silence) => {
-      outcome.silence = silence;
-      this.#attempt.abort();
-    });
+    const timer = this.#renewals ? undefined : this.#endIfIdle(outcome);
     try {
       for await (const chunk of watch) {
         timer?.reset();
@@ -320,7 +331,7 @@ export class Reflector<T extends KubeObject> {
       timer?.stop();
       this.#closed(outcome, signal.aborted);
     }
-    if (outcome.silence || !signal.aborted) return this.#afterEnd(progress, outcome, elapsedMs());
+    if (outcome.isIdle || !signal.aborted) return this.#afterEnd(progress, outcome, elapsedMs());
     return this.#afterAbort(progress);
   }
 
@@ -337,25 +348,19 @@ export class Reflector<T extends KubeObject> {
     this.#renewals?.received(events, version);
   }
 
-  #closed({ isTrial, isEmpty, silence, failure }: Outcome, isAborted: boolean): void {
-    const { sink, resource } = this.#options;
-    // A proxy may hold back the headers of a quiet watch, but not beyond its timeout.
-    if (silence && isTrial && isEmpty && !this.#failures.isOpen)
-      this.#failures.add(readError("watch", resource, "Unreachable", "no response"));
+  #closed({ failure }: Outcome, isAborted: boolean): void {
     this.#failures.closed();
-    this.#renewals?.ended(!isAborted && failure === undefined, failure);
     for (const observer of this.observers) observer.ended(this.#opened, failure);
-    if (!isAborted) sink.interrupted?.(failure);
+    if (!isAborted) this.#options.sink.interrupted?.(failure);
   }
 
-  /** Calls `end` if the current watch must be replaced. Each delivery must reset the result, if there is one. */
-  #endIfSilent(end: (silence: WatchSilence) => void): IdleTimer | undefined {
+  /** Ends the current watch if its bookmarks stop. Each delivery must reset the result. */
+  #endIfIdle(outcome: Outcome): IdleTimer {
     const { sink, resource, env } = this.#options;
-    this.#renewals?.started(end);
-    if (this.#renewals) return undefined;
     return new IdleTimer(env.clock, MAX_IDLE_MS, () => {
       if (!this.#sendsBookmarks) return;
-      end("dead");
+      outcome.isIdle = true;
+      this.#attempt.abort();
       sink.interrupted?.(
         readError("watch", resource, "IdleTimeout", `no event or bookmark for ${MAX_IDLE_MS / 1_000}s`),
       );
@@ -363,13 +368,12 @@ export class Reflector<T extends KubeObject> {
   }
 
   /** Returns the state after a watch without an error. One that the API server has ended has worked, unless it was short and empty. */
-  #afterEnd(progress: Progress, { isTrial, isEmpty, silence }: Outcome, durationMs: number): State<T> {
-    if (silence)
-      return this.#restart(progress, { reason: silence === "dead" ? "idle_timeout" : "ended" }, !this.#renewals);
+  #afterEnd(progress: Progress, { isEmpty, isIdle }: Outcome, durationMs: number): State<T> {
+    if (isIdle) return this.#restart(progress, { reason: "idle_timeout" }, true);
     const restart = this.#restarts.afterEnd(progress.version, durationMs, isEmpty);
     if (restart.reason === "ended" || !isEmpty) this.#failures.clear();
     else this.#failures.add(readError("watch", this.#options.resource, "Unreachable", "the watch ended immediately"));
-    return this.#restart(progress, restart, isEmpty && !isTrial);
+    return this.#restart(progress, restart, isEmpty);
   }
 
   /** Returns the state after a watch. `wasSilent`: it has stopped sending or never began, as a watch from a future version does. */

@@ -13,6 +13,8 @@ export interface WatchEvidence {
   readonly failingMs?: number;
   /** Watches in a row that have delivered nothing and outlived their timeouts. */
   readonly deadWatches?: number;
+  /** A watch has delivered a bookmark at some time, so a healthy one is likely to deliver another. */
+  readonly sendsBookmarks?: boolean;
   readonly isRewound?: boolean;
   /** For how long the cache has not moved since a consistent read showed a change that it lacks. */
   readonly missingMs?: number;

@@ -1,8 +1,12 @@
-import { IdleTimer, type Timer } from "../base/index.ts";
-import { compareVersions, isExpired, type KubeObject, type WatchEvent, type WatchOptions } from "../kube/index.ts";
+import { IdleTimer, messageOf, pause } from "../base/index.ts";
+import { isExpired, type KubeObject, resourceName, type WatchOptions } from "../kube/index.ts";
 import { type CheckedCache, ContentCheck } from "./content-check.ts";
-import { renewalCounters } from "./metrics.ts";
+import { readError } from "./list.ts";
+import { reasonOf, renewalCounters } from "./metrics.ts";
+import type { Progress } from "./reflector-states.ts";
 import { DEAD_WATCHES, type WatchEvidence } from "./watch-evidence.ts";
+import type { WatchFailures } from "./watch-failures.ts";
+import { type Chunk, WatchRequest } from "./watch-request.ts";
 
 /** Longer than the usual minute between two bookmarks. */
 const QUIET_MS = 70_000;
@@ -10,66 +14,78 @@ const JITTER_MS = 20_000;
 /** A younger watch is left for the next time, which still comes within two minutes of its start. */
 const MIN_AGE_MS = 20_000;
 
-const TRIAL_TIMEOUT_SECONDS = 5;
 /** When a trial counts as dead. One that is only 45 s late ends before that. */
 const TRIAL_LIMIT_MS = 55_000;
 /** Once the cache has stalled, a trial gets much longer, so that a very slow watch can still deliver. */
 const LAST_TRIAL_LIMIT_MS = 200_000;
+/** Its own limit comes before that of the connection. */
+const TRIAL = { timeoutSeconds: 5, idleTimeoutMs: 2 * LAST_TRIAL_LIMIT_MS } as const;
 
-/** The changes that a watch has missed are the first events of the next one. */
-const REPLAY_MS = 5_000;
-/** etcd keeps at least five minutes of history by default. The watch after a trial must start within them too. */
-const RESUMABLE_MS = 240_000;
+/** The API server can accept a watch, and reject it with an ERROR event 3 s later. */
+const SETTLE_MS = 5_000;
+/** A change that has only just happened reaches the old watch within this time. */
+const HEAD_START_MS = 1_000;
 
-/** `quiet` proves nothing. `dead`: the watch has delivered nothing, and has outlived its timeout. */
-export type WatchSilence = "quiet" | "dead";
+/** Random, so that watches that start together do not end together. */
+export function usualTimeoutSeconds(random: () => number): number {
+  return 300 + Math.floor(random() * 300);
+}
 
-interface RunningWatch {
-  readonly startedAt: number;
-  readonly end: (silence: WatchSilence) => void;
-  /** Set for a trial until it delivers something. */
-  deadline: Timer | undefined;
+/** What a new watch does first. Bookmarks don't count. */
+type Outcome = "change" | "end" | "failure" | "silence";
+
+/** What the reflector takes for one watch. */
+interface Watch<T extends KubeObject> {
+  /** Undefined to end it. */
+  request: WatchRequest<T> | undefined;
+  readonly progress: Progress;
+  readonly onReplaced: (request: WatchRequest<T>) => void;
+}
+
+interface Replacement<T extends KubeObject> {
+  readonly request: WatchRequest<T>;
+  readonly result: "quiet" | "missed_changes";
 }
 
 /**
- * Replaces the watch of a cache that has not moved for 70 to 90 s, and checks its contents. Ending a watch closes its connection.
+ * Renews the watch of a cache that has not moved for 70 to 90 s. The old watch stays open until a new one is known to work, and cancels
+ * the renewal as soon as it delivers a new version.
  *
- * The next watch is a trial: it has a short timeout, at which a healthy API server ends it, with or without bookmarks.
+ * A new watch that is silent may be healthy or late, so the first one is a trial with a short timeout:
+ *
+ * | new watch | outcome | then |
+ * |---|---|---|
+ * | trial | change | The old watch has missed it, and the trial takes over. |
+ * | trial | end | New watches work, so a successor with the usual timeout starts. |
+ * | trial | silence | It's dead. The old watch stays, and the next trial starts. |
+ * | successor | change, or silence after its headers | It takes over. |
+ * | either | 410 Expired, for a type with bookmarks | The old watch ends, and the cache lists. |
+ * | either | anything else | The old watch stays. |
  */
-export class WatchRenewals {
-  readonly #cache: CheckedCache;
+export class WatchRenewals<T extends KubeObject> {
+  readonly #cache: CheckedCache<T>;
+  readonly #failures: WatchFailures;
   readonly #check: ContentCheck;
   readonly #counters: ReturnType<typeof renewalCounters>;
   readonly #stopped: AbortController = new AbortController();
   #timer: IdleTimer | undefined;
-  #watch: RunningWatch | undefined;
-  /** The version of the API server at the last renewal, until that is counted. */
-  #renewalVersion: Promise<string> | undefined;
-  #needsTrial = false;
+  #watch: Watch<T> | undefined;
+  /** Set during a renewal. Closes its watches. */
+  #renewal: AbortController | undefined;
+  /** No new watch can start at this version, as is usual for Events after a few minutes. */
+  #expiredVersion: string | undefined;
   #deadWatches = 0;
-  #movedAt = 0;
   #deliveredAt: number;
   #sendsBookmarks = false;
   /** A mock may ignore timeouts. */
   #endsWatches = false;
-  /** The API server has no watch cache for this type, so a compaction of etcd expires the version of a quiet cache. */
-  #expires: boolean;
-  /** 0 if even a recent version has expired, as with an aggregated API that keeps no history. */
-  #resumableMs: number = RESUMABLE_MS;
 
-  constructor(cache: CheckedCache) {
-    const { resource, env } = cache;
+  constructor(cache: CheckedCache<T>, failures: WatchFailures) {
     this.#cache = cache;
+    this.#failures = failures;
     this.#check = new ContentCheck(cache);
-    this.#counters = renewalCounters(env.meter, resource);
+    this.#counters = renewalCounters(cache.env.meter, cache.resource);
     this.#deliveredAt = this.#now;
-    this.#expires = resource.resource === "events" && ["", "events.k8s.io"].includes(resource.group);
-  }
-
-  /** The options of the next watch, if it is a trial. Its own deadline comes before that of the connection. */
-  get trial(): Pick<WatchOptions, "timeoutSeconds" | "idleTimeoutMs"> | undefined {
-    if (!this.#needsTrial) return undefined;
-    return { timeoutSeconds: TRIAL_TIMEOUT_SECONDS, idleTimeoutMs: 2 * LAST_TRIAL_LIMIT_MS };
   }
 
   evidence(): WatchEvidence {
@@ -77,14 +93,15 @@ export class WatchRenewals {
     return {
       ...checked,
       deadWatches: this.#deadWatches,
+      sendsBookmarks: this.#sendsBookmarks,
       confirmedAt: Math.max(checked.confirmedAt, this.#deliveredAt),
     };
   }
 
   listed(version: string): void {
     this.#check.listed(version);
-    this.#needsTrial = false;
-    this.#moved();
+    this.#expiredVersion = undefined;
+    this.#timer?.reset();
   }
 
   /** An optional type that is not served needs no watch. */
@@ -93,43 +110,39 @@ export class WatchRenewals {
     this.#deadWatches = 0;
   }
 
-  /** Call it for each watch, and `ended` after it. */
-  started(end: RunningWatch["end"]): void {
+  /** Yields the events of a watch and of those that replace it. The caller keeps `progress` current, and calls `received`. */
+  async *follow(watch: Watch<T>, signal: AbortSignal): AsyncGenerator<Chunk<T>, void, void> {
     const { clock, random } = this.#cache.env;
     this.#timer ??= new IdleTimer(clock, QUIET_MS + Math.floor(random() * JITTER_MS), () => void this.#onQuiet());
-    const canProve = this.#needsTrial && (this.#sendsBookmarks || this.#endsWatches);
-    const limitMs = this.#deadWatches < DEAD_WATCHES ? TRIAL_LIMIT_MS : LAST_TRIAL_LIMIT_MS;
-    const deadline = canProve ? clock.setTimer(() => this.#end("dead"), limitMs) : undefined;
-    this.#needsTrial = false;
-    this.#watch = { startedAt: this.#now, end, deadline };
+    this.#watch = watch;
+    const close = (): void => {
+      this.#cancelRenewal();
+      watch.request?.close();
+    };
+    signal.addEventListener("abort", close);
+    try {
+      while (watch.request && !signal.aborted) {
+        const { request } = watch;
+        const next = await request.take().catch((thrown: unknown) => {
+          if (request === watch.request) throw thrown;
+        });
+        if (!next || request !== watch.request) continue;
+        if (next.done) return this.#noteEnd();
+        yield next.value;
+      }
+    } finally {
+      signal.removeEventListener("abort", close);
+      close();
+      this.#watch = undefined;
+    }
   }
 
   /** `version` is that of the last event. */
-  received(events: readonly WatchEvent<KubeObject>[], version: string): void {
-    if (this.#check.moveTo(version)) this.#moved();
-    this.#sendsBookmarks ||= events.some(({ type }) => type === "BOOKMARK");
-    this.#deliveredAt = this.#now;
-    this.#deadWatches = 0;
-    const watch = this.#watch;
-    if (!watch) return;
-    watch.deadline?.cancel();
-    watch.deadline = undefined;
-    if (this.#renewalVersion) void this.#count(this.#now - watch.startedAt <= REPLAY_MS ? events : []);
-  }
-
-  /** `isRegular`: the API server has ended the watch without an error. */
-  ended(isRegular: boolean, thrown?: unknown): void {
-    if (!this.#watch) return;
-    this.#watch.deadline?.cancel();
-    this.#watch = undefined;
-    if (this.#renewalVersion && isExpired(thrown)) {
-      this.#expires = true;
-      if (this.#now - this.#movedAt <= RESUMABLE_MS) this.#resumableMs = 0;
-    }
-    void this.#count([]);
-    if (!isRegular) return;
-    this.#endsWatches = true;
-    this.#deadWatches = 0;
+  received(events: Chunk<T>, version: string): void {
+    this.#noteDelivery(events);
+    if (!this.#check.moveTo(version)) return;
+    this.#timer?.reset();
+    this.#cancelRenewal();
   }
 
   stop(): void {
@@ -141,39 +154,126 @@ export class WatchRenewals {
     return this.#cache.env.clock.monotonic();
   }
 
-  #moved(): void {
-    this.#movedAt = this.#now;
-    this.#timer?.reset();
+  #noteDelivery(events: Chunk<T>): void {
+    this.#sendsBookmarks ||= events.some(({ type }) => type === "BOOKMARK");
+    this.#deliveredAt = this.#now;
+    this.#deadWatches = 0;
+  }
+
+  #noteEnd(): void {
+    this.#endsWatches = true;
+    this.#deadWatches = 0;
   }
 
   async #onQuiet(): Promise<void> {
     const watch = this.#watch;
-    if (!watch) return;
-    const version = this.#check.run(this.#stopped.signal);
-    if (watch.deadline || this.#now - watch.startedAt < MIN_AGE_MS) return;
-    // Such a renewal can cost a list, so it needs proof.
-    if (this.#expires && !this.#sendsBookmarks && this.#now - this.#movedAt > this.#resumableMs) {
-      await version;
-      if (this.#watch !== watch || !this.#check.hasProof) return;
+    if (!watch?.request) return;
+    void this.#check.run(this.#stopped.signal);
+    const { version, hasSkipped } = watch.progress;
+    if (this.#renewal || this.#now - watch.request.openedAt < MIN_AGE_MS) return;
+    // A new watch would meet the damaged event again, and the list that repairs it is waiting for this watch to end.
+    if (hasSkipped) return this.#replace(watch, undefined);
+    if (version === this.#expiredVersion) return;
+    const renewal = new AbortController();
+    this.#renewal = renewal;
+    const found = await this.#findReplacement(version, renewal.signal);
+    if (found?.result === "missed_changes") await pause(this.#cache.env.clock, HEAD_START_MS, renewal.signal);
+    if (renewal.signal.aborted) return;
+    if (!found) {
+      this.#cancelRenewal();
+      // Bookmarks keep the version of a working watch from expiring. That of a frozen one expires quickly if its type is busy.
+      if (version === this.#expiredVersion && this.#sendsBookmarks) this.#replace(watch, undefined);
+      return;
     }
-    this.#end("quiet", version);
+    this.#renewal = undefined;
+    this.#counters[found.result].inc();
+    if (found.result === "missed_changes")
+      this.#cache.env.log.info("Replaced a watch that had missed changes", { resource: this.#resourceName });
+    this.#replace(watch, found.request);
   }
 
-  #end(silence: WatchSilence, version: Promise<string> = Promise.resolve("")): void {
-    this.#watch?.end(silence);
-    this.ended(false);
-    if (silence === "dead") this.#deadWatches += 1;
-    this.#renewalVersion = version;
-    this.#needsTrial = true;
+  #replace(watch: Watch<T>, request: WatchRequest<T> | undefined): void {
+    const old = watch.request;
+    watch.request = request;
+    old?.close();
+    if (request) watch.onReplaced(request);
   }
 
-  /** Counts the last renewal by the first events after it. A change that is newer than the renewal was not missed. */
-  async #count(events: readonly WatchEvent<KubeObject>[]): Promise<void> {
-    const version = this.#renewalVersion;
-    this.#renewalVersion = undefined;
-    if (!version) return;
-    const first = events.find((event) => event.type !== "BOOKMARK")?.object?.metadata.resourceVersion;
-    const wasMissed = first !== undefined && compareVersions(first, await version) !== 1;
-    this.#counters[wasMissed ? "missed_changes" : "quiet"].inc();
+  #cancelRenewal(): void {
+    if (!this.#renewal) return;
+    this.#renewal.abort();
+    this.#renewal = undefined;
+    this.#counters.quiet.inc();
+  }
+
+  async #findReplacement(resourceVersion: string, signal: AbortSignal): Promise<Replacement<T> | undefined> {
+    for (let outcome: Outcome = "silence"; outcome !== "end";) {
+      const limitMs = this.#deadWatches < DEAD_WATCHES ? TRIAL_LIMIT_MS : LAST_TRIAL_LIMIT_MS;
+      const trial = await this.#try({ resourceVersion, ...TRIAL }, limitMs, signal);
+      outcome = trial.outcome;
+      if (outcome === "change") return { request: trial.request, result: "missed_changes" };
+      trial.request.close();
+      if (outcome === "failure" || signal.aborted) return undefined;
+      if (outcome === "silence") this.#noteDead(trial.isOpen);
+    }
+    this.#noteEnd();
+    this.#failures.clear();
+    const timeoutSeconds = usualTimeoutSeconds(this.#cache.env.random);
+    const { request, outcome, isOpen } = await this.#try({ resourceVersion, timeoutSeconds }, SETTLE_MS, signal);
+    if (outcome === "change") return { request, result: "missed_changes" };
+    return outcome === "silence" && isOpen ? { request, result: "quiet" } : undefined;
+  }
+
+  #noteDead(isOpen: boolean): void {
+    if (!this.#sendsBookmarks && !this.#endsWatches) return;
+    this.#deadWatches += 1;
+    // A proxy may hold back the headers of a quiet watch, but not beyond its timeout.
+    if (!isOpen) this.#failures.add(readError("watch", this.#cache.resource, "Unreachable", "no response"));
+  }
+
+  /** Opens a watch, which the signal closes, and follows it up to its outcome. */
+  async #try(
+    options: WatchOptions,
+    limitMs: number,
+    signal: AbortSignal,
+  ): Promise<{ request: WatchRequest<T>; outcome: Outcome; isOpen: boolean }> {
+    const { client, resource, scope, env } = this.#cache;
+    const abort = new AbortController();
+    let isOpen = false;
+    const onOpen = (): void => void (isOpen = true);
+    const chunks = client.watch(resource, { ...scope, ...options, onOpen, signal: abort.signal });
+    const request = new WatchRequest(chunks, abort, this.#now);
+    signal.addEventListener("abort", () => request.close(), { signal: abort.signal });
+    const limit = Promise.withResolvers<undefined>();
+    const timer = env.clock.setTimer(() => limit.resolve(undefined), limitMs);
+    const outcome = await this.#outcomeOf(request, limit.promise).catch((thrown: unknown): Outcome => {
+      if (!signal.aborted) this.#noteFailure(thrown, options.resourceVersion);
+      return "failure";
+    });
+    timer.cancel();
+    return { request, outcome, isOpen };
+  }
+
+  /** Drops bookmarks, because the cache's version must not move while two watches depend on it. */
+  async #outcomeOf(request: WatchRequest<T>, limit: Promise<undefined>): Promise<Outcome> {
+    for (;;) {
+      const next = await Promise.race([request.peek(), limit]);
+      if (!next) return "silence";
+      if (next.done) return "end";
+      if (next.value.some(({ type }) => type !== "BOOKMARK")) return "change";
+      if (next.value.length > 0) this.#noteDelivery(next.value);
+      await request.take();
+    }
+  }
+
+  /** An open watch outlasts a revoked permission or a rate limit, but probably not an API server that no longer answers. */
+  #noteFailure(thrown: unknown, version: string): void {
+    if (isExpired(thrown)) this.#expiredVersion = version;
+    if (reasonOf(thrown) === "unreachable") this.#failures.add(thrown);
+    this.#cache.env.log.debug("Cannot renew quiet watch", { resource: this.#resourceName, error: messageOf(thrown) });
+  }
+
+  get #resourceName(): string {
+    return resourceName(this.#cache.resource);
   }
 }

@@ -20,14 +20,18 @@ interface Options {
   readonly resource?: Resource;
   readonly namespaces?: string[];
   readonly restartsAtOnce?: boolean;
+  readonly delaySeconds?: number;
 }
 
-async function start(kind: Kind, { resource = jobs, namespaces = ["shop"], restartsAtOnce = false }: Options = {}) {
+async function start(kind: Kind, options: Options = {}) {
+  const { resource = jobs, namespaces = ["shop"], restartsAtOnce = false, delaySeconds } = options;
   const cluster = await EmbeddedCluster.start();
   const { clock, faults } = cluster;
   const registry = new Registry();
   const lines: LogFields[] = [];
+  const messages: string[] = [];
   const note = (message: string, fields?: LogFields): void => {
+    messages.push(message);
     if (message.startsWith("Cache ")) lines.push({ message, ...fields });
   };
   const env = { clock, random: () => 0.5, log: { ...noopLog, info: note, warn: note } };
@@ -72,6 +76,7 @@ async function start(kind: Kind, { resource = jobs, namespaces = ["shop"], resta
   const find = async (pattern: RegExp): Promise<string> =>
     Array.from((await registry.metrics()).matchAll(pattern), (match) => match.slice(1).join(" ")).join();
   create("first");
+  if (delaySeconds) faults.delay(resource, delaySeconds * 1_000);
   const running = run();
   await advance(10);
   return Object.assign(scene, {
@@ -80,6 +85,7 @@ async function start(kind: Kind, { resource = jobs, namespaces = ["shop"], resta
     cluster,
     faults,
     lines,
+    messages,
     create,
     advance,
     find,
@@ -161,7 +167,7 @@ describe.each(["Manager", "informerSource", "makeInformer"] as const)("a cache o
 describe.each(["Manager", "informerSource"] as const)("the reflector of %s", (kind) => {
   it.each([
     [69, "quiet 0,missed_changes 1"],
-    [71, "quiet 1,missed_changes 0"],
+    [81, "quiet 1,missed_changes 0"],
   ])("renews a frozen watch 70 s later, and counts a change after %i s as %s", async (seconds, renewals) => {
     await using scene = await start(kind);
     scene.faults.halfOpen();
@@ -171,6 +177,37 @@ describe.each(["Manager", "informerSource"] as const)("the reflector of %s", (ki
     expect(scene.seen).toContain("shop/missed");
     expect(await scene.renewals()).toBe(renewals);
     expect(scene).toMatchObject({ lines: [], lists: 0 });
+    expect(scene.messages.includes("Replaced a watch that had missed changes")).toBe(seconds === 69);
+  });
+
+  it.each([60, 72])("keeps a watch that works if new requests start to fail after %i s", async (seconds) => {
+    await using scene = await start(kind);
+    await scene.advance(seconds);
+    scene.faults.failRequests({ status: 500 });
+    await scene.advance(200);
+    scene.create("next");
+    await scene.advance(1);
+    expect(scene.seen).toContain("shop/next");
+    expect(scene).toMatchObject({ lines: [], lists: 0 });
+  });
+
+  it("keeps a watch that works if a change arrives during its trial", async () => {
+    await using scene = await start(kind);
+    await scene.advance(72);
+    scene.create("next");
+    await scene.advance(0);
+    expect(scene.seen).toContain("shop/next");
+    const { requests } = scene;
+    await scene.advance(60);
+    expect([await scene.renewals(), scene.requests]).toEqual(["quiet 1,missed_changes 0", requests]);
+  });
+
+  it("receives changes that are 100 s late from the start", async () => {
+    await using scene = await start(kind, { delaySeconds: 100 });
+    await scene.advance(60);
+    scene.create("late");
+    await scene.advance(101);
+    expect(scene.seen).toContain("shop/late");
   });
 
   it.each([
@@ -233,7 +270,7 @@ describe.each(["Manager", "informerSource"] as const)("the reflector of %s", (ki
     }
   });
 
-  it("lists only once if the API server cannot resume even a recent watch", async () => {
+  it("lists nothing if the API server cannot resume even a recent watch", async () => {
     await using scene = await start(kind);
     scene.faults.withholdBookmarks(jobs);
     for (let round = 0; round < 4; round += 1) {
@@ -241,7 +278,7 @@ describe.each(["Manager", "informerSource"] as const)("the reflector of %s", (ki
       await scene.advance(80);
       fault.stop();
     }
-    expect(scene).toMatchObject({ lines: [], lists: 1 });
+    expect(scene).toMatchObject({ lines: [], lists: 0 });
   });
 
   it("recovers from a restore of etcd", async () => {
@@ -269,30 +306,27 @@ it("a process spreads the lists of caches that stall together", async () => {
   expect(scene.lists).toBe(8);
 });
 
-it("a watch of Events is renewed only with proof once its version may have expired", async () => {
-  await using scene = await start("Manager", { resource: resources.events });
-  scene.faults.withholdBookmarks(resources.events);
-  await scene.advance(450);
-  expect(await scene.renewals()).toBe("quiet 3,missed_changes 0");
-  scene.faults.halfOpen();
-  scene.create("missed");
-  await scene.advance(80);
-  expect(scene.seen).toContain("shop/missed");
+it.each([
+  [true, 1],
+  [false, 0],
+])("an expired renewal of a type with bookmarks (%s) leads to %i lists", async (sends, lists) => {
+  await using scene = await start("Manager");
+  scene.faults.withholdBookmarks(jobs, !sends);
+  scene.cluster.objects.create(resources.namespaces, { metadata: { name: "other" } });
+  scene.faults.failRequests({ match: { verb: "watch" }, status: 410, times: 2 });
+  await scene.advance(400);
+  expect(scene).toMatchObject({ lines: [], lists });
 });
 
-it.each([true, false])(
-  "after one expired renewal, a watch is renewed again only if it has sent a bookmark: %s",
-  async (sends) => {
-    await using scene = await start("Manager");
-    scene.faults.withholdBookmarks(jobs, !sends);
-    scene.cluster.objects.create(resources.namespaces, { metadata: { name: "other" } });
-    scene.faults.failRequests({ match: { verb: "watch" }, status: 410, times: 1 });
-    await scene.advance(200);
-    const before = await scene.renewals();
-    await scene.advance(200);
-    expect((await scene.renewals()) !== before).toBe(sends);
-  },
-);
+it("a frozen watch of Events heals by a list once its version has expired", async () => {
+  await using scene = await start("Manager", { resource: resources.events });
+  scene.faults.failRequests({ match: { verb: "watch" }, status: 410, times: 1 });
+  await scene.advance(100);
+  scene.faults.halfOpen();
+  scene.create("missed");
+  await scene.advance(180);
+  expect([scene.seen.has("shop/missed"), scene.lists]).toEqual([true, 1]);
+});
 
 it("the sidecar neither renews nor checks a quiet watch, and exports no own state", async () => {
   await using scene = await start("sidecar");

@@ -27,6 +27,8 @@ import { LAG_BUDGET_MS, STALLED_AFTER_MS, stateOfWrites } from "./stale-state.ts
 const EVALUATE_EVERY_MS = 5_000;
 /** A stall ends if no change goes missing for this long after its list. Without bookmarks, no further evidence may ever come. */
 const STALL_HOLDS_MS = 240_000;
+/** If the type has had bookmarks, their absence is evidence too. But a healthy idle type may go this long without one. */
+const STALL_HOLDS_WITH_BOOKMARKS_MS = 600_000;
 /** For all caches together, because one fault of the API server can stall them all. */
 const RELIST_EVERY_MS = 10_000;
 const RELIST_BURST = 5;
@@ -115,13 +117,14 @@ export class OwnCacheState {
     const watches = this.#source.evidence();
     const writes = writeEvidenceOf(this.#cache);
     const missingMs = Math.max(watches.missingMs ?? 0, writes?.missingMs ?? 0);
+    const holdsMs = watches.sendsBookmarks ? STALL_HOLDS_WITH_BOOKMARKS_MS : STALL_HOLDS_MS;
     return {
       ...watches,
       ...(!this.#cache.hasSynced() && { unsyncedMs: now - (this.#startedAt ?? now) }),
       missingMs,
       unchangedMs: Math.max(watches.missingMs ?? 0, writes?.unchangedMs ?? 0),
       lateMs: Math.max(writes?.lateMs ?? 0, ...this.waits.map((longestWaitMs) => longestWaitMs())),
-      hasStalled: this.#stalledAt > watches.confirmedAt && now - missingMs - this.#stalledAt <= STALL_HOLDS_MS,
+      hasStalled: this.#stalledAt > watches.confirmedAt && now - missingMs - this.#stalledAt <= holdsMs,
     };
   }
 
