@@ -5,6 +5,7 @@ package stalewatch
 import (
 	"math"
 	"slices"
+	"sync/atomic"
 	"time"
 )
 
@@ -67,4 +68,51 @@ func (b *backlog) age(polledAt time.Time) time.Duration {
 		return 0
 	}
 	return polledAt.Sub(b.marks[0].at)
+}
+
+// pressure measures for how long the watch has to wait for the informer to take its events. When its queue is long,
+// client-go stops reading, so most of a backlog waits in the network, where no version shows it.
+type pressure struct {
+	// total is the duration of all waits that have ended, and waitingSince the start of the current one, or 0.
+	total        atomic.Int64
+	waitingSince atomic.Int64
+
+	// The informer's mutex guards the other fields. start is the last poll at which the watch was still free.
+	start sample
+	last  sample
+}
+
+// sample is for how long the watch had waited up to a poll.
+type sample struct {
+	at     moment
+	waited time.Duration
+}
+
+func (p *pressure) beginWait(now moment) {
+	p.waitingSince.Store(int64(now))
+}
+
+func (p *pressure) endWait(now moment) {
+	p.total.Add(int64(now) - p.waitingSince.Swap(0))
+}
+
+// advance lets the pressure last while the watch waits most of the time. client-go takes events in batches, so a single
+// period may have only a short wait.
+func (p *pressure) advance(now moment) {
+	current := sample{at: now, waited: time.Duration(p.total.Load())}
+	if since := moment(p.waitingSince.Load()); since != 0 {
+		current.waited += now - since
+	}
+	if current.shareSince(p.start) < 0.8 || current.shareSince(p.last) < 0.1 {
+		p.start = current
+	}
+	p.last = current
+}
+
+func (s sample) shareSince(earlier sample) float64 {
+	return float64(s.waited-earlier.waited) / float64(max(1, s.at-earlier.at))
+}
+
+func (p *pressure) age() time.Duration {
+	return p.last.at - p.start.at
 }

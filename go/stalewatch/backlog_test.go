@@ -44,6 +44,23 @@ func TestAStoreBehindItsWatchHasItsOwnReason(t *testing.T) {
 	}
 }
 
+func TestAWatchThatMostlyWaitsForItsInformerShowsABacklog(t *testing.T) {
+	for waits, expected := range map[time.Duration]string{950 * time.Millisecond: reasonBacklog, 500 * time.Millisecond: ""} {
+		idle := idleInformer()
+		idle.isSynced.Store(true)
+		now := time.Now()
+		for range 35 {
+			idle.pressure.beginWait(now.Sub(processStart))
+			idle.pressure.endWait(now.Add(waits).Sub(processStart))
+			now = now.Add(time.Second)
+			idle.advance(snapshot{}, now)
+		}
+		expectReason(t, idle, now, expected)
+		idle.advance(snapshot{}, now.Add(time.Second))
+		expectReason(t, idle, now, "")
+	}
+}
+
 func TestAWriteIsMissingWhileAStoreWithoutAVersionWorksOffItsQueue(t *testing.T) {
 	idle := idleInformer()
 	missing := idle.awaitUpdate(withVersion("a", "20", "gold"))[0]
@@ -85,7 +102,7 @@ func TestAStoreBehindItsWatchIsNotRelisted(t *testing.T) {
 		now := time.Now()
 		planned := idleSource(now, nil).planWatch(metav1.ListOptions{}, now)
 		planned.out = make(chan watch.Event, 1)
-		planned.quiet = time.Hour
+		planned.informer.audit.isRunning.Store(true)
 		idle := planned.informer
 		idle.isSynced.Store(true)
 		idle.awaitUpdate(withVersion("a", "20", "gold"))

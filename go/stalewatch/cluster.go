@@ -12,6 +12,7 @@ import (
 	"github.com/go-logr/logr"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/metadata"
 	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
 )
@@ -27,11 +28,14 @@ type cluster struct {
 	timing         watchTiming
 	renews         bool
 	relists        bool
-	logger         logr.Logger
-	scheme         *runtime.Scheme
-	exempt         map[schema.GroupKind]bool
-	hasInformer    atomic.Bool
-	replays        replays
+	// auditEvery is 0 without audits.
+	auditEvery  time.Duration
+	metadata    metadata.Interface
+	logger      logr.Logger
+	scheme      *runtime.Scheme
+	exempt      map[schema.GroupKind]bool
+	hasInformer atomic.Bool
+	replays     replays
 	// retiredConnection is the last one that has had a dead watch.
 	retiredConnection atomic.Pointer[net.Conn]
 	// controllers has the name of each running gate as a key.

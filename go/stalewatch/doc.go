@@ -21,7 +21,8 @@
 // queue.go and hold.go keep the object from the workers, and staleness.go reports how far the cache is behind.
 //
 // Then follow a watch. watch.go passes on its events, and renewal.go replaces it when it is quiet. health.go and
-// progress.go keep the evidence, from which state.go decides whether the cache is stale, and relist.go whether to list.
+// progress.go keep the evidence, and audit.go adds to it by comparing the store with the API server. From that,
+// state.go decides whether the cache is stale, and relist.go whether to list.
 //
 // The package is meant to be copied into a program, together with the file LICENSE. [Version] names the release of
 // Stalewatch that a copy comes from.

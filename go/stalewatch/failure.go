@@ -86,3 +86,9 @@ func classify(err error) (reason, label string) {
 func (f failure) mayRefuseWatchList() bool {
 	return f.reason == reasonServerError && f.label != "version_too_large"
 }
+
+// refusesVersion is true if the version of an exact list has expired or lies in the future, or if an aggregated API
+// doesn't support such lists.
+func (f failure) refusesVersion() bool {
+	return f.label == "expired" || f.label == "version_too_large" || f.label == "rejected"
+}

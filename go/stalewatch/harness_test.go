@@ -326,11 +326,17 @@ func (o *operator) addToLog(_, line string) {
 	o.log = append(o.log, line)
 }
 
-func (o *operator) expectLog(text string) {
-	o.Helper()
+func (o *operator) hasLogged(text string) bool {
 	o.logMu.Lock()
 	defer o.logMu.Unlock()
-	if !slices.ContainsFunc(o.log, func(line string) bool { return strings.Contains(line, text) }) {
+	return slices.ContainsFunc(o.log, func(line string) bool { return strings.Contains(line, text) })
+}
+
+func (o *operator) expectLog(text string) {
+	o.Helper()
+	if !o.hasLogged(text) {
+		o.logMu.Lock()
+		defer o.logMu.Unlock()
 		o.Fatalf("the log lacks %q: %q", text, o.log)
 	}
 }
@@ -424,10 +430,17 @@ func (o *operator) expectWake() {
 	}
 }
 
-// metric sums the series of this operator that have all these values of labels. A histogram gives its count, and no series gives -1.
+// metric is sumOf for the series of this operator.
 func (o *operator) metric(name string, values ...string) float64 {
+	return sumOf(o.T, name, append([]string{o.name}, values...)...)
+}
+
+// sumOf sums the series that have all these values of labels. A histogram gives its count, and no series gives -1.
+func sumOf(t *testing.T, name string, values ...string) float64 {
 	families, err := metrics.Registry.Gather()
-	o.must(err)
+	if err != nil {
+		t.Fatal(err)
+	}
 	sum := -1.0
 	for _, family := range families {
 		for _, series := range family.GetMetric() {
@@ -436,7 +449,7 @@ func (o *operator) metric(name string, values ...string) float64 {
 				own = append(own, label.GetValue())
 			}
 			isForeign := func(value string) bool { return !slices.Contains(own, value) }
-			if family.GetName() == name && !isForeign(o.name) && !slices.ContainsFunc(values, isForeign) {
+			if family.GetName() == name && !slices.ContainsFunc(values, isForeign) {
 				sum = max(sum, 0) + series.GetCounter().GetValue() + series.GetGauge().GetValue() + float64(series.GetHistogram().GetSampleCount())
 			}
 		}

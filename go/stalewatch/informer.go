@@ -46,6 +46,8 @@ type informer struct {
 	// snapshot is the last result of look.
 	snapshot atomic.Pointer[snapshot]
 
+	pressure     pressure
+	audit        audit
 	handlers     handlers
 	health       health
 	progress     progress
@@ -159,6 +161,7 @@ func (i *informer) advance(seen snapshot, now time.Time) []string {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.polledAt = now
+	i.pressure.advance(now.Sub(processStart))
 	i.backlog.advance(watched, parseVersion(seen.stored), i.storeLock.blockedFor(now) > 0)
 	i.olderRemovals = i.removals
 	i.removals = nil

@@ -11,6 +11,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
@@ -37,10 +38,14 @@ type Settings struct {
 	// reconcile, and are no evidence of a stale cache. Use it for a type in the client's DisableFor, or whose cache
 	// drops events for a reason that its requests do not show.
 	Exempt []client.Object
-	// Relist lets an informer list again when its cache is proven stale: a change has been missing for 90 seconds, or
-	// the API server's version has gone back, as after a restore of etcd. To find such proof, the package lists one
-	// object of each informer that has been quiet for 70 to 90 seconds. It needs no further permission.
+	// Relist lets an informer list again when its cache is proven stale: its watch has lost an event, a change has been
+	// missing for 90 seconds, or the API server's version has gone back, as after a restore of etcd. To find such proof,
+	// the package lists the metadata of cached objects. It needs no further permission.
 	Relist bool
+	// AuditEvery is how often Relist compares each cache with the API server, to find events that its watch has lost.
+	// Caches with over 5,000 objects are audited less often. The default is 10 minutes, and a negative value turns audits
+	// off.
+	AuditEvery time.Duration
 	// DisableWatchRenewal leaves quiet watches alone. By default, the package replaces a watch that has been quiet for
 	// 70 to 90 seconds as soon as a new one works, without a list.
 	DisableWatchRenewal bool
@@ -87,6 +92,9 @@ func (s Settings) newManager(
 		scheme:         cmp.Or(options.Cache.Scheme, options.Scheme, scheme.Scheme),
 		exempt:         map[schema.GroupKind]bool{},
 	}
+	if s.Relist {
+		cluster.auditEvery = max(0, cmp.Or(s.AuditEvery, defaultAuditEvery))
+	}
 	if cluster.logger.GetSink() == nil {
 		cluster.logger = log.Log
 	}
@@ -116,6 +124,10 @@ func (s Settings) newManager(
 	created, err := manager.New(config, options)
 	if err != nil {
 		return nil, err
+	}
+	ofCache := cmp.Or(options.Cache.HTTPClient, created.GetHTTPClient())
+	if cluster.metadata, err = metadata.NewForConfigAndClient(withoutRateLimit(config), ofCache); err != nil {
+		return nil, fmt.Errorf("cannot create the manager %q: %w", name, err)
 	}
 	return &clusterManager{Manager: created, cluster: cluster}, nil
 }

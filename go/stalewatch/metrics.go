@@ -74,6 +74,8 @@ var (
 	staleInfo = prometheus.NewDesc("stalewatch_own_cache_stale_info",
 		"State and reason of a cache that is not ok, always 1.",
 		[]string{"name", "group", "version", "resource", "state", "reason"}, nil)
+	verifiedAt = prometheus.NewDesc("stalewatch_cache_verified_timestamp_seconds",
+		"Unix time at which an audit last found the cache equal to the API server. Absent before that.", byCache, nil)
 	cacheVersion = prometheus.NewDesc("store_resource_version",
 		"Last 15 digits of the cache's resourceVersion.", byCache, nil)
 	scopeInfo = prometheus.NewDesc("stalewatch_cache_scope_info",
@@ -106,12 +108,13 @@ var registerMetrics = sync.OnceFunc(func() {
 		skips, waitSeconds, timeouts, unattributedWrites, reconciles, conflicts, programInfo, packageInfo,
 		requeues, requeueInterval, requeueDelay, requeueLateness,
 		workReconciles, workSeconds, workWaitSeconds,
-		watchRenewals, watchRestarts, listFailures, relists,
+		watchRenewals, watchRestarts, listFailures, relists, missedEvents,
 		collector{[]*prometheus.Desc{longestWait}, collectWaits},
 		collector{[]*prometheus.Desc{missingSeconds, lateSeconds}, collectLag},
 		collector{[]*prometheus.Desc{cacheVersion, scopeInfo}, collectVersions},
 		collector{[]*prometheus.Desc{cacheState, staleInfo}, collectStates},
 		collector{[]*prometheus.Desc{syncPeriod}, collectPeriods},
+		collector{[]*prometheus.Desc{verifiedAt}, collectAudits},
 		resyncCollector,
 	} {
 		if err := metrics.Registry.Register(each); err != nil {
@@ -230,6 +233,14 @@ func collectStates(out chan<- prometheus.Metric) {
 				value = 1
 			}
 			out <- gaugeValue(cacheState, value, append(labels, state)...)
+		}
+	}
+}
+
+func collectAudits(out chan<- prometheus.Metric) {
+	for each, labels := range runningCaches {
+		if at := each.audit.verifiedAt.Load(); at != nil {
+			out <- gaugeValue(verifiedAt, float64(at.UnixMilli())/1000, labels...)
 		}
 	}
 }

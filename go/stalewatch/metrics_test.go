@@ -36,6 +36,8 @@ func TestMetricsAreThoseOfTheLibrary(t *testing.T) {
 		return RequeueAfter(ctx, "Poll", time.Hour), o.createChild(ctx)
 	})
 	o.informer().progress.noteRewound()
+	o.informer().audit.verifiedAt.Store(&time.Time{})
+	o.informer().count(missedEvents, changeAdded)
 	text, err := os.ReadFile("testdata/library-metrics.json")
 	o.must(err)
 	var expected map[string]family

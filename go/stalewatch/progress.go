@@ -12,20 +12,18 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 )
 
-// progress is what the lists and watches of an informer have delivered, and the proof that the API server has more. It
-// does not read the store, from which a Transform or a custom informer may have dropped something.
+// progress is what the lists and watches of an informer have delivered, and the proof that the API server has more.
 type progress struct {
 	mu sync.Mutex
 	position
 	// changed is the version of the last list or change, and listed that of the last list.
-	changed   string
-	listed    string
-	checkedAt time.Time
+	changed string
+	listed  string
 	// behindSince is the time at which a check has found a change that is still missing, or zero.
 	behindSince time.Time
 	isRewound   bool
-	// disputedCount is the number of objects that a check has contradicted, until the next list.
-	disputedCount *int
+	// hasLostEvents is true from an audit's proof until the next list.
+	hasLostEvents bool
 	// relistedAt is the time at which the package has last asked for a list. needsList is true until that has come.
 	relistedAt time.Time
 	needsList  bool
@@ -35,10 +33,8 @@ type progress struct {
 
 type position struct {
 	version string
-	objects int
 	movedAt time.Time
-	// ignoresCounts means that a list has refuted the count of a check.
-	ignoresCounts bool
+	lists   int
 }
 
 func (p *progress) current() position {
@@ -58,7 +54,6 @@ func (p *progress) beginList() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.version = ""
-	p.objects = 0
 }
 
 func (p *progress) notePage(page runtime.Object, now time.Time) {
@@ -66,9 +61,6 @@ func (p *progress) notePage(page runtime.Object, now time.Time) {
 	if err != nil {
 		return
 	}
-	p.mu.Lock()
-	p.objects += meta.LenList(page)
-	p.mu.Unlock()
 	if list.GetContinue() == "" {
 		p.endList(list.GetResourceVersion(), now)
 	}
@@ -83,11 +75,8 @@ func (p *progress) endList(version string, now time.Time) {
 	p.movedAt = now
 	p.behindSince = time.Time{}
 	p.isRewound = false
-	if p.needsList && p.disputedCount != nil && *p.disputedCount == p.objects {
-		p.ignoresCounts = true
-		p.silentUntil = time.Time{}
-	}
-	p.disputedCount = nil
+	p.lists++
+	p.hasLostEvents = false
 	p.needsList = false
 }
 
@@ -95,12 +84,7 @@ func (p *progress) endList(version string, now time.Time) {
 func (p *progress) noteEvent(kind watch.EventType, version string, now time.Time) (hasMoved bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	switch {
-	case kind == watch.Added:
-		p.objects++
-	case kind == watch.Deleted:
-		p.objects--
-	case kind == watch.Bookmark && version == p.version:
+	if kind == watch.Bookmark && version == p.version {
 		return false
 	}
 	if kind != watch.Bookmark {

@@ -5,8 +5,6 @@ import (
 	"testing"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/util/flowcontrol"
 )
@@ -22,32 +20,6 @@ func allowRelists(t *testing.T, count int) {
 	original := relistRate
 	relistRate = flowcontrol.NewTokenBucketPassiveRateLimiter(1e-6, count)
 	t.Cleanup(func() { relistRate = original })
-}
-
-func TestWhatACheckProves(t *testing.T) {
-	for name, each := range map[string]struct {
-		head, item, next    string
-		remaining           int64
-		isRewound, isBehind bool
-	}{
-		"a newer list":  {"20", "10", "more", 1, false, false},
-		"an older list": {"9", "9", "more", 1, true, false},
-		"no version":    {"", "9", "more", 1, false, false},
-		"a newer item":  {"20", "11", "more", 1, false, true},
-		"more objects":  {"20", "10", "more", 2, false, true},
-		"no count":      {"20", "10", "more", 0, false, false},
-		"fewer objects": {"20", "10", "", 0, false, true},
-	} {
-		page := &corev1.ConfigMapList{Items: []corev1.ConfigMap{*withVersion("a", each.item)}}
-		page.ListMeta = metav1.ListMeta{ResourceVersion: each.head, Continue: each.next}
-		if each.remaining > 0 {
-			page.RemainingItemCount = &each.remaining
-		}
-		isRewound, isBehind := position{version: "10", objects: 2}.compare(page)
-		if isRewound != each.isRewound || isBehind != each.isBehind {
-			t.Errorf("%s: rewound %v, behind %v", name, isRewound, isBehind)
-		}
-	}
 }
 
 func TestACheckProvesNothingIfTheCacheMovesMeanwhile(t *testing.T) {
@@ -72,26 +44,6 @@ func TestACacheThatOnlyListsFeedStaysStalled(t *testing.T) {
 		expectReason(t, idle, now.Add(silenceHolds), "")
 		idle.progress.noteEvent(watch.Bookmark, "21", now)
 		expectReason(t, idle, now, "")
-	}
-}
-
-func TestAListRefutesAnEstimatedCount(t *testing.T) {
-	allowRelists(t, 2)
-	for listed, expected := range []string{"", reasonSilent} {
-		idle := idleInformer()
-		idle.progress.noteCheck(position{}, false, true, time.Now())
-		idle.progress.noteOtherCount(position{})
-		now := time.Now().Add(stalledAfter)
-		idle.progress.claimRelist(idle.evidence(now), time.Minute, now)
-		list := metav1.ListMeta{ResourceVersion: "20"}
-		idle.progress.notePage(&corev1.ConfigMapList{ListMeta: list, Items: make([]corev1.ConfigMap, listed)}, now)
-		expectReason(t, idle, now, expected)
-
-		remaining := int64(7)
-		check := metav1.ListMeta{ResourceVersion: "30", Continue: "more", RemainingItemCount: &remaining}
-		if _, isBehind := idle.progress.current().compare(&corev1.ConfigMapList{ListMeta: check}); isBehind != (listed > 0) {
-			t.Errorf("after a list of %d objects: behind %v", listed, isBehind)
-		}
 	}
 }
 

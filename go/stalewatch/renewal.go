@@ -27,17 +27,20 @@ type watchTiming struct {
 	patience time.Duration
 	// listIdle is how long a streamed list may stand still.
 	listIdle time.Duration
+	// secondLook is the time after which an audit confirms a difference, or checks a relist.
+	secondLook time.Duration
 }
 
 var defaultTiming = watchTiming{
-	tick:     time.Second,
-	settle:   5 * time.Second,
-	quiet:    70 * time.Second,
-	jitter:   20 * time.Second,
-	trial:    30 * time.Second,
-	grace:    25 * time.Second,
-	patience: 145 * time.Second,
-	listIdle: 30 * time.Second,
+	tick:       time.Second,
+	settle:     5 * time.Second,
+	quiet:      70 * time.Second,
+	jitter:     20 * time.Second,
+	trial:      30 * time.Second,
+	grace:      25 * time.Second,
+	patience:   145 * time.Second,
+	listIdle:   30 * time.Second,
+	secondLook: 10 * time.Second,
 }
 
 // deadWatchesPerConnection keeps a fault that a new connection doesn't fix from causing one after another.

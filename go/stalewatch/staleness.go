@@ -88,7 +88,7 @@ func (i *informer) lag(now time.Time) cacheLag {
 	i.lateness.lagged(lag.missing, now)
 	lag.late = i.lateness.held(now)
 	if i.isSynced.Load() {
-		lag.backlog = i.backlog.age(i.polledAt)
+		lag.backlog = max(i.backlog.age(i.polledAt), i.pressure.age())
 	}
 	lag.hasWrites = i.highestWritten > 0 || lag.missing > 0
 	if !i.startedAt.IsZero() {

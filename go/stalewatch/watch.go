@@ -179,8 +179,10 @@ func (w *observedWatch) pass(ctx context.Context, event watch.Event) {
 	select {
 	case w.out <- event:
 	default:
+		w.informer.pressure.beginWait(now.Sub(processStart))
 		w.send(ctx, event)
 		now = time.Now()
+		w.informer.pressure.endWait(now.Sub(processStart))
 	}
 	if hasMoved {
 		w.movedAt = now

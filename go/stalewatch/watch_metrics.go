@@ -12,7 +12,16 @@ var (
 		"group", "version", "resource", "reason", "purpose")
 	listFailures = counter("stalewatch_list_failures_total", "Total failed list requests by reason.",
 		"group", "version", "resource", "reason", "purpose")
-	relists = counter("stalewatch_relists_total", "Total relists by reason.", "group", "version", "resource", "reason")
+	relists      = counter("stalewatch_relists_total", "Total relists by reason.", "group", "version", "resource", "reason")
+	missedEvents = counter("stalewatch_missed_watch_events_total",
+		"Total changes that the watch missed and a relist found.", "group", "version", "resource", "change")
+)
+
+// The values of the label "change".
+const (
+	changeAdded   = "added"
+	changeUpdated = "updated"
+	changeDeleted = "deleted"
 )
 
 // The values of the label "purpose".
@@ -46,6 +55,11 @@ func (c *cluster) createCacheSeries(cached *scope) {
 	cached.series(relists, relistVerification)
 	for _, label := range []string{restartEnded, restartEndedEarly, restartRelist} {
 		cached.series(watchRestarts, label, purposeCache)
+	}
+	if c.auditEvery > 0 {
+		for _, change := range []string{changeAdded, changeUpdated, changeDeleted} {
+			cached.series(missedEvents, change)
+		}
 	}
 	for _, label := range failureLabels {
 		cached.series(watchRestarts, label, purposeCache)

@@ -23,6 +23,7 @@ import (
 var hasty = watchTiming{
 	tick: 20 * time.Millisecond, settle: 200 * time.Millisecond, quiet: 1500 * time.Millisecond,
 	trial: 2 * time.Second, grace: 2 * time.Second, patience: time.Minute, listIdle: time.Minute,
+	secondLook: 100 * time.Millisecond,
 }
 
 // idleSource has listed at version 10, and opens these events as its watch.
@@ -134,7 +135,7 @@ func (n *faultyNetwork) wrap(next http.RoundTripper) http.RoundTripper {
 			return next.RoundTrip(request)
 		}
 		query := request.URL.Query()
-		if query.Get("limit") == "1" {
+		if strings.Contains(request.Header.Get("Accept"), "PartialObjectMetadataList") {
 			n.checks.Add(1)
 		} else if !query.Has("watch") || query.Has("sendInitialEvents") {
 			n.lastList.Store(request.URL.RawQuery)

@@ -33,6 +33,7 @@ import type {
 import { CacheConditions } from "./conditions.ts";
 import { DeltaQueue } from "./delta-queue.ts";
 import { followVersion, type VersionListener } from "./deprecated.ts";
+import type { Contents } from "./differences.ts";
 import { EventHandlers } from "./event-handlers.ts";
 import { HeldEvents, type HoldPolicy } from "./held-events.ts";
 import {
@@ -216,11 +217,12 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
     this.#reflector.observers.add(observer);
   }
 
-  /** @internal Renews quiet watches, unless the cache follows another informer. Call it once, before the first list ends. */
-  superviseWatches(): WatchSource {
+  /** @internal Renews quiet watches and audits the cache, unless it follows another informer. Call it once, before the first list ends. */
+  superviseWatches(auditEveryMs: number): WatchSource {
     // Alert rules know by these series that the program decides the state itself.
     renewalCounters(this.#env.meter, this.resource);
-    return this.#relayed ?? this.#reflector.supervise(() => this.#store.size);
+    const contents = (): Contents => ({ version: this.#store.version, objects: this.#store.values() });
+    return this.#relayed ?? this.#reflector.supervise(contents, auditEveryMs);
   }
 
   /** @internal Calls `publish` as soon as the informer runs, and its result when the informer stops. */

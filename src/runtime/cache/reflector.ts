@@ -10,6 +10,8 @@ import {
   type WatchOptions,
 } from "../kube/index.ts";
 import type { InformerState, ObservedWatch, RelistRequest, WatchObserver } from "./api.ts";
+import { Audit } from "./audit.ts";
+import type { Contents } from "./differences.ts";
 import { type CompleteList, listByWatch, listPages, type ListSource, readError, readVersion } from "./list.ts";
 import { type CacheCounters, cacheCounters, reasonOf } from "./metrics.ts";
 import { ObjectValidator, type ObjectValidatorOptions } from "./object-validator.ts";
@@ -111,9 +113,10 @@ export class Reflector<T extends KubeObject> {
     return this.#lastContactAt;
   }
 
-  /** Renews quiet watches, and collects evidence of a stale sink. `size` returns the number of its objects. */
-  supervise(size: () => number): WatchSource {
-    const renewals = new WatchRenewals({ ...this.#options, size }, this.#failures);
+  /** Renews quiet watches, audits the sink unless `auditEveryMs` is 0, and collects evidence that it's stale. */
+  supervise(contents: () => Contents, auditEveryMs: number): WatchSource {
+    const cache = { ...this.#options, contents };
+    const renewals = new WatchRenewals(cache, this.#failures, new Audit(cache, auditEveryMs));
     this.#renewals = renewals;
     return {
       evidence: () => ({ ...renewals.evidence(), ...this.#failures.current }),

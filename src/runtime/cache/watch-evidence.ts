@@ -18,7 +18,11 @@ export interface WatchEvidence {
   readonly isRewound?: boolean;
   /** For how long the cache has not moved since a consistent read showed a change that it lacks. */
   readonly missingMs?: number;
-  /** When a watch last delivered something, or a list showed that the watches had missed nothing. */
+  /** An audit has proven that the cache lacks a change that no watch will deliver. */
+  readonly hasLostEvents?: boolean;
+  /** The wall time at which the last audit without a difference started. */
+  readonly verifiedAt?: number;
+  /** When a watch last delivered something. */
   readonly confirmedAt: number;
 }
 

@@ -1,6 +1,7 @@
 import { IdleTimer, messageOf, pause } from "../base/index.ts";
 import { isExpired, type KubeObject, resourceName, type WatchOptions } from "../kube/index.ts";
-import { type CheckedCache, ContentCheck } from "./content-check.ts";
+import type { Audit } from "./audit.ts";
+import type { AuditedCache } from "./differences.ts";
 import { readError } from "./list.ts";
 import { reasonOf, renewalCounters } from "./metrics.ts";
 import type { Progress } from "./reflector-states.ts";
@@ -63,11 +64,10 @@ interface Replacement<T extends KubeObject> {
  * | either | anything else | The old watch stays. |
  */
 export class WatchRenewals<T extends KubeObject> {
-  readonly #cache: CheckedCache<T>;
+  readonly #cache: AuditedCache<T>;
   readonly #failures: WatchFailures;
-  readonly #check: ContentCheck;
+  readonly #audit: Audit;
   readonly #counters: ReturnType<typeof renewalCounters>;
-  readonly #stopped: AbortController = new AbortController();
   #timer: IdleTimer | undefined;
   #watch: Watch<T> | undefined;
   /** Set during a renewal. Closes its watches. */
@@ -80,26 +80,25 @@ export class WatchRenewals<T extends KubeObject> {
   /** A mock may ignore timeouts. */
   #endsWatches = false;
 
-  constructor(cache: CheckedCache<T>, failures: WatchFailures) {
+  constructor(cache: AuditedCache<T>, failures: WatchFailures, audit: Audit) {
     this.#cache = cache;
     this.#failures = failures;
-    this.#check = new ContentCheck(cache);
+    this.#audit = audit;
     this.#counters = renewalCounters(cache.env.meter, cache.resource);
     this.#deliveredAt = this.#now;
   }
 
   evidence(): WatchEvidence {
-    const checked = this.#check.evidence();
     return {
-      ...checked,
+      ...this.#audit.evidence(),
       deadWatches: this.#deadWatches,
       sendsBookmarks: this.#sendsBookmarks,
-      confirmedAt: Math.max(checked.confirmedAt, this.#deliveredAt),
+      confirmedAt: this.#deliveredAt,
     };
   }
 
   listed(version: string): void {
-    this.#check.listed(version);
+    this.#audit.listed(version);
     this.#expiredVersion = undefined;
     this.#timer?.reset();
   }
@@ -112,8 +111,7 @@ export class WatchRenewals<T extends KubeObject> {
 
   /** Yields the events of a watch and of those that replace it. The caller keeps `progress` current, and calls `received`. */
   async *follow(watch: Watch<T>, signal: AbortSignal): AsyncGenerator<Chunk<T>, void, void> {
-    const { clock, random } = this.#cache.env;
-    this.#timer ??= new IdleTimer(clock, QUIET_MS + Math.floor(random() * JITTER_MS), () => void this.#onQuiet());
+    this.#timer ??= this.#start();
     this.#watch = watch;
     const close = (): void => {
       this.#cancelRenewal();
@@ -140,18 +138,25 @@ export class WatchRenewals<T extends KubeObject> {
   /** `version` is that of the last event. */
   received(events: Chunk<T>, version: string): void {
     this.#noteDelivery(events);
-    if (!this.#check.moveTo(version)) return;
+    if (!this.#audit.moveTo(version)) return;
     this.#timer?.reset();
     this.#cancelRenewal();
   }
 
   stop(): void {
     this.#timer?.stop();
-    this.#stopped.abort();
+    this.#audit.stop();
   }
 
   get #now(): number {
     return this.#cache.env.clock.monotonic();
+  }
+
+  #start(): IdleTimer {
+    const { clock, random } = this.#cache.env;
+    const spread = random();
+    this.#audit.start(spread);
+    return new IdleTimer(clock, QUIET_MS + Math.floor(spread * JITTER_MS), () => void this.#onQuiet());
   }
 
   #noteDelivery(events: Chunk<T>): void {
@@ -168,7 +173,7 @@ export class WatchRenewals<T extends KubeObject> {
   async #onQuiet(): Promise<void> {
     const watch = this.#watch;
     if (!watch?.request) return;
-    void this.#check.run(this.#stopped.signal);
+    void this.#audit.checkQuiet();
     const { version, hasSkipped } = watch.progress;
     if (this.#renewal || this.#now - watch.request.openedAt < MIN_AGE_MS) return;
     // A new watch would meet the damaged event again, and the list that repairs it is waiting for this watch to end.

@@ -103,13 +103,13 @@ export class BuiltInformer<T extends ListedObject> {
   }
 
   /** Runs from the first call to the last `release`. Rejects with the errors of `loadCluster`. */
-  async acquire(env: Env): Promise<void> {
+  async acquire(env: Env, auditEveryMs: number): Promise<void> {
     this.#users += 1;
     if (!this.#running) {
       const [stop, connection] = [new AbortController(), this.#connect(env)];
       const ended = connection.then(
         async (open) => {
-          await this.#follow(open.client, env, stop.signal);
+          await this.#follow(open.client, env, auditEveryMs, stop.signal);
           await open.close();
         },
         () => {}, // thrown below
@@ -157,7 +157,7 @@ export class BuiltInformer<T extends ListedObject> {
     return { ...type, ...object };
   }
 
-  async #follow(client: ListerWatcher, env: Env, signal: AbortSignal): Promise<void> {
+  async #follow(client: ListerWatcher, env: Env, auditEveryMs: number, signal: AbortSignal): Promise<void> {
     const emit = (verb: string, value?: unknown): void => {
       // Unlike `emit` of Node, this needs no listener for errors, and a listener that throws keeps no other one from its event.
       for (const listener of this.#events.listeners(verb)) {
@@ -177,7 +177,10 @@ export class BuiltInformer<T extends ListedObject> {
       usesWatchList: false,
       env,
     });
-    this.#reflected = reflector.supervise(() => this.#objects.size);
+    this.#reflected = reflector.supervise(
+      () => ({ version: this.#version, objects: this.#objects.values() }),
+      auditEveryMs,
+    );
     emit("connect");
     await reflector.run(signal);
   }

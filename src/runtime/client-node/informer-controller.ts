@@ -39,7 +39,7 @@ export interface InformerControllerOptions<T extends ListedObject, N extends str
       ControllerOptions<KubeObject, N>,
       "intervals" | "concurrency" | "rateLimiter" | "reconcileTimeout" | "onDeleted"
     >,
-    Pick<BaseManagerOptions, "syncPeriod" | "shutdownTimeoutMs"> {
+    Pick<BaseManagerOptions, "syncPeriod" | "auditEvery" | "shutdownTimeoutMs"> {
   /** The objects to reconcile. */
   for: InformerSource<T> | InformerSourceV0<T> | SourceByKind<InformerSource<T> | InformerSourceV0<T>>;
   /** The other informers that `reconcile` reads. A change of an object triggers a reconcile of its controller in `ownerReferences`. */
@@ -68,6 +68,7 @@ const OPTIONS: Readonly<Record<keyof InformerControllerOptions<ListedObject, nev
   reconcileTimeout: true,
   onDeleted: true,
   syncPeriod: true,
+  auditEvery: true,
   shutdownTimeoutMs: true,
   env: true,
 };
@@ -103,6 +104,7 @@ export class InformerController<T extends ListedObject, N extends string = never
       program,
       env,
       syncPeriod,
+      auditEvery,
       shutdownTimeoutMs,
       ...rest
     } = options;
@@ -142,7 +144,7 @@ export class InformerController<T extends ListedObject, N extends string = never
       independent: true,
       cacheName: CLIENT_NODE_PREFIX + name,
       cacheBackoff: CACHE_BACKOFF,
-      ...omitUndefined({ syncPeriod, shutdownTimeoutMs }),
+      ...omitUndefined({ syncPeriod, auditEvery, shutdownTimeoutMs }),
     });
     reserveMetrics(this.#env.meter);
     publishProgram(this.#env.meter, program, name);
@@ -167,7 +169,7 @@ export class InformerController<T extends ListedObject, N extends string = never
     const unpublish = publishSyncPeriods(meter, () => this.#group.status().controllers);
     this.#reconciles.open();
     try {
-      await Promise.all(this.#built.map((informer) => informer.acquire(env)));
+      await Promise.all(this.#built.map((informer) => informer.acquire(env, this.#group.auditEveryMs)));
       // A reconcile gets neither `live` nor `write`, so only caches use this client.
       await this.#group.run({ signal, env, client: this.#listerWatcher() as LiveReader & Writer });
     } finally {

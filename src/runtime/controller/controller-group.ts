@@ -11,7 +11,13 @@ import {
   whenAborted,
   withTimeout,
 } from "../base/index.ts";
-import { type Informer, InformerSet, type InformerSetOptions, type InformerStatus } from "../cache/index.ts";
+import {
+  AUDIT_EVERY_MS,
+  type Informer,
+  InformerSet,
+  type InformerSetOptions,
+  type InformerStatus,
+} from "../cache/index.ts";
 import { KubeClient, type LiveReader, type Resource, resourceName, type Writer } from "../kube/index.ts";
 import { type CatchUp, createCatchUp } from "./consistency/catch-up.ts";
 import { OwnCacheState } from "./consistency/own-cache-state.ts";
@@ -34,6 +40,11 @@ export interface BaseManagerOptions {
   leaderElection?: LeaderElectionOptions;
   /** How often every object is reconciled without an event, and how often controllers sweep. 0 disables both. Defaults to "10m". */
   syncPeriod?: string | number;
+  /**
+   * How often each cache is compared with the API server, to find events that its watch has lost. Caches with over 5,000 objects are
+   * audited less often. 0 turns audits off. Defaults to "10m".
+   */
+  auditEvery?: string | number;
   /** In the format of Kubernetes, such as "StaleControllerConsistencyJob=false". */
   featureGates?: string;
   /** The field manager of all writes. By default, each controller writes under its own name. */
@@ -120,6 +131,8 @@ const SHUTDOWN_TIMEOUT_MS = 30_000;
  * and deleted while this process listed its caches.
  */
 export class ControllerGroup {
+  /** @internal */
+  readonly auditEveryMs: number;
   readonly #options: ControllerGroupOptions;
   readonly #syncPeriodMs: number;
   readonly #gates: ReadonlyMap<string, boolean>;
@@ -135,7 +148,7 @@ export class ControllerGroup {
 
   /** Throws `BAD_MANAGER`, `BAD_INTERVAL`, `BAD_FEATURE_GATE` or `BAD_DURATION` for invalid options. */
   constructor(options: ControllerGroupOptions) {
-    const { controllers, syncPeriod = SYNC_PERIOD, featureGates = "" } = options;
+    const { controllers, syncPeriod = SYNC_PERIOD, auditEvery = AUDIT_EVERY_MS, featureGates = "" } = options;
     this.#options = options;
     for (const controller of controllers) this.#addController(controller);
     if (options.independent && options.leaderElection) {
@@ -144,6 +157,10 @@ export class ControllerGroup {
     this.#syncPeriodMs = typeof syncPeriod === "number" ? syncPeriod : parseDuration(syncPeriod);
     if (!(this.#syncPeriodMs >= 0)) {
       throw badManager(`invalid sync period ${syncPeriod}`, 'use "10m", or 0 to disable it');
+    }
+    this.auditEveryMs = typeof auditEvery === "number" ? auditEvery : parseDuration(auditEvery);
+    if (!(this.auditEveryMs >= 0 && Number.isFinite(this.auditEveryMs))) {
+      throw badManager(`invalid auditEvery ${auditEvery}`, 'use "10m", or 0 to turn audits off');
     }
     requireFieldManager(options.fieldManager);
     const gates = new Set(controllers.map(({ resource }) => consistencyGate(resource.kind)));
@@ -237,7 +254,7 @@ export class ControllerGroup {
       writeSpans: new WriteSpans(),
       cacheOf: (resource, scope) => {
         const informer = informers.get(resource, scope);
-        if (this.#options.supervisesCaches !== false) OwnCacheState.follow(informer, env);
+        if (this.#options.supervisesCaches !== false) OwnCacheState.follow(informer, env, this.auditEveryMs);
         this.#options.onCache?.(informer);
         return informer;
       },

@@ -77,6 +77,14 @@ export const ownCacheStaleInfo: MetricDefinition<WrittenCacheLabel | "state" | "
   stability: "ALPHA",
 };
 
+export const cacheVerifiedTimestamp: MetricDefinition<WrittenCacheLabel> = {
+  name: "stalewatch_cache_verified_timestamp_seconds",
+  type: "gauge",
+  help: "Unix time at which an audit last found the cache equal to the API server. Absent before that.",
+  labels: writtenCacheLabels,
+  stability: "ALPHA",
+};
+
 /** Values of the label `result` in controller-runtime's counter. */
 export type ReconcileResult = "success" | "error" | "requeue" | "requeue_after";
 
@@ -283,6 +291,7 @@ export const writeMetrics: readonly MetricDefinition[] = [
   cacheLateWrite,
   ownCacheState,
   ownCacheStaleInfo,
+  cacheVerifiedTimestamp,
   recoveredTriggers,
   eventsTotal,
 ];
@@ -298,6 +307,7 @@ export const controllerMetrics: readonly MetricDefinition[] = [
   cacheLateWrite,
   ownCacheState,
   ownCacheStaleInfo,
+  cacheVerifiedTimestamp,
   reconcileTotal,
   reconcileErrors,
   terminalErrors,

@@ -159,6 +159,7 @@ const knownOptions: Readonly<Record<Exclude<keyof ManagerOptions, DeprecatedOpti
   kubeconfig: true,
   leaderElection: true,
   syncPeriod: true,
+  auditEvery: true,
   featureGates: true,
   fieldManager: true,
   cacheSyncTimeoutMs: true,

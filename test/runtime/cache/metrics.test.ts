@@ -59,7 +59,7 @@ test.each([
 
 test("exports every series with a closed label set as 0 from the start", async () => {
   const meter = new PrometheusMeter({ catalog: cacheMetrics, processMetrics: false });
-  new Informer({ client: new ScriptedServer(), resource: things, env: { meter } }).superviseWatches();
+  new Informer({ client: new ScriptedServer(), resource: things, env: { meter } }).superviseWatches(0);
   headCounters(meter, things);
   const lines = await scraped(meter);
   for (const { name, labels } of cacheMetrics) {

@@ -376,7 +376,7 @@ describe("without a type checker", () => {
 
 describe("a resync", () => {
   test("of 10 000 unchanged objects sends no requests", async () => {
-    await using rig = await Rig.make({ syncPeriod: "10m" });
+    await using rig = await Rig.make({ syncPeriod: "10m", auditEvery: 0 });
     for (let nth = 0; nth < 10_000; nth++) rig.createRun(`run-${nth}`);
     let seen = 0;
     await rig.run(

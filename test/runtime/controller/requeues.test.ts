@@ -336,7 +336,7 @@ describe("an event that does not reach the cache", () => {
     await using _ = rig;
     rig.cluster.faults.dropNext(configMaps, 1);
     await change(rig, "second");
-    await rig.settle(30 * 60_000);
+    await rig.settle(60_000);
     expect(noteOf(rig)).toBe("first");
     rig.cluster.faults.expire(configMaps);
     await rig.settle(HOUR);

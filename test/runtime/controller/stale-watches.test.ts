@@ -1,103 +1,10 @@
 // Faults of the watch of a type that a controller only reads, with each kind of cache.
-import { Registry } from "prom-client";
 import { describe, expect, it } from "vitest";
-import { InformerController } from "../../../src/client-node.ts";
-import { type LogFields, noopLog, type Transport } from "../../../src/runtime/base/index.ts";
-import { BuiltInformer } from "../../../src/runtime/client-node/built-informer.ts";
-import { Controller, ControllerGroup } from "../../../src/runtime/controller/index.ts";
-import { ApiError, KubeClient, type Resource, resources } from "../../../src/runtime/kube/index.ts";
-import { ApplicationMeter } from "../../../src/runtime/telemetry/index.ts";
-import { EmbeddedCluster } from "../../../src/testing/index.ts";
-import { batchOf, informerOf } from "../client-node/application.ts";
+import { ApiError, resources } from "../../../src/runtime/kube/index.ts";
+import { start } from "./watch-scene.ts";
 
 const { jobs } = resources;
 const CONVERSION = "storage is (re)initializing: conversion webhook for batch/v1, Kind=Job failed: EOF";
-const spec = { suspend: true, template: { spec: { restartPolicy: "Never", containers: [{ name: "a", image: "a" }] } } };
-
-type Kind = "Manager" | "informerSource" | "makeInformer" | "sidecar";
-
-interface Options {
-  readonly resource?: Resource;
-  readonly namespaces?: string[];
-  readonly restartsAtOnce?: boolean;
-  readonly delaySeconds?: number;
-}
-
-async function start(kind: Kind, options: Options = {}) {
-  const { resource = jobs, namespaces = ["shop"], restartsAtOnce = false, delaySeconds } = options;
-  const cluster = await EmbeddedCluster.start();
-  const { clock, faults } = cluster;
-  const registry = new Registry();
-  const lines: LogFields[] = [];
-  const messages: string[] = [];
-  const note = (message: string, fields?: LogFields): void => {
-    messages.push(message);
-    if (message.startsWith("Cache ")) lines.push({ message, ...fields });
-  };
-  const env = { clock, random: () => 0.5, log: { ...noopLog, info: note, warn: note } };
-  const scene = { lists: 0, requests: 0, restarts: true, seen: new Set<string>(), rewrite: (path: string) => path };
-  const direct = cluster.transport();
-  const transport: Transport = {
-    close: () => direct.close(),
-    exchange(request) {
-      scene.requests += 1;
-      if (/limit=500|sendInitialEvents/.test(request.path)) scene.lists += 1;
-      return direct.exchange({ ...request, path: scene.rewrite(request.path) });
-    },
-  };
-  const client = new KubeClient({ transport, env });
-  const reconcile = ({ key }: { key: string }): undefined => void scene.seen.add(key);
-  const stop = new AbortController();
-  const { signal } = stop;
-  const run = async (): Promise<void> => {
-    if (kind === "informerSource") {
-      const informer = new BuiltInformer(resource, {}, async () => ({ client, async close() {} }));
-      const source = { informer, resource, list: () => informer.listLive() };
-      return new InformerController("a", { for: source, reconcile, registry, env }).run({ signal });
-    }
-    if (kind === "makeInformer") {
-      const list = () => ((scene.lists += 1), batchOf(cluster).listJobForAllNamespaces());
-      const informer = informerOf(cluster, "/apis/batch/v1/jobs", list);
-      if (restartsAtOnce) informer.on("error", () => !signal.aborted && void informer.start());
-      const controller = new InformerController("a", { for: { informer, resource, list }, reconcile, registry, env });
-      informer.on("error", () => scene.restarts && clock.setTimer(() => void informer.start(), 5_000));
-      void informer.start();
-      return controller.run({ signal });
-    }
-    const controllers = namespaces.map(
-      (namespace) => new Controller(namespace, { for: { resource, scope: { namespace } }, reconcile }),
-    );
-    const group = new ControllerGroup({ controllers, supervisesCaches: kind === "Manager" });
-    return group.run({ signal, client, env: { ...env, meter: ApplicationMeter.of(registry, env) } });
-  };
-  const create = (name: string, namespace = "shop"): void =>
-    void cluster.objects.create(resource, { metadata: { name, namespace }, spec });
-  const advance = (seconds: number): Promise<void> => cluster.settle({ advance: seconds * 1_000 });
-  const find = async (pattern: RegExp): Promise<string> =>
-    Array.from((await registry.metrics()).matchAll(pattern), (match) => match.slice(1).join(" ")).join();
-  create("first");
-  if (delaySeconds) faults.delay(resource, delaySeconds * 1_000);
-  const running = run();
-  await advance(10);
-  return Object.assign(scene, {
-    lists: 0,
-    requests: 0,
-    cluster,
-    faults,
-    lines,
-    messages,
-    create,
-    advance,
-    find,
-    stale: () => find(/^stalewatch_own_cache_stale_info.*state="(\w+)",reason="(\w+)"\} 1/gm),
-    renewals: () => find(/^stalewatch_watch_renewals_total.*result="(\w+)"\} (\d+)/gm),
-    async [Symbol.asyncDispose](): Promise<void> {
-      stop.abort();
-      await Promise.all([running, advance(1)]);
-      await cluster[Symbol.asyncDispose]();
-    },
-  });
-}
 
 /** Takes 20 s. A restore undoes the last Jobs. */
 async function outage(scene: Awaited<ReturnType<typeof start>>, restores: boolean): Promise<void> {
@@ -257,17 +164,6 @@ describe.each(["Manager", "informerSource"] as const)("the reflector of %s", (ki
     await scene.advance(240);
     expect(scene.seen).toContain("shop/missed");
     expect(await scene.stale()).toBe("stalled silent");
-  });
-
-  it("lists only once for a count that is wrong", async () => {
-    await using scene = await start(kind);
-    scene.faults.withholdBookmarks(jobs);
-    scene.rewrite = (path) => (path.endsWith("limit=1") ? `${path}&labelSelector=none` : path);
-    for (const name of "abc") {
-      scene.cluster.objects.create(resources.namespaces, { metadata: { name } });
-      await scene.advance(200);
-      expect([await scene.stale(), scene.lists]).toEqual(["", 1]);
-    }
   });
 
   it("lists nothing if the API server cannot resume even a recent watch", async () => {

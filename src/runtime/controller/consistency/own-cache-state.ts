@@ -17,7 +17,7 @@ import {
   type WatchSource,
 } from "../../cache/index.ts";
 import { resourceName } from "../../kube/index.ts";
-import { OWN_CACHE_STATES, ownCacheStaleInfo, ownCacheState } from "../metrics.ts";
+import { cacheVerifiedTimestamp, OWN_CACHE_STATES, ownCacheStaleInfo, ownCacheState } from "../metrics.ts";
 import { type CacheEvidence, type Staleness, stalenessOf, staysMissing } from "./cache-state.ts";
 import { writeEvidenceOf } from "./missing-writes.ts";
 import { REASON_TEXTS } from "./stale-reasons.ts";
@@ -71,13 +71,13 @@ export class OwnCacheState {
   #timer: Timer | undefined;
 
   /** Follows the cache until it stops. Controllers that share a cache share its series. */
-  static follow(cache: Informer, env: Env): void {
-    getOrCreate(byCache, cache, () => new OwnCacheState(cache, env));
+  static follow(cache: Informer, env: Env, auditEveryMs: number): void {
+    getOrCreate(byCache, cache, () => new OwnCacheState(cache, env, auditEveryMs));
   }
 
-  private constructor(cache: Informer, env: Env) {
+  private constructor(cache: Informer, env: Env, auditEveryMs: number) {
     this.#cache = cache;
-    this.#source = cache.superviseWatches();
+    this.#source = cache.superviseWatches(auditEveryMs);
     this.#env = env;
     cache.whileRunning(() => this.#start());
   }
@@ -136,9 +136,12 @@ export class OwnCacheState {
     const labels = cacheLabels(this.#cache.name, this.#cache.resource);
     const states = meter.gauge(ownCacheState);
     const info = meter.gauge(ownCacheStaleInfo);
+    const verified = meter.gauge(cacheVerifiedTimestamp);
     let exported: Staleness | undefined;
     const stop = meter.onCollect(() => {
-      const stale = this.#report(this.#evidence());
+      const evidence = this.#evidence();
+      if (evidence.verifiedAt !== undefined) verified.labels(labels).set(evidence.verifiedAt / 1_000);
+      const stale = this.#report(evidence);
       if (exported) info.remove({ ...labels, ...exported });
       exported = stale;
       if (exported) info.labels({ ...labels, ...exported }).set(1);
@@ -148,6 +151,7 @@ export class OwnCacheState {
     return () => {
       stop();
       this.#timer?.cancel();
+      verified.remove(labels);
       if (exported) info.remove({ ...labels, ...exported });
       for (const state of OWN_CACHE_STATES) states.remove({ ...labels, state });
     };
@@ -165,7 +169,7 @@ export class OwnCacheState {
     this.#evaluateLater(signs.some(Boolean) ? EVALUATE_EVERY_MS : LAG_BUDGET_MS);
     // A watch that fails loses nothing: it resumes when its cause is fixed.
     const canHelp = this.#source.relist !== undefined && !evidence.failure;
-    if (canHelp && (evidence.isRewound || staysMissing(evidence))) this.relist();
+    if (canHelp && (evidence.isRewound || evidence.hasLostEvents || staysMissing(evidence))) this.relist();
   }
 
   /** Returns the state, and logs it if it has changed. */

@@ -1,0 +1,145 @@
+import { describe, expect, it } from "vitest";
+import { seededRandom } from "../../../src/runtime/base/index.ts";
+import { ControllerGroup } from "../../../src/runtime/controller/index.ts";
+import { ApiError, resources } from "../../../src/runtime/kube/index.ts";
+import { start } from "./watch-scene.ts";
+
+const { jobs } = resources;
+const LOST = "Cache has lost an event";
+const VERIFIED = /^stalewatch_cache_verified_timestamp_seconds.* ([\d.]+)/gm;
+const MISSED = /^stalewatch_missed_watch_events_total.*change="(\w+)"\} ([1-9])/gm;
+
+type Scene = Awaited<ReturnType<typeof start>>;
+
+const CHANGES: Record<string, (scene: Scene) => unknown> = {
+  added: (scene) => scene.create("lost"),
+  updated: ({ cluster }) => cluster.objects.patch(jobs, "shop/first", { metadata: { labels: { a: "b" } } }),
+  deleted: ({ cluster }) => cluster.objects.delete(jobs, "shop/first", { propagationPolicy: "Background" }),
+};
+
+/** Keeps the cache moving, so that it's never quiet. */
+async function churn(scene: Scene, seconds: number): Promise<void> {
+  for (let passed = 0; passed < seconds; passed += 30) {
+    scene.create(`busy-${scene.cluster.currentVersion()}`);
+    await scene.advance(30);
+  }
+}
+
+describe.each(["Manager", "informerSource"] as const)("the audit of %s", (kind) => {
+  describe.each(Object.entries(CHANGES))("for an object that was %s", (change, cause) => {
+    it.each([true, false])("heals a lost event of a busy cache, and is quiet without one: %s", async (isLost) => {
+      await using scene = await start(kind);
+      if (isLost) scene.faults.dropNext(jobs, 1);
+      cause(scene);
+      await churn(scene, 720);
+      expect([scene.lists, await scene.find(MISSED)]).toEqual(isLost ? [1, `${change} 1`] : [0, ""]);
+      expect(scene.lines).toMatchObject(isLost ? [{ message: LOST, object: expect.stringMatching(/^shop\//) }] : []);
+      expect(await scene.find(/^stalewatch_relists_total.*"verification"\} (\d)/gm)).toBe(String(scene.lists));
+      expect(scene.cluster.clock.now() / 1_000 - Number(await scene.find(VERIFIED))).toBeLessThan(150);
+    });
+
+    it("heals a lost event of a small quiet cache within two minutes, without calling it stale", async () => {
+      await using scene = await start(kind);
+      scene.faults.withholdBookmarks(jobs);
+      scene.faults.dropNext(jobs, 1);
+      cause(scene);
+      scene.create("later");
+      await scene.advance(120);
+      expect([await scene.find(MISSED), scene.lines]).toMatchObject([`${change} 1`, [{ message: LOST }]]);
+    });
+  });
+
+  it("is off with auditEvery: 0", async () => {
+    await using scene = await start(kind, { auditEvery: 0 });
+    scene.faults.dropNext(jobs, 1);
+    scene.create("lost");
+    await churn(scene, 900);
+    expect(scene).toMatchObject({ audits: [], lists: 0, lines: [] });
+    expect(await scene.find(VERIFIED)).toBe("");
+  });
+
+  it("stops if a relist doesn't help, and says so", async () => {
+    await using scene = await start(kind, { auditEvery: "1m" });
+    scene.rewrite = (path, isAudit) => (isAudit ? `${path}&fieldSelector=metadata.name!%3Dfirst` : path);
+    await churn(scene, 600);
+    expect([scene.lists, scene.audits.length, await scene.find(MISSED)]).toEqual([1, 4, ""]);
+    expect(scene.messages.at(-1)).toBe("No longer auditing cache, because a relist didn't help");
+  });
+
+  it("calls watches stalled that send neither bookmarks nor changes any more", async () => {
+    await using scene = await start(kind);
+    scene.create("second");
+    scene.cluster.objects.create(resources.namespaces, { metadata: { name: "other" } });
+    await scene.advance(120);
+    scene.faults.withholdBookmarks(jobs);
+    scene.faults.dropNext(jobs, 1_000);
+    for (const round of "abc") {
+      scene.cluster.objects.patch(jobs, "shop/second", { metadata: { labels: { round } } });
+      await scene.advance(480);
+      expect(await scene.stale()).toBe("stalled silent");
+    }
+  });
+});
+
+it.each([
+  [410, true],
+  [500, false],
+])("after status %i for its exact version, an audit lists the latest state: %s", async (status, isVerified) => {
+  await using scene = await start("Manager", { auditEvery: "1m" });
+  scene.rewrite = (path) => {
+    if (path.includes("Exact")) throw new ApiError({ status, reason: "", message: "no" });
+    return path;
+  };
+  await churn(scene, 120);
+  expect([(await scene.find(VERIFIED)) !== "", scene.lines]).toEqual([isVerified, []]);
+});
+
+it("a large cache is read in pages, and audited less often", async () => {
+  await using scene = await start("Manager", { resource: resources.leases, auditEvery: "1m" });
+  for (let count = 0; count < 9_900; count += 1)
+    scene.cluster.objects.create(resources.leases, { metadata: { namespace: "shop", name: `a-${count}` } });
+  await scene.advance(60);
+  expect(scene.audits).toHaveLength(20);
+  await scene.advance(100);
+  expect(scene.audits.filter((path) => path.includes("limit=500"))).toHaveLength(20);
+  await scene.advance(30);
+  expect(scene.audits.filter((path) => path.includes("limit=500"))).toHaveLength(40);
+});
+
+it.each([true, false])("a quiet cache beyond one page is audited early if its count differs: %s", async (differs) => {
+  await using scene = await start("Manager");
+  scene.faults.withholdBookmarks(jobs);
+  for (let count = 0; count < 110; count += 1) scene.create(`a-${count}`);
+  await scene.advance(1);
+  if (differs) scene.faults.dropNext(jobs, 1);
+  scene.create("z");
+  await scene.advance(130);
+  expect([scene.audits.length, await scene.stale()]).toEqual(differs ? [2, "lagging late"] : [1, ""]);
+});
+
+it("1,000 audits of a late cache with a selector raise no suspicion under churn", async () => {
+  await using scene = await start("Manager", { auditEvery: "1s", labelSelector: "tier=gold", delaySeconds: 2 });
+  await scene.advance(10);
+  const { objects } = scene.cluster;
+  const random = seededRandom(1);
+  const existing = new Set<string>();
+  scene.audits.length = 0;
+  for (let second = 0; second < 1_000; second += 1) {
+    for (let change = 0; change < 3; change += 1) {
+      const name = `a-${Math.floor(random() * 20)}`;
+      const labels = { tier: random() < 0.7 ? "gold" : "silver", second: String(second) };
+      if (!existing.has(name)) scene.create(name);
+      existing.add(name);
+      objects.patch(jobs, `shop/${name}`, { metadata: { labels } });
+      if (random() < 0.3 && existing.delete(name))
+        objects.delete(jobs, `shop/${name}`, { propagationPolicy: "Background" });
+    }
+    await scene.advance(1);
+  }
+  // A suspicion would have put off the next audit for 10 s.
+  expect([scene.audits.length, scene.lines]).toEqual([1_000, []]);
+});
+
+it.each([-1, Number.NaN, Number.POSITIVE_INFINITY])("auditEvery: %s is rejected", (auditEvery) => {
+  expect(() => new ControllerGroup({ controllers: [], auditEvery })).toThrow("invalid auditEvery");
+});
