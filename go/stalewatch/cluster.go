@@ -3,8 +3,11 @@
 package stalewatch
 
 import (
+	"cmp"
+	"errors"
 	"net"
 	"net/http"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -12,36 +15,105 @@ import (
 	"github.com/go-logr/logr"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	utilnet "k8s.io/apimachinery/pkg/util/net"
+	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/metadata"
+	"k8s.io/client-go/rest"
 	toolscache "k8s.io/client-go/tools/cache"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
 )
 
-// cluster is what the clients and the informers of one manager share.
+// cluster is what the clients and the informers of one cache share.
 type cluster struct {
+	policy
 	name           string
 	host           string
 	pathPrefix     string
 	syncPeriod     time.Duration
 	specialPeriods []time.Duration
-	limits         limits
-	timing         watchTiming
-	renews         bool
-	relists        bool
-	// auditEvery is 0 without audits.
-	auditEvery  time.Duration
-	metadata    metadata.Interface
-	logger      logr.Logger
-	scheme      *runtime.Scheme
-	exempt      map[schema.GroupKind]bool
-	hasInformer atomic.Bool
-	replays     replays
+	scheme         *runtime.Scheme
+	metadata       metadata.Interface
+	hasInformer    atomic.Bool
+	// home is the manager's cluster if this one belongs to a further cache, and otherwise nil.
+	home *cluster
+
+	// Only the manager's cluster has controllers, with the name of each running gate as a key.
+	controllers sync.Map
+
+	// Only a root uses the other fields.
+	replays replays
 	// retiredConnection is the last one that has had a dead watch.
 	retiredConnection atomic.Pointer[net.Conn]
-	// controllers has the name of each running gate as a key.
-	controllers sync.Map
 	// pendingEvents has the *pendingEvents of each gate's queue as a key.
 	pendingEvents sync.Map
+}
+
+// policy is the result of the Settings, and applies to all caches of a manager.
+type policy struct {
+	limits  limits
+	timing  watchTiming
+	renews  bool
+	relists bool
+	// auditEvery is 0 without audits.
+	auditEvery time.Duration
+	exempt     map[schema.GroupKind]bool
+	logger     logr.Logger
+}
+
+// cover changes the options of a cache so that the package follows its informers, and returns the rest.Config to create
+// it with. Call auditWith before the cache starts.
+func cover(name string, config *rest.Config, options *cache.Options, with policy) (*cluster, *rest.Config, error) {
+	if name == "" || config == nil {
+		return nil, nil, errors.New("pass a name and a rest.Config")
+	}
+	server, _, err := rest.DefaultServerUrlFor(config)
+	if err != nil {
+		return nil, nil, err
+	}
+	covered := &cluster{
+		policy:         with,
+		name:           name,
+		host:           server.Host,
+		pathPrefix:     strings.TrimSuffix(server.Path, "/"),
+		syncPeriod:     defaultSyncPeriod,
+		specialPeriods: specialPeriods(*options),
+		scheme:         cmp.Or(options.Scheme, scheme.Scheme),
+	}
+	if options.SyncPeriod != nil {
+		covered.syncPeriod = *options.SyncPeriod
+	}
+	config = rest.CopyConfig(config)
+	config.Wrap(covered.wrapTransport)
+	options.NewInformer = covered.wrapNewInformer(options.NewInformer)
+	return covered, config, nil
+}
+
+// auditWith takes the HTTP client of the cache. Audits don't use up the requests of a RateLimiter in the rest.Config,
+// which the program's own clients share.
+func (c *cluster) auditWith(config *rest.Config, client *http.Client) (err error) {
+	config = rest.CopyConfig(config)
+	config.RateLimiter = nil
+	config.QPS = -1
+	c.metadata, err = metadata.NewForConfigAndClient(config, client)
+	return err
+}
+
+// isRemote is true for a further cache with another API server than the manager's.
+func (c *cluster) isRemote() bool {
+	return c.home != nil && (c.host != c.home.host || c.pathPrefix != c.home.pathPrefix)
+}
+
+// root is the same for all caches of the manager's API server, because a write to it concerns them all.
+func (c *cluster) root() *cluster {
+	if c.home == nil || c.isRemote() {
+		return c
+	}
+	return c.home
+}
+
+func (c *cluster) ofManager() *cluster {
+	return cmp.Or(c.home, c)
 }
 
 // limits end each wait.
@@ -61,7 +133,14 @@ func (l limits) of(missing *missingWrite) time.Duration {
 	return l.doubt
 }
 
+// wrapTransport doesn't wrap twice, because a further cache often gets the manager's rest.Config or HTTP client.
 func (c *cluster) wrapTransport(next http.RoundTripper) http.RoundTripper {
+	for inner, isWrapper := next.(utilnet.RoundTripperWrapper); isWrapper; {
+		if own, isOwn := inner.(*transport); isOwn && own.cluster.root() == c.root() {
+			return next
+		}
+		inner, isWrapper = inner.WrappedRoundTripper().(utilnet.RoundTripperWrapper)
+	}
 	return &transport{cluster: c, next: next}
 }
 
@@ -111,7 +190,7 @@ func (c *cluster) wrapNewInformer(create newInformerFunc) newInformerFunc {
 func (c *cluster) informersFor(written target) []*informer {
 	var found []*informer
 	for _, each := range allInformers.list() {
-		if each.cluster != c || each.isExempt || !each.hasAnswer.Load() {
+		if each.cluster.root() != c.root() || each.isExempt || !each.hasAnswer.Load() {
 			continue
 		}
 		if scope := each.scope.Load(); scope != nil && scope.covers(written) {

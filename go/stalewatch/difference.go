@@ -10,7 +10,6 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/flowcontrol"
 )
 
@@ -177,12 +176,4 @@ func (c *comparison) addUnlisted(stored contents) {
 			c.differences[key] = difference{cached: cached, isLost: c.listVersion == stored.version}
 		}
 	}
-}
-
-// withoutRateLimit keeps audits from using up the requests of a RateLimiter that the program's clients share.
-func withoutRateLimit(config *rest.Config) *rest.Config {
-	config = rest.CopyConfig(config)
-	config.RateLimiter = nil
-	config.QPS = -1
-	return config
 }

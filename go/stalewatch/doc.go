@@ -14,6 +14,8 @@
 //	gate := stalewatch.NewGate("cronjob", r)
 //	err = ctrl.NewControllerManagedBy(mgr).For(&v1.CronJob{}).WithOptions(gate.Options(mgr)).Complete(gate)
 //
+// Create a further cache with [NewCache], and another cluster with [NewCluster].
+//
 // Pass the context of the reconcile to each write: it tells the package which object must wait.
 //
 // To read the source, follow a write. transport.go sees its response, and write.go finds out what it has done.

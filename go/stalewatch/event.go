@@ -43,7 +43,7 @@ func (i *informer) announceEvent(event watch.Event) {
 	}
 	text := change + " " + resourceName(scope.GroupVersionResource) + " " + keyOf(object)
 	named := &namedEvent{change: change, text: text, at: currentMoment()}
-	for pending := range i.cluster.pendingEvents.Range {
+	for pending := range i.cluster.root().pendingEvents.Range {
 		pending.(*pendingEvents).note(object, named)
 	}
 }

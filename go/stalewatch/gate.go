@@ -102,7 +102,7 @@ func (g *Gate[request]) attach(cluster *cluster) {
 		g.resyncs.exportPeriod(g.name, cluster)
 		cluster.controllers.Store(g.name, true)
 		for _, each := range allInformers.list() {
-			if each.cluster == cluster {
+			if each.cluster.ofManager() == cluster {
 				each.createGateCounters()
 			}
 		}

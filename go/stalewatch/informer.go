@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 )
 
-// informer is what the package knows about one informer of the manager's cache.
+// informer is what the package knows about one informer.
 //
 // Each call of the shared informer or its store goes through a foreignLock.
 type informer struct {
@@ -183,7 +183,7 @@ func (i *informer) onAdd(item any, isInFirstList bool) {
 		return
 	}
 	if !isInFirstList {
-		i.cluster.replays.noteChange(object, currentMoment())
+		i.cluster.root().replays.noteChange(object, currentMoment())
 	}
 	i.checkEvent(object, true)
 }
@@ -196,9 +196,9 @@ func (i *informer) onUpdate(oldItem, item any) {
 	old, ok := oldItem.(metav1.Object)
 	isResync := ok && old.GetResourceVersion() == object.GetResourceVersion()
 	if isResync {
-		i.cluster.replays.noteResync(currentMoment())
+		i.cluster.root().replays.noteResync(currentMoment())
 	} else {
-		i.cluster.replays.noteChange(object, currentMoment())
+		i.cluster.root().replays.noteChange(object, currentMoment())
 	}
 	i.checkEvent(object, !isResync)
 }
@@ -224,7 +224,7 @@ func (i *informer) onRemoval(item any) {
 	if err != nil {
 		return
 	}
-	i.cluster.replays.noteChange(object, currentMoment())
+	i.cluster.root().replays.noteChange(object, currentMoment())
 	key := keyOf(object)
 	i.mu.Lock()
 	i.backlog.noteHandled(versionOf(object))

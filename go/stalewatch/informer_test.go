@@ -41,7 +41,7 @@ func (f *fakeInformer) HasSynced() bool { return f.isSynced }
 func idleInformer() *informer {
 	store := struct{ toolscache.Store }{toolscache.NewStore(toolscache.MetaNamespaceKeyFunc)}
 	idle := &informer{
-		cluster: &cluster{limits: limits{wait: defaultMaxWait, doubt: maxDoubt}},
+		cluster: &cluster{policy: policy{limits: limits{wait: defaultMaxWait, doubt: maxDoubt}}},
 		shared:  &fakeInformer{store: store, isSynced: true},
 		missing: map[string][]*missingWrite{},
 	}

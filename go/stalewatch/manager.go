@@ -6,12 +6,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/client-go/kubernetes/scheme"
-	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
@@ -71,35 +68,24 @@ const (
 func (s Settings) newManager(
 	name string, config *rest.Config, options manager.Options, limits limits,
 ) (manager.Manager, error) {
-	if name == "" || config == nil {
-		return nil, fmt.Errorf("cannot create the manager %q: pass a name and a rest.Config", name)
-	}
-	server, _, err := rest.DefaultServerUrlFor(config)
-	if err != nil {
-		return nil, fmt.Errorf("cannot create the manager %q: %w", name, err)
-	}
-	cluster := &cluster{
-		name:           name,
-		host:           server.Host,
-		pathPrefix:     strings.TrimSuffix(server.Path, "/"),
-		syncPeriod:     defaultSyncPeriod,
-		specialPeriods: specialPeriods(options.Cache),
-		limits:         limits,
-		timing:         defaultTiming,
-		renews:         !s.DisableWatchRenewal,
-		relists:        s.Relist,
-		logger:         options.Logger,
-		scheme:         cmp.Or(options.Cache.Scheme, options.Scheme, scheme.Scheme),
-		exempt:         map[schema.GroupKind]bool{},
+	chosen := policy{
+		limits:  limits,
+		timing:  defaultTiming,
+		renews:  !s.DisableWatchRenewal,
+		relists: s.Relist,
+		exempt:  map[schema.GroupKind]bool{},
+		logger:  options.Logger,
 	}
 	if s.Relist {
-		cluster.auditEvery = max(0, cmp.Or(s.AuditEvery, defaultAuditEvery))
+		chosen.auditEvery = max(0, cmp.Or(s.AuditEvery, defaultAuditEvery))
 	}
-	if cluster.logger.GetSink() == nil {
-		cluster.logger = log.Log
+	if chosen.logger.GetSink() == nil {
+		chosen.logger = log.Log
 	}
-	if options.Cache.SyncPeriod != nil {
-		cluster.syncPeriod = *options.Cache.SyncPeriod
+	options.Cache.Scheme = cmp.Or(options.Cache.Scheme, options.Scheme)
+	cluster, config, err := cover(name, config, &options.Cache, chosen)
+	if err != nil {
+		return nil, fmt.Errorf("cannot create the manager %q: %w", name, err)
 	}
 	for _, object := range s.Exempt {
 		kind, err := apiutil.GVKForObject(object, cluster.scheme)
@@ -111,11 +97,8 @@ func (s Settings) newManager(
 	registerMetrics()
 	exportProgram(name)
 
-	config = rest.CopyConfig(config)
-	config.Wrap(cluster.wrapTransport)
 	options.Cache.HTTPClient = cluster.wrapClient(options.Cache.HTTPClient)
 	options.Client.HTTPClient = cluster.wrapClient(options.Client.HTTPClient)
-	options.Cache.NewInformer = cluster.wrapNewInformer(options.Cache.NewInformer)
 	baseContext := options.BaseContext
 	if baseContext == nil {
 		baseContext = context.Background
@@ -125,8 +108,7 @@ func (s Settings) newManager(
 	if err != nil {
 		return nil, err
 	}
-	ofCache := cmp.Or(options.Cache.HTTPClient, created.GetHTTPClient())
-	if cluster.metadata, err = metadata.NewForConfigAndClient(withoutRateLimit(config), ofCache); err != nil {
+	if err := cluster.auditWith(config, cmp.Or(options.Cache.HTTPClient, created.GetHTTPClient())); err != nil {
 		return nil, fmt.Errorf("cannot create the manager %q: %w", name, err)
 	}
 	return &clusterManager{Manager: created, cluster: cluster}, nil

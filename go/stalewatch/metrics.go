@@ -168,7 +168,7 @@ func (i *informer) createGateCounters() {
 	if cached.GroupResource() != leases {
 		unattributedWrites.WithLabelValues("", cached.Group, cached.Resource)
 	}
-	for key := range i.cluster.controllers.Range {
+	for key := range i.cluster.ofManager().controllers.Range {
 		controller := key.(string)
 		skips.WithLabelValues(controller, cached.Group, cached.Resource)
 		timeouts.WithLabelValues(controller, cached.Group, cached.Resource, writeMissing)
@@ -247,6 +247,10 @@ func collectAudits(out chan<- prometheus.Metric) {
 
 func collectVersions(out chan<- prometheus.Metric) {
 	for each, labels := range runningCaches {
+		// The sidecar would compare the version with those of the manager's cluster.
+		if each.cluster.isRemote() {
+			continue
+		}
 		// runningCaches has just looked.
 		seen := each.snapshot.Load()
 		version := seen.stored

@@ -17,7 +17,7 @@ import (
 func TestOnlyARefusedWatchIsRepeated(t *testing.T) {
 	errSecond := errors.New("the second attempt")
 	for first, expected := range map[error]error{syscall.ECONNREFUSED: errSecond, syscall.EPIPE: syscall.EPIPE} {
-		idle := &informer{cluster: &cluster{renews: true, timing: defaultTiming}}
+		idle := &informer{cluster: &cluster{policy: policy{renews: true, timing: defaultTiming}}}
 		idle.isSynced.Store(true)
 		results := []error{first, errSecond}
 		observeSource(idle, &toolscache.ListWatch{WatchFunc: func(metav1.ListOptions) (watch.Interface, error) {
@@ -32,7 +32,7 @@ func TestOnlyARefusedWatchIsRepeated(t *testing.T) {
 }
 
 func TestAWriteEndsTheBackoff(t *testing.T) {
-	idle := &informer{cluster: &cluster{timing: watchTiming{tick: time.Millisecond}}}
+	idle := &informer{cluster: &cluster{policy: policy{timing: watchTiming{tick: time.Millisecond}}}}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	go func() {

@@ -183,7 +183,7 @@ func (i *informer) claimConnectionOf(dead *call) bool {
 	if connection == nil {
 		return false
 	}
-	before := i.cluster.retiredConnection.Swap(connection)
+	before := i.cluster.root().retiredConnection.Swap(connection)
 	if before != nil && *before == *connection {
 		return false
 	}

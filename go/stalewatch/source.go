@@ -157,13 +157,13 @@ func markPageSize(sent *call, options *metav1.ListOptions) (unmark func()) {
 
 // senderOf returns the call of this cluster's informers that has sent a GET, or nil. It also returns the request to pass on.
 func (c *cluster) senderOf(request *http.Request) (*call, *http.Request) {
-	if sender, ok := request.Context().Value(callKey{}).(*call); ok && sender.informer.cluster == c {
+	if sender, ok := request.Context().Value(callKey{}).(*call); ok && sender.informer.cluster.root() == c.root() {
 		return sender, request
 	}
 	query := request.URL.Query()
 	found, _ := pageSizeMarks.Load(query.Get("limit"))
 	mark, ok := found.(pageSizeMark)
-	if !ok || mark.call.informer.cluster != c {
+	if !ok || mark.call.informer.cluster.root() != c.root() {
 		return nil, request
 	}
 	query.Del("limit")
