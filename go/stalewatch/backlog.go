@@ -70,6 +70,9 @@ func (b *backlog) age(polledAt time.Time) time.Duration {
 	return polledAt.Sub(b.marks[0].at)
 }
 
+// pressureHolds bridges the time in which client-go reads a batch of events, or the last ones.
+const pressureHolds = 5 * time.Second
+
 // pressure measures for how long the watch has to wait for the informer to take its events. When its queue is long,
 // client-go stops reading, so most of a backlog waits in the network, where no version shows it.
 type pressure struct {
@@ -78,8 +81,9 @@ type pressure struct {
 	waitingSince atomic.Int64
 
 	// The informer's mutex guards the other fields. start is the last poll at which the watch was still free.
-	start sample
-	last  sample
+	start    sample
+	last     sample
+	waitedAt moment
 }
 
 // sample is for how long the watch had waited up to a poll.
@@ -96,14 +100,16 @@ func (p *pressure) endWait(now moment) {
 	p.total.Add(int64(now) - p.waitingSince.Swap(0))
 }
 
-// advance lets the pressure last while the watch waits most of the time. client-go takes events in batches, so a single
-// period may have only a short wait.
+// advance lets the pressure last while the watch waits most of the time.
 func (p *pressure) advance(now moment) {
 	current := sample{at: now, waited: time.Duration(p.total.Load())}
 	if since := moment(p.waitingSince.Load()); since != 0 {
 		current.waited += now - since
 	}
-	if current.shareSince(p.start) < 0.8 || current.shareSince(p.last) < 0.1 {
+	if current.shareSince(p.last) >= 0.1 {
+		p.waitedAt = now
+	}
+	if current.shareSince(p.start) < 0.8 || now-p.waitedAt > pressureHolds {
 		p.start = current
 	}
 	p.last = current

@@ -56,7 +56,13 @@ func TestAWatchThatMostlyWaitsForItsInformerShowsABacklog(t *testing.T) {
 			idle.advance(snapshot{}, now)
 		}
 		expectReason(t, idle, now, expected)
-		idle.advance(snapshot{}, now.Add(time.Second))
+		// The last events have left the network, but the store has yet to take them in.
+		for range 10 {
+			now = now.Add(time.Second)
+			idle.advance(snapshot{watched: "20", stored: "11"}, now)
+			expectReason(t, idle, now, expected)
+		}
+		idle.advance(snapshot{watched: "20", stored: "20"}, now)
 		expectReason(t, idle, now, "")
 	}
 }

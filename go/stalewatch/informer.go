@@ -157,10 +157,12 @@ func (i *informer) hasSynced() bool {
 
 // advance starts the next period, and returns the keys of which the store lacks a write.
 func (i *informer) advance(seen snapshot, now time.Time) []string {
-	watched := mark{version: parseVersion(seen.watched), changed: i.progress.lastChange(), at: now}
+	watched := mark{version: parseVersion(seen.watched), changed: i.progress.lastChange()}
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.polledAt = now
+	// What the watch delivers under pressure has already been waiting in the network.
+	watched.at = now.Add(-i.pressure.age())
 	i.pressure.advance(now.Sub(processStart))
 	i.backlog.advance(watched, parseVersion(seen.stored), i.storeLock.blockedFor(now) > 0)
 	i.olderRemovals = i.removals
