@@ -372,7 +372,7 @@ groups:
             .Labels.resource }}{{ end }}{{ if gt $value 1.0 }}A write of the controller has not reached its cache for {{
             $value | humanizeDuration }}. The controller waits for it, or acts on old objects.{{ else }}The controller
             sees changes minutes late, or never.{{ end }} Next: {{ if eq $reason "forbidden" }}It lacks a permission.
-            Grant list and watch to its ServiceAccount.{{ else if eq $reason "unauthorized" }}Its token is rejected.
+            Grant list and watch to its ServiceAccount.{{ else if eq $reason "unauthorized" }}It has no valid token.
             Check that its ServiceAccount exists, then replace the pod.{{ else if eq $reason "not_served" }}The type is
             not served. Install the CRD, or serve this version again.{{ else if eq $reason "undecodable" }}It cannot
             decode an object. Find the error in its log, and correct that object.{{ else if eq $reason "conversion"
@@ -416,8 +416,8 @@ groups:
             and more{{ end }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp |
             printf "%.16s" }} UTC){{ end }}
           description: >-
-            Changes reach the cache late. The controller waits for them, or acts on old objects. Next: Check its CPU,
-            its network and the API server.
+            The controller waits for changes, or acts on old objects. Its log has the reason. Next: Check its CPU, its
+            network and the API server.
       # Fires if more lists or watches of a cache fail in 10 minutes than the threshold. It waits for longer than
       # that range, so that one restart of the API server raises no alert.
       - alert: StalewatchWatchFailing

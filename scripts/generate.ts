@@ -12,6 +12,7 @@ import {
   operatorRules,
   ruleFile,
 } from "../src/monitor/mixin/index.ts";
+import { LAGGING_REASONS, STALLED_REASONS } from "../src/monitor/mixin/stale-reasons.ts";
 import { pagesWithOutputs, withOutputs } from "../test/docs/outputs.ts";
 import { DOCUMENTED, recordingFiles } from "../test/field/recordings.ts";
 import { apiModel, entryPoints } from "./generate/api-model.ts";
@@ -26,12 +27,18 @@ import { goVersionFile } from "./generate/go-version.ts";
 import { metricNamesDoc, metricsDoc } from "./generate/metrics-doc.ts";
 import { referencePages } from "./generate/reference-doc.ts";
 import { traceSearches, withTraceSearch } from "./generate/runbook-traces.ts";
+import { goRemediesFile, withReasons } from "./generate/stale-reasons.ts";
 import { checksDoc } from "./generate/checks-doc.ts";
 
 const HEADER = "# Generated from src/monitor/mixin: npm run generate. Changes made here are lost.\n";
 const RULES_HEADER: string = `${HEADER}# Load inhibitions.yaml into Alertmanager too. It hides the symptoms of an alert, and keep_firing_for makes each cause
 # outlast its symptoms. Gauges are read with last_over_time, so that a lost scrape doesn't restart "for".
 `;
+
+const REASONS_OF_ALERT: Readonly<Record<string, typeof STALLED_REASONS>> = {
+  StalewatchWatchLagging: LAGGING_REASONS,
+  StalewatchWatchStalled: STALLED_REASONS,
+};
 
 /** Every generated file by its path, as its whole text. */
 const files: Readonly<Record<string, () => string | Promise<string>>> = {
@@ -47,6 +54,7 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
   "docs/metrics.md": () => metricNamesDoc(read("docs/metrics.md") ?? ""),
   "go/stalewatch/testdata/library-metrics.json": libraryMetricsForGo,
   "go/stalewatch/testdata/recommended-periods.json": recommendedPeriodsForGo,
+  "go/stalewatch/remedies.go": goRemediesFile,
   "go/stalewatch/version.go": goVersionFile,
   "docs/reference/flags.md": renderFlagsPage,
   "docs/reference/checks.md": checksDoc,
@@ -61,7 +69,9 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
   ...Object.fromEntries(
     Object.entries(traceSearches).map(([alert, search]) => {
       const path = `docs/runbooks/${alert}.md`;
-      return [path, () => withTraceSearch(read(path) ?? "", search)];
+      const reasons = REASONS_OF_ALERT[alert];
+      const page = (): string => withTraceSearch(read(path) ?? "", search);
+      return [path, () => (reasons ? withReasons(page(), reasons) : page())];
     }),
   ),
   ...chartFiles,

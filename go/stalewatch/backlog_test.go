@@ -181,7 +181,7 @@ func TestABlockedHandlerHasItsOwnReason(t *testing.T) {
 	idle := reasonAfter(time.Hour)
 	o.must(o.direct().Create(ctx, configMap("a")))
 	receive(t, called)
-	if early, late := reasonAfter(time.Second), reasonAfter(time.Hour); idle+early != "" || late != reasonBlockedHandler {
+	if early, late := reasonAfter(time.Second), reasonAfter(time.Hour); idle+early != "" || late != reasonBlockedHandler || remedyOf(late) == "" {
 		t.Errorf("the reasons are %q, %q and %q", idle, early, late)
 	}
 	unblock()

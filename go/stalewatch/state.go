@@ -46,24 +46,6 @@ const (
 	reasonBlockedHandler = "blocked_handler"
 )
 
-var remedies = map[string]string{
-	reasonForbidden:      "Grant the program's ServiceAccount list and watch on this type. A restart does not help.",
-	reasonUnauthorized:   "Check that the ServiceAccount exists, then replace the pod so that it gets a new token.",
-	reasonNotServed:      "Serve this version in the CRD again, or stop watching it. A restart does not help.",
-	reasonUndecodable:    "Correct the object that does not fit the program's Go type. A restart does not help.",
-	reasonConversion:     "Repair the conversion webhook that the CRD names.",
-	reasonThrottled:      "Raise the rate limit of the API server, or of the gateway in front of it.",
-	reasonServerError:    "Look for this error in the log of the API server.",
-	reasonUnreachable:    "Check that the API server is up, and that the pod can reach it.",
-	reasonSilent:         "Check each proxy in front of the API server. If other watches are silent too, restart the API server.",
-	reasonRewound:        "The API server has lost changes, as after a restore of etcd. If this lasts, restart the program.",
-	reasonStopped:        "Look for a blocked Transform or index function in a goroutine dump, then restart the program.",
-	reasonLate:           "Check the CPU limit of the program and the load of the API server.",
-	reasonListing:        "Check the load of the API server, or cache fewer objects with a selector.",
-	reasonBacklog:        "Check the CPU limit of the program, and look for a slow Transform or index function in a CPU profile.",
-	reasonBlockedHandler: "Look for a blocked event handler, predicate or map function in a goroutine dump.",
-}
-
 // evidence is all that the state of a cache depends on.
 type evidence struct {
 	cacheLag
@@ -141,5 +123,5 @@ func (i *informer) logState(now time.Time) {
 	if found.message != "" && scope.Resource != "secrets" {
 		err = errors.New(found.message)
 	}
-	logger.Error(err, "Cache is stale", "state", state, "reason", reason, "remedy", remedies[reason])
+	logger.Error(err, "Cache is stale", "state", state, "reason", reason, "remedy", remedyOf(reason))
 }

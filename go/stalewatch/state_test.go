@@ -53,7 +53,7 @@ func TestStatesAreThoseOfTheLibrary(t *testing.T) {
 		if state, reason := found.decide(); state != row.State || reason != row.Reason {
 			t.Errorf("%s: %s, %s", row.Name, state, reason)
 		}
-		if row.Reason != "" && remedies[row.Reason] == "" {
+		if row.Reason != "" && remedyOf(row.Reason) == "" {
 			t.Errorf("%s has no remedy", row.Reason)
 		}
 	}
@@ -100,7 +100,7 @@ func TestTheLogHasEachChangeOnceAndNothingOfASecret(t *testing.T) {
 		}
 		idle.health.noteOpen()
 		idle.logState(now)
-		if len(lines) != 2 || !strings.Contains(lines[0], remedies[reasonUndecodable]) ||
+		if len(lines) != 2 || !strings.Contains(lines[0], remedyOf(reasonUndecodable)) ||
 			strings.Contains(lines[0], "hunter2") != hasError || !strings.Contains(lines[1], "Cache has recovered") {
 			t.Errorf("the log is %q", lines)
 		}

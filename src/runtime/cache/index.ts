@@ -27,13 +27,12 @@ export {
   type HeadRestartReason,
   listFailures,
   reasonOf,
-  STALE_REASONS,
-  type StaleReason,
 } from "./metrics.ts";
 export type { RelayingClient } from "./served-scope.ts";
 export { Reflector } from "./reflector.ts";
 export { Retries } from "./retries.ts";
 export type { Draft, Sink } from "./sink.ts";
+export { ADVICE, remedyOf, STALE_REASONS, type StaleReason } from "./stale-reasons.ts";
 export { StuckVersion } from "./stuck-version.ts";
 export { DEAD_WATCHES, type WatchEvidence, type WatchSource } from "./watch-evidence.ts";
 export { mayHideConversion, WatchFailures } from "./watch-failures.ts";

@@ -62,25 +62,6 @@ const RELISTS = ["expired", "rewind", "decode_error", "watch_failed", "verificat
 
 export type RelistReason = (typeof RELISTS)[number];
 
-/** Why a cache is not `ok`. The package for Go has the same list. */
-export const STALE_REASONS = [
-  "forbidden",
-  "unauthorized",
-  "not_served",
-  "undecodable",
-  "conversion",
-  "throttled",
-  "server_error",
-  "unreachable",
-  "silent",
-  "rewound",
-  "stopped",
-  "late",
-  "listing",
-] as const;
-
-export type StaleReason = (typeof STALE_REASONS)[number];
-
 const RENEWALS = ["quiet", "missed_changes"] as const;
 
 /** Purpose of a request: a cache, or the latest resourceVersion of a type (head). */

@@ -1,5 +1,5 @@
 import type { RelistRequest } from "./api.ts";
-import type { StaleReason } from "./metrics.ts";
+import type { StaleReason } from "./stale-reasons.ts";
 
 /** One dead watch may be a broken connection. A second one shows that a new watch does not help. */
 export const DEAD_WATCHES = 2;

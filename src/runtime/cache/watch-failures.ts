@@ -1,6 +1,7 @@
 import { type Clock, messageOf } from "../base/index.ts";
 import { ApiError } from "../kube/index.ts";
-import { type FailureReason, reasonOf, type StaleReason } from "./metrics.ts";
+import { type FailureReason, reasonOf } from "./metrics.ts";
+import type { StaleReason } from "./stale-reasons.ts";
 import type { WatchEvidence } from "./watch-evidence.ts";
 
 /** The API server can accept a watch, and reject it with an ERROR event 3 s later. */

@@ -1,6 +1,7 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { ruleFile } from "../../../src/monitor/mixin/index.ts";
-import { STALE_REASONS, type StaleReason } from "../../../src/runtime/cache/index.ts";
+import { adviceFor, LAGGING_REASONS, STALLED_REASONS } from "../../../src/monitor/mixin/stale-reasons.ts";
+import type { StaleReason } from "../../../src/runtime/cache/index.ts";
 import { staleCache } from "./cases/own-caches.ts";
 import { type Labels, renderedAlerts } from "./evaluate.ts";
 import { promtoolMissing } from "./promtool.ts";
@@ -8,10 +9,10 @@ import { runbookOf } from "./runbooks.ts";
 import { withLabels } from "./scenarios.ts";
 
 const ALERT = "StalewatchWatchStalled";
-const REASONS = STALE_REASONS.filter((reason) => reason !== "late");
+const REASONS = STALLED_REASONS;
 const CURED_BY_RESTART: ReadonlySet<StaleReason> = new Set(["unauthorized", "silent", "rewound", "stopped"]);
 
-const STEPS: Readonly<Record<(typeof REASONS)[number], RegExp>> = {
+const STEPS: Readonly<Record<string, RegExp>> = {
   forbidden: /list and watch/,
   unauthorized: /token/,
   not_served: /CRD/,
@@ -51,7 +52,7 @@ describe.skipIf(promtoolMissing)("the page for a stale cache", () => {
   it.each(REASONS)("names the type, the reason %s and its first step", (reason) => {
     const { summary, description = "" } = pageOf(reason);
     expect(summary).toContain(` of jobs: ${reason}`);
-    expect(description).toMatch(STEPS[reason]);
+    expect(description).toMatch(STEPS[reason] ?? expect.unreachable());
     expect(description).not.toContain("stalewatch");
     expect(/restart|replace the pod/i.test(description)).toBe(CURED_BY_RESTART.has(reason));
   });
@@ -60,4 +61,8 @@ describe.skipIf(promtoolMissing)("the page for a stale cache", () => {
     expect(pageOf("new")["summary"]).toBe("[new] operator in ops has never synced its cache of jobs: forbidden");
     expect(pageOf("old")["summary"]).toBe("[old] operator in ops has never synced its cache of jobs");
   });
+});
+
+it.each(LAGGING_REASONS)("the runbook for a lagging cache has the advice for the reason %s", (reason) => {
+  expect(runbookOf("StalewatchWatchLagging")).toContain(`\n- \`${reason}\`: ${adviceFor(reason)}`);
 });

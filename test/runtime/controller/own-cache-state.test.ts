@@ -129,7 +129,7 @@ describe("the state that a controller exports for its cache", () => {
       await scene.write({ waits: true });
       expect(await scene.run(150)).toEqual(["stalled"]);
     }
-    expect(scene.view().message).toMatch(/^its watches have delivered nothing for 1\dm/);
+    expect(scene.view().message).toMatch(/^its watches deliver nothing for 1\dm/);
   });
 
   it("does not stay stalled after a list if the API server sends no bookmarks", async () => {

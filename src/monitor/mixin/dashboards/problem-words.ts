@@ -1,5 +1,6 @@
 // The texts of the table of problems. The queries return only keys, so that they stay short.
-import { ADVICE } from "../stale-reasons.ts";
+import { STALE_REASONS } from "../../../runtime/cache/index.ts";
+import { adviceFor } from "../stale-reasons.ts";
 import type { Color, ColumnSpec } from "./panels.ts";
 
 type Wording = readonly [color: Color, what: string, why: string];
@@ -44,7 +45,7 @@ const PROBLEMS: Readonly<Record<string, Wording>> = {
   // Only alerts give these rows.
   ApiServerStale: ["red", "API server stale", "Its watch cache lags, or differs from etcd."],
   WatchStalled: ["red", "Watch stalled", "A cache has had no working watch. The alert has the first step."],
-  WatchLagging: ["orange", "Watch late", ADVICE.late.join(" ")],
+  WatchLagging: ["orange", "Watch late", adviceFor("late")],
   WatchFailing: ["orange", "Watch fails", "Its lists or watches keep failing. Check its permissions and its log."],
   EventsLost: ["orange", "Events lost", "A relist has found changes that its watch had not delivered."],
   StaleSkips: ["orange", "Skips reconciles", "It keeps waiting for its own writes to reach its cache."],
@@ -68,8 +69,6 @@ export function wordsFor(problems: readonly string[] = Object.keys(PROBLEMS)): P
 export const EXPLANATIONS: ProblemWords = Object.fromEntries(
   [
     ...Object.entries(PROBLEMS).map(([problem, [, , why]]) => [problem, why] as const),
-    ...Object.entries(ADVICE).map(
-      ([reason, advice]) => [`reason ${reason}`, `${reason}: ${advice.join(" ")}`] as const,
-    ),
+    ...STALE_REASONS.map((reason) => [`reason ${reason}`, `${reason}: ${adviceFor(reason)}`] as const),
   ].map(([message, text]) => [message, { color: "text", text }]),
 );

@@ -1,10 +1,10 @@
 // Alerts for controllers that skip reconciles or delay reads until their cache contains their own writes. Each alert reads two ranges.
 // The short one finds a lasting lag within minutes, and forgets a burst before `for` has passed. The long one finds recurring waits.
+import { ADVICE } from "../../../runtime/cache/index.ts";
 import { SKIPPING_CONTROLLERS } from "../../targets/index.ts";
 import { INSTANCE, queueAsController, RECONCILES } from "../definitions.ts";
 import { BUDGET_SECONDS, LATE_WRITE, LONGEST_WAIT, withoutLateWrites } from "../own-staleness.ts";
 import { promql, withLabel } from "../promql.ts";
-import { ADVICE } from "../stale-reasons.ts";
 import { type AlertRule, ofResource, type RuleGroup } from "./definition.ts";
 import { orNative } from "./histograms.ts";
 import { ofAlerted, perProgram, PROGRAM_ID, PROGRAM_NAME, READ_WAITS } from "./identity.ts";
@@ -96,7 +96,7 @@ group by (${INSTANCE}, resource) (
   summary: `${PROGRAM_NAME} keeps waiting for its stale cache${ofResource(`topk(1, sum by (resource) (${ofAlerted(`increase(${SKIPS}{controller=%q}[15m])`)}))`)}`,
   description:
     "Its own writes reach the cache late. Controller {{ $labels.controller }} skips {{ if $value }}{{ $value | humanizePercentage }}{{ else }}some{{ end }} of its reconciles to wait for them, so its work is delayed.",
-  next: ADVICE.late[1],
+  next: ADVICE.late.step,
 };
 
 /** Adds up the `_sum` or `_count` of the read waits of each process, once however often it is scraped. */
@@ -142,7 +142,7 @@ ${orNative(
   summary: `Reads of ${PROGRAM_NAME} keep waiting for a stale cache`,
   description:
     "A read waits {{ $value | humanizeDuration }} on average until the cache contains the program's latest writes. Its work is delayed.",
-  next: ADVICE.late[1],
+  next: ADVICE.late.step,
 };
 
 /** Has a group of its own, because the sidecar's rules read it before the alerts do. */

@@ -1,7 +1,8 @@
 // Alerts for what a program with either library reports about its own caches and watches.
+import { ADVICE } from "../../../runtime/cache/index.ts";
 import { INSTANCE, PROGRAM } from "../definitions.ts";
 import { LONGEST_WAIT, MISSING_WRITE, OWN_STATE, STALE_INFO } from "../own-staleness.ts";
-import { ADVICE } from "../stale-reasons.ts";
+import { adviceFor, STALLED_REASONS } from "../stale-reasons.ts";
 import { type AlertRule, listTemplate, lookUp, type Overrides, type RuleGroup } from "./definition.ts";
 import { ALERTED, ofAlerted, perProgram, PROGRAM_ID, PROGRAM_NAME } from "./identity.ts";
 import { last, recent } from "./lost-scrapes.ts";
@@ -65,11 +66,9 @@ const SET_VARIABLES: string = `{{ $reason := "" }}{{ $type := "" }}{{ range ${CA
 const HOW_TO_TELL =
   " To tell, run kubectl get {{ $type }} -A --watch and change an object. If kubectl misses the change too, restart the API server instead.";
 
-const STEPS: readonly string[] = Object.entries(ADVICE)
-  .filter(([reason]) => reason !== "late")
-  .map(
-    ([reason, advice]) => `if eq $reason "${reason}" }}${advice.join(" ")}${reason === "silent" ? HOW_TO_TELL : ""}`,
-  );
+const STEPS: readonly string[] = STALLED_REASONS.map(
+  (reason) => `if eq $reason "${reason}" }}${adviceFor(reason)}${reason === "silent" ? HOW_TO_TELL : ""}`,
+);
 
 /** It also covers `never_synced`, because a restart turns a stalled cache into that state while the fault is the same. */
 const watchStalled: AlertRule = {
@@ -124,8 +123,8 @@ const watchLagging: AlertRule = {
   when: "a program reports a cache as lagging, all the time or again and again",
   why: "The condition ends as soon as the cache is ok, unless it has already recovered and lagged again within 20 minutes.",
   summary: `${PROGRAM_NAME} has a late watch${listTemplate(LAGGING_TYPES, "resource", { before: " of " })}`,
-  description: `${ADVICE.late[0]} The controller waits for them, or acts on old objects.`,
-  next: ADVICE.late[1],
+  description: "The controller waits for changes, or acts on old objects. Its log has the reason.",
+  next: ADVICE.late.step,
 };
 
 const watchFailing: AlertRule = {

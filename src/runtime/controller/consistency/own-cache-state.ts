@@ -9,10 +9,12 @@ import {
   untilTick,
 } from "../../base/index.ts";
 import {
+  ADVICE,
   cacheLabels,
   CLIENT_NODE_PREFIX,
   type Informer,
   type RelistRequest,
+  remedyOf,
   type WatchEvidence,
   type WatchSource,
 } from "../../cache/index.ts";
@@ -20,7 +22,6 @@ import { resourceName } from "../../kube/index.ts";
 import { cacheVerifiedTimestamp, OWN_CACHE_STATES, ownCacheStaleInfo, ownCacheState } from "../metrics.ts";
 import { type CacheEvidence, type Staleness, stalenessOf, staysMissing } from "./cache-state.ts";
 import { writeEvidenceOf } from "./missing-writes.ts";
-import { REASON_TEXTS } from "./stale-reasons.ts";
 import { LAG_BUDGET_MS, STALLED_AFTER_MS, stateOfWrites } from "./stale-state.ts";
 
 /** While there is a sign of a fault. Otherwise the lag budget is often enough, which keeps tests in virtual time fast. */
@@ -86,7 +87,7 @@ export class OwnCacheState {
     const evidence = this.#evidence();
     const stale = stalenessOf(evidence);
     if (!stale) return undefined;
-    const explained = { ...stale, ...REASON_TEXTS[stale.reason] };
+    const explained = { ...stale, message: ADVICE[stale.reason].cause, remedy: remedyOf(stale.reason) };
     if (stale.reason !== "silent" && stale.reason !== "late") return explained;
     const writes = writeEvidenceOf(this.#cache);
     const ofWrites = writes && stateOfWrites(writes, LAG_BUDGET_MS);
@@ -180,7 +181,7 @@ export class OwnCacheState {
     const { log } = this.#env;
     const cache = { resource: resourceName(this.#cache.resource), name: this.#cache.name };
     const error = omitUndefined({ error: evidence.error });
-    if (stale) log.warn("Cache is stale", { ...cache, ...stale, ...error, remedy: REASON_TEXTS[stale.reason].remedy });
+    if (stale) log.warn("Cache is stale", { ...cache, ...stale, ...error, remedy: remedyOf(stale.reason) });
     else log.info("Cache has recovered", cache);
     return stale;
   }

@@ -1,4 +1,4 @@
-import type { StaleReason } from "../../../../src/runtime/cache/index.ts";
+import { ADVICE, type StaleReason } from "../../../../src/runtime/cache/index.ts";
 import { OWN_CACHE_STATES } from "../../../../src/runtime/controller/metrics.ts";
 import type { Labels, Series } from "../evaluate.ts";
 import { OPERATOR, type RuleCase, series } from "../rule-case.ts";
@@ -30,7 +30,7 @@ export function staleInfo(reason: StaleReason, changes: Partial<Series> = {}, st
 }
 
 export function stateOf(reason: StaleReason): string {
-  if (reason === "late") return "lagging";
+  if (ADVICE[reason].isLagging) return "lagging";
   return reason === "listing" ? "never_synced" : "stalled";
 }
 
