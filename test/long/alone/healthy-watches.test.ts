@@ -10,6 +10,8 @@ import { installWidgets, MINUTE_MS, monitor, type Monitoring, Program } from "./
 const TOOLS = ["openssl", "etcd", "prometheus", "prometheus-alertmanager", "widget-operator"] as const;
 const MINUTES = 30;
 const RESTART_MINUTE = 22;
+/** The check of a quiet cache, or an audit. Both read only metadata. */
+const AUDIT = /limit=(1|100)\b|resourceVersionMatch=Exact/;
 const group = "example.com";
 
 const PROGRAMS = [
@@ -54,7 +56,7 @@ function requestsIn(folder: string, startedAt: number): Request[] {
       user: user.username,
       resource: objectRef.resource,
       minute: (Date.parse(requestReceivedTimestamp) - startedAt) / MINUTE_MS,
-      isList: verb === "list" ? !/limit=1\b/.test(requestURI) : requestURI.includes("sendInitialEvents=true"),
+      isList: verb === "list" ? !AUDIT.test(requestURI) : requestURI.includes("sendInitialEvents=true"),
     }))
     .filter(({ minute }) => minute > 0 && minute < RESTART_MINUTE);
 }

@@ -6,6 +6,8 @@ import type { Scene } from "./scene.ts";
 export interface Fault {
   readonly behindProxy?: true;
   readonly hasOwnCluster?: true;
+  /** All watches are this late from the start. */
+  readonly delayMs?: number;
   /** Runs before the programs start. */
   prepare?(scene: Scene): Promise<unknown>;
   /** The test then creates the Widget "missed". */

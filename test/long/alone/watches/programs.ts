@@ -9,6 +9,7 @@ import {
   persistently,
   Prometheus,
   requireTool,
+  usageOf,
   WITH_PACKED_LIBRARY,
 } from "../../../real/harness/index.ts";
 
@@ -88,6 +89,10 @@ export class Program implements AsyncDisposable {
 
   signal(signal: NodeJS.Signals): void {
     if (this.#daemon) process.kill(this.#daemon.pid, signal);
+  }
+
+  get peakBytes(): number {
+    return this.#daemon ? usageOf(this.#daemon.pid).maximumResidentBytes : 0;
   }
 
   hasSeen(name: string): boolean {

@@ -1,4 +1,5 @@
-import { freePort, FreezingProxy, type RealCluster, TcpProxy } from "../../../real/harness/index.ts";
+import { DelayingProxy, freePort, FreezingProxy, type RealCluster, TcpProxy } from "../../../real/harness/index.ts";
+import type { Fault } from "./faults.ts";
 import { CRDS, installWidgets, Program } from "./programs.ts";
 
 export const PROGRAMS: Readonly<Record<string, readonly string[]>> = {
@@ -36,16 +37,22 @@ export class Scene {
     return `${CRDS}/widgets.${this.group}`;
   }
 
-  async install(stack: AsyncDisposableStack, { behindProxy = false, hasOwnCluster = false }): Promise<void> {
+  async install(
+    stack: AsyncDisposableStack,
+    fault: Pick<Fault, "behindProxy" | "hasOwnCluster" | "delayMs">,
+    programs: typeof PROGRAMS = PROGRAMS,
+  ): Promise<void> {
+    const { behindProxy, hasOwnCluster, delayMs } = fault;
     const { cluster, group } = this;
     this.proxy = stack.use(await FreezingProxy.start(cluster, cluster.server));
     const server = behindProxy ? `https://127.0.0.1:${this.proxy.port}` : cluster.server;
     this.network = stack.use(await TcpProxy.start({ server }));
     // A proxy would turn a refused connection into a broken one, after which client-go lists anyway.
     this.#server = hasOwnCluster ? cluster.server : this.network.server;
+    if (delayMs) this.#server = stack.use(await DelayingProxy.start(cluster, { resource: "widgets", delayMs })).server;
     await installWidgets(cluster, group);
     await this.grant();
-    for (const [kind, flags] of Object.entries(PROGRAMS)) {
+    for (const [kind, flags] of Object.entries(programs)) {
       const options = { cluster, name: `${this.name}-${kind}`, group, flags, port: await freePort() };
       this.programs.set(kind, stack.use(new Program(options)));
     }

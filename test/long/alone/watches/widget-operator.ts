@@ -1,4 +1,4 @@
-// The twin of tools/real-components/cmd/widget-operator, as a Manager or with either kind of informer of the adapter.
+// The twin of tools/real-components/cmd/widget-operator, as a Manager or with either kind of informer of the adapter, or with client-node alone.
 import { createServer } from "node:http";
 import { parseArgs } from "node:util";
 import {
@@ -13,7 +13,8 @@ import {
 const text = { type: "string", default: "" } as const;
 const flag = { type: "boolean", default: false } as const;
 const options = { group: text, namespace: text, metrics: text, mode: text, idle: text, writes: flag, elects: flag };
-const { group, namespace, metrics, mode, idle, writes, elects } = parseArgs({ options }).values;
+const { values } = parseArgs({ options: { ...options, "audit-every": { type: "string", default: "10m" } } });
+const { group, namespace, metrics, mode, idle, writes, elects, "audit-every": auditEvery } = values;
 const widgets = defineResource({ group, version: "v1", kind: "Widget", resource: "widgets" });
 const scope = { namespace };
 
@@ -40,6 +41,7 @@ async function runManager(): Promise<void> {
     controllers: [controller],
     metricsBindAddress: metrics,
     healthProbeBindAddress: "0",
+    auditEvery,
     cacheSyncTimeoutMs: 3_600_000,
     ...(elects && { leaderElection }),
   }).run({ signal: stopOnSignals() });
@@ -67,4 +69,19 @@ async function runAdapter(): Promise<void> {
   await controller.run();
 }
 
-await (mode === "manager" ? runManager() : runAdapter());
+async function runAlone(): Promise<void> {
+  const { CustomObjectsApi, KubeConfig, makeInformer } = await import("@kubernetes/client-node");
+  const kubeConfig = new KubeConfig();
+  kubeConfig.loadFromDefault();
+  const api = kubeConfig.makeApiClient(CustomObjectsApi);
+  const list = () => api.listNamespacedCustomObject({ group, version: "v1", namespace, plural: "widgets" });
+  const informer = makeInformer(kubeConfig, `/apis/${group}/v1/namespaces/${namespace}/widgets`, list);
+  const start = (): void => void informer.start().catch(console.error);
+  informer.on("add", ({ metadata }) => console.log("reconciled", metadata?.name));
+  informer.on("error", () => setTimeout(start, 5_000));
+  start();
+  createServer((_, response) => response.end("up 1\n")).listen(Number(metrics.split(":")[1]), "127.0.0.1");
+}
+
+if (mode === "manager") await runManager();
+else await (mode === "alone" ? runAlone() : runAdapter());

@@ -29,6 +29,7 @@ var (
 	mode      = flag.String("mode", "relist", "plain for controller-runtime alone, default, relist, or kubebuilder")
 	writes    = flag.Bool("writes", false, "create a Widget every 30 seconds")
 	elects    = flag.Bool("elects", false, "run for election")
+	audits    = flag.Duration("audit-every", 0, "time between two audits, or 0 for the default")
 	idle      = flag.Int("idle", 0, "also watch Events, and the ConfigMaps of this many empty namespaces")
 )
 
@@ -112,7 +113,8 @@ func newManager() (ctrl.Manager, error) {
 	if *mode == "plain" {
 		return ctrl.NewManager(ctrl.GetConfigOrDie(), options)
 	}
-	return stalewatch.Settings{Relist: *mode == "relist"}.NewManager("widgets", ctrl.GetConfigOrDie(), options)
+	settings := stalewatch.Settings{Relist: *mode == "relist", AuditEvery: *audits}
+	return settings.NewManager("widgets", ctrl.GetConfigOrDie(), options)
 }
 
 func reconciler(mgr ctrl.Manager) reconcile.Reconciler {
