@@ -24,6 +24,8 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          # golangci-lint compares the Go package with an earlier commit.
+          fetch-depth: 0
       - uses: actions/setup-go@v6
         with:
           go-version: stable

@@ -26,6 +26,6 @@
 // progress.go keep the evidence, and audit.go adds to it by comparing the store with the API server. From that,
 // state.go decides whether the cache is stale, and relist.go whether to list.
 //
-// The package is meant to be copied into a program, together with the file LICENSE. [Version] names the release of
-// Stalewatch that a copy comes from.
+// Depend on the module with a replace directive, or copy this folder into a program, together with the file LICENSE.
+// [Version] names the release of Stalewatch that it comes from.
 package stalewatch

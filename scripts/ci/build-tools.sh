@@ -86,7 +86,7 @@ operator_crds() {
   done
 }
 
-for package in helm:kubernetes-helm=4.2.0 actionlint:actionlint=1.7.12 vale:vale=3.13.1 crane:crane=0.21.6; do
+for package in helm:kubernetes-helm=4.2.0 actionlint:actionlint=1.7.12 vale:vale=3.13.1 crane:crane=0.21.6 golangci-lint:golangci-lint=2.12.2; do
   provide "${package%%:*}" "$package" from_conda_forge "${package%%:*}" "${package#*:}"
 done
 operator=github.com/prometheus-operator/prometheus-operator@v0.94.2

@@ -17,6 +17,8 @@ export TEST_ASSET_ETCD KUBEBUILDER_ASSETS
 flags=(-race -gcflags='all=-N -l -dwarf=false')
 go test "${flags[@]}" -vet=off -count=1 .
 go vet "${flags[@]}" ./...
+# With the same flags, the linter reuses what was compiled. Its configuration needs the Git history.
+GOFLAGS="-race '${flags[1]}'" "${STALEWATCH_TOOLS:-$HOME/.cache/stalewatch}/bin/golangci-lint" run .
 
 # The Go programs of each release must still compile.
 frozen="$(mktemp -d)"

@@ -45,7 +45,7 @@ test("the guide's commands copy the package, its license and its version into a 
   const project = join(parent, "operator");
   mkdirSync(project);
   symlinkSync(resolve("."), join(parent, "stalewatch"));
-  const commands = codeBlocks(read("docs/go.md")).find(({ language }) => language === "sh")?.text ?? "";
+  const commands = codeBlocks(read("docs/go.md")).find(({ text }) => text.startsWith("mkdir"))?.text ?? "";
   execFileSync("sh", ["-ec", commands.replace("go mod tidy", "")], { cwd: project });
 
   const copy = join(project, "internal/stalewatch");
