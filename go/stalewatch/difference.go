@@ -144,7 +144,9 @@ func (i *informer) compare(ctx context.Context, with listing) (comparison, error
 	}
 }
 
-func (i *informer) listPage(ctx context.Context, options metav1.ListOptions) (*metav1.PartialObjectMetadataList, error) {
+func (i *informer) listPage(
+	ctx context.Context, options metav1.ListOptions,
+) (*metav1.PartialObjectMetadataList, error) {
 	ctx, cancel := context.WithTimeout(ctx, pageTimeout)
 	defer cancel()
 	scope := i.scope.Load()

@@ -37,9 +37,13 @@ func (f *fakeInformer) GetStore() toolscache.Store { return f.store }
 
 func (f *fakeInformer) HasSynced() bool { return f.isSynced }
 
+type storeWithoutVersion struct{ toolscache.Store }
+
+func (storeWithoutVersion) LastStoreSyncResourceVersion() string { return "" }
+
 // idleInformer selects the label gold.
 func idleInformer() *informer {
-	store := struct{ toolscache.Store }{toolscache.NewStore(toolscache.MetaNamespaceKeyFunc)}
+	store := storeWithoutVersion{toolscache.NewStore(toolscache.MetaNamespaceKeyFunc)}
 	idle := &informer{
 		cluster: &cluster{policy: policy{limits: limits{wait: defaultMaxWait, doubt: maxDoubt}}},
 		shared:  &fakeInformer{store: store, isSynced: true},

@@ -155,7 +155,7 @@ func markPageSize(sent *call, options *metav1.ListOptions) (unmark func()) {
 	return func() { pageSizeMarks.Delete(key) }
 }
 
-// senderOf returns the call of this cluster's informers that has sent a GET, or nil. It also returns the request to pass on.
+// senderOf returns the informer's call that has sent a GET, or nil. It also returns the request to pass on.
 func (c *cluster) senderOf(request *http.Request) (*call, *http.Request) {
 	if sender, ok := request.Context().Value(callKey{}).(*call); ok && sender.informer.cluster.root() == c.root() {
 		return sender, request

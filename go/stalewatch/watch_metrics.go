@@ -12,7 +12,8 @@ var (
 		"group", "version", "resource", "reason", "purpose")
 	listFailures = counter("stalewatch_list_failures_total", "Total failed list requests by reason.",
 		"group", "version", "resource", "reason", "purpose")
-	relists      = counter("stalewatch_relists_total", "Total relists by reason.", "group", "version", "resource", "reason")
+	relists = counter("stalewatch_relists_total", "Total relists by reason.", "group", "version", "resource", "reason")
+
 	missedEvents = counter("stalewatch_missed_watch_events_total",
 		"Total changes that the watch missed and a relist found.", "group", "version", "resource", "change")
 )

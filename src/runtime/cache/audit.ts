@@ -164,7 +164,11 @@ export class Audit {
     // Without audits, an unlisted object may be one that a list doesn't remove either.
     const isLater = ({ isLost, listed }: Difference): boolean => !isLost && (listed !== undefined || this.#everyMs > 0);
     if (!hasMoved && differences.some(isLater)) this.#behindSince ??= this.#now;
-    if (this.#everyMs === 0) return;
+    if (this.#everyMs > 0) this.#findLostEvents(found, hasMoved, startedAt);
+  }
+
+  #findLostEvents(found: Comparison, hasMoved: boolean, startedAt: number): void {
+    const { differences } = found;
     const lost = differences.filter((one) => one.isLost && isSame(one, this.#suspects.get(one.key)));
     if (lost.length > 0) return this.#reportLost(lost);
     const suspects = differences.filter(({ isLost, listed }) => isLost || (listed === undefined && !hasMoved));

@@ -70,7 +70,8 @@ export async function compare(cache: AuditedCache, options: ComparisonOptions): 
     pages += 1;
     const identities = identitiesOf(page);
     for (const identity of identities) {
-      const [key, listed = ""] = [keyOf(identity), identity.resourceVersion];
+      const key = keyOf(identity);
+      const listed = identity.resourceVersion;
       const cached = unlisted.get(key);
       unlisted.delete(key);
       if (cached !== undefined && compareVersions(cached, listed) !== -1) continue;

@@ -28,9 +28,6 @@ import { type Restart, WatchRestarts } from "./watch-restarts.ts";
 /** The API server sends about one bookmark per minute. Without `supervise`, a watch is replaced after three missing ones. */
 const MAX_IDLE_MS = 200_000;
 
-/** A healthy API server may ask a watch to wait this long. Each replica does so at its first request for a custom resource type. */
-const USUAL_THROTTLING_MS = 10_000;
-
 /** The version of an optional type that is not served. Every write is newer, so a reconcile waits for the first real list after one. */
 const BEFORE_ALL_WRITES = "1";
 
@@ -74,8 +71,6 @@ export class Reflector<T extends KubeObject> {
   /** Ends only that request, if a renewal replaces it. */
   #replaced: AbortController = new AbortController();
   #lastError: string | undefined;
-  /** Monotonic time of the first status 429 since the last event or bookmark. A watch that only opens can still end with that status. */
-  #throttledAt: number | undefined;
   #lastContactAt: number | undefined;
   // Facts about the API server, which hold in every state.
   #supportsWatchList: boolean;
@@ -345,7 +340,7 @@ export class Reflector<T extends KubeObject> {
   #delivered(events: readonly WatchEvent<T>[], { version }: Progress, outcome: Outcome): void {
     outcome.isEmpty = false;
     this.#restarts.receivedEvents();
-    this.#throttledAt = undefined;
+    this.#retries.delivered();
     this.#succeeded();
     this.#failures.clear();
     this.#renewals?.received(events, version);
@@ -424,16 +419,8 @@ export class Reflector<T extends KubeObject> {
   }
 
   #failed(thrown: unknown): void {
-    if (!this.#isUsualThrottling(thrown)) this.#lastError = messageOf(thrown);
+    if (this.#state.name === "listing" || !this.#retries.isUsualThrottling(thrown)) this.#lastError = messageOf(thrown);
     this.#log.failed(this, this.#options.resource, thrown);
-  }
-
-  /** Returns true if the API server only asks for a short wait before the watch resumes. No change is lost by that. */
-  #isUsualThrottling(thrown: unknown): boolean {
-    if (!isTooManyRequests(thrown) || this.#state.name === "listing") return false;
-    const now = this.#options.env.clock.monotonic();
-    this.#throttledAt ??= now;
-    return now + requestedDelay(thrown) - this.#throttledAt <= USUAL_THROTTLING_MS;
   }
 
   #succeeded(): void {

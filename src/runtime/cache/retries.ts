@@ -1,5 +1,5 @@
 import { Backoff, type BackoffOptions, type Env, getOrCreate, pause, type Timer } from "../base/index.ts";
-import { ApiError, isForbidden, isNotFound, type ListerWatcher } from "../kube/index.ts";
+import { ApiError, isForbidden, isNotFound, isTooManyRequests, type ListerWatcher } from "../kube/index.ts";
 
 /** As in client-go, but with a maximum of 24 s including jitter, so that caches are correct within 30 s after an outage. */
 const BACKOFF: BackoffOptions = { baseMs: 800, maxMs: 12_000, factor: 2, jitter: 1, resetAfterMs: 120_000 };
@@ -9,6 +9,9 @@ const TURN_BACKOFF: BackoffOptions = { ...BACKOFF, baseMs: 5_000, maxMs: 9_000 }
 
 /** A longer Retry-After is a guess of the API server. It may be available much sooner. */
 const MAX_RETRY_AFTER_MS = 10_000;
+
+/** A healthy API server may ask a watch to wait this long. Each replica does so at its first request for a custom resource type. */
+const USUAL_THROTTLING_MS = 10_000;
 
 export interface RetriesOptions {
   readonly client: ListerWatcher;
@@ -30,6 +33,8 @@ export class Retries {
   readonly #turns: Turns;
   readonly #refusedDelayMs: number | undefined;
   #hasTurn = false;
+  /** Monotonic time of the first status 429 since the last event or bookmark. A watch that only opens can still end with that status. */
+  #throttledAt: number | undefined;
 
   constructor({ client, env, backoff, refusedDelayMs }: RetriesOptions) {
     this.#refusedDelayMs = refusedDelayMs;
@@ -49,6 +54,19 @@ export class Retries {
   async wait(delayMs: number, signal: AbortSignal): Promise<void> {
     if (delayMs === Number.POSITIVE_INFINITY) this.#hasTurn = await this.#turns.wait(signal);
     else await pause(this.#env.clock, delayMs, signal);
+  }
+
+  /** Returns true if the API server only asks for a short wait before a watch resumes. No change is lost by that. */
+  isUsualThrottling(thrown: unknown): boolean {
+    if (!isTooManyRequests(thrown)) return false;
+    const now = this.#env.clock.monotonic();
+    this.#throttledAt ??= now;
+    return now + requestedDelay(thrown) - this.#throttledAt <= USUAL_THROTTLING_MS;
+  }
+
+  /** Call this when a watch has delivered an event or a bookmark. */
+  delivered(): void {
+    this.#throttledAt = undefined;
   }
 
   /** Call this when the API server has accepted a request. */

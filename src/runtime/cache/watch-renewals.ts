@@ -125,7 +125,10 @@ export class WatchRenewals<T extends KubeObject> {
           if (request === watch.request) throw thrown;
         });
         if (!next || request !== watch.request) continue;
-        if (next.done) return this.#noteEnd();
+        if (next.done) {
+          this.#noteEnd();
+          return;
+        }
         yield next.value;
       }
     } finally {

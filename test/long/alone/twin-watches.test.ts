@@ -74,10 +74,10 @@ describeReal("a controller beside its twin", ["openssl", "etcd", "kube-apiserver
   const stack = new AsyncDisposableStack();
   const outcomes = new Map<string, Map<string, Outcome>>();
   const outcomeOf = (fault: string, kind: string): Outcome => outcomes.get(fault)?.get(kind) ?? expect.unreachable();
+  const startCluster = async (proxiesEtcd: boolean) =>
+    stack.use(await RealCluster.start({ controllerManager: false, proxiesEtcd }));
 
   beforeAll(async () => {
-    const startCluster = async (proxiesEtcd: boolean) =>
-      stack.use(await RealCluster.start({ controllerManager: false, proxiesEtcd }));
     const shared = await startCluster(false);
     const playing: Promise<unknown>[] = [];
     for (const [name, fault] of Object.entries(ALL)) {

@@ -1,5 +1,4 @@
 import { DelayingProxy, freePort, FreezingProxy, type RealCluster, TcpProxy } from "../../../real/harness/index.ts";
-import type { Fault } from "./faults.ts";
 import { CRDS, installWidgets, Program } from "./programs.ts";
 
 export const PROGRAMS: Readonly<Record<string, readonly string[]>> = {
@@ -39,7 +38,7 @@ export class Scene {
 
   async install(
     stack: AsyncDisposableStack,
-    fault: Pick<Fault, "behindProxy" | "hasOwnCluster" | "delayMs">,
+    fault: { behindProxy?: boolean; hasOwnCluster?: boolean; delayMs?: number },
     programs: typeof PROGRAMS = PROGRAMS,
   ): Promise<void> {
     const { behindProxy, hasOwnCluster, delayMs } = fault;
