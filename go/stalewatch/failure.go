@@ -22,9 +22,15 @@ type failure struct {
 	message string
 }
 
+// The labels on which the package's own behavior depends.
+const (
+	labelExpired         = "expired"
+	labelVersionTooLarge = "version_too_large"
+)
+
 var failureLabels = []string{
-	"unreachable", "throttled", "server_error", "version_too_large", "expired", "unauthorized", "forbidden",
-	"not_found", "rejected", "decode_error",
+	reasonUnreachable, reasonThrottled, reasonServerError, labelVersionTooLarge, labelExpired, reasonUnauthorized,
+	reasonForbidden, "not_found", "rejected", "decode_error",
 }
 
 var (
@@ -60,11 +66,11 @@ func classify(err error) (reason, label string) {
 	case !errors.As(err, &status), strings.Contains(text, "unable to decode an event from the watch stream"):
 		return reasonUndecodable, "decode_error"
 	case apierrors.HasStatusCause(err, metav1.CauseTypeResourceVersionTooLarge):
-		return reasonServerError, "version_too_large"
+		return reasonServerError, labelVersionTooLarge
 	}
 	switch code := status.Status().Code; {
 	case code == http.StatusGone:
-		return "", "expired"
+		return "", labelExpired
 	case code == http.StatusUnauthorized:
 		return reasonUnauthorized, "unauthorized"
 	case code == http.StatusForbidden:
@@ -84,11 +90,11 @@ func classify(err error) (reason, label string) {
 
 // mayRefuseWatchList is true for the answers of an API server that sends no initial events. client-go lists instead.
 func (f failure) mayRefuseWatchList() bool {
-	return f.reason == reasonServerError && f.label != "version_too_large"
+	return f.reason == reasonServerError && f.label != labelVersionTooLarge
 }
 
 // refusesVersion is true if the version of an exact list has expired or lies in the future, or if an aggregated API
 // doesn't support such lists.
 func (f failure) refusesVersion() bool {
-	return f.label == "expired" || f.label == "version_too_large" || f.label == "rejected"
+	return f.label == labelExpired || f.label == labelVersionTooLarge || f.label == "rejected"
 }

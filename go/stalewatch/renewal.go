@@ -174,7 +174,7 @@ func (r *renewal) await(ctx context.Context, request *watchRequest, forHeaders, 
 func (r *renewal) failed(err error) replacement {
 	failed := failureOf(err)
 	r.source.informer.logger().V(1).Info("Cannot renew quiet watch", "reason", failed.label)
-	return replacement{isExpired: failed.label == "expired"}
+	return replacement{isExpired: failed.label == labelExpired}
 }
 
 // claimConnectionOf returns true for the first dead watch on a connection, which all informers may share.

@@ -244,7 +244,7 @@ func (w *observedWatch) noteError(err error) {
 	if w.isListing && failed.mayRefuseWatchList() {
 		return
 	}
-	if w.isListing && failed.label == "version_too_large" && w.options.ResourceVersion == "" {
+	if w.isListing && failed.label == labelVersionTooLarge && w.options.ResourceVersion == "" {
 		w.source.hasStuckCache.Store(true)
 	}
 	w.informer.health.fail(failed, time.Now())
