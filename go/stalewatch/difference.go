@@ -172,7 +172,7 @@ func (c *comparison) addPage(page *metav1.PartialObjectMetadataList, stored cont
 func (c *comparison) addUnlisted(stored contents) {
 	c.isComplete = true
 	for key, cached := range stored.objects {
-		// A newer list doesn't tell when an object was deleted. An aggregated API may send one although we asked for an
+		// A newer list doesn't show when an object was deleted. An aggregated API may send one although we asked for an
 		// exact version.
 		if cached <= stored.version {
 			c.differences[key] = difference{cached: cached, isLost: c.listVersion == stored.version}

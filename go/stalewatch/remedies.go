@@ -30,7 +30,7 @@ func remedyOf(reason string) string {
 	case "stopped":
 		return "Save its log, and restart the process. In Go, first take a goroutine dump, and look for a blocked Transform or index function. With a client-node informer, call `start()` again after each `error` event."
 	case "late":
-		return "Check its CPU, its network and the API server. If the process is at its CPU limit, raise the limit or cache fewer objects. If all of its caches are late, look for a proxy that buffers responses."
+		return "Check its CPU, its network and the API server. If the process is at its CPU limit, raise the limit or cache fewer objects. If all of its caches lag, look for a proxy that buffers responses."
 	case "listing":
 		return "Check the number of objects, its CPU and the API server. A namespace or a selector makes the cache smaller."
 	case "backlog":

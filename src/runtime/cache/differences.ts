@@ -85,7 +85,7 @@ export async function compare(cache: AuditedCache, options: ComparisonOptions): 
     }
     await pause(env.clock, PAGE_PAUSE_MS, signal);
   }
-  // A newer list doesn't tell when an object was deleted. An aggregated API may send one although we asked for an exact version.
+  // A newer list doesn't show when an object was deleted. An aggregated API may send one although we asked for an exact version.
   const isLost = listVersion === cacheVersion;
   for (const [key, cached] of unlisted) differences.push({ key, cached, listed: undefined, isLost });
   return { cacheVersion, listVersion, differences, pages, isComplete: true, hasOtherCount: false };

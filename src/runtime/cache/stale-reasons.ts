@@ -96,7 +96,7 @@ export const ADVICE: Readonly<Record<StaleReason, Advice>> = {
     cause: "changes reach it late",
     step: "Check its CPU, its network and the API server.",
     details:
-      "If the process is at its CPU limit, raise the limit or cache fewer objects. If all of its caches are late, look for a proxy that buffers responses.",
+      "If the process is at its CPU limit, raise the limit or cache fewer objects. If all of its caches lag, look for a proxy that buffers responses.",
     isLagging: true,
   },
   listing: {

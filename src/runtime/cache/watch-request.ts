@@ -30,7 +30,7 @@ export class WatchRequest<T extends KubeObject> implements ObservedWatch {
 
   close(): void {
     this.#abort.abort();
-    // Nobody is interested in the errors of a closed request.
+    // The errors of a closed request no longer matter.
     void Promise.allSettled([this.#next, this.#chunks.return?.()]);
   }
 }

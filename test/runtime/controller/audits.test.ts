@@ -66,7 +66,7 @@ describe.each(["Manager", "informerSource"] as const)("the audit of %s", (kind) 
     expect(scene.messages.at(-1)).toBe("No longer auditing cache, because a relist didn't help");
   });
 
-  it("calls watches stalled that send neither bookmarks nor changes any more", async () => {
+  it("calls watches stalled that no longer send bookmarks or changes", async () => {
     await using scene = await start(kind);
     scene.create("second");
     scene.cluster.objects.create(resources.namespaces, { metadata: { name: "other" } });
@@ -117,7 +117,7 @@ it.each([true, false])("a quiet cache beyond one page is audited early if its co
   expect([scene.audits.length, await scene.stale()]).toEqual(differs ? [2, "lagging late"] : [1, ""]);
 });
 
-it("1,000 audits of a late cache with a selector raise no suspicion under churn", async () => {
+it("1,000 audits of a lagging cache with a selector raise no suspicion under churn", async () => {
   await using scene = await start("Manager", { auditEvery: "1s", labelSelector: "tier=gold", delaySeconds: 2 });
   await scene.advance(10);
   const { objects } = scene.cluster;
