@@ -22,15 +22,17 @@ type failure struct {
 	message string
 }
 
-// The labels on which the package's own behavior depends.
+// These labels differ from the reason of their failure.
 const (
+	labelDecodeError     = "decode_error"
 	labelExpired         = "expired"
+	labelRejected        = "rejected"
 	labelVersionTooLarge = "version_too_large"
 )
 
 var failureLabels = []string{
 	reasonUnreachable, reasonThrottled, reasonServerError, labelVersionTooLarge, labelExpired, reasonUnauthorized,
-	reasonForbidden, "not_found", "rejected", "decode_error",
+	reasonForbidden, "not_found", labelRejected, labelDecodeError,
 }
 
 var (
@@ -60,11 +62,11 @@ func classify(err error) (reason, label string) {
 	isNetwork := errors.As(err, &network)
 	switch text := err.Error(); {
 	case isNetwork && missingCredentials.MatchString(text):
-		return reasonUnauthorized, "unauthorized"
+		return reasonUnauthorized, reasonUnauthorized
 	case isNetwork, brokenResponse.MatchString(text):
 		return reasonUnreachable, "unreachable"
 	case !errors.As(err, &status), strings.Contains(text, "unable to decode an event from the watch stream"):
-		return reasonUndecodable, "decode_error"
+		return reasonUndecodable, labelDecodeError
 	case apierrors.HasStatusCause(err, metav1.CauseTypeResourceVersionTooLarge):
 		return reasonServerError, labelVersionTooLarge
 	}
@@ -72,7 +74,7 @@ func classify(err error) (reason, label string) {
 	case code == http.StatusGone:
 		return "", labelExpired
 	case code == http.StatusUnauthorized:
-		return reasonUnauthorized, "unauthorized"
+		return reasonUnauthorized, reasonUnauthorized
 	case code == http.StatusForbidden:
 		return reasonForbidden, "forbidden"
 	case code == http.StatusNotFound:
@@ -80,9 +82,9 @@ func classify(err error) (reason, label string) {
 	case code == http.StatusTooManyRequests:
 		return reasonThrottled, "throttled"
 	case code < http.StatusBadRequest: // client-go reports an unknown content type with the status of the response.
-		return reasonUndecodable, "decode_error"
+		return reasonUndecodable, labelDecodeError
 	case code < http.StatusInternalServerError:
-		return reasonServerError, "rejected"
+		return reasonServerError, labelRejected
 	default:
 		return reasonServerError, "server_error"
 	}
@@ -96,5 +98,5 @@ func (f failure) mayRefuseWatchList() bool {
 // refusesVersion is true if the version of an exact list has expired or lies in the future, or if an aggregated API
 // doesn't support such lists.
 func (f failure) refusesVersion() bool {
-	return f.label == labelExpired || f.label == labelVersionTooLarge || f.label == "rejected"
+	return f.label == labelExpired || f.label == labelVersionTooLarge || f.label == labelRejected
 }
