@@ -28,7 +28,7 @@ export function withNoAnswer(alert: string, fires: number): NonNullable<RuleCase
         NOT_ANSWERING,
       ],
       "the sidecar has reported another controller of the program": [
-        { ...from(8, "sweeper"), sweeper: series("workqueue_depth", { ...OPERATOR, name: "sweeper" }, 0, 0) },
+        { ...warnedFrom(8, "sweeper"), sweeper: series("workqueue_depth", { ...OPERATOR, name: "sweeper" }, 0, 0) },
         alert,
         NOT_ANSWERING,
       ],
