@@ -37,6 +37,11 @@ describe("the cause in a log", () => {
       "app.Missing: table orders",
     ],
     [
+      "the exception of a traceback with standard output mixed into it",
+      'Traceback (most recent call last):\n  File "a.py", line 4, in <module>\nworker 1: processing\n    assert ok\nworker 1: still busy\nAssertionError: refs are incomplete',
+      "AssertionError: refs are incomplete",
+    ],
+    [
       "a traceback behind the prefix of a launcher",
       '[rank0]: Traceback (most recent call last):\n[rank0]:   File "t.py", line 9, in step\n[rank0]:     run()\n[rank0]: torch.OutOfMemory: tried 2 GiB',
       "[rank0]: torch.OutOfMemory: tried 2 GiB",

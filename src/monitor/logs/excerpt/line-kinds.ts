@@ -150,12 +150,23 @@ function isCrash(records: readonly LogRecord[], index: number): boolean {
   return (hasFrames && EXCEPTION.test(text)) || endsPythonTraceback(records, index);
 }
 
-/** A frame has at most a few lines of source code. A launcher may put the same prefix before each line. */
+/** A frame has at most a few lines of source code. */
+const MAX_LINES_AFTER_FRAME = 10;
+/** The usual ends of an exception's name, or a name with its module, such as `socket.timeout`. */
+const PYTHON_EXCEPTION = /^(?:\w{0,100}(?:Error|Exception|Exit|Interrupt)|[a-z_]\w{0,100}(?:\.\w{1,100}){1,9})(?:: |$)/;
+
+/**
+ * Whether the line is the exception below the last frame of a traceback. The node may mix standard output into the traceback, so the first
+ * line without indentation counts only if no line names an exception. A launcher may put the same prefix before each line.
+ */
 function endsPythonTraceback(records: readonly LogRecord[], index: number): boolean {
-  const texts = records.slice(Math.max(0, index - 10), index + 1).map(({ text }) => text);
-  const frame = texts.findLastIndex((text) => PYTHON_FRAME.test(text));
+  const first = Math.max(0, index - MAX_LINES_AFTER_FRAME);
+  const texts = records.slice(first, index + MAX_LINES_AFTER_FRAME).map(({ text }) => text);
+  const frame = texts.findLastIndex((text, at) => at <= index - first && PYTHON_FRAME.test(text));
   const prefix = PYTHON_FRAME.exec(texts[frame] ?? "")?.[1];
   if (prefix === undefined) return false;
   const afterFrame = texts.slice(frame).map((text) => text.slice(prefix.length));
-  return afterFrame.findIndex((text) => /^\S/.test(text)) === afterFrame.length - 1;
+  const named = afterFrame.findIndex((text) => PYTHON_EXCEPTION.test(text));
+  const end = named >= 0 ? named : afterFrame.findIndex((text) => /^\S/.test(text));
+  return first + frame + end === index;
 }
