@@ -144,3 +144,23 @@ describe("Jobs without an owner", () => {
     expect(owners(evaluation)).toEqual([]);
   });
 });
+
+function podOfIndex(index: number, second: number, status: Pod["status"] = {}): Pod {
+  const terminated = { exitCode: status.reason ? 137 : 1, reason: "Error", finishedAt: time(second) };
+  const annotations = { "batch.kubernetes.io/job-completion-index": String(index) };
+  return podOf({
+    metadata: { name: `export-1-${index}-bcdfg`, annotations },
+    status: { phase: "Failed", containerStatuses: [{ name: "main", state: { terminated } }], ...status },
+  });
+}
+
+describe("an index that hits its deadline after another has crashed", () => {
+  it.each([
+    ["for good", "1,3", "Error"],
+    ["only once", "3", "DeadlineExceeded"],
+  ])("follows from that crash only if it was final: %s", (_, failedIndexes, reason) => {
+    const { status, ...rest } = failed("FailedIndexes");
+    const pods = [podOfIndex(1, 10), podOfIndex(3, 590, { reason: "DeadlineExceeded" })];
+    expect(findingAt({ job: { ...rest, status: { ...status, failedIndexes } }, pods }, 600)?.reason).toBe(reason);
+  });
+});

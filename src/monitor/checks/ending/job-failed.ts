@@ -9,14 +9,17 @@ import {
   EVENTS_SETTLE_MS,
   failureStreak,
   finishedSince,
+  hasIndexIn,
   hasOnlyRandomName,
   historyAround,
   historyOf,
+  indexOfPod,
   isRunOfCronJob,
   lastFailureIn,
   needsEvents,
   ownerByPrefix,
   ownerFailureStreak,
+  type PodFailure,
   presentFacts,
   runsOf,
   seriesOf,
@@ -74,7 +77,7 @@ export const jobFailed: Check<Job> = {
     const since = condition && (finishedSince(job) ?? startedSince(job));
     if (!condition || !since || hasLaterRun(job, since.sinceMs, cluster)) return undefined;
     const pods = cluster.podsOf(job.metadata.uid);
-    const failure = lastFailureIn(pods, cluster.lastFailureOf(job.metadata.uid));
+    const failure = firstCause(job, pods, lastFailureIn(pods, cluster.lastFailureOf(job.metadata.uid)));
     const pod = pods.find(({ metadata }) => metadata.name === failure?.pod);
     const readsEvents = needsEvents({ condition, failure });
     const words = readsEvents ? cluster.failureEventOf(job) : undefined;
@@ -108,6 +111,22 @@ export const jobFailed: Check<Job> = {
     };
   },
 };
+
+/** Indexes that wait for one that has failed for good run into their deadline, so the crash of that index is the cause. */
+function firstCause(
+  { status: { failedIndexes } }: DeepReadonly<Job>,
+  pods: readonly DeepReadonly<Pod>[],
+  last: PodFailure | undefined,
+): PodFailure | undefined {
+  if (!failedIndexes || last?.stopped?.reason !== "DeadlineExceeded") return last;
+  const byIndex = Map.groupBy(
+    pods.filter((pod) => hasIndexIn(pod, failedIndexes)),
+    indexOfPod,
+  );
+  const ends = [...byIndex.values()].flatMap((ofIndex) => lastFailureIn(ofIndex) ?? []);
+  const [first] = ends.toSorted((a, b) => a.atMs - b.atMs);
+  return first && !first.stopped ? first : last;
+}
 
 /** Whether a later run of the same series has finished. */
 function hasLaterRun(job: DeepReadonly<Job>, failedMs: number, cluster: ClusterView): boolean {
