@@ -39,7 +39,9 @@ type audit struct {
 	suspects map[string]difference
 	// lost has those that a relist is meant to repair, until an audit has shown whether it did.
 	lost map[string]difference
-	// restsUntil keeps a different count from starting an audit, because the last one found nothing.
+	// followsCount means that a different count has started the current audit.
+	followsCount bool
+	// restsUntil keeps a different count from starting an audit, because the last such audit found nothing.
 	restsUntil time.Time
 	hasGivenUp bool
 }
@@ -155,6 +157,7 @@ func (i *informer) judge(found comparison, before position, startedAt time.Time)
 		audit.suspects = suspects
 		i.endAudit(found, startedAt, now)
 	case found.hasOtherCount && standsStill && !now.Before(audit.restsUntil):
+		audit.followsCount = true
 		audit.dueAt = now
 	}
 }
@@ -172,8 +175,11 @@ func (i *informer) endAudit(found comparison, startedAt, now time.Time) {
 	}
 	if len(found.differences) == 0 && !i.progress.isBehind() {
 		audit.verifiedAt.Store(&startedAt)
-		audit.restsUntil = now.Add(i.auditEvery() * time.Duration(found.pages) / pagesPerInterval)
+		if audit.followsCount {
+			audit.restsUntil = now.Add(i.auditEvery() * time.Duration(found.pages) / pagesPerInterval)
+		}
 	}
+	audit.followsCount = false
 }
 
 func (i *informer) reportLost(lost map[string]difference) {

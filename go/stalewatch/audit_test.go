@@ -151,6 +151,23 @@ func TestAnotherCountOnlyStartsAnAudit(t *testing.T) {
 	}
 }
 
+func TestACountIsIgnoredOnlyAfterAnAuditHasRefutedIt(t *testing.T) {
+	idle := auditedInformer(t, func(options metav1.ListOptions) (*metav1.PartialObjectMetadataList, error) {
+		page := pageOf("20", map[string]string{"a": "5"})
+		if remaining := int64(7); options.Limit == checkedObjects {
+			page.Continue, page.RemainingItemCount = "more", &remaining
+		}
+		return page, nil
+	})
+	for _, startsAudit := range []bool{true, false} {
+		idle.runAudit(context.Background(), listing{})
+		idle.runAudit(context.Background(), listing{firstPage: checkedObjects})
+		if _, isDue := idle.planAudit(time.Hour, time.Now()); isDue != startsAudit {
+			t.Errorf("an audit is due: %v, expected %v", isDue, startsAudit)
+		}
+	}
+}
+
 func TestAuditsNeedRelistAndCanBeTurnedOff(t *testing.T) {
 	options := manager.Options{}
 	options.Metrics.BindAddress = "0"

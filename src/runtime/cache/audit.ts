@@ -46,7 +46,9 @@ export class Audit {
   #hasLostEvents = false;
   /** No audit has yet shown that the list after a lost event has helped. */
   #followsRelist = false;
-  /** Times are monotonic. Until this one, a different count doesn't start an audit, because the last one found nothing. */
+  /** A different count has started the current audit. */
+  #followsCount = false;
+  /** Times are monotonic. Until this one, a different count doesn't start an audit, because the last such audit found nothing. */
   #restsUntil = 0;
   #behindSince: number | undefined;
   #isRewound = false;
@@ -176,16 +178,21 @@ export class Audit {
     if (found.isComplete || needsSecondLook) this.#suspects = new Map(suspects.map((one) => [one.key, one]));
     if (needsSecondLook) this.#auditIn(SECOND_LOOK_MS);
     else if (found.isComplete) this.#endAudit(found, startedAt);
-    else if (found.hasOtherCount && !hasMoved && this.#now >= this.#restsUntil) this.#auditIn(0);
+    else if (found.hasOtherCount && !hasMoved && this.#now >= this.#restsUntil) {
+      this.#followsCount = true;
+      this.#auditIn(0);
+    }
   }
 
   #endAudit({ differences, pages }: Comparison, startedAt: number): void {
+    const followsCount = this.#followsCount;
+    this.#followsCount = false;
     this.#pages = pages;
     this.#auditLater();
     if (this.#suspects.size === 0) this.#followsRelist = false;
     if (differences.length > 0 || this.#behindSince !== undefined) return;
     this.#verifiedAt = startedAt;
-    this.#restsUntil = this.#now + (this.#everyMs * pages) / PAGES_PER_INTERVAL;
+    if (followsCount) this.#restsUntil = this.#now + (this.#everyMs * pages) / PAGES_PER_INTERVAL;
   }
 
   #reportLost(lost: readonly Difference[]): void {

@@ -117,6 +117,17 @@ it.each([true, false])("a quiet cache beyond one page is audited early if its co
   expect([scene.audits.length, await scene.stale()]).toEqual(differs ? [2, "lagging late"] : [1, ""]);
 });
 
+it("another count starts an audit although a regular one has just found nothing", async () => {
+  await using scene = await start("Manager", { resource: resources.leases, auditEvery: "1h" });
+  scene.faults.withholdBookmarks(resources.leases);
+  for (let count = 0; count < 110; count += 1) scene.create(`a-${count}`);
+  await scene.advance(3_600);
+  scene.faults.dropNext(resources.leases, 1);
+  scene.create("z");
+  await scene.advance(180);
+  expect(scene.seen).toContain("shop/z");
+});
+
 it("1,000 audits of a lagging cache with a selector raise no suspicion under churn", async () => {
   await using scene = await start("Manager", { auditEvery: "1s", labelSelector: "tier=gold", delaySeconds: 2 });
   await scene.advance(10);
