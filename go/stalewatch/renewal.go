@@ -59,7 +59,7 @@ const (
 //
 //   - If the trial delivers a change, the old watch has missed it, and the trial takes over.
 //   - If it ends on time, new watches work. A watch with the usual timeout takes over once it's open.
-//   - If it fails, the old watch stays.
+//   - If it fails, the old watch stays, and the next renewal starts sooner.
 //   - If it does none of these, it's dead. The old watch stays, and the next trial starts.
 type renewal struct {
 	source  *observedSource

@@ -139,6 +139,20 @@ func TestAQuietWatchOutlastsARenewalThatFailsOrIsLate(t *testing.T) {
 	}
 }
 
+func TestAFailedRenewalIsRepeatedSooner(t *testing.T) {
+	now := time.Now()
+	for found, isSooner := range map[replacement]bool{{}: true, {isSilent: true}: false} {
+		source := idleSource(now, watch.NewFake())
+		planned := source.planWatch(metav1.ListOptions{ResourceVersion: "10"}, now.Add(-time.Hour))
+		planned.endRenewal(context.Background(), found, now)
+		planned.renew(context.Background(), now.Add(25*time.Second))
+		if (planned.renewal != nil) != isSooner {
+			t.Errorf("after %+v, the next renewal has started: %v", found, !isSooner)
+		}
+		planned.cancelRenewal()
+	}
+}
+
 func TestAChangeOnTheOldWatchCancelsItsTrial(t *testing.T) {
 	s, old, trial, out := startQuiet(t, eager)
 	trial.accept()

@@ -43,7 +43,8 @@ type observedWatch struct {
 	isEndDue     bool
 	hasDelivered bool
 	renewal      *renewal
-	renewedAt    time.Time
+	// nextRenewalAt is the earliest time for another one.
+	nextRenewalAt time.Time
 	// expiredVersion is one from which no renewal can start.
 	expiredVersion string
 }
@@ -315,7 +316,7 @@ func (w *observedWatch) renew(ctx context.Context, now time.Time) {
 		}
 		return
 	}
-	isQuiet := min(now.Sub(w.movedAt), now.Sub(w.renewedAt)) >= w.quiet
+	isQuiet := now.Sub(w.movedAt) >= w.quiet && !now.Before(w.nextRenewalAt)
 	// From these two, a watch would start with all objects.
 	canResume := w.version != "" && w.version != "0" && !w.isExpired()
 	if isQuiet && canResume {
@@ -328,11 +329,15 @@ func (w *observedWatch) renew(ctx context.Context, now time.Time) {
 }
 
 func (w *observedWatch) endRenewal(ctx context.Context, found replacement, now time.Time) {
-	w.renewedAt = now
+	w.nextRenewalAt = now.Add(w.quiet)
 	if found.isExpired {
 		w.expiredVersion = w.version
 	}
 	if found.request == nil {
+		// The old watch may be frozen, and should heal soon after the outage that has made the renewal fail.
+		if !found.isSilent {
+			w.nextRenewalAt = now.Add(w.quiet / 4)
+		}
 		w.cancelRenewal()
 		return
 	}

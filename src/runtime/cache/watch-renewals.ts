@@ -22,6 +22,9 @@ const LAST_TRIAL_LIMIT_MS = 200_000;
 /** Its own limit comes before that of the connection. */
 const TRIAL = { timeoutSeconds: 5, idleTimeoutMs: 2 * LAST_TRIAL_LIMIT_MS } as const;
 
+/** After a failed trial. A frozen watch then heals within 30 s after an outage, as a broken one does. */
+const RETRY_MS = 20_000;
+
 /** The API server can accept a watch, and reject it with an ERROR event 3 s later. */
 const SETTLE_MS = 5_000;
 /** A change that has only just happened reaches the old watch within this time. */
@@ -59,6 +62,7 @@ interface Replacement<T extends KubeObject> {
  * | trial | change | The old watch has missed it, and the trial takes over. |
  * | trial | end | New watches work, so a successor with the usual timeout starts. |
  * | trial | silence | It's dead. The old watch stays, and the next trial starts. |
+ * | trial | failure other than 410 Expired | The old watch stays, and the next trial starts 20 s later. |
  * | successor | change, or silence after its headers | It takes over. |
  * | either | 410 Expired, for a type with bookmarks | The old watch ends, and the cache lists. |
  * | either | anything else | The old watch stays. |
@@ -221,7 +225,8 @@ export class WatchRenewals<T extends KubeObject> {
       outcome = trial.outcome;
       if (outcome === "change") return { request: trial.request, result: "missed_changes" };
       trial.request.close();
-      if (outcome === "failure" || signal.aborted) return undefined;
+      if (signal.aborted || resourceVersion === this.#expiredVersion) return undefined;
+      if (outcome === "failure" && !(await pause(this.#cache.env.clock, RETRY_MS, signal))) return undefined;
       if (outcome === "silence") this.#noteDead(trial.isOpen);
     }
     this.#noteEnd();

@@ -98,6 +98,15 @@ describe.each(["Manager", "informerSource"] as const)("the reflector of %s", (ki
     expect(scene).toMatchObject({ lines: [], lists: 0 });
   });
 
+  it("renews a frozen watch 20 s after its first trial was refused", async () => {
+    await using scene = await start(kind);
+    scene.faults.halfOpen();
+    scene.create("missed");
+    scene.faults.failRequests({ match: { verb: "watch" }, status: 429, times: 1 });
+    await scene.advance(95);
+    expect([scene.seen.has("shop/missed"), scene.lists]).toEqual([true, 0]);
+  });
+
   it("keeps a watch that works if a change arrives during its trial", async () => {
     await using scene = await start(kind);
     await scene.advance(72);
