@@ -233,6 +233,20 @@ it("a frozen watch of Events heals by a list once its version has expired", asyn
   expect([scene.seen.has("shop/missed"), scene.lists]).toEqual([true, 1]);
 });
 
+it("a cache of Events recovers from an outage in which its version has expired", async () => {
+  await using scene = await start("Manager", { resource: resources.events });
+  scene.faults.withholdBookmarks(resources.events);
+  scene.rewrite = () => {
+    throw new ApiError({ status: 0, reason: "Unreachable", message: "no response" });
+  };
+  await scene.advance(235);
+  expect(await scene.stale()).toBe("stalled unreachable");
+  scene.rewrite = (path) => path;
+  scene.faults.failRequests({ match: { verb: "watch" }, status: 410, times: 1 });
+  await scene.advance(30);
+  expect([await scene.stale(), scene.lists]).toEqual(["", 0]);
+});
+
 it("the sidecar neither renews nor checks a quiet watch, and exports no own state", async () => {
   await using scene = await start("sidecar");
   await scene.advance(190);
