@@ -3,7 +3,7 @@ import { isExpired, type KubeObject, resourceName, type WatchOptions } from "../
 import type { Audit } from "./audit.ts";
 import type { AuditedCache } from "./differences.ts";
 import { readError } from "./list.ts";
-import { reasonOf, renewalCounters } from "./metrics.ts";
+import { cacheCounters, reasonOf, renewalCounters } from "./metrics.ts";
 import type { Progress } from "./reflector-states.ts";
 import { DEAD_WATCHES, type WatchEvidence } from "./watch-evidence.ts";
 import type { WatchFailures } from "./watch-failures.ts";
@@ -240,6 +240,7 @@ export class WatchRenewals<T extends KubeObject> {
   #noteDead(isOpen: boolean): void {
     if (!this.#sendsBookmarks && !this.#endsWatches) return;
     this.#deadWatches += 1;
+    cacheCounters(this.#cache.env.meter, this.#cache.resource).restarts.idle_timeout.inc();
     // A proxy may hold back the headers of a quiet watch, but not beyond its timeout.
     if (!isOpen) this.#failures.add(readError("watch", this.#cache.resource, "Unreachable", "no response"));
   }

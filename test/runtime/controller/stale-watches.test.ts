@@ -137,6 +137,14 @@ describe.each(["Manager", "informerSource"] as const)("the reflector of %s", (ki
     expect([await scene.stale(), scene.lists]).toEqual([stale, 0]);
   });
 
+  it("counts each dead trial as an idle timeout, which alerts read", async () => {
+    await using scene = await start(kind);
+    await scene.advance(80);
+    scene.faults.delay(jobs, 3_600_000);
+    await scene.advance(200);
+    expect(await scene.find(/^stalewatch_watch_restarts_total.*reason="idle_timeout".* ([1-9])/gm)).toBe("2");
+  });
+
   it("does not accuse a server that has never sent a bookmark or ended a watch", async () => {
     await using scene = await start(kind);
     scene.faults.delay(jobs, 3_600_000);
