@@ -58,7 +58,7 @@ function touch(cluster: EmbeddedCluster, job: string, minute: number): void {
   cluster.objects.patch(resources.pods, `${job}-x`, { status: { message: `minute ${minute}` } });
 }
 
-/** Additional requests. An empty cache verifies once that it should be empty, so there may also be fewer. */
+/** Returns the requests that only `more` has made. */
 function callsBeyond(less: Cost, more: Cost): readonly string[] {
   const left = [...less.calls];
   return more.calls.filter((call) => {

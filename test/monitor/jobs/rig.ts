@@ -95,7 +95,14 @@ export class LiveEvaluation implements AsyncDisposable {
     const discovery = new Discovery({ transport: cluster.transport(), env });
     const startWhen = whenServed(discovery, optionalTypes(ownerRules));
     const onCache = (informer: Informer): void => (options.holdsRoutine ? this.evaluation.hold(informer) : undefined);
-    this.manager = new ControllerGroup({ controllers, independent: true, startWhen, syncPeriod, onCache });
+    this.manager = new ControllerGroup({
+      controllers,
+      independent: true,
+      supervisesCaches: false,
+      startWhen,
+      syncPeriod,
+      onCache,
+    });
     const { signal } = this.#stop;
     this.#running = Promise.all([
       discovery.run({ signal }),

@@ -133,8 +133,8 @@ describe("the page of a Manager", () => {
     cluster.faults.breakWatches();
     await cluster.settle({ advance: 120_000 });
     const page = await read();
-    expect(headlineOf(page)).toBe("The cache of jobs.batch has stalled: its requests are forbidden");
-    expect(sectionOf(page, "answer")).toContain("Allow list and watch");
+    expect(headlineOf(page)).toBe("The cache of jobs.batch has stalled: it lacks a permission");
+    expect(sectionOf(page, "answer")).toContain("Grant list and watch");
     expect(sectionOf(page, "caches")).toContain("Reason: forbidden.");
   });
 

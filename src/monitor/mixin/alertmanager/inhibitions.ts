@@ -32,7 +32,7 @@ const ofClusters: readonly Inhibition[] = [
 ];
 
 /** One step from a cause to its symptoms in the same program. Both are patterns for `alertNamed`. */
-interface Explanation {
+interface CauseStep {
   readonly cause: string;
   readonly symptoms: string;
   /** The cause is critical by default, or if its finding is. */
@@ -49,7 +49,7 @@ const OF_STALLED_CACHE: string = `ControllerNotAnswering|JobsBlocked|CacheLaggin
  * From causes to symptoms. No alert may explain one that comes earlier, because two alerts that inhibit each other are both silent. Each
  * cause has a longer `keep_firing_for` than its symptoms, so that none of them notifies after the repair.
  */
-const EXPLANATIONS: readonly Explanation[] = [
+const EXPLANATIONS: readonly CauseStep[] = [
   { cause: "WatchStalled", symptoms: `CacheStalled|CacheNeverSynced|${OF_STALLED_CACHE}`, canPage: true },
   { cause: "CacheStalled|CacheNeverSynced", symptoms: OF_STALLED_CACHE, canPage: true },
   { cause: "LeaderMissing|ControllerNotAnswering", symptoms: "ControllerDown", canPage: true },
@@ -78,7 +78,7 @@ function anyOf(pattern: string): Matcher {
 }
 
 /** A warning hides only warnings. `program_id` contains the namespace, so no alert about another installation is hidden. */
-function inhibitionsOf({ cause, symptoms, canPage, controller }: Explanation): readonly Inhibition[] {
+function inhibitionsOf({ cause, symptoms, canPage, controller }: CauseStep): readonly Inhibition[] {
   const source: Matcher[] = [anyOf(cause), ["program_id", "=~", ".+"]];
   if (controller === "none") source.push(["controller", "!~", ".+"]);
   const equal = controller === "same" ? ["program_id", "controller"] : ["program_id"];
