@@ -4,7 +4,7 @@ import { createJob, forEach, jobNames } from "../../real/jobs.ts";
 import { rounds } from "./alerts/faults.ts";
 import { loadGrafana } from "./alerts/grafana.ts";
 import { MonitoredCluster } from "./alerts/monitored-cluster.ts";
-import { headOf, type Monitoring, startMonitoring, textOf } from "../../real/alerts/monitoring.ts";
+import { headOf, type Monitoring, type Notification, startMonitoring, textOf } from "../../real/alerts/monitoring.ts";
 import { firstRows, panelQueries, resultsOf } from "./alerts/panels.ts";
 import { DashboardReader, testDashboards } from "./alerts/reader.ts";
 
@@ -14,6 +14,12 @@ const WAIT = { timeoutMs: 300_000, everyMs: 500 };
 const AFTER_RESTART_MS = 75_000;
 /** Longer than any `for` and `group_wait` together. */
 const QUIET_MS = 70_000;
+
+/** Prometheus repeats a resolved alert for 15 minutes, so one of an earlier round can ride along in a notification about the same program. */
+function withoutEarlierRounds(sent: Notification, startedAt: number): Notification {
+  const alerts = sent.alerts.filter(({ status, endsAt }) => status === "firing" || Date.parse(endsAt) >= startedAt);
+  return { ...sent, alerts };
+}
 
 /** Injects the faults in rounds. Prints each notification, and what the first row of each dashboard shows. */
 describeReal("notifications", [...clusterTools, "prometheus", "prometheus-alertmanager", "grafana-data"], () => {
@@ -59,6 +65,8 @@ describeReal("notifications", [...clusterTools, "prometheus", "prometheus-alertm
     async (title, faults) => {
       const { prometheus, notifications } = monitoring;
       const heads = (status: string): string[] => faults.map(({ notifies }) => `${status} ${notifies}`).toSorted();
+      const startedAt = Date.now();
+      const received = (): Notification[] => notifications.map((sent) => withoutEarlierRounds(sent, startedAt));
       await forEach(faults, async (fault) => await fault.inject(monitored));
       await eventually("a notification for each fault", () => notifications.length >= faults.length, WAIT);
       if (monitored.sidecar.running) {
@@ -77,18 +85,19 @@ describeReal("notifications", [...clusterTools, "prometheus", "prometheus-alertm
         { timeoutMs: 60_000, everyMs: 1_000 },
       );
       for (const query of withoutData) if ((await resultsOf(prometheus, query)).length > 0) withoutData.delete(query);
-      expect.soft(notifications.map(headOf).toSorted()).toEqual(heads("firing"));
+      expect.soft(received().map(headOf).toSorted()).toEqual(heads("firing"));
       await forEach(faults, async (fault) => await fault.fix(monitored));
-      console.log([title, ...notifications.map((sent) => `${headOf(sent)}\n${textOf(sent)}`), rows].join("\n\n"));
+      console.log([title, ...received().map((sent) => `${headOf(sent)}\n${textOf(sent)}`), rows].join("\n\n"));
       await eventually(
         "all alerts have ended",
         async () =>
           // An unexpected notification must not end the wait early, or the next round would get the last one of this.
-          heads("resolved").every((head) => notifications.map(headOf).includes(head)) &&
+          heads("resolved").every((head) => received().map(headOf).includes(head)) &&
           (await prometheus.query('ALERTS{alertstate="firing"}')).length === 0,
         WAIT,
       );
-      const all = notifications.splice(0);
+      const all = received();
+      notifications.length = 0;
       expect(all.map(headOf).toSorted(), all.map(textOf).join("\n")).toEqual([
         ...heads("firing"),
         ...heads("resolved"),

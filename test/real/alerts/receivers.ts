@@ -10,7 +10,7 @@ export interface Notification {
   readonly groupKey: string;
   readonly status: "firing" | "resolved";
   readonly alerts: readonly (Record<"labels" | "annotations", Readonly<Record<string, string>>> &
-    Record<"status" | "startsAt", string>)[];
+    Record<"status" | "startsAt" | "endsAt", string>)[];
 }
 
 export interface Receivers extends AsyncDisposable {
