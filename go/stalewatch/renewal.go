@@ -74,11 +74,10 @@ type replacement struct {
 	// request is nil unless the watch can take over.
 	request *watchRequest
 	// missed is its first change, if it has delivered one.
-	missed *watch.Event
-	// isExpired means that no new watch can start at this version, as is usual for Events after a few minutes.
-	isExpired bool
-	hasEnded  bool
-	isSilent  bool
+	missed   *watch.Event
+	failed   failure
+	hasEnded bool
+	isSilent bool
 }
 
 // renew starts a renewal from the version in the options. The replacement ends with cancel too.
@@ -174,7 +173,7 @@ func (r *renewal) await(ctx context.Context, request *watchRequest, forHeaders, 
 func (r *renewal) failed(err error) replacement {
 	failed := failureOf(err)
 	r.source.informer.logger().V(1).Info("Cannot renew quiet watch", "reason", failed.label)
-	return replacement{isExpired: failed.label == labelExpired}
+	return replacement{failed: failed}
 }
 
 // claimConnectionOf returns true for the first dead watch on a connection, which all informers may share.

@@ -153,6 +153,24 @@ func TestAFailedRenewalIsRepeatedSooner(t *testing.T) {
 	}
 }
 
+func TestAQuietWatchIsStalledWhileRenewalsCannotReachTheServer(t *testing.T) {
+	for failed, wanted := range map[string]string{reasonUnreachable: reasonUnreachable, reasonForbidden: ""} {
+		now := time.Now()
+		source := idleSource(now, watch.NewFake())
+		source.informer.cluster.renews = false
+		planned := source.planWatch(metav1.ListOptions{ResourceVersion: "10"}, now.Add(-time.Hour))
+		planned.events = make(chan watch.Event)
+		for _, at := range []time.Time{now.Add(-2 * time.Minute), now} {
+			planned.endRenewal(context.Background(), replacement{failed: failure{reason: failed}}, at)
+			planned.tick(context.Background(), at)
+		}
+		expectReason(t, source.informer, now, wanted)
+		planned.endRenewal(context.Background(), replacement{failed: failure{label: labelExpired}}, now)
+		planned.tick(context.Background(), now)
+		expectReason(t, source.informer, now, "")
+	}
+}
+
 func TestAChangeOnTheOldWatchCancelsItsTrial(t *testing.T) {
 	s, old, trial, out := startQuiet(t, eager)
 	trial.accept()

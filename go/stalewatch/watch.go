@@ -45,8 +45,10 @@ type observedWatch struct {
 	renewal      *renewal
 	// nextRenewalAt is the earliest time for another one.
 	nextRenewalAt time.Time
-	// expiredVersion is one from which no renewal can start.
+	// expiredVersion is one from which no renewal can start, as is usual for Events after a few minutes.
 	expiredVersion string
+	// isInDoubt means that the last renewal couldn't reach the API server, so being open proves nothing.
+	isInDoubt bool
 }
 
 // planWatch returns a watch that is yet to be requested.
@@ -281,7 +283,7 @@ func (w *observedWatch) tick(ctx context.Context, now time.Time) bool {
 	if now.Sub(w.openedAt) < w.timing.settle {
 		return false
 	}
-	if w.events != nil {
+	if w.events != nil && !w.isInDoubt {
 		w.informer.health.noteOpen()
 	}
 	if w.informer.cluster.renews {
@@ -330,8 +332,13 @@ func (w *observedWatch) renew(ctx context.Context, now time.Time) {
 
 func (w *observedWatch) endRenewal(ctx context.Context, found replacement, now time.Time) {
 	w.nextRenewalAt = now.Add(w.quiet)
-	if found.isExpired {
+	if found.failed.label == labelExpired {
 		w.expiredVersion = w.version
+	}
+	// An open watch outlasts a revoked permission or a rate limit, but probably not an API server that no longer answers.
+	w.isInDoubt = found.failed.reason == reasonUnreachable
+	if w.isInDoubt {
+		w.informer.health.fail(found.failed, now)
 	}
 	if found.request == nil {
 		// The old watch may be frozen, and should heal soon after the outage that has made the renewal fail.
