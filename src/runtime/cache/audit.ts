@@ -9,6 +9,7 @@ import {
 } from "../kube/index.ts";
 import { type AuditedCache, compare, type Comparison, type Difference } from "./differences.ts";
 import { readVersion } from "./list.ts";
+import { headCounters, reasonOf } from "./metrics.ts";
 import type { WatchEvidence } from "./watch-evidence.ts";
 
 export const AUDIT_EVERY_MS = 600_000;
@@ -143,13 +144,15 @@ export class Audit {
   /** A comparison that fails proves nothing about the cache. */
   async #run(read: () => Promise<Comparison>): Promise<void> {
     if (this.#isRunning || this.#hasLostEvents || !isComparableVersion(this.#version)) return;
-    const { clock, log } = this.#cache.env;
+    const { clock, log, meter } = this.#cache.env;
     const [lists, startedAt] = [this.#lists, clock.now()];
     this.#isRunning = true;
     try {
       const found = await read();
       if (lists === this.#lists && isComparableVersion(found.listVersion)) this.#judge(found, startedAt);
     } catch (thrown) {
+      if (this.#stopped.signal.aborted) return;
+      headCounters(meter, this.#cache.resource).listFailures[reasonOf(thrown)].inc();
       log.debug("Cannot audit cache", { resource: resourceName(this.#cache.resource), error: messageOf(thrown) });
     } finally {
       this.#isRunning = false;

@@ -92,6 +92,8 @@ it.each([
   };
   await churn(scene, 120);
   expect([(await scene.find(VERIFIED)) !== "", scene.lines]).toEqual([isVerified, []]);
+  const failures = await scene.find(/^stalewatch_list_failures_total.*reason="(\w+)",purpose="head"\} [1-9]/gm);
+  expect(failures).toBe(isVerified ? "" : "server_error");
 });
 
 it("a large cache is read in pages, and audited less often", async () => {
