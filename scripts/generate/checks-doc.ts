@@ -88,7 +88,7 @@ function orderOf(
   const rows: { stage: string; cells: string[] }[] = [];
   for (const { stage: state, checks: inStage, final, general } of stages) {
     const stage = general ? `${state}, even after a stop` : state;
-    const cells = [...inStage.map(({ id }) => `\`${id}\``), ...(final && !general ? ["stop"] : [])];
+    const cells = [...new Set(inStage.map(({ id }) => `\`${id}\``)), ...(final && !general ? ["stop"] : [])];
     const last = rows.at(-1);
     if (last?.stage === stage) last.cells.push(...cells);
     else rows.push({ stage, cells });

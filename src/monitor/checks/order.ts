@@ -49,7 +49,7 @@ import { jobIgnored } from "./without-pods/job-ignored.ts";
 import { kueueInadmissible } from "./suspended/kueue-inadmissible.ts";
 import { kueueQuotaLeak } from "./suspended/kueue-quota-leak.ts";
 import { kueueSuspended } from "./suspended/kueue-suspended.ts";
-import { longRunning, longRunningFirstRun } from "./running/long-running.ts";
+import { longRunning, longRunningFirstRun, longRunningPastThreshold } from "./running/long-running.ts";
 import { managerInactive } from "./without-pods/manager-inactive.ts";
 import { missedRuns } from "./cronjobs/missed-runs.ts";
 import { missingJob } from "./owners/missing-job.ts";
@@ -184,7 +184,7 @@ export const jobOrder: readonly CheckStage<Job>[] = [
   {
     stage: "has a ready pod",
     applies: (job) => Boolean(job.status.ready) && !isFinishing(job) && isUnderWay(job),
-    checks: [longRunningFirstRun],
+    checks: [longRunningFirstRun, longRunningPastThreshold],
     final: true,
     general: true,
     stateless: true,

@@ -36,8 +36,7 @@ function blocks({ runs }: CronJobSummary, { object, severity }: Finding): boolea
   return severity !== "info" && runs.some(({ job, result }) => job === object.name && result === "running");
 }
 
-function isOfStuckRun({ object, owner, state, reason, silencedUntil }: Finding): boolean {
-  // Such a run may be healthy.
-  if (reason === "RunsLong") return false;
+function isOfStuckRun({ object, owner, state, mayBeHealthy, silencedUntil }: Finding): boolean {
+  if (mayBeHealthy) return false;
   return object.kind === "Job" && owner.kind === "CronJob" && state === "stuck" && silencedUntil === undefined;
 }

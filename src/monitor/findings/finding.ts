@@ -29,6 +29,7 @@ export interface RawFinding
       | "activeJobs"
       | "failedInARow"
       | "endsSoon"
+      | "mayBeHealthy"
     > {
   /** A key of the check's `reasons`; a label of metrics. */
   readonly reason: string;
@@ -125,6 +126,8 @@ export interface Finding extends FindingCore {
   readonly failedInARow?: number;
   /** Kubernetes will soon end these retries, so they raise no alert. The Job then succeeds, or its failure raises one. */
   readonly endsSoon?: true;
+  /** The Job only runs for a long time, and there is no earlier run to compare it with. So it explains no other finding. */
+  readonly mayBeHealthy?: true;
   /** Of a blocked CronJob: the names in `status.active`. */
   readonly activeJobs?: readonly string[];
   /** Set if `message` begins with that of `causedBy`: the rest of it. */
@@ -158,9 +161,9 @@ export function raisesAlert(finding: Finding): boolean {
   return needsAttention(finding) && severity !== "info" && !isCovered && !endsSoon;
 }
 
-/** Whether the finding gives the exit code 10. A Job that only runs for long, without a run to compare it with, may be healthy. */
+/** Whether the finding gives the exit code 10. One that may be healthy does so only if the user has made it critical. */
 export function changesExitCode(finding: Finding): boolean {
-  return needsAttention(finding) && finding.reason !== "RunsLong";
+  return needsAttention(finding) && (!finding.mayBeHealthy || finding.severity === "critical");
 }
 
 export function withoutTerminationMessage(finding: Finding): Finding {

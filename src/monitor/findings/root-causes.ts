@@ -32,7 +32,7 @@ const SILENCE_OF_KUEUE = `any silence of ${KUEUE}`;
 const CONTROLLERS: ReadonlySet<string | undefined> = new Set(Object.values(controllerCause));
 
 /** The finding of an object, a controller or a cache. Only that of an object has a `state`. */
-type AnyFinding = FindingCore & Partial<Pick<Finding, "state">> & { readonly cause?: string | null };
+type AnyFinding = FindingCore & Partial<Pick<Finding, "state" | "mayBeHealthy">> & { readonly cause?: string | null };
 
 /**
  * Finds out which findings follow from others: a CronJob is blocked or accumulates Jobs because a run is stuck, a controller, the
@@ -84,7 +84,7 @@ export function leaderCause({ namespace = "", name }: ObjectRef): string {
 function faultsShownBy(finding: AnyFinding): readonly string[] {
   const { reason, severity, state, object, owner } = finding;
   if (showsSilentKueue(finding)) return [SILENCE_OF_KUEUE];
-  if (severity === "info" || state === "queued" || reason === "RunsLong") return [];
+  if (severity === "info" || state === "queued" || finding.mayBeHealthy) return [];
   if (reason === "LeaseNotRenewed")
     return [leaderCause(object), ...(object.name === LEASE_OF_KUEUE ? [LEADER_OF_KUEUE] : [])];
   if (object.kind === "Controller") return silencesShownBy(finding);

@@ -35,6 +35,7 @@ describe("evaluateObject", () => {
       "kueue-inadmissible",
       "queued",
       "long-running",
+      "long-running",
     ]);
   });
 });

@@ -70,7 +70,12 @@ describe("the failing runs of a CronJob", () => {
     ["retries", FAILED, RETRIES, "job-failed"],
     ["critical retries", FAILED, { ...RETRIES, severity: "critical" }, undefined],
     ["an unusually long run", { check: "long-running", reason: "LongerThanUsual" }, DELETED, "long-running"],
-    ["a long run that may be healthy", { check: "long-running", reason: "RunsLong" }, DELETED, undefined],
+    [
+      "a long run that may be healthy",
+      { check: "long-running", reason: "RunsLong", mayBeHealthy: true },
+      DELETED,
+      undefined,
+    ],
   ])("have a cause only if its alert can replace theirs: %s", ([, first, second, expected]) => {
     const { cause: _, ...base } = { ...stuckJob("run", 120), owner };
     expect(new RootCauses([{ ...base, ...first }]).link({ ...base, ...second }).causedBy?.check).toBe(expected);

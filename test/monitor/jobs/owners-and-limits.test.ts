@@ -4,7 +4,7 @@ import { isBlocking, needsPerson } from "../../../src/cli/wait/problems.ts";
 import { withStuckRuns } from "../../../src/monitor/cronjobs/stuck-runs.ts";
 import { changesExitCode } from "../../../src/monitor/findings/index.ts";
 import { stalewatch } from "../../cli/run-command.ts";
-import { at, CREATED, job } from "../builders.ts";
+import { at, CREATED, evaluateJob, job } from "../builders.ts";
 import { endedPod, evaluationAt, findingAt, podOf } from "../checks/scene.ts";
 import { folderOf, jsonList, wireJob, wirePod } from "../sources/files.ts";
 import { after } from "../sources/recordings.ts";
@@ -38,8 +38,20 @@ describe("a Job without history", () => {
     const cronJob = { namespace, name: "export", state: "running", runs: [{ job: name, result: "running" }] };
     const owner = { kind: "CronJob", name: "export" };
     expect(
-      withStuckRuns([{ key: `${namespace}/export`, status: cronJob }], [{ ...finding, reason, owner }])[0].status.state,
+      withStuckRuns(
+        [{ key: `${namespace}/export`, status: cronJob }],
+        [{ ...finding, reason, owner, mayBeHealthy: reason === "RunsLong" }],
+      )[0].status.state,
     ).toBe(state);
+  });
+
+  it("follows a shorter threshold of the user, and changes the exit code once it is critical", () => {
+    const rules = [{ check: "long-running", ages: { warningMs: 2 * HOUR * 1_000, criticalMs: 4 * HOUR * 1_000 } }];
+    const results = [2 * HOUR - 1, 2 * HOUR, 4 * HOUR, 13 * HOUR].map((seconds) => {
+      const { finding, dueAt } = evaluateJob(job({ status }), [podOf()], at(seconds), rules);
+      return finding ? `${finding.severity} ${changesExitCode(finding)}` : dueAt;
+    });
+    expect(results).toEqual([at(2 * HOUR), "warning false", "critical true", "critical true"]);
   });
 
   it("has no limit if it or its pod has a deadline", () => {

@@ -5,6 +5,7 @@ import {
   kubectl,
   latestOf,
   nameOf,
+  type RawFinding,
   readLog,
   type Since,
   sinceOf,
@@ -52,7 +53,7 @@ export const longRunning: Check<Job> = {
     "in a generated suffix, and whose labels differ only in versions. If that suffix only looks random, and does " +
     "not come from `generateName` or Helm, the Jobs must also have the same images. Without a successful " +
     "run, the limit is 12 hours, or one hour for a hook of Helm or Argo CD. It begins again with each pod that " +
-    "succeeds, and a threshold can raise it. That warning changes `--exit-code` only for a hook.",
+    "succeeds, and a threshold replaces it. That finding changes `--exit-code` only for a hook, or if it is critical.",
   healthyCase: "This run has more work than usual, or the Job is meant to run that long.",
   explanation: "The pods run without a visible problem, but for unusually long. The process hangs, or has much work.",
   remedy: [
@@ -68,7 +69,7 @@ export const longRunning: Check<Job> = {
   sources: ["https://github.com/samber/awesome-prometheus-alerts/issues/157"],
   reasons: {
     LongerThanUsual: "it runs much longer than earlier runs",
-    RunsLong: "it has run for over 12 hours",
+    RunsLong: "it has run for over 12 hours, or longer than its threshold",
     HookRunsLong: "it is a hook that has run for over an hour",
   },
   startsAt(job, cluster, now) {
@@ -121,26 +122,46 @@ export const longRunningFirstRun: Check<Job> = {
   },
   evaluate(job, cluster, now, pending = []) {
     const since = withoutProgressSince(job, cluster);
-    if (!since || now - since.sinceMs < limitOf(job) || pending.length > 0 || usualDuration(job, cluster))
-      return undefined;
-    if (cluster.podsOf(job.metadata.uid).some(({ spec }) => spec.activeDeadlineSeconds !== undefined)) return undefined;
-    const { startTime = "", active, ready, succeeded = 0 } = job.status;
-    const hasRun = `has run for over ${formatDuration(limitOf(job))}`;
-    return {
-      reason: isHook(job) ? "HookRunsLong" : "RunsLong",
-      ...since,
-      thresholds: warningAfter(limitOf(job)),
-      isNormalWhileYoung: true,
-      headline: `Job ${oneLine(job.metadata.name)} ${hasRun}`,
-      message: `The ${isHook(job) ? "hook" : "Job"} ${hasRun}, and no earlier run shows what is usual`,
-      evidence: [
-        `${nameOf("Job", job)}: startTime ${oneLine(startTime)}, active ${active}, ready ${ready}, succeeded ${succeeded}`,
-      ],
-      ...runningLogIn(cluster.podsOf(job.metadata.uid)),
-      next: [readLog(job), { text: "If it needs that long, give it an activeDeadlineSeconds, or a longer threshold." }],
-    };
+    if (!since || now - since.sinceMs < limitOf(job) || pending.length > 0) return undefined;
+    return firstRunFinding(job, since, cluster, `has run for over ${formatDuration(limitOf(job))}`);
   },
 };
+
+/** The same, for a threshold of the user that is below the default limit. */
+export const longRunningPastThreshold: Check<Job> = {
+  ...longRunningFirstRun,
+  needsThreshold: () => true,
+  evaluate(job, cluster, _now, pending = []) {
+    const since = withoutProgressSince(job, cluster);
+    if (!since || pending.length > 0) return undefined;
+    return firstRunFinding(job, since, cluster, "has run longer than its threshold");
+  },
+};
+
+function firstRunFinding(
+  job: DeepReadonly<Job>,
+  since: Since,
+  cluster: ClusterView,
+  hasRun: string,
+): RawFinding | undefined {
+  const pods = cluster.podsOf(job.metadata.uid);
+  if (usualDuration(job, cluster) || pods.some(({ spec }) => spec.activeDeadlineSeconds !== undefined))
+    return undefined;
+  const { startTime = "", active, ready, succeeded = 0 } = job.status;
+  return {
+    ...(isHook(job) ? { reason: "HookRunsLong" } : { reason: "RunsLong", mayBeHealthy: true }),
+    ...since,
+    thresholds: warningAfter(limitOf(job)),
+    isNormalWhileYoung: true,
+    headline: `Job ${oneLine(job.metadata.name)} ${hasRun}`,
+    message: `The ${isHook(job) ? "hook" : "Job"} ${hasRun}, and no earlier run shows what is usual`,
+    evidence: [
+      `${nameOf("Job", job)}: startTime ${oneLine(startTime)}, active ${active}, ready ${ready}, succeeded ${succeeded}`,
+    ],
+    ...runningLogIn(pods),
+    next: [readLog(job), { text: "If it needs that long, give it an activeDeadlineSeconds, or a longer threshold." }],
+  };
+}
 
 function limitOf(job: DeepReadonly<Job>): number {
   return isHook(job) ? HOOK_LIMIT_MS : LIMIT_MS;

@@ -264,6 +264,7 @@ function toFinding<T extends KubeObject>(
       sharedText: raw.sharedText || undefined,
       activeJobs: raw.activeJobs,
       failedInARow: raw.failedInARow,
+      mayBeHealthy: raw.mayBeHealthy,
     }),
     ...omitUndefined({ terminationMessage: raw.terminationMessage, log: raw.log, noLog: raw.noLog }),
     ...(now < briefUntil(raw, thresholds) && { endsSoon: true }),
