@@ -98,16 +98,10 @@ groups:
           )
   - name: stalewatch.jobs
     rules:
-      # When the first sidecar started, for as long as one is scraped. The rule reads its own last value to
-      # outlast restarts, and gives a sidecar that does not export its start a minute for its first list.
-      - record: cluster:stalewatch_installed:timestamp
+      # The clusters in which a sidecar was scraped in the last 3 minutes.
+      - record: cluster:stalewatch_internal_sidecar:group
         expr: |-
-          min by (cluster) (
-            last_over_time(cluster:stalewatch_installed:timestamp[7d])
-            or stalewatch_check_start_timestamp_seconds
-            or group by (cluster) (stalewatch_check_threshold_seconds) * (time() + 60)
-          )
-          and on (cluster) last_over_time(stalewatch_check_threshold_seconds[3m])
+          group by (cluster) (last_over_time(stalewatch_check_threshold_seconds[3m]))
       # The findings that a stale kube-controller-manager or a silent Kueue explains. Those have alerts of their
       # own.
       - record: cause:stalewatch_explained:group
@@ -120,51 +114,41 @@ groups:
               stalewatch_controller_finding_since_timestamp_seconds{program="kueue", check="no-answer", severity!="info"}[10m]
             )
           )
-      # Since when each owner of Jobs has had a problem that is a root cause. An effect stays out for 10 more
-      # minutes, because it may outlast its cause. A problem stays while a new sidecar sees it, but does not know
-      # its age.
-      - record: owner:stalewatch_finding_since:min
+      # The alert that the sidecar has chosen for each workload, and since when that workload has been in trouble.
+      # An alert continues while a restarted sidecar sees its problem, but has lost its age.
+      - record: owner:stalewatch_internal_alert_since:min
         expr: |-
-          min by (cluster, namespace, owner_kind, owner_name, check, resource, reason, severity, cause) (label_replace(
-            (
-              stalewatch_stuck_since_timestamp_seconds{severity!="info"}
-              or stalewatch_failed_since_timestamp_seconds{severity!="info"}
-            )
-            unless on (cluster, namespace, owner_kind, owner_name, check)
-              last_over_time(stalewatch_stuck_since_timestamp_seconds{caused_by!=""}[10m])
-            # A finding of no-success that is no longer an effect has the check job-failed, but keeps its reason.
-            unless on (cluster, namespace, owner_kind, owner_name, reason) last_over_time(
-              stalewatch_stuck_since_timestamp_seconds{check="no-success", caused_by!="", caused_by!="job-failed"}[10m]
-            )
-            unless on (cluster, check, cause) cause:stalewatch_explained:group,
-            "namespace", "$1", "namespace", "(.*)"
-          ))
-          or last_over_time(owner:stalewatch_finding_since:min[10m]) and on (cluster, namespace, owner_kind, owner_name, check)
-            label_replace(stalewatch_finding_undated_info, "namespace", "$1", "namespace", "(.*)")
-      # The problems from before the installation. One stays old while it lasts, even if later runs have it too,
-      # and a new one stays new, even if a restarted sidecar dates it earlier.
-      - record: owner:stalewatch_old_finding:group
+          label_replace(
+            min by (cluster, namespace, owner_kind, owner_name, alert, alert_namespace, check, severity, cause, covered_by) (
+              (
+                stalewatch_finding_alert_since_timestamp_seconds
+                or last_over_time(stalewatch_finding_alert_since_timestamp_seconds[150s])
+                  unless on (cluster, job, instance) stalewatch_check_threshold_seconds
+              )
+              or last_over_time(stalewatch_finding_alert_since_timestamp_seconds[1h])
+                and on (cluster, namespace, owner_kind, owner_name, check) stalewatch_finding_undated_info
+            ),
+            "namespace", "$1", "namespace", "(.+)")
+          unless on (cluster, check, cause) cause:stalewatch_explained:group
+      # How many workloads each cause blocks, with the program behind that cause. A warning counts per namespace,
+      # for its team, and a critical cause or kube-scheduler once for the cluster.
+      - record: cause:stalewatch_internal_blocked_owners:count
         expr: |-
-          group by (cluster, namespace, owner_kind, owner_name, check) (
-            owner:stalewatch_finding_since:min{reason!="LeaseNotRenewed"}
-              < on (cluster) group_left () cluster:stalewatch_installed:timestamp
-              unless on (cluster, namespace, owner_kind, owner_name, check) last_over_time(owner:stalewatch_new_finding_since:min[1h])
-            or owner:stalewatch_finding_since:min
-              and on (cluster, namespace, owner_kind, owner_name, check) last_over_time(owner:stalewatch_old_finding:group[1h])
-          )
-      # All other problems of Jobs. They wait for the time of the installation, which remote write may deliver
-      # later.
-      - record: owner:stalewatch_new_finding_since:min
-        expr: |-
-          owner:stalewatch_finding_since:min{reason!="LeaseNotRenewed"}
-          and on (cluster) cluster:stalewatch_installed:timestamp
-          unless on (cluster, namespace, owner_kind, owner_name, check) owner:stalewatch_old_finding:group
-      # Fires if a Job makes no progress. There is one alert for each owner and check, so the next run of a
-      # CronJob raises no new one.
+          label_replace(label_replace(label_replace(label_replace(label_replace(
+            count by (cluster, alert_namespace, cause, severity) (
+              owner:stalewatch_internal_alert_since:min{alert="StalewatchJobsBlocked"}
+            ),
+            "namespace", "$1", "alert_namespace", "(.+)"),
+            "program", "$1", "cause", "scheduler (.+)"),
+            "program", "kube-scheduler", "cause", "scheduler default-scheduler"),
+            "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller"),
+            "program", "kueue", "cause", "manager Kueue")
+      # Fires if a Job makes no progress. A workload keeps its first alert until a run succeeds, even if the Job
+      # then fails or is replaced.
       - alert: StalewatchJobStuck
         expr: |-
           time() - min by (cluster, namespace, owner_kind, owner_name, check, severity) (
-            owner:stalewatch_new_finding_since:min{resource=~"jobs|pods", check!="job-failed", cause=""}
+            owner:stalewatch_internal_alert_since:min{alert="StalewatchJobStuck", covered_by=""}
           )
         for: 2m
         keep_firing_for: 10m
@@ -173,56 +157,57 @@ groups:
         annotations:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{
-            end }}{{ $labels.owner_name }} {{ if eq $labels.check "long-running" }}runs for long{{ else }}is stuck{{ end
-            }}{{ with printf `time() * stalewatch_finding_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q,
-            check=%q}` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name
-            $labels.check | query }}: {{ sortByLabel "name" . | first | label "message" }}{{ with first . }} (as of {{
-            .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}: {{ $labels.check }}{{ range query
-            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
-          description: >-
-            It has {{ if eq $labels.check "long-running" }}run for {{ $value | humanizeDuration }}{{ else }}made no
-            progress for {{ $value | humanizeDuration }}, and does not recover without help{{ end }}. Next: {{ range
-            printf `topk(1, stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
-            stalewatch_finding_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q})` (or
-            $labels.cluster "") (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name
-            $labels.check | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name }} -c
-            stalewatch -- stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }} --sidecar {{
-            .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}{{ end }}
-      # Fires if the last run of a CronJob or another Job has failed, or keeps failing. There is one alert for
-      # each owner, so retries, the next failed run and the deletion of a run raise no new one.
-      - alert: StalewatchJobFailed
-        expr: |-
-          time() - min by (cluster, namespace, owner_kind, owner_name, check, severity) (
-            owner:stalewatch_new_finding_since:min{check="job-failed"}
-          )
-        for: 2m
-        keep_firing_for: 10m
-        labels:
-          severity: "{{ $labels.severity }}"
-        annotations:
-          summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{
-            end }}{{ $labels.owner_name }} has failed{{ with printf `time() * stalewatch_finding_info{cluster=%q,
+            end }}{{ $labels.owner_name }} {{ with printf `time() * stalewatch_finding_alert_info{cluster=%q,
             namespace=%q, owner_kind=%q, owner_name=%q, check=%q}` (or $labels.cluster "") (or $labels.namespace "")
-            $labels.owner_kind $labels.owner_name $labels.check | query }}: {{ sortByLabel "name" . | first | label
-            "message" }}{{ with first . }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else
-            }}: {{ $labels.check }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf
-            "%.16s" }} UTC){{ end }}{{ end }}
+            $labels.owner_kind $labels.owner_name $labels.check | query }}{{ with sortByLabel "owner_name" . | first
+            }}{{ with .Labels }}{{ .state }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with
+            .first_message }}. It began with: {{ . }}{{ end }}{{ end }} (as of {{ .Value | humanizeTimestamp | printf
+            "%.16s" }} UTC){{ end }}{{ else }}has a problem: {{ $labels.check }}{{ range query "vector(time())" }} (as
+            of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
           description: >-
-            It first failed {{ $value | humanizeDuration }} ago, and no run has succeeded since. If the Job is gone, see
-            stalewatch explain StalewatchJobFailed. Next: {{ range printf `topk(1,
-            stalewatch_check_sidecar_info{cluster=%q} and on (job, instance) stalewatch_finding_info{cluster=%q,
+            This began {{ $value | humanizeDuration }} ago. Next: {{ range printf `topk(1,
+            stalewatch_check_sidecar_info{cluster=%q} and on (job, instance) stalewatch_finding_alert_info{cluster=%q,
             namespace=%q, owner_kind=%q, owner_name=%q, check=%q})` (or $labels.cluster "") (or $labels.cluster "") (or
             $labels.namespace "") $labels.owner_kind $labels.owner_name $labels.check | query }}kubectl -n {{
             .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{ with
-            $labels.namespace }} -n {{ . }}{{ end }} --logs --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch
-            jobs{{ with $labels.namespace }} -n {{ . }}{{ end }} --logs{{ end }}
+            $labels.namespace }} -n {{ . }}{{ end }} --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch jobs{{
+            with $labels.namespace }} -n {{ . }}{{ end }}{{ end }}
+      # Fires if the last run of a CronJob or another Job has failed, or keeps failing. There is one alert for
+      # each workload, so retries, the next failed run and the deletion of a run raise no new one.
+      - alert: StalewatchJobFailed
+        expr: |-
+          time() - min by (cluster, namespace, owner_kind, owner_name, check, severity) (
+            owner:stalewatch_internal_alert_since:min{alert="StalewatchJobFailed", covered_by=""}
+          )
+        for: 2m
+        keep_firing_for: 10m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{
+            end }}{{ $labels.owner_name }} {{ with printf `time() * stalewatch_finding_alert_info{cluster=%q,
+            namespace=%q, owner_kind=%q, owner_name=%q, check=%q}` (or $labels.cluster "") (or $labels.namespace "")
+            $labels.owner_kind $labels.owner_name $labels.check | query }}{{ with sortByLabel "owner_name" . | first
+            }}{{ with .Labels }}{{ .state }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with
+            .first_message }}. It began with: {{ . }}{{ end }}{{ end }} (as of {{ .Value | humanizeTimestamp | printf
+            "%.16s" }} UTC){{ end }}{{ else }}has a problem: {{ $labels.check }}{{ range query "vector(time())" }} (as
+            of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
+          description: >-
+            This began {{ $value | humanizeDuration }} ago. If the Job is gone, only the sidecar still knows it. Next:
+            {{ range printf `topk(1, stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
+            stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q})` (or
+            $labels.cluster "") (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name
+            $labels.check | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name }} -c
+            stalewatch -- stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }} --logs --sidecar {{
+            .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }} --logs{{
+            end }}
       # Fires if a CronJob or another owner of Jobs is overdue or blocked. A cause that several owners share is
       # left to StalewatchJobsBlocked.
       - alert: StalewatchJobOwnerStuck
         expr: |-
           time() - min by (cluster, namespace, owner_kind, owner_name, check, severity) (
-            owner:stalewatch_new_finding_since:min{resource!~"jobs|pods", cause=""}
+            owner:stalewatch_internal_alert_since:min{alert="StalewatchJobOwnerStuck", covered_by=""}
           )
         for: 2m
         keep_firing_for: 10m
@@ -231,56 +216,34 @@ groups:
         annotations:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{
-            end }}{{ $labels.owner_name }} is stuck{{ with printf `time() * stalewatch_finding_info{cluster=%q,
+            end }}{{ $labels.owner_name }} {{ with printf `time() * stalewatch_finding_alert_info{cluster=%q,
             namespace=%q, owner_kind=%q, owner_name=%q, check=%q}` (or $labels.cluster "") (or $labels.namespace "")
-            $labels.owner_kind $labels.owner_name $labels.check | query }}: {{ sortByLabel "name" . | first | label
-            "message" }}{{ with first . }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else
-            }}: {{ $labels.check }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf
-            "%.16s" }} UTC){{ end }}{{ end }}
+            $labels.owner_kind $labels.owner_name $labels.check | query }}{{ with sortByLabel "owner_name" . | first
+            }}{{ with .Labels }}{{ .state }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with
+            .first_message }}. It began with: {{ . }}{{ end }}{{ end }} (as of {{ .Value | humanizeTimestamp | printf
+            "%.16s" }} UTC){{ end }}{{ else }}has a problem: {{ $labels.check }}{{ range query "vector(time())" }} (as
+            of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
           description: >-
             This began {{ $value | humanizeDuration }} ago. Its Jobs do not start, or do not finish. Next: {{ range
             printf `topk(1, stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
-            stalewatch_finding_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q})` (or
+            stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q})` (or
             $labels.cluster "") (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name
             $labels.check | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name }} -c
             stalewatch -- stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }} --sidecar {{
             .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}{{ end }}
-      # How many owners of Jobs each cause blocks. A warning counts per namespace, for its team, and a critical
-      # cause or kube-scheduler once for the cluster.
-      - record: cause:stalewatch_blocked_owners:count
-        expr: |-
-          count by (cluster, namespace, cause, severity) (label_replace(label_join(
-            group by (cluster, namespace, owner_kind, owner_name, cause, severity) (
-              owner:stalewatch_finding_since:min{reason!="LeaseNotRenewed", cause!=""}
-              and on (cluster) cluster:stalewatch_installed:timestamp
-              unless on (cluster, namespace, owner_kind, owner_name, check) owner:stalewatch_old_finding:group
-            ),
-            "scope", ",", "severity", "cause", "namespace"),
-            "namespace", "", "scope", "critical,.*|[^,]*,scheduler default-scheduler,.*")
-          )
-      # The program behind the cause of each finding or lingering alert, so that no two alerts report the same
-      # program.
-      - record: cause:stalewatch_program:group
-        expr: |-
-          label_replace(label_replace(label_replace(label_replace(
-            group by (cluster, cause) (owner:stalewatch_finding_since:min or ALERTS),
-            "program", "$1", "cause", "scheduler (.+)"),
-            "program", "kube-scheduler", "cause", "scheduler default-scheduler"),
-            "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller"),
-            "program", "kueue", "cause", "manager Kueue")
       # Fires if a quota, a webhook, a node, a scheduler or a stopped controller blocks Jobs. If the cause is a
       # controller or a scheduler, the alert gets its program_id.
       - alert: StalewatchJobsBlocked
         expr: |-
-          max without (program) (
-            cause:stalewatch_blocked_owners:count{cause=~"scheduler (.+)|scheduler default-scheduler|Job controller|CronJob controller|TTL controller|manager Kueue"} * on (cluster, cause) group_left (program) cause:stalewatch_program:group
+          max without (alert_namespace, program) (
+            cause:stalewatch_internal_blocked_owners:count{cause=~"scheduler (.+)|scheduler default-scheduler|Job controller|CronJob controller|TTL controller|manager Kueue"}
             * on (cluster, program) group_left (program_id) topk by (cluster, program) (1,
               2 * (program:stalewatch_internal_id:info)
               or label_replace(
-                group by (cluster, program) (cause:stalewatch_program:group),
+                group by (cluster, program) (cause:stalewatch_internal_blocked_owners:count),
                 "program_id", "$1", "program", "(.+)")
             ) ^ 0
-            or cause:stalewatch_blocked_owners:count{cause!~"scheduler (.+)|scheduler default-scheduler|Job controller|CronJob controller|TTL controller|manager Kueue"}
+            or cause:stalewatch_internal_blocked_owners:count{cause!~"scheduler (.+)|scheduler default-scheduler|Job controller|CronJob controller|TTL controller|manager Kueue"}
           )
         for: 2m
         keep_firing_for: 15m
@@ -289,31 +252,40 @@ groups:
         annotations:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}Jobs are blocked by {{ $labels.cause }}{{ with printf `time() *
-            stalewatch_finding_info{cluster=%q, cause=%q, namespace=~%q}` (or $labels.cluster "") $labels.cause (or
-            $labels.namespace ".*") | query }}{{ if not $labels.namespace }}, among them {{ sortByLabel "name" . | first
-            | label "namespace" }}/{{ sortByLabel "name" . | first | label "name" }}{{ end }}: {{ sortByLabel "name" . |
-            first | label "message" }}{{ with first . }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{
-            end }}{{ else }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }}
-            UTC){{ end }}{{ end }}
+            stalewatch_finding_alert_info{cluster=%q, alert="StalewatchJobsBlocked", cause=%q, namespace=~%q}` (or
+            $labels.cluster "") $labels.cause (or $labels.namespace ".*") | query }}{{ with sortByLabel "owner_name" . |
+            first }}{{ with .Labels }}{{ if not $labels.namespace }}, among them {{ .namespace }}/{{ .owner_name }}{{
+            end }}: {{ .message }}{{ end }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{
+            else }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{
+            end }}{{ end }}
           description: >-
             Affected Jobs and CronJobs: {{ $value }}. They raise no alerts of their own. Next: {{ range printf `topk(1,
-            stalewatch_check_sidecar_info{cluster=%q} and on (job, instance) stalewatch_finding_info{cluster=%q,
-            cause=%q, namespace=~%q})` (or $labels.cluster "") (or $labels.cluster "") $labels.cause (or
-            $labels.namespace ".*") | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec deploy/{{
-            .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}
-            --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{
-            end }}{{ end }}
+            stalewatch_check_sidecar_info{cluster=%q} and on (job, instance) stalewatch_finding_alert_info{cluster=%q,
+            alert="StalewatchJobsBlocked", cause=%q, namespace=~%q})` (or $labels.cluster "") (or $labels.cluster "")
+            $labels.cause (or $labels.namespace ".*") | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec
+            deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{
+            end }} --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ with $labels.namespace }} -n {{ .
+            }}{{ end }}{{ end }}
+      # Since when each lease has been expired.
+      - record: lease:stalewatch_internal_expired_since:min
+        expr: |-
+          min by (cluster, namespace, owner_name, severity) (label_replace(
+            (
+              stalewatch_stuck_since_timestamp_seconds{reason="LeaseNotRenewed", severity!="info"}
+              or last_over_time(stalewatch_stuck_since_timestamp_seconds{reason="LeaseNotRenewed", severity!="info"}[150s])
+                unless on (cluster, job, instance) stalewatch_check_threshold_seconds
+            ),
+            "namespace", "$1", "namespace", "(.*)"
+          ))
       # Fires if no replica of a controller renews its lease. It also fires for a lease that expired before the
       # installation, because nothing works without a leader.
       - alert: StalewatchLeaderMissing
         expr: |-
-          (time() - min by (cluster, namespace, owner_name, severity) (
-            owner:stalewatch_finding_since:min{reason="LeaseNotRenewed"}
-          ))
+          (time() - min by (cluster, namespace, owner_name, severity) (lease:stalewatch_internal_expired_since:min))
           * on (cluster, namespace, owner_name) group_left (program_id) topk by (cluster, namespace, owner_name) (1,
             2 * (topk by (cluster, namespace, owner_name) (1, last_over_time(lease:stalewatch_internal_id:timestamp[1d])) > bool 0)
             or label_replace(
-              group by (cluster, namespace, owner_name) (owner:stalewatch_finding_since:min{reason="LeaseNotRenewed"}),
+              group by (cluster, namespace, owner_name) (lease:stalewatch_internal_expired_since:min),
               "program_id", "$1", "owner_name", "(.+)")
           ) ^ 0
         for: 2m
@@ -335,7 +307,7 @@ groups:
       # installation causes no flood of alerts.
       - alert: StalewatchOldFindings
         expr: |-
-          count by (cluster) (group without (check) (last_over_time(owner:stalewatch_old_finding:group[150s])))
+          count by (cluster) (group by (cluster, namespace, owner_kind, owner_name) (owner:stalewatch_internal_alert_since:min{alert="StalewatchOldFindings"}))
         for: 5m
         keep_firing_for: 10m
         labels:
@@ -343,15 +315,17 @@ groups:
         annotations:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}Jobs and CronJobs with problems from before Stalewatch was
-            installed: {{ $value }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf
-            "%.16s" }} UTC){{ end }}
+            installed: {{ $value }}{{ with printf `group by (namespace, owner_name)
+            (owner:stalewatch_internal_alert_since:min{cluster=%q, alert="StalewatchOldFindings"})` (or $labels.cluster
+            "") | query }} ({{ range $i, $_ := sortByLabel "owner_name" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{
+            with .Labels.namespace }}{{ . }}/{{ end }}{{ .Labels.owner_name }}{{ else if eq $i 8 }} and more{{ end }}{{
+            end }}){{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }}
+            UTC){{ end }}
           description: >-
-            {{ with printf `count by (check) (owner:stalewatch_old_finding:group{cluster=%q})` (or $labels.cluster "") |
-            query }}By check: {{ range $i, $_ := sortByLabel "check" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Value
-            }} {{ .Labels.check }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}They raise no alerts of
-            their own. Next: {{ range printf `topk(1, stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
-            stalewatch_finding_info{cluster=%q})` (or $labels.cluster "") (or $labels.cluster "") | query }}kubectl -n
-            {{ .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs
+            They raise no alerts of their own until a run has succeeded. Next: {{ range printf `topk(1,
+            stalewatch_check_sidecar_info{cluster=%q} and on (job, instance) stalewatch_finding_alert_info{cluster=%q,
+            alert="StalewatchOldFindings"})` (or $labels.cluster "") (or $labels.cluster "") | query }}kubectl -n {{
+            .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs
             --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ end }}
   - name: stalewatch.apiserver
     rules:
@@ -1247,9 +1221,9 @@ groups:
       # cluster that writes to a remote Prometheus may send nothing at all.
       - alert: StalewatchDown
         expr: |-
-          group by (cluster) (last_over_time(cluster:stalewatch_installed:timestamp[1d]))
-            unless on (cluster) cluster:stalewatch_installed:timestamp
-          or absent_over_time(cluster:stalewatch_installed:timestamp[1d])
+          group by (cluster) (last_over_time(cluster:stalewatch_internal_sidecar:group[1d]))
+            unless on (cluster) cluster:stalewatch_internal_sidecar:group
+          or absent_over_time(cluster:stalewatch_internal_sidecar:group[1d])
         for: 5m
         keep_firing_for: 6m
         labels:
@@ -1603,3 +1577,73 @@ groups:
               "severity", "critical", "", "")
             or controller:stalewatch_no_answer_since:min
           )
+  - name: stalewatch.unused-by-alerts.jobs
+    rules:
+      # When the first sidecar started, for as long as one is scraped. The rule reads its own last value to
+      # outlast restarts, and gives a sidecar that does not export its start a minute for its first list.
+      - record: cluster:stalewatch_installed:timestamp
+        expr: |-
+          min by (cluster) (
+            last_over_time(cluster:stalewatch_installed:timestamp[7d])
+            or stalewatch_check_start_timestamp_seconds
+            or group by (cluster) (stalewatch_check_threshold_seconds) * (time() + 60)
+          )
+          and on (cluster) last_over_time(stalewatch_check_threshold_seconds[3m])
+      # Since when each owner of Jobs has had a problem that is a root cause. An effect stays out for 10 more
+      # minutes, because it may outlast its cause. A problem stays while a new sidecar sees it, but does not know
+      # its age.
+      - record: owner:stalewatch_finding_since:min
+        expr: |-
+          min by (cluster, namespace, owner_kind, owner_name, check, resource, reason, severity, cause) (label_replace(
+            (
+              stalewatch_stuck_since_timestamp_seconds{severity!="info"}
+              or stalewatch_failed_since_timestamp_seconds{severity!="info"}
+            )
+            unless on (cluster, namespace, owner_kind, owner_name, check)
+              last_over_time(stalewatch_stuck_since_timestamp_seconds{caused_by!=""}[10m])
+            unless on (cluster, check, cause) cause:stalewatch_explained:group,
+            "namespace", "$1", "namespace", "(.*)"
+          ))
+          or last_over_time(owner:stalewatch_finding_since:min[10m]) and on (cluster, namespace, owner_kind, owner_name, check)
+            label_replace(stalewatch_finding_undated_info, "namespace", "$1", "namespace", "(.*)")
+      # The problems from before the installation. One stays old while it lasts, even if later runs have it too,
+      # and a new one stays new, even if a restarted sidecar dates it earlier.
+      - record: owner:stalewatch_old_finding:group
+        expr: |-
+          group by (cluster, namespace, owner_kind, owner_name, check) (
+            owner:stalewatch_finding_since:min{reason!="LeaseNotRenewed"}
+              < on (cluster) group_left () cluster:stalewatch_installed:timestamp
+              unless on (cluster, namespace, owner_kind, owner_name, check) last_over_time(owner:stalewatch_new_finding_since:min[1h])
+            or owner:stalewatch_finding_since:min
+              and on (cluster, namespace, owner_kind, owner_name, check) last_over_time(owner:stalewatch_old_finding:group[1h])
+          )
+      # All other problems of Jobs. They wait for the time of the installation, which remote write may deliver
+      # later.
+      - record: owner:stalewatch_new_finding_since:min
+        expr: |-
+          owner:stalewatch_finding_since:min{reason!="LeaseNotRenewed"}
+          and on (cluster) cluster:stalewatch_installed:timestamp
+          unless on (cluster, namespace, owner_kind, owner_name, check) owner:stalewatch_old_finding:group
+      # How many owners of Jobs each cause blocks. A warning counts per namespace, for its team, and a critical
+      # cause or kube-scheduler once for the cluster.
+      - record: cause:stalewatch_blocked_owners:count
+        expr: |-
+          count by (cluster, namespace, cause, severity) (label_replace(label_join(
+            group by (cluster, namespace, owner_kind, owner_name, cause, severity) (
+              owner:stalewatch_finding_since:min{reason!="LeaseNotRenewed", cause!=""}
+              and on (cluster) cluster:stalewatch_installed:timestamp
+              unless on (cluster, namespace, owner_kind, owner_name, check) owner:stalewatch_old_finding:group
+            ),
+            "scope", ",", "severity", "cause", "namespace"),
+            "namespace", "", "scope", "critical,.*|[^,]*,scheduler default-scheduler,.*")
+          )
+      # The program behind the cause of each finding or lingering alert, so that no two alerts report the same
+      # program.
+      - record: cause:stalewatch_program:group
+        expr: |-
+          label_replace(label_replace(label_replace(label_replace(
+            group by (cluster, cause) (owner:stalewatch_finding_since:min or ALERTS),
+            "program", "$1", "cause", "scheduler (.+)"),
+            "program", "kube-scheduler", "cause", "scheduler default-scheduler"),
+            "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller"),
+            "program", "kueue", "cause", "manager Kueue")

@@ -12,6 +12,7 @@ export const SLOW_FILES: readonly string[] = [
 
   // Many runs of promtool
   "cli/rules-promtool",
+  "monitor/jobs/many-failures",
   "monitor/mixin/controller-only",
   "monitor/mixin/controllers-dashboard",
   "monitor/mixin/dashboard-stacks",
@@ -19,6 +20,7 @@ export const SLOW_FILES: readonly string[] = [
   "monitor/mixin/rules",
   "monitor/mixin/stacks",
   "monitor/sidecar/stories",
+  "monitor/sidecar/workload-stories",
 
   // Processes and real time
   "cli/hostile-text",

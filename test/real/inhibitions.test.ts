@@ -9,6 +9,7 @@ import {
   type RuleSettings,
 } from "../../src/monitor/mixin/index.ts";
 import { stuck } from "../monitor/mixin/cases/jobs.ts";
+import { withDecisions } from "../monitor/mixin/decided.ts";
 import { firedAlerts, type Labels, type Series } from "../monitor/mixin/evaluate.ts";
 import { notifiedAlerts } from "../monitor/mixin/notifications.ts";
 import { series, sidecar } from "../monitor/mixin/rule-case.ts";
@@ -102,7 +103,7 @@ function valuesOf(labels: Labels, names: string): string {
 /** Returns the labels of the alerts for these series of each cluster, by the minute in which they begin to fire. */
 function fired(bySite: Readonly<Record<string, readonly Series[]>>): Map<number, Labels[]> {
   const all = Object.entries(bySite).flatMap(([site, own]) => withLabels([sidecar, ...own], { site }));
-  const inOrder = firedAlerts(ruleFile(SETTINGS), all, 15).toSorted((a, b) => a.from - b.from);
+  const inOrder = firedAlerts(ruleFile(SETTINGS), withDecisions(all), 15).toSorted((a, b) => a.from - b.from);
   const byMinute = Map.groupBy(inOrder, ({ from }) => from);
   return new Map(Array.from(byMinute, ([minute, group]) => [minute, group.map(({ labels }) => labels)]));
 }
@@ -135,8 +136,7 @@ function leaderless(program: string, from: number): Series {
 }
 
 function stuckJobOf(team: string): Series[] {
-  const job = stuck({ namespace: "batch", owner_name: `${team}-export`, name: `${team}-export-1` });
-  return [job, series("stalewatch_finding_labels_info", { ...job.labels, label_team: team }, 1)];
+  return [stuck({ namespace: "batch", owner_name: `${team}-export`, name: `${team}-export-1`, label_team: team })];
 }
 
 function waiting(namespace: string, job: string): Series[] {
@@ -181,10 +181,9 @@ describeReal("the generated configuration of Alertmanager", ["prometheus-alertma
     });
 
     test("Kueue raises an alert in each namespace, and one notification in each cluster", async () => {
-      const ignored = ["shop", "data"].flatMap((team) => {
-        const job = stuck({ namespace: team, cause: "manager Kueue" });
-        return [job, series("stalewatch_finding_labels_info", { ...job.labels, label_team: team }, 1)];
-      });
+      const ignored = ["shop", "data"].map((team) =>
+        stuck({ namespace: team, cause: "manager Kueue", label_team: team }),
+      );
       const byMinute = fired({ dev: ignored, prod: ignored });
       expect(await deliver(config, byMinute, "site namespace")).toEqual([
         "platform: dev data, dev shop",

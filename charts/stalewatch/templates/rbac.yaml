@@ -54,7 +54,7 @@ rules:
     verbs: [list]
   {{- end }}
   {{- end }}
-  {{- if get $config "keep-logs" | toString | eq "true" }}
+  {{- if or (get $config "keep-logs" | toString | eq "true") (get $config "alert-log-line" | toString | eq "true") }}
   # Read only when a container of a Job fails or is stopped.
   - apiGroups: [""]
     resources: [pods/log]

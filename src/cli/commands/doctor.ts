@@ -21,6 +21,7 @@ const RUN_FLAGS = [
   "context",
   "namespaces",
   "keepLogs",
+  "alertLogLine",
   "controllerLogs",
   "controllerLogsNamespaces",
   "watchResources",

@@ -64,6 +64,7 @@ type SidecarSettings = Omit<
   SidecarOptions,
   | "cluster"
   | "delayHistoryMs"
+  | "deployment"
   | "discoverOwners"
   | "env"
   | "ownPod"
@@ -172,6 +173,11 @@ export const runFlags: Flags<RunSettings> = {
     "--keep-logs",
     "keep the last log lines of failed containers in memory. Everyone who may open the status page can read " +
       "these lines. Needs the permission to get pods/log",
+  ),
+  alertLogLine: toggle(
+    "--alert-log-line",
+    "quote the log line that names the cause in alerts about Jobs, masked and cut to 200 characters. The line will be " +
+      "stored in Prometheus and sent to your receivers, and masking can miss a secret. Turns on --keep-logs",
   ),
   controllerLogs: toggle(
     "--controller-logs",

@@ -6,6 +6,7 @@ import { evaluatedTypes, OfflineEvaluation } from "../jobs/index.ts";
 import type { RemoteCacheStatus } from "../lag/index.ts";
 import type { OwnerOptions } from "../objects/index.ts";
 import {
+  deletedNamespaceIn,
   isDigestLine,
   readRecording,
   type RecordedLine,
@@ -182,6 +183,8 @@ class Replay {
     this.#advanceTo(line.at);
     const { knownTypes } = snapshot;
     const changes = source.apply(line);
+    const deleted = deletedNamespaceIn(line);
+    if (deleted !== undefined) this.#evaluation.forgetNamespace(deleted, source.now());
     if (isDigestLine(line)) return;
     if (this.#isEvaluating) this.#evaluation.apply(changes, source.now());
     // Until now, the checks did not know whether any object of the type exists.

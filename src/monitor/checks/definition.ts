@@ -27,6 +27,12 @@ export interface CheckInfo {
   readonly reasons: Readonly<Record<string, string>>;
   /** Other reasons that `kubectl` prints for the same problem. */
   readonly kubectlReasons?: readonly string[];
+  /** The check whose alert this one raises, because both show the same problem of a workload. */
+  readonly alertsAs?: CheckId;
+  /** Completes "CronJob shop/backup …" in the summary of an alert. Defaults to "is stuck". */
+  readonly alertState?: string;
+  /** The check is about what remains of a Job, which says nothing about whether its work gets done. */
+  readonly isAboutCleanup?: true;
   /** Public reports of the problem. */
   readonly sources: readonly string[];
 }

@@ -23,3 +23,4 @@ export { sidecarNotExiting } from "./running/sidecar-not-exiting.ts";
 export { type Silence, silenceOf, silenceOfJob } from "./silences.ts";
 export { unschedulable } from "./starting/unschedulable.ts";
 export { volumeMount } from "./starting/volume-mount.ts";
+export { alertedCheckOf, alertStateOf, isAboutRun } from "./traits.ts";

@@ -53,6 +53,7 @@ export interface DoctorOptions extends Pick<
   | "profiles"
   | "targets"
   | "keepLogs"
+  | "alertLogLine"
   | "controllerLogs"
   | "controllerLogsNamespaces"
 > {

@@ -33,15 +33,18 @@ export function lookupPermissions(
   return permissionsFor(type, namespaces, purpose, ["list"]);
 }
 
-type LogAccessOptions = Pick<MonitorOptions, "namespaces" | "keepLogs" | "controllerLogs" | "controllerLogsNamespaces">;
+type LogAccessOptions = Pick<
+  MonitorOptions,
+  "namespaces" | "keepLogs" | "alertLogLine" | "controllerLogs" | "controllerLogsNamespaces"
+>;
 
 export function logPermissions(options: LogAccessOptions): readonly NeededPermission[] {
-  const { namespaces = [], keepLogs, controllerLogs, controllerLogsNamespaces: named = [] } = options;
+  const { namespaces = [], keepLogs, alertLogLine, controllerLogs, controllerLogsNamespaces: named = [] } = options;
   const logs = { group: "", resource: "pods/log", namespaced: true };
   const needed = (where: readonly string[], purpose: string): readonly NeededPermission[] =>
     permissionsFor(logs, where, purpose, ["get"]);
   return [
-    ...(keepLogs ? needed(namespaces, "to keep logs") : []),
+    ...(keepLogs || alertLogLine ? needed(namespaces, "to keep logs") : []),
     ...(controllerLogs ? needed(named.length > 0 ? named : namespaces, "to read the logs of controllers") : []),
   ];
 }

@@ -136,6 +136,10 @@ export interface Finding extends FindingCore {
   readonly silenceMistakes?: readonly string[];
   /** The failed Job no longer exists, so only a process that has seen it before has this finding. */
   readonly deleted?: true;
+  /** What has deleted it: its TTL, or a program right after the failure, such as Helm or a history limit. */
+  readonly deletedBy?: "ttl" | "program";
+  /** The prefix of a generated name, such as `backup-*`, if `owner` has the whole name. Jobs with that prefix share their alert. */
+  readonly workload?: string;
   /** The last message of a failed container. May contain secrets: never put it into metrics, alerts or logs. */
   readonly terminationMessage?: string;
   /** The log that matters. Its text is read only on request. */

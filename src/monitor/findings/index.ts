@@ -5,10 +5,19 @@
 export * as changes from "./changes.ts";
 export type { CheckId } from "./check-ids.ts";
 export * from "./finding.ts";
-export { causeLabel, exportedLabelName, messageLabel, ownerLabelName, ownerLabelValue } from "./labels.ts";
+export {
+  alertedCause,
+  causeLabel,
+  JOB_ALERTS,
+  exportedLabelName,
+  messageLabel,
+  ownerLabelName,
+  ownerLabelValue,
+} from "./labels.ts";
 export * from "./log.ts";
 export { nodeCause, SharedCauses } from "./shared-causes.ts";
 export {
+  BEFORE_START,
   blamesController,
   causeOfController,
   explainByKueue,

@@ -22,6 +22,17 @@ const OF_FINISHED_JOBS: ReadonlySet<FindingCore["check"]> = new Set([
   "job-deletion-blocked",
 ]);
 
+/** The checks about a container that has not been created, and so has no log. */
+export const BEFORE_START: ReadonlySet<FindingCore["check"] | undefined> = new Set<FindingCore["check"]>([
+  "admission-denied",
+  "container-config",
+  "image-pull",
+  "quota-exceeded",
+  "service-account-missing",
+  "unschedulable",
+  "volume-mount",
+]);
+
 const MANAGER = "kube-controller-manager";
 const LEADER_OF_MANAGER = leaderCause({ namespace: "kube-system", name: MANAGER });
 const LEADER_OF_SCHEDULER = leaderCause({ namespace: "kube-system", name: "kube-scheduler" });
@@ -98,7 +109,12 @@ function faultsShownByRun({ check, reason, state, object, owner, silencedUntil }
   // Replace may delete each run while its finding is pending, and then nothing would raise an alert.
   if (state === "pending") return [`run of ${cronJob}`];
   const lacksVolume = reason === "FailedAttachVolume" || reason === "FailedMount";
-  return [`run of ${cronJob}`, `failure of ${cronJob}`, ...(lacksVolume ? [`volume of ${cronJob}`] : [])];
+  return [
+    `run of ${cronJob}`,
+    `failure of ${cronJob}`,
+    ...(lacksVolume ? [`volume of ${cronJob}`] : []),
+    ...(BEFORE_START.has(check) && !silencedUntil ? [`start of ${cronJob}`] : []),
+  ];
 }
 
 function showsSilentKueue({ check, severity, cause, object }: AnyFinding): boolean {
@@ -121,13 +137,18 @@ function faultsThatExplain(finding: Finding): readonly string[] {
   if (cause === schedulerCause(DEFAULT_SCHEDULER) || reason === "PodGroupNotScheduled")
     return [LEADER_OF_SCHEDULER, schedulerCause(DEFAULT_SCHEDULER)];
   if (blamesScheduler(cause)) return [cause];
-  if (owner.kind === "CronJob") {
-    // The warning about a failed run must not replace a page.
-    if (check === "crash-loop" && finding.severity !== "critical")
-      return [`failed run of ${object.namespace}/${owner.name}`];
-    if (reason === "SandboxNotReady") return [`volume of ${object.namespace}/${owner.name}`];
-  }
-  return FOLLOWS_FROM_RUN.has(reason) ? [`run of ${object.namespace}/${object.name}`] : [];
+  if (FOLLOWS_FROM_RUN.has(reason)) return [`run of ${object.namespace}/${object.name}`];
+  return owner.kind === "CronJob" ? faultsOfOtherRuns(finding) : [];
+}
+
+function faultsOfOtherRuns({ check, reason, severity, noLog, object, owner }: Finding): readonly string[] {
+  const cronJob = `${object.namespace}/${owner.name}`;
+  if (reason === "SandboxNotReady") return [`volume of ${cronJob}`];
+  // The warning about another run must not replace a page.
+  if (severity === "critical") return [];
+  if (check === "crash-loop") return [`failed run of ${cronJob}`];
+  // The next run shows what has kept this one from starting until its deadline.
+  return reason === "DeadlineExceeded" && noLog === "NotStarted" ? [`start of ${cronJob}`] : [];
 }
 
 /** These findings blame no controller, but only kube-controller-manager starts the run or removes the finalizer. */

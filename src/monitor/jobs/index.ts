@@ -1,5 +1,6 @@
 // jobs/: reports which Jobs, CronJobs, pods, Leases and owners (CronJobs or custom resources that create Jobs) are stuck or have failed.
 // Start with jobs.ts, which builds the report (answer). evaluation/ runs the checks: start with evaluate-object.ts, then evaluator.ts.
+// alerts/ decides which alert each workload raises, from the records in evaluation/workloads.ts.
 // page/ renders the status page. A source supplies the objects: a cluster, a dump (`kubectl get -o yaml`) or a recording of watch events.
 // - finding: what a check reports about an object. It is pending (young), and raises no alert, until its age reaches a threshold.
 // - lookup: an uncached list that a check needs, such as of Events. A gap says why its result is missing. Unread: could not be read.
@@ -16,7 +17,7 @@ export { OfflineEvaluation, pauseAfter } from "./evaluation/offline.ts";
 export { evaluateDump, evaluateLeases, evaluateList, type OnceOptions } from "./evaluation/once.ts";
 export { publishJobActivity } from "./job-activity.ts";
 export { Jobs } from "./jobs.ts";
-export { findingLabelsWith, jobsMetrics } from "./metrics.ts";
+export { alertSinceWith, findingLabelsWith, jobsMetrics } from "./metrics.ts";
 export { isMissing, isNarrow } from "./selection.ts";
 export type { OwnerName } from "./named-owner.ts";
 export { lastPodIn } from "./last-events.ts";

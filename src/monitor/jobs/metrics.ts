@@ -1,10 +1,9 @@
 import type { MetricDefinition } from "../../runtime/base/index.ts";
 import { checks, jobFailed } from "../checks/index.ts";
-import { alertedCheckOf } from "../findings/page/index.ts";
+import { JOB_ALERTS } from "../findings/index.ts";
 
 const ids = checks.map(({ id }) => id);
 const reasons = [...new Set(checks.flatMap((check) => Object.keys(check.reasons)))];
-const ofFailures = checks.filter(({ id }) => alertedCheckOf({ check: id }) === jobFailed.id);
 
 type FindingLabel = "check" | "namespace" | "owner_kind" | "owner_name" | "resource" | "name" | "cause";
 
@@ -36,11 +35,11 @@ export const stuckSince: MetricDefinition<FindingLabel | "reason" | "severity" |
 export const failedSince: typeof stuckSince = {
   ...stuckSince,
   name: "stalewatch_failed_since_timestamp_seconds",
-  help: "Unix time at which the Job failed. Present until a later run of its owner finishes or a user deletes the Job. Also present for lasting retries and for deleted runs without a success, which share the alert of a failed Job.",
+  help: "Unix time at which the Job failed. Present until a later run of its owner finishes or a user deletes the Job.",
   labels: {
     ...stuckSince.labels,
     check: [jobFailed.id],
-    reason: ofFailures.flatMap((check) => Object.keys(check.reasons)),
+    reason: Object.keys(jobFailed.reasons),
   },
 };
 
@@ -69,7 +68,7 @@ export const findingUndated: MetricDefinition<FindingLabel> = {
 export const failedDeleted: MetricDefinition<"namespace" | "owner_kind" | "owner_name" | "name"> = {
   name: "stalewatch_failed_job_deleted_info",
   type: "gauge",
-  help: "Always 1. Marks a failed Job that was deleted after its ttlSecondsAfterFinished, and that the sidecar still reports. Present for findings that raise an alert.",
+  help: "Always 1. Marks a failed Job that was deleted after its ttlSecondsAfterFinished or right after it failed, and that the sidecar still reports. Present for findings that raise an alert.",
   labels: { namespace: "open", owner_kind: "open", owner_name: "open", name: "open" },
   stability: "ALPHA",
   perObject: true,
@@ -92,6 +91,42 @@ export function findingLabelsWith(names: readonly string[]): MetricDefinition {
     perObject: true,
   };
 }
+
+const alertLabels = {
+  alert: Object.values(JOB_ALERTS),
+  check: ids,
+  namespace: "open",
+  owner_kind: "open",
+  owner_name: "open",
+  cause: "open",
+} as const;
+
+/** Returns the metric that the alert rules select, with the labels that the user has chosen with `--owner-labels`. */
+export function alertSinceWith(names: readonly string[]): MetricDefinition {
+  return {
+    name: "stalewatch_finding_alert_since_timestamp_seconds",
+    type: "gauge",
+    help: "Unix time at which the trouble behind an alert began. Present until a run of the workload succeeds or the problem ends. If covered_by is set, that alert reports the same trouble. alert_namespace is empty for an alert about the whole cluster. Also has the labels of --owner-labels.",
+    labels: {
+      ...alertLabels,
+      severity: ["warning", "critical"],
+      alert_namespace: "open",
+      covered_by: "open",
+      ...Object.fromEntries(names.map((name) => [name, "open"] as const)),
+    },
+    stability: "ALPHA",
+    perObject: true,
+  };
+}
+
+export const alertInfo: MetricDefinition = {
+  name: "stalewatch_finding_alert_info",
+  type: "gauge",
+  help: "Always 1. Carries the texts of an alert: the latest cause, the first one if that was different, and with --alert-log-line a line of the container's log.",
+  labels: { ...alertLabels, state: "open", message: "open", first_message: "open", log_line: "open" },
+  stability: "ALPHA",
+  perObject: true,
+};
 
 export const stuckObjects: MetricDefinition<"check" | "reason" | "namespace"> = {
   name: "stalewatch_stuck_objects",
@@ -140,7 +175,7 @@ export const checkThreshold: MetricDefinition<"check" | "severity"> = {
 export const checkStart: MetricDefinition<never> = {
   name: "stalewatch_check_start_timestamp_seconds",
   type: "gauge",
-  help: "Unix time at which this process began to check objects. The alert rules take the earliest value as the time of the installation.",
+  help: "Unix time at which this process began to check objects.",
   labels: {},
   stability: "ALPHA",
 };
@@ -159,6 +194,8 @@ export const jobsMetrics: readonly MetricDefinition[] = [
   findingInfo,
   findingUndated,
   failedDeleted,
+  alertSinceWith([]),
+  alertInfo,
   stuckObjects,
   silencedObjects,
   runningJobs,

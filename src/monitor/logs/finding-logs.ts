@@ -1,4 +1,4 @@
-import type { CheckId, ContainerLog, Finding, NoLog } from "../findings/index.ts";
+import { BEFORE_START, type ContainerLog, type Finding, type NoLog } from "../findings/index.ts";
 import { forEachLimited } from "./reading/for-each-limited.ts";
 import { stepsForMissingToken } from "./missing-token.ts";
 import { type LogReadOptions, readLog } from "./read-log.ts";
@@ -10,17 +10,6 @@ const CONCURRENT_READS = 10;
 export interface LogSubject extends Partial<Pick<Finding, "check" | "log" | "noLog" | "next">> {
   readonly object: Pick<Finding["object"], "namespace">;
 }
-
-/** The checks about a container that has not been created, and so has no log. */
-const BEFORE_START: ReadonlySet<CheckId | undefined> = new Set<CheckId>([
-  "admission-denied",
-  "container-config",
-  "image-pull",
-  "quota-exceeded",
-  "service-account-missing",
-  "unschedulable",
-  "volume-mount",
-]);
 
 /** Reads the log that each finding names, and adds its text or why there is none. `timeoutMs` is for all of them together. */
 export async function withLogs<T extends LogSubject>(

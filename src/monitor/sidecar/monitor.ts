@@ -9,9 +9,11 @@ import {
 } from "../../runtime/base/index.ts";
 import { resources } from "../../runtime/kube/index.ts";
 import { libraryMetrics } from "../../runtime/telemetry/index.ts";
+import { masked } from "../../formats/mask/index.ts";
 import { type Feature, Features } from "../answers/index.ts";
 import { controllerMetrics, publishControllers } from "../controllers/index.ts";
 import { cronJobMetrics } from "../cronjobs/index.ts";
+import type { Finding } from "../findings/index.ts";
 import { jobsMetrics, LiveEvaluation, publishJobActivity } from "../jobs/index.ts";
 import { headMetrics, lagMetrics } from "../lag/index.ts";
 import { FollowedLogs, KeptLogs } from "../logs/index.ts";
@@ -61,7 +63,10 @@ export class ClusterMonitor {
       skipsDiscoveredTypes: only !== undefined && only !== "controllers",
     };
     const source = (this.source = new WatchedSource({ ...options, ...needs }, env));
-    const evaluation = (this.#evaluation = new LiveEvaluation(source, options, env));
+    const logLineOf = options.alertLogLine
+      ? (finding: Finding): string | undefined => this.#causeInLog(finding)
+      : undefined;
+    const evaluation = (this.#evaluation = new LiveEvaluation(source, { ...options, logLineOf }, env));
     env.meter.onCollect(() => evaluation.catchUp(MAX_HELD_AT_SCRAPE), "held_events");
     if (only === undefined) publishJobActivity(source, env);
     const logs = options.controllerLogs ? this.#followLogs(env) : undefined;
@@ -71,7 +76,7 @@ export class ClusterMonitor {
     if (only !== "cronJobs") features.useControllers();
     const publish: SourceTask["run"] = ({ signal }) =>
       whenAborted(signal).then(publishControllers(env.meter, () => features.controllers({ limit: 1 }).controllers));
-    this.logs = options.keepLogs ? this.#keepLogs(env) : undefined;
+    this.logs = options.keepLogs || options.alertLogLine ? this.#keepLogs(env) : undefined;
     const optional = [...cronJobs, ...(this.logs ? [this.logs] : []), ...(logs ? [logs] : [])];
     this.#tasks = [...evaluation.tasks, ...source.tasks(), ...optional, ...this.caches.tasks, { run: publish }];
   }
@@ -87,6 +92,12 @@ export class ClusterMonitor {
     const unread = this.source.unread();
     this.#evaluation.addUnread(unread);
     return unread.list();
+  }
+
+  /** A line that only happens to be the last one would mislead, and may be anything. */
+  #causeInLog(finding: Finding): string | undefined {
+    const line = this.logs?.explain(finding).log?.line;
+    return line?.isCause ? masked(line.text) : undefined;
   }
 
   #followLogs({ clock }: Env): FollowedLogs {

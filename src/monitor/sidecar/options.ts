@@ -11,7 +11,7 @@ export interface MonitorOptions
       WatchedOptions,
       keyof typeof defaults | "thresholds" | "isOnlyControlPlane" | "triesAllLeases" | "skipsDiscoveredTypes"
     >,
-    LiveOptions,
+    Omit<LiveOptions, "logLineOf">,
     FeatureOptions {
   readonly lagBudgetMs?: number;
   readonly targetIntervalMs?: number;
@@ -19,6 +19,8 @@ export interface MonitorOptions
   readonly strictReadiness?: boolean;
   /** Saves the last lines of containers that fail or are stopped, in memory. Defaults to false. */
   readonly keepLogs?: boolean;
+  /** Exports the line of a kept log that names the cause, so that alerts can quote it. Implies `keepLogs`. Defaults to false. */
+  readonly alertLogLine?: boolean;
   /** Reads what is new in the logs of the workloads that run controllers, and keeps their errors in memory. Defaults to false. */
   readonly controllerLogs?: boolean;
   /** The namespaces in which `controllerLogs` reads. Defaults to all. */

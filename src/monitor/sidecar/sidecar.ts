@@ -3,7 +3,9 @@ import { KubeClient, type ObjectRef } from "../../runtime/kube/index.ts";
 import { runProcess, type Workload } from "../../runtime/process/index.ts";
 import type { ListenerUrls, MetricsSecurity } from "../../runtime/server/index.ts";
 import { PrometheusMeter } from "../../runtime/telemetry/index.ts";
-import { publishLocation } from "./location-metric.ts";
+import { exportedLabelName } from "../findings/index.ts";
+import { alertSinceWith } from "../jobs/index.ts";
+import { deploymentOf, publishLocation } from "./location-metric.ts";
 import { catalog, ClusterMonitor } from "./monitor.ts";
 import { defaults, type MonitorOptions } from "./options.ts";
 import { monitorLayout } from "./page/layout.ts";
@@ -39,7 +41,9 @@ export class Sidecar {
   constructor(options: SidecarOptions) {
     const { env = {}, maxSeries = defaults.maxSeries, version } = options;
     this.#options = options;
-    this.#meter = new PrometheusMeter({ catalog, version, maxSeries, ...env });
+    // The first definition of a metric counts, and this one has the labels that the user has chosen.
+    const alertSince = alertSinceWith(options.ownerLabels?.map(exportedLabelName) ?? []);
+    this.#meter = new PrometheusMeter({ catalog: [alertSince, ...catalog], version, maxSeries, ...env });
     this.#urls.promise.catch(() => {}); // `run` rejects too
   }
 
@@ -81,7 +85,10 @@ export class Sidecar {
   }
 
   #workload(client: KubeClient, env: Env, signal: AbortSignal): Workload {
-    const monitor = new ClusterMonitor({ holdsRoutine: true, ...this.#options }, env);
+    const monitor = new ClusterMonitor(
+      { holdsRoutine: true, deployment: deploymentOf(this.#options.ownPod), ...this.#options },
+      env,
+    );
     const { cluster, namespaces = [], lagBudgetMs } = monitor.options;
     return {
       parts: [

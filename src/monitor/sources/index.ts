@@ -26,7 +26,7 @@ export { StatusSchemas } from "./status-schemas.ts";
 export { readRecording, type RecordedLine } from "./recording/format.ts";
 export { recordCluster, type RecordOptions } from "./recording/record.ts";
 export { type ChangedObject, recordedOwners } from "./recording/recorded-objects.ts";
-export { isDigestLine, RecordedSource } from "./recording/recorded-source.ts";
+export { deletedNamespaceIn, isDigestLine, RecordedSource } from "./recording/recorded-source.ts";
 export { openTwice } from "./recording/open-twice.ts";
 export { cachedScope, cacheName, eachNamespace, isInNamespaces } from "./scopes.ts";
 export type {

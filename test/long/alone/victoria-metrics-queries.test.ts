@@ -32,9 +32,18 @@ async function scrapedNames(address: string): Promise<string[][]> {
   return scrapes.map(({ samples }) => samples.map(({ name }) => name).toSorted());
 }
 
-const isJoin = ({ record = "" }): boolean => /_labels:|^cause:stalewatch_(?:blocked|program)/.test(record);
+const isJoin = ({ record = "" }): boolean => /stalewatch_internal_(?:alert_since|blocked_owners)/.test(record);
 
 const owner = (name: string) => ({ namespace: "shop", owner_kind: "Job", owner_name: name, check: "no-pods" });
+
+const decided = (name: string, labels: Record<string, string> = {}) => ({
+  __name__: "stalewatch_finding_alert_since_timestamp_seconds",
+  ...owner(name),
+  alert: labels["cause"] ? "StalewatchJobsBlocked" : "StalewatchJobStuck",
+  severity: "warning",
+  instance: "a",
+  ...labels,
+});
 
 describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "prometheus", "prometheus-alertmanager"], () => {
   let server: VictoriaMetrics;
@@ -85,35 +94,14 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "prometheus", "p
     ]);
   });
 
-  it("joins the labels of owners to their alerts", async () => {
+  it("copies the labels of owners to their alerts", async () => {
     const start = Math.floor(Date.now() / 60_000) * 60 - 600;
-    const FINDING = "owner:stalewatch_new_finding_since:min";
-    const finding = (name: string, cause = "") => ({
-      __name__: FINDING,
-      ...owner(name),
-      resource: "jobs",
-      severity: "warning",
-      cause,
-    });
-    const info = (name: string, team: string, instance = "a") => ({
-      __name__: "stalewatch_finding_labels_info",
-      ...owner(name),
-      label_team: team,
-      instance,
-    });
-    const firing = { __name__: "ALERTS", alertname: "StalewatchJobStuck", alertstate: "firing" };
-    const ofOwners = [
-      [finding("replicas"), info("replicas", "a"), info("replicas", "a", "b")],
-      [finding("missing")],
-      [finding("late"), info("late", "a"), { ...firing, ...owner("late") }],
-      [finding("one", "same"), info("one", "a"), finding("two", "same"), info("two", "a")],
-      [finding("three", "mixed"), info("three", "a"), finding("four", "mixed"), info("four", "b")],
-    ].flat();
-    const findings = ofOwners.filter((labels) => labels["__name__"] === FINDING);
     const series = [
-      ...ofOwners,
-      ...findings.map((labels) => ({ ...labels, __name__: "owner:stalewatch_finding_since:min" })),
-      { __name__: "cluster:stalewatch_installed:timestamp" },
+      decided("replicas", { label_team: "a" }),
+      decided("replicas", { label_team: "a", instance: "b" }),
+      decided("missing"),
+      ...["one", "two"].map((name) => decided(name, { cause: "same", label_team: "a" })),
+      ...["three", "four"].map((name) => decided(name, { cause: "mixed" })),
     ];
     const rules = ruleFile({ ...PORTABLE, ownerLabels: ["team", "app"] }).groups.flatMap((group) => group.rules);
     for (const atSeconds of [start, start + 60]) {
@@ -135,7 +123,7 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "prometheus", "p
         .map(({ metric }) => `${metric["owner_name"] ?? metric["cause"]} ${metric["team"] ?? "-"}`)
         .toSorted();
     };
-    expect(await teamsOf("StalewatchJobStuck")).toEqual(["late -", "missing -", "replicas a"]);
+    expect(await teamsOf("StalewatchJobStuck")).toEqual(["missing -", "replicas a"]);
     expect(await teamsOf("StalewatchJobsBlocked")).toEqual(["mixed -", "same a"]);
   });
 

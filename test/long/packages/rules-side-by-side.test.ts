@@ -58,11 +58,17 @@ const SETUPS: readonly Setup[] = [
 const byLength = Map.groupBy(cases, ({ minutes }) => Math.ceil((minutes[2] + 5) / 80) * 80);
 
 /** Gives the owner of each finding a team of its own name. */
-function withTeam(series: Series): Series[] {
+function withTeam(series: Series, all: readonly Series[]): Series[] {
+  const team = { label_team: series.labels["owner_name"] ?? "" };
+  if (series.metric === "stalewatch_finding_alert_since_timestamp_seconds") {
+    // The sidecar leaves out a label in which the workloads with one cause differ.
+    const sharing = all.filter(({ labels: { cause, alert } }) => alert && cause && cause === series.labels["cause"]);
+    const differs = sharing.some(({ labels }) => labels["owner_name"] !== team.label_team);
+    return [differs ? series : { ...series, labels: { ...series.labels, ...team } }];
+  }
   if (!/^stalewatch_(?:stuck|failed)_since_timestamp_seconds$/.test(series.metric)) return [series];
   const owner = Object.entries(series.labels).filter(([name]) => /^(?:check|instance|namespace|owner_\w+)$/.test(name));
   const labels = { ...Object.fromEntries(owner), name: series.labels["name"] ?? "" };
-  const team = { label_team: series.labels["owner_name"] ?? "" };
   const info = { ...series, metric: "stalewatch_finding_labels_info", labels: { ...labels, ...team } };
   return [series, { ...info, value: series.value === undefined ? undefined : 1 }];
 }
@@ -70,7 +76,7 @@ function withTeam(series: Series): Series[] {
 function scenariosOf(group: typeof cases): NamedSeries[] {
   return group
     .flatMap((one) => [...variantsOf(one), ...timedVariantsOf(one), ...disruptionsOf(one)])
-    .map(({ name, series }) => ({ name, series: series.flatMap(withTeam) }));
+    .map(({ name, series }) => ({ name, series: series.flatMap((one) => withTeam(one, series)) }));
 }
 
 describeReal("the rules of the checkout", ["promtool"], () => {

@@ -15,10 +15,10 @@ const WAIT = { timeoutMs: 180_000, everyMs: 1_000 };
 function metricsPage(): string {
   const now = Math.floor(Date.now() / 1_000);
   const findings = Array.from({ length: JOBS }, (_, at) => {
-    const labels = `namespace="shop",resource="jobs",name="job-${at}",owner_kind="Job",owner_name="job-${at}",check="image-pull"`;
+    const labels = `alert="${ALERT}",namespace="shop",owner_kind="Job",owner_name="job-${at}",check="image-pull"`;
     return [
-      `stalewatch_stuck_since_timestamp_seconds{${labels},severity="warning"} ${now - 600}`,
-      `stalewatch_finding_info{${labels},message="Image main cannot be pulled"} 1`,
+      `stalewatch_finding_alert_since_timestamp_seconds{${labels},severity="warning"} ${now - 600}`,
+      `stalewatch_finding_alert_info{${labels},state="is stuck",message="Image main cannot be pulled"} 1`,
     ];
   });
   return [

@@ -3,6 +3,7 @@ import { type Meter, noopMeter } from "../../../src/runtime/base/index.ts";
 import { checks } from "../../../src/monitor/checks/index.ts";
 import { type Finding, RootCauses } from "../../../src/monitor/findings/index.ts";
 import { openProblem } from "../../../src/monitor/findings/page/index.ts";
+import { AlertDecider } from "../../../src/monitor/jobs/alerts/decide.ts";
 import { pageFindings } from "../../../src/monitor/jobs/page-state.ts";
 import { Findings } from "../../../src/monitor/jobs/evaluation/open-findings.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
@@ -43,6 +44,7 @@ function stuckJob(name: string, seconds: number, createdAfter = 0): Finding {
 
 describe("the failing runs of a CronJob", () => {
   const FAILED: Partial<Finding> = { check: "job-failed", state: "failed" };
+  const LATE: Partial<Finding> = { ...FAILED, reason: "DeadlineExceeded" };
   const RETRIES: Partial<Finding> = { check: "crash-loop" };
   const BRIEF: Partial<Finding> = { ...RETRIES, endsSoon: true };
   const owner = { kind: "CronJob", name: "export" };
@@ -61,13 +63,46 @@ describe("the failing runs of a CronJob", () => {
       const finding = { ...base, owner, ...part };
       findings.of(resources.jobs).set(`shop/${finding.object.name}`, finding);
     }
-    findings.list(undefined);
-    const alerting = /_since_.*"check":"(.+?)".*"severity":"warning".*"name":"(.+?)".*"caused_by":""/;
-    expect([...series.keys()].flatMap((key) => alerting.exec(key)?.slice(1).join(" ") ?? [])).toEqual(expected);
+    const decider = new AlertDecider({
+      workloads: findings.workloads,
+      findJob: () => null,
+      sinceMsOf: () => createdMs,
+    });
+    const alerts = decider.decide(findings.list(undefined), 0, at(120)).filter(({ coveredBy }) => coveredBy === "");
+    expect(alerts.map(({ check, finding }) => `${check} ${finding?.object.name}`)).toEqual(expected);
+  });
+
+  it("raise no alert for an effect until 10 minutes after its cause has ended", () => {
+    const { cause: _, ...base } = { ...stuckJob("run", 120), owner };
+    const blocked = { ...base, check: "run-blocked", object: { ...base.object, ...owner } } as const;
+    const decider = new AlertDecider({
+      workloads: findings.workloads,
+      findJob: () => null,
+      sinceMsOf: () => createdMs,
+    });
+    const causedBy = { ...base.object, check: "image-pull" } as const;
+    expect(decider.decide([{ ...blocked, causedBy }], 0, at(0))).toEqual([]);
+    expect(decider.decide([blocked], 0, at(599))).toEqual([]);
+    expect(decider.decide([blocked], 0, at(600))).toMatchObject([{ name: "StalewatchJobOwnerStuck" }]);
+  });
+
+  it("are exported as they are, whichever alert they raise", () => {
+    const { cause: _, ...base } = stuckJob("run", 120);
+    findings.of(resources.jobs).set("shop/run", { ...base, owner, ...RETRIES });
+    expect([...series.keys()].filter((key) => key.includes("_since_"))).toEqual([
+      expect.stringMatching(/^stalewatch_stuck_since.*"check":"crash-loop".*"caused_by":""/),
+    ]);
   });
 
   it.for<[string, Partial<Finding>, Partial<Finding>, string | undefined]>([
     ["retries", FAILED, RETRIES, "job-failed"],
+    [
+      "a deadline before the start",
+      { check: "container-config" },
+      { ...LATE, noLog: "NotStarted" },
+      "container-config",
+    ],
+    ["a deadline while it ran", { check: "container-config" }, LATE, undefined],
     ["critical retries", FAILED, { ...RETRIES, severity: "critical" }, undefined],
     ["an unusually long run", { check: "long-running", reason: "LongerThanUsual" }, DELETED, "long-running"],
     [
@@ -82,10 +117,12 @@ describe("the failing runs of a CronJob", () => {
   });
 
   it.for([
-    ["crash-loop", true],
-    ["image-pull", false],
-  ] as const)("have a link that opens %s: %s", ([check, opens]) => {
-    const state = { findings: pageFindings([{ ...stuckJob("a", 120), owner, check }]) };
+    ["export", true],
+    ["export-2", false],
+  ] as const)("have a link that opens any problem of CronJob %s: %s", ([name, opens]) => {
+    const state = {
+      findings: pageFindings([{ ...stuckJob("a", 120), owner: { ...owner, name }, check: "image-pull" }]),
+    };
     const opened = openProblem({ state, view: { finding: "shop/CronJob/export/job-failed" } } as Parameters<
       typeof openProblem
     >[0]);

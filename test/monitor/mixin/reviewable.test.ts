@@ -41,9 +41,9 @@ describe.each(SETTINGS)("the rules with the settings %j", (settings) => {
   });
 });
 
-describe("the rules about controllers and caches", () => {
+describe("the rules that alerts need", () => {
   const { groups } = ruleFile({ unusedRules: false });
-  const rules = groups.filter(({ name }) => name !== "stalewatch.jobs").flatMap((group) => group.rules);
+  const rules = groups.flatMap((group) => group.rules);
 
   it("have at most 17,900 characters of PromQL without the sidecar, and 1,750 in one rule", () => {
     const own = ruleFile({ controllerOnly: true, unusedRules: false }).groups.flatMap((group) => group.rules);

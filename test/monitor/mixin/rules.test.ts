@@ -1,6 +1,7 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { alerts, ruleFile, type RuleSettings } from "../../../src/monitor/mixin/index.ts";
 import { stuck, withMessage } from "./cases/jobs.ts";
+import { withDecisions } from "./decided.ts";
 import { datedAlerts, firedAlerts, type Labels, renderedAlerts, type Series } from "./evaluate.ts";
 import { promtoolMissing } from "./promtool.ts";
 import { withLostScrapes, withRulerLabels } from "./rulers.ts";
@@ -223,13 +224,12 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
       ...stuck({ owner_name: `job-${at}`, ...(at < 50 && WEBHOOK) }, -86_400),
       from: 0,
     }));
-    expect(renderedAlerts(ruleFile(), [sidecar, ...old], allAt(10))).toEqual([
+    expect(renderedAlerts(ruleFile(), withDecisions([sidecar, ...old]), allAt(10))).toEqual([
       {
         alertname: "StalewatchOldFindings",
         severity: "warning",
-        summary: "Jobs and CronJobs with problems from before Stalewatch was installed: 200",
-        description:
-          "By check: 50 admission-denied, 150 image-pull. They raise no alerts of their own. Next: stalewatch jobs",
+        summary: expect.stringMatching(/ was installed: 200 \(shop\/job-0, shop\/job-1, .* and more\)$/),
+        description: "They raise no alerts of their own until a run has succeeded. Next: stalewatch jobs",
       },
     ]);
   });
@@ -240,7 +240,7 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
         withMessage(stuck({ ...WEBHOOK, namespace: name, owner_kind: "Job", owner_name: name }), "timeout"),
       );
     });
-    expect(renderedAlerts(ruleFile(), [sidecar, ...blocked], allAt(10))).toMatchObject([
+    expect(renderedAlerts(ruleFile(), withDecisions([sidecar, ...blocked]), allAt(10))).toMatchObject([
       {
         severity: "critical",
         summary: expect.stringMatching(/^Jobs are blocked by webhook policy, among them [a-j]\/[\w-]+: timeout$/),
@@ -339,15 +339,46 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
         withMessage(stuck({ ...WEBHOOK, severity: "warning", namespace }), `denied in ${namespace}`),
       );
     });
-    const rendered = renderedAlerts(ruleFile(), [sidecar, ...blocked], { StalewatchJobsBlocked: 7 });
+    const rendered = renderedAlerts(ruleFile(), withDecisions([sidecar, ...blocked]), { StalewatchJobsBlocked: 7 });
     expect(rendered.map(({ namespace, summary }) => `${namespace}: ${summary}`).toSorted()).toEqual([
       "a: Jobs are blocked by webhook policy: denied in a",
       "b: Jobs are blocked by webhook policy: denied in b",
     ]);
   });
 
+  it.each([
+    [{}, ["StalewatchJobFailed"]],
+    [{ StalewatchJobFailed: "info" }, ["StalewatchJobFailed", "StalewatchJobStuck"]],
+    [{ StalewatchJobFailed: "off" }, ["StalewatchJobStuck"]],
+    [{ StalewatchJobStuck: "critical" }, ["StalewatchJobFailed", "StalewatchJobStuck"]],
+    [{ StalewatchJobStuck: "info" }, ["StalewatchJobFailed"]],
+  ] as const)("lets one alert of a workload cover another only if it is as severe: %j", (severities, expected) => {
+    const findings = [
+      stuck({ check: "job-failed" }),
+      stuck({ check: "crash-loop", covered_by: "StalewatchJobFailed" }),
+    ];
+    const fired = firedAlerts(
+      ruleFile({ severities: Object.entries(severities) }),
+      withDecisions([sidecar, ...findings]),
+      8,
+    );
+    expect(fired.map(({ labels }) => labels["alertname"] ?? "").toSorted()).toEqual(expected);
+  });
+
+  it("quotes the log line and the first cause of a workload", () => {
+    const texts = { log_line: "FATAL: no table", first_message: "cannot pull" };
+    const { finding, message } = withMessage(stuck({ check: "job-failed" }), "exited with code 1");
+    const series = withDecisions([sidecar, finding, ...withLabels([message], texts)]);
+    expect(renderedAlerts(ruleFile(), series, { StalewatchJobFailed: 7 })).toMatchObject([
+      {
+        summary:
+          "CronJob shop/report has failed: exited with code 1. Its log says: FATAL: no table. It began with: cannot pull",
+      },
+    ]);
+  });
+
   it("merges findings of two severities if the user overrides the severity", () => {
-    const series = [sidecar, stuck({}), stuck({ name: "report-2", severity: "critical" })];
+    const series = withDecisions([sidecar, stuck({}), stuck({ name: "report-2", severity: "critical" })]);
     const file = ruleFile({ severities: [["StalewatchJobStuck", "info"]] });
     expect(firedAlerts(file, series, 8)).toMatchObject([{ labels: { severity: "info" } }]);
   });

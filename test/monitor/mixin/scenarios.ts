@@ -8,6 +8,7 @@ import { jobCases } from "./cases/jobs.ts";
 import { laggingWatchCase } from "./cases/own-caches.ts";
 import { selfCases } from "./cases/self.ts";
 import { stalledWatchCase } from "./cases/stalled-watch.ts";
+import { withDecisions } from "./decided.ts";
 import { type FiredAlert, firedAlerts, type Labels, type Series } from "./evaluate.ts";
 import { type NotifiedAlert, notifiedAlerts } from "./notifications.ts";
 import { type Changes, type RuleCase, sidecar } from "./rule-case.ts";
@@ -65,12 +66,13 @@ export function alertsIn(scenarios: readonly Scenario[], file: RuleFile, minutes
 
 export function seriesOf({ series, minutes: [, until] }: RuleCase, changes: Changes = {}): Series[] {
   const base: Changes = { sidecar, ...series };
-  return Object.keys({ ...base, ...changes }).map((name) => {
+  const all = Object.keys({ ...base, ...changes }).map((name) => {
     const { metric, value, ...rest } = { until, ...base[name], ...changes[name] };
     if (metric === undefined) throw new Error(`unknown series ${name}`);
     const labels = { job: "stalewatch", instance: "a", ...base[name]?.labels, ...changes[name]?.labels };
     return { ...rest, metric, value, labels };
   });
+  return withDecisions(all);
 }
 
 export function withLabels(all: readonly Series[], labels: Labels): Series[] {

@@ -202,11 +202,12 @@ describe("the file with saved ages", () => {
     incident.begin();
     await (await start()).stop();
     const { uid } = cluster.objects.get(resources.jobs, "export-1")?.metadata ?? {};
+    const installedMs = Date.parse(STARTED);
     const hash = expect.stringMatching(/^[\w-]{16}$/) as string;
-    expect(saved()).toEqual({ version: 1, states: [[uid, hash, hash, expect.any(Number)]] });
+    expect(saved()).toEqual({ version: 1, installedMs, states: [[uid, hash, hash, expect.any(Number)]] });
     cluster.objects.patch(resources.jobs, "export-1", { status: { active: 0 } });
     await (await start()).stop();
-    expect(saved()).toEqual({ version: 1, states: [] });
+    expect(saved()).toEqual({ version: 1, installedMs, states: [] });
     expect(readdirSync(dir)).toEqual(["observed-states.json"]);
   });
 

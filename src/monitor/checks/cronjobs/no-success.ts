@@ -34,6 +34,8 @@ export const noSuccess: Check<CronJob> = {
     "Otherwise keep the next failed Job: set `failedJobsHistoryLimit` to 1 or more, and remove or increase `ttlSecondsAfterFinished`.",
     "To see the failure now, use `kubectl create job NAME --from=cronjob/CRONJOB` and read the log of that Job.",
   ],
+  alertsAs: "job-failed",
+  alertState: "is failing",
   thresholds: warningAfter(0),
   sources: ["https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/"],
   reasons: {

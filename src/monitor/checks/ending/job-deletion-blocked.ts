@@ -20,6 +20,7 @@ export const jobDeletionBlocked: Check<Job> = {
     "For any other finalizer, check that its controller runs.",
     "Remove a finalizer by hand only if its controller no longer exists.",
   ],
+  isAboutCleanup: true,
   thresholds: warningAfter(10 * 60_000),
   sources: [
     "https://github.com/k8up-io/k8up/issues/689",

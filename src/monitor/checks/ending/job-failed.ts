@@ -45,7 +45,8 @@ export const jobFailed: Check<Job> = {
     "Kubernetes does not retry a failed Job, so its work is not done. The finding remains while the next run is in " +
     "progress. It ends when that run finishes, or when a user deletes the Job. If the next run fails too, the new " +
     "finding counts the runs since the last success, and its age counts from the first of them. If " +
-    "`ttlSecondsAfterFinished` deletes the failed Job, a sidecar keeps the finding until a later run finishes, or " +
+    "`ttlSecondsAfterFinished` deletes the failed Job, or a program does within 20 seconds of the failure, a " +
+    "sidecar keeps the finding until a later run finishes or the namespace is deleted, or " +
     "for 24 hours if the sidecar cannot read an owner of the Job. A sidecar keeps up to 2,000 deleted Jobs. If the " +
     "Job failed in the last three hours and no pod shows why, Stalewatch takes the reason from events. After a deadline, " +
     "a sidecar also names the last finding of the Job. One limit " +
@@ -56,6 +57,7 @@ export const jobFailed: Check<Job> = {
     "Fix the cause. After an OOM kill, increase the memory limit. After a deadline, check whether the Job was slow or never started.",
     "Run the Job again, for a CronJob with `kubectl create job NAME --from=cronjob/CRONJOB`. Delete the failed Job if it no longer matters.",
   ],
+  alertState: "has failed",
   thresholds: warningAfter(0),
   severity: "warning immediately. Info after 24h, unless the Job is a run of a CronJob that is not suspended",
   sources: [

@@ -18,6 +18,7 @@ export const orphanFinalizer: Check<Job> = {
     "Check that kube-controller-manager has a leader, and that its garbage collector has synced. Its log names the types that it cannot list.",
     "Remove the finalizer by hand after the pods are deleted or have no owner reference to the Job.",
   ],
+  isAboutCleanup: true,
   thresholds: warningAfter(10 * 60_000),
   sources: ["https://github.com/kubernetes/kubernetes/issues/59676"],
   reasons: { OrphanFinalizer: "the garbage collector does not remove its finalizer" },

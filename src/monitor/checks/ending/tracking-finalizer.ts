@@ -34,6 +34,7 @@ const info: CheckInfo = {
     "Check that kube-controller-manager has a leader, and that no webhook or policy rejects its updates of pods.",
     "Remove the finalizer by hand. It has no purpose after the Job has finished.",
   ],
+  isAboutCleanup: true,
   thresholds: warningAfter(5 * 60_000),
   sources: [
     "https://github.com/kubernetes/kubernetes/issues/109429",

@@ -17,6 +17,7 @@ export const ttlIgnored: Check<Job> = {
     "Check that no webhook or policy rejects the deletion.",
     "Delete the Job by hand.",
   ],
+  isAboutCleanup: true,
   thresholds: criticalAfter(5 * 60_000),
   sources: ["https://github.com/kubeflow/trainer/issues/1533"],
   reasons: { TTLExpired: "it was not deleted after its TTL" },

@@ -69,6 +69,8 @@ export const crashLoop: Check<Job> = {
     "Correct the image or the pod template where the Job comes from, and delete this Job.",
     "Set a `backoffLimit` and an `activeDeadlineSeconds` that end such a Job.",
   ],
+  alertsAs: "job-failed",
+  alertState: "is failing",
   thresholds: warningAfter(30 * 60_000),
   severity:
     "warning after 30m. If the Job is about to fail, warning immediately, unless you have set a threshold that " +

@@ -61,6 +61,7 @@ export const longRunning: Check<Job> = {
     "If the process hangs, delete the pod. The Job creates another one.",
     "Set an `activeDeadlineSeconds` that fits the usual duration.",
   ],
+  alertState: "has been running unusually long",
   thresholds: warningAfter(MIN_WARNING_MS),
   severity:
     "warning after three times the usual duration (at least 15m). With fewer than three successful runs or " +

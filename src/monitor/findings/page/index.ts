@@ -6,7 +6,6 @@ export {
   type FindingsState,
   type ObjectName,
   openProblem,
-  alertedCheckOf,
   ownerIdOf,
   type PageFindings,
   type PageProblem,

@@ -37,11 +37,6 @@ export function ownerIdOf({ object, owner, check }: PageProblem["finding"]): str
   return `${object.namespace}/${owner.kind}/${owner.name}/${check}`;
 }
 
-/** Returns the label `check` of a finding's alert. Retries, a failed Job and deleted runs are one problem of their owner. */
-export function alertedCheckOf({ check }: Pick<Finding, "check">): Finding["check"] {
-  return check === "crash-loop" || check === "no-success" ? "job-failed" : check;
-}
-
 /** Returns the problem that the user has opened. The view names it by its id, the `ownerIdOf` of one of its findings, or its alert. */
 export function openProblem({
   state,
@@ -51,6 +46,11 @@ export function openProblem({
   return (
     problems.find((problem) => problem.id === id) ??
     problems.find(({ finding, members }) => ownerIdOf(finding) === id || members.some((member) => member.id === id)) ??
-    problems.find(({ finding }) => ownerIdOf({ ...finding, check: alertedCheckOf(finding) }) === id)
+    problems.find(({ finding }) => isOfWorkload(id, finding))
   );
+}
+
+/** An alert keeps the check with which the trouble of its workload began, so its link must open whatever the problem is now. */
+function isOfWorkload(id: string, { object, owner, workload = owner.name }: PageProblem["finding"]): boolean {
+  return id.startsWith(`${object.namespace}/${owner.kind}/${workload}/`);
 }

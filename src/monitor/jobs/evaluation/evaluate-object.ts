@@ -10,6 +10,7 @@ import {
   resources,
 } from "../../../runtime/kube/index.ts";
 import {
+  alertedCheckOf,
   type Check,
   type CheckInfo,
   type Silence,
@@ -40,8 +41,10 @@ import {
   historyAround,
   isDeleting,
   isRunOfCronJob,
+  ownerByPrefix,
 } from "../../objects/index.ts";
 import { isSecondProblem, type JobProblem, joinProblems, withPodFailures } from "./two-problems.ts";
+import { MIN_CAUSE_MS, type Trouble } from "./workloads.ts";
 
 /** Retries that have lasted this long do not end soon, whatever their limit. */
 const BRIEF_MS = 30 * 60_000;
@@ -51,6 +54,8 @@ export interface CheckedObject<T extends KubeObject> {
   readonly resource: Pick<Resource, "group" | "version" | "kind">;
   readonly object: DeepReadonly<T>;
   readonly order: readonly CheckStage<T>[];
+  /** What the Job has taken over from the one that it replaces. */
+  readonly inherited?: Trouble | undefined;
 }
 
 export interface ObjectResult {
@@ -119,7 +124,8 @@ function firstFinding<T extends KubeObject>(stage: CheckStage<T>, context: Check
   const { object } = subject;
   for (const check of stage.checks) {
     const found = lacksThreshold(check, object, rules) ? undefined : check.evaluate(object, cluster, now, young);
-    const raw = found && withEarlyWarning(found, check, rules);
+    const dated = found && withInheritedAge(withEarlyWarning(found, check, rules), check, context);
+    const raw = dated && withAlertThreshold(dated, check, context);
     // Only objects in dumps have invalid times.
     if (!raw || Number.isNaN(raw.sinceMs)) {
       times.push(check.startsAt?.(object, cluster, now));
@@ -166,6 +172,38 @@ function withEarlyWarning(raw: RawFinding, { id }: CheckMatch["check"], rules: T
   if (!raw.earlyWarning || rules.some(({ check, isAgeOnly }) => isAgeOnly && check === id)) return raw;
   const { pendingUntilMs: _, ...rest } = raw;
   return { ...rest, ...raw.earlyWarning, thresholds: warningAfter(0) };
+}
+
+/** Dates a finding from when a replaced Job had the same trouble, once it is more than the moment that a healthy Job passes through. */
+function withInheritedAge<T extends KubeObject>(
+  raw: RawFinding,
+  { id }: CheckMatch["check"],
+  context: CheckContext<T>,
+): RawFinding {
+  const { inherited } = context.subject;
+  // A streak has its own start.
+  if (inherited?.check !== alertedCheckOf({ check: id }) || raw.failedInARow !== undefined) return raw;
+  const lastsMs = raw.state === "failed" ? raw.sinceMs : raw.sinceMs + MIN_CAUSE_MS;
+  context.times.push(lastsMs);
+  if (context.now < lastsMs || raw.sinceMs <= inherited.sinceMs) return raw;
+  return { ...raw, sinceMs: inherited.sinceMs, sinceSource: "an earlier Job that this one replaces" };
+}
+
+/**
+ * Lets a finding that alerts as another check wait for the user's threshold of that check. `never` is the exception, because muting failed
+ * Jobs must not mute one that crashes forever.
+ */
+function withAlertThreshold<T extends KubeObject>(
+  raw: RawFinding,
+  { id }: CheckMatch["check"],
+  context: CheckContext<T>,
+): RawFinding {
+  const { subject, cluster, rules } = context;
+  const alerted = alertedCheckOf({ check: id });
+  if (alerted === id) return raw;
+  const { warningMs } = thresholdsFor(subject.object, { id: alerted, thresholds: warningAfter(0) }, cluster, rules);
+  if (warningMs === 0 || !Number.isFinite(warningMs)) return raw;
+  return { ...raw, pendingUntilMs: Math.max(raw.pendingUntilMs ?? 0, raw.sinceMs + warningMs) };
 }
 
 /** Returns until when an early warning raises no alert. A threshold of the user has delayed it already. */
@@ -269,7 +307,17 @@ function toFinding<T extends KubeObject>(
     ...omitUndefined({ terminationMessage: raw.terminationMessage, log: raw.log, noLog: raw.noLog }),
     ...(now < briefUntil(raw, thresholds) && { endsSoon: true }),
     ...silenceFields(silence),
+    ...workloadField(resource, object, owner),
   };
+}
+
+function workloadField(
+  resource: Pick<Resource, "group" | "kind">,
+  object: DeepReadonly<KubeObject>,
+  owner: Finding["owner"],
+): Pick<Finding, "workload"> {
+  const workload = isJobType(resource) ? ownerByPrefix(object as DeepReadonly<Job>).owner?.name : undefined;
+  return workload === undefined || workload === owner.name ? {} : { workload };
 }
 
 function silenceFields({ untilMs, mistakes }: Silence): Pick<Finding, "silencedUntil" | "silenceMistakes"> {

@@ -1,5 +1,6 @@
 import type { DeepReadonly, Job, KubeObject } from "../../../runtime/kube/index.ts";
 import type { UnreadParts } from "../../sources/index.ts";
+import type { WorkloadAlert } from "../alerts/decide.ts";
 import type { Findings } from "./open-findings.ts";
 
 /** The results of the checks on a source. `LiveEvaluation` implements it for watches, `OfflineEvaluation` for lists and files. */
@@ -13,5 +14,7 @@ export interface JobsEvaluation {
   addUnread?(unread: UnreadParts): void;
   /** Returns the Jobs that have no finding, and whose evaluation waits for a lookup. */
   heldBack?(): readonly DeepReadonly<KubeObject>[];
+  /** Returns the alerts that the findings raise. Only a process that exports metrics knows them. */
+  readonly alerts?: () => readonly WorkloadAlert[];
   notes?(): readonly string[];
 }

@@ -18,6 +18,8 @@ import { type Finding, nextAfter, OBSERVED, type ThresholdRules } from "../../fi
 import {
   type ClusterView,
   createdMs,
+  isDeleting,
+  isRemovedByTtl,
   type ReadGap,
   type ObjectReader,
   typeOfOwner,
@@ -31,6 +33,7 @@ import { type ObservedStates, StateObservation } from "./observed-states.ts";
 import type { Findings, TypeFindings } from "./open-findings.ts";
 import { RememberedEvents, type Warnings } from "./remembered-events.ts";
 import { RunMemory } from "./run-memory.ts";
+import type { Trouble } from "./workloads.ts";
 
 /** What users can set for the checks. */
 export interface CheckOptions {
@@ -100,30 +103,54 @@ export class Evaluator {
     const lastScheduledMs = this.#lastScheduledMs;
     const parts = { objects, runs: this.runs, events, states, now, cronTimeZone, lastScheduledMs };
     const view = new EvaluationView(object, parts);
-    const own = evaluateObject({ resource, object, order }, view, now, thresholds);
+    const job = resource === resources.jobs ? (object as DeepReadonly<Job>) : undefined;
+    const inherited = job && this.#inherit(job, now);
+    const own = evaluateObject({ resource, object, order, inherited }, view, now, thresholds);
     const { finding, dueAt, isWhole } = this.#withPredecessor(object, own, view, now);
     this.dependencies.set(key, view.dependencies(followsSeries(finding)));
-    const observed = view.observed(isWhole);
-    if (observed) this.#observed.set(key, observed);
-    else this.#observed.delete(key);
-    const warnings = events.result();
-    if (warnings) this.#warnings.set(key, warnings);
-    else this.#warnings.delete(key);
+    setOrDelete(this.#observed, key, view.observed(isWhole));
+    setOrDelete(this.#warnings, key, events.result());
     this.#heldBack.delete(key);
     if (finding && this.#isUnknown(object, view)) return undefined;
     if (view.gaps.some(({ waitUntil }) => waitUntil !== undefined)) this.#heldBack.set(key, object);
     if (finding) this.#options.findings.startupProblems?.note(finding, object, now);
-    if (resource === resources.jobs) this.runs.observeFinding(object as DeepReadonly<Job>, own.finding, now);
+    if (job) this.#remember(job, own.finding, now);
     return this.#publish(key, { finding, dueAt }, view.gaps);
+  }
+
+  #inherit(job: DeepReadonly<Job>, now: number): Trouble | undefined {
+    const { findings, objects } = this.#options;
+    this.#noteLastFinding(keyOf(job.metadata), now);
+    return findings.workloads.inherit(job, (ref) => objects.find(resources.jobs, ref));
+  }
+
+  /** The finding of a Job holds until its next evaluation, which may find that the Job is gone. */
+  #noteLastFinding(key: string, now: number): void {
+    const finding = this.#findings.get(key);
+    if (finding && this.#followsWorkloads) this.#options.findings.workloads.noteFinding(finding, now);
+  }
+
+  /** A command that waits for a Job looks at that Job alone, because the user may just have fixed what blocked the one before it. */
+  get #followsWorkloads(): boolean {
+    return this.type.resource === resources.jobs && !this.#options.once && !this.#options.keepsDeletedFailures;
+  }
+
+  #remember(job: DeepReadonly<Job>, finding: Finding | undefined, now: number): void {
+    const { workloads } = this.#options.findings;
+    this.runs.observeFinding(job, finding, now);
+    if (!this.#followsWorkloads) return;
+    if (finding) workloads.noteFinding(finding, now);
+    else workloads.noteHealthy(job);
   }
 
   /** The failure of a removed Job stays while its successor with the same name runs. */
   #withPredecessor(object: DeepReadonly<KubeObject>, own: ObjectResult, view: ClusterView, now: number): ObjectResult {
     const key = keyOf(object.metadata);
     const kept = this.runs.keptJob(key);
-    if (kept?.metadata.uid === object.metadata.uid) {
+    // A finalizer may delay a deletion, such as that of Helm in the foreground.
+    if (kept?.metadata.uid === object.metadata.uid && (own.finding || !isDeleting(object))) {
       if (!own.finding) this.runs.forget(key);
-      return own;
+      return { ...own, dueAt: nextAfter(now, [own.dueAt, this.runs.release(key, now)]) };
     }
     const removed = kept && this.#evaluateRemoved(key, view, now);
     if (!removed || (own.finding && own.finding.severity !== "info" && own.finding.state !== "pending")) return own;
@@ -133,11 +160,13 @@ export class Evaluator {
   /** Returns undefined if the failure of the Job with this key has ended. */
   #evaluateRemoved(key: string, view: ClusterView, now: number): ObjectResult | undefined {
     const removed = this.runs.removedJob(key, view, now);
-    const subject = removed && { resource: resources.jobs, object: removed.job, order: removedJobOrder };
+    const inherited = removed && this.#options.findings.workloads.inherit(removed.job, () => undefined);
+    const subject = removed && { resource: resources.jobs, object: removed.job, order: removedJobOrder, inherited };
     const evaluation = subject && evaluateObject(subject, view, now, this.#options.thresholds);
-    if (evaluation?.finding) {
-      const finding: Finding = { ...evaluation.finding, deleted: true };
-      return { ...evaluation, finding, dueAt: nextAfter(now, [evaluation.dueAt, removed?.untilMs]) };
+    if (removed && evaluation?.finding) {
+      const deletedBy = isRemovedByTtl(removed.job) ? "ttl" : "program";
+      const finding: Finding = { ...evaluation.finding, deleted: true, deletedBy };
+      return { ...evaluation, finding, dueAt: nextAfter(now, [evaluation.dueAt, removed.untilMs]) };
     }
     this.runs.forget(key);
     return undefined;
@@ -167,7 +196,7 @@ export class Evaluator {
    * Call this for each state of an object: Kubernetes may delete a failed pod or Job before the Job is evaluated. Returns a Job to
    * evaluate besides those of `affectedBy`.
    */
-  observe(resource: Resource, object: DeepReadonly<KubeObject>): ObjectRef | undefined {
+  observe(resource: Resource, object: DeepReadonly<KubeObject>, now: number): ObjectRef | undefined {
     if (isUndecodable(object)) return undefined;
     if (resource === resources.cronJobs) {
       const scheduledMs = Date.parse((object as DeepReadonly<CronJob>).status.lastScheduleTime ?? "");
@@ -175,7 +204,9 @@ export class Evaluator {
     }
     if (this.type.resource !== resources.jobs) return undefined;
     if (resource === resources.pods) this.runs.observePod(object as DeepReadonly<Pod>);
-    const forgotten = resource === resources.jobs ? this.runs.observeJob(object as DeepReadonly<Job>) : undefined;
+    if (resource !== resources.jobs) return undefined;
+    this.#options.findings.workloads.observe(object as DeepReadonly<Job>);
+    const forgotten = this.runs.observeJob(object as DeepReadonly<Job>, now);
     return forgotten === undefined ? undefined : refOf(forgotten);
   }
 
@@ -208,11 +239,12 @@ export class Evaluator {
   }
 
   /**
-   * Call this instead of `evaluate` for an object that does not exist. Forgets it, unless it is a failed Job that its TTL has removed.
+   * Call this instead of `evaluate` for an object that does not exist. Forgets it, unless it is a failed Job that its TTL or a program has removed.
    * Returns when to call this again.
    */
   delete(ref: ObjectRef, now: number): number | undefined {
     const key = keyOf(ref);
+    this.#noteLastFinding(key, now);
     this.#observed.delete(key);
     this.#warnings.delete(key);
     this.#heldBack.delete(key);
@@ -257,6 +289,11 @@ export class Evaluator {
     const before = this.#findings.set(key, finding);
     this.#options.onEvaluated?.(before, finding);
   }
+}
+
+function setOrDelete<V>(map: Map<string, V>, key: string, value: V | undefined): void {
+  if (value === undefined) map.delete(key);
+  else map.set(key, value);
 }
 
 /** A pending finding reads its series again when it is due, so a long line costs nothing while it moves. A failure may end before that. */

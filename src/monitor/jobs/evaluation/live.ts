@@ -1,7 +1,9 @@
-import { type Env, Supervisor } from "../../../runtime/base/index.ts";
+import { type Env, pauseUntilTick, Supervisor } from "../../../runtime/base/index.ts";
 import type { ControllerStatus } from "../../../runtime/controller/index.ts";
 import type { DeepReadonly, Job, KubeObject } from "../../../runtime/kube/index.ts";
 import type { OwnerDiscovery, SourceTask, UnreadParts, WatchedSource } from "../../sources/index.ts";
+import { isDeleting } from "../../objects/index.ts";
+import { publishAlerts, type PublishedAlerts } from "../alerts/publish.ts";
 import type { JobsEvaluation } from "./evaluation.ts";
 import type { Evaluator } from "./evaluator.ts";
 import { FindingLog } from "./finding-log.ts";
@@ -14,14 +16,20 @@ import {
   readOnlyMeter,
 } from "./namespace-evaluators.ts";
 import { LookupReader } from "./lookups.ts";
+import { NamespaceReader } from "./namespace-reader.ts";
 import { Findings } from "./open-findings.ts";
 import { OwnerLabels, type OwnerLabelsOptions } from "./owner-labels.ts";
 import { SavedStates } from "./saved-states.ts";
+import type { JobFinder } from "./workloads.ts";
+
+/** How often to check whether the namespaces of deleted Jobs still exist. */
+const NAMESPACE_CHECK_MS = 30_000;
 
 /** Evaluates the objects of a watched cluster when they change or are due. */
 export class LiveEvaluation implements JobsEvaluation {
   readonly findings: Findings;
   readonly tasks: readonly SourceTask[];
+  readonly alerts: PublishedAlerts["current"];
   readonly #source: WatchedSource;
   readonly #lookups: LookupReader;
   readonly #savedStates: SavedStates | undefined;
@@ -40,7 +48,9 @@ export class LiveEvaluation implements JobsEvaluation {
     this.#savedStates = savedStates;
     const lineages: OwnerLabelsOptions["lineages"] = (matches) =>
       this.#evaluators.flatMap(({ evaluation }) => [...evaluation.lineages(matches)]);
-    const ownerLabels = keys.length > 0 ? new OwnerLabels({ keys, lineages, client, namespaces, env }) : undefined;
+    const namespaceReader = new NamespaceReader({ client, namespaces, env });
+    const ownerLabels =
+      keys.length > 0 ? new OwnerLabels({ keys, lineages, namespaces: namespaceReader, env }) : undefined;
     const parts = { findings, findingLog, lookups, ownerLabels, savedStates, env };
     this.#evaluators = namespaceEvaluators(source, options, parts);
     const readOnly = { ...env, meter: readOnlyMeter(env.meter) };
@@ -53,7 +63,31 @@ export class LiveEvaluation implements JobsEvaluation {
         findingLog.end();
       });
     };
-    this.tasks = [{ run: evaluate }, ...this.#discoveries(), lookups, ...[savedStates ?? [], ownerLabels ?? []].flat()];
+    const findJob: JobFinder = (ref) => this.#evaluators.flatMap(({ evaluation }) => evaluation.findJob(ref) ?? [])[0];
+    const { deployment, logLineOf } = options;
+    const alerts = publishAlerts({ findings, findJob, ownerLabels, savedStates, client, deployment, logLineOf, env });
+    this.alerts = alerts.current;
+    const followNamespaces: SourceTask["run"] = async ({ signal }) => {
+      while (await pauseUntilTick(env.clock, NAMESPACE_CHECK_MS, signal)) this.#forgetDeleted(namespaceReader);
+    };
+    const readers = [...this.#discoveries(), lookups, namespaceReader];
+    this.tasks = [
+      { run: evaluate },
+      ...readers,
+      { run: followNamespaces },
+      alerts,
+      ...(savedStates ? [savedStates] : []),
+    ];
+  }
+
+  /** A deleted Job has no object that could end its failure, so the deletion of its namespace ends it. */
+  #forgetDeleted(reader: NamespaceReader): void {
+    const deleted = this.findings.filter((finding) => finding.deleted === true, undefined);
+    for (const name of new Set(deleted.map(({ object }) => object.namespace))) {
+      const found = reader.read(name);
+      if (typeof found === "string" || (found && !isDeleting(found))) continue;
+      for (const { evaluation } of this.#evaluators) evaluation.forgetNamespace(name);
+    }
   }
 
   /** Its own work queues. */

@@ -37,6 +37,9 @@ interface DueObjects {
   readonly changed: KeyedHeap<Dependency>;
 }
 
+/** The time at which the objects of a list count as seen, so that none of their changes counts as recent. */
+const LISTED = Number.POSITIVE_INFINITY;
+
 const MIN_LONG_LIST = 256;
 const PAUSE_PER_ITEM_MS = 20;
 /** An evaluation takes about as long as checks need for this many items of a list. */
@@ -95,9 +98,9 @@ export class OfflineEvaluation implements JobsEvaluation {
   /** Calls `evaluateAt` for each object. It decides as of when to evaluate the object. */
   evaluateEach(evaluateAt: (object: DeepReadonly<KubeObject>, evaluate: (now: number) => void) => void): void {
     for (const schedule of this.#schedules) {
-      for (const job of this.#snapshot.list(resources.jobs)) schedule.evaluator.observe(resources.jobs, job);
+      for (const job of this.#snapshot.list(resources.jobs)) schedule.evaluator.observe(resources.jobs, job, LISTED);
       for (const cronJob of this.#snapshot.list(resources.cronJobs))
-        schedule.evaluator.observe(resources.cronJobs, cronJob);
+        schedule.evaluator.observe(resources.cronJobs, cronJob, LISTED);
       for (const object of this.#snapshot.list(schedule.evaluator.type.resource)) {
         evaluateAt(object, (now) => this.#evaluate(schedule, keyOf(object.metadata), now));
       }
@@ -155,6 +158,13 @@ export class OfflineEvaluation implements JobsEvaluation {
     this.advance(now);
   }
 
+  /** Ends the failures of the deleted Jobs in a namespace that was deleted too. */
+  forgetNamespace(namespace: string, now: number): void {
+    for (const schedule of this.#schedules) {
+      for (const key of schedule.evaluator.runs.forgetNamespace(namespace)) this.#evaluate(schedule, key, now);
+    }
+  }
+
   keptJobs(): readonly DeepReadonly<Job>[] {
     return this.#schedules.flatMap(({ evaluator }) => Array.from(evaluator.runs.kept(), ({ job }) => job));
   }
@@ -183,7 +193,7 @@ function* affectedBy(
   length: number,
   now: number,
 ): Generator<ObjectRef> {
-  const other = evaluator.observe(resource, object);
+  const other = evaluator.observe(resource, object, now);
   if (other) yield other;
   if (typeKey(resource) === typeKey(evaluator.type.resource)) yield object.metadata;
   const owner = evaluator.ownerOf(object);

@@ -10,10 +10,9 @@ import { keyOf, type Resource, resourceName } from "../../../runtime/kube/index.
 import { checks } from "../../checks/index.ts";
 import {
   aged,
+  alertedCause,
   byAge,
   bySeverity,
-  causeLabel,
-  type CheckId,
   defaultThresholds,
   type Finding,
   messageLabel,
@@ -22,7 +21,6 @@ import {
   SharedCauses,
   type ThresholdRules,
 } from "../../findings/index.ts";
-import { alertedCheckOf } from "../../findings/page/index.ts";
 import {
   checkStart,
   checkThreshold,
@@ -35,16 +33,15 @@ import {
   stuckSince,
 } from "../metrics.ts";
 import { StartupProblems } from "./startup-problems.ts";
+import { Workloads } from "./workloads.ts";
 
 type FindingType = Pick<Resource, "group" | "version" | "resource">;
-
-/** With these labels, the rules of every release raise the alert of a failed Job, and no other. */
-const OF_FAILED_JOB = { check: "job-failed", resource: "jobs", cause: "", caused_by: "" };
 
 /** Holds the current finding of each object, and publishes the metrics about stuck objects. Healthy objects have no entry and no series. */
 export class Findings {
   /** Undefined except in a sidecar. */
   readonly startupProblems: StartupProblems | undefined;
+  readonly workloads: Workloads = new Workloads();
   readonly #byType: Map<string, TypeFindings> = new Map();
   readonly #since: Readonly<Record<"stuck" | "failed", Family<keyof typeof stuckSince.labels, Gauge>>>;
   readonly #info: Family<keyof typeof findingInfo.labels, Gauge>;
@@ -106,6 +103,12 @@ export class Findings {
     return [...this.#all].filter(matches).map((finding) => (now === undefined ? finding : aged(finding, now)));
   }
 
+  /** Returns when a finding began according to the metrics, wall time in milliseconds. NaN if that is not known. */
+  sinceMsOf(finding: Finding): number {
+    const seconds = this.startupProblems?.sinceSecondsOf(finding);
+    return seconds === undefined ? Date.parse(finding.since ?? "") : seconds * 1_000;
+  }
+
   /** Objects are evaluated in any order, so findings are linked only when they are read. */
   #linkCauses(): void {
     if (this.#areCausesLinked) return;
@@ -141,13 +144,9 @@ export class Findings {
     if (state !== "stuck" && state !== "failed") return;
     if (finding.silencedUntil !== undefined) return this.#silenced.add({ check, namespace }, by);
     if (state === "stuck") this.#stuck.add({ check, reason, namespace }, by);
-    const since = this.startupProblems?.sinceSecondsOf(finding) ?? Date.parse(finding.since ?? "") / 1_000;
-    if (!raisesAlert(finding)) return publish(this.#since[state], labels, since);
-    const isFolded = alertedCheckOf(finding) !== check;
-    const alerted = isFolded ? { ...labels, ...OF_FAILED_JOB } : labels;
-    if (isFolded) publish(this.#since.stuck, { ...labels, caused_by: alerted.check }, since);
-    publish(this.#since[isFolded ? "failed" : state], alerted, since);
-    publish(this.#info, { ...alerted, message: messageLabel(finding.message) });
+    publish(this.#since[state], labels, this.sinceMsOf(finding) / 1_000);
+    if (!raisesAlert(finding)) return;
+    publish(this.#info, { ...labels, message: messageLabel(finding.message) });
     if (finding.deleted) publish(this.#deleted, labels);
   }
 }
@@ -156,11 +155,8 @@ function byKey(a: Finding["object"], b: Finding["object"]): number {
   return compareText(a.namespace, b.namespace) || compareText(a.name, b.name) || compareText(a.kind, b.kind);
 }
 
-/** Checks whose metrics have an empty `cause` label. Each owner may need a fix of its own, so each gets its own alert. */
-const ALERTS_PER_OWNER: ReadonlySet<CheckId> = new Set(["image-pull", "unschedulable"]);
-
 function metricLabels(resource: string, finding: Finding): LabelValues<keyof typeof stuckSince.labels> {
-  const { check, reason, severity, owner, object, cause = "" } = finding;
+  const { check, reason, severity, owner, object } = finding;
   return {
     check,
     reason,
@@ -170,7 +166,7 @@ function metricLabels(resource: string, finding: Finding): LabelValues<keyof typ
     owner_name: owner.name,
     resource,
     name: object.name,
-    cause: ALERTS_PER_OWNER.has(check) ? "" : causeLabel(cause),
+    cause: alertedCause(finding),
     caused_by: finding.causedBy?.check ?? "",
   };
 }

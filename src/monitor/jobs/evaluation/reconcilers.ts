@@ -116,6 +116,18 @@ export class EvaluationControllers {
     return this.#running.find(({ evaluator }) => evaluator.type.resource === resources.jobs)?.evaluator;
   }
 
+  /** Returns the cached Job with this name. Undefined if it is not in the evaluated namespace. */
+  findJob(ref: ObjectRef): DeepReadonly<Job> | undefined {
+    return this.#cached.find(resources.jobs, ref) ?? undefined;
+  }
+
+  /** Ends the failures of the deleted Jobs in a namespace that was deleted too. */
+  forgetNamespace(namespace: string): void {
+    for (const { evaluator, controller } of this.#running) {
+      for (const key of evaluator.runs.forgetNamespace(namespace)) controller.enqueue(key);
+    }
+  }
+
   /** By how many objects watches have changed the cache of a type. Unlike the listed ones, these need no reconcile. */
   growthOf(resource: Resource): number {
     return this.#running.find(({ evaluator }) => evaluator.type.resource === resource)?.growth ?? 0;
@@ -212,7 +224,7 @@ export class EvaluationControllers {
       watches: [
         ...type.reads.map((resource) => {
           return defineWatch(source(resource), (object) => {
-            const other = evaluator.observe(resource, object);
+            const other = evaluator.observe(resource, object, this.#env.clock.now());
             if (other) controller.enqueue(other);
             return evaluator.affectedBy(resource, object);
           });
@@ -255,7 +267,7 @@ export class EvaluationControllers {
     const { evaluator } = running;
     if (resource === evaluator.type.resource && !isJobsOrPods(resource)) this.#evaluateOthers(resource, state);
     if (!evaluator.type.reads.includes(resource)) return;
-    const other = evaluator.observe(resource, state);
+    const other = evaluator.observe(resource, state, this.#env.clock.now());
     if (other) evaluateSoon(running, other, enqueue);
     for (const ref of evaluator.affectedBy(resource, state)) evaluateSoon(running, ref, enqueue);
   }
@@ -294,7 +306,7 @@ export class EvaluationControllers {
   /** For evaluators that read this type without waiting for its cache, which may never exist. */
   #evaluateOthers(resource: Resource, object: DeepReadonly<KubeObject>): [] {
     for (const { evaluator, direct, controller, hasStarted } of this.#running) {
-      evaluator.observe(resource, object);
+      evaluator.observe(resource, object, this.#env.clock.now());
       for (const ref of evaluator.affectedBy(resource, object)) {
         if (hasStarted) direct.add(keyOf(ref));
         else controller.enqueue(ref);

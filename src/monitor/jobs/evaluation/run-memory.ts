@@ -30,6 +30,7 @@ import {
   type PodFailure,
   seriesOf,
 } from "../../objects/index.ts";
+import { MIN_CAUSE_MS } from "./workloads.ts";
 
 /** Limits of the maps, a few megabytes each. What was used longest ago is forgotten first. */
 const MAX_FAILURES = 5_000;
@@ -41,10 +42,11 @@ const WITHOUT_OWNER_MS = 24 * 60 * 60_000;
 
 /** Clocks differ, so the Job controller may delete the pods this long before their deadline. */
 const BEFORE_DEADLINE_MS = 5_000;
-/** A healthy Job passes through shorter findings. */
-const MIN_CAUSE_MS = 20_000;
 
-/** A failed Job with a TTL, and what explains it. */
+/** Helm, a history limit or an operator deletes a failed Job within this time. A person who cleans up takes longer. */
+const BY_PROGRAM_MS = 20_000;
+
+/** A failed Job that is deleted or has a TTL, and what explains it. */
 export interface KeptFailure {
   readonly job: DeepReadonly<Job>;
   readonly failure: PodFailure | undefined;
@@ -64,24 +66,31 @@ interface KeptJob {
   sawOwner: boolean;
   /** When the failure ends if the Job is gone and its owner is not known, wall time in milliseconds. */
   untilMs: number;
+  /** A deletion until this time counts as that of a program. */
+  programUntilMs: number;
 }
 
-/** A Job that its TTL has removed, and whose failure still counts. */
+/** What explains the end of one Job, and may be gone by then. */
+interface JobEvidence {
+  readonly failure?: PodFailure | undefined;
+  readonly words?: LastWordsRead | undefined;
+  readonly lastFinding?: FailureEvent | undefined;
+}
+
+/** A Job that its TTL or a program has removed, and whose failure still counts. */
 export interface RemovedJob {
   readonly job: DeepReadonly<Job>;
   /** Wall time in milliseconds. Undefined if only its owner can end the failure. */
   readonly untilMs: number | undefined;
 }
 
-/** Remembers what Kubernetes deletes although a finding needs it: failed pods, their Events, and finished Jobs with a TTL. */
+/** Remembers what Kubernetes deletes although a finding needs it: failed pods, their Events, and failed Jobs that no person has deleted. */
 export class RunMemory {
   /** By the UID of the Job. */
-  readonly #failures: BoundedMap<string, PodFailure> = new BoundedMap(MAX_FAILURES);
-  readonly #words: BoundedMap<string, LastWordsRead> = new BoundedMap(MAX_FAILURES);
-  readonly #lastFindings: BoundedMap<string, FailureEvent> = new BoundedMap(MAX_FAILURES);
+  readonly #evidence: BoundedMap<string, JobEvidence> = new BoundedMap(MAX_FAILURES);
   /** When the newest finished run was created, by series. */
   readonly #newestRuns: BoundedMap<string, number> = new BoundedMap(MAX_SERIES);
-  /** Failed Jobs with a TTL by their keys, the oldest first. */
+  /** Failed Jobs that are or may soon be removed, by their keys, the oldest first. */
   readonly #kept: Map<string, KeptJob> = new Map();
   /** The last Job with each key that has not succeeded, and whether it has replaced another such Job. */
   readonly #names: BoundedMap<string, { readonly uid: string; readonly isReplacement: boolean }> = new BoundedMap(
@@ -99,10 +108,14 @@ export class RunMemory {
     const failure = failureOf(pod);
     const job = failure && controllerOf(pod)?.uid;
     if (!job) return;
-    const known = this.#failures.get(job);
+    const known = this.lastFailureOf(job);
     // The last state of a deleted pod no longer shows whether it ended before its deletion.
     if (known && pod.metadata.deletionGracePeriodSeconds === 0) return;
-    this.#failures.set(job, decisiveFailure(known, failure) ?? failure);
+    this.#note(job, { failure: decisiveFailure(known, failure) ?? failure });
+  }
+
+  #note(uid: string, evidence: JobEvidence): void {
+    this.#evidence.set(uid, { ...this.#evidence.get(uid), ...evidence });
   }
 
   /** Remembers what is wrong with a Job before its deadline, because the deadline removes the evidence. */
@@ -111,17 +124,17 @@ export class RunMemory {
     const deadlineMs = Date.parse(status.startTime) + spec.activeDeadlineSeconds * 1_000;
     if (now >= deadlineMs - BEFORE_DEADLINE_MS) return;
     const lasts = Date.parse(finding?.since ?? "") <= deadlineMs - MIN_CAUSE_MS;
-    if (!finding || !lasts || finding.severity === "info" || finding.state === "failed")
-      return this.#lastFindings.delete(metadata.uid);
-    const { check, message } = finding;
-    this.#lastFindings.set(metadata.uid, { fate: "stuck", about: metadata.name, reason: check, message });
+    if (finding && lasts && finding.severity !== "info" && finding.state !== "failed") {
+      const { check, message } = finding;
+      this.#note(metadata.uid, { lastFinding: { fate: "stuck", about: metadata.name, reason: check, message } });
+    } else if (this.#evidence.peek(metadata.uid)) this.#note(metadata.uid, { lastFinding: undefined });
   }
 
   /** Returns what Events say, unless that is only the end of the pod, and the Job has had a finding up to its deadline. */
   causeOf(job: DeepReadonly<Job>, words: FailureEvent | undefined): FailureEvent | undefined {
     const isExplained = words !== undefined && words.fate !== "killed" && words.fate !== "deleted";
     if (isExplained || conditionOf(job, "Failed")?.reason !== "DeadlineExceeded") return words;
-    return this.#lastFindings.get(job.metadata.uid) ?? words;
+    return this.#evidence.get(job.metadata.uid)?.lastFinding ?? words;
   }
 
   hasReplacedAnother({ metadata }: DeepReadonly<Job>): boolean {
@@ -138,7 +151,7 @@ export class RunMemory {
   }
 
   /** Records a state of a Job; states may come in any order. Returns the key of a failed Job that was forgotten to make room. */
-  observeJob(job: DeepReadonly<Job>): string | undefined {
+  observeJob(job: DeepReadonly<Job>, now: number): string | undefined {
     this.#noteName(job);
     if (!isFinishedJob(job)) return undefined;
     this.#noteRun(job);
@@ -151,10 +164,11 @@ export class RunMemory {
     }
     if (kept && createdMs(kept.job) > createdMs(job)) return undefined;
     this.#kept.delete(key);
-    const isKept = this.#keepsDeleted || job.spec.ttlSecondsAfterFinished !== undefined;
-    const failedMs = isKept && conditionOf(job, "Failed") ? finishedSince(job)?.sinceMs : undefined;
+    const failedMs = conditionOf(job, "Failed") ? finishedSince(job)?.sinceMs : undefined;
     if (failedMs === undefined) return undefined;
-    this.#kept.set(key, { job, sawOwner: false, untilMs: failedMs + WITHOUT_OWNER_MS });
+    const programUntilMs = this.#keepsDeleted ? Number.POSITIVE_INFINITY : failedMs + BY_PROGRAM_MS;
+    if (now > programUntilMs && !hasTtl(job)) return undefined;
+    this.#kept.set(key, { job, sawOwner: false, untilMs: failedMs + WITHOUT_OWNER_MS, programUntilMs });
     const [oldest] = this.#kept.size > MAX_KEPT ? this.#kept.keys() : [];
     if (oldest !== undefined) this.#kept.delete(oldest);
     return oldest;
@@ -169,7 +183,7 @@ export class RunMemory {
 
   /** Returns the failure of a pod that best explains the Job with this UID, even if the pod is deleted. */
   lastFailureOf(uid: string): PodFailure | undefined {
-    return this.#failures.get(uid);
+    return this.#evidence.get(uid)?.failure;
   }
 
   /** Returns when the newest finished Job of a series was created. Only Jobs with a TTL or without an owner are recorded. */
@@ -184,16 +198,17 @@ export class RunMemory {
     read: () => readonly DeepReadonly<Event>[] | undefined,
   ): LastWordsRead | undefined {
     const { uid } = job.metadata;
-    const known = this.#words.get(uid);
+    const known = this.#evidence.get(uid)?.words;
     const ageMs = now - (finishedSince(job)?.sinceMs ?? now);
     if (known?.isFinal || ageMs >= MAX_EVENTS_AGE_MS) return { words: known?.words, isFinal: true };
     const events = read();
     if (!events) return known;
-    this.#words.set(uid, { words: findFailureEvent(job, events) ?? known?.words, isFinal: ageMs >= EVENTS_SETTLE_MS });
-    return this.#words.get(uid);
+    const words = { words: findFailureEvent(job, events) ?? known?.words, isFinal: ageMs >= EVENTS_SETTLE_MS };
+    this.#note(uid, { words });
+    return words;
   }
 
-  /** The last state of the failed Job with this key, if it has a TTL. */
+  /** The last state of the failed Job with this key, if it is or may soon be removed. */
   keptJob(key: string): DeepReadonly<Job> | undefined {
     return this.#kept.get(key)?.job;
   }
@@ -205,12 +220,28 @@ export class RunMemory {
     const { metadata } = kept.job;
     if (!isDeleting(kept.job)) kept.job = { ...kept.job, metadata: { ...metadata, deletionTimestamp: rfc3339(now) } };
     const { job, untilMs } = kept;
-    if (!this.#keepsDeleted && !isRemovedByTtl(job)) return undefined;
+    if (!isRemoved(kept)) return undefined;
     const owner = ownerOf(job, cluster);
     if (owner === undefined) return kept.sawOwner || now >= untilMs ? undefined : { job, untilMs };
     // A lookup of a CronJob says when it is deleted, and may be unanswered for a while.
     kept.sawOwner = !isRunOfCronJob(job);
     return owner && !isDeleting(owner) ? { job, untilMs: undefined } : undefined;
+  }
+
+  /** Forgets the failed Jobs of a deleted namespace, and returns their keys. */
+  forgetNamespace(namespace: string): readonly string[] {
+    const keys = [...this.#kept].flatMap(([key, { job }]) => (job.metadata.namespace === namespace ? [key] : []));
+    for (const key of keys) this.#kept.delete(key);
+    return keys;
+  }
+
+  /** Forgets a failed Job that still exists once only a person can delete it. Until then, returns when to call this again. */
+  release(key: string, now: number): number | undefined {
+    const kept = this.#kept.get(key);
+    if (!kept || hasTtl(kept.job) || isRemoved(kept) || this.#keepsDeleted) return undefined;
+    if (now <= kept.programUntilMs) return kept.programUntilMs + 1;
+    this.#kept.delete(key);
+    return undefined;
   }
 
   /** Forgets the failed Job with this key, because its failure has ended. */
@@ -220,21 +251,31 @@ export class RunMemory {
 
   /** Yields the failures to save for a restart. Includes Jobs that still exist, because their TTL may expire during it. */
   *kept(): Generator<KeptFailure> {
-    for (const { job, sawOwner } of this.#kept.values()) {
-      const { uid } = job.metadata;
-      yield { job, failure: this.#failures.get(uid), words: this.causeOf(job, this.#words.get(uid)?.words), sawOwner };
+    for (const kept of this.#kept.values()) {
+      const { job, sawOwner } = kept;
+      const { failure, words } = this.#evidence.get(job.metadata.uid) ?? {};
+      if (hasTtl(job) || isRemoved(kept)) yield { job, failure, words: this.causeOf(job, words?.words), sawOwner };
     }
   }
 
   /** Restores a failure that an earlier process has saved. */
   restore({ job, failure, words, sawOwner }: KeptFailure, now: number): void {
-    this.observeJob(job);
-    if (failure) this.#failures.set(job.metadata.uid, failure);
-    if (words) this.#words.set(job.metadata.uid, { words, isFinal: true });
+    // It was observed when it failed.
+    this.observeJob(job, finishedSince(job)?.sinceMs ?? now);
+    this.#note(job.metadata.uid, { failure, words: words && { words, isFinal: true } });
     // The owner's type may not be cached yet.
     const kept = this.#kept.get(keyOf(job.metadata));
     if (kept && (sawOwner || isRunOfCronJob(job))) kept.untilMs = now + WITHOUT_OWNER_MS;
   }
+}
+
+function hasTtl({ spec }: DeepReadonly<Job>): boolean {
+  return spec.ttlSecondsAfterFinished !== undefined;
+}
+
+/** Whether its TTL or a program has deleted the Job, so that no user has seen its failure. */
+function isRemoved({ job, programUntilMs }: KeptJob): boolean {
+  return isRemovedByTtl(job) || Date.parse(job.metadata.deletionTimestamp ?? "") <= programUntilMs;
 }
 
 /** Returns null if the owner is known to be deleted. */

@@ -50,6 +50,6 @@ function isWords(value: unknown): value is FailureEvent {
   return hasFields(value, { fate: "string", about: "string", reason: "string", message: "string" });
 }
 
-function hasFields(value: unknown, types: Readonly<Record<string, "string" | "number">>): boolean {
+export function hasFields(value: unknown, types: Readonly<Record<string, "string" | "number">>): boolean {
   return isRecord(value) && Object.entries(types).every(([name, type]) => typeof value[name] === type);
 }

@@ -13,6 +13,8 @@ import type { ObservedState } from "../../findings/index.ts";
 import type { ObservedStates } from "./observed-states.ts";
 import type { KeptFailure } from "./run-memory.ts";
 import { failuresIn, withoutSecrets } from "./saved-failures.ts";
+import { savedWorkload, workloadsIn } from "./saved-workloads.ts";
+import type { WorkloadRecord } from "./workloads.ts";
 
 const FILE = "observed-states.json";
 /** Used while `FILE` cannot be read, which may be that of a later release. */
@@ -27,9 +29,18 @@ const MAX_FILE_BYTES = 256 << 20;
 /** UID of the object, name and token of the state, and since when it was observed (wall time in milliseconds). */
 type SavedState = readonly [uid: string, name: string, token: string, sinceMs: number];
 
+/** What the alerts need to stay the same after a restart. */
+export interface SavedHistory {
+  readonly installedMs: number | undefined;
+  readonly workloads: readonly WorkloadRecord[];
+}
+
+const NO_HISTORY: SavedHistory = { installedMs: undefined, workloads: [] };
+
 interface StateFile {
   readonly states: Map<string, ObservedStates>;
   readonly failures: readonly KeptFailure[];
+  readonly history: SavedHistory;
 }
 
 export interface SavedStatesOptions {
@@ -40,8 +51,8 @@ export interface SavedStatesOptions {
 
 /**
  * Saves in a file when each state without an API timestamp was first observed, so that its age survives a restart. A state is saved as a
- * UID, a time, and hashes of its name and its value (token). The file also has the failed Jobs that a TTL removes, without termination
- * messages.
+ * UID, a time, and hashes of its name and its value (token). The file also has the failed Jobs that a TTL or a program removes, without
+ * termination messages, the records of workloads in trouble, and the time of the installation.
  *
  * A saved time counts only if the first evaluation after the restart finds the same state of the same object. A state that ended in the
  * meantime has another token when it begins again, and starts at zero. Up to 10 seconds before a crash are lost.
@@ -60,6 +71,9 @@ export class SavedStates {
   /** Failures from the file that no evaluator has taken. */
   #earlierFailures: readonly KeptFailure[];
   readonly #failureSources: (() => Iterable<KeptFailure>)[] = [];
+  /** As the file had it. */
+  readonly earlierHistory: SavedHistory;
+  #history: () => SavedHistory = () => this.earlierHistory;
   #saved: string | undefined;
   #problem: string | undefined;
 
@@ -70,6 +84,7 @@ export class SavedStates {
     this.#path = saved?.path;
     this.#earlier = saved?.states ?? new Map();
     this.#earlierFailures = saved?.failures ?? [];
+    this.earlierHistory = saved?.history ?? NO_HISTORY;
   }
 
   /** Returns one line for each file that cannot be read or written. */
@@ -97,6 +112,11 @@ export class SavedStates {
     return taken;
   }
 
+  /** From now on, saves the `current` history. */
+  followHistory(current: () => SavedHistory): void {
+    this.#history = current;
+  }
+
   addSource(current: () => Iterable<ObservedStates>): void {
     this.#sources.push(current);
   }
@@ -112,7 +132,7 @@ export class SavedStates {
 
   /** Undefined if the file exists, and cannot be read. */
   #read(path: string): (StateFile & { readonly path: string }) | undefined {
-    const nothing = { path, states: new Map(), failures: [] };
+    const nothing = { path, states: new Map(), failures: [], history: NO_HISTORY };
     try {
       return { ...savedIn(readTextSync(path, MAX_FILE_BYTES), this.#clock.now()), path };
     } catch (error) {
@@ -130,7 +150,14 @@ export class SavedStates {
     // Above the limit, the states of objects that no longer exist are dropped first.
     const lines = [...current, ...this.#earlier.values()].flatMap(linesOf).slice(0, MAX_SAVED);
     const failedJobs = this.#failureSources.flatMap((source) => Array.from(source(), withoutSecrets));
-    const text = JSON.stringify({ version: VERSION, states: lines, ...(failedJobs.length > 0 && { failedJobs }) });
+    const { installedMs, workloads } = this.#history();
+    const text = JSON.stringify({
+      version: VERSION,
+      states: lines,
+      ...(failedJobs.length > 0 && { failedJobs }),
+      ...(workloads.length > 0 && { workloads: workloads.map(savedWorkload) }),
+      installedMs,
+    });
     if (text === this.#saved) return;
     try {
       await writeFile(`${this.#path}.new`, text, { mode: 0o600, flush: true });
@@ -163,7 +190,12 @@ function savedIn(text: string, now: number): StateFile {
     const { states } = byUid.get(uid) ?? { states: new Map<string, ObservedState>() };
     byUid.set(uid, { uid, states: states.set(name, { token, sinceMs }) });
   }
-  return { states: byUid, failures: failuresIn(saved["failedJobs"] ?? []) };
+  const { installedMs, failedJobs = [], workloads = [] } = saved;
+  const history = {
+    installedMs: typeof installedMs === "number" ? installedMs : undefined,
+    workloads: workloadsIn(workloads, now),
+  };
+  return { states: byUid, failures: failuresIn(failedJobs), history };
 }
 
 function isLine(value: unknown): value is SavedState {

@@ -20,6 +20,7 @@ function stuck(moreMatchers: string = ""): string {
 export const STUCK: string = stuck(', caused_by!="job-failed"');
 export const FAILED: string = `stalewatch_failed_since_timestamp_seconds{${OBJECTS}, severity!="info"}`;
 const CAUSES = stuck(', caused_by=""');
+const FAILED_CAUSES = `stalewatch_failed_since_timestamp_seconds{${OBJECTS}, severity!="info", caused_by=""}`;
 const MESSAGES = `stalewatch_finding_info{${OBJECTS}}`;
 
 /** Counts the different values of some labels for each reason. */
@@ -38,7 +39,7 @@ function ages(findings: string): string {
 function agesOfEachState(select: (ages: string) => string): readonly PanelQuery[] {
   return [
     { name: "For", expr: withLabel("state", "stuck", select(ages(CAUSES))) },
-    { name: "For", expr: withLabel("state", "failed", select(ages(FAILED))) },
+    { name: "For", expr: withLabel("state", "failed", select(ages(FAILED_CAUSES))) },
   ];
 }
 

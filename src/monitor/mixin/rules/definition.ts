@@ -10,6 +10,9 @@ export type Records = Readonly<Record<string, string>>;
 export interface Overrides {
   readonly threshold?: number | undefined;
   readonly hasOwnFor?: boolean;
+  /** The severities that the user has set, by the name of the alert. */
+  readonly severities?: ReadonlyMap<string, Severity | "off">;
+  readonly ownerLabels?: readonly string[] | undefined;
 }
 
 /** The definition of a Prometheus alert. Its name must not change, and is also that of its runbook. */

@@ -1,31 +1,39 @@
+// The sidecar decides which alert each workload raises (jobs/alerts/). These rules select its decision and wait.
 import {
+  bySeverity,
   controllerCause,
   DEFAULT_SCHEDULER,
+  exportedLabelName,
+  JOB_ALERTS,
   KUEUE,
   KUEUE_CAUSE,
   LEFT_BY_KUEUE,
+  ownerLabelName,
   schedulerCause,
 } from "../../findings/index.ts";
 import { promql, relabel, type Relabeling } from "../promql.ts";
 import { AS_OF, AS_OF_VALUE } from "./annotations.ts";
-import { type AlertRule, askSidecar, listTemplate, lookUp, type RuleGroup } from "./definition.ts";
-import { recent } from "./lost-scrapes.ts";
+import {
+  type AlertRule,
+  askSidecar,
+  listTemplate,
+  lookUp,
+  type Overrides,
+  type Records,
+  type RuleGroup,
+} from "./definition.ts";
+import { fromSidecar } from "./lost-scrapes.ts";
 import { withProgramId } from "./program-ids.ts";
 
-/** The labels that identify an alert. Alerts are per owner, not per Job: the next run of a CronJob raises no new one. */
-export const OWNER = "cluster, namespace, owner_kind, owner_name, check";
-const SCRAPED_OWNER = OWNER.replace("namespace", "object_namespace");
-
-const INSTALLED = "cluster:stalewatch_installed:timestamp";
-const EXPLAINED = "cause:stalewatch_explained:group";
-const FINDING = "owner:stalewatch_finding_since:min";
-const OLD = "owner:stalewatch_old_finding:group";
-export const NEW = "owner:stalewatch_new_finding_since:min";
-const BLOCKED = "cause:stalewatch_blocked_owners:count";
-const PROGRAMS = "cause:stalewatch_program:group";
+export const SIDECAR_UP = "cluster:stalewatch_internal_sidecar:group";
+export const EXPLAINED = "cause:stalewatch_explained:group";
+const SINCE = "stalewatch_finding_alert_since_timestamp_seconds";
+const DECIDED = "owner:stalewatch_internal_alert_since:min";
+const BLOCKED = "cause:stalewatch_internal_blocked_owners:count";
+const EXPIRED_LEASES = "lease:stalewatch_internal_expired_since:min";
 
 /** The program behind the `cause` of blocked Jobs. A later step overrides an earlier one. */
-const PROGRAM_OF_CAUSE: readonly Relabeling[] = [
+export const PROGRAM_OF_CAUSE: readonly Relabeling[] = [
   ["program", "$1", "cause", schedulerCause("(.+)")],
   ["program", "kube-scheduler", "cause", schedulerCause(DEFAULT_SCHEDULER)],
   ["program", "kube-controller-manager", "cause", Object.values(controllerCause).join("|")],
@@ -36,54 +44,90 @@ const OF_PROGRAMS: string = PROGRAM_OF_CAUSE.map(([, , , pattern]) => pattern).j
 
 const OWNER_NAME = "{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }}";
 const LIST_JOBS = "stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}";
-/** Such a Job may be healthy. */
-const ONLY_LONG = 'eq $labels.check "long-running"';
 const OF_OWNER = "object_namespace=%q, owner_kind=%q, owner_name=%q, check=%q";
-const OF_CAUSE = "cause=%q, object_namespace=~%q";
+const OF_CAUSE: string = `alert="${JOB_ALERTS.blocked}", cause=%q, object_namespace=~%q`;
+const OLD: string = `alert="${JOB_ALERTS.old}"`;
 
-const messagesOf = (matchers: string): string => `stalewatch_finding_info{cluster=%q, ${matchers}}`;
+const textsOf = (matchers: string): string => `stalewatch_finding_alert_info{cluster=%q, ${matchers}}`;
 
-/** Returns the end of a summary, which has `text` if a finding matches. Users may drop the metric with the messages. */
-function withFindings(matchers: string, text: string, otherwise: string = ""): string {
+/** Returns the end of a summary. In `text`, the dot has the labels with the alert's texts. Users may drop that metric. */
+function withTexts(matchers: string, text: string, otherwise: string = ""): string {
   // The result has the time too, which saves a query for each alert.
-  const dated = lookUp(`time() * ${messagesOf(matchers)}`);
-  return `{{ with ${dated} }}${text}{{ with first . }}${AS_OF_VALUE}{{ end }}{{ else }}${otherwise}${AS_OF}{{ end }}`;
+  const dated = lookUp(`time() * ${textsOf(matchers)}`);
+  const first = `{{ with sortByLabel "owner_name" . | first }}{{ with .Labels }}${text}{{ end }}${AS_OF_VALUE}{{ end }}`;
+  return `{{ with ${dated} }}${first}{{ else }}${otherwise}${AS_OF}{{ end }}`;
 }
 
-const FIRST = 'sortByLabel "name" . | first';
-const MESSAGE = `: {{ ${FIRST} | label "message" }}`;
+const CAUSES =
+  "{{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with .first_message }}. It began with: {{ . }}{{ end }}";
 /** An alert for the whole cluster has no other word about where the Jobs are. */
-const EXAMPLE = `{{ if not $labels.namespace }}, among them {{ ${FIRST} | label "object_namespace" }}/{{ ${FIRST} | label "name" }}{{ end }}`;
+const EXAMPLE = "{{ if not $labels.namespace }}, among them {{ .object_namespace }}/{{ .owner_name }}{{ end }}";
 
-function perOwner(
-  matchers: string,
-  state: string,
-): Pick<AlertRule, "expr" | "for" | "summary" | "next" | "dashboard" | "page"> {
+/** Aggregates by these labels and by the owner labels, which get their names only then, so that no key can clash with a label of the series. */
+function aggregated(operator: string, labels: string, selector: string, keys: readonly string[] = []): string {
+  const exported = keys.map(exportedLabelName);
+  const expr = `${operator} by (${[labels, ...exported].join(", ")}) (\n  ${selector}\n)`;
+  if (keys.length === 0) return expr;
+  const renames = keys.map((key): Relabeling => [ownerLabelName(key), "$1", exportedLabelName(key), "(.+)"]);
+  return `max without (${exported.join(", ")}) (${relabel(expr, ...renames)})`;
+}
+
+/** Returns the recording rules that carry the labels of `--owner-labels`. */
+export function jobRecords(keys: readonly string[] = []): Records {
+  const scraped =
+    "cluster, object_namespace, owner_kind, owner_name, alert, alert_namespace, check, severity, cause, covered_by";
+  const decided = promql`min by (${[scraped, ...keys.map(exportedLabelName)].join(", ")}) (
+  ${fromSidecar(SINCE)}
+  or last_over_time(${SINCE}[1h])
+    and on (cluster, object_namespace, owner_kind, owner_name, check) stalewatch_finding_undated_info
+)`;
+  const blocked = `${DECIDED}{alert="${JOB_ALERTS.blocked}"}`;
+  const counted = aggregated("count", "cluster, alert_namespace, cause, severity", blocked, keys);
   return {
-    expr: `time() - min by (${OWNER}, severity) (\n  ${NEW}{${matchers}}\n)`,
+    [DECIDED]: `# The alert that the sidecar has chosen for each workload, and since when that workload has been in trouble.
+# An alert continues while a restarted sidecar sees its problem, but has lost its age.
+${relabel(decided, ["namespace", "$1", "object_namespace", "(.+)"])}
+unless on (cluster, check, cause) ${EXPLAINED}`,
+    [BLOCKED]: `# How many workloads each cause blocks, with the program behind that cause. A warning counts per namespace, for its
+# team, and a critical cause or kube-scheduler once for the cluster.
+${relabel(counted, ["namespace", "$1", "alert_namespace", "(.+)"], ...PROGRAM_OF_CAUSE)}`,
+  };
+}
+
+const PER_WORKLOAD: readonly AlertRule["name"][] = [JOB_ALERTS.stuck, JOB_ALERTS.failed, JOB_ALERTS.ownerStuck];
+
+/** Selects the workloads that raise an alert. An earlier alert doesn't cover it if the user has made that one less severe. */
+function selectorOf(name: AlertRule["name"], { severities = new Map() }: Overrides): string {
+  const severityOf = (alert: string): Parameters<typeof bySeverity>[0] => {
+    const severity = severities.get(alert) ?? "warning";
+    return severity === "off" ? undefined : severity;
+  };
+  const weaker = PER_WORKLOAD.filter((other) => bySeverity(severityOf(other), severityOf(name)) > 0);
+  const coveredBy = weaker.length > 0 ? `=~"|${weaker.join("|")}"` : '=""';
+  return `${DECIDED}{alert="${name}", covered_by${coveredBy}}`;
+}
+
+function perWorkload(
+  name: AlertRule["name"],
+  command: string = LIST_JOBS,
+): Omit<AlertRule, "when" | "why" | "description"> {
+  const exprWith = (overrides: Overrides): string => {
+    const labels = "cluster, namespace, owner_kind, owner_name, check, severity";
+    return `time() - ${aggregated("min", labels, selectorOf(name, overrides), overrides.ownerLabels)}`;
+  };
+  return {
+    name,
+    expr: exprWith({}),
+    exprWith,
     for: "2m",
-    summary: `${OWNER_NAME} ${state}${withFindings(OF_OWNER, MESSAGE, ": {{ $labels.check }}")}`,
-    next: askSidecar(LIST_JOBS, messagesOf(OF_OWNER)),
+    summary: `${OWNER_NAME} ${withTexts(OF_OWNER, `{{ .state }}: ${CAUSES}`, "has a problem: {{ $labels.check }}")}`,
+    next: askSidecar(command, textsOf(OF_OWNER)),
     dashboard: "jobs",
     page: `finding=${["namespace", "owner_kind", "owner_name", "check"].map((label) => `{{ $labels.${label} | urlquery }}`).join("/")}`,
   };
 }
 
-/** Selects the findings that began after the installation. Remote write may deliver a finding before that time. */
-function newFindings(matchers: string): string {
-  return `${FINDING}{${matchers}}\nand on (cluster) ${INSTALLED}\nunless on (${OWNER}) ${OLD}`;
-}
-
-/** Removes the namespace where a cause raises one alert for the cluster. The label `scope` keeps the series apart. */
-export function inScopeOfCause(findings: string): string {
-  // In VictoriaMetrics 1.79, a second label_replace that does not match would bring the removed label back.
-  return promql`label_replace(label_join(
-  ${findings},
-  "scope", ",", "severity", "cause", "namespace"),
-  "namespace", "", "scope", "critical,.*|[^,]*,${schedulerCause(DEFAULT_SCHEDULER)},.*")`;
-}
-
-const EXPIRED_LEASES: string = `${FINDING}{reason="LeaseNotRenewed"}`;
+const BEGAN = "This began {{ $value | humanizeDuration }} ago.";
 const WITHOUT_LEADER =
   'count(group by (object_namespace, resource, name) (stalewatch_stuck_since_timestamp_seconds{cluster=%q, caused_by="stale-lock"}))';
 
@@ -91,15 +135,8 @@ const WITHOUT_LEADER =
 export const jobRules: RuleGroup = {
   name: "stalewatch.jobs",
   records: {
-    // With any range over the starts, the time would move forward when the first sidecar leaves that range.
-    [INSTALLED]: `# When the first sidecar started, for as long as one is scraped. The rule reads its own last value to outlast
-# restarts, and gives a sidecar that does not export its start a minute for its first list.
-min by (cluster) (
-  last_over_time(${INSTALLED}[7d])
-  or stalewatch_check_start_timestamp_seconds
-  or group by (cluster) (stalewatch_check_threshold_seconds) * (time() + 60)
-)
-and on (cluster) last_over_time(stalewatch_check_threshold_seconds[3m])`,
+    [SIDECAR_UP]: `# The clusters in which a sidecar was scraped in the last 3 minutes.
+group by (cluster) (last_over_time(stalewatch_check_threshold_seconds[3m]))`,
     [EXPLAINED]: `# The findings that a stale kube-controller-manager or a silent Kueue explains. Those have alerts of their own.
 group by (cluster, check, cause) (
   stalewatch_stuck_since_timestamp_seconds{cause=~".+ controller"} and on (cluster) max_over_time(
@@ -109,95 +146,55 @@ group by (cluster, check, cause) (
     stalewatch_controller_finding_since_timestamp_seconds{program="${KUEUE}", check="no-answer", severity!="info"}[10m]
   )
 )`,
-    [FINDING]: `# Since when each owner of Jobs has had a problem that is a root cause. An effect stays out for 10 more minutes,
-# because it may outlast its cause. A problem stays while a new sidecar sees it, but does not know its age.
-min by (${OWNER}, resource, reason, severity, cause) (label_replace(
-  (
-    stalewatch_stuck_since_timestamp_seconds{severity!="info"}
-    or stalewatch_failed_since_timestamp_seconds{severity!="info"}
-  )
-  unless on (${SCRAPED_OWNER})
-    last_over_time(stalewatch_stuck_since_timestamp_seconds{caused_by!=""}[10m])
-  # A finding of no-success that is no longer an effect has the check job-failed, but keeps its reason.
-  unless on (cluster, object_namespace, owner_kind, owner_name, reason) last_over_time(
-    stalewatch_stuck_since_timestamp_seconds{check="no-success", caused_by!="", caused_by!="job-failed"}[10m]
-  )
-  unless on (cluster, check, cause) ${EXPLAINED},
-  "namespace", "$1", "object_namespace", "(.*)"
-))
-or last_over_time(${FINDING}[10m]) and on (${OWNER})
-  label_replace(stalewatch_finding_undated_info, "namespace", "$1", "object_namespace", "(.*)")`,
-    [OLD]: `# The problems from before the installation. One stays old while it lasts, even if later runs have it too, and a
-# new one stays new, even if a restarted sidecar dates it earlier.
-group by (${OWNER}) (
-  ${FINDING}{reason!="LeaseNotRenewed"}
-    < on (cluster) group_left () ${INSTALLED}
-    unless on (${OWNER}) last_over_time(${NEW}[1h])
-  or ${FINDING}
-    and on (${OWNER}) last_over_time(${OLD}[1h])
-)`,
-    [NEW]: `# All other problems of Jobs. They wait for the time of the installation, which remote write may deliver later.
-${newFindings('reason!="LeaseNotRenewed"')}`,
+    ...jobRecords(),
   },
   alerts: [
     {
-      name: "StalewatchJobStuck",
-      ...perOwner(
-        'resource=~"jobs|pods", check!="job-failed", cause=""',
-        `{{ if ${ONLY_LONG} }}runs for long{{ else }}is stuck{{ end }}`,
-      ),
+      ...perWorkload(JOB_ALERTS.stuck),
       when: "a Job makes no progress",
-      why: "There is one alert for each owner and check, so the next run of a CronJob raises no new one.",
-      description: `It has {{ if ${ONLY_LONG} }}run for {{ $value | humanizeDuration }}{{ else }}made no progress for {{ $value | humanizeDuration }}, and does not recover without help{{ end }}.`,
+      why: "A workload keeps its first alert until a run succeeds, even if the Job then fails or is replaced.",
+      description: BEGAN,
     },
     {
-      name: "StalewatchJobFailed",
-      ...perOwner('check="job-failed"', "has failed"),
+      ...perWorkload(JOB_ALERTS.failed, `${LIST_JOBS} --logs`),
       when: "the last run of a CronJob or another Job has failed, or keeps failing",
-      why: "There is one alert for each owner, so retries, the next failed run and the deletion of a run raise no new one.",
-      description:
-        "It first failed {{ $value | humanizeDuration }} ago, and no run has succeeded since. If the Job is gone, see stalewatch explain StalewatchJobFailed.",
-      next: askSidecar(`${LIST_JOBS} --logs`, messagesOf(OF_OWNER)),
+      why: "There is one alert for each workload, so retries, the next failed run and the deletion of a run raise no new one.",
+      description: `${BEGAN} If the Job is gone, only the sidecar still knows it.`,
     },
     {
-      name: "StalewatchJobOwnerStuck",
-      ...perOwner('resource!~"jobs|pods", cause=""', "is stuck"),
+      ...perWorkload(JOB_ALERTS.ownerStuck),
       when: "a CronJob or another owner of Jobs is overdue or blocked",
       why: "A cause that several owners share is left to StalewatchJobsBlocked.",
-      description: "This began {{ $value | humanizeDuration }} ago. Its Jobs do not start, or do not finish.",
+      description: `${BEGAN} Its Jobs do not start, or do not finish.`,
     },
     {
-      name: "StalewatchJobsBlocked",
-      records: {
-        // It repeats the rule for new findings, because reading that one would delay vmalert by another interval.
-        [BLOCKED]: promql`# How many owners of Jobs each cause blocks. A warning counts per namespace, for its team, and a critical cause or
-# kube-scheduler once for the cluster.
-count by (cluster, namespace, cause, severity) (${inScopeOfCause(promql`group by (cluster, namespace, owner_kind, owner_name, cause, severity) (
-  ${newFindings('reason!="LeaseNotRenewed", cause!=""')}
-)`)}
-)`,
-        [PROGRAMS]: `# The program behind the cause of each finding or lingering alert, so that no two alerts report the same program.
-${relabel(`group by (cluster, cause) (${FINDING} or ALERTS)`, ...PROGRAM_OF_CAUSE)}`,
-      },
-      // The selectors keep other causes away from PROGRAMS, where VictoriaMetrics 1.79 gives them a wrong program.
-      expr: promql`max without (program) (
-  ${withProgramId(`${BLOCKED}{cause=~"${OF_PROGRAMS}"} * on (cluster, cause) group_left (program) ${PROGRAMS}`, "program", PROGRAMS)}
+      name: JOB_ALERTS.blocked,
+      // The selectors keep other causes away from the join, because VictoriaMetrics 1.79 gives them a wrong program.
+      expr: promql`max without (alert_namespace, program) (
+  ${withProgramId(`${BLOCKED}{cause=~"${OF_PROGRAMS}"}`, "program", BLOCKED)}
   or ${BLOCKED}{cause!~"${OF_PROGRAMS}"}
 )`,
       for: "2m",
       keepFiringFor: "15m",
       when: "a quota, a webhook, a node, a scheduler or a stopped controller blocks Jobs",
       why: "If the cause is a controller or a scheduler, the alert gets its program_id.",
-      summary: `Jobs are blocked by {{ $labels.cause }}${withFindings(OF_CAUSE, EXAMPLE + MESSAGE)}`,
+      summary: `Jobs are blocked by {{ $labels.cause }}${withTexts(OF_CAUSE, `${EXAMPLE}: {{ .message }}`)}`,
       description: "Affected Jobs and CronJobs: {{ $value }}. They raise no alerts of their own.",
-      next: askSidecar(LIST_JOBS, messagesOf(OF_CAUSE)),
+      next: askSidecar(LIST_JOBS, textsOf(OF_CAUSE)),
       dashboard: "jobs",
       page: "finding=cause/{{ $labels.cause | urlquery }}",
     },
     {
       name: "StalewatchLeaderMissing",
+      records: {
+        [EXPIRED_LEASES]: promql`# Since when each lease has been expired.
+min by (cluster, namespace, owner_name, severity) (label_replace(
+  ${fromSidecar('stalewatch_stuck_since_timestamp_seconds{reason="LeaseNotRenewed", severity!="info"}')},
+  "namespace", "$1", "object_namespace", "(.*)"
+))`,
+      },
       expr: withProgramId(
-        `(time() - min by (cluster, namespace, owner_name, severity) (\n  ${EXPIRED_LEASES}\n))`,
+        `(time() - min by (cluster, namespace, owner_name, severity) (${EXPIRED_LEASES}))`,
         "lease",
         EXPIRED_LEASES,
       ),
@@ -211,15 +208,19 @@ ${relabel(`group by (cluster, cause) (${FINDING} or ALERTS)`, ...PROGRAM_OF_CAUS
       page: "finding={{ $labels.namespace }}/Lease/{{ $labels.owner_name }}/stale-lock",
     },
     {
-      name: "StalewatchOldFindings",
+      name: JOB_ALERTS.old,
       severity: "warning",
-      expr: `count by (cluster) (group without (check) (${recent(OLD)}))`,
+      expr: `count by (cluster) (group by (cluster, namespace, owner_kind, owner_name) (${DECIDED}{${OLD}}))`,
       for: "5m",
       when: "Jobs were stuck or had failed before Stalewatch was installed",
       why: "They share one warning, so that an installation causes no flood of alerts.",
-      summary: "Jobs and CronJobs with problems from before Stalewatch was installed: {{ $value }}",
-      description: `${listTemplate(`count by (check) (${OLD}{cluster=%q})`, "check", { before: "By check: ", item: "{{ .Value }} {{ .Labels.check }}", after: ". " })}They raise no alerts of their own.`,
-      next: askSidecar("stalewatch jobs", "stalewatch_finding_info{cluster=%q}"),
+      summary: `Jobs and CronJobs with problems from before Stalewatch was installed: {{ $value }}${listTemplate(
+        `group by (namespace, owner_name) (${DECIDED}{cluster=%q, ${OLD}})`,
+        "owner_name",
+        { before: " (", item: "{{ with .Labels.namespace }}{{ . }}/{{ end }}{{ .Labels.owner_name }}", after: ")" },
+      )}`,
+      description: "They raise no alerts of their own until a run has succeeded.",
+      next: askSidecar("stalewatch jobs", textsOf(OLD)),
       dashboard: "jobs",
       page: "show=stuck",
     },

@@ -10,11 +10,11 @@ import { controllerRules } from "./controllers.ts";
 import type { AlertRule, Records, RuleGroup } from "./definition.ts";
 import { withoutNative } from "./histograms.ts";
 import { identityRules } from "./identity.ts";
-import { jobRules } from "./jobs.ts";
+import { jobRecords, jobRules } from "./jobs.ts";
 import { watchRules } from "./own-caches.ts";
-import { ownerLabelRecords, withOwnerLabels } from "./owner-labels.ts";
 import { programIdRules } from "./program-ids.ts";
 import { releasedRules, releasedSidecarRules } from "./released.ts";
+import { ownerLabelRecords, releasedJobRules } from "./released-jobs.ts";
 import { collectorRules, selfRules } from "./self.ts";
 
 /** The groups that need only the controllers' own metrics. */
@@ -29,7 +29,7 @@ const withoutSidecar: readonly RuleGroup[] = [
   ...releasedRules,
 ];
 
-const unused: readonly RuleGroup[] = [...releasedRules, releasedSidecarRules];
+const unused: readonly RuleGroup[] = [...releasedRules, releasedSidecarRules, releasedJobRules];
 
 /** Each group comes after those that it reads. */
 const groups: readonly RuleGroup[] = [
@@ -96,7 +96,11 @@ export function ruleFile(settings: RuleSettings = {}): RuleFile {
   );
   return {
     groups: chosen.map((group) => {
-      const records = { ...group.records, ...(group === jobRules && ownerLabelRecords(settings.ownerLabels)) };
+      const records = {
+        ...group.records,
+        ...(group === jobRules && jobRecords(settings.ownerLabels)),
+        ...(group === releasedJobRules && ownerLabelRecords(settings.ownerLabels)),
+      };
       const ofAlerts = group.alerts.flatMap((alert) => {
         const threshold = thresholdOf(alert.name, settings);
         return recordingRules(alert.records, settings, threshold).concat(prometheusAlert(alert, settings, threshold));
@@ -143,8 +147,13 @@ function prometheusAlert(rule: AlertRule, settings: RuleSettings, threshold?: nu
   const setting = <T>(entries: NamedValues<T> | undefined): T | undefined => new Map(entries).get(rule.name);
   const severity = setting(settings.severities) ?? rule.severity;
   if (severity === "off") return [];
-  const overrides = { threshold, hasOwnFor: setting(settings.durations) !== undefined };
-  const expr = withOwnerLabels(rule.name, rule.exprWith?.(overrides) ?? rule.expr, settings.ownerLabels);
+  const overrides = {
+    threshold,
+    hasOwnFor: setting(settings.durations) !== undefined,
+    severities: new Map(settings.severities),
+    ownerLabels: settings.ownerLabels,
+  };
+  const expr = rule.exprWith?.(overrides) ?? rule.expr;
   return {
     alert: rule.name,
     // Findings that differ only in their severity would otherwise be duplicates.

@@ -109,3 +109,9 @@ export class RecordedSource extends SavedSource {
 export function isDigestLine(line: RecordedLine): line is RecordedLine & DigestLine {
   return line.type === "PROFILES" || "resource" in line;
 }
+
+/** Returns the name of the namespace whose deletion the line shows. Recordings have namespaces only as digests. */
+export function deletedNamespaceIn(line: RecordedLine): string | undefined {
+  const isDeletion = line.type === "DIGEST" && line.resource === "namespaces.v1" && line.isDeleted;
+  return isDeletion ? line.digest?.metadata.name : undefined;
+}

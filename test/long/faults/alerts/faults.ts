@@ -25,7 +25,7 @@ const MINUTES = { timeoutMs: 120_000, everyMs: 500 };
 export const oldJobs: Fault = {
   name: "200 old stuck Jobs",
   notifies: "platform StalewatchOldFindings",
-  text: /before Stalewatch was installed: 200\nBy check: 200 image-pull\./,
+  text: /before Stalewatch was installed: 200 \(legacy\/.* and more\)/,
   shows: /Stuck: 200\n.*Stuck or failed\n {4}Warning /s,
   inject() {},
   fix: ({ cluster }) => cluster.raw.delete(`${BATCH}/legacy/jobs`, background),

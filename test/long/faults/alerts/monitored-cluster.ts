@@ -123,6 +123,8 @@ export class MonitoredCluster implements AsyncDisposable {
       "--lag-budget=4s",
       // The sidecar recommends a period for itself after two resyncs.
       "--sync-period=20s",
+      // Outside a Deployment, only this keeps the time of the installation across a restart.
+      `--state-dir=${this.cluster.directory}`,
     ];
     this.sidecar = this.#stack.use(await Sidecar.start({ kubeconfig: this.cluster.kubeconfig(), args }));
   }

@@ -2,6 +2,7 @@ import type { ThresholdRules } from "../../../../src/monitor/findings/index.ts";
 import { publishLocation } from "../../../../src/monitor/sidecar/location-metric.ts";
 import { ClusterMonitor } from "../../../../src/monitor/sidecar/monitor.ts";
 import { resolveEnv } from "../../../../src/runtime/base/index.ts";
+import { resources } from "../../../../src/runtime/kube/index.ts";
 import { PrometheusMeter } from "../../../../src/runtime/telemetry/index.ts";
 import type { EmbeddedCluster } from "../../../../src/testing/index.ts";
 import { optionsFor } from "../rig.ts";
@@ -12,8 +13,12 @@ export interface Exporter {
 }
 
 /** Starts the part of a sidecar that checks Jobs. Its probes and other watches would take most of the time of a virtual day. */
-export function startExporter(cluster: EmbeddedCluster, thresholds: ThresholdRules): Exporter {
-  const { options } = optionsFor(cluster, { thresholds, probeIntervalMs: 0, holdsRoutine: true });
+export function startExporter(cluster: EmbeddedCluster, thresholds: ThresholdRules, stateDir?: string): Exporter {
+  const deployment = { namespace: "ops", name: "watcher" };
+  if (!cluster.objects.get(resources.deployments, deployment))
+    cluster.objects.create(resources.deployments, { metadata: deployment });
+  const saved = stateDir === undefined ? {} : { stateDir };
+  const { options } = optionsFor(cluster, { thresholds, probeIntervalMs: 0, holdsRoutine: true, deployment, ...saved });
   const meter = new PrometheusMeter({ processMetrics: false, ...options.env });
   publishLocation(meter, { namespace: "ops", name: "watcher-5d8f7c9b46-x7k2p" }, "http://127.0.0.1:8083");
   const stopping = new AbortController();

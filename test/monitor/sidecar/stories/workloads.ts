@@ -6,7 +6,8 @@ import type { EmbeddedCluster } from "../../../../src/testing/index.ts";
 export const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;
 
-interface Limits {
+export interface Limits {
+  readonly activeDeadlineSeconds?: number;
   readonly backoffLimit?: number;
   readonly ttlSecondsAfterFinished?: number;
 }

@@ -1,0 +1,95 @@
+import type { Env, LabelValues } from "../../../runtime/base/index.ts";
+import {
+  DEFAULT_SCHEDULER,
+  exportedLabelName,
+  type Finding,
+  JOB_ALERTS,
+  messageLabel,
+  schedulerCause,
+} from "../../findings/index.ts";
+import type { OwnerLabels } from "../evaluation/owner-labels.ts";
+import { alertInfo, alertSinceWith } from "../metrics.ts";
+import { ReplacedSeries } from "../replaced-series.ts";
+import type { WorkloadAlert } from "./decide.ts";
+
+export interface AlertSeriesOptions {
+  readonly ownerLabels: OwnerLabels | undefined;
+  /** Returns the masked line of a finding's log that names the cause. Undefined unless the user wants it in alerts. */
+  readonly logLineOf: ((finding: Finding) => string | undefined) | undefined;
+  readonly meter: Env["meter"];
+}
+
+type Labels = LabelValues<string>;
+
+/** Exports the alerts of workloads: one series with the labels that identify each alert, and one with its texts, which may change. */
+export class AlertSeries {
+  readonly #options: AlertSeriesOptions;
+  readonly #since: ReplacedSeries;
+  readonly #info: ReplacedSeries;
+  /** The owner labels of each workload with an alert. A Job that is replaced has none for a moment. */
+  #ownerLabels: ReadonlyMap<string, Labels> = new Map();
+
+  constructor(options: AlertSeriesOptions) {
+    const { meter, ownerLabels } = options;
+    this.#options = options;
+    this.#since = new ReplacedSeries(meter.gauge(alertSinceWith(ownerLabels?.keys.map(exportedLabelName) ?? [])));
+    this.#info = new ReplacedSeries(meter.gauge(alertInfo));
+  }
+
+  publish(alerts: readonly WorkloadAlert[]): void {
+    const current = this.#options.ownerLabels?.byWorkload();
+    const known = alerts.flatMap(({ workload }): (readonly [string, Labels])[] => {
+      const labels = current ? (current.get(workload) ?? this.#ownerLabels.get(workload)) : {};
+      return labels ? [[workload, labels]] : [];
+    });
+    this.#ownerLabels = new Map(known);
+    // An alert waits for its owner labels, because getting them later would make it a second alert.
+    const ready = alerts.filter(({ workload }) => this.#ownerLabels.has(workload));
+    const since = [...Map.groupBy(ready, notificationOf).values()].flatMap((group) => {
+      const shared = agreed(group.map(({ workload }) => this.#ownerLabels.get(workload) ?? {}));
+      return group.map(
+        (alert) => [{ ...identityOf(alert), ...routingOf(alert), ...shared }, alert.sinceMs / 1_000] as const,
+      );
+    });
+    this.#since.replace(since);
+    this.#info.replace(ready.map((alert) => [{ ...identityOf(alert), ...this.#textsOf(alert) }, 1]));
+  }
+
+  #textsOf({ state, message, firstMessage, finding }: WorkloadAlert): Labels {
+    return {
+      state,
+      message: messageLabel(message),
+      first_message: messageLabel(firstMessage),
+      log_line: messageLabel((finding && this.#options.logLineOf?.(finding)) ?? ""),
+    };
+  }
+}
+
+function identityOf({ name, check, workload, cause }: WorkloadAlert): Labels {
+  const [namespace = "", kind = "", ...rest] = workload.split("/");
+  return { alert: name, check, namespace, owner_kind: kind, owner_name: rest.join("/"), cause };
+}
+
+function routingOf(alert: WorkloadAlert): Labels {
+  return { severity: alert.severity, alert_namespace: namespaceOf(alert), covered_by: alert.coveredBy };
+}
+
+/** No team can fix a critical cause or kube-scheduler, so those raise one alert for the cluster. */
+function namespaceOf({ name, severity, cause, workload }: WorkloadAlert): string {
+  const isForCluster =
+    name === JOB_ALERTS.blocked && (severity === "critical" || cause === schedulerCause(DEFAULT_SCHEDULER));
+  return isForCluster ? "" : workload.slice(0, workload.indexOf("/"));
+}
+
+/** The workloads with a shared cause become one alert. */
+function notificationOf(alert: WorkloadAlert): string {
+  return alert.name === JOB_ALERTS.blocked ? `${namespaceOf(alert)} ${alert.severity} ${alert.cause}` : alert.workload;
+}
+
+/** Returns the labels in which all agree, and the others as empty. */
+function agreed([first = {}, ...others]: readonly Labels[]): Labels {
+  const entries = Object.entries(first).map(([name, value]) => {
+    return [name, others.every((labels) => labels[name] === value) ? value : ""] as const;
+  });
+  return Object.fromEntries(entries);
+}

@@ -1,0 +1,156 @@
+// A workload whose runs have a fault for a while, with the program that deletes and replaces its Jobs.
+import * as fc from "fast-check";
+import { rfc3339 } from "../../../../src/monitor/findings/index.ts";
+import { lookupResources } from "../../../../src/monitor/objects/index.ts";
+import { isFinishedJob, type Job, type ObjectMeta, resources } from "../../../../src/runtime/kube/index.ts";
+import { type EmbeddedCluster, OUTCOME_ANNOTATION } from "../../../../src/testing/index.ts";
+import { createJob, type Limits, MINUTE } from "./workloads.ts";
+
+/** The outcome of the pods while the fault lasts, and the limits of each Job. */
+const FAULTS = {
+  none: ["succeeds 30s", {}],
+  "fails at once": ["fails 5s", { backoffLimit: 0 }],
+  "fails after retries": ["fails 5s", { backoffLimit: 3 }],
+  "fails late": ["fails 12m", { backoffLimit: 0 }],
+  "retries for hours": ["fails 5s", { backoffLimit: 9 }],
+  "is stuck": ["image-pull-fails", {}],
+  "is stuck until its deadline": ["image-pull-fails", { activeDeadlineSeconds: 900 }],
+  "is unschedulable": ["unschedulable", {}],
+} as const satisfies Record<string, readonly [string, Limits]>;
+
+export interface Story {
+  readonly owner: "CronJob" | "operator" | "none" | "generated name";
+  readonly fault: keyof typeof FAULTS;
+  /** Who deletes a finished Job. Without anyone, it stays until the next run starts or, for a CronJob, has finished. */
+  readonly deleter: "nobody" | "TTL" | "program";
+  /** Whether a Job that is still running when the next one is due is replaced. Otherwise only the fix replaces it. */
+  readonly replaces: boolean;
+  /** In minutes, like the times below. */
+  readonly interval: number;
+  readonly faultAt: number;
+  readonly fixAt: number;
+}
+
+export const stories: fc.Arbitrary<Story> = fc.record({
+  owner: fc.constantFrom("CronJob", "operator", "none", "generated name"),
+  fault: fc.constantFrom("none", ...(Object.keys(FAULTS) as Story["fault"][])),
+  deleter: fc.constantFrom("nobody", "TTL", "program"),
+  replaces: fc.boolean(),
+  interval: fc.constantFrom(15, 20, 30),
+  faultAt: fc.integer({ min: 1, max: 30 }),
+  fixAt: fc.integer({ min: 120, max: 150 }),
+});
+
+/** Plays a story in the namespace `name`, from now on. The time must be a full hour. */
+export class RandomWorkload {
+  /** The minute in which the first run after the fix has succeeded. */
+  recoveredAt: number | undefined;
+  readonly #cluster: EmbeddedCluster;
+  readonly #story: Story;
+  readonly #namespace: string;
+  readonly #startMs: number;
+  readonly #owners: ObjectMeta["ownerReferences"];
+  #active: string | undefined;
+  #finished: string | undefined;
+
+  constructor(cluster: EmbeddedCluster, namespace: string, story: Story) {
+    const { objects, clock } = cluster;
+    this.#cluster = cluster;
+    this.#story = story;
+    this.#namespace = namespace;
+    this.#startMs = clock.now();
+    objects.create(lookupResources.namespaces, { metadata: { name: namespace } });
+    this.#owners = this.#createOwner();
+    clock.setTimer(() => this.#run(), story.interval * MINUTE);
+    objects.onChange(resources.jobs, ({ object: job }) => {
+      const isOwn = job.metadata.namespace === namespace && job.metadata.name === this.#active;
+      if (isOwn && isFinishedJob(job)) this.#finish(job);
+    });
+  }
+
+  get #minute(): number {
+    return (this.#cluster.clock.now() - this.#startMs) / MINUTE;
+  }
+
+  get #ttl(): Limits {
+    return this.#story.deleter === "TTL" ? { ttlSecondsAfterFinished: 60 } : {};
+  }
+
+  #createOwner(): ObjectMeta["ownerReferences"] {
+    const { owner, interval, replaces, deleter } = this.#story;
+    const { objects } = this.#cluster;
+    const metadata = { namespace: this.#namespace, name: "backup" };
+    if (owner === "operator") {
+      const { uid } = objects.create(resources.configMaps, { metadata }).metadata;
+      return [{ apiVersion: "v1", kind: "ConfigMap", name: "backup", uid, controller: true }];
+    }
+    if (owner !== "CronJob") return undefined;
+    const spec = {
+      schedule: `*/${interval} * * * *`,
+      timeZone: "Etc/UTC",
+      concurrencyPolicy: replaces ? "Replace" : "Forbid",
+      failedJobsHistoryLimit: deleter === "program" ? 0 : 1,
+      jobTemplate: { spec: this.#ttl },
+    };
+    const { uid } = objects.create(resources.cronJobs, { metadata, spec }).metadata;
+    return [{ apiVersion: "batch/v1", kind: "CronJob", name: "backup", uid, controller: true }];
+  }
+
+  #run(): void {
+    const { interval, replaces, fixAt } = this.#story;
+    this.#cluster.clock.setTimer(() => this.#run(), interval * MINUTE);
+    if (this.#active && !replaces && this.#minute < fixAt) return;
+    this.#delete(this.#active);
+    this.#start();
+  }
+
+  #start(): void {
+    const { owner, fault, faultAt, fixAt } = this.#story;
+    const now = this.#cluster.clock.now();
+    const isBroken = this.#minute >= faultAt && this.#minute < fixAt;
+    const [outcome, limits] = FAULTS[isBroken ? fault : "none"];
+    const hasFixedName = owner === "operator" || owner === "none";
+    if (hasFixedName) this.#delete("backup");
+    const name = hasFixedName ? "backup" : `backup-${Math.floor(now / MINUTE)}`;
+    const metadata = {
+      namespace: this.#namespace,
+      name,
+      annotations: { [OUTCOME_ANNOTATION]: outcome },
+      ...(owner === "generated name" && { generateName: "backup-" }),
+      ...(this.#owners && { ownerReferences: this.#owners }),
+    };
+    const { uid } = createJob(this.#cluster, metadata, { ...limits, ...this.#ttl }).metadata;
+    this.#active = name;
+    this.#setStatus({
+      active: [{ name, uid }],
+      lastScheduleTime: rfc3339(now - (now % (this.#story.interval * MINUTE))),
+    });
+  }
+
+  #finish({ metadata: { name, uid }, status: { completionTime } }: Job): void {
+    const { deleter, owner, interval, fixAt } = this.#story;
+    const { clock } = this.#cluster;
+    this.#active = undefined;
+    if (this.#finished !== name) this.#delete(this.#finished);
+    this.#finished = name;
+    this.#setStatus({ active: null, ...(completionTime && { lastSuccessfulTime: completionTime }) });
+    if (completionTime && this.#minute >= fixAt) this.recoveredAt ??= this.#minute;
+    if (deleter !== "nobody") clock.setTimer(() => this.#delete(name, uid), deleter === "TTL" ? MINUTE : 2_000);
+    // With Forbid, the CronJob controller starts the run that this one has blocked.
+    const due = this.#minute - (this.#minute % interval);
+    if (owner === "CronJob" && name !== `backup-${this.#startMs / MINUTE + due}` && !completionTime)
+      clock.setTimer(() => this.#start(), 3_000);
+  }
+
+  #setStatus(status: object): void {
+    const ref = { namespace: this.#namespace, name: "backup" };
+    if (this.#story.owner === "CronJob") this.#cluster.objects.patch(resources.cronJobs, ref, { status });
+  }
+
+  #delete(name: string | undefined, uid?: string): void {
+    const { objects } = this.#cluster;
+    const job = name === undefined ? undefined : objects.get(resources.jobs, { namespace: this.#namespace, name });
+    if (job && (uid ?? job.metadata.uid) === job.metadata.uid)
+      objects.delete(resources.jobs, job.metadata, { propagationPolicy: "Background" });
+  }
+}

@@ -1,0 +1,248 @@
+// What the sidecar exports for the alert rules. workload-stories.test.ts plays whole stories through those rules.
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
+import { lookupResources } from "../../../src/monitor/objects/index.ts";
+import type { SidecarOptions } from "../../../src/monitor/sidecar/index.ts";
+import { type ObjectMeta, resources } from "../../../src/runtime/kube/index.ts";
+import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs } from "../../../src/testing/index.ts";
+import { type Labels, parseLabels } from "../mixin/evaluate.ts";
+import { folderOf } from "../sources/files.ts";
+import { type Rig, startSidecar } from "./rig.ts";
+import { createJob, type Limits, MINUTE } from "./stories/workloads.ts";
+
+const FAST_PULL = [{ check: "image-pull", ages: { warningMs: 2 * MINUTE } }];
+
+let cluster: EmbeddedCluster;
+beforeEach(async () => {
+  cluster = await EmbeddedCluster.start();
+  simulateJobs(cluster);
+});
+afterEach(() => cluster[Symbol.asyncDispose]());
+
+function start(options: Partial<SidecarOptions> = {}): Promise<Rig> {
+  return startSidecar(cluster, { probeIntervalMs: 0, thresholds: FAST_PULL, ...options });
+}
+
+async function run(
+  outcome: string,
+  seconds: number,
+  limits: Limits = {},
+  metadata: Partial<ObjectMeta> = {},
+): Promise<void> {
+  const annotations = { [OUTCOME_ANNOTATION]: outcome, ...metadata.annotations };
+  createJob(cluster, { name: "migrate", ...metadata, annotations }, { backoffLimit: 0, ...limits });
+  await wait(seconds);
+}
+
+async function remove(namespace = "default"): Promise<void> {
+  cluster.objects.delete(resources.jobs, { namespace, name: "migrate" });
+  await wait(1);
+}
+
+async function wait(seconds: number): Promise<void> {
+  await cluster.settle({ advance: seconds * 1_000 });
+}
+
+async function seriesOf(sidecar: Rig, name: string): Promise<Labels[]> {
+  const lines = (await sidecar.get("metrics", "/metrics")).body.split("\n");
+  return lines
+    .filter((line) => line.startsWith(`stalewatch_finding_alert_${name}`))
+    .toSorted()
+    .map(parseLabels);
+}
+
+/** Returns the alerts that no other covers. */
+async function alertsOf(sidecar: Rig): Promise<string[]> {
+  const series = await seriesOf(sidecar, "since");
+  return series.filter(({ covered_by }) => !covered_by).map(({ alert, check }) => `${alert} ${check}`);
+}
+
+const FAILED = "StalewatchJobFailed job-failed";
+const STUCK = "StalewatchJobStuck image-pull";
+
+describe("a failed Job that is deleted", () => {
+  it.each([
+    ["at once, as by Helm", 5, [FAILED]],
+    ["a minute later, as by a person", 60, []],
+  ])("%s", async (_, seconds, expected) => {
+    await using sidecar = await start();
+    await run("fails 1s", seconds);
+    await remove();
+    expect(await alertsOf(sidecar)).toEqual(expected);
+    const { findings } = await sidecar.json<JobsAnswer>("/api/v1/jobs");
+    const kept = { message: "Container main exited with code 1", deletedBy: "program" };
+    expect(findings).toMatchObject(expected.map(() => kept));
+  });
+
+  it.each([
+    ["is deleted too", true, []],
+    ["stays", false, [FAILED]],
+  ])("in a namespace that %s", async (_, isDeleted, expected) => {
+    cluster.objects.create(lookupResources.namespaces, { metadata: { name: "preview" } });
+    await using sidecar = await start();
+    await run("fails 1s", 5, {}, { namespace: "preview" });
+    await remove("preview");
+    await wait(70);
+    if (isDeleted) cluster.objects.delete(lookupResources.namespaces, "preview");
+    await wait(100);
+    expect(await alertsOf(sidecar)).toEqual(expected);
+  });
+
+  it("keeps its alert across a restart, in a file that has no new value in an old field", async () => {
+    const stateDir = folderOf({});
+    await using first = await start({ stateDir });
+    await run("fails 1s", 5);
+    await remove();
+    await alertsOf(first);
+    await first.stop();
+    const saved = JSON.parse(readFileSync(join(stateDir, "observed-states.json"), "utf8")) as { failedJobs: object[] };
+    expect(Object.keys(saved).toSorted()).toEqual(["failedJobs", "installedMs", "states", "version", "workloads"]);
+    expect(saved.failedJobs.map(Object.keys)).toEqual([["job", "failure", "sawOwner"]]);
+    await using second = await start({ stateDir });
+    expect(await alertsOf(second)).toEqual([FAILED]);
+  });
+});
+
+describe("a Job that replaces a stuck one", () => {
+  it.each([
+    ["at once", 0, [STUCK]],
+    ["after a pause", 6 * 60, []],
+  ])("%s", async (_, pause, expected) => {
+    await using sidecar = await start();
+    await run("image-pull-fails", 90);
+    await remove();
+    await wait(pause);
+    await run("image-pull-fails", 40);
+    expect(await alertsOf(sidecar)).toEqual(expected);
+  });
+
+  it("ends the alert as soon as its pod runs", async () => {
+    await using sidecar = await start();
+    await run("image-pull-fails", 130);
+    expect(await alertsOf(sidecar)).toEqual([STUCK]);
+    await remove();
+    await run("runs-on", 30);
+    expect(await alertsOf(sidecar)).toEqual([]);
+  });
+});
+
+it("the replacement of a failing Job keeps the alert until it succeeds", async () => {
+  await using sidecar = await start();
+  await run("fails 1s", 60);
+  expect(await alertsOf(sidecar)).toEqual([FAILED]);
+  await remove();
+  await run("succeeds 100s", 60);
+  expect(await seriesOf(sidecar, "info")).toMatchObject([{ state: "is failing" }]);
+  await wait(60);
+  expect(await alertsOf(sidecar)).toEqual([]);
+});
+
+describe("a Job that is stuck until its deadline", () => {
+  it("keeps its first alert, also across a restart, and only the text changes", async () => {
+    const stateDir = folderOf({});
+    await using first = await start({ stateDir });
+    await run("image-pull-fails", 130, { activeDeadlineSeconds: 180 });
+    expect(await seriesOf(first, "info")).toMatchObject([{ state: "is stuck", first_message: "" }]);
+    await first.stop();
+    await wait(90);
+    await using second = await start({ stateDir });
+    await wait(2);
+    expect(await seriesOf(second, "since")).toMatchObject([
+      { alert: "StalewatchJobFailed", covered_by: "StalewatchJobStuck" },
+      { alert: "StalewatchJobStuck", covered_by: "" },
+    ]);
+    const [, texts] = await seriesOf(second, "info");
+    expect(texts).toMatchObject({ state: "has failed", first_message: expect.stringContaining("work") as string });
+  });
+
+  it("has no alert while it is silenced", async () => {
+    await using sidecar = await start();
+    await run("image-pull-fails", 130);
+    expect(await alertsOf(sidecar)).toEqual([STUCK]);
+    const annotations = { "stalewatch.dev/silence": "image-pull=2030-01-01" };
+    cluster.objects.patch(resources.jobs, "migrate", { metadata: { annotations } });
+    await wait(1);
+    expect(await alertsOf(sidecar)).toEqual([]);
+  });
+});
+
+describe("a Job that keeps crashing", () => {
+  const early = { check: "crash-loop", ages: { warningMs: MINUTE } };
+
+  it("is failing, and has an alert of its own for users who have muted failed Jobs", async () => {
+    await using sidecar = await start({ thresholds: [early] });
+    await run("fails 1s", 240, { backoffLimit: 7 });
+    expect(await seriesOf(sidecar, "since")).toMatchObject([
+      { alert: "StalewatchJobFailed", check: "job-failed", covered_by: "" },
+      { alert: "StalewatchJobStuck", check: "crash-loop", covered_by: "StalewatchJobFailed" },
+    ]);
+    expect(await seriesOf(sidecar, "info")).toMatchObject([{ state: "is failing" }, { state: "is failing" }]);
+  });
+
+  it.each([
+    [5 * MINUTE, []],
+    [Infinity, [FAILED]],
+  ])("waits for a job-failed threshold of %d ms only if that ends", async (warningMs, expected) => {
+    await using sidecar = await start({ thresholds: [early, { check: "job-failed", ages: { warningMs } }] });
+    await run("fails 1s", 240, { backoffLimit: 7 });
+    expect(await alertsOf(sidecar)).toEqual(expected);
+    await wait(70);
+    expect(await alertsOf(sidecar)).toEqual([FAILED]);
+  });
+});
+
+describe("a failure from before the start of the sidecar", () => {
+  const OLD = "StalewatchOldFindings job-failed";
+
+  it("is old until a run succeeds", async () => {
+    await run("fails 1s", 60);
+    await using sidecar = await start();
+    expect(await alertsOf(sidecar)).toEqual([OLD]);
+    for (const [outcome, expected] of [
+      ["fails 1s", [OLD]],
+      ["succeeds 1s", []],
+      ["fails 1s", [FAILED]],
+    ] as const) {
+      await remove();
+      await run(outcome, 60);
+      expect(await alertsOf(sidecar)).toEqual(expected);
+    }
+  });
+
+  it.each([
+    ["its own Deployment", "watcher", [FAILED]],
+    ["another Deployment", "other", [OLD]],
+  ])("is new only if %s is older", async (_, name, expected) => {
+    cluster.objects.create(resources.deployments, { metadata: { name } });
+    await run("fails 1s", 60);
+    await using sidecar = await start({ ownPod: { namespace: "default", name: "watcher-5d8f7c9b46-x7k2p" } });
+    expect(await alertsOf(sidecar)).toEqual(expected);
+  });
+});
+
+it.each([
+  [{ alertLogLine: true }, "FATAL: cannot connect to postgres://app:***@db/shop"],
+  [{ keepLogs: true }, ""],
+])("with %j, an alert has the log line %j", async (options, expected) => {
+  await using sidecar = await start(options);
+  const annotations = {
+    "simulation.stalewatch.dev/log": "starting\nFATAL: cannot connect to postgres://app:hunter2@db/shop",
+  };
+  await run("fails 1s", 5, {}, { annotations });
+  await remove();
+  expect(await seriesOf(sidecar, "info")).toMatchObject([{ log_line: expected }]);
+  expect((await sidecar.get("metrics", "/metrics")).body).not.toContain("hunter2");
+});
+
+it("gives an alert its owner labels, unless the workloads with its cause disagree", async () => {
+  await using sidecar = await start({ ownerLabels: ["team"] });
+  await run("fails 1s", 1, {}, { labels: { team: "a" } });
+  await run("over-quota", 7 * 60, {}, { name: "first", labels: { team: "a" } });
+  const teams = async (): Promise<string[]> =>
+    (await seriesOf(sidecar, "since")).map((labels) => `${labels["owner_name"]} ${labels["label_team"]}`).toSorted();
+  expect(await teams()).toEqual(["first a", "migrate a"]);
+  await run("over-quota", 7 * 60, {}, { name: "second", labels: { team: "b" } });
+  expect(await teams()).toEqual(["first ", "migrate a", "second "]);
+});
