@@ -37,9 +37,8 @@ describeReal("the status page", [...clusterTools, "chromium"], () => {
     const press = async (keys: string): Promise<void> => {
       for (const key of keys.split(" ")) await page.keyboard.press(key);
     };
-    const [second = "", third = ""] = await page.locator(".row a.open").allInnerTexts();
-    const failed = await page.locator(".notes a.open").count();
-    await press(`j ${"j ".repeat(failed)}j Enter`);
+    const [, second = "", third = ""] = await page.locator(".row a.open").allInnerTexts();
+    await press("j j j Enter");
     await shows(page, "h1:focus", second);
     expect(await announcementAfter(page, () => press("j Escape c"))).toBe("Command copied");
     expect(await focusedText(page)).toBe(third);
@@ -69,7 +68,8 @@ describeReal("the status page", [...clusterTools, "chromium"], () => {
     await shows(page, "#announcement", "New finding: Job export-3");
     expect([await focusedText(page), await page.locator(".row").count()]).toEqual([focused, 1]);
     await page.getByRole("button", { name: "1 new finding" }).press("Enter");
-    expect(await focusedText(page)).toBe("export-3");
+    // The newest problem heads the page.
+    expect(await focusedText(page)).toContain("Job export-3 is stuck");
 
     await page.press("#idle-queues summary", "Enter");
     await namespace.deleteJob("Background", "export-3");
@@ -106,7 +106,7 @@ describeReal("the status page", [...clusterTools, "chromium"], () => {
     const page = await newTab(browser, { javaScriptEnabled: false });
     await page.goto(shopUrl);
     expect(await page.innerText("h1")).toContain("is stuck");
-    expect(await page.locator("code:visible", { hasText: /^kubectl / }).count()).toBe(3);
+    expect(await page.locator("code:visible", { hasText: /^kubectl / }).count()).toBe(4);
   });
 
   test("counts ages by the server's clock, and copies without a permission", async () => {

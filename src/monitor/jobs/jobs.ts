@@ -71,7 +71,7 @@ export class Jobs {
   pageState(findings: readonly Finding[]): JobsState {
     const unread = this.#source.unread().list();
     return {
-      findings: pageFindings(findings),
+      findings: pageFindings(findings, this.#evaluation.alerts?.()),
       jobs: {
         objects: countObjects(this.#source, []),
         notes: this.#source.describe().outage ? [] : this.#notes().slice(0, 10),

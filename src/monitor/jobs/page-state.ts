@@ -1,6 +1,6 @@
 import { getOrCreate } from "../../runtime/base/index.ts";
-import { checks } from "../checks/index.ts";
-import { causeLabel, type Finding } from "../findings/index.ts";
+import { checks, isAboutRun } from "../checks/index.ts";
+import { byAge, causeLabel, type Finding, JOB_ALERTS, raisesAlert } from "../findings/index.ts";
 import {
   type ObjectName,
   ownerIdOf,
@@ -8,12 +8,15 @@ import {
   type PageProblem,
   type ProblemList,
 } from "../findings/page/index.ts";
+import type { WorkloadAlert } from "./alerts/decide.ts";
+import { workloadKeyOf } from "./evaluation/workloads.ts";
 
 const MAX_PROBLEMS: Readonly<Record<ProblemList, number>> = { stuck: 500, failed: 100, queued: 50, muted: 50 };
 const MAX_MEMBERS = 50;
 
 /** Groups findings by root cause into the rows (problems) of the status page. Expects the worst first, then the oldest. */
-export function pageFindings(findings: readonly Finding[]): PageFindings {
+export function pageFindings(findings: readonly Finding[], alerts: readonly WorkloadAlert[] = []): PageFindings {
+  const byWorkload = Map.groupBy(alerts, ({ workload }) => workload);
   const names = new Set(findings.map(({ causedBy }) => causedBy?.name));
   const byObject = new Map(
     findings.filter(({ object }) => names.has(object.name)).map((one) => [objectKey(one.object), one]),
@@ -25,22 +28,20 @@ export function pageFindings(findings: readonly Finding[]): PageFindings {
   const groups = Array.from(
     Map.groupBy(findings, (finding) => groupId(rootOf(finding))),
     ([id, members]) => {
-      return { id, members, root: rootOf(members[0] as Finding) };
+      const root = rootOf(members[0] as Finding);
+      return { id, members, root, alert: alertOf(root, byWorkload.get(workloadKeyOf(root)) ?? []) };
     },
   );
-  groups.sort(
-    (a, b) =>
-      Number(b.root.severity === "critical") - Number(a.root.severity === "critical") ||
-      b.members.length - a.members.length,
-  );
+  groups.sort(worstAndNewestFirst);
   const totals = { stuck: 0, failed: 0, queued: 0, muted: 0, critical: 0 };
   const room = { ...MAX_PROBLEMS };
   const problems: PageProblem[] = [];
-  for (const { id, root, members } of groups) {
+  for (const group of groups) {
+    const { root } = group;
     const list = listFor(root);
-    totals[list] += members.length;
-    if (list === "stuck" && root.severity === "critical") totals.critical += members.length;
-    if (room[list]-- > 0) problems.push(buildProblem(id, root, members));
+    totals[list] += 1;
+    if (list === "stuck" && root.severity === "critical") totals.critical += 1;
+    if (room[list]-- > 0) problems.push(buildProblem(group));
   }
   const used = checks.filter(({ id }) => problems.some(({ finding }) => finding.check === id));
   return {
@@ -51,7 +52,32 @@ export function pageFindings(findings: readonly Finding[]): PageFindings {
   };
 }
 
-function buildProblem(id: string, root: Finding, all: readonly Finding[]): PageProblem {
+interface ProblemGroup extends Pick<PageProblem, "id" | "alert"> {
+  readonly root: Finding;
+  readonly members: readonly Finding[];
+}
+
+function alertOf(root: Finding, ofWorkload: readonly WorkloadAlert[]): PageProblem["alert"] {
+  if (listFor(root) === "muted") return "none";
+  const own = ofWorkload.filter(({ finding }) =>
+    finding && isAboutRun(root) ? isAboutRun(finding) : finding?.check === root.check,
+  );
+  if (own.length > 0) return own.every(({ name }) => name === JOB_ALERTS.old) ? "old" : "raised";
+  // A missing leader has a rule of its own.
+  return root.object.kind === "Lease" && raisesAlert(root) ? "raised" : "none";
+}
+
+function worstAndNewestFirst(a: ProblemGroup, b: ProblemGroup): number {
+  const sharing = ({ root, members }: ProblemGroup): number => (root.cause === undefined ? 1 : members.length);
+  return (
+    Number(b.root.severity === "critical") - Number(a.root.severity === "critical") ||
+    Number(b.alert === "raised") - Number(a.alert === "raised") ||
+    sharing(b) - sharing(a) ||
+    byAge(b.root, a.root)
+  );
+}
+
+function buildProblem({ id, root, members: all, alert }: ProblemGroup): PageProblem {
   // Ages would change the state all the time, and UIDs cannot be compressed.
   const { ageSeconds: _, cause, ...others } = root;
   // The page names only a cause that several findings share.
@@ -59,7 +85,14 @@ function buildProblem(id: string, root: Finding, all: readonly Finding[]): PageP
   const members = (all.length > 1 ? all : []).slice(0, MAX_MEMBERS).map((member) => {
     return { ...objectName(member), id: ownerIdOf(member), since: member.since };
   });
-  return { id, list: listFor(root), finding: { ...finding, object: objectName(root) }, size: all.length, members };
+  return {
+    id,
+    list: listFor(root),
+    finding: { ...finding, object: objectName(root) },
+    size: all.length,
+    alert,
+    members,
+  };
 }
 
 function listFor({ state, severity, silencedUntil }: Finding): ProblemList {

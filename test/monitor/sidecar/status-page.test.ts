@@ -158,8 +158,31 @@ describe("the status page", () => {
     for (const path of ["/", "/?finding=default/CronJob/export/run-blocked"]) {
       const page = await pageOf(sidecar, path);
       expect(headlineOf(page)).toBe("2 objects are stuck because of quota default/compute");
-      expect(page).not.toMatch(/Also stuck|is not listed/);
+      expect(page).not.toMatch(/Other problems|is not listed/);
     }
+  });
+
+  it("lists stuck and failed workloads together, newest first, and says which raise an alert", async () => {
+    addFailedJob();
+    await cluster.settle({ advance: MINUTE });
+    await using sidecar = await startSidecar(cluster);
+    for (const name of ["first", "second", "third"]) {
+      addRejectedJob(name, { quota: name });
+      await cluster.settle({ advance: MINUTE });
+    }
+    await cluster.settle({ advance: 5 * MINUTE });
+    const page = await pageOf(sidecar);
+    const rows = Array.from(
+      page.matchAll(/class="row".*?<a class="open.*?>(.*?)<.*?class="where">(.*?)</gs),
+      ([, name, where]) => `${name}: ${where}`,
+    );
+    expect(headlineOf(page)).toContain("third");
+    expect(rows).toEqual([
+      "second: Job in default, raises an alert",
+      "first: Job in default, raises an alert",
+      "import: Job in default, in the alert for old problems",
+    ]);
+    expect(["stuck", "failed", "queued"].map((id) => countOf(page, id))).toEqual([3, 1, Number.NaN]);
   });
 
   it.each([true, false])("shows termination messages: %s", async (terminationMessages) => {

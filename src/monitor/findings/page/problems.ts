@@ -10,11 +10,11 @@ export interface FindingsState {
 export type ProblemList = "stuck" | "failed" | "queued" | "muted";
 
 export interface PageFindings {
-  /** Worst first: by severity, number of objects and age. */
+  /** The worst first, and then the newest. */
   readonly problems: readonly PageProblem[];
   /** Number of problems that do not fit. */
   readonly omitted: number;
-  /** Numbers of objects, including omitted ones. */
+  /** Numbers of problems, including omitted ones. */
   readonly totals: Readonly<Record<ProblemList | "critical", number>>;
   readonly checks: Readonly<Record<string, { readonly explanation: string; readonly healthyCase: string }>>;
 }
@@ -27,6 +27,8 @@ export interface PageProblem {
   /** The worst and oldest of its findings. */
   readonly finding: Omit<Finding, "ageSeconds" | "object"> & { readonly object: ObjectName };
   readonly size: number;
+  /** `old`: it is one of the problems from before the installation, which share one alert. */
+  readonly alert: "raised" | "old" | "none";
   /** The objects of its findings, each with its `ownerIdOf`. Empty if there is only one finding. */
   readonly members: readonly (ObjectName & { readonly id: string; readonly since: string | null })[];
 }

@@ -18,23 +18,29 @@ import {
 } from "../../../runtime/status/page/index.ts";
 import {
   logLines,
-  logSentence,
   type PageProblem,
   type ProblemList,
   WHY_NO_LOG,
   withLogLine,
+  withOutput,
 } from "../../findings/page/index.ts";
 import type { JobsPage as Page } from "./state.ts";
 
-/** Rows of a list on the first page. A link leads to all of them. */
-const FIRST_ROWS = { stuck: 20, failed: 5 };
+/** Rows on the first page. Links lead to all of them. */
+const FIRST_ROWS = 25;
+
+const ALERT_TEXTS: Readonly<Record<PageProblem["alert"], string>> = {
+  raised: "raises an alert",
+  old: "in the alert for old problems",
+  none: "no alert",
+};
 
 /** Returns the problems of a list that match the filter. */
-function problemsIn(page: Page, list: ProblemList): readonly PageProblem[] {
+function problemsIn(page: Page, ...lists: readonly ProblemList[]): readonly PageProblem[] {
   return page.state.findings.problems.filter(({ finding, members, ...problem }) => {
     const names = [finding.object, ...members].map(({ namespace, name }) => `${namespace}/${name}`);
     return (
-      problem.list === list &&
+      lists.includes(problem.list) &&
       matches(page, ...names, finding.owner.name, finding.check, finding.reason, finding.severity, finding.message)
     );
   });
@@ -49,18 +55,22 @@ function countOf({ size, members }: PageProblem): string {
   return pluralize(size, other ? "object" : kind);
 }
 
+/** Whether the problem is a cause that several objects share, such as a quota. */
+function isShared({ size, finding }: PageProblem): boolean {
+  return size > 1 && finding.cause !== undefined;
+}
+
+/** Names the workload, or the cause that several share. */
 function rowTitle(problem: PageProblem): string {
-  const { object, owner, cause } = problem.finding;
-  if (problem.size === 1) return object.name;
-  const hasOneOwner = cause === undefined && object.kind !== "Lease";
-  return `${countOf(problem)} ${hasOneOwner ? `of ${owner.kind} ${owner.name}` : "with one cause"}`;
+  const { owner, cause } = problem.finding;
+  return isShared(problem) ? `${cause}: ${countOf(problem)}` : owner.name;
 }
 
 export function problemHeadline(problem: PageProblem): string {
-  const { size, finding } = problem;
-  if (size === 1 || finding.object.kind === "Lease") return finding.headline;
+  const { finding } = problem;
+  if (!isShared(problem) || finding.object.kind === "Lease") return finding.headline;
   const verb = finding.state === "failed" ? "have failed" : `are ${finding.state}`;
-  return `${countOf(problem)} ${verb}${finding.cause ? ` because of ${finding.cause}` : ` under ${finding.owner.kind} ${finding.owner.name}`}`;
+  return `${countOf(problem)} ${verb} because of ${finding.cause}`;
 }
 
 function namespacesText({ finding, members }: PageProblem): string {
@@ -69,7 +79,11 @@ function namespacesText({ finding, members }: PageProblem): string {
 }
 
 export function whereOf(problem: PageProblem): string {
-  return `${problem.size > 1 ? "" : `${problem.finding.object.kind} `}in ${namespacesText(problem)}`;
+  return `${isShared(problem) ? "" : `${problem.finding.owner.kind} `}in ${namespacesText(problem)}`;
+}
+
+export function alertText({ alert, finding }: PageProblem): string {
+  return finding.silencedUntil === undefined ? ALERT_TEXTS[alert] : "silenced";
 }
 
 /** Renders a link to the details of a problem. Its id lets the focus return to it. */
@@ -78,12 +92,12 @@ export function openLink(view: View, { id }: PageProblem, text: string, classes 
 }
 
 function problemRow(page: Page, problem: PageProblem): Html {
-  const { check, severity, message, log, since, next, silencedUntil } = problem.finding;
+  const { check, severity, since, next } = problem.finding;
   const first = next[0]?.command;
   return html`<li class="row">${icon(toneOf(problem), toneOf(problem))}
     <div class="main"><p class="title"><span class="vh">${severity}: </span>${openLink(page.view, problem, rowTitle(problem))}
-      <span class="where">${whereOf(problem)}${silencedUntil && ", silenced"}</span>${page.added?.has(problem.id) === true && html` <span class="new">new</span>`}</p>
-      <p class="what">${withLogLine(message, log?.line)}</p>${first && html`<div class="command"><code>${first}</code></div>`}</div>
+      <span class="where">${whereOf(problem)}, ${alertText(problem)}</span>${page.added?.has(problem.id) === true && html` <span class="new">new</span>`}</p>
+      <p class="what">${withOutput(problem.finding)}</p>${first && html`<div class="command"><code>${first}</code></div>`}</div>
     <a class="check" href="${linkTo(page.view, { q: check })}" title="Only ${check}">${check}</a><span class="age">${age(since, page.now)}</span>
     ${first && html`<button class="button quiet only-icon copy needs-js" type="button" data-copy="${first}" aria-label="Copy the next command for ${rowTitle(problem)}">${icon("copy")}</button>`}</li>`;
 }
@@ -92,29 +106,25 @@ function rows(page: Page, problems: readonly PageProblem[]): Content {
   return problems.length > 0 && html`<ol class="rows">${problems.map((problem) => problemRow(page, problem))}</ol>`;
 }
 
-/** Renders the first problems of a list. The link to the others is a query, which also works without the script. */
-function shortList(
-  page: Page,
-  list: "stuck" | "failed",
-  problems: readonly PageProblem[],
-  render: typeof rows,
-): Content {
-  const { show, q } = page.view;
-  if (show || q || problems.length <= FIRST_ROWS[list]) return render(page, problems);
-  return html`${render(page, problems.slice(0, FIRST_ROWS[list]))}<p class="after"><a href="?show=${list}">Show ${problems.length - FIRST_ROWS[list]} more</a></p>`;
+/** Renders the stuck and failed workloads as one list. Omits `answered`, which heads the page already. */
+export function problemList(page: Page, answered?: PageProblem): Content {
+  const problems = problemsIn(page, "stuck", "failed").filter((problem) => problem !== answered);
+  const { q } = page.view;
+  if (problems.length === 0 && !q) return false;
+  const title = answered ? "Other problems" : "Problems";
+  const note = `${pluralize(problems.length, "problem")}, worst and newest first`;
+  const isCut = !q && problems.length > FIRST_ROWS;
+  // The links are queries, which also work without the script.
+  const content = isCut
+    ? html`${rows(page, problems.slice(0, FIRST_ROWS))}<p class="after">And ${problems.length - FIRST_ROWS} more. Show all that <a href="?show=stuck">are stuck</a> or <a href="?show=failed">have failed</a>.</p>`
+    : rows(page, problems);
+  return section(page, { id: "stuck", title, note, empty: "Nothing is stuck.", showsMatches: true }, content);
 }
 
-/** Renders the list of stuck problems: groups of findings with one root cause. Omits `answered`, which heads the page already. */
-export function stuckList(page: Page, answered?: PageProblem): Content {
-  const problems = problemsIn(page, "stuck").filter((problem) => problem !== answered);
-  if (problems.length === 0 && !page.view.show && !page.view.q) return false;
-  const title = answered?.list === "stuck" ? "Also stuck" : "Stuck";
-  const note = `${pluralize(problems.length, "cause")}, worst first`;
-  return section(
-    page,
-    { id: "stuck", title, note, empty: "Nothing is stuck.", showsMatches: true },
-    shortList(page, "stuck", problems, rows),
-  );
+export function stuckList(page: Page): Content {
+  const problems = problemsIn(page, "stuck");
+  const note = `${pluralize(problems.length, "problem")}, worst and newest first`;
+  return section(page, { id: "stuck", title: "Stuck", note, empty: "Nothing is stuck." }, rows(page, problems));
 }
 
 export function queuedList(page: Page): Content {
@@ -134,31 +144,14 @@ export function foldedProblems(page: Page): Content {
   });
 }
 
-export function failedList(page: Page, answered?: PageProblem): Content {
-  const problems = problemsIn(page, "failed").filter((problem) => problem !== answered);
-  if (problems.length === 0 && !page.view.show) return false;
-  const empty = "No failure needs attention.";
+export function failedList(page: Page): Content {
+  const problems = problemsIn(page, "failed");
+  const note = `${pluralize(problems.length, "workload")} whose last run failed`;
   return section(
     page,
-    {
-      id: "failed",
-      title: answered?.list === "failed" ? "Also failed" : "Failed Jobs",
-      note: "The last run of each owner",
-      empty,
-    },
-    shortList(page, "failed", problems, failures),
+    { id: "failed", title: "Failed", note, empty: "No failure needs attention." },
+    rows(page, problems),
   );
-}
-
-function failures(page: Page, problems: readonly PageProblem[]): Content {
-  const items = problems.map((problem) => {
-    const { message, terminationMessage, log, next } = problem.finding;
-    const line = log?.line && logSentence(log.line);
-    const said = log?.line?.isCause ? line : (terminationMessage ?? line);
-    return html`<li data-copy="${next[0]?.command}">${icon("failed", "critical")}<b>${openLink(page.view, problem, rowTitle(problem))}</b><span class="soft nowrap">${failedSince(problem, page.now)}</span>
-      <span class="under">${whereOf(problem)}</span><span class="under">${message}</span>${said && html`<code class="said">${said}</code>`}</li>`;
-  });
-  return items.length > 0 && html`<ul class="notes">${items}</ul>`;
 }
 
 /** A streak is as old as its first failure. */
@@ -169,7 +162,10 @@ function failedSince({ finding: { since, failedInARow } }: PageProblem, now: Pag
 /** Renders the details of one problem, next to the others of its list. */
 export function detail(page: Page, problem: PageProblem): Html {
   const { view, now } = page;
-  const filtered = problemsIn(page, problem.list);
+  const filtered =
+    problem.list === "stuck" || problem.list === "failed"
+      ? problemsIn(page, "stuck", "failed")
+      : problemsIn(page, problem.list);
   const others = filtered.includes(problem) ? filtered : [problem];
   const index = others.indexOf(problem);
   const go = (id: string | undefined, text: string, key: string): Content =>
@@ -179,9 +175,9 @@ export function detail(page: Page, problem: PageProblem): Html {
     (
       other,
     ) => html`<li><a href="${linkTo(view, { finding: other.id })}" aria-current="${String(other === problem)}">${icon(toneOf(other), toneOf(other))}
-      <b>${rowTitle(other)}</b><span class="soft nowrap">${age(other.finding.since, now)}</span><small>${other.finding.check}<span class="vh">, ${other.finding.severity}</span></small></a></li>`,
+      <b>${rowTitle(other)}</b><span class="soft nowrap">${age(other.finding.since, now)}</span><small>${whereOf(other)}, ${other.finding.check}<span class="vh">, ${other.finding.severity}</span></small></a></li>`,
   );
-  return html`<div class="split" id="detail"><nav class="list" aria-label="Findings"><h2>${pluralize(others.length, "cause")}, worst first</h2><ol>${items}</ol></nav>
+  return html`<div class="split" id="detail"><nav class="list" aria-label="Findings"><h2>${pluralize(others.length, "problem")}, worst first</h2><ol>${items}</ol></nav>
     <article class="detail"><p class="nav">${go("", "Back", "Esc")}${go(others[index - 1]?.id, "Previous", "k")}${go(others[index + 1]?.id, "Next", "j")}<span>${index + 1} of ${others.length}</span></p>
     ${stateLine(page, toneOf(problem), problem.finding.since)}<h1 tabindex="-1">${problemHeadline(problem)}</h1>${explanation(page, problem)}</article></div>`;
 }
@@ -193,6 +189,7 @@ function explanation(page: Page, problem: PageProblem): Html {
     Namespace: namespacesText(problem),
     Owner: `${owner.kind} ${owner.name}`,
     Check: check,
+    Alert: alertText(problem),
     "Silenced until": silencedUntil,
   };
   const members = problem.members.map(({ kind, namespace, name, since }) => {

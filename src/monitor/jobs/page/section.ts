@@ -1,10 +1,12 @@
 import { type Answer, html, type PageState, pluralize, type Section } from "../../../runtime/status/page/index.ts";
 import { logLines, type PageProblem, type ProblemList, withOutput } from "../../findings/page/index.ts";
 import {
+  alertText,
   failedList,
   foldedProblems,
   problemHeadline,
   openLink,
+  problemList,
   queuedList,
   stuckList,
   toneOf,
@@ -12,15 +14,13 @@ import {
 } from "./lists.ts";
 import type { JobsPage, JobsState } from "./state.ts";
 
+/** With more problems, the list needs the room that the log excerpt of the first one would take. */
+const FEW_PROBLEMS = 3;
+
 /** The part of the status page that lists failed and stuck objects. `answers` offers its worst problem as the page's headline. */
 export const stuckSection: Section<PageState & JobsState> = {
   place: "top",
-  render: (page, answer) => [
-    // The list of failed Jobs is short, and would be out of sight after that of stuck ones.
-    answer && failedList(page, answered(page, answer)),
-    answer && stuckList(page, answered(page, answer)),
-    foldedProblems(page),
-  ],
+  render: (page, answer) => [answer && problemList(page, answered(page, answer)), foldedProblems(page)],
   lists: (page) => ({ stuck: () => stuckList(page), queued: () => queuedList(page) }),
   answers: (state) => worstOf(state, "stuck"),
   counters({ findings: { totals } }) {
@@ -33,7 +33,7 @@ export const stuckSection: Section<PageState & JobsState> = {
     const note = counts.filter(Boolean).join(", ") || "Jobs and related objects";
     return [
       ["stuck", "Stuck", totals.stuck, totals.critical > 0 ? "critical" : "warning", note],
-      ["failed", "Failed", totals.failed, "warning", "last runs"],
+      ["failed", "Failed", totals.failed, "warning", "workloads"],
       ["queued", "Queued", totals.queued, "calm", "by design"],
     ];
   },
@@ -58,9 +58,10 @@ function worstOf({ findings }: JobsState, list: ProblemList): readonly Answer[] 
   const { next, since, check, log } = problem.finding;
   const why = withOutput(problem.finding);
   // An excerpt of one line is in `why` already.
-  const quote = log?.excerpt && log.excerpt.length > 1 && logLines(log.excerpt);
+  const hasRoom = findings.totals.stuck + findings.totals.failed <= FEW_PROBLEMS;
+  const quote = hasRoom && log?.excerpt && log.excerpt.length > 1 && logLines(log.excerpt);
   const more: Answer["more"] = (view) =>
-    html`${openLink(view, problem, "Evidence and next steps", "needs-js")}<span class="soft">${whereOf(problem)}, check ${check}</span>`;
+    html`${openLink(view, problem, "Evidence and next steps", "needs-js")}<span class="soft">${whereOf(problem)}, ${alertText(problem)}, check ${check}</span>`;
   return [
     {
       id: problem.id,

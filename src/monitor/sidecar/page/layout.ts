@@ -8,13 +8,14 @@ import {
   type PageState,
   pluralize,
   queuesSection,
+  type Section,
   syncPeriodSection,
 } from "../../../runtime/status/page/index.ts";
 import type { ControllersState } from "../../controllers/index.ts";
 import { brokenControllersSection, controllersSection } from "../../controllers/page/index.ts";
 import { cronJobsSection, type CronJobsState } from "../../cronjobs/page/index.ts";
 import { openProblem, packFindings, unpackFindings } from "../../findings/page/index.ts";
-import { detail, failedSection, problemHeadline, type JobsState, stuckList } from "../../jobs/page/index.ts";
+import { detail, failedSection, problemHeadline, problemList, type JobsState } from "../../jobs/page/index.ts";
 import { targetsSection, type TargetsState } from "../../targets/page/index.ts";
 import { stuckObjectsSection, withoutControllerLeases } from "./leases.ts";
 
@@ -28,7 +29,7 @@ const findingList: FindingList<SidecarPageState> = {
     const problem = openProblem(page);
     return problem && detail(page, problem);
   },
-  matches: stuckList,
+  matches: problemList,
   notListed({ findings: { problems, omitted } }) {
     const isCut = problems.some(({ size, members }) => size > Math.max(1, members.length));
     return omitted > 0 || isCut
@@ -74,6 +75,18 @@ function allClear({
   };
 }
 
+/** While Jobs have problems, counters at zero would only push their list down. A counter that admits to an unknown stays. */
+function withoutZeros(section: Section<SidecarPageState>): Section<SidecarPageState> {
+  return {
+    ...section,
+    counters(state) {
+      const all = section.counters?.(state) ?? [];
+      const { stuck, failed } = state.findings.totals;
+      return stuck + failed > 1 ? all.filter(([, , count, , note]) => count > 0 || note.includes("unknown")) : all;
+    },
+  };
+}
+
 /** The status page of the sidecar: its sections in order, and what it says if nothing is stuck or if it cannot tell. */
 export const monitorLayout: Layout<SidecarPageState> = {
   name: "Stalewatch",
@@ -87,10 +100,13 @@ export const monitorLayout: Layout<SidecarPageState> = {
     cronJobsSection,
     targetsSection,
     // Only the sidecar's own requeues can be late, so a count of 0 would suggest more than is known.
-    { ...queuesSection, counters: (state) => queuesSection.counters?.(state).filter(([, , count]) => count > 0) ?? [] },
+    {
+      ...queuesSection,
+      counters: (state: SidecarPageState) => queuesSection.counters?.(state).filter(([, , count]) => count > 0) ?? [],
+    },
     // The sidecar's own controllers rarely matter, so it shows them only if they need a change.
     syncPeriodSection(({ decision }) => decision === "change" || decision === "add-workers"),
-  ],
+  ].map(withoutZeros),
   findings: findingList,
   reconnect: "kubectl -n stalewatch port-forward deploy/stalewatch 8083",
   ownProblem,

@@ -14,14 +14,14 @@ function isOfController({ list, finding: { object } }: PageProblem, { controller
   });
 }
 
-/** Removes the Leases of such controllers from the totals, and from the list unless other objects are stuck because of them. */
+/** Removes the Leases of such controllers from the list and the totals, unless other objects are stuck because of them. */
 export function withoutControllerLeases(state: LeasesPageState): LeasesPageState {
   const { problems, totals } = state.findings;
-  const leases = problems.filter((problem) => isOfController(problem, state));
+  const leases = problems.filter((problem) => problem.size === 1 && isOfController(problem, state));
   const critical = leases.filter(({ finding }) => finding.severity === "critical");
   const findings = {
     ...state.findings,
-    problems: problems.filter((problem) => problem.size > 1 || !leases.includes(problem)),
+    problems: problems.filter((problem) => !leases.includes(problem)),
     totals: { ...totals, stuck: totals.stuck - leases.length, critical: totals.critical - critical.length },
   };
   return { ...state, findings };
