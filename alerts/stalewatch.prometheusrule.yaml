@@ -105,10 +105,18 @@ spec:
             )
     - name: stalewatch.jobs
       rules:
-        # The clusters in which a sidecar was scraped in the last 3 minutes.
-        - record: cluster:stalewatch_internal_sidecar:group
+        # When the first sidecar started, for as long as one is scraped. A sidecar without a state directory forgets
+        # that when it restarts, so the rule keeps its own last value. One that exports neither time gets a minute
+        # for its first list.
+        - record: cluster:stalewatch_installed:timestamp
           expr: |-
-            group by (cluster) (last_over_time(stalewatch_check_threshold_seconds[3m]))
+            min by (cluster) (
+              last_over_time(cluster:stalewatch_installed:timestamp[7d])
+              or stalewatch_installed_timestamp_seconds
+              or stalewatch_check_start_timestamp_seconds
+              or group by (cluster) (stalewatch_check_threshold_seconds) * (time() + 60)
+            )
+            and on (cluster) last_over_time(stalewatch_check_threshold_seconds[3m])
         # The findings that a stale kube-controller-manager or a silent Kueue explains. Those have alerts of their
         # own.
         - record: cause:stalewatch_explained:group
@@ -121,8 +129,28 @@ spec:
                 stalewatch_controller_finding_since_timestamp_seconds{program="kueue", check="no-answer", severity!="info"}[10m]
               )
             )
-        # The alert that the sidecar has chosen for each workload, and since when that workload has been in trouble.
-        # An alert continues while a restarted sidecar sees its problem, but has lost its age.
+        # A sidecar up to 0.7.0 chooses no alerts, so each of its findings that is a root cause raises one.
+        - record: owner:stalewatch_internal_older_sidecar_since:min
+          expr: |-
+            label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(
+              label_join(
+                (
+                  stalewatch_stuck_since_timestamp_seconds{severity!="info", reason!="LeaseNotRenewed"}
+                  or stalewatch_failed_since_timestamp_seconds{severity!="info"}
+                )
+                unless on (cluster, job, instance) stalewatch_installed_timestamp_seconds
+                unless on (cluster, namespace, owner_kind, owner_name, check)
+                  last_over_time(stalewatch_stuck_since_timestamp_seconds{caused_by!=""}[10m]),
+                "scope", ",", "severity", "cause", "namespace"
+              ),
+              "alert", "StalewatchJobOwnerStuck", "", ""),
+              "alert", "StalewatchJobStuck", "resource", "jobs|pods"),
+              "alert", "StalewatchJobFailed", "check", "job-failed"),
+              "alert", "StalewatchJobsBlocked", "cause", ".+"),
+              "scope", "cluster", "scope", "[^,]*,scheduler default-scheduler,.*"),
+              "alert_namespace", "$1", "scope", "warning,.*,(.*)")
+        # The alert that the sidecar has chosen for each workload, if the trouble began after the installation. An
+        # alert continues while a restarted sidecar sees its problem, but has lost its age.
         - record: owner:stalewatch_internal_alert_since:min
           expr: |-
             label_replace(
@@ -132,11 +160,20 @@ spec:
                   or last_over_time(stalewatch_finding_alert_since_timestamp_seconds[150s])
                     unless on (cluster, job, instance) stalewatch_check_threshold_seconds
                 )
-                or last_over_time(stalewatch_finding_alert_since_timestamp_seconds[1h])
+                or owner:stalewatch_internal_older_sidecar_since:min
+                or (last_over_time(stalewatch_finding_alert_since_timestamp_seconds[1h]) or last_over_time(owner:stalewatch_internal_older_sidecar_since:min[1h]))
                   and on (cluster, namespace, owner_kind, owner_name, check) stalewatch_finding_undated_info
               ),
               "namespace", "$1", "namespace", "(.+)")
+            >= on (cluster) group_left () cluster:stalewatch_installed:timestamp
             unless on (cluster, check, cause) cause:stalewatch_explained:group
+        # The workloads whose trouble began before the installation.
+        - record: owner:stalewatch_internal_old:group
+          expr: |-
+            group by (cluster, namespace, owner_kind, owner_name) (
+              (last_over_time(stalewatch_finding_alert_since_timestamp_seconds[150s]) or last_over_time(owner:stalewatch_internal_older_sidecar_since:min[150s]))
+              < on (cluster) group_left () cluster:stalewatch_installed:timestamp
+            )
         # How many workloads each cause blocks, with the program behind that cause. A warning counts per namespace,
         # for its team, and a critical cause or kube-scheduler once for the cluster.
         - record: cause:stalewatch_internal_blocked_owners:count
@@ -164,21 +201,26 @@ spec:
           annotations:
             summary: >-
               {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ .
-              }}/{{ end }}{{ $labels.owner_name }} {{ with printf `time() * stalewatch_finding_alert_info{cluster=%q,
-              namespace=%q, owner_kind=%q, owner_name=%q, check=%q}` (or $labels.cluster "") (or $labels.namespace "")
+              }}/{{ end }}{{ $labels.owner_name }} {{ with printf `time() * (stalewatch_finding_alert_info{cluster=%q,
+              namespace=%q, owner_kind=%q, owner_name=%q, check=%q} or on (cluster) stalewatch_finding_info{cluster=%q,
+              namespace=%q, owner_kind=%q, owner_name=%q, check=%q})` (or $labels.cluster "") (or $labels.namespace "")
+              $labels.owner_kind $labels.owner_name $labels.check (or $labels.cluster "") (or $labels.namespace "")
               $labels.owner_kind $labels.owner_name $labels.check | query }}{{ with sortByLabel "owner_name" . | first
-              }}{{ with .Labels }}{{ .state }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{
-              with .first_message }}. It began with: {{ . }}{{ end }}{{ end }} (as of {{ .Value | humanizeTimestamp |
-              printf "%.16s" }} UTC){{ end }}{{ else }}has a problem: {{ $labels.check }}{{ range query "vector(time())"
-              }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
+              }}{{ with .Labels }}{{ or .state "is stuck" }}: {{ .message }}{{ with .log_line }}. Its log says: {{ .
+              }}{{ end }}{{ with .first_message }}. It began with: {{ . }}{{ end }}{{ end }} (as of {{ .Value |
+              humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}is stuck: {{ $labels.check }}{{ range query
+              "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
             description: >-
               This began {{ $value | humanizeDuration }} ago. Next: {{ range printf `topk(1,
-              stalewatch_check_sidecar_info{cluster=%q} and on (job, instance) stalewatch_finding_alert_info{cluster=%q,
-              namespace=%q, owner_kind=%q, owner_name=%q, check=%q})` (or $labels.cluster "") (or $labels.cluster "")
-              (or $labels.namespace "") $labels.owner_kind $labels.owner_name $labels.check | query }}kubectl -n {{
-              .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{
-              with $labels.namespace }} -n {{ . }}{{ end }} --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch
-              jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}{{ end }}
+              stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
+              (stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q} or on
+              (cluster) stalewatch_finding_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q}))` (or
+              $labels.cluster "") (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind
+              $labels.owner_name $labels.check (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind
+              $labels.owner_name $labels.check | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec deploy/{{
+              .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}
+              --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{
+              end }}{{ end }}
         # Fires if the last run of a CronJob or another Job has failed, or keeps failing. There is one alert for
         # each workload, so retries, the next failed run and the deletion of a run raise no new one.
         - alert: StalewatchJobFailed
@@ -193,18 +235,22 @@ spec:
           annotations:
             summary: >-
               {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ .
-              }}/{{ end }}{{ $labels.owner_name }} {{ with printf `time() * stalewatch_finding_alert_info{cluster=%q,
-              namespace=%q, owner_kind=%q, owner_name=%q, check=%q}` (or $labels.cluster "") (or $labels.namespace "")
+              }}/{{ end }}{{ $labels.owner_name }} {{ with printf `time() * (stalewatch_finding_alert_info{cluster=%q,
+              namespace=%q, owner_kind=%q, owner_name=%q, check=%q} or on (cluster) stalewatch_finding_info{cluster=%q,
+              namespace=%q, owner_kind=%q, owner_name=%q, check=%q})` (or $labels.cluster "") (or $labels.namespace "")
+              $labels.owner_kind $labels.owner_name $labels.check (or $labels.cluster "") (or $labels.namespace "")
               $labels.owner_kind $labels.owner_name $labels.check | query }}{{ with sortByLabel "owner_name" . | first
-              }}{{ with .Labels }}{{ .state }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{
-              with .first_message }}. It began with: {{ . }}{{ end }}{{ end }} (as of {{ .Value | humanizeTimestamp |
-              printf "%.16s" }} UTC){{ end }}{{ else }}has a problem: {{ $labels.check }}{{ range query "vector(time())"
-              }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
+              }}{{ with .Labels }}{{ or .state "has failed" }}: {{ .message }}{{ with .log_line }}. Its log says: {{ .
+              }}{{ end }}{{ with .first_message }}. It began with: {{ . }}{{ end }}{{ end }} (as of {{ .Value |
+              humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}has failed: {{ $labels.check }}{{ range query
+              "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
             description: >-
               This began {{ $value | humanizeDuration }} ago. If the Job is gone, only the sidecar still knows it. Next:
               {{ range printf `topk(1, stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
-              stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q})` (or
+              (stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q} or on
+              (cluster) stalewatch_finding_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q}))` (or
               $labels.cluster "") (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind
+              $labels.owner_name $labels.check (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind
               $labels.owner_name $labels.check | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec deploy/{{
               .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}
               --logs --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ with $labels.namespace }} -n {{
@@ -223,18 +269,22 @@ spec:
           annotations:
             summary: >-
               {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ .
-              }}/{{ end }}{{ $labels.owner_name }} {{ with printf `time() * stalewatch_finding_alert_info{cluster=%q,
-              namespace=%q, owner_kind=%q, owner_name=%q, check=%q}` (or $labels.cluster "") (or $labels.namespace "")
+              }}/{{ end }}{{ $labels.owner_name }} {{ with printf `time() * (stalewatch_finding_alert_info{cluster=%q,
+              namespace=%q, owner_kind=%q, owner_name=%q, check=%q} or on (cluster) stalewatch_finding_info{cluster=%q,
+              namespace=%q, owner_kind=%q, owner_name=%q, check=%q})` (or $labels.cluster "") (or $labels.namespace "")
+              $labels.owner_kind $labels.owner_name $labels.check (or $labels.cluster "") (or $labels.namespace "")
               $labels.owner_kind $labels.owner_name $labels.check | query }}{{ with sortByLabel "owner_name" . | first
-              }}{{ with .Labels }}{{ .state }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{
-              with .first_message }}. It began with: {{ . }}{{ end }}{{ end }} (as of {{ .Value | humanizeTimestamp |
-              printf "%.16s" }} UTC){{ end }}{{ else }}has a problem: {{ $labels.check }}{{ range query "vector(time())"
-              }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
+              }}{{ with .Labels }}{{ or .state "is stuck" }}: {{ .message }}{{ with .log_line }}. Its log says: {{ .
+              }}{{ end }}{{ with .first_message }}. It began with: {{ . }}{{ end }}{{ end }} (as of {{ .Value |
+              humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}is stuck: {{ $labels.check }}{{ range query
+              "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
             description: >-
               This began {{ $value | humanizeDuration }} ago. Its Jobs do not start, or do not finish. Next: {{ range
               printf `topk(1, stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
-              stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q})` (or
+              (stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q} or on
+              (cluster) stalewatch_finding_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q}))` (or
               $labels.cluster "") (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind
+              $labels.owner_name $labels.check (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind
               $labels.owner_name $labels.check | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec deploy/{{
               .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}
               --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{
@@ -260,20 +310,23 @@ spec:
           annotations:
             summary: >-
               {{ with $labels.cluster }}[{{ . }}] {{ end }}Jobs are blocked by {{ $labels.cause }}{{ with printf `time()
-              * stalewatch_finding_alert_info{cluster=%q, alert="StalewatchJobsBlocked", cause=%q, namespace=~%q}` (or
-              $labels.cluster "") $labels.cause (or $labels.namespace ".*") | query }}{{ with sortByLabel "owner_name" .
-              | first }}{{ with .Labels }}{{ if not $labels.namespace }}, among them {{ .namespace }}/{{ .owner_name
-              }}{{ end }}: {{ .message }}{{ end }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end
-              }}{{ else }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }}
-              UTC){{ end }}{{ end }}
+              * (stalewatch_finding_alert_info{cluster=%q, cause=%q, namespace=~%q} or on (cluster)
+              stalewatch_finding_info{cluster=%q, cause=%q, namespace=~%q})` (or $labels.cluster "") $labels.cause (or
+              $labels.namespace ".*") (or $labels.cluster "") $labels.cause (or $labels.namespace ".*") | query }}{{
+              with sortByLabel "owner_name" . | first }}{{ with .Labels }}{{ if not $labels.namespace }}, among them {{
+              .namespace }}/{{ .owner_name }}{{ end }}: {{ .message }}{{ end }} (as of {{ .Value | humanizeTimestamp |
+              printf "%.16s" }} UTC){{ end }}{{ else }}{{ range query "vector(time())" }} (as of {{ .Value |
+              humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
             description: >-
               Affected Jobs and CronJobs: {{ $value }}. They raise no alerts of their own. Next: {{ range printf
               `topk(1, stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
-              stalewatch_finding_alert_info{cluster=%q, alert="StalewatchJobsBlocked", cause=%q, namespace=~%q})` (or
-              $labels.cluster "") (or $labels.cluster "") $labels.cause (or $labels.namespace ".*") | query }}kubectl -n
-              {{ .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{
-              with $labels.namespace }} -n {{ . }}{{ end }} --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch
-              jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}{{ end }}
+              (stalewatch_finding_alert_info{cluster=%q, cause=%q, namespace=~%q} or on (cluster)
+              stalewatch_finding_info{cluster=%q, cause=%q, namespace=~%q}))` (or $labels.cluster "") (or
+              $labels.cluster "") $labels.cause (or $labels.namespace ".*") (or $labels.cluster "") $labels.cause (or
+              $labels.namespace ".*") | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec deploy/{{
+              .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}
+              --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{
+              end }}{{ end }}
         # Since when each lease has been expired.
         - record: lease:stalewatch_internal_expired_since:min
           expr: |-
@@ -315,7 +368,7 @@ spec:
         # installation causes no flood of alerts.
         - alert: StalewatchOldFindings
           expr: |-
-            count by (cluster) (group by (cluster, namespace, owner_kind, owner_name) (owner:stalewatch_internal_alert_since:min{alert="StalewatchOldFindings"}))
+            count by (cluster) (owner:stalewatch_internal_old:group)
           for: 5m
           keep_firing_for: 10m
           labels:
@@ -323,18 +376,17 @@ spec:
           annotations:
             summary: >-
               {{ with $labels.cluster }}[{{ . }}] {{ end }}Jobs and CronJobs with problems from before Stalewatch was
-              installed: {{ $value }}{{ with printf `group by (namespace, owner_name)
-              (owner:stalewatch_internal_alert_since:min{cluster=%q, alert="StalewatchOldFindings"})` (or
+              installed: {{ $value }}{{ with printf `owner:stalewatch_internal_old:group{cluster=%q}` (or
               $labels.cluster "") | query }} ({{ range $i, $_ := sortByLabel "owner_name" . }}{{ if lt $i 8 }}{{ if $i
               }}, {{ end }}{{ with .Labels.namespace }}{{ . }}/{{ end }}{{ .Labels.owner_name }}{{ else if eq $i 8 }}
               and more{{ end }}{{ end }}){{ end }}{{ range query "vector(time())" }} (as of {{ .Value |
               humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
             description: >-
               They raise no alerts of their own until a run has succeeded. Next: {{ range printf `topk(1,
-              stalewatch_check_sidecar_info{cluster=%q} and on (job, instance) stalewatch_finding_alert_info{cluster=%q,
-              alert="StalewatchOldFindings"})` (or $labels.cluster "") (or $labels.cluster "") | query }}kubectl -n {{
-              .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs
-              --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ end }}
+              stalewatch_check_sidecar_info{cluster=%q} and on (job, instance) stalewatch_finding_info{cluster=%q})` (or
+              $labels.cluster "") (or $labels.cluster "") | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec
+              deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs --sidecar {{ .Labels.sidecar_address
+              }}{{ else }}stalewatch jobs{{ end }}
     - name: stalewatch.apiserver
       rules:
         # The types for which most consistent reads gave up on the watch cache after 3 s. It counts per replica of
@@ -1230,9 +1282,9 @@ spec:
         # cluster that writes to a remote Prometheus may send nothing at all.
         - alert: StalewatchDown
           expr: |-
-            group by (cluster) (last_over_time(cluster:stalewatch_internal_sidecar:group[1d]))
-              unless on (cluster) cluster:stalewatch_internal_sidecar:group
-            or absent_over_time(cluster:stalewatch_internal_sidecar:group[1d])
+            group by (cluster) (last_over_time(cluster:stalewatch_installed:timestamp[1d]))
+              unless on (cluster) cluster:stalewatch_installed:timestamp
+            or absent_over_time(cluster:stalewatch_installed:timestamp[1d])
           for: 5m
           keep_firing_for: 6m
           labels:
@@ -1588,16 +1640,6 @@ spec:
             )
     - name: stalewatch.unused-by-alerts.jobs
       rules:
-        # When the first sidecar started, for as long as one is scraped. The rule reads its own last value to
-        # outlast restarts, and gives a sidecar that does not export its start a minute for its first list.
-        - record: cluster:stalewatch_installed:timestamp
-          expr: |-
-            min by (cluster) (
-              last_over_time(cluster:stalewatch_installed:timestamp[7d])
-              or stalewatch_check_start_timestamp_seconds
-              or group by (cluster) (stalewatch_check_threshold_seconds) * (time() + 60)
-            )
-            and on (cluster) last_over_time(stalewatch_check_threshold_seconds[3m])
         # Since when each owner of Jobs has had a problem that is a root cause. An effect stays out for 10 more
         # minutes, because it may outlast its cause. A problem stays while a new sidecar sees it, but does not know
         # its age.

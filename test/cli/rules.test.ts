@@ -107,7 +107,8 @@ describe("stalewatch rules", () => {
 
   it.skipIf(promtoolMissing)("turns any key of --owner-labels into a label that promtool accepts", async () => {
     const { out } = await stalewatch("rules", "--owner-labels", "team,app.kubernetes.io/name,3scale,group,on,team");
-    for (const name of ["team", "app_kubernetes_io_name", "_3scale"]) expect(out).toContain(`"${name}", "$1", "label_${name}"`);
+    for (const name of ["team", "app_kubernetes_io_name", "_3scale"])
+      expect(out).toContain(`"${name}", "$1", "label_${name}"`);
     expect(promtoolOn(out, ["check", "rules", "--lint-fatal"])).toBe("");
   });
 

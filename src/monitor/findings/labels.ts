@@ -27,7 +27,6 @@ export const JOB_ALERTS = {
   failed: "StalewatchJobFailed",
   ownerStuck: "StalewatchJobOwnerStuck",
   blocked: "StalewatchJobsBlocked",
-  old: "StalewatchOldFindings",
 } as const;
 
 /** Checks whose metrics have an empty `cause` label. Each owner may need a fix of its own, so each gets its own alert. */

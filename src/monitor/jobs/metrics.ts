@@ -119,6 +119,14 @@ export function alertSinceWith(names: readonly string[]): MetricDefinition {
   };
 }
 
+export const installed: MetricDefinition<never> = {
+  name: "stalewatch_installed_timestamp_seconds",
+  type: "gauge",
+  help: "Unix time at which the sidecar first started, according to its state directory. Without one, the start of this process.",
+  labels: {},
+  stability: "ALPHA",
+};
+
 export const alertInfo: MetricDefinition = {
   name: "stalewatch_finding_alert_info",
   type: "gauge",
@@ -196,6 +204,7 @@ export const jobsMetrics: readonly MetricDefinition[] = [
   failedDeleted,
   alertSinceWith([]),
   alertInfo,
+  installed,
   stuckObjects,
   silencedObjects,
   runningJobs,

@@ -1,6 +1,6 @@
 import { getOrCreate } from "../../runtime/base/index.ts";
 import { checks, isAboutRun } from "../checks/index.ts";
-import { byAge, causeLabel, type Finding, JOB_ALERTS, raisesAlert } from "../findings/index.ts";
+import { byAge, causeLabel, type Finding, raisesAlert } from "../findings/index.ts";
 import {
   type ObjectName,
   ownerIdOf,
@@ -29,7 +29,7 @@ export function pageFindings(findings: readonly Finding[], alerts: readonly Work
     Map.groupBy(findings, (finding) => groupId(rootOf(finding))),
     ([id, members]) => {
       const root = rootOf(members[0] as Finding);
-      return { id, members, root, alert: alertOf(root, byWorkload.get(workloadKeyOf(root)) ?? []) };
+      return { id, members, root, raisesAlert: hasAlert(root, byWorkload.get(workloadKeyOf(root)) ?? []) };
     },
   );
   groups.sort(worstAndNewestFirst);
@@ -52,32 +52,32 @@ export function pageFindings(findings: readonly Finding[], alerts: readonly Work
   };
 }
 
-interface ProblemGroup extends Pick<PageProblem, "id" | "alert"> {
+interface ProblemGroup extends Pick<PageProblem, "id" | "raisesAlert"> {
   readonly root: Finding;
   readonly members: readonly Finding[];
 }
 
-function alertOf(root: Finding, ofWorkload: readonly WorkloadAlert[]): PageProblem["alert"] {
-  if (listFor(root) === "muted") return "none";
-  const own = ofWorkload.filter(({ finding }) =>
+function hasAlert(root: Finding, ofWorkload: readonly WorkloadAlert[]): boolean {
+  if (listFor(root) === "muted") return false;
+  // A missing leader has a rule of its own.
+  if (root.reason === "LeaseNotRenewed") return raisesAlert(root);
+  return ofWorkload.some(({ finding }) =>
     finding && isAboutRun(root) ? isAboutRun(finding) : finding?.check === root.check,
   );
-  if (own.length > 0) return own.every(({ name }) => name === JOB_ALERTS.old) ? "old" : "raised";
-  // A missing leader has a rule of its own.
-  return root.object.kind === "Lease" && raisesAlert(root) ? "raised" : "none";
 }
 
 function worstAndNewestFirst(a: ProblemGroup, b: ProblemGroup): number {
   const sharing = ({ root, members }: ProblemGroup): number => (root.cause === undefined ? 1 : members.length);
   return (
     Number(b.root.severity === "critical") - Number(a.root.severity === "critical") ||
-    Number(b.alert === "raised") - Number(a.alert === "raised") ||
+    Number(b.raisesAlert) - Number(a.raisesAlert) ||
     sharing(b) - sharing(a) ||
     byAge(b.root, a.root)
   );
 }
 
-function buildProblem({ id, root, members: all, alert }: ProblemGroup): PageProblem {
+function buildProblem(group: ProblemGroup): PageProblem {
+  const { id, root, members: all } = group;
   // Ages would change the state all the time, and UIDs cannot be compressed.
   const { ageSeconds: _, cause, ...others } = root;
   // The page names only a cause that several findings share.
@@ -90,7 +90,7 @@ function buildProblem({ id, root, members: all, alert }: ProblemGroup): PageProb
     list: listFor(root),
     finding: { ...finding, object: objectName(root) },
     size: all.length,
-    alert,
+    raisesAlert: group.raisesAlert,
     members,
   };
 }

@@ -12,18 +12,12 @@ export const sidecarInfo: MetricDefinition<"sidecar_namespace" | "sidecar_name" 
 /** The name of a Deployment, the hash of its template, and a generated suffix. */
 const POD_OF_DEPLOYMENT = /^([-a-z\d]+)-[4-9bcdf]{6,10}-[b-df-hj-np-tv-xz24-9]{5}$/;
 
-/** Returns the Deployment that a pod belongs to, according to its name. */
-export function deploymentOf(pod: ObjectRef | undefined): Required<ObjectRef> | undefined {
-  const name = POD_OF_DEPLOYMENT.exec(pod?.name ?? "")?.[1];
-  return pod?.namespace && name ? { namespace: pod.namespace, name } : undefined;
-}
-
 /** Exports the Deployment and not the pod, which may be gone when a user reads the notification. */
 export function publishLocation(meter: Env["meter"], pod: ObjectRef | undefined, url: string | undefined): void {
-  const deployment = deploymentOf(pod);
-  if (!deployment || !url) return;
+  const name = POD_OF_DEPLOYMENT.exec(pod?.name ?? "")?.[1];
+  if (!pod?.namespace || !name || !url) return;
   meter
     .gauge(sidecarInfo)
-    .labels({ sidecar_namespace: deployment.namespace, sidecar_name: deployment.name, sidecar_address: url })
+    .labels({ sidecar_namespace: pod.namespace, sidecar_name: name, sidecar_address: url })
     .set(1);
 }

@@ -5,7 +5,7 @@ import type { ListenerUrls, MetricsSecurity } from "../../runtime/server/index.t
 import { PrometheusMeter } from "../../runtime/telemetry/index.ts";
 import { exportedLabelName } from "../findings/index.ts";
 import { alertSinceWith } from "../jobs/index.ts";
-import { deploymentOf, publishLocation } from "./location-metric.ts";
+import { publishLocation } from "./location-metric.ts";
 import { catalog, ClusterMonitor } from "./monitor.ts";
 import { defaults, type MonitorOptions } from "./options.ts";
 import { monitorLayout } from "./page/layout.ts";
@@ -85,10 +85,7 @@ export class Sidecar {
   }
 
   #workload(client: KubeClient, env: Env, signal: AbortSignal): Workload {
-    const monitor = new ClusterMonitor(
-      { holdsRoutine: true, deployment: deploymentOf(this.#options.ownPod), ...this.#options },
-      env,
-    );
+    const monitor = new ClusterMonitor({ holdsRoutine: true, ...this.#options }, env);
     const { cluster, namespaces = [], lagBudgetMs } = monitor.options;
     return {
       parts: [

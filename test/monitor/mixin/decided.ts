@@ -1,9 +1,9 @@
 import type { Labels, Series } from "./evaluate.ts";
 
 const FINDING = /^stalewatch_(?:stuck|failed)_since_timestamp_seconds$/;
+const START = "stalewatch_check_start_timestamp_seconds";
 
-function alertOf({ labels: { check, cause, resource }, value = 0 }: Series): string {
-  if (value < 0) return "StalewatchOldFindings";
+function alertOf({ labels: { check, cause, resource } }: Series): string {
   if (cause) return "StalewatchJobsBlocked";
   if (check === "job-failed") return "StalewatchJobFailed";
   return resource === "jobs" || resource === "pods" ? "StalewatchJobStuck" : "StalewatchJobOwnerStuck";
@@ -20,8 +20,17 @@ function raisesAlert({ metric, labels: { severity, caused_by, reason } }: Series
   return FINDING.test(metric) && severity !== "info" && !caused_by && reason !== "LeaseNotRenewed";
 }
 
+/** Each sidecar says that it was installed when it started, or else that its clock is far ahead, which leaves that time to the rules. */
+function installations(all: readonly Series[]): Series[] {
+  const starts = all.filter(({ metric, value }) => metric === START && value !== undefined);
+  const sidecars = all.filter(({ metric }) => metric === "stalewatch_check_threshold_seconds");
+  const others = sidecars.filter((one) => !starts.some(({ labels }) => labels["instance"] === one.labels["instance"]));
+  const ahead = others.map((one) => ({ ...one, value: one.value === undefined ? undefined : 1e9 }));
+  return [...starts, ...ahead].map((one) => ({ ...one, metric: "stalewatch_installed_timestamp_seconds" }));
+}
+
 /**
- * Adds the series with which a sidecar that was installed at time 0 asks for the alerts of these findings. The findings stay, so that the
+ * Adds the series with which a sidecar asks for the alerts of these findings. The findings stay, so that the
  * rules of earlier releases see the same scenario. test/monitor/sidecar/workload-alerts.test.ts has the real decisions.
  */
 export function withDecisions(all: readonly Series[]): Series[] {
@@ -45,5 +54,10 @@ export function withDecisions(all: readonly Series[]): Series[] {
       },
     ];
   });
-  return [...all, ...since, ...texts];
+  return [...all, ...since, ...texts, ...installations(all)];
+}
+
+/** Leaves what a sidecar up to 0.7.0 exports. */
+export function withoutDecisions(all: readonly Series[]): Series[] {
+  return all.filter(({ metric }) => !/^stalewatch_(?:finding_alert_|installed_)/.test(metric));
 }

@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { yamlOf } from "../../../src/cli/rules-yaml.ts";
 import { dashboardFiles, type RuleFile, ruleFile, type RuleSettings } from "../../../src/monitor/mixin/index.ts";
+import { INSTALLED } from "../../../src/monitor/mixin/rules/jobs.ts";
 import { datedAlerts } from "./evaluate.ts";
 import { parseQuery } from "./promql.ts";
 import { promtoolMissing } from "./promtool.ts";
@@ -51,10 +52,10 @@ describe("the rules that alerts need", () => {
     expect(rules.filter(({ expr }) => expr.length > 1_750)).toEqual([]);
   });
 
-  it("read neither ALERTS nor their own past", () => {
-    const recorded = groups.flatMap((group) => group.rules).map(({ record }) => record);
+  it("read neither ALERTS nor their own past, except for the time of the installation", () => {
+    const recorded = rules.map(({ record }) => (record === INSTALLED ? undefined : record));
     for (const { alert, record, expr } of rules) {
-      const position = record === undefined ? recorded.length : recorded.indexOf(record);
+      const position = record === undefined ? recorded.length : rules.findIndex((rule) => rule.record === record);
       const forbidden = new Set(["ALERTS", "ALERTS_FOR_STATE", ...recorded.slice(position)]);
       const read = parseQuery(expr).selectors.map(({ metric }) => metric);
       expect

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { alerts, ruleFile, type RuleSettings } from "../../../src/monitor/mixin/index.ts";
-import { stuck, withMessage } from "./cases/jobs.ts";
-import { withDecisions } from "./decided.ts";
+import { jobCases, stuck, withMessage } from "./cases/jobs.ts";
+import { withDecisions, withoutDecisions } from "./decided.ts";
 import { datedAlerts, firedAlerts, type Labels, renderedAlerts, type Series } from "./evaluate.ts";
 import { promtoolMissing } from "./promtool.ts";
 import { withLostScrapes, withRulerLabels } from "./rulers.ts";
@@ -64,10 +64,16 @@ function allOf(ruleCase: RuleCase): Scenario[] {
   return [...variantsOf(ruleCase), ...timedVariantsOf(ruleCase), ...disruptionsOf(ruleCase)];
 }
 
+function withOlderSidecar(ruleCase: RuleCase): Scenario[] {
+  const scenarios = jobCases.includes(ruleCase) ? allOf(ruleCase) : variantsOf(ruleCase).slice(0, 1);
+  return scenarios.map((scenario) => ({ ...scenario, series: withoutDecisions(scenario.series) }));
+}
+
 const CONDITIONS = [
   { name: "in Prometheus", file: ruleFile(), scenariosOf: allOf },
   { name: "with a ruler that adds a label", file: withRulerLabels(ruleFile(), { env: "prod" }), scenariosOf: allOf },
   { name: "with one scrape in five lost", file: ruleFile(), scenariosOf: withLosses },
+  { name: "with a sidecar up to 0.7.0", file: ruleFile(), scenariosOf: withOlderSidecar },
 ];
 
 describe.skipIf(promtoolMissing).each(CONDITIONS)("all rules together $name", ({ file, scenariosOf }) => {
@@ -363,6 +369,13 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
       8,
     );
     expect(fired.map(({ labels }) => labels["alertname"] ?? "").toSorted()).toEqual(expected);
+  });
+
+  it("quotes the message of a sidecar up to 0.7.0", () => {
+    const { finding, message } = withMessage(stuck({ check: "job-failed" }), "exited with code 1");
+    expect(renderedAlerts(ruleFile(), [sidecar, finding, message], { StalewatchJobFailed: 7 })).toMatchObject([
+      { summary: "CronJob shop/report has failed: exited with code 1" },
+    ]);
   });
 
   it("quotes the log line and the first cause of a workload", () => {

@@ -58,7 +58,8 @@ const reported = async (rig = sidecar): Promise<string[]> =>
   (await answer(rig)).findings.map(({ object, state, severity }) => `${object.name} ${state} ${severity}`);
 const metrics = async (): Promise<string> => (await sidecar.get("metrics", "/metrics")).body;
 
-const page = async (): Promise<string> => (await sidecar.get("status", "/?finding=default/CronJob/export/job-failed")).body;
+const page = async (): Promise<string> =>
+  (await sidecar.get("status", "/?finding=default/CronJob/export/job-failed")).body;
 
 const jobs = (...argv: string[]) => stalewatch("jobs", ...argv);
 

@@ -180,7 +180,7 @@ describe("the status page", () => {
     expect(rows).toEqual([
       "second: Job in default, raises an alert",
       "first: Job in default, raises an alert",
-      "import: Job in default, in the alert for old problems",
+      "import: Job in default, raises an alert",
     ]);
     expect(["stuck", "failed", "queued"].map((id) => countOf(page, id))).toEqual([3, 1, Number.NaN]);
   });

@@ -193,32 +193,42 @@ describe("a Job that keeps crashing", () => {
   });
 });
 
-describe("a failure from before the start of the sidecar", () => {
-  const OLD = "StalewatchOldFindings job-failed";
+describe("a failure from before the installation", () => {
+  /** Returns for each alert that no other covers whether the rules count it as old. */
+  async function areOld(sidecar: Rig): Promise<boolean[]> {
+    const { body } = await sidecar.get("metrics", "/metrics");
+    const installed = Number(/^stalewatch_installed_timestamp_seconds (.+)/m.exec(body)?.[1]);
+    const times = body.matchAll(/^stalewatch_finding_alert_since.*covered_by="".* (\d+)$/gm);
+    return Array.from(times, ([, since]) => Number(since) < installed);
+  }
 
   it("is old until a run succeeds", async () => {
     await run("fails 1s", 60);
     await using sidecar = await start();
-    expect(await alertsOf(sidecar)).toEqual([OLD]);
+    expect(await areOld(sidecar)).toEqual([true]);
     for (const [outcome, expected] of [
-      ["fails 1s", [OLD]],
+      ["fails 1s", [true]],
       ["succeeds 1s", []],
-      ["fails 1s", [FAILED]],
+      ["fails 1s", [false]],
     ] as const) {
       await remove();
       await run(outcome, 60);
-      expect(await alertsOf(sidecar)).toEqual(expected);
+      expect(await areOld(sidecar)).toEqual(expected);
     }
   });
 
-  it.each([
-    ["its own Deployment", "watcher", [FAILED]],
-    ["another Deployment", "other", [OLD]],
-  ])("is new only if %s is older", async (_, name, expected) => {
-    cluster.objects.create(resources.deployments, { metadata: { name } });
+  it("is not one from before a restart with a state directory", async () => {
+    const stateDir = folderOf({});
+    await (await start({ stateDir })).stop();
     await run("fails 1s", 60);
-    await using sidecar = await start({ ownPod: { namespace: "default", name: "watcher-5d8f7c9b46-x7k2p" } });
-    expect(await alertsOf(sidecar)).toEqual(expected);
+    await using sidecar = await start({ stateDir });
+    expect(await areOld(sidecar)).toEqual([false]);
+  });
+
+  it("has one alert, because a restart without a state directory makes every failure look old", async () => {
+    await run("fails 1s", 240, { backoffLimit: 7 });
+    await using sidecar = await start({ thresholds: [{ check: "crash-loop", ages: { warningMs: MINUTE } }] });
+    expect(await alertsOf(sidecar)).toEqual([FAILED]);
   });
 });
 

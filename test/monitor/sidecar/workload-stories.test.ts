@@ -4,6 +4,7 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { rootRoute } from "../../../src/monitor/mixin/alertmanager/routes.ts";
 import { ruleFile } from "../../../src/monitor/mixin/index.ts";
+import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster, simulateJobs } from "../../../src/testing/index.ts";
 import { trials } from "../../trials.ts";
 import { firedAlerts, type Labels, type Series } from "../mixin/evaluate.ts";
@@ -20,6 +21,17 @@ const STORIES_PER_TRIAL = 30;
 /** `keep_firing_for`, and a scrape on either side. */
 const RESOLVES_WITHIN = 12;
 
+/** A deleted pod without a node has no kubelet that could end it, so Kubernetes' pod garbage collector marks it as failed. */
+function collectUnscheduledPods({ objects, clock }: EmbeddedCluster): void {
+  objects.onChange(resources.pods, ({ object: { metadata, spec, status } }) => {
+    if (!metadata.deletionTimestamp || spec.nodeName || status.phase === "Failed") return;
+    clock.setTimer(() => {
+      if (objects.get(resources.pods, metadata))
+        objects.patch(resources.pods, metadata, { status: { phase: "Failed" } });
+    }, 20_000);
+  });
+}
+
 /** Returns the series of all minutes, and when each workload recovered. The sidecar restarts with its state directory. */
 async function play(
   all: readonly Story[],
@@ -31,6 +43,7 @@ async function play(
   const stateDir = folderOf({});
   let exporter = startExporter(cluster, [], stateDir);
   simulateJobs(cluster);
+  collectUnscheduledPods(cluster);
   const workloads = all.map((story, index) => new RandomWorkload(cluster, `story-${index}`, story));
   for (let minute = 0; minute <= MINUTES; minute++) {
     await cluster.settle({ advance: startMs + minute * MINUTE - cluster.clock.now() });

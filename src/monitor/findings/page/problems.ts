@@ -27,8 +27,7 @@ export interface PageProblem {
   /** The worst and oldest of its findings. */
   readonly finding: Omit<Finding, "ageSeconds" | "object"> & { readonly object: ObjectName };
   readonly size: number;
-  /** `old`: it is one of the problems from before the installation, which share one alert. */
-  readonly alert: "raised" | "old" | "none";
+  readonly raisesAlert: boolean;
   /** The objects of its findings, each with its `ownerIdOf`. Empty if there is only one finding. */
   readonly members: readonly (ObjectName & { readonly id: string; readonly since: string | null })[];
 }

@@ -47,6 +47,8 @@ export interface AlertDeciderOptions {
   readonly findJob: JobFinder;
   /** Returns when a finding began, wall time in milliseconds. */
   readonly sinceMsOf: (finding: Finding) => number;
+  /** When this sidecar first started, wall time in milliseconds. */
+  readonly installedMs: number;
 }
 
 /**
@@ -62,8 +64,8 @@ export class AlertDecider {
     this.#options = options;
   }
 
-  /** `findings` include the pending ones. Problems from before `installedMs` share StalewatchOldFindings. */
-  decide(findings: readonly Finding[], installedMs: number, now: number): readonly WorkloadAlert[] {
+  /** `findings` include the pending ones. */
+  decide(findings: readonly Finding[], now: number): readonly WorkloadAlert[] {
     const { workloads } = this.#options;
     for (const [key, ms] of this.#lastCaused) if (now - ms >= AFTER_CAUSE_MS) this.#lastCaused.delete(key);
     const byWorkload = Map.groupBy(findings, workloadKeyOf);
@@ -72,9 +74,7 @@ export class AlertDecider {
       const raising = own.filter((finding) => this.#raises(finding, own, now));
       const single = raising.filter((finding) => !sharesAlert(finding)).map((finding) => this.#alertOf(finding));
       const runs = { key, findings: own.filter(isAboutRun), raising: raising.filter(sharesAlert) };
-      return [...single, ...this.#alertsOfRuns(runs, installedMs, now)].map((alert) =>
-        alert.sinceMs < installedMs ? { ...alert, name: JOB_ALERTS.old } : alert,
-      );
+      return [...single, ...this.#alertsOfRuns(runs, now)];
     });
   }
 
@@ -107,8 +107,8 @@ export class AlertDecider {
     };
   }
 
-  #alertsOfRuns(runs: WorkloadRuns, installedMs: number, now: number): readonly WorkloadAlert[] {
-    const { workloads, sinceMsOf } = this.#options;
+  #alertsOfRuns(runs: WorkloadRuns, now: number): readonly WorkloadAlert[] {
+    const { workloads, sinceMsOf, installedMs } = this.#options;
     const { key, findings, raising } = runs;
     const record = workloads.get(key) ?? (raising.length > 0 ? workloads.set({ key, alerts: [] }) : undefined);
     if (!record) return [];
@@ -120,14 +120,13 @@ export class AlertDecider {
       return [];
     }
     record.idleSinceMs = undefined;
-    const first = record.alerts.find(({ sinceMs }) => sinceMs >= installedMs);
     return record.alerts.map((alert) => ({
       ...alert,
       ...textsOf(alert, finding),
       workload: key,
       severity: "warning",
       cause: "",
-      coveredBy: !first || alert === first || alert.sinceMs < installedMs ? "" : first.name,
+      coveredBy: coverOf(alert, record.alerts, installedMs),
       finding,
     }));
   }
@@ -207,6 +206,13 @@ function withNewAlerts(
       }));
   }
   return [...alerts.values()];
+}
+
+/** The first alert covers the later ones. One from before the installation only joins StalewatchOldFindings, so it covers no new one. */
+function coverOf(alert: RaisedAlert, all: readonly RaisedAlert[], installedMs: number): string {
+  const isOld = ({ sinceMs }: RaisedAlert): boolean => sinceMs < installedMs;
+  const first = all.find((other) => isOld(other) === isOld(alert)) ?? alert;
+  return first === alert ? "" : first.name;
 }
 
 /** A pending finding raises no alert, but shows that the trouble is not over. */

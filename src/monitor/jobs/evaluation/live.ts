@@ -3,7 +3,8 @@ import type { ControllerStatus } from "../../../runtime/controller/index.ts";
 import type { DeepReadonly, Job, KubeObject } from "../../../runtime/kube/index.ts";
 import type { OwnerDiscovery, SourceTask, UnreadParts, WatchedSource } from "../../sources/index.ts";
 import { isDeleting } from "../../objects/index.ts";
-import { publishAlerts, type PublishedAlerts } from "../alerts/publish.ts";
+import type { WorkloadAlert } from "../alerts/decide.ts";
+import { publishAlerts } from "../alerts/publish.ts";
 import type { JobsEvaluation } from "./evaluation.ts";
 import type { Evaluator } from "./evaluator.ts";
 import { FindingLog } from "./finding-log.ts";
@@ -29,7 +30,7 @@ const NAMESPACE_CHECK_MS = 30_000;
 export class LiveEvaluation implements JobsEvaluation {
   readonly findings: Findings;
   readonly tasks: readonly SourceTask[];
-  readonly alerts: PublishedAlerts["current"];
+  readonly alerts: () => readonly WorkloadAlert[];
   readonly #source: WatchedSource;
   readonly #lookups: LookupReader;
   readonly #savedStates: SavedStates | undefined;
@@ -64,20 +65,12 @@ export class LiveEvaluation implements JobsEvaluation {
       });
     };
     const findJob: JobFinder = (ref) => this.#evaluators.flatMap(({ evaluation }) => evaluation.findJob(ref) ?? [])[0];
-    const { deployment, logLineOf } = options;
-    const alerts = publishAlerts({ findings, findJob, ownerLabels, savedStates, client, deployment, logLineOf, env });
-    this.alerts = alerts.current;
+    this.alerts = publishAlerts({ findings, findJob, ownerLabels, savedStates, logLineOf: options.logLineOf, env });
     const followNamespaces: SourceTask["run"] = async ({ signal }) => {
       while (await pauseUntilTick(env.clock, NAMESPACE_CHECK_MS, signal)) this.#forgetDeleted(namespaceReader);
     };
     const readers = [...this.#discoveries(), lookups, namespaceReader];
-    this.tasks = [
-      { run: evaluate },
-      ...readers,
-      { run: followNamespaces },
-      alerts,
-      ...(savedStates ? [savedStates] : []),
-    ];
+    this.tasks = [{ run: evaluate }, ...readers, { run: followNamespaces }, ...(savedStates ? [savedStates] : [])];
   }
 
   /** A deleted Job has no object that could end its failure, so the deletion of its namespace ends it. */

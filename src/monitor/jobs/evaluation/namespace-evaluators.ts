@@ -6,7 +6,7 @@ import {
   workMetrics,
   writeMetrics,
 } from "../../../runtime/controller/index.ts";
-import { type ObjectRef, type Resource, resources, whenServed } from "../../../runtime/kube/index.ts";
+import { type Resource, resources, whenServed } from "../../../runtime/kube/index.ts";
 import type { Finding } from "../../findings/index.ts";
 import type { OwnerOptions, OwnerRules } from "../../objects/index.ts";
 import {
@@ -39,8 +39,6 @@ export interface LiveOptions
   readonly stateDir?: string;
   /** Keys of the labels that alerts take from an object, its owner or its namespace. Defaults to none. */
   readonly ownerLabels?: readonly string[];
-  /** The Deployment that runs this process. Its creation is the time of the installation. */
-  readonly deployment?: ObjectRef | undefined;
   /** Returns the log line that the alert of a finding quotes. Defaults to none. */
   readonly logLineOf?: ((finding: Finding) => string | undefined) | undefined;
 }

@@ -29,12 +29,6 @@ import type { JobsPage as Page } from "./state.ts";
 /** Rows on the first page. Links lead to all of them. */
 const FIRST_ROWS = 25;
 
-const ALERT_TEXTS: Readonly<Record<PageProblem["alert"], string>> = {
-  raised: "raises an alert",
-  old: "in the alert for old problems",
-  none: "no alert",
-};
-
 /** Returns the problems of a list that match the filter. */
 function problemsIn(page: Page, ...lists: readonly ProblemList[]): readonly PageProblem[] {
   return page.state.findings.problems.filter(({ finding, members, ...problem }) => {
@@ -82,8 +76,9 @@ export function whereOf(problem: PageProblem): string {
   return `${isShared(problem) ? "" : `${problem.finding.owner.kind} `}in ${namespacesText(problem)}`;
 }
 
-export function alertText({ alert, finding }: PageProblem): string {
-  return finding.silencedUntil === undefined ? ALERT_TEXTS[alert] : "silenced";
+export function alertText({ raisesAlert, finding }: PageProblem): string {
+  if (finding.silencedUntil !== undefined) return "silenced";
+  return raisesAlert ? "raises an alert" : "no alert";
 }
 
 /** Renders a link to the details of a problem. Its id lets the focus return to it. */

@@ -22,13 +22,15 @@ import {
   type Records,
   type RuleGroup,
 } from "./definition.ts";
-import { fromSidecar } from "./lost-scrapes.ts";
+import { fromSidecar, recent } from "./lost-scrapes.ts";
+import { FROM_OLDER_SIDECARS, olderSidecarRecords } from "./older-sidecars.ts";
 import { withProgramId } from "./program-ids.ts";
 
-export const SIDECAR_UP = "cluster:stalewatch_internal_sidecar:group";
+export const INSTALLED = "cluster:stalewatch_installed:timestamp";
 export const EXPLAINED = "cause:stalewatch_explained:group";
 const SINCE = "stalewatch_finding_alert_since_timestamp_seconds";
 const DECIDED = "owner:stalewatch_internal_alert_since:min";
+const OLD = "owner:stalewatch_internal_old:group";
 const BLOCKED = "cause:stalewatch_internal_blocked_owners:count";
 const EXPIRED_LEASES = "lease:stalewatch_internal_expired_since:min";
 
@@ -45,10 +47,13 @@ const OF_PROGRAMS: string = PROGRAM_OF_CAUSE.map(([, , , pattern]) => pattern).j
 const OWNER_NAME = "{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }}";
 const LIST_JOBS = "stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}";
 const OF_OWNER = "object_namespace=%q, owner_kind=%q, owner_name=%q, check=%q";
-const OF_CAUSE: string = `alert="${JOB_ALERTS.blocked}", cause=%q, object_namespace=~%q`;
-const OLD: string = `alert="${JOB_ALERTS.old}"`;
+const OF_CAUSE = "cause=%q, object_namespace=~%q";
 
-const textsOf = (matchers: string): string => `stalewatch_finding_alert_info{cluster=%q, ${matchers}}`;
+/** A sidecar up to 0.7.0 exports only the messages of its findings. */
+function textsOf(matchers: string): string {
+  const selector = `{cluster=%q, ${matchers}}`;
+  return `(stalewatch_finding_alert_info${selector} or on (cluster) stalewatch_finding_info${selector})`;
+}
 
 /** Returns the end of a summary. In `text`, the dot has the labels with the alert's texts. Users may drop that metric. */
 function withTexts(matchers: string, text: string, otherwise: string = ""): string {
@@ -76,18 +81,26 @@ function aggregated(operator: string, labels: string, selector: string, keys: re
 export function jobRecords(keys: readonly string[] = []): Records {
   const scraped =
     "cluster, object_namespace, owner_kind, owner_name, alert, alert_namespace, check, severity, cause, covered_by";
-  const decided = promql`min by (${[scraped, ...keys.map(exportedLabelName)].join(", ")}) (
+  const chosen = promql`min by (${[scraped, ...keys.map(exportedLabelName)].join(", ")}) (
   ${fromSidecar(SINCE)}
-  or last_over_time(${SINCE}[1h])
+  or ${FROM_OLDER_SIDECARS}
+  or (last_over_time(${SINCE}[1h]) or last_over_time(${FROM_OLDER_SIDECARS}[1h]))
     and on (cluster, object_namespace, owner_kind, owner_name, check) stalewatch_finding_undated_info
 )`;
   const blocked = `${DECIDED}{alert="${JOB_ALERTS.blocked}"}`;
   const counted = aggregated("count", "cluster, alert_namespace, cause, severity", blocked, keys);
   return {
-    [DECIDED]: `# The alert that the sidecar has chosen for each workload, and since when that workload has been in trouble.
+    ...olderSidecarRecords(keys),
+    [DECIDED]: `# The alert that the sidecar has chosen for each workload, if the trouble began after the installation.
 # An alert continues while a restarted sidecar sees its problem, but has lost its age.
-${relabel(decided, ["namespace", "$1", "object_namespace", "(.+)"])}
+${relabel(chosen, ["namespace", "$1", "object_namespace", "(.+)"])}
+>= on (cluster) group_left () ${INSTALLED}
 unless on (cluster, check, cause) ${EXPLAINED}`,
+    [OLD]: `# The workloads whose trouble began before the installation.
+group by (cluster, object_namespace, owner_kind, owner_name) (
+  (${recent(SINCE)} or ${recent(FROM_OLDER_SIDECARS)})
+  < on (cluster) group_left () ${INSTALLED}
+)`,
     [BLOCKED]: `# How many workloads each cause blocks, with the program behind that cause. A warning counts per namespace, for its
 # team, and a critical cause or kube-scheduler once for the cluster.
 ${relabel(counted, ["namespace", "$1", "alert_namespace", "(.+)"], ...PROGRAM_OF_CAUSE)}`,
@@ -109,6 +122,7 @@ function selectorOf(name: AlertRule["name"], { severities = new Map() }: Overrid
 
 function perWorkload(
   name: AlertRule["name"],
+  state: string,
   command: string = LIST_JOBS,
 ): Omit<AlertRule, "when" | "why" | "description"> {
   const exprWith = (overrides: Overrides): string => {
@@ -120,7 +134,7 @@ function perWorkload(
     expr: exprWith({}),
     exprWith,
     for: "2m",
-    summary: `${OWNER_NAME} ${withTexts(OF_OWNER, `{{ .state }}: ${CAUSES}`, "has a problem: {{ $labels.check }}")}`,
+    summary: `${OWNER_NAME} ${withTexts(OF_OWNER, `{{ or .state "${state}" }}: ${CAUSES}`, `${state}: {{ $labels.check }}`)}`,
     next: askSidecar(command, textsOf(OF_OWNER)),
     dashboard: "jobs",
     page: `finding=${["namespace", "owner_kind", "owner_name", "check"].map((label) => `{{ $labels.${label} | urlquery }}`).join("/")}`,
@@ -135,8 +149,15 @@ const WITHOUT_LEADER =
 export const jobRules: RuleGroup = {
   name: "stalewatch.jobs",
   records: {
-    [SIDECAR_UP]: `# The clusters in which a sidecar was scraped in the last 3 minutes.
-group by (cluster) (last_over_time(stalewatch_check_threshold_seconds[3m]))`,
+    [INSTALLED]: `# When the first sidecar started, for as long as one is scraped. A sidecar without a state directory forgets that
+# when it restarts, so the rule keeps its own last value. One that exports neither time gets a minute for its first list.
+min by (cluster) (
+  last_over_time(${INSTALLED}[7d])
+  or stalewatch_installed_timestamp_seconds
+  or stalewatch_check_start_timestamp_seconds
+  or group by (cluster) (stalewatch_check_threshold_seconds) * (time() + 60)
+)
+and on (cluster) last_over_time(stalewatch_check_threshold_seconds[3m])`,
     [EXPLAINED]: `# The findings that a stale kube-controller-manager or a silent Kueue explains. Those have alerts of their own.
 group by (cluster, check, cause) (
   stalewatch_stuck_since_timestamp_seconds{cause=~".+ controller"} and on (cluster) max_over_time(
@@ -150,19 +171,19 @@ group by (cluster, check, cause) (
   },
   alerts: [
     {
-      ...perWorkload(JOB_ALERTS.stuck),
+      ...perWorkload(JOB_ALERTS.stuck, "is stuck"),
       when: "a Job makes no progress",
       why: "A workload keeps its first alert until a run succeeds, even if the Job then fails or is replaced.",
       description: BEGAN,
     },
     {
-      ...perWorkload(JOB_ALERTS.failed, `${LIST_JOBS} --logs`),
+      ...perWorkload(JOB_ALERTS.failed, "has failed", `${LIST_JOBS} --logs`),
       when: "the last run of a CronJob or another Job has failed, or keeps failing",
       why: "There is one alert for each workload, so retries, the next failed run and the deletion of a run raise no new one.",
       description: `${BEGAN} If the Job is gone, only the sidecar still knows it.`,
     },
     {
-      ...perWorkload(JOB_ALERTS.ownerStuck),
+      ...perWorkload(JOB_ALERTS.ownerStuck, "is stuck"),
       when: "a CronJob or another owner of Jobs is overdue or blocked",
       why: "A cause that several owners share is left to StalewatchJobsBlocked.",
       description: `${BEGAN} Its Jobs do not start, or do not finish.`,
@@ -208,19 +229,23 @@ min by (cluster, namespace, owner_name, severity) (label_replace(
       page: "finding={{ $labels.namespace }}/Lease/{{ $labels.owner_name }}/stale-lock",
     },
     {
-      name: JOB_ALERTS.old,
+      name: "StalewatchOldFindings",
       severity: "warning",
-      expr: `count by (cluster) (group by (cluster, namespace, owner_kind, owner_name) (${DECIDED}{${OLD}}))`,
+      expr: `count by (cluster) (${OLD})`,
       for: "5m",
       when: "Jobs were stuck or had failed before Stalewatch was installed",
       why: "They share one warning, so that an installation causes no flood of alerts.",
       summary: `Jobs and CronJobs with problems from before Stalewatch was installed: {{ $value }}${listTemplate(
-        `group by (namespace, owner_name) (${DECIDED}{cluster=%q, ${OLD}})`,
+        `${OLD}{cluster=%q}`,
         "owner_name",
-        { before: " (", item: "{{ with .Labels.namespace }}{{ . }}/{{ end }}{{ .Labels.owner_name }}", after: ")" },
+        {
+          before: " (",
+          item: "{{ with .Labels.object_namespace }}{{ . }}/{{ end }}{{ .Labels.owner_name }}",
+          after: ")",
+        },
       )}`,
       description: "They raise no alerts of their own until a run has succeeded.",
-      next: askSidecar("stalewatch jobs", textsOf(OLD)),
+      next: askSidecar("stalewatch jobs", "stalewatch_finding_info{cluster=%q}"),
       dashboard: "jobs",
       page: "show=stuck",
     },

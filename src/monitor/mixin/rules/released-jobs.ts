@@ -2,12 +2,11 @@
 import { DEFAULT_SCHEDULER, exportedLabelName, schedulerCause } from "../../findings/index.ts";
 import { promql, relabel, withLabel } from "../promql.ts";
 import type { Records, RuleGroup } from "./definition.ts";
-import { EXPLAINED, PROGRAM_OF_CAUSE } from "./jobs.ts";
+import { EXPLAINED, INSTALLED, PROGRAM_OF_CAUSE } from "./jobs.ts";
 
 const OWNER = "cluster, namespace, owner_kind, owner_name, check";
 const SCRAPED_OWNER = OWNER.replace("namespace", "object_namespace");
 
-const INSTALLED = "cluster:stalewatch_installed:timestamp";
 const FINDING = "owner:stalewatch_finding_since:min";
 const OLD = "owner:stalewatch_old_finding:group";
 const NEW = "owner:stalewatch_new_finding_since:min";
@@ -36,14 +35,6 @@ export const releasedJobRules: RuleGroup = {
   name: "stalewatch.unused-by-alerts.jobs",
   alerts: [],
   records: {
-    [INSTALLED]: `# When the first sidecar started, for as long as one is scraped. The rule reads its own last value to outlast
-# restarts, and gives a sidecar that does not export its start a minute for its first list.
-min by (cluster) (
-  last_over_time(${INSTALLED}[7d])
-  or stalewatch_check_start_timestamp_seconds
-  or group by (cluster) (stalewatch_check_threshold_seconds) * (time() + 60)
-)
-and on (cluster) last_over_time(stalewatch_check_threshold_seconds[3m])`,
     [FINDING]: `# Since when each owner of Jobs has had a problem that is a root cause. An effect stays out for 10 more minutes,
 # because it may outlast its cause. A problem stays while a new sidecar sees it, but does not know its age.
 min by (${OWNER}, resource, reason, severity, cause) (label_replace(

@@ -1,5 +1,4 @@
 import type { RuleGroup } from "./definition.ts";
-import { SIDECAR_UP } from "./jobs.ts";
 
 /** Alerts for problems of Stalewatch itself that keep other alerts from firing. */
 export const selfRules: RuleGroup = {
@@ -8,9 +7,9 @@ export const selfRules: RuleGroup = {
     {
       name: "StalewatchDown",
       severity: "critical",
-      expr: `group by (cluster) (last_over_time(${SIDECAR_UP}[1d]))
-  unless on (cluster) ${SIDECAR_UP}
-or absent_over_time(${SIDECAR_UP}[1d])`,
+      expr: `group by (cluster) (last_over_time(cluster:stalewatch_installed:timestamp[1d]))
+  unless on (cluster) cluster:stalewatch_installed:timestamp
+or absent_over_time(cluster:stalewatch_installed:timestamp[1d])`,
       // Fires before the other alerts end for lack of data, and inhibits them.
       for: "5m",
       // Longer than `group_interval` of Alertmanager, which would otherwise send an alert that has just ended as resolved.

@@ -35,6 +35,22 @@ function undated(labels: Labels): Changes {
   return { finding: { until: 10 }, marker: { ...marker, from: 10 } };
 }
 
+/** The start of a sidecar, in seconds. Without it, a case has a sidecar that does not export its start. */
+function started(at: number, more: Partial<Series> = {}): Series {
+  return { ...series("stalewatch_check_start_timestamp_seconds", {}, at), from: 0, until: Infinity, ...more };
+}
+
+/** The first sidecar starts 100 s before the first scrape. A second one replaces it in minute 10, and dates the finding as given. */
+function restarted(since: number, later: Partial<Series>): Changes {
+  const second = { instance: "b" };
+  return {
+    start: started(-100, { until: 10 }),
+    finding: { value: since, until: 10 },
+    secondStart: started(590, { labels: second, from: 10 }),
+    secondFinding: { ...stuck(second, since), from: 10, ...later },
+  };
+}
+
 export const jobCases: readonly RuleCase[] = [
   {
     alert: "StalewatchJobsBlocked",
@@ -119,9 +135,25 @@ export const jobCases: readonly RuleCase[] = [
     firing: {
       "a pod is stuck": { finding: { labels: { resource: "pods" } } },
       "the next run replaces the Job": { finding: { until: 10 }, next: { ...stuck({ name: "report-2" }), from: 15 } },
+      "it began in the second of the installation": { start: started(-100), finding: { value: -100 } },
+      "it began a minute after the first scrape of a sidecar without a start": { finding: { value: 60 } },
+      "the sidecar restarts before it reports the finding": {
+        ...restarted(-90, {}),
+        finding: { value: undefined },
+      },
+      "the sidecar restarts without a state directory": restarted(-90, {}),
+      "a sidecar without a start is upgraded": { ...restarted(60, {}), start: started(0, { value: undefined }) },
+      "the clock of the sidecar is an hour ahead": { start: started(3_600) },
     },
     others: {
-      "it began before the installation": [{ finding: { value: -1 } }, "StalewatchOldFindings"],
+      "it began a second before the installation": [
+        { start: started(-100), finding: { value: -101 } },
+        "StalewatchOldFindings",
+      ],
+      "it began 59 s after the first scrape of a sidecar without a start": [
+        { finding: { value: 59 } },
+        "StalewatchOldFindings",
+      ],
       "the Job has failed": [{ finding: { labels: { check: "job-failed" } } }, "StalewatchJobFailed"],
       "a CronJob is stuck": [{ finding: { labels: { resource: "cronjobs" } } }, "StalewatchJobOwnerStuck"],
       "it has a cause": [{ finding: { labels: { cause: "node a" } } }, "StalewatchJobsBlocked"],
@@ -149,7 +181,7 @@ export const jobCases: readonly RuleCase[] = [
     series: { finding: stuck({ check: "run-overdue", resource: "cronjobs", name: "report" }) },
     minutes: [7, 20, 30],
     labels: { ...OWNER, check: "run-overdue" },
-    summary: "CronJob shop/report has a problem: run-overdue",
+    summary: "CronJob shop/report is stuck: run-overdue",
     description: "This began 2m 0s ago. Its Jobs do not start, or do not finish. Next: stalewatch jobs -n shop",
     silent: { "the finding is an effect": { finding: { labels: { caused_by: "image-pull" } } } },
     others: {
@@ -176,12 +208,13 @@ export const jobCases: readonly RuleCase[] = [
   {
     alert: "StalewatchOldFindings",
     series: { finding: stuck({}, -86_400) },
-    minutes: [10, 25, 35],
+    minutes: [10, 25, 37],
     labels: { severity: "warning" },
     summary: "Jobs and CronJobs with problems from before Stalewatch was installed: 1 (shop/report)",
     description: "They raise no alerts of their own until a run has succeeded. Next: stalewatch jobs",
     silent: { "the severity is info": { finding: { labels: { severity: "info" } } } },
     firing: {
+      "the sidecar restarts": restarted(-101, {}),
       "the finding arrives before the other series of the sidecar": {
         finding: { from: 0 },
         sidecar: { isScraped: (minute) => minute > 0 },

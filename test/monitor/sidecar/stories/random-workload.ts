@@ -16,6 +16,7 @@ const FAULTS = {
   "is stuck": ["image-pull-fails", {}],
   "is stuck until its deadline": ["image-pull-fails", { activeDeadlineSeconds: 900 }],
   "is unschedulable": ["unschedulable", {}],
+  "is unschedulable until its deadline": ["unschedulable", { activeDeadlineSeconds: 900 }],
 } as const satisfies Record<string, readonly [string, Limits]>;
 
 export interface Story {

@@ -3,7 +3,7 @@ import { type Labels, parseLabels, type Series } from "../../mixin/evaluate.ts";
 
 /** The metrics that the rules for Jobs read. One threshold is enough to show that the sidecar runs. */
 const SAMPLE =
-  /^(stalewatch_(?:stuck_since|finding_alert|finding_undated|check_sidecar|check_threshold(?=.*"job-failed"))\w+)(.*) (\S+)$/gm;
+  /^(stalewatch_(?:stuck_since|finding_alert|installed|finding_undated|check_sidecar|check_threshold(?=.*"job-failed"))\w+)(.*) (\S+)$/gm;
 
 /** Collects one scrape per minute for promtool, whose time starts at 0. */
 export class Scrapes {
