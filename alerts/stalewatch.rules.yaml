@@ -142,6 +142,11 @@ groups:
             "alert", "StalewatchJobsBlocked", "cause", ".+"),
             "scope", "cluster", "scope", "[^,]*,scheduler default-scheduler,.*"),
             "alert_namespace", "$1", "scope", "warning,.*,(.*)")
+      # The texts of each alert. A sidecar up to 0.7.0 exports only the messages of its findings.
+      - record: owner:stalewatch_internal_text:info
+        expr: |-
+          stalewatch_finding_alert_info
+          or stalewatch_finding_info unless on (cluster, job, instance) stalewatch_installed_timestamp_seconds
       # The alert that the sidecar has chosen for each workload, if the trouble began after the installation. An
       # alert continues while a restarted sidecar sees its problem, but has lost its age.
       - record: owner:stalewatch_internal_alert_since:min
@@ -171,11 +176,12 @@ groups:
       # for its team, and a critical cause or kube-scheduler once for the cluster.
       - record: cause:stalewatch_internal_blocked_owners:count
         expr: |-
-          label_replace(label_replace(label_replace(label_replace(label_replace(
-            count by (cluster, alert_namespace, cause, severity) (
-              owner:stalewatch_internal_alert_since:min{alert="StalewatchJobsBlocked"}
+          label_replace(label_replace(label_replace(label_replace(
+            sum by (cluster, namespace, cause, severity) (
+              label_replace(
+                count by (cluster, alert_namespace, cause, severity) (owner:stalewatch_internal_alert_since:min{alert="StalewatchJobsBlocked"}),
+                "namespace", "$1", "alert_namespace", "(.+)")
             ),
-            "namespace", "$1", "alert_namespace", "(.+)"),
             "program", "$1", "cause", "scheduler (.+)"),
             "program", "kube-scheduler", "cause", "scheduler default-scheduler"),
             "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller"),
@@ -194,10 +200,8 @@ groups:
         annotations:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{
-            end }}{{ $labels.owner_name }} {{ with printf `time() * (stalewatch_finding_alert_info{cluster=%q,
-            namespace=%q, owner_kind=%q, owner_name=%q, check=%q} or on (cluster) stalewatch_finding_info{cluster=%q,
-            namespace=%q, owner_kind=%q, owner_name=%q, check=%q})` (or $labels.cluster "") (or $labels.namespace "")
-            $labels.owner_kind $labels.owner_name $labels.check (or $labels.cluster "") (or $labels.namespace "")
+            end }}{{ $labels.owner_name }} {{ with printf `time() * owner:stalewatch_internal_text:info{cluster=%q,
+            namespace=%q, owner_kind=%q, owner_name=%q, check=%q}` (or $labels.cluster "") (or $labels.namespace "")
             $labels.owner_kind $labels.owner_name $labels.check | query }}{{ with sortByLabel "owner_name" . | first
             }}{{ with .Labels }}{{ or .state "is stuck" }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{
             end }}{{ with .first_message }}. It began with: {{ . }}{{ end }}{{ end }} (as of {{ .Value |
@@ -205,14 +209,12 @@ groups:
             "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
           description: >-
             This began {{ $value | humanizeDuration }} ago. Next: {{ range printf `topk(1,
-            stalewatch_check_sidecar_info{cluster=%q} and on (job, instance) (stalewatch_finding_alert_info{cluster=%q,
-            namespace=%q, owner_kind=%q, owner_name=%q, check=%q} or on (cluster) stalewatch_finding_info{cluster=%q,
-            namespace=%q, owner_kind=%q, owner_name=%q, check=%q}))` (or $labels.cluster "") (or $labels.cluster "") (or
-            $labels.namespace "") $labels.owner_kind $labels.owner_name $labels.check (or $labels.cluster "") (or
-            $labels.namespace "") $labels.owner_kind $labels.owner_name $labels.check | query }}kubectl -n {{
-            .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{ with
-            $labels.namespace }} -n {{ . }}{{ end }} --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch jobs{{
-            with $labels.namespace }} -n {{ . }}{{ end }}{{ end }}
+            stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
+            owner:stalewatch_internal_text:info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q})` (or
+            $labels.cluster "") (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name
+            $labels.check | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name }} -c
+            stalewatch -- stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }} --sidecar {{
+            .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}{{ end }}
       # Fires if the last run of a CronJob or another Job has failed, or keeps failing. There is one alert for
       # each workload, so retries, the next failed run and the deletion of a run raise no new one.
       - alert: StalewatchJobFailed
@@ -227,22 +229,18 @@ groups:
         annotations:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{
-            end }}{{ $labels.owner_name }} {{ with printf `time() * (stalewatch_finding_alert_info{cluster=%q,
-            namespace=%q, owner_kind=%q, owner_name=%q, check=%q} or on (cluster) stalewatch_finding_info{cluster=%q,
-            namespace=%q, owner_kind=%q, owner_name=%q, check=%q})` (or $labels.cluster "") (or $labels.namespace "")
-            $labels.owner_kind $labels.owner_name $labels.check (or $labels.cluster "") (or $labels.namespace "")
+            end }}{{ $labels.owner_name }} {{ with printf `time() * owner:stalewatch_internal_text:info{cluster=%q,
+            namespace=%q, owner_kind=%q, owner_name=%q, check=%q}` (or $labels.cluster "") (or $labels.namespace "")
             $labels.owner_kind $labels.owner_name $labels.check | query }}{{ with sortByLabel "owner_name" . | first
             }}{{ with .Labels }}{{ or .state "has failed" }}: {{ .message }}{{ with .log_line }}. Its log says: {{ .
             }}{{ end }}{{ with .first_message }}. It began with: {{ . }}{{ end }}{{ end }} (as of {{ .Value |
             humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}has failed: {{ $labels.check }}{{ range query
             "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
           description: >-
-            This began {{ $value | humanizeDuration }} ago. If the Job is gone, only the sidecar still knows it. Next:
-            {{ range printf `topk(1, stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
-            (stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q} or on
-            (cluster) stalewatch_finding_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q}))` (or
+            This began {{ $value | humanizeDuration }} ago. The sidecar remembers deleted Jobs. Next: {{ range printf
+            `topk(1, stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
+            owner:stalewatch_internal_text:info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q})` (or
             $labels.cluster "") (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name
-            $labels.check (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name
             $labels.check | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name }} -c
             stalewatch -- stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }} --logs --sidecar {{
             .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }} --logs{{
@@ -261,10 +259,8 @@ groups:
         annotations:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{
-            end }}{{ $labels.owner_name }} {{ with printf `time() * (stalewatch_finding_alert_info{cluster=%q,
-            namespace=%q, owner_kind=%q, owner_name=%q, check=%q} or on (cluster) stalewatch_finding_info{cluster=%q,
-            namespace=%q, owner_kind=%q, owner_name=%q, check=%q})` (or $labels.cluster "") (or $labels.namespace "")
-            $labels.owner_kind $labels.owner_name $labels.check (or $labels.cluster "") (or $labels.namespace "")
+            end }}{{ $labels.owner_name }} {{ with printf `time() * owner:stalewatch_internal_text:info{cluster=%q,
+            namespace=%q, owner_kind=%q, owner_name=%q, check=%q}` (or $labels.cluster "") (or $labels.namespace "")
             $labels.owner_kind $labels.owner_name $labels.check | query }}{{ with sortByLabel "owner_name" . | first
             }}{{ with .Labels }}{{ or .state "is stuck" }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{
             end }}{{ with .first_message }}. It began with: {{ . }}{{ end }}{{ end }} (as of {{ .Value |
@@ -273,10 +269,8 @@ groups:
           description: >-
             This began {{ $value | humanizeDuration }} ago. Its Jobs do not start, or do not finish. Next: {{ range
             printf `topk(1, stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
-            (stalewatch_finding_alert_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q} or on
-            (cluster) stalewatch_finding_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q}))` (or
+            owner:stalewatch_internal_text:info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q})` (or
             $labels.cluster "") (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name
-            $labels.check (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name
             $labels.check | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name }} -c
             stalewatch -- stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }} --sidecar {{
             .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}{{ end }}
@@ -284,7 +278,7 @@ groups:
       # controller or a scheduler, the alert gets its program_id.
       - alert: StalewatchJobsBlocked
         expr: |-
-          max without (alert_namespace, program) (
+          max without (program) (
             cause:stalewatch_internal_blocked_owners:count{cause=~"scheduler (.+)|scheduler default-scheduler|Job controller|CronJob controller|TTL controller|manager Kueue"}
             * on (cluster, program) group_left (program_id) topk by (cluster, program) (1,
               2 * (program:stalewatch_internal_id:info)
@@ -301,22 +295,20 @@ groups:
         annotations:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}Jobs are blocked by {{ $labels.cause }}{{ with printf `time() *
-            (stalewatch_finding_alert_info{cluster=%q, cause=%q, namespace=~%q} or on (cluster)
-            stalewatch_finding_info{cluster=%q, cause=%q, namespace=~%q})` (or $labels.cluster "") $labels.cause (or
-            $labels.namespace ".*") (or $labels.cluster "") $labels.cause (or $labels.namespace ".*") | query }}{{ with
-            sortByLabel "owner_name" . | first }}{{ with .Labels }}{{ if not $labels.namespace }}, among them {{
-            .namespace }}/{{ .owner_name }}{{ end }}: {{ .message }}{{ end }} (as of {{ .Value | humanizeTimestamp |
-            printf "%.16s" }} UTC){{ end }}{{ else }}{{ range query "vector(time())" }} (as of {{ .Value |
-            humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
+            owner:stalewatch_internal_text:info{cluster=%q, cause=%q, namespace=~%q}` (or $labels.cluster "")
+            $labels.cause (or $labels.namespace ".*") | query }}{{ with sortByLabel "owner_name" . | first }}{{ with
+            .Labels }}{{ if not $labels.namespace }}, among them {{ .namespace }}/{{ .owner_name }}{{ end }}: {{
+            .message }}{{ end }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}{{
+            range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end
+            }}
           description: >-
             Affected Jobs and CronJobs: {{ $value }}. They raise no alerts of their own. Next: {{ range printf `topk(1,
-            stalewatch_check_sidecar_info{cluster=%q} and on (job, instance) (stalewatch_finding_alert_info{cluster=%q,
-            cause=%q, namespace=~%q} or on (cluster) stalewatch_finding_info{cluster=%q, cause=%q, namespace=~%q}))` (or
-            $labels.cluster "") (or $labels.cluster "") $labels.cause (or $labels.namespace ".*") (or $labels.cluster
-            "") $labels.cause (or $labels.namespace ".*") | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec
-            deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{
-            end }} --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ with $labels.namespace }} -n {{ .
-            }}{{ end }}{{ end }}
+            stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
+            owner:stalewatch_internal_text:info{cluster=%q, cause=%q, namespace=~%q})` (or $labels.cluster "") (or
+            $labels.cluster "") $labels.cause (or $labels.namespace ".*") | query }}kubectl -n {{
+            .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{ with
+            $labels.namespace }} -n {{ . }}{{ end }} --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch jobs{{
+            with $labels.namespace }} -n {{ . }}{{ end }}{{ end }}
       # Since when each lease has been expired.
       - record: lease:stalewatch_internal_expired_since:min
         expr: |-

@@ -70,7 +70,7 @@ describe("stalewatch rules", () => {
         dashboard_url: containing("https://grafana.test/d/stalewatch-controllers?"),
       },
     });
-    expect(out).not.toContain("StalewatchJobFailed");
+    expect(out).not.toContain("alert: StalewatchJobFailed");
   });
 
   it("keeps the spelling of labels", async () => {

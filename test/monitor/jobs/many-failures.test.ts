@@ -23,6 +23,7 @@ it("memory stays bounded when 100,000 Jobs with unique names fail and are delete
   const decider = new AlertDecider({
     workloads: findings.workloads,
     findJob: () => null,
+    installedMs: 0,
     sinceMsOf: (one) => findings.sinceMsOf(one),
   });
   const heaps: number[] = [];
@@ -38,7 +39,7 @@ it("memory stays bounded when 100,000 Jobs with unique names fail and are delete
     evaluation.apply([[resources.jobs, failed]], at(second));
     snapshot.delete(resources.jobs, failed.metadata);
     evaluation.apply([[resources.jobs, failed]], at(second));
-    if (index % 10_000 === 0) decider.decide(findings.list(undefined), 0, at(second));
+    if (index % 10_000 === 0) decider.decide(findings.list(undefined), at(second));
     if (index % 50_000 === 0) heaps.push(heapUsed());
   }
   expect(findings.list(undefined)).toHaveLength(2_000);

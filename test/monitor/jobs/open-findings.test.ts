@@ -66,9 +66,10 @@ describe("the failing runs of a CronJob", () => {
     const decider = new AlertDecider({
       workloads: findings.workloads,
       findJob: () => null,
+      installedMs: 0,
       sinceMsOf: () => createdMs,
     });
-    const alerts = decider.decide(findings.list(undefined), 0, at(120)).filter(({ coveredBy }) => coveredBy === "");
+    const alerts = decider.decide(findings.list(undefined), at(120)).filter(({ coveredBy }) => coveredBy === "");
     expect(alerts.map(({ check, finding }) => `${check} ${finding?.object.name}`)).toEqual(expected);
   });
 
@@ -78,12 +79,13 @@ describe("the failing runs of a CronJob", () => {
     const decider = new AlertDecider({
       workloads: findings.workloads,
       findJob: () => null,
+      installedMs: 0,
       sinceMsOf: () => createdMs,
     });
     const causedBy = { ...base.object, check: "image-pull" } as const;
-    expect(decider.decide([{ ...blocked, causedBy }], 0, at(0))).toEqual([]);
-    expect(decider.decide([blocked], 0, at(599))).toEqual([]);
-    expect(decider.decide([blocked], 0, at(600))).toMatchObject([{ name: "StalewatchJobOwnerStuck" }]);
+    expect(decider.decide([{ ...blocked, causedBy }], at(0))).toEqual([]);
+    expect(decider.decide([blocked], at(599))).toEqual([]);
+    expect(decider.decide([blocked], at(600))).toMatchObject([{ name: "StalewatchJobOwnerStuck" }]);
   });
 
   it("are exported as they are, whichever alert they raise", () => {

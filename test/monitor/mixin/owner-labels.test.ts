@@ -22,7 +22,7 @@ const scenarios: Readonly<Record<string, readonly [readonly Series[], ...alerts:
   "a stuck owner": [[stuck({ ...A, resource: "cronjobs", check: "missed-runs" })], "JobOwnerStuck a - 7-"],
   "no labels": [[stuck({})], "JobStuck - - 7-"],
   "a label of the scrape target": [[stuck({ team: "platform" })], "JobStuck - - 7-"],
-  "two replicas": [[job, stuck({ ...A, instance: "b" })], "JobStuck a - 7-"],
+  "two replicas": [[job, ...withLabels([sidecar, job], { instance: "b" })], "JobStuck a - 7-"],
   "a changed label": [
     [
       { ...job, until: 10 },

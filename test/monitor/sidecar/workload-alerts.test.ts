@@ -59,6 +59,14 @@ async function alertsOf(sidecar: Rig): Promise<string[]> {
   return series.filter(({ covered_by }) => !covered_by).map(({ alert, check }) => `${alert} ${check}`);
 }
 
+/** Returns for each alert that no other covers whether the rules count it as old. */
+async function areOld(sidecar: Rig): Promise<boolean[]> {
+  const { body } = await sidecar.get("metrics", "/metrics");
+  const installed = Number(/^stalewatch_installed_timestamp_seconds (.+)/m.exec(body)?.[1]);
+  const times = body.matchAll(/^stalewatch_finding_alert_since.*covered_by="".* (\d+)$/gm);
+  return Array.from(times, ([, since]) => Number(since) < installed);
+}
+
 const FAILED = "StalewatchJobFailed job-failed";
 const STUCK = "StalewatchJobStuck image-pull";
 
@@ -194,14 +202,6 @@ describe("a Job that keeps crashing", () => {
 });
 
 describe("a failure from before the installation", () => {
-  /** Returns for each alert that no other covers whether the rules count it as old. */
-  async function areOld(sidecar: Rig): Promise<boolean[]> {
-    const { body } = await sidecar.get("metrics", "/metrics");
-    const installed = Number(/^stalewatch_installed_timestamp_seconds (.+)/m.exec(body)?.[1]);
-    const times = body.matchAll(/^stalewatch_finding_alert_since.*covered_by="".* (\d+)$/gm);
-    return Array.from(times, ([, since]) => Number(since) < installed);
-  }
-
   it("is old until a run succeeds", async () => {
     await run("fails 1s", 60);
     await using sidecar = await start();

@@ -1,4 +1,4 @@
-import type { Env, LabelValues } from "../../../runtime/base/index.ts";
+import type { Env } from "../../../runtime/base/index.ts";
 import {
   DEFAULT_SCHEDULER,
   exportedLabelName,
@@ -9,7 +9,7 @@ import {
 } from "../../findings/index.ts";
 import type { OwnerLabels } from "../evaluation/owner-labels.ts";
 import { alertInfo, alertSinceWith } from "../metrics.ts";
-import { ReplacedSeries } from "../replaced-series.ts";
+import { ReplacedSeries, type SeriesLabels } from "../replaced-series.ts";
 import type { WorkloadAlert } from "./decide.ts";
 
 export interface AlertSeriesOptions {
@@ -19,15 +19,13 @@ export interface AlertSeriesOptions {
   readonly meter: Env["meter"];
 }
 
-type Labels = LabelValues<string>;
-
 /** Exports the alerts of workloads: one series with the labels that identify each alert, and one with its texts, which may change. */
 export class AlertSeries {
   readonly #options: AlertSeriesOptions;
   readonly #since: ReplacedSeries;
   readonly #info: ReplacedSeries;
   /** The owner labels of each workload with an alert. A Job that is replaced has none for a moment. */
-  #ownerLabels: ReadonlyMap<string, Labels> = new Map();
+  #ownerLabels: ReadonlyMap<string, SeriesLabels> = new Map();
 
   constructor(options: AlertSeriesOptions) {
     const { meter, ownerLabels } = options;
@@ -38,7 +36,7 @@ export class AlertSeries {
 
   publish(alerts: readonly WorkloadAlert[]): void {
     const current = this.#options.ownerLabels?.byWorkload();
-    const known = alerts.flatMap(({ workload }): (readonly [string, Labels])[] => {
+    const known = alerts.flatMap(({ workload }): (readonly [string, SeriesLabels])[] => {
       const labels = current ? (current.get(workload) ?? this.#ownerLabels.get(workload)) : {};
       return labels ? [[workload, labels]] : [];
     });
@@ -55,7 +53,7 @@ export class AlertSeries {
     this.#info.replace(ready.map((alert) => [{ ...identityOf(alert), ...this.#textsOf(alert) }, 1]));
   }
 
-  #textsOf({ state, message, firstMessage, finding }: WorkloadAlert): Labels {
+  #textsOf({ state, message, firstMessage, finding }: WorkloadAlert): SeriesLabels {
     return {
       state,
       message: messageLabel(message),
@@ -65,12 +63,12 @@ export class AlertSeries {
   }
 }
 
-function identityOf({ name, check, workload, cause }: WorkloadAlert): Labels {
+function identityOf({ name, check, workload, cause }: WorkloadAlert): SeriesLabels {
   const [namespace = "", kind = "", ...rest] = workload.split("/");
   return { alert: name, check, namespace, owner_kind: kind, owner_name: rest.join("/"), cause };
 }
 
-function routingOf(alert: WorkloadAlert): Labels {
+function routingOf(alert: WorkloadAlert): SeriesLabels {
   return { severity: alert.severity, alert_namespace: namespaceOf(alert), covered_by: alert.coveredBy };
 }
 
@@ -87,7 +85,7 @@ function notificationOf(alert: WorkloadAlert): string {
 }
 
 /** Returns the labels in which all agree, and the others as empty. */
-function agreed([first = {}, ...others]: readonly Labels[]): Labels {
+function agreed([first = {}, ...others]: readonly SeriesLabels[]): SeriesLabels {
   const entries = Object.entries(first).map(([name, value]) => {
     return [name, others.every((labels) => labels[name] === value) ? value : ""] as const;
   });

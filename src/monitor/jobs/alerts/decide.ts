@@ -18,7 +18,7 @@ import {
   REPLACED_WITHIN_MS,
   workloadKeyOf,
   type WorkloadRecord,
-  type Workloads,
+  type WorkloadRecords,
 } from "../evaluation/workloads.ts";
 
 /** When a root cause ends, its symptoms stay quiet for this long, so that those that outlast it by a moment send no notification. */
@@ -43,7 +43,7 @@ export interface WorkloadAlert extends Pick<RaisedAlert, "name" | "check" | "sin
 }
 
 export interface AlertDeciderOptions {
-  readonly workloads: Workloads;
+  readonly workloads: WorkloadRecords;
   readonly findJob: JobFinder;
   /** Returns when a finding began, wall time in milliseconds. */
   readonly sinceMsOf: (finding: Finding) => number;

@@ -44,7 +44,7 @@ import {
   ownerByPrefix,
 } from "../../objects/index.ts";
 import { isSecondProblem, type JobProblem, joinProblems, withPodFailures } from "./two-problems.ts";
-import { MIN_CAUSE_MS, type Trouble } from "./workloads.ts";
+import { MIN_CAUSE_MS, type JobTrouble } from "./workloads.ts";
 
 /** Retries that have lasted this long do not end soon, whatever their limit. */
 const BRIEF_MS = 30 * 60_000;
@@ -55,7 +55,7 @@ export interface CheckedObject<T extends KubeObject> {
   readonly object: DeepReadonly<T>;
   readonly order: readonly CheckStage<T>[];
   /** What the Job has taken over from the one that it replaces. */
-  readonly inherited?: Trouble | undefined;
+  readonly inherited?: JobTrouble | undefined;
 }
 
 export interface ObjectResult {

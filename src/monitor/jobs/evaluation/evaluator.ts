@@ -33,7 +33,7 @@ import { type ObservedStates, StateObservation } from "./observed-states.ts";
 import type { Findings, TypeFindings } from "./open-findings.ts";
 import { RememberedEvents, type Warnings } from "./remembered-events.ts";
 import { RunMemory } from "./run-memory.ts";
-import type { Trouble } from "./workloads.ts";
+import type { JobTrouble } from "./workloads.ts";
 
 /** What users can set for the checks. */
 export interface CheckOptions {
@@ -118,7 +118,7 @@ export class Evaluator {
     return this.#publish(key, { finding, dueAt }, view.gaps);
   }
 
-  #inherit(job: DeepReadonly<Job>, now: number): Trouble | undefined {
+  #inherit(job: DeepReadonly<Job>, now: number): JobTrouble | undefined {
     const { findings, objects } = this.#options;
     this.#noteLastFinding(keyOf(job.metadata), now);
     return findings.workloads.inherit(job, (ref) => objects.find(resources.jobs, ref));

@@ -33,7 +33,7 @@ import {
   stuckSince,
 } from "../metrics.ts";
 import { StartupProblems } from "./startup-problems.ts";
-import { Workloads } from "./workloads.ts";
+import { WorkloadRecords } from "./workloads.ts";
 
 type FindingType = Pick<Resource, "group" | "version" | "resource">;
 
@@ -41,7 +41,7 @@ type FindingType = Pick<Resource, "group" | "version" | "resource">;
 export class Findings {
   /** Undefined except in a sidecar. */
   readonly startupProblems: StartupProblems | undefined;
-  readonly workloads: Workloads = new Workloads();
+  readonly workloads: WorkloadRecords = new WorkloadRecords();
   readonly #byType: Map<string, TypeFindings> = new Map();
   readonly #since: Readonly<Record<"stuck" | "failed", Family<keyof typeof stuckSince.labels, Gauge>>>;
   readonly #info: Family<keyof typeof findingInfo.labels, Gauge>;

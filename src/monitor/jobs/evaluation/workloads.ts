@@ -22,7 +22,7 @@ export const REPLACED_WITHIN_MS: number = 5 * 60_000;
 export const MIN_CAUSE_MS = 20_000;
 
 /** A problem of one Job, which a replacement may have too. */
-export interface Trouble {
+export interface JobTrouble {
   readonly job: string;
   readonly uid: string;
   /** As the alert names it, so retries and the failure that ends them are the same trouble. */
@@ -45,9 +45,9 @@ export interface WorkloadRecord {
   /** In the order in which they were raised. */
   alerts: readonly RaisedAlert[];
   /** The latest trouble, and when it was last seen. */
-  latest?: (Trouble & { readonly seenMs: number }) | undefined;
+  latest?: (JobTrouble & { readonly seenMs: number }) | undefined;
   /** The trouble that a replacement has taken over. `job` and `uid` are those of the replacement. */
-  inherited?: Trouble | undefined;
+  inherited?: JobTrouble | undefined;
   lastSuccessMs?: number;
   /** Since when nothing has kept the alerts going. */
   idleSinceMs?: number | undefined;
@@ -68,7 +68,7 @@ function keyOfJob(job: DeepReadonly<Job>): string {
 }
 
 /** Keeps one record for each workload that is in trouble. Healthy workloads have none. */
-export class Workloads {
+export class WorkloadRecords {
   readonly #records: BoundedMap<string, WorkloadRecord> = new BoundedMap(MAX_RECORDS);
 
   get(key: string): WorkloadRecord | undefined {
@@ -121,7 +121,7 @@ export class Workloads {
   }
 
   /** Returns the trouble that a Job has taken over from the one that it replaces. */
-  inherit(job: DeepReadonly<Job>, find: JobFinder): Trouble | undefined {
+  inherit(job: DeepReadonly<Job>, find: JobFinder): JobTrouble | undefined {
     const record = this.#recordOf(job);
     const { namespace = "", name, uid } = job.metadata;
     if (!record || record.inherited?.uid === uid) return record?.inherited;
@@ -140,6 +140,6 @@ export class Workloads {
 }
 
 /** Whether the Job with the name of a trouble is still the one that has it. */
-export function exists({ uid }: Trouble, job: ReturnType<JobFinder>): boolean {
+export function exists({ uid }: JobTrouble, job: ReturnType<JobFinder>): boolean {
   return job?.metadata.uid === uid && !isDeleting(job);
 }

@@ -23,7 +23,7 @@ import {
   type RuleGroup,
 } from "./definition.ts";
 import { fromSidecar, recent } from "./lost-scrapes.ts";
-import { FROM_OLDER_SIDECARS, olderSidecarRecords } from "./older-sidecars.ts";
+import { FROM_OLDER_SIDECARS, olderSidecarRecords, TEXTS } from "./older-sidecars.ts";
 import { withProgramId } from "./program-ids.ts";
 
 export const INSTALLED = "cluster:stalewatch_installed:timestamp";
@@ -49,11 +49,7 @@ const LIST_JOBS = "stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end 
 const OF_OWNER = "object_namespace=%q, owner_kind=%q, owner_name=%q, check=%q";
 const OF_CAUSE = "cause=%q, object_namespace=~%q";
 
-/** A sidecar up to 0.7.0 exports only the messages of its findings. */
-function textsOf(matchers: string): string {
-  const selector = `{cluster=%q, ${matchers}}`;
-  return `(stalewatch_finding_alert_info${selector} or on (cluster) stalewatch_finding_info${selector})`;
-}
+const textsOf = (matchers: string): string => `${TEXTS}{cluster=%q, ${matchers}}`;
 
 /** Returns the end of a summary. In `text`, the dot has the labels with the alert's texts. Users may drop that metric. */
 function withTexts(matchers: string, text: string, otherwise: string = ""): string {
@@ -71,7 +67,7 @@ const EXAMPLE = "{{ if not $labels.namespace }}, among them {{ .object_namespace
 /** Aggregates by these labels and by the owner labels, which get their names only then, so that no key can clash with a label of the series. */
 function aggregated(operator: string, labels: string, selector: string, keys: readonly string[] = []): string {
   const exported = keys.map(exportedLabelName);
-  const expr = `${operator} by (${[labels, ...exported].join(", ")}) (\n  ${selector}\n)`;
+  const expr = promql`${operator} by (${[labels, ...exported].join(", ")}) (\n  ${selector}\n)`;
   if (keys.length === 0) return expr;
   const renames = keys.map((key): Relabeling => [ownerLabelName(key), "$1", exportedLabelName(key), "(.+)"]);
   return `max without (${exported.join(", ")}) (${relabel(expr, ...renames)})`;
@@ -87,8 +83,10 @@ export function jobRecords(keys: readonly string[] = []): Records {
   or (last_over_time(${SINCE}[1h]) or last_over_time(${FROM_OLDER_SIDECARS}[1h]))
     and on (cluster, object_namespace, owner_kind, owner_name, check) stalewatch_finding_undated_info
 )`;
-  const blocked = `${DECIDED}{alert="${JOB_ALERTS.blocked}"}`;
-  const counted = aggregated("count", "cluster, alert_namespace, cause, severity", blocked, keys);
+  const scope = ["cluster, alert_namespace, cause, severity", ...keys.map(exportedLabelName)].join(", ");
+  const blocked = `count by (${scope}) (${DECIDED}{alert="${JOB_ALERTS.blocked}"})`;
+  const inScope = relabel(blocked, ["namespace", "$1", "alert_namespace", "(.+)"]);
+  const counted = aggregated("sum", "cluster, namespace, cause, severity", inScope, keys);
   return {
     ...olderSidecarRecords(keys),
     [DECIDED]: `# The alert that the sidecar has chosen for each workload, if the trouble began after the installation.
@@ -103,7 +101,7 @@ group by (cluster, object_namespace, owner_kind, owner_name) (
 )`,
     [BLOCKED]: `# How many workloads each cause blocks, with the program behind that cause. A warning counts per namespace, for its
 # team, and a critical cause or kube-scheduler once for the cluster.
-${relabel(counted, ["namespace", "$1", "alert_namespace", "(.+)"], ...PROGRAM_OF_CAUSE)}`,
+${relabel(counted, ...PROGRAM_OF_CAUSE)}`,
   };
 }
 
@@ -180,7 +178,7 @@ group by (cluster, check, cause) (
       ...perWorkload(JOB_ALERTS.failed, "has failed", `${LIST_JOBS} --logs`),
       when: "the last run of a CronJob or another Job has failed, or keeps failing",
       why: "There is one alert for each workload, so retries, the next failed run and the deletion of a run raise no new one.",
-      description: `${BEGAN} If the Job is gone, only the sidecar still knows it.`,
+      description: `${BEGAN} The sidecar remembers deleted Jobs.`,
     },
     {
       ...perWorkload(JOB_ALERTS.ownerStuck, "is stuck"),
@@ -191,7 +189,7 @@ group by (cluster, check, cause) (
     {
       name: JOB_ALERTS.blocked,
       // The selectors keep other causes away from the join, because VictoriaMetrics 1.79 gives them a wrong program.
-      expr: promql`max without (alert_namespace, program) (
+      expr: promql`max without (program) (
   ${withProgramId(`${BLOCKED}{cause=~"${OF_PROGRAMS}"}`, "program", BLOCKED)}
   or ${BLOCKED}{cause!~"${OF_PROGRAMS}"}
 )`,

@@ -4,6 +4,7 @@ import { promql, relabel } from "../promql.ts";
 import type { Records } from "./definition.ts";
 
 export const FROM_OLDER_SIDECARS = "owner:stalewatch_internal_older_sidecar_since:min";
+export const TEXTS = "owner:stalewatch_internal_text:info";
 
 const OWNER = "cluster, object_namespace, owner_kind, owner_name, check";
 
@@ -21,12 +22,12 @@ function withOwnerLabels(findings: string, keys: readonly string[]): string {
   ${findings}
 ) * on (${OWNER}) group_left (${keys.map(exportedLabelName).join(", ")}) (
   topk by (${OWNER}) (1, stalewatch_finding_labels_info)
-  or on (${OWNER})
-    group by (${OWNER}) (stalewatch_stuck_since_timestamp_seconds or stalewatch_failed_since_timestamp_seconds)
+  or group by (${OWNER}) (stalewatch_stuck_since_timestamp_seconds or stalewatch_failed_since_timestamp_seconds)
+    unless on (${OWNER}) stalewatch_finding_labels_info
 )`;
 }
 
-/** Returns the rule that gives the findings of a sidecar up to 0.7.0 the labels with which a newer one chooses an alert. */
+/** Returns the rules that make the findings of a sidecar up to 0.7.0 look like the alerts that a newer one chooses. */
 export function olderSidecarRecords(keys: readonly string[]): Records {
   const joined = promql`label_join(
   ${withOwnerLabels(FINDINGS, keys)},
@@ -44,5 +45,8 @@ export function olderSidecarRecords(keys: readonly string[]): Records {
   return {
     [FROM_OLDER_SIDECARS]: `# A sidecar up to 0.7.0 chooses no alerts, so each of its findings that is a root cause raises one.
 ${labelled}`,
+    [TEXTS]: `# The texts of each alert. A sidecar up to 0.7.0 exports only the messages of its findings.
+stalewatch_finding_alert_info
+or stalewatch_finding_info unless on (cluster, job, instance) stalewatch_installed_timestamp_seconds`,
   };
 }

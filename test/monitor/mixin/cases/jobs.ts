@@ -168,8 +168,7 @@ export const jobCases: readonly RuleCase[] = [
     minutes: [7, 20, 30],
     labels: { ...OWNER, check: "job-failed" },
     summary: "CronJob shop/report has failed: container main was OOMKilled",
-    description:
-      "This began 2m 0s ago. If the Job is gone, only the sidecar still knows it. Next: stalewatch jobs -n shop --logs",
+    description: "This began 2m 0s ago. The sidecar remembers deleted Jobs. Next: stalewatch jobs -n shop --logs",
     silent: {
       "the severity is info": { finding: { labels: { severity: "info" } } },
     },
