@@ -124,13 +124,14 @@ function escape(text: string): string {
   });
 }
 
-/** Extends a query from one owner label to all. An alert ends with a join for each label, and a recording rule lists them. */
+/** Extends a query from one owner label to all. It lists them, and an alert renames each with a call of `label_replace`. */
 function repeatOwnerLabel(line: string): string {
-  const join = new RegExp(String.raw`\\n\* on \([^)]*\) group_left \(${OWNER_LABEL}\).*(?=",$)`);
+  const call = new RegExp(String.raw`(?<=max without \(label_${OWNER_LABEL}\) \()label_replace\(`);
+  const step = new RegExp(String.raw`,\\n *\\"${OWNER_LABEL}\\", [^)]*\)\\"\)`);
+  const repeated = (text: string): string =>
+    `{{ range $name := $.ownerLabels }}${text.replaceAll(OWNER_LABEL, "{{ $name }}")}{{ end }}`;
   return line
-    .replace(
-      join,
-      (text) => `{{ range $name := $.ownerLabels }}${text.replaceAll(OWNER_LABEL, "{{ $name }}")}{{ end }}`,
-    )
+    .replace(call, repeated)
+    .replace(step, repeated)
     .replaceAll(OWNER_LABEL, '{{ join ", label_" $.ownerLabels }}');
 }

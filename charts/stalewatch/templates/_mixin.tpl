@@ -36,6 +36,16 @@
 {{- required (printf "cannot apply monitoring.config to the %s: %v" .name $result.Error) $result.generated | toJson }}
 {{- end }}
 
+{{/* Takes an `alert` and the `severities`. Returns a pattern for the alerts about workloads that are less severe, and so can't cover it. */}}
+{{- define "stalewatch.weakerAlerts" -}}
+{{- $ranks := dict "critical" 3 "warning" 2 "" 2 "info" 1 "off" 0 "false" 0 }}
+{{- $weaker := list }}
+{{- range $other := list "StalewatchJobStuck" "StalewatchJobFailed" "StalewatchJobOwnerStuck" }}
+  {{- if lt (get $ranks (get $.severities $other)) (get $ranks (get $.severities $.alert)) }}{{ $weaker = append $weaker $other }}{{ end }}
+{{- end }}
+{{- join "|" $weaker }}
+{{- end }}
+
 {{/* The rule file, with the labels and severities of monitoring.config. */}}
 {{- define "stalewatch.rules" -}}
 {{- $config := .Values.monitoring.config | default dict }}
@@ -51,6 +61,9 @@
       {{- $severity := get $severities $rule.alert }}
       {{- /* Without quotes, Helm reads `off` as false. */}}
       {{- if has $severity (list "off" "false") }}{{ continue }}{{ end }}
+      {{- with include "stalewatch.weakerAlerts" (dict "alert" $rule.alert "severities" $severities) }}
+        {{- $_ := set $rule "expr" (replace `covered_by=""` (printf `covered_by=~"|%s"` .) $rule.expr) }}
+      {{- end }}
       {{- if $severity }}
         {{- /* Findings that differ only in their severity would otherwise be duplicates. */}}
         {{- if contains "$labels" $rule.labels.severity }}{{ $_ := set $rule "expr" (printf "max without (severity) (%s)" $rule.expr) }}{{ end }}

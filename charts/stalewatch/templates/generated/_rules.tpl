@@ -74,7 +74,7 @@ generated: {
         {
           "record": "cause:stalewatch_internal_blocked_owners:count",
           {{- if $.ownerLabels }}
-          "expr": "label_replace(label_replace(label_replace(label_replace(\n  max without (label_{{ join ", label_" $.ownerLabels }}) (label_replace(\n    sum by ({{ $.clusterLabel }}, namespace, cause, severity, label_{{ join ", label_" $.ownerLabels }}) (\n      label_replace(\n        count by ({{ $.clusterLabel }}, alert_namespace, cause, severity, label_{{ join ", label_" $.ownerLabels }}) (owner:stalewatch_internal_alert_since:min{alert=\"StalewatchJobsBlocked\"}),\n        \"namespace\", \"$1\", \"alert_namespace\", \"(.+)\")\n    ),\n    \"{{ join ", label_" $.ownerLabels }}\", \"$1\", \"label_{{ join ", label_" $.ownerLabels }}\", \"(.+)\")),\n  \"program\", \"$1\", \"cause\", \"scheduler (.+)\"),\n  \"program\", \"kube-scheduler\", \"cause\", \"scheduler default-scheduler\"),\n  \"program\", \"kube-controller-manager\", \"cause\", \"Job controller|CronJob controller|TTL controller\"),\n  \"program\", \"kueue\", \"cause\", \"manager Kueue\")",
+          "expr": "label_replace(label_replace(label_replace(label_replace(\n  max without (label_{{ join ", label_" $.ownerLabels }}) ({{ range $name := $.ownerLabels }}label_replace({{ end }}\n    sum by ({{ $.clusterLabel }}, namespace, cause, severity, label_{{ join ", label_" $.ownerLabels }}) (\n      label_replace(\n        count by ({{ $.clusterLabel }}, alert_namespace, cause, severity, label_{{ join ", label_" $.ownerLabels }}) (owner:stalewatch_internal_alert_since:min{alert=\"StalewatchJobsBlocked\"}),\n        \"namespace\", \"$1\", \"alert_namespace\", \"(.+)\")\n    ){{ range $name := $.ownerLabels }},\n    \"{{ $name }}\", \"$1\", \"label_{{ $name }}\", \"(.+)\"){{ end }}),\n  \"program\", \"$1\", \"cause\", \"scheduler (.+)\"),\n  \"program\", \"kube-scheduler\", \"cause\", \"scheduler default-scheduler\"),\n  \"program\", \"kube-controller-manager\", \"cause\", \"Job controller|CronJob controller|TTL controller\"),\n  \"program\", \"kueue\", \"cause\", \"manager Kueue\")",
           {{- else }}
           "expr": "label_replace(label_replace(label_replace(label_replace(\n  sum by ({{ $.clusterLabel }}, namespace, cause, severity) (\n    label_replace(\n      count by ({{ $.clusterLabel }}, alert_namespace, cause, severity) (owner:stalewatch_internal_alert_since:min{alert=\"StalewatchJobsBlocked\"}),\n      \"namespace\", \"$1\", \"alert_namespace\", \"(.+)\")\n  ),\n  \"program\", \"$1\", \"cause\", \"scheduler (.+)\"),\n  \"program\", \"kube-scheduler\", \"cause\", \"scheduler default-scheduler\"),\n  \"program\", \"kube-controller-manager\", \"cause\", \"Job controller|CronJob controller|TTL controller\"),\n  \"program\", \"kueue\", \"cause\", \"manager Kueue\")",
           {{- end }}
@@ -82,7 +82,7 @@ generated: {
         {
           "alert": "StalewatchJobStuck",
           {{- if $.ownerLabels }}
-          "expr": "time() - max without (label_{{ join ", label_" $.ownerLabels }}) (label_replace(\n  min by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check, severity, label_{{ join ", label_" $.ownerLabels }}) (\n    owner:stalewatch_internal_alert_since:min{alert=\"StalewatchJobStuck\", covered_by=\"\"}\n  ),\n  \"{{ join ", label_" $.ownerLabels }}\", \"$1\", \"label_{{ join ", label_" $.ownerLabels }}\", \"(.+)\"))",
+          "expr": "time() - max without (label_{{ join ", label_" $.ownerLabels }}) ({{ range $name := $.ownerLabels }}label_replace({{ end }}\n  min by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check, severity, label_{{ join ", label_" $.ownerLabels }}) (\n    owner:stalewatch_internal_alert_since:min{alert=\"StalewatchJobStuck\", covered_by=\"\"}\n  ){{ range $name := $.ownerLabels }},\n  \"{{ $name }}\", \"$1\", \"label_{{ $name }}\", \"(.+)\"){{ end }})",
           {{- else }}
           "expr": "time() - min by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check, severity) (\n  owner:stalewatch_internal_alert_since:min{alert=\"StalewatchJobStuck\", covered_by=\"\"}\n)",
           {{- end }}
@@ -120,7 +120,7 @@ generated: {
         {
           "alert": "StalewatchJobFailed",
           {{- if $.ownerLabels }}
-          "expr": "time() - max without (label_{{ join ", label_" $.ownerLabels }}) (label_replace(\n  min by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check, severity, label_{{ join ", label_" $.ownerLabels }}) (\n    owner:stalewatch_internal_alert_since:min{alert=\"StalewatchJobFailed\", covered_by=\"\"}\n  ),\n  \"{{ join ", label_" $.ownerLabels }}\", \"$1\", \"label_{{ join ", label_" $.ownerLabels }}\", \"(.+)\"))",
+          "expr": "time() - max without (label_{{ join ", label_" $.ownerLabels }}) ({{ range $name := $.ownerLabels }}label_replace({{ end }}\n  min by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check, severity, label_{{ join ", label_" $.ownerLabels }}) (\n    owner:stalewatch_internal_alert_since:min{alert=\"StalewatchJobFailed\", covered_by=\"\"}\n  ){{ range $name := $.ownerLabels }},\n  \"{{ $name }}\", \"$1\", \"label_{{ $name }}\", \"(.+)\"){{ end }})",
           {{- else }}
           "expr": "time() - min by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check, severity) (\n  owner:stalewatch_internal_alert_since:min{alert=\"StalewatchJobFailed\", covered_by=\"\"}\n)",
           {{- end }}
@@ -158,7 +158,7 @@ generated: {
         {
           "alert": "StalewatchJobOwnerStuck",
           {{- if $.ownerLabels }}
-          "expr": "time() - max without (label_{{ join ", label_" $.ownerLabels }}) (label_replace(\n  min by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check, severity, label_{{ join ", label_" $.ownerLabels }}) (\n    owner:stalewatch_internal_alert_since:min{alert=\"StalewatchJobOwnerStuck\", covered_by=\"\"}\n  ),\n  \"{{ join ", label_" $.ownerLabels }}\", \"$1\", \"label_{{ join ", label_" $.ownerLabels }}\", \"(.+)\"))",
+          "expr": "time() - max without (label_{{ join ", label_" $.ownerLabels }}) ({{ range $name := $.ownerLabels }}label_replace({{ end }}\n  min by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check, severity, label_{{ join ", label_" $.ownerLabels }}) (\n    owner:stalewatch_internal_alert_since:min{alert=\"StalewatchJobOwnerStuck\", covered_by=\"\"}\n  ){{ range $name := $.ownerLabels }},\n  \"{{ $name }}\", \"$1\", \"label_{{ $name }}\", \"(.+)\"){{ end }})",
           {{- else }}
           "expr": "time() - min by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check, severity) (\n  owner:stalewatch_internal_alert_since:min{alert=\"StalewatchJobOwnerStuck\", covered_by=\"\"}\n)",
           {{- end }}
