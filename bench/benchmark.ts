@@ -16,6 +16,9 @@ export interface Comparison {
 /** The goal of a figure that is only printed. JSON has `null` for it. */
 export const NO_GOAL: number = Number.NaN;
 
+/** The name of the last release among the other versions. */
+export const RELEASE = "release";
+
 /** A version of Stalewatch to run beside the checkout. */
 export interface OtherVersion {
   readonly name: string;

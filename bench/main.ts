@@ -7,7 +7,7 @@ import { parseArgs } from "node:util";
 import { renderTable } from "../src/cli/output.ts";
 import { LAST_RELEASE } from "../test/side-by-side/corrected-results.ts";
 import { buildRelease } from "../test/side-by-side/history.ts";
-import type { Benchmark, Comparison, OtherVersion } from "./benchmark.ts";
+import { type Benchmark, type Comparison, type OtherVersion, RELEASE } from "./benchmark.ts";
 import { clusterLimits } from "./cluster-limits.ts";
 import { folderUntilExit } from "./load/built-sidecar.ts";
 import { reconcileTelemetry } from "./reconcile-telemetry.ts";
@@ -38,7 +38,7 @@ if (chosen.length === 0) {
 const versions: OtherVersion[] = [];
 for (const name of values.beside) {
   const checkout = join(folderUntilExit(), "checkout");
-  await buildRelease(name === "release" ? LAST_RELEASE : name, checkout);
+  await buildRelease(name === RELEASE ? LAST_RELEASE : name, checkout);
   versions.push({ name, checkout });
 }
 

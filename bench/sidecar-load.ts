@@ -82,8 +82,8 @@ async function measure(
   const of = (field: keyof Usage): number[] => usages.map((usage) => usage[field]);
   const figures = [
     ...versusPeers(`CPU per event at ${eventsPerSecond} events/s`, "us", 0.75, of("cpuPerEventUs")),
-    ...versusPeers("CPU per second, with scrapes", "ms", 0.25, of("cpuMsPerSecond")),
-    ...versusPeers("maximum resident memory", "MiB", 0.1, of("maximumResidentMib")),
+    ...versusPeers("CPU per second, with scrapes", "ms", 0.25, of("cpuMsPerSecond"), 1),
+    ...versusPeers("maximum resident memory", "MiB", 0.1, of("maximumResidentMib"), 1),
     ...versusPeers("scrape of /metrics over HTTP", "ms", NO_GOAL, of("scrapeMs")),
     ...versusPeers("CPU of a scrape", "ms", NO_GOAL, of("scrapeCpuMs")),
     ...versusPeers("longest event loop block under load", "ms", NO_GOAL, blocksUnderLoad),

@@ -1,5 +1,5 @@
 import { eventually } from "../../test/real/harness/daemon.ts";
-import { compare, type Comparison, NO_GOAL, type OtherVersion } from "../benchmark.ts";
+import { compare, type Comparison, NO_GOAL, type OtherVersion, RELEASE } from "../benchmark.ts";
 import { BuiltSidecar } from "./built-sidecar.ts";
 import type { BusyCluster } from "./busy-cluster.ts";
 import type { Exporter } from "./exporter.ts";
@@ -13,8 +13,14 @@ export interface Programs extends AsyncDisposable {
   readonly sidecars: readonly BuiltSidecar[];
   /** The sidecars, kube-state-metrics, and kube-state-metrics with the metrics of the mixin. */
   readonly all: readonly Exporter[];
-  /** Takes the values of `all` or of `sidecars`. The goal is for the whole kube-state-metrics. */
-  readonly versusPeers: (name: string, unit: string, goal: number, values: readonly number[]) => Comparison[];
+  /** Takes the values of `all` or of `sidecars`. `goal` is for the whole kube-state-metrics, and `releaseGoal` for the last release. */
+  readonly versusPeers: (
+    name: string,
+    unit: string,
+    goal: number,
+    values: readonly number[],
+    releaseGoal?: number,
+  ) => Comparison[];
 }
 
 export async function startPrograms(cluster: BusyCluster, versions: readonly OtherVersion[]): Promise<Programs> {
@@ -32,10 +38,11 @@ export async function startPrograms(cluster: BusyCluster, versions: readonly Oth
     sidecar: await own,
     sidecars: await Promise.all(sidecars),
     all,
-    versusPeers: (name, unit, goal, [ours = Number.NaN, ...others]) =>
+    versusPeers: (name, unit, goal, [ours = Number.NaN, ...others], releaseGoal = NO_GOAL) =>
       others.map((peerValue, at) => {
         const peer = peers[at] ?? "";
-        return compare({ name, unit, ours, peer, peerValue, goal: peer === PEER ? goal : NO_GOAL });
+        const goals: Readonly<Record<string, number>> = { [PEER]: goal, [RELEASE]: releaseGoal };
+        return compare({ name, unit, ours, peer, peerValue, goal: goals[peer] ?? NO_GOAL });
       }),
     [Symbol.asyncDispose]: () => started.disposeAsync(),
   };
