@@ -83,7 +83,8 @@ export class Controllers {
   isQuiet(): boolean {
     const now = this.#source.now();
     if (this.#source.digests.unreadable().some((one) => failedWebhookOf(one))) return false;
-    return this.followed.isQuiet(now) && !mayHaveStopped(this.#source.leases().items, this.followed.workloads, now);
+    const { items, knownUntil = now } = this.#source.leases();
+    return this.followed.isQuiet(now) && !mayHaveStopped(items, this.followed.workloads, knownUntil);
   }
 
   #views(context: QueryContext): readonly ControllerView[] {
@@ -155,10 +156,12 @@ export class Controllers {
     const recentFrom = source.startedAt - UNINSTALLED_AFTER_MS;
     const links = source.digests.links();
     const types = this.followed.shown().map(({ waits }) => waits.type);
+    const { items: leases, knownUntil: leasesKnownUntil = now } = source.leases();
     const evidence = {
       links,
       types,
-      leases: source.leases().items,
+      leases,
+      leasesKnownUntil,
       workloads: this.followed.workloads,
       causes: new RootCauses(all),
     };

@@ -80,6 +80,12 @@ export class HeadSet {
     shared.ending = this.#options.env.clock.setTimer(() => this.#end(key, shared), LINGER_MS, { unref: true });
   }
 
+  /** Exports the head of a type that is polled, unless a head watch of that type knows it better. */
+  publishPolled(resource: Resource, version: string): void {
+    if (this.#watches().some((watch) => resourceName(watch.resource) === resourceName(resource))) return;
+    this.#options.env.meter.gauge(headResourceVersion).labels(typeLabels(resource)).set(versionToMetric(version));
+  }
+
   /** Returns the watch caches of the API server that are behind etcd, one per resource type. */
   watchCaches(): readonly RemoteCacheStatus[] {
     const { lagBudgetMs = LAG_BUDGET_MS, env } = this.#options;

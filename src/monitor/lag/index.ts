@@ -4,6 +4,7 @@
 // - A "read" or "probe" is a small consistent list that returns the head. It is "confirmed" when the head watch reaches that version.
 //   Probes have a fixed --probe-interval, or are sent "on demand": often while a type changes or has a problem, and otherwise rarely.
 // - The "budget" is --lag-budget, the lag up to which a cache is fresh. A "rewind" is a decrease of the head, after a restore of etcd.
+// - A "polled" cache is listed periodically instead of watched, and has no head watch (cache-poller.ts).
 // - The "scope" of a cache is its namespace and selectors. A "target" is another process, whose metrics show the versions of its caches.
 export { BookmarkEvidence } from "./bookmarks.ts";
 export { type CacheObservation, type CacheScope, lagBounds, type LagBounds } from "./bounds.ts";

@@ -1,7 +1,9 @@
 import { type Env, getOrCreate, pauseUntilTick } from "../../runtime/base/index.ts";
 import type { Informer } from "../../runtime/cache/index.ts";
-import { STALLED_AFTER_MS } from "../../runtime/controller/index.ts";
+import { LAG_BUDGET_MS, STALLED_AFTER_MS } from "../../runtime/controller/index.ts";
+import type { ListerWatcher } from "../../runtime/kube/index.ts";
 import { CacheLag } from "./cache-lag.ts";
+import { CachePoller } from "./cache-poller.ts";
 import { unsyncedStatus } from "./first-list.ts";
 import type { HeadSet } from "./head-set.ts";
 import type { HeadWatch } from "./head-watch.ts";
@@ -25,7 +27,6 @@ export interface LocalCachesOptions {
 interface LocalCache {
   readonly head: HeadWatch;
   readonly lag: CacheLag;
-  readonly observedSince: number;
   relistedAt: number;
   lateMs: number;
 }
@@ -37,33 +38,42 @@ interface LocalCache {
 export class LocalCaches {
   readonly #options: LocalCachesOptions;
   readonly #caches: Map<Informer, LocalCache> = new Map();
+  readonly #pollers: Map<Informer, CachePoller> = new Map();
+  /** Each cache whose lag is exported, with the monotonic time at which it was first observed. */
+  readonly #observedSince: Map<Informer, number> = new Map();
 
   constructor(options: LocalCachesOptions) {
     this.#options = options;
   }
 
+  /** Makes an informer list its objects periodically instead of watching them. Call it before the informer runs. */
+  poll(informer: Informer, client: ListerWatcher): void {
+    this.#pollers.set(informer, new CachePoller(informer, client, this.#options.env.clock));
+  }
+
   /** Exports the lags, and checks the caches every 5 s. Resolves after the abort. */
   async run({ signal }: { signal: AbortSignal }): Promise<void> {
-    const { env, informers } = this.#options;
+    const { env, heads, informers } = this.#options;
     const unpublish = env.meter.onCollect(() => {
-      for (const informer of this.#caches.keys())
+      for (const informer of this.#observedSince.keys())
         publishLag(env.meter, informerLabels(informer), this.status(informer));
+      for (const [{ resource }, { lastChange }] of this.#pollers)
+        if (lastChange) heads.publishPolled(resource, lastChange);
     }, "lag");
     while (!signal.aborted) {
       for (const informer of informers()) this.#check(informer);
       await pauseUntilTick(env.clock, EVALUATION_INTERVAL_MS, signal);
     }
     unpublish();
-    for (const informer of this.#caches.keys()) retractLag(env.meter, informerLabels(informer));
+    for (const informer of this.#observedSince.keys()) retractLag(env.meter, informerLabels(informer));
   }
 
   status(informer: Informer): LagStatus {
-    const { heads, env } = this.#options;
-    const { lag, observedSince } = this.#cacheOf(informer);
-    const { state, lastError, storeVersion, lists } = informer.status();
+    const { heads, lagBudgetMs = LAG_BUDGET_MS, env } = this.#options;
+    const { state, lastError } = informer.status();
     const now = env.clock.monotonic();
-    lag.observe({ version: storeVersion, lists, sentAt: now, receivedAt: now });
-    const status = lag.status();
+    const observedSince = getOrCreate(this.#observedSince, informer, () => now);
+    const status = this.#pollers.get(informer)?.status(lagBudgetMs) ?? this.#statusByHead(informer, now);
     if (state === "stopped") return { state, headVersion: status.headVersion, observedAt: status.observedAt };
     if (status.state !== "never_synced") return status;
     const problem =
@@ -73,20 +83,29 @@ export class LocalCaches {
 
   /** Returns why changes may not reach this cache at all. */
   watchProblem(informer: Informer, { state, message }: LagStatus): string | undefined {
-    const { head } = this.#cacheOf(informer);
     if (state !== "unknown") return undefined;
+    if (this.#pollers.has(informer)) return message;
+    const { head } = this.#cacheOf(informer);
     if (head.watchCache.isBehind) return message;
     return isSilent(head) ? "its watches receive nothing from the API server" : undefined;
   }
 
-  /** Returns how old the objects of this cache may have been at the last check. 0 unless its own watch is known to be late or silent. */
+  /** Returns how old the objects of this cache may be. That is 0 unless it is polled, or its watch was late or silent at the last check. */
   lateMs(informer: Informer): number {
-    return this.#caches.get(informer)?.lateMs ?? 0;
+    return this.#pollers.get(informer)?.ageMs ?? this.#caches.get(informer)?.lateMs ?? 0;
+  }
+
+  #statusByHead(informer: Informer, now: number): LagStatus {
+    const { lag } = this.#cacheOf(informer);
+    const { storeVersion, lists } = informer.status();
+    lag.observe({ version: storeVersion, lists, sentAt: now, receivedAt: now });
+    return lag.status();
   }
 
   #check(informer: Informer): void {
-    const cache = this.#cacheOf(informer);
     const { state, upperBoundMs, lowerBoundMs = 0 } = this.status(informer);
+    if (this.#pollers.has(informer)) return;
+    const cache = this.#cacheOf(informer);
     const isLate = state === "lagging" || state === "stalled" || (state === "unknown" && isSilent(cache.head));
     cache.lateMs = isLate ? (upperBoundMs ?? lowerBoundMs) : 0;
     if (state === "stalled" || state === "rewind") this.#relist(informer, state);
@@ -117,7 +136,7 @@ export class LocalCaches {
         noticeDelayMs: EVALUATION_INTERVAL_MS + (heads.probeIntervalMs ?? BUSY_INTERVAL_MS),
         clock: env.clock,
       });
-      return { head, lag, observedSince: env.clock.monotonic(), relistedAt: Number.NEGATIVE_INFINITY, lateMs: 0 };
+      return { head, lag, relistedAt: Number.NEGATIVE_INFINITY, lateMs: 0 };
     });
   }
 }

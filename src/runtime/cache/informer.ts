@@ -245,6 +245,11 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
     this.#reflector.scan = (type, object) => policy.scan(type, object);
   }
 
+  /** @internal Takes the events from `watch` instead of the client's watch. Call it before `run`. */
+  replaceWatch(watch: NonNullable<Reflector<T>["watch"]>): void {
+    this.#reflector.watch = watch;
+  }
+
   /** @internal Set by `hold`. */
   get held(): HeldEvents<T> | undefined {
     return this.#deltas.held;

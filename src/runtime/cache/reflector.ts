@@ -54,6 +54,8 @@ export class Reflector<T extends KubeObject> {
   readonly observers: Set<WatchObserver> = new Set();
   /** @internal The sink takes the events that this accepts undecoded, from the next watch on. */
   scan: WatchOptions["scan"];
+  /** @internal Opens the watches instead of the client. */
+  watch: ((options: WatchOptions) => AsyncIterable<Chunk<T>>) | undefined;
   readonly #options: ListSource<T> & { readonly counters: CacheCounters };
   readonly #retries: Retries;
   readonly #restarts: WatchRestarts;
@@ -269,7 +271,8 @@ export class Reflector<T extends KubeObject> {
     const isList = resourceVersion === "";
     this.#opened = { openedAt: env.clock.monotonic() };
     this.#replaced = new AbortController();
-    return client.watch(resource, {
+    const watch = this.watch ?? ((options) => client.watch(resource, options));
+    return watch({
       ...scope,
       resourceVersion,
       sendInitialEvents: isList,

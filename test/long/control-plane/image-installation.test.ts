@@ -40,6 +40,8 @@ const NO_PROMETHEUS = /^no Prometheus object exists/;
 
 /** Returns what fails in the running sidecar without this permission. This test observes the other permissions only with doctor. */
 function featuresOf(verb: string, resource: string): string[] {
+  // The sidecar polls Leases.
+  if (resource === "leases") return verb === "list" ? ["cache of leases"] : [];
   // With WatchList, a cache syncs without a list. Its probes need one.
   if (CACHED.includes(resource)) return [`${verb === "watch" ? "cache" : "lag"} of ${resource}`];
   if (LOOKED_UP.includes(resource)) return [`causes from ${resource}`];

@@ -32,7 +32,16 @@ export function linkedIn(items: readonly object[], change = (links: RbacLinks): 
   const leases = all.filter(({ kind }) => kind === "Lease") as unknown as readonly Lease[];
   const { workloads } = followed;
   const causes = new RootCauses([]);
-  const processes = new Processes({ links, leases, workloads, causes, types: [type], now: NOW, recentFrom: 0 });
+  const processes = new Processes({
+    links,
+    leases,
+    workloads,
+    causes,
+    types: [type],
+    now: NOW,
+    leasesKnownUntil: NOW,
+    recentFrom: 0,
+  });
   const clues = { type, controller: undefined, manager: stats.manager, reporters: () => [] };
   return { process: processes.find({ clues, lastSeenAt: 0 }), objects, links };
 }

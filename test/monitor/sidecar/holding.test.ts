@@ -8,9 +8,10 @@ const MEASURED = /^(store_resource_version|stalewatch_(cache_lag|controller_resp
 
 async function measuredBy(sidecar: Rig): Promise<readonly string[]> {
   const { body } = await sidecar.get("metrics", "/metrics");
+  // Leases are polled instead of held, so their cache has its own version and bounds.
   return body
     .split("\n")
-    .filter((line) => MEASURED.test(line))
+    .filter((line) => MEASURED.test(line) && !line.includes('resource="leases"'))
     .toSorted();
 }
 

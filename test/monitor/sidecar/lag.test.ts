@@ -126,7 +126,9 @@ describe("the lag of the sidecar's own caches", () => {
       confirmedBy: null,
     });
     expect(quiet.message).toContain("--probe-interval");
-    expect((await sidecar.get("metrics", "/metrics")).body).not.toMatch(/^stalewatch_cache_lag_upper_bound_seconds\{/m);
+    // The lists of Leases prove an upper bound without probes.
+    const { body } = await sidecar.get("metrics", "/metrics");
+    expect(body.match(/(?<=^stalewatch_cache_lag_upper_bound_seconds\{.*resource=")\w+/gm)).toEqual(["leases"]);
     delayMs = 60_000;
     addJob("a");
     await cluster.settle({ advance: 31_000 });

@@ -69,7 +69,7 @@ describe("objects without an answer", () => {
       /cache-pods.v1 ok.*the API server's watch cache is at least [56]m.* behind etcd/,
     );
     const page = await pageOf(sidecar);
-    expect(page).toMatch(/The API server's watch cache is stale Its lag for \S+ and 3 other types is [56] min/);
+    expect(page).toMatch(/The API server's watch cache is stale Its lag for \S+ and 2 other types is [56] min/);
     expect(page.match(/in the API server/g)).toHaveLength(1);
     expect(page).not.toMatch(/All clear|Job controller|statefulset\. Run stalewatch doctor/);
   });

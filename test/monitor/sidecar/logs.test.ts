@@ -56,7 +56,8 @@ describe("an outage of the API server", () => {
       {
         level: "warn",
         message: "Cannot watch resource types",
-        fields: { count: WATCHED, reason: "unreachable", error: expect.stringContaining("ECONNREFUSED") as string },
+        // The Lease cache fails only at its next list.
+        fields: { count: WATCHED - 1, reason: "unreachable", error: expect.stringContaining("ECONNREFUSED") as string },
       },
     ]);
     const end = await linesDuring(sidecar, async () => {

@@ -140,7 +140,8 @@ describe("a quiet, healthy cluster", () => {
   ] as const)("reports what prevents an upper bound behind %s", async (route, message) => {
     await using sidecar = await start(ROUTES[route]());
     await pass(200);
-    const messages = new Set((await cachesOf(sidecar)).map((cache) => cache.message ?? ""));
+    const watched = (await cachesOf(sidecar)).filter(({ resource }) => resource !== "leases");
+    const messages = new Set(watched.map((cache) => cache.message ?? ""));
     expect([...messages]).toEqual([expect.stringMatching(message)]);
   });
 

@@ -215,7 +215,7 @@ describe("a sidecar", () => {
 
   it("closes all watches and listeners on shutdown", async () => {
     const sidecar = await startSidecar(cluster);
-    expect(cluster.openWatches()).toBe(4 + 4 + 4 + 6); // one per cache of the checks, per head watch, per profiled type, and per found type
+    expect(cluster.openWatches()).toBe(3 + 3 + 4 + 6); // one per cache of the checks but that of Leases, per head watch, per profiled type, and per found type
     await sidecar.stop();
     expect(cluster.openWatches()).toBe(0);
     for (const listener of ["metrics", "health", "status"] as const) {

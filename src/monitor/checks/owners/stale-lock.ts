@@ -74,12 +74,16 @@ const info: CheckInfo = {
 /** A change of a pod triggers no evaluation of its leases, so evaluate those that a pod holds periodically. */
 const REEVALUATE_MS = 5 * 60_000;
 
+/** Even with watches, the events of two resource types can arrive this far apart. */
+const WATCH_SKEW_MS = 250;
+
 export const staleLock: Check<Lease> = {
   ...info,
   startsAt(lease, cluster, now) {
     const leaseClass = leaseClassOf(lease);
     if (leaseClass === "election") return leaderFrom(lease);
     if (leaseClass === "heartbeat" || !lease.spec.holderIdentity) return undefined;
+    if (typeof holderOf(lease, cluster, now) === "object") return confirmedFrom(lease, cluster, now);
     const graceEnd = (acquiredSince(lease)?.sinceMs ?? now) + HOLDER_GRACE_MS + 1;
     if (now < graceEnd) return graceEnd;
     const { namespace = "" } = lease.metadata;
@@ -102,6 +106,7 @@ const OWNER_LABELS = {
 function missingHolder(lease: DeepReadonly<Lease>, cluster: ClusterView, now: number): RawFinding | undefined {
   const holder = holderOf(lease, cluster, now);
   if (holder === undefined || typeof holder === "string") return undefined;
+  if (now < confirmedFrom(lease, cluster, now)) return undefined;
   const { labels } = lease.metadata;
   const ownerKind = labels?.[OWNER_LABELS.kind];
   const ownerName = labels?.[OWNER_LABELS.name];
@@ -117,6 +122,11 @@ function missingHolder(lease: DeepReadonly<Lease>, cluster: ClusterView, now: nu
     ],
     ...(ownerKind !== undefined && ownerName !== undefined ? { owner: { kind: ownerKind, name: ownerName } } : {}),
   };
+}
+
+/** A holder releases its lock just before it ends, so only a read of the Lease from after its end shows that the lock is stale. */
+function confirmedFrom(lease: DeepReadonly<Lease>, cluster: ClusterView, now: number): number {
+  return cluster.seenSince(lease, "missing holder", lease.spec.holderIdentity ?? "", now) - WATCH_SKEW_MS;
 }
 
 function expiredLeader(lease: DeepReadonly<Lease>, cluster: ClusterView, now: number): RawFinding | undefined {

@@ -146,5 +146,6 @@ export function severityOfStop(
   if (leaseFinding) return leaseFinding.state === "stuck" ? leaseFinding.severity : undefined;
   const object = workload?.object ?? lease;
   if (stoppedAt === undefined || !object) return undefined;
-  return atMost("warning", severityAt(now - stoppedAt, thresholdsOf(object, noAnswer, thresholds)));
+  const knownUntil = process.state === "no-leader" ? process.knownUntil : now;
+  return atMost("warning", severityAt(knownUntil - stoppedAt, thresholdsOf(object, noAnswer, thresholds)));
 }

@@ -50,6 +50,8 @@ interface ProcessWithRole {
 
 interface ProcessSources {
   readonly leases: readonly DeepReadonly<Lease>[];
+  /** A renewal after this time may be missing from `leases`. */
+  readonly leasesKnownUntil: number;
   readonly workloads: Workloads;
   readonly links: RbacLinks;
   /** All types that are checked. */
@@ -207,10 +209,13 @@ export class Processes {
     workload: AppsWorkload | undefined,
     wanted: ProcessQuery,
   ): ProcessState | undefined {
-    const leaseFinding = this.#evidence.causes.leaseFinding(lease.metadata);
+    const { causes, leasesKnownUntil: knownUntil } = this.#evidence;
+    // Our copy has expired, but the Lease may have been renewed since we read it.
+    if (isHeld(lease, knownUntil)) return undefined;
+    const leaseFinding = causes.leaseFinding(lease.metadata);
     if (!leaseFinding && this.#isLeftOver(lease, workload, wanted)) return undefined;
     const stoppedAt = (leaseFinding ?? workload) && Math.min(this.#evidence.now, leaseExpiresAt(lease));
-    return { state: "no-leader", lease, workload, leaseFinding, stoppedAt };
+    return { state: "no-leader", lease, workload, leaseFinding, stoppedAt, knownUntil };
   }
 
   /** Whether an expired Lease means nothing: its program was removed, has turned its election off, or uses another Lease. */

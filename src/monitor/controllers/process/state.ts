@@ -39,6 +39,8 @@ interface NoLeaderState {
   readonly workload: AppsWorkload | undefined;
   /** Undefined without a workload and without a finding, because a Lease alone may be left over. */
   readonly stoppedAt: number | undefined;
+  /** When the Lease was last known to have no leader. */
+  readonly knownUntil: number;
   /** The finding of the checks about the Lease. */
   readonly leaseFinding: Finding | undefined;
 }

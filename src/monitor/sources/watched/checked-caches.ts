@@ -39,10 +39,14 @@ export class CheckedCaches {
   }
 
   follow<T extends KubeObject>(type: Resource<T>, handler: InformerHandler<T>): void {
-    const follow = (informer: Informer): void => {
+    this.forEach((informer) => {
       const registration = asCacheOf(informer, type)?.addHandler(handler);
       if (registration) this.#registrations.push([informer, registration]);
-    };
+    });
+  }
+
+  /** Calls `follow` for each informer, including those that are added later. */
+  forEach(follow: (informer: Informer) => void): void {
     this.#followers.push(follow);
     for (const informer of this.#informers) follow(informer);
   }

@@ -39,6 +39,8 @@ export interface WatchedOptions extends Partial<OwnerOptions>, DigestFilter {
   readonly namespaces?: readonly string[];
   /** With `namespaces`, also tries to watch the leases of all others. A Role cannot grant that. */
   readonly triesAllLeases?: boolean;
+  /** Reports routine changes some seconds late, which lets it poll the Leases instead of watching every renewal. Defaults to false. */
+  readonly holdsRoutine?: boolean;
   /** Reads only the types that have a profile or are named. */
   readonly skipsDiscoveredTypes?: boolean;
   /** Types to cache in addition to those that the checks need. Only their metadata is cached. */
@@ -61,6 +63,7 @@ export interface WatchedOptions extends Partial<OwnerOptions>, DigestFilter {
 const WATCH_INTERVAL_MS = 250;
 /** Kueue's API group. Its Workloads are cached for the checks, and own no Jobs. */
 const KUEUE = lookupResources.workloads.group;
+const LEASES: readonly Resource[] = [resources.leases];
 
 /** The source that watches a cluster: permanently in the sidecar, for a while in `stalewatch lag` and `--watch`. It never writes. */
 export class WatchedSource implements ObjectSource {
@@ -80,6 +83,7 @@ export class WatchedSource implements ObjectSource {
   readonly #env: Env;
   readonly #localCaches: LocalCaches;
   readonly #discovered: WatchedDiscovered | undefined;
+  readonly #pollsLeases: boolean;
   readonly #allLeases: Informer | undefined;
   readonly #allLeasesSeenUntil: () => number;
   readonly #headsOfCaches: WeakMap<Informer, HeadWatch> = new WeakMap();
@@ -99,6 +103,11 @@ export class WatchedSource implements ObjectSource {
     this.#localCaches = new LocalCaches({ ...options, heads, informers: () => this.informers(), env });
     this.targets = new Targets({ ...options, heads, discovery, targets, intervalMs: options.targetIntervalMs, env });
     this.caches = new CheckedCaches(env.clock, (informer) => this.#localCaches.lateMs(informer));
+    // Each namespace would need its own list, which costs more than a watch that is mostly idle.
+    this.#pollsLeases = options.holdsRoutine === true && namespaces.length <= 1;
+    this.caches.forEach((informer) => {
+      if (this.#pollsLeases && informer.resource === resources.leases) this.#localCaches.poll(informer, client);
+    });
     this.watchedResources = new WatchedResources({ ...options, client, discovery, env });
     followScheduleWrites(client);
     if (!options.skipsDiscoveredTypes)
@@ -118,7 +127,7 @@ export class WatchedSource implements ObjectSource {
     const leases = { resource, scope: cachedScope(resource, undefined) };
     if (options.triesAllLeases && namespaces.length > 0) this.#allLeases = new Informer({ ...leases, client, env });
     const ofLeases = new CachedObjects(() => (this.#allLeases ? [this.#allLeases] : []));
-    this.#allLeasesSeenUntil = ofLeases.seenUntil([resources.leases], env.clock);
+    this.#allLeasesSeenUntil = ofLeases.seenUntil(LEASES, env.clock);
   }
 
   /** Returns the loops that the caller must run, each until the signal aborts. */
@@ -175,7 +184,12 @@ export class WatchedSource implements ObjectSource {
     const all = this.#allLeases && asCacheOf(this.#allLeases, resources.leases);
     const caches = all?.hasSynced() ? [all] : this.caches.of(resources.leases);
     const items = caches.flatMap(({ lister }) => lister.list().filter((lease) => !isUndecodable(lease)));
-    return { items, knownUntil: all && this.#allLeasesSeenUntil(), problem: all?.status().lastError };
+    const polledUntil = this.#pollsLeases ? this.caches.seenUntil(LEASES) : undefined;
+    return {
+      items,
+      knownUntil: all?.hasSynced() ? this.#allLeasesSeenUntil() : polledUntil,
+      problem: all?.status().lastError,
+    };
   }
 
   processes(): readonly ScrapedProcess[] {
