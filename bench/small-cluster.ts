@@ -34,9 +34,15 @@ export const smallCluster: Benchmark = {
 
 async function measure(versions: readonly OtherVersion[]): Promise<MeasuredRun> {
   await using cluster = await BusyCluster.start(SIZE, SURROUNDINGS);
-  await using programs = await startPrograms(cluster, versions);
   await using crowded = await BusyCluster.start(SIZE, MANY_OPERATORS);
-  await using crowdedSidecar = await BuiltSidecar.start(crowded);
+  await using stack = new AsyncDisposableStack();
+  // They start together, because a younger process needs more CPU time.
+  const starts = [
+    startPrograms(cluster, versions).then((started) => stack.use(started)),
+    BuiltSidecar.start(crowded).then((started) => stack.use(started)),
+  ] as const;
+  await Promise.allSettled(starts);
+  const [programs, crowdedSidecar] = await Promise.all(starts);
   const { versusPeers } = programs;
   const [{ usages, problem }, with50] = await Promise.all([
     usageSideBySide(cluster, programs.all, LOAD),
