@@ -1,6 +1,6 @@
 import { getOrCreate } from "../../runtime/base/index.ts";
 import { checks, isAboutRun } from "../checks/index.ts";
-import { byAge, causeLabel, type Finding, raisesAlert } from "../findings/index.ts";
+import { byAge, causeLabel, type Finding, raisesAlert, rfc3339 } from "../findings/index.ts";
 import {
   type ObjectName,
   ownerIdOf,
@@ -29,7 +29,10 @@ export function pageFindings(findings: readonly Finding[], alerts: readonly Work
     Map.groupBy(findings, (finding) => groupId(rootOf(finding))),
     ([id, members]) => {
       const root = rootOf(members[0] as Finding);
-      return { id, members, root, raisesAlert: hasAlert(root, byWorkload.get(workloadKeyOf(root)) ?? []) };
+      const own = alertsAbout(root, byWorkload.get(workloadKeyOf(root)) ?? []);
+      // A missing leader has a rule of its own.
+      const hasAlert = root.reason === "LeaseNotRenewed" ? raisesAlert(root) : own.length > 0;
+      return { id, members, root: withStartOf(own, root), raisesAlert: hasAlert };
     },
   );
   groups.sort(worstAndNewestFirst);
@@ -57,13 +60,18 @@ interface ProblemGroup extends Pick<PageProblem, "id" | "raisesAlert"> {
   readonly members: readonly Finding[];
 }
 
-function hasAlert(root: Finding, ofWorkload: readonly WorkloadAlert[]): boolean {
-  if (listFor(root) === "muted") return false;
-  // A missing leader has a rule of its own.
-  if (root.reason === "LeaseNotRenewed") return raisesAlert(root);
-  return ofWorkload.some(({ finding }) =>
+function alertsAbout(root: Finding, ofWorkload: readonly WorkloadAlert[]): readonly WorkloadAlert[] {
+  if (listFor(root) === "muted") return [];
+  return ofWorkload.filter(({ finding }) =>
     finding && isAboutRun(root) ? isAboutRun(finding) : finding?.check === root.check,
   );
+}
+
+/** Dates a row like its alert, from the start of the workload's trouble instead of that of its latest Job. */
+function withStartOf(alerts: readonly WorkloadAlert[], root: Finding): Finding {
+  const sinceMs = Math.min(...alerts.flatMap(({ finding, sinceMs: ms }) => (finding && isAboutRun(finding) ? ms : [])));
+  if (!(sinceMs < Date.parse(root.since ?? ""))) return root;
+  return { ...root, since: rfc3339(sinceMs), sinceSource: "the first sign of this workload's trouble" };
 }
 
 function worstAndNewestFirst(a: ProblemGroup, b: ProblemGroup): number {

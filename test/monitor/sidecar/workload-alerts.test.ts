@@ -148,6 +148,16 @@ it("the replacement of a failing Job keeps the alert until it succeeds", async (
 });
 
 describe("a Job that is stuck until its deadline", () => {
+  it("is dated on the status page from when it got stuck, like its alert", async () => {
+    await using sidecar = await start();
+    await run("image-pull-fails", 130, { activeDeadlineSeconds: 180 });
+    await alertsOf(sidecar);
+    await wait(120);
+    const { body } = await sidecar.get("status", "/");
+    expect(body).toContain("has failed");
+    expect(body.replaceAll(/<[^>]*>/g, "")).toContain("since 00:00:00");
+  });
+
   it("keeps its first alert, also across a restart, and only the text changes", async () => {
     const stateDir = folderOf({});
     await using first = await start({ stateDir });
