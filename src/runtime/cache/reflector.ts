@@ -15,8 +15,8 @@ import type { Contents } from "./differences.ts";
 import { type CompleteList, listByWatch, listPages, type ListSource, readError, readVersion } from "./list.ts";
 import { type CacheCounters, cacheCounters, reasonOf } from "./metrics.ts";
 import { ObjectValidator, type ObjectValidatorOptions } from "./object-validator.ts";
-import type { BackingOff, Checking, Listing, Outcome, Progress, State, Watching } from "./reflector-states.ts";
-import { delayed } from "./reflector-states.ts";
+import type { BackingOff, Checking, Listing, Progress, State, Watching } from "./reflector-states.ts";
+import * as transitions from "./reflector-states.ts";
 import { requestedDelay, Retries, type RetriesOptions } from "./retries.ts";
 import type { WatchSource } from "./watch-evidence.ts";
 import { isWatchListRefused, WatchFailures } from "./watch-failures.ts";
@@ -38,16 +38,17 @@ export interface ReflectorOptions<T extends KubeObject>
   readonly usesWatchList?: boolean;
 }
 
+/** What is known about a watch when it ends. */
+interface Outcome {
+  isEmpty: boolean;
+  /** A reflector without renewals has ended it, because its bookmarks had stopped. */
+  isIdle?: boolean;
+  failure?: unknown;
+}
+
 /**
  * Lists and watches one resource type until the signal aborts, and sends every list and change to its sink: a cache or a file.
- *
- * A broken watch resumes from the last resourceVersion. These reasons lead to a list instead:
- *
- * - `expired`: the API server no longer has that version (`WatchRestarts`).
- * - `watch_failed`: watches from this version keep failing, or end immediately (`WatchRestarts`).
- * - `rewind`: the API server returned an older version, for example after a restore of etcd (`#check`, `relist`).
- * - `decode_error`: the watch skipped a damaged event (`#accept`).
- * - `verification`: a caller suspects that the cache is stale (`relist`).
+ * It does the work of each state in reflector-states.ts, which decides what comes next.
  */
 export class Reflector<T extends KubeObject> {
   readonly selectorRejected: PromiseWithResolvers<void> = Promise.withResolvers<void>();
@@ -126,13 +127,14 @@ export class Reflector<T extends KubeObject> {
   async run(signal: AbortSignal): Promise<void> {
     const stop = (): void => this.#attempt.abort(signal.reason);
     signal.addEventListener("abort", stop, { once: true });
-    let next: State<T> = { name: "listing", version: "", reason: "first" };
+    let next: State<T> = transitions.FIRST_STATE;
     while (!signal.aborted) {
       // The rest of a WatchList is the same request as its list.
       if (next.name !== "watching" || !next.stream) this.#attempt = new AbortController();
       this.#state = next;
       next = await this.#step(next);
-      if (signal.aborted || this.#request) next = await this.#interrupt(next);
+      if (next.name === "watching" && (signal.aborted || this.#request)) await next.stream?.return?.();
+      next = transitions.afterRequest(next, this.#request);
     }
     signal.removeEventListener("abort", stop);
     this.#state = { name: "stopped" };
@@ -175,20 +177,13 @@ export class Reflector<T extends KubeObject> {
     }
   }
 
-  /** Gives up the next watch for a requested list, or before the reflector stops. Does not shorten a delay. */
-  async #interrupt(next: State<T>): Promise<State<T>> {
-    if (next.name === "listing" || next.name === "backing-off") return next;
-    if (next.name === "watching") await next.stream?.return?.();
-    return this.#request ? { name: "listing", version: next.version, reason: this.#request } : next;
-  }
-
   async #list(state: Listing): Promise<State<T>> {
     this.#request = undefined;
     const list =
       (await this.#listByWatch()) ?? (await listPages(this.#options, this.#attempt.signal, () => this.#succeeded()));
     await this.#replace(list, state);
     this.#renewals?.listed(list.version);
-    return { name: "watching", version: list.version, stream: list.watch };
+    return transitions.afterList(list);
   }
 
   /** Returns undefined if a paged list is necessary. */
@@ -226,9 +221,8 @@ export class Reflector<T extends KubeObject> {
     return draft.commit(version, rewind);
   }
 
-  async #check({ version }: Checking): Promise<State<T>> {
-    const isRewound = compareVersions(await readVersion(this.#options, this.#attempt.signal), version) === -1;
-    return isRewound ? { name: "listing", version, reason: "rewind" } : { name: "watching", version };
+  async #check(state: Checking): Promise<State<T>> {
+    return transitions.afterCheck(state, await readVersion(this.#options, this.#attempt.signal));
   }
 
   #showsAbsence(thrown: unknown): boolean {
@@ -236,7 +230,7 @@ export class Reflector<T extends KubeObject> {
   }
 
   /** An optional type that is not served has no objects. That is not a failure. */
-  async #awaitType({ version }: Listing | Checking, thrown: unknown): Promise<State<T>> {
+  async #awaitType(state: Listing | Checking, thrown: unknown): Promise<State<T>> {
     const { sink, resource } = this.#options;
     this.#succeeded();
     this.#failures.clear();
@@ -244,9 +238,9 @@ export class Reflector<T extends KubeObject> {
     if (!this.#isAbsent) {
       this.#isAbsent = true;
       this.#log.note("info", "Optional resource type is not served, continuing without it", resource, {});
-      await sink.draft().commit(version || BEFORE_ALL_WRITES, false);
+      await sink.draft().commit(state.version || BEFORE_ALL_WRITES, false);
     }
-    return delayed({ name: "listing", version, reason: "first" }, this.#retries.delayAfter(thrown));
+    return transitions.afterAbsentType(state, this.#retries.delayAfter(thrown));
   }
 
   #retry(state: Listing | Checking, thrown: unknown): State<T> | Promise<State<T>> {
@@ -257,12 +251,12 @@ export class Reflector<T extends KubeObject> {
     const { labelSelector, fieldSelector } = this.#options.scope;
     const isBadRequest = thrown instanceof ApiError && thrown.status === 400;
     if (isBadRequest && (labelSelector || fieldSelector)) this.selectorRejected.resolve();
-    return delayed(state, this.#retries.delayAfter(thrown));
+    return transitions.delayed(state, this.#retries.delayAfter(thrown));
   }
 
-  async #wait({ delayMs, next }: BackingOff): Promise<State<T>> {
-    await this.#retries.wait(delayMs, this.#attempt.signal);
-    return next.name === "checking" ? { ...next, after: "backing-off" } : next;
+  async #wait(state: BackingOff): Promise<State<T>> {
+    await this.#retries.wait(state.delayMs, this.#attempt.signal);
+    return transitions.afterBackoff(state);
   }
 
   /** Starts a watch from a resourceVersion. "" requests all objects as initial events. */
@@ -318,7 +312,7 @@ export class Reflector<T extends KubeObject> {
         if (applied) await applied;
         if (!isComplete) {
           counters.restarts.decode_error.inc();
-          return { name: "watching", ...progress };
+          return transitions.afterClosedWatch(progress);
         }
       }
     } catch (thrown) {
@@ -333,11 +327,9 @@ export class Reflector<T extends KubeObject> {
       this.#closed(outcome, signal.aborted);
     }
     if (outcome.isIdle || !signal.aborted) return this.#afterEnd(progress, outcome, elapsedMs());
-    return this.#afterAbort(progress);
-  }
-
-  #afterAbort(progress: Progress): State<T> {
-    return this.#request ? this.#restart(progress, { reason: "relist" }, false) : { name: "watching", ...progress };
+    return this.#request
+      ? this.#restart(progress, { reason: "relist" }, false)
+      : transitions.afterClosedWatch(progress);
   }
 
   #delivered(events: readonly WatchEvent<T>[], { version }: Progress, outcome: Outcome): void {
@@ -377,13 +369,9 @@ export class Reflector<T extends KubeObject> {
     return this.#restart(progress, restart, isEmpty);
   }
 
-  /** Returns the state after a watch. `wasSilent`: it has stopped sending or never began, as a watch from a future version does. */
-  #restart({ version, hasSkipped }: Progress, { reason, delayMs = 0, relist }: Restart, wasSilent: boolean): State<T> {
-    this.#options.counters.restarts[reason].inc();
-    const listReason = this.#request ?? relist ?? (hasSkipped ? "decode_error" : undefined);
-    if (listReason) return delayed({ name: "listing", version, reason: listReason }, delayMs);
-    if (wasSilent || delayMs > 0) return delayed({ name: "checking", version, after: "watching" }, delayMs);
-    return { name: "watching", version };
+  #restart(progress: Progress, restart: Restart, wasSilent: boolean): State<T> {
+    this.#options.counters.restarts[restart.reason].inc();
+    return transitions.afterWatch(progress, restart, { wasSilent, request: this.#request });
   }
 
   /**

@@ -4,7 +4,15 @@ import type { Audit } from "./audit.ts";
 import type { AuditedCache } from "./differences.ts";
 import { readError } from "./list.ts";
 import { cacheCounters, reasonOf, renewalCounters } from "./metrics.ts";
-import type { Progress } from "./reflector-states.ts";
+import {
+  afterNewWatch,
+  afterQuiet,
+  afterRest,
+  type FirstSign,
+  type Progress,
+  type Renewed,
+  type Renewing,
+} from "./reflector-states.ts";
 import { DEAD_WATCHES, type WatchEvidence } from "./watch-evidence.ts";
 import type { WatchFailures } from "./watch-failures.ts";
 import { type Chunk, WatchRequest } from "./watch-request.ts";
@@ -35,9 +43,6 @@ export function usualTimeoutSeconds(random: () => number): number {
   return 300 + Math.floor(random() * 300);
 }
 
-/** What a new watch does first. Bookmarks don't count. */
-type Outcome = "change" | "end" | "failure" | "silence";
-
 /** What the reflector takes for one watch. */
 interface Watch<T extends KubeObject> {
   /** Undefined to end it. */
@@ -46,27 +51,13 @@ interface Watch<T extends KubeObject> {
   readonly onReplaced: (request: WatchRequest<T>) => void;
 }
 
-interface Replacement<T extends KubeObject> {
-  readonly request: WatchRequest<T>;
-  readonly result: "quiet" | "missed_changes";
+/** A state of a renewal, and the new watch that has led to it. */
+interface Step<T extends KubeObject> {
+  readonly state: Renewing | Renewed;
+  readonly request?: WatchRequest<T>;
 }
 
-/**
- * Renews the watch of a cache that has not moved for 70 to 90 s. The old watch stays open until a new one is known to work, and cancels
- * the renewal as soon as it delivers a new version.
- *
- * A new watch that is silent may be healthy or late, so the first one is a trial with a short timeout:
- *
- * | new watch | outcome | then |
- * |---|---|---|
- * | trial | change | The old watch has missed it, and the trial takes over. |
- * | trial | end | New watches work, so a successor with the usual timeout starts. |
- * | trial | silence | It's dead. The old watch stays, and the next trial starts. |
- * | trial | failure other than 410 Expired | The old watch stays, and the next trial starts 20 s later. |
- * | successor | change, or silence after its headers | It takes over. |
- * | either | 410 Expired, for a type with bookmarks | The old watch ends, and the cache lists. |
- * | either | anything else | The old watch stays. |
- */
+/** Renews the watch of a cache that has not moved for 70 to 90 s. reflector-states.ts has the states of a renewal and their transitions. */
 export class WatchRenewals<T extends KubeObject> {
   readonly #cache: AuditedCache<T>;
   readonly #failures: WatchFailures;
@@ -76,7 +67,7 @@ export class WatchRenewals<T extends KubeObject> {
   #watch: Watch<T> | undefined;
   /** Set during a renewal. Closes its watches. */
   #renewal: AbortController | undefined;
-  /** No new watch can start at this version, as is usual for Events after a few minutes. */
+  /** No new watch can start at this version. */
   #expiredVersion: string | undefined;
   #deadWatches = 0;
   #deliveredAt: number;
@@ -181,27 +172,26 @@ export class WatchRenewals<T extends KubeObject> {
     const watch = this.#watch;
     if (!watch?.request) return;
     void this.#audit.checkQuiet();
-    const { version, hasSkipped } = watch.progress;
     if (this.#renewal || this.#now - watch.request.openedAt < MIN_AGE_MS) return;
-    // A new watch would meet the damaged event again, and the list that repairs it is waiting for this watch to end.
-    if (hasSkipped) return this.#replace(watch, undefined);
-    if (version === this.#expiredVersion) return;
-    const renewal = new AbortController();
-    this.#renewal = renewal;
-    const found = await this.#findReplacement(version, renewal.signal);
-    if (found?.result === "missed_changes") await pause(this.#cache.env.clock, HEAD_START_MS, renewal.signal);
-    if (renewal.signal.aborted) return;
-    if (!found) {
+    const { version } = watch.progress;
+    let step: Step<T> = { state: afterQuiet(watch.progress, version === this.#expiredVersion) };
+    while (step.state === "trial" || step.state === "resting" || step.state === "successor") {
+      this.#renewal ??= new AbortController();
+      const { signal } = this.#renewal;
+      step = await this.#step(step.state, version, signal);
+      if (step.state === "missed_changes") await pause(this.#cache.env.clock, HEAD_START_MS, signal);
+      if (signal.aborted) return;
+    }
+    if (step.state === "kept" || step.state === "ended") {
       this.#cancelRenewal();
-      // Bookmarks keep the version of a working watch from expiring. That of a frozen one expires quickly if its type is busy.
-      if (version === this.#expiredVersion && this.#sendsBookmarks) this.#replace(watch, undefined);
+      if (step.state === "ended") this.#replace(watch, undefined);
       return;
     }
     this.#renewal = undefined;
-    this.#counters[found.result].inc();
-    if (found.result === "missed_changes")
+    this.#counters[step.state].inc();
+    if (step.state === "missed_changes")
       this.#cache.env.log.info("Replaced a watch that had missed changes", { resource: this.#resourceName });
-    this.#replace(watch, found.request);
+    this.#replace(watch, step.request);
   }
 
   #replace(watch: Watch<T>, request: WatchRequest<T> | undefined): void {
@@ -218,23 +208,30 @@ export class WatchRenewals<T extends KubeObject> {
     this.#counters.quiet.inc();
   }
 
-  async #findReplacement(resourceVersion: string, signal: AbortSignal): Promise<Replacement<T> | undefined> {
-    for (let outcome: Outcome = "silence"; outcome !== "end";) {
-      const limitMs = this.#deadWatches < DEAD_WATCHES ? TRIAL_LIMIT_MS : LAST_TRIAL_LIMIT_MS;
-      const trial = await this.#try({ resourceVersion, ...TRIAL }, limitMs, signal);
-      outcome = trial.outcome;
-      if (outcome === "change") return { request: trial.request, result: "missed_changes" };
-      trial.request.close();
-      if (signal.aborted || resourceVersion === this.#expiredVersion) return undefined;
-      if (outcome === "failure" && !(await pause(this.#cache.env.clock, RETRY_MS, signal))) return undefined;
-      if (outcome === "silence") this.#noteDead(trial.isOpen);
+  /** Does the work of a state, and returns the next one. */
+  async #step(state: Renewing, resourceVersion: string, signal: AbortSignal): Promise<Step<T>> {
+    const { clock, random } = this.#cache.env;
+    if (state === "resting") {
+      await pause(clock, RETRY_MS, signal);
+      return { state: afterRest() };
     }
+    if (state === "successor") {
+      const options = { resourceVersion, timeoutSeconds: usualTimeoutSeconds(random) };
+      const { request, sign } = await this.#try(options, SETTLE_MS, signal);
+      return { state: afterNewWatch(state, sign, this.#sendsBookmarks), request };
+    }
+    const limitMs = this.#deadWatches < DEAD_WATCHES ? TRIAL_LIMIT_MS : LAST_TRIAL_LIMIT_MS;
+    const { request, sign } = await this.#try({ resourceVersion, ...TRIAL }, limitMs, signal);
+    if (sign !== "change") request.close();
+    if (!signal.aborted) this.#noteTrial(sign);
+    return { state: afterNewWatch(state, sign, this.#sendsBookmarks), request };
+  }
+
+  #noteTrial(sign: FirstSign): void {
+    if (sign === "silence" || sign === "no_response") this.#noteDead(sign === "silence");
+    if (sign !== "end") return;
     this.#noteEnd();
     this.#failures.clear();
-    const timeoutSeconds = usualTimeoutSeconds(this.#cache.env.random);
-    const { request, outcome, isOpen } = await this.#try({ resourceVersion, timeoutSeconds }, SETTLE_MS, signal);
-    if (outcome === "change") return { request, result: "missed_changes" };
-    return outcome === "silence" && isOpen ? { request, result: "quiet" } : undefined;
   }
 
   #noteDead(isOpen: boolean): void {
@@ -245,12 +242,12 @@ export class WatchRenewals<T extends KubeObject> {
     if (!isOpen) this.#failures.add(readError("watch", this.#cache.resource, "Unreachable", "no response"));
   }
 
-  /** Opens a watch, which the signal closes, and follows it up to its outcome. */
+  /** Opens a watch, which the signal closes, and follows it up to its first sign. */
   async #try(
     options: WatchOptions,
     limitMs: number,
     signal: AbortSignal,
-  ): Promise<{ request: WatchRequest<T>; outcome: Outcome; isOpen: boolean }> {
+  ): Promise<{ request: WatchRequest<T>; sign: FirstSign }> {
     const { client, resource, scope, env } = this.#cache;
     const abort = new AbortController();
     let isOpen = false;
@@ -260,16 +257,16 @@ export class WatchRenewals<T extends KubeObject> {
     signal.addEventListener("abort", () => request.close(), { signal: abort.signal });
     const limit = Promise.withResolvers<undefined>();
     const timer = env.clock.setTimer(() => limit.resolve(undefined), limitMs);
-    const outcome = await this.#outcomeOf(request, limit.promise).catch((thrown: unknown): Outcome => {
+    const sign = await this.#firstSignOf(request, limit.promise).catch((thrown: unknown): FirstSign => {
       if (!signal.aborted) this.#noteFailure(thrown, options.resourceVersion);
-      return "failure";
+      return isExpired(thrown) ? "expired" : "failure";
     });
     timer.cancel();
-    return { request, outcome, isOpen };
+    return { request, sign: sign === "silence" && !isOpen ? "no_response" : sign };
   }
 
   /** Drops bookmarks, because the cache's version must not move while two watches depend on it. */
-  async #outcomeOf(request: WatchRequest<T>, limit: Promise<undefined>): Promise<Outcome> {
+  async #firstSignOf(request: WatchRequest<T>, limit: Promise<undefined>): Promise<FirstSign> {
     for (;;) {
       const next = await Promise.race([request.peek(), limit]);
       if (!next) return "silence";
