@@ -101,6 +101,29 @@ func TestWhatAnAuditProves(t *testing.T) {
 	}
 }
 
+// With a stuck API server, each relist finds changes, but no watch has lost them.
+func TestOnlyAChangeThatTheWatchHadPassedCountsAsLost(t *testing.T) {
+	for version, expected := range map[string]float64{"7": 1, "11": 0} {
+		idle := auditedInformer(t, func(metav1.ListOptions) (*metav1.PartialObjectMetadataList, error) {
+			return pageOf("20", map[string]string{"a": version}), nil
+		})
+		missed := func() float64 { return max(0, sumOf(t, "stalewatch_missed_watch_events_total", changeUpdated)) }
+		before := missed()
+		idle.runAudit(context.Background(), listing{})
+		idle.runAudit(context.Background(), listing{})
+		if idle.progress.claimRelist(evidence{cacheLag: cacheLag{missing: stalledAfter}}, 0, time.Now()) != relistVerification {
+			t.Fatalf("no relist for version %s", version)
+		}
+		idle.put(t, withVersion("a", version))
+		idle.progress.endList("20", time.Now())
+		idle.backlog.stored = 20
+		idle.runAudit(context.Background(), listing{})
+		if counted := missed() - before; counted != expected || idle.audit.verifiedAt.Load() == nil {
+			t.Errorf("with version %s, %v events count as lost, expected %v", version, counted, expected)
+		}
+	}
+}
+
 func TestAnAuditListsTheLatestStateIfItsVersionHasExpired(t *testing.T) {
 	for code, isVerified := range map[int32]bool{410: true, 400: true, 429: false} {
 		idle := auditedInformer(t, func(options metav1.ListOptions) (*metav1.PartialObjectMetadataList, error) {

@@ -20,6 +20,8 @@ export interface DeltaQueueOptions<T extends KubeObject> {
   readonly handlers: EventHandlers<T>;
   readonly conditions: CacheConditions;
   readonly counters: CacheCounters;
+  /** Whether the changes that the current relist finds count as missed by the watch. */
+  readonly countsDifferences: () => boolean;
   /** Observes the seconds per batch. */
   readonly latency: Histogram;
   readonly clock: Clock;
@@ -174,9 +176,10 @@ export class DeltaQueue<T extends KubeObject> {
   }
 
   *#replace(draft: Store<T>, version: string, rewind: boolean): Generator<void> {
-    const { store, handlers, conditions, counters } = this.#options;
+    const { store, handlers, conditions, counters, countsDifferences } = this.#options;
     const isFirst = this.#lists === 0;
     const cause = isFirst ? "list" : "relist";
+    const missed = !isFirst && countsDifferences() ? counters.differences : undefined;
     store.swap(draft, version);
     const previous = draft;
     this.#lists += 1;
@@ -186,7 +189,7 @@ export class DeltaQueue<T extends KubeObject> {
     }
     for (const object of previous.values()) {
       if (!store.get(object.metadata)) {
-        counters.differences.deleted.inc();
+        missed?.deleted.inc();
         handlers.deliver({ type: "delete", object, tombstone: true, cause });
       }
       yield;
@@ -194,12 +197,12 @@ export class DeltaQueue<T extends KubeObject> {
     for (const object of store.values()) {
       const old = previous.get(object.metadata);
       if (!old) {
-        if (!isFirst) counters.differences.added.inc();
+        missed?.added.inc();
         handlers.deliver({ type: "add", object, cause });
       } else {
         const differs =
           isDifferent(old, object) || previous.undecodable(old.metadata) !== store.undecodable(old.metadata);
-        if (differs) counters.differences.updated.inc();
+        if (differs) missed?.updated.inc();
         if (differs || rewind) handlers.deliver({ type: "update", object, old, cause });
       }
       yield;

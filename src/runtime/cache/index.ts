@@ -1,5 +1,6 @@
 // cache/: informers. Each keeps a local copy of one resource type.
 // Follow a watch event: reflector.ts, sink.ts, delta-queue.ts, store.ts, event-handlers.ts. informer.ts connects them.
+// A watch's states and transitions are in reflector-states.ts.
 export type {
   HandlerRegistration,
   InformerEvent,

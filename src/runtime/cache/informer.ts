@@ -104,6 +104,7 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
   readonly #conditions: CacheConditions = new CacheConditions();
   readonly #disposed: AbortController = new AbortController();
   readonly #publishers: (() => () => void)[] = [];
+  #supervised: WatchSource | undefined;
   #running: Promise<void> | undefined;
   #unpublishers: (() => void)[] | undefined;
 
@@ -126,6 +127,7 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
       handlers: this.#handlers,
       conditions: this.#conditions,
       counters,
+      countsDifferences: () => !this.#supervised?.hasOvertakenWatch?.(),
       latency: env.meter.histogram(informerProcessingLatencySeconds).labels(cacheLabels(name, resource)),
       clock: env.clock,
     });
@@ -222,7 +224,8 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
     // Alert rules know by these series that the program decides the state itself.
     renewalCounters(this.#env.meter, this.resource);
     const contents = (): Contents => ({ version: this.#store.version, objects: this.#store.values() });
-    return this.#relayed ?? this.#reflector.supervise(contents, auditEveryMs);
+    this.#supervised = this.#relayed ?? this.#reflector.supervise(contents, auditEveryMs);
+    return this.#supervised;
   }
 
   /** @internal Calls `publish` as soon as the informer runs, and its result when the informer stops. */

@@ -73,6 +73,7 @@ export class Reflector<T extends KubeObject> {
   #opened: ObservedWatch = { openedAt: Number.NEGATIVE_INFINITY };
   /** Ends only that request, if a renewal replaces it. */
   #replaced: AbortController = new AbortController();
+  #hasOvertakenWatch = false;
   #lastError: string | undefined;
   #lastContactAt: number | undefined;
   // Facts about the API server, which hold in every state.
@@ -120,6 +121,7 @@ export class Reflector<T extends KubeObject> {
       evidence: () => ({ ...renewals.evidence(), ...this.#failures.current }),
       // A slow list must not be followed by another one for the same proof.
       relist: (reason) => this.state !== "listing" && this.relist(reason),
+      hasOvertakenWatch: () => this.#hasOvertakenWatch,
     };
   }
 
@@ -209,6 +211,7 @@ export class Reflector<T extends KubeObject> {
     const rewind = compareVersions(version, from) === -1;
     // A caller has reported the regression while this list was in progress.
     if (rewind && this.#request === "rewind") this.#request = undefined;
+    this.#hasOvertakenWatch = reason === "verification" && !rewind && !this.#renewals?.evidence().hasLostEvents;
     if (reason !== "first") {
       const actual = rewind ? "rewind" : reason;
       counters.relists[actual].inc();

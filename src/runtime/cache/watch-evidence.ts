@@ -33,4 +33,6 @@ export interface WatchSource {
   readonly relist?: (reason: RelistRequest) => boolean;
   /** Returns how often its version has gone back. A cache that follows it gets no bookmarks, so its own version may not show that. */
   readonly rewinds?: () => number;
+  /** Returns true if its last list was only meant to overtake a late or silent watch. What such a list finds isn't lost, just not delivered yet. */
+  readonly hasOvertakenWatch?: () => boolean;
 }

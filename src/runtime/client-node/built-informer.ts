@@ -54,6 +54,7 @@ export class BuiltInformer<T extends ListedObject> {
     evidence: () => this.#reflected?.evidence() ?? { confirmedAt: 0 },
     relist: (reason) => this.#reflected?.relist?.(reason) ?? false,
     rewinds: () => this.#rewinds,
+    hasOvertakenWatch: () => this.#reflected?.hasOvertakenWatch?.() ?? false,
   };
   readonly #resource: Resource;
   readonly #scope: Scope;

@@ -130,8 +130,18 @@ it("another count starts an audit although a regular one has just found nothing"
   expect(scene.seen).toContain("shop/z");
 });
 
-it("1,000 audits of a lagging cache with a selector raise no suspicion under churn", async () => {
-  await using scene = await start("Manager", { auditEvery: "1s", labelSelector: "tier=gold", delaySeconds: 2 });
+it("1,000 audits of a lagging cache with a selector and a transform raise no suspicion under churn", async () => {
+  let transformed = 0;
+  await using scene = await start("Manager", {
+    auditEvery: "1s",
+    labelSelector: "tier=gold",
+    delaySeconds: 2,
+    // The cached objects no longer match their own selector.
+    transformOf: () => (object) => {
+      transformed += 1;
+      return { ...object, metadata: { ...object.metadata, labels: {} }, spec: undefined };
+    },
+  });
   await scene.advance(10);
   const { objects } = scene.cluster;
   const random = seededRandom(1);
@@ -151,6 +161,7 @@ it("1,000 audits of a lagging cache with a selector raise no suspicion under chu
   }
   // A suspicion would have put off the next audit for 10 s.
   expect([scene.audits.length, scene.lines]).toEqual([1_000, []]);
+  expect(transformed).toBeGreaterThan(1_000);
 });
 
 it.each([-1, Number.NaN, Number.POSITIVE_INFINITY])("auditEvery: %s is rejected", (auditEvery) => {

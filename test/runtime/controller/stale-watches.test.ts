@@ -4,6 +4,7 @@ import { ApiError, resources } from "../../../src/runtime/kube/index.ts";
 import { start } from "./watch-scene.ts";
 
 const { jobs } = resources;
+const RELISTS = /^stalewatch_relists_total.*reason="(\w+)"\} ([1-9])/gm;
 const CONVERSION = "storage is (re)initializing: conversion webhook for batch/v1, Kind=Job failed: EOF";
 
 /** Takes 20 s. A restore undoes the last Jobs. */
@@ -183,6 +184,20 @@ describe.each(["Manager", "informerSource"] as const)("the reflector of %s", (ki
     expect(await scene.stale()).toBe("stalled silent");
   });
 
+  it.each([
+    ["stuck", ""],
+    ["losing one event", "added 1"],
+  ])("counts what a relist finds as lost only if the watch had passed it: %s", async (fault, missed) => {
+    await using scene = await start(kind);
+    if (fault === "stuck") scene.faults.delay(jobs, 3_600_000);
+    else scene.faults.dropNext(jobs, 1);
+    scene.create("missed");
+    scene.create("later");
+    await scene.advance(240);
+    expect([scene.seen.has("shop/missed"), await scene.find(RELISTS)]).toEqual([true, "verification 1"]);
+    expect(await scene.find(/^stalewatch_missed_watch_events_total.*change="(\w+)"\} ([1-9])/gm)).toBe(missed);
+  });
+
   it("lists nothing if the API server cannot resume even a recent watch", async () => {
     await using scene = await start(kind);
     scene.faults.withholdBookmarks(jobs);
@@ -202,7 +217,7 @@ describe.each(["Manager", "informerSource"] as const)("the reflector of %s", (ki
     expect(scene.seen).toContain("shop/missed");
     expect(await scene.find(/^store_resource_version.* (\d+)/gm)).toBe(scene.cluster.currentVersion());
     expect(await scene.find(/^stalewatch_missed_watch_events_total.*"deleted"\} (\d+)/gm)).toBe("6");
-    expect(await scene.find(/^stalewatch_relists_total.*reason="(\w+)"\} ([1-9])/gm)).toBe("rewind 1");
+    expect(await scene.find(RELISTS)).toBe("rewind 1");
     expect(scene.lines).toEqual([]);
   });
 });

@@ -3,7 +3,7 @@ import { Registry } from "prom-client";
 import { InformerController } from "../../../src/client-node.ts";
 import { type LogFields, noopLog, type Transport } from "../../../src/runtime/base/index.ts";
 import { BuiltInformer } from "../../../src/runtime/client-node/built-informer.ts";
-import { Controller, ControllerGroup } from "../../../src/runtime/controller/index.ts";
+import { Controller, ControllerGroup, type ControllerGroupOptions } from "../../../src/runtime/controller/index.ts";
 import { KubeClient, type Resource, resources } from "../../../src/runtime/kube/index.ts";
 import { ApplicationMeter } from "../../../src/runtime/telemetry/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
@@ -21,6 +21,7 @@ interface Options {
   readonly delaySeconds?: number;
   readonly auditEvery?: string | number;
   readonly labelSelector?: string;
+  readonly transformOf?: ControllerGroupOptions["transformOf"];
 }
 
 export async function start(kind: Kind, options: Options = {}) {
@@ -31,6 +32,7 @@ export async function start(kind: Kind, options: Options = {}) {
     delaySeconds,
     auditEvery = "10m",
     labelSelector,
+    transformOf = () => undefined,
   } = options;
   const selectors = labelSelector ? { labelSelector } : {};
   const cluster = await EmbeddedCluster.start();
@@ -85,7 +87,7 @@ export async function start(kind: Kind, options: Options = {}) {
     const controllers = namespaces.map(
       (namespace) => new Controller(namespace, { for: { resource, scope: { namespace, ...selectors } }, reconcile }),
     );
-    const group = new ControllerGroup({ controllers, auditEvery, supervisesCaches: kind === "Manager" });
+    const group = new ControllerGroup({ controllers, auditEvery, transformOf, supervisesCaches: kind === "Manager" });
     return group.run({ signal, client, env: { ...env, meter: ApplicationMeter.of(registry, env) } });
   };
   const create = (name: string, namespace = "shop"): void =>
