@@ -176,10 +176,10 @@ export class DeltaQueue<T extends KubeObject> {
   }
 
   *#replace(draft: Store<T>, version: string, rewind: boolean): Generator<void> {
-    const { store, handlers, conditions, counters, countsDifferences } = this.#options;
+    const { store, handlers, conditions } = this.#options;
     const isFirst = this.#lists === 0;
     const cause = isFirst ? "list" : "relist";
-    const missed = !isFirst && countsDifferences() ? counters.differences : undefined;
+    const count = this.#counterOfMissedChanges();
     store.swap(draft, version);
     const previous = draft;
     this.#lists += 1;
@@ -189,7 +189,7 @@ export class DeltaQueue<T extends KubeObject> {
     }
     for (const object of previous.values()) {
       if (!store.get(object.metadata)) {
-        missed?.deleted.inc();
+        count("deleted");
         handlers.deliver({ type: "delete", object, tombstone: true, cause });
       }
       yield;
@@ -197,17 +197,22 @@ export class DeltaQueue<T extends KubeObject> {
     for (const object of store.values()) {
       const old = previous.get(object.metadata);
       if (!old) {
-        missed?.added.inc();
+        count("added");
         handlers.deliver({ type: "add", object, cause });
       } else {
         const differs =
           isDifferent(old, object) || previous.undecodable(old.metadata) !== store.undecodable(old.metadata);
-        if (differs) missed?.updated.inc();
+        if (differs) count("updated");
         if (differs || rewind) handlers.deliver({ type: "update", object, old, cause });
       }
       yield;
     }
     if (isFirst) handlers.markSynced();
+  }
+
+  #counterOfMissedChanges(): (change: keyof CacheCounters["differences"]) => void {
+    const { counters, countsDifferences } = this.#options;
+    return this.#lists > 0 && countsDifferences() ? (change) => counters.differences[change].inc() : () => undefined;
   }
 
   *#addHandler(registration: Registration<T>): Generator<void> {

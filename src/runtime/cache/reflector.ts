@@ -330,9 +330,12 @@ export class Reflector<T extends KubeObject> {
       this.#closed(outcome, signal.aborted);
     }
     if (outcome.isIdle || !signal.aborted) return this.#afterEnd(progress, outcome, elapsedMs());
-    return this.#request
-      ? this.#restart(progress, { reason: "relist" }, false)
-      : transitions.afterClosedWatch(progress);
+    return this.#afterAbort(progress);
+  }
+
+  #afterAbort(progress: Progress): State<T> {
+    if (this.#request) return this.#restart(progress, { reason: "relist" }, false);
+    return transitions.afterClosedWatch(progress);
   }
 
   #delivered(events: readonly WatchEvent<T>[], { version }: Progress, outcome: Outcome): void {
