@@ -1,11 +1,9 @@
 // Half an hour of healthy watches, with Events, an idle type, standbys and a restart of the API server. The audit log counts their requests.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { describeReal, freePort, OLDER_VERSIONS, pause, RealCluster, useKubernetes } from "../../real/harness/index.ts";
 import { CI_KUBERNETES } from "../../real/harness/suites.ts";
 import { installWidgets, MINUTE_MS, monitor, type Monitoring, Program } from "./watches/programs.ts";
+import { type Request, RequestLog } from "./watches/request-log.ts";
 
 const TOOLS = ["openssl", "etcd", "prometheus", "prometheus-alertmanager", "widget-operator"] as const;
 const MINUTES = 30;
@@ -26,47 +24,9 @@ const PROGRAMS = [
   ["informer", "--mode=informer"],
 ] as const;
 
-interface Request {
-  readonly user: string;
-  readonly resource: string;
-  readonly minute: number;
-  /** It reads all objects, as a list or as the initial events of a watch. */
-  readonly isList: boolean;
-}
-
-function auditFlags(folder: string): string[] {
-  const rules = [{ level: "Metadata", verbs: ["list", "watch"], users: PROGRAMS.map(([name]) => name) }];
-  const policy = { apiVersion: "audit.k8s.io/v1", kind: "Policy", omitStages: ["RequestReceived"], rules };
-  writeFileSync(join(folder, "policy.json"), JSON.stringify(policy));
-  return [`--audit-policy-file=${folder}/policy.json`, `--audit-log-path=${folder}/audit.log`];
-}
-
-/** Returns the accepted requests from the start to the restart, after which each client of Kubernetes lists again. */
-function requestsIn(folder: string, startedAt: number): Request[] {
-  const events = readFileSync(join(folder, "audit.log"), "utf8")
-    .split("\n")
-    .slice(0, -1)
-    .map((line) => JSON.parse(line));
-  return events
-    .filter(
-      ({ verb, stage, responseStatus }) =>
-        responseStatus?.code === 200 && (verb === "list" || stage === "ResponseStarted"),
-    )
-    .map(({ verb, user, objectRef, requestURI, requestReceivedTimestamp }) => ({
-      user: user.username,
-      resource: objectRef.resource,
-      minute: (Date.parse(requestReceivedTimestamp) - startedAt) / MINUTE_MS,
-      isList: verb === "list" ? !AUDIT.test(requestURI) : requestURI.includes("sendInitialEvents=true"),
-    }))
-    .filter(({ minute }) => minute > 0 && minute < RESTART_MINUTE);
-}
-
-function print(requests: readonly Request[]): void {
-  const groups = Map.groupBy(requests, ({ user, resource }) => `${user} ${resource}`);
-  const lines = Array.from(groups, ([name, some]) => {
-    return `${name}: ${(some.length / RESTART_MINUTE).toFixed(1)} requests per minute, ${some.filter(({ isList }) => isList).length} lists`;
-  });
-  console.log(lines.toSorted().join("\n"));
+/** It reads all objects, as a list or as the initial events of a watch. */
+function isList({ verb, uri }: Request): boolean {
+  return verb === "list" ? !AUDIT.test(uri) : uri.includes("sendInitialEvents=true");
 }
 
 describeReal("healthy watches", TOOLS, () => {
@@ -77,13 +37,12 @@ describeReal("healthy watches", TOOLS, () => {
     let monitoring: Monitoring;
     let requests: Request[];
     const lists = (of: string, resource: string): number =>
-      requests.filter((one) => one.isList && one.user === of && one.resource === resource).length;
+      requests.filter((one) => isList(one) && one.user === of && one.resource === resource).length;
 
     beforeAll(
       async () => {
-        const folder = mkdtempSync(join(tmpdir(), "stalewatch-audit-"));
-        stack.defer(() => rmSync(folder, { recursive: true }));
-        const cluster = stack.use(await RealCluster.start({ controllerManager: false, args: auditFlags(folder) }));
+        const log = stack.use(new RequestLog(PROGRAMS.map(([name]) => name)));
+        const cluster = stack.use(await RealCluster.start({ controllerManager: false, args: log.apiServerFlags }));
         await installWidgets(cluster, group);
         for (const [name, ...flags] of PROGRAMS) {
           const program = stack.use(new Program({ cluster, name, group, flags, port: await freePort() }));
@@ -95,8 +54,8 @@ describeReal("healthy watches", TOOLS, () => {
         await pause(30_000);
         const startedAt = Date.now();
         await pause(RESTART_MINUTE * MINUTE_MS);
-        requests = requestsIn(folder, startedAt);
-        print(requests);
+        // After the restart, each client of Kubernetes lists again.
+        requests = log.acceptedSince(startedAt);
         await cluster.killApiServer();
         await pause(20_000);
         await cluster.startApiServer();

@@ -136,11 +136,21 @@ export class RealCluster extends ClusterAccess implements AsyncDisposable {
   }
 
   /** Stores an object in etcd without validation, as an older API server could have. */
-  async writeToEtcd(path: string, object: object): Promise<void> {
-    const [key, value] = [`/registry/${path}`, JSON.stringify(object)].map((text) =>
-      Buffer.from(text).toString("base64"),
-    );
-    await this.#etcdCall("kv/put", { key, value });
+  writeToEtcd(path: string, object: object): Promise<void> {
+    return this.writeAllToEtcd([[path, object]]);
+  }
+
+  /** Like `writeToEtcd`, in transactions of 100 objects. */
+  async writeAllToEtcd(objects: readonly (readonly [path: string, object: object])[]): Promise<void> {
+    for (let start = 0; start < objects.length; start += 100) {
+      const success = objects.slice(start, start + 100).map(([path, object]) => {
+        const [key, value] = [`/registry/${path}`, JSON.stringify(object)].map((text) =>
+          Buffer.from(text).toString("base64"),
+        );
+        return { requestPut: { key, value } };
+      });
+      await this.#etcdCall("kv/txn", { success });
+    }
   }
 
   /** Compacts etcd's history, so that watches cannot resume after a restart of the API server. */
