@@ -141,6 +141,10 @@ describeReal("a stale watch without a sidecar", TOOLS, () => {
       expect(outcomeOf("restored", kind)).toMatchObject({ isHealed: true, alerts: [] });
     });
 
+    test("heals a lost event, and warns about it", () => {
+      expect(outcomeOf("lost-event", kind)).toMatchObject({ isHealed: true, alerts: ["StalewatchEventsLost"] });
+    });
+
     // Only a check finds a stuck API server, and that comes after up to 90 quiet seconds.
     test("tells within 6 minutes, or within 7 of a stuck API server", () => {
       // A lost event is told once it has healed, at the next audit.
@@ -155,6 +159,10 @@ describeReal("a stale watch without a sidecar", TOOLS, () => {
     test("heals a frozen stream within 2 minutes, and sends no notification", () => {
       expect(outcomeOf("frozen", kind)).toMatchObject({ isHealed: true, alerts: [] });
       expect(outcomeOf("frozen", kind).seenAfter).toBeLessThanOrEqual(120);
+    });
+
+    test("doesn't mistake a stuck API server for lost events", () => {
+      expect(outcomeOf("stuck-server", kind).alerts).not.toContain("StalewatchEventsLost");
     });
 
     test("tells that it has never synced", () => {

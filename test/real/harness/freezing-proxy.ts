@@ -25,6 +25,8 @@ interface Watch {
   freeze(): void;
   /** What it has missed meanwhile is lost. */
   thaw(): void;
+  /** Sends each event that contains this text that many more times, which spares the API server the writes. */
+  repeat(text: string, times: number): void;
 }
 
 /**
@@ -106,6 +108,9 @@ export class FreezingProxy implements AsyncDisposable {
         isOfObjects: !incoming.headers.accept?.includes(";as="),
         freeze: () => void request.unpipe(outgoing).resume(),
         thaw: () => void request.unpipe(outgoing).pipe(outgoing),
+        repeat(text: string, times: number) {
+          request.on("data", (chunk: Buffer) => chunk.includes(text) && outgoing.write(String(chunk).repeat(times)));
+        },
         connection: upstream,
       };
       if (this.#frozenConnections.has(upstream)) watch.freeze();

@@ -6,8 +6,12 @@ import type { Scene } from "./scene.ts";
 export interface Fault {
   readonly behindProxy?: true;
   readonly hasOwnCluster?: true;
+  /** It's so heavy that the next fault waits for its end. */
+  readonly runsAlone?: true;
   /** All watches are this late from the start. */
   readonly delayMs?: number;
+  /** For all programs, unless their own flags say otherwise. */
+  readonly flags?: readonly string[];
   /** Runs before the programs start. */
   prepare?(scene: Scene): Promise<unknown>;
   /** The test then creates the Widget "missed". */
@@ -44,7 +48,15 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
   "silent-connection": { behindProxy: true, cause: ({ proxy }) => proxy.freezeConnections(), ...RESTART },
   "lost-event": {
     behindProxy: true,
-    cause: freeze,
+    // The default of 10 minutes is longer than a trial.
+    flags: ["--audit-every=2m"],
+    prepare: (scene) => scene.each((program) => Promise.all([program.create("outdated"), program.create("ghost")])),
+    async cause(scene) {
+      const { raw } = scene.cluster;
+      freeze(scene);
+      await scene.each(({ widgets }) => raw.patch(`${widgets}/outdated`, { metadata: { labels: { updated: "yes" } } }));
+      await scene.each(({ widgets }) => raw.delete(`${widgets}/ghost`));
+    },
     async finish(scene) {
       await pause(3_000);
       for (const watch of watchesOf(scene)) watch.thaw();

@@ -66,7 +66,8 @@ export class Program implements AsyncDisposable {
     await this.#daemon?.kill();
     const { cluster, name, group, port, flags } = this.options;
     const isGo = /plain|default|relist/.test(flags[0] ?? "");
-    const script = isGo ? [] : [WITH_PACKED_LIBRARY, join(import.meta.dirname, "widget-operator.ts")];
+    const file = flags.includes("--twin") ? "twin-operator.ts" : "widget-operator.ts";
+    const script = isGo ? [] : [WITH_PACKED_LIBRARY, join(import.meta.dirname, file)];
     this.#daemon = new Daemon({
       name: `${name}-${port}`,
       directory: cluster.directory,
@@ -78,7 +79,9 @@ export class Program implements AsyncDisposable {
   }
 
   async metrics(): Promise<string> {
-    return (await fetch(`http://127.0.0.1:${this.options.port}/metrics`)).text();
+    return (
+      await fetch(`http://127.0.0.1:${this.options.port}/metrics`, { signal: AbortSignal.timeout(MINUTE_MS) })
+    ).text();
   }
 
   create(name: string, fields: object = {}): Promise<void> {

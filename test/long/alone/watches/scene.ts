@@ -38,10 +38,10 @@ export class Scene {
 
   async install(
     stack: AsyncDisposableStack,
-    fault: { behindProxy?: boolean; hasOwnCluster?: boolean; delayMs?: number },
+    fault: { behindProxy?: boolean; hasOwnCluster?: boolean; delayMs?: number; flags?: readonly string[] },
     programs: typeof PROGRAMS = PROGRAMS,
   ): Promise<void> {
-    const { behindProxy, hasOwnCluster, delayMs } = fault;
+    const { behindProxy, hasOwnCluster, delayMs, flags: shared = [] } = fault;
     const { cluster, group } = this;
     this.proxy = stack.use(await FreezingProxy.start(cluster, cluster.server));
     const server = behindProxy ? `https://127.0.0.1:${this.proxy.port}` : cluster.server;
@@ -51,7 +51,8 @@ export class Scene {
     if (delayMs) this.#server = stack.use(await DelayingProxy.start(cluster, { resource: "widgets", delayMs })).server;
     await installWidgets(cluster, group);
     await this.grant();
-    for (const [kind, flags] of Object.entries(programs)) {
+    for (const [kind, [mode = "", ...own]] of Object.entries(programs)) {
+      const flags = [mode, ...shared, ...own];
       const options = { cluster, name: `${this.name}-${kind}`, group, flags, port: await freePort() };
       this.programs.set(kind, stack.use(new Program(options)));
     }

@@ -1,4 +1,4 @@
-// The twin of tools/real-components/cmd/widget-operator, as a Manager or with either kind of informer of the adapter, or with client-node alone.
+// The twin of tools/real-components/cmd/widget-operator, as a Manager or with either kind of informer of the adapter.
 import { createServer } from "node:http";
 import { parseArgs } from "node:util";
 import {
@@ -59,6 +59,7 @@ async function runAdapter(): Promise<void> {
   const controller = new InformerController("widget", {
     for: mode === "source" ? informerSource(kubeConfig, widgets, scope) : { resource: widgets, informer, list, scope },
     registry,
+    auditEvery,
     reconcile: ({ object }) => console.log("reconciled", object.metadata?.name),
   });
   const start = (): void => void informer.start().catch(console.error);
@@ -69,19 +70,4 @@ async function runAdapter(): Promise<void> {
   await controller.run();
 }
 
-async function runAlone(): Promise<void> {
-  const { CustomObjectsApi, KubeConfig, makeInformer } = await import("@kubernetes/client-node");
-  const kubeConfig = new KubeConfig();
-  kubeConfig.loadFromDefault();
-  const api = kubeConfig.makeApiClient(CustomObjectsApi);
-  const list = () => api.listNamespacedCustomObject({ group, version: "v1", namespace, plural: "widgets" });
-  const informer = makeInformer(kubeConfig, `/apis/${group}/v1/namespaces/${namespace}/widgets`, list);
-  const start = (): void => void informer.start().catch(console.error);
-  informer.on("add", ({ metadata }) => console.log("reconciled", metadata?.name));
-  informer.on("error", () => setTimeout(start, 5_000));
-  start();
-  createServer((_, response) => response.end("up 1\n")).listen(Number(metrics.split(":")[1]), "127.0.0.1");
-}
-
-if (mode === "manager") await runManager();
-else await (mode === "alone" ? runAlone() : runAdapter());
+await (mode === "manager" ? runManager() : runAdapter());

@@ -31,6 +31,8 @@ var (
 	elects    = flag.Bool("elects", false, "run for election")
 	audits    = flag.Duration("audit-every", 0, "time between two audits, or 0 for the default")
 	idle      = flag.Int("idle", 0, "also watch Events, and the ConfigMaps of this many empty namespaces")
+	isTwin    = flag.Bool("twin", false, "run the controller of the twin-watches suite")
+	secrets   = flag.String("secrets", "", "also cache the Secrets of this namespace, without their data")
 )
 
 type Widget struct {
@@ -76,15 +78,22 @@ func main() {
 	if *idle > 0 {
 		watched = append(watched, &corev1.Event{}, &corev1.ConfigMap{})
 	}
+	if *secrets != "" {
+		watched = append(watched, &corev1.Secret{})
+	}
 	for _, object := range watched {
 		_, err := mgr.GetCache().GetInformer(ctx, object)
 		must(err)
 	}
+	chosen := reconciler(mgr)
+	if *isTwin {
+		chosen = newTwin(ctx, mgr)
+	}
 	builder := ctrl.NewControllerManagedBy(mgr).For(&Widget{})
 	if *mode == "plain" {
-		must(builder.Complete(reconciler(mgr)))
+		must(builder.Complete(chosen))
 	} else {
-		gate := stalewatch.NewGate("widget", reconciler(mgr))
+		gate := stalewatch.NewGate("widget", chosen)
 		must(builder.WithOptions(gate.Options(mgr)).Complete(gate))
 	}
 	must(mgr.Start(ctx))
@@ -109,6 +118,9 @@ func newManager() (ctrl.Manager, error) {
 			namespaces[fmt.Sprint("idle-", index)] = cache.Config{}
 		}
 		options.Cache.ByObject = map[client.Object]cache.ByObject{&corev1.ConfigMap{}: {Namespaces: namespaces}}
+	}
+	if *secrets != "" {
+		options.Cache.ByObject = map[client.Object]cache.ByObject{&corev1.Secret{}: secretsWithoutData(*secrets)}
 	}
 	if *mode == "plain" {
 		return ctrl.NewManager(ctrl.GetConfigOrDie(), options)
