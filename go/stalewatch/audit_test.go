@@ -103,6 +103,7 @@ func TestWhatAnAuditProves(t *testing.T) {
 
 // With a stuck API server, each relist finds changes, but no watch has lost them.
 func TestOnlyAChangeThatTheWatchHadPassedCountsAsLost(t *testing.T) {
+	registerMetrics()
 	for version, expected := range map[string]float64{"7": 1, "11": 0} {
 		idle := auditedInformer(t, func(metav1.ListOptions) (*metav1.PartialObjectMetadataList, error) {
 			return pageOf("20", map[string]string{"a": version}), nil

@@ -1,7 +1,8 @@
 // The controller of the twin-watches suite, with a Manager or with client-node alone. tools/real-components/cmd/widget-operator has it in Go.
 //
 // - It prints each change of a Widget that it receives.
-// - Every 5 s, it creates a child for the current round, unless its cache has one. Every third SIGUSR2 starts a new round.
+// - Within 5 s of each SIGUSR2, it creates a child for the current round, unless its cache has one. Every third signal starts a new round.
+//   The signals set the pace, so that two programs that are equally blind create equally many.
 // - On each SIGUSR2, it sends a request that has nothing to do with its caches and lasts 10 s.
 // - Its index function takes 10 ms per event for the Widget "slow", and never returns for the Widget "blocking".
 import { createServer } from "node:http";
@@ -24,10 +25,18 @@ interface Metadata {
 }
 
 let signals = 0;
+let signalsAtLastTurn = 0;
 let slowUntil: number | undefined;
 
 function currentRound(): string {
   return String(Math.floor(signals / SIGNALS_PER_ROUND));
+}
+
+/** Returns true once per signal. */
+function takeTurn(): boolean {
+  const isDue = signals > signalsAtLastTurn;
+  signalsAtLastTurn = signals;
+  return isDue;
 }
 
 function newChild(): { metadata: { namespace: string; generateName: string; labels: Record<string, string> } } {
@@ -80,7 +89,7 @@ async function runManager(): Promise<void> {
     async reconcile({ object, cached, write, requeue }) {
       printChange(object.metadata);
       if (object.metadata.name !== "first") return undefined;
-      if (cached(widgets).byIndex(byRound, currentRound()).length === 0)
+      if (takeTurn() && cached(widgets).byIndex(byRound, currentRound()).length === 0)
         await write.create(widgets, newChild(), { owner: false }).catch(printFailedChild);
       return requeue.after(again);
     },
@@ -142,6 +151,7 @@ async function runAlone(): Promise<void> {
   widgets.on("delete", ({ metadata }) => console.log("deleted", metadata?.name));
   await widgets.start();
   setInterval(() => {
+    if (!takeTurn()) return;
     if (widgets.list().some(({ metadata }) => metadata?.labels?.["round"] === currentRound())) return;
     const body = { apiVersion: `${group}/v1`, kind: "Widget", ...newChild() };
     api.createNamespacedCustomObject({ ...type, body }).catch(printFailedChild);

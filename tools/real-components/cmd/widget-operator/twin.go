@@ -34,6 +34,8 @@ var slowUntil = sync.OnceValue(func() time.Time { return time.Now().Add(160 * ti
 type twin struct {
 	mgr     ctrl.Manager
 	signals atomic.Int64
+	// ensuredAt is the number of signals at the last look for a child.
+	ensuredAt int64
 }
 
 func newTwin(ctx context.Context, mgr ctrl.Manager) *twin {
@@ -103,7 +105,12 @@ func (t *twin) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result
 }
 
 func (t *twin) ensureChild(ctx context.Context) error {
-	round := strconv.FormatInt(t.signals.Load()/signalsPerRound, 10)
+	signals := t.signals.Load()
+	if signals == t.ensuredAt {
+		return nil
+	}
+	t.ensuredAt = signals
+	round := strconv.FormatInt(signals/signalsPerRound, 10)
 	children := &WidgetList{}
 	err := t.mgr.GetClient().List(ctx, children, client.MatchingFields{roundLabel: round})
 	if err != nil || len(children.Items) > 0 {
