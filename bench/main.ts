@@ -1,5 +1,5 @@
 // Runs the benchmarks and prints a table: npm run bench [-- --only NAME] [-- --json FILE] [-- --beside REVISION].
-// Each --beside adds a commit or a tag, or "release" for the last release, to the peers of `small-cluster` and `sidecar-load`.
+// Each --beside adds a commit or a tag, or "release" for the last release, to the peers of `small-cluster`, `sidecar-load` and `prometheus-cost`.
 // The file has an array of `Comparison`. A missed goal is not an error, because other work on the machine changes the figures.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -10,6 +10,7 @@ import { buildRelease } from "../test/side-by-side/history.ts";
 import { type Benchmark, type Comparison, type OtherVersion, RELEASE } from "./benchmark.ts";
 import { clusterLimits } from "./cluster-limits.ts";
 import { folderUntilExit } from "./load/built-sidecar.ts";
+import { prometheusCost } from "./prometheus-cost.ts";
 import { reconcileTelemetry } from "./reconcile-telemetry.ts";
 import { sidecarLoad, sidecarLoadFifth } from "./sidecar-load.ts";
 import { smallCluster } from "./small-cluster.ts";
@@ -20,6 +21,7 @@ const benchmarks: readonly Benchmark[] = [
   sidecarLoadFifth,
   clusterLimits,
   smallCluster,
+  prometheusCost,
 ];
 
 const { values } = parseArgs({

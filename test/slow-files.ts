@@ -16,6 +16,7 @@ export const SLOW_FILES: readonly string[] = [
   "monitor/mixin/controller-only",
   "monitor/mixin/controllers-dashboard",
   "monitor/mixin/dashboard-stacks",
+  "monitor/mixin/problems-table",
   "monitor/mixin/repairs",
   "monitor/mixin/rules",
   "monitor/mixin/stacks",

@@ -9,6 +9,7 @@ import {
   type RuleSettings,
   SELECTOR_VARIABLES,
   testAlertGroup,
+  USES_VARIABLE,
 } from "../../src/monitor/mixin/index.ts";
 
 /** Stands for this key of the template `stalewatch.mixinSettings`, and is also a valid name of a label. */
@@ -46,10 +47,14 @@ export function dashboardsTemplate(): string {
   let merged = template("dashboards", SHARED, (settings) =>
     Object.fromEntries(Object.entries(dashboardFiles(settings)).map(([name, text]) => [name, JSON.parse(text)])),
   );
-  // Without a selector, its variable is neither defined nor used.
+  // A selector that uses a Grafana variable goes into each query, and any other one into a constant.
   for (const [key, name] of SELECTOR_VARIABLES) {
-    const uses = new RegExp(String.raw`, \$\{${name}:raw\}|\{"type":"constant","name":"${name}".*`, "g");
-    merged = merged.replaceAll(uses, (use) => `{{ if $.${key} }}${use}{{ end }}`);
+    const isInline = `regexMatch \`${USES_VARIABLE.source}\` $.${key}`;
+    const use = `\${${name}:raw}`;
+    const constant = new RegExp(String.raw`\{"type":"constant","name":"${name}".*`, "g");
+    merged = merged
+      .replaceAll(`, ${use}`, () => `{{ with $.${key} }}, {{ ternary . "${use}" (${isInline}) }}{{ end }}`)
+      .replaceAll(constant, (line) => `{{ if and $.${key} (not (${isInline})) }}${line}{{ end }}`);
   }
   return merged;
 }

@@ -7,7 +7,7 @@
 //   its cache lacks its own writes. A "sync period" is the time between two reconciles of all objects ("resyncs").
 export * from "./alertmanager/config.ts";
 export type { AlertRule } from "./rules/definition.ts";
-export { dashboardFiles, SELECTOR_VARIABLES } from "./dashboards/files.ts";
+export { dashboardFiles, SELECTOR_VARIABLES, USES_VARIABLE } from "./dashboards/files.ts";
 export * from "./rules/rule-file.ts";
 export { templateProblem } from "./rules/template.ts";
 export { selectorProblem } from "./selector.ts";

@@ -71,7 +71,7 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "prometheus", "p
       await expect.soft(server.query(query, Date.now() / 1_000), query).resolves.toBeDefined();
   });
 
-  it("names a program after its scrape job until it exports a name, and counts two scrapes once", async () => {
+  it("gives the whole line of a process the name that it exports later, and counts two scrapes once", async () => {
     const start = Math.floor(Date.now() / 60_000) * 60 - 7_200;
     const minutes = Array.from({ length: 21 }, (_, minute) => minute);
     const samples = ["0", "1"].flatMap((replica) => {
@@ -88,10 +88,7 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "prometheus", "p
     await server.write(samples);
     const graph = filledIn(panelNamed("controllers", "Requeues by interval").targets[0]?.expr ?? "");
     const lines = await server.query(`round(max_over_time((${graph})[10m:1m]))`, start + 1_200);
-    expect(lines.map(({ metric, value }) => `${metric["program"]} ${value[1]}`).toSorted()).toEqual([
-      "orders 6",
-      "pods 6",
-    ]);
+    expect(lines.map(({ metric, value }) => `${metric["program"]} ${value[1]}`).toSorted()).toEqual(["orders 6"]);
   });
 
   it("copies the labels of owners to their alerts", async () => {
@@ -99,6 +96,7 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "prometheus", "p
     const series = [
       decided("replicas", { label_team: "a" }),
       decided("replicas", { label_team: "a", instance: "b" }),
+      { __name__: "cluster:stalewatch_installed:timestamp" },
       decided("missing"),
       ...["one", "two"].map((name) => decided(name, { cause: "same", label_team: "a" })),
       ...["three", "four"].map((name) => decided(name, { cause: "mixed" })),
@@ -120,7 +118,7 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "prometheus", "p
     const teamsOf = async (name: string): Promise<string[]> => {
       const samples = await server.query(rules.find(({ alert }) => alert === name)?.expr ?? "", start + 60);
       return samples
-        .map(({ metric }) => `${metric["owner_name"] ?? metric["cause"]} ${metric["team"] ?? "-"}`)
+        .map(({ metric }) => `${metric["owner_name"] ?? metric["cause"]} ${metric["team"] || "-"}`)
         .toSorted();
     };
     expect(await teamsOf("StalewatchJobStuck")).toEqual(["missing -", "replicas a"]);

@@ -113,9 +113,7 @@ describeReal("stalewatch tune names the limit", TOOLS, () => {
     console.log([stdout, (await tune()).stdout, ...rows].join("\n"));
     expect(stdout).toMatch(/^--sync-period: keep 10h +\(estimate: [^]* 100 objects and 2\d\dms per reconcile/);
     expect(rows).toEqual([
-      expect.stringMatching(
-        /Period: 10 hours \| Work per resync: 1[01]\S* s \| Recommended: 10 hours \| Objects: 100 /,
-      ),
+      expect.stringMatching(/Objects: 100 \| Work per resync: 1[01]\S* s \| Period: 10 hours \| Recommended: 10 hours/),
     ]);
 
     await forEach(names.slice(0, 40), (name) => cluster.raw.delete(`${collection}/${name}`), { atOnce: 5 });

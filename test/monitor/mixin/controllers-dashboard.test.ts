@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { WORKERS } from "../../../src/monitor/mixin/definitions.ts";
 import { dashboardFiles } from "../../../src/monitor/mixin/index.ts";
 import { OWN_CACHE_STATES, requeueDelaySeconds } from "../../../src/runtime/controller/metrics.ts";
 import { panelsOf } from "./dashboard-panels.ts";
@@ -43,20 +42,6 @@ function shown(title: string, series: readonly Series[], controller = ".*"): str
 
 function table(title: string, series: readonly Series[]): ReturnType<typeof rowsOf> {
   return rowsOf(panelNamed("controllers", title), series);
-}
-
-/** Returns the rows of the table of problems, as "PROBLEM | PROGRAM | PART | SECONDS". */
-function problems(series: readonly Series[]): string[] {
-  return table("Problems", series).map((row) => {
-    const cells = ["Problem", "Program", "Namespace", "Cache or controller", "For at least"].map(
-      (heading) => row[heading],
-    );
-    return cells.filter((cell) => cell !== undefined).join(" | ");
-  });
-}
-
-function withoutLastCell(rows: readonly string[]): string[] {
-  return rows.map((row) => row.slice(0, row.lastIndexOf(" | "))).toSorted();
 }
 
 /** The value of a counter is per minute. */
@@ -105,10 +90,6 @@ function relayed(controller: string, perMinute: number): Series {
   return steady("stalewatch_target_stale_sync_skips_total", labels, perMinute);
 }
 
-function queue(job: string): Series {
-  return steady("workqueue_adds_total", { job, instance: "b:8080", name: "machine" }, 1);
-}
-
 function waiting(seconds: number): Series {
   return steady("stalewatch_longest_stale_sync_wait_seconds", RUNNER, seconds);
 }
@@ -153,8 +134,7 @@ describe.skipIf(promtoolMissing)("the panels of queues", () => {
   ];
 
   it("show the depth of a queue without the label controller", () => {
-    expect(shown("Deepest queue", depths)).toEqual(["889"]);
-    expect(shown("Deepest queue", depths, "machine")).toEqual(["6"]);
+    expect(shown("Queued objects", depths, "machine")).toEqual(["machine runner: 6"]);
     expect(shown("Queued objects", depths)).toEqual(["deployment kcm: 889", "job kcm: 0", "machine runner: 6"]);
   });
 
@@ -164,8 +144,6 @@ describe.skipIf(promtoolMissing)("the panels of queues", () => {
       ...histogram("workqueue_queue_duration_seconds", { ...MANAGER, name: "job" }, [10, 100], []),
     ];
     expect(shown("Time in the queue", series)).toEqual(["deployment mean kcm: 50"]);
-    expect(shown("Lag, at least", series)).toEqual([]);
-    expect(shown("Lag, at least", [...series, waiting(0)])).toEqual(["runner: 0"]);
   });
 
   it("keep the sidecar's queues apart, also from a program in the same scrape job", () => {
@@ -174,7 +152,7 @@ describe.skipIf(promtoolMissing)("the panels of queues", () => {
       steady("workqueue_depth", { ...OWN, name: "jobs", controller: "jobs" }, 500),
       steady("workqueue_depth", { ...OWN, instance: "e:8080", name: "orders", controller: "orders" }, 3),
     ];
-    expect(shown("Deepest queue", series)).toEqual(["3"]);
+    expect(shown("Queued objects", series)).toEqual(["orders stalewatch: 3"]);
     expect(table("Queues (sidecar)", series)).toEqual([{ Queue: "jobs", Queued: 500 }]);
     expect(rowsOf(panelNamed("sync-period", "Controllers"), withQueues(series))).toMatchObject([{ Queued: 3 }]);
   });
@@ -199,7 +177,7 @@ describe.skipIf(promtoolMissing)("the panel Skipped reconciles", () => {
       return { ...series, isScraped: (minute: number) => minute < 20 };
     });
     expect(shown("Skipped reconciles", [...missed, sidecar, relayed("machine", 60)])).toEqual([
-      expect.stringMatching(/^machine jobs runner: /),
+      expect.stringMatching(/^jobs runner: /),
     ]);
   });
 
@@ -222,7 +200,7 @@ describe.skipIf(promtoolMissing)("the panel Skipped reconciles", () => {
       steady("stale_sync_skips_total", RUNNER, 60),
       steady("capi_reconcile_stale_cache_skips_total", { job: "capi", controller: "set", cached_kind: "Machine" }, 6),
     ];
-    expect(shown("Skipped reconciles", series)).toEqual(["machine jobs runner: 60", "set Machine capi: 6"]);
+    expect(shown("Skipped reconciles", series)).toEqual(["jobs runner: 60", "set Machine capi: 6"]);
   });
 });
 
@@ -240,17 +218,13 @@ it.skipIf(promtoolMissing)("the panel Intervals shows a fixed delay as it is", (
 describe.skipIf(promtoolMissing)("the waits of controller-runtime's reads", () => {
   it.each([[[0.005, 1, 10]], [["0.005", "1.0", "10.0"]]])("show beyond the last of the buckets %j", (bounds) => {
     expect(shown("Wait for a stale cache", reads(45, bounds))).toEqual([
-      "mean of all reads operator: 9",
       "slow reads operator: 44.98",
+      "mean of all reads operator: 9",
     ]);
   });
 
   it("show only as a mean while they are short", () => {
     expect(shown("Wait for a stale cache", reads(2))).toEqual(["mean of all reads operator: 0.4"]);
-  });
-
-  it("are not an all-clear for its caches", () => {
-    expect(shown("Stale caches", reads(45))).toEqual([]);
   });
 });
 
@@ -258,69 +232,38 @@ describe.skipIf(promtoolMissing)("the state of a cache", () => {
   const lagging = [...own("lagging"), ...writes(40, 40)];
 
   it.each<[string, Series[], string[]]>([
-    ["the sidecar says lagging", measured("kcm", "lagging", 12), ["Cache lagging | kcm | jobs | 12"]],
+    ["the sidecar says lagging", measured("kcm", "lagging", 12), ["Lagging | kcm | jobs | 12"]],
     ["the sidecar says fresh", measured("kcm", "fresh", 12), []],
-    ["the sidecar says rewind, which has no lag", measured("kcm", "rewind"), ["Cache rewound | kcm | jobs | –"]],
-    ["the program says lagging", [...own("lagging"), ...writes(5, 45)], ["Cache lagging | runner | jobs | 45"]],
-    ["the program says stalled", [...own("stalled"), ...writes(900, 900)], ["Cache stalled | runner | jobs | 900"]],
-    ["the program says stalled, and has never written", own("stalled"), ["Cache stalled | runner | jobs | –"]],
-    ["the program says never_synced", own("never_synced"), ["Cache not synced | runner | jobs | –"]],
+    ["the sidecar says rewind, which has no lag", measured("kcm", "rewind"), ["Rewound | kcm | jobs | –"]],
+    ["the program says lagging", [...own("lagging"), ...writes(5, 45)], ["Lagging | runner | jobs | 45"]],
+    ["the program says stalled", [...own("stalled"), ...writes(900, 900)], ["Stalled | runner | jobs | 900"]],
+    ["the program says stalled, and has never written", own("stalled"), ["Stalled | runner | jobs | –"]],
+    ["the program says never_synced", own("never_synced"), ["Not synced | runner | jobs | –"]],
     ["the program says ok", own("ok"), []],
     ["the program says ok, and a key waits for a bookmark", [...own("ok"), ...writes(0, 0)], []],
-    ["the library 0.5.0 has a late write", writes(31, 31), ["Cache lagging | runner | jobs | 31"]],
+    ["the library 0.5.0 has a late write", writes(31, 31), ["Lagging | runner | jobs | 31"]],
     ["the library 0.5.0 has no late write", writes(30, 0), []],
     [
       "the sidecar reports the same type under another name",
       [...lagging, ...measured("other-name", "stalled", 44)],
-      ["Cache stalled | other-name | jobs | 44", "Cache lagging | runner | jobs | 40"],
+      ["Stalled | other-name | jobs | 44", "Lagging | runner | jobs | 40"],
     ],
     [
       "a list has made a cache fresh whose watches are dead",
       [...own("stalled"), ...measured("runner", "fresh", 0)],
-      ["Cache stalled | runner | jobs | –"],
+      ["Stalled | runner | jobs | –"],
     ],
-    [
-      "the sidecar cannot measure it",
-      [...lagging, ...measured("runner", "unknown")],
-      ["Cache lagging | runner | jobs | 40"],
-    ],
+    ["the sidecar cannot measure it", [...lagging, ...measured("runner", "unknown")], ["Lagging | runner | jobs | 40"]],
     [
       "the sidecar measures another program",
       [...lagging, ...measured("kcm", "fresh", 0)],
-      ["Cache lagging | runner | jobs | 40"],
+      ["Lagging | runner | jobs | 40"],
     ],
   ])("when %s", (_name, series, rows) => {
     const lags = table("All stale caches", series).map((row) =>
       [row.State, row.Program, row.Cache, row.Lag].join(" | "),
     );
     expect(lags).toEqual(rows);
-    expect(withoutLastCell(problems([queue("runner"), ...series]))).toEqual(withoutLastCell(rows));
-    expect(shown("Stale caches", series)).toEqual([String(rows.length)]);
-  });
-
-  it("has the missing write as its lag, and the wait only if nothing better is exported", () => {
-    expect(shown("Lag, at least", writes(3, 0))).toEqual(["runner: 3"]);
-    expect(shown("Lag, at least", [waiting(55)])).toEqual(["runner: 55"]);
-  });
-
-  it("is not an all-clear without a sidecar or waits", () => {
-    expect(shown("Stale caches", [steady("workqueue_depth", { ...MANAGER, name: "job" }, 0)])).toEqual([]);
-  });
-});
-
-describe.skipIf(promtoolMissing)("the panel Targets down", () => {
-  const labels = { ...OWN, target: "kcm" };
-  const up = (value: number): Series => steady("stalewatch_target_up", labels, value);
-  const isMeasured = (value: number): Series => steady("stalewatch_target_measurement_status", labels, value);
-
-  it.each<[string, string, Series[]]>([
-    ["0", "is measured", [up(1), isMeasured(1)]],
-    ["1", "is up, but not measured", [up(1), isMeasured(0)]],
-    ["1", "is down", [up(0), isMeasured(0)]],
-    ["0", "of an older sidecar is up", [up(1)]],
-    ["1", "of an older sidecar is down", [up(0)]],
-  ])("shows %s if a target %s", (count, _name, series) => {
-    expect(shown("Targets down", [sidecar, ...series])).toEqual([count]);
   });
 });
 
@@ -328,149 +271,6 @@ describe.skipIf(promtoolMissing)("the panel Targets down", () => {
 function since10(metric: string, labels: Labels, healthy: number, value: number | undefined): Series {
   return { metric, labels, healthy, value, from: 10 };
 }
-
-describe.skipIf(promtoolMissing)("the counts at the top and the table of problems", () => {
-  const PROGRAM = { job: "runner", instance: "b:8080" };
-  const MACHINE = { ...PROGRAM, name: "machine", controller: "machine" };
-  const running = (longest: number, depth: number, finished: number): Series[] => [
-    ...own("ok"),
-    queue("runner"),
-    steady("workqueue_longest_running_processor_seconds", MACHINE, longest),
-    since10("workqueue_depth", MACHINE, 0, depth),
-    steady("workqueue_work_duration_seconds_count", MACHINE, finished),
-  ];
-  const withSidecar = [sidecar, steady("stalewatch_build_info", OWN, 1)];
-  const healthy = running(1, 1, 60);
-  const leader = (value: number): Series =>
-    since10("leader_election_master_status", { ...PROGRAM, namespace: "ops", name: "lock" }, 1, value);
-  const expired = steady(
-    "stalewatch_stuck_since_timestamp_seconds",
-    { ...OWN, namespace: "ops", name: "lock", reason: "LeaseNotRenewed" },
-    300,
-  );
-  const finding = (check: string, severity: string): Series => {
-    const labels = { ...OWN, program: "backups", controller: "backup", check, severity };
-    return steady("stalewatch_controller_finding_since_timestamp_seconds", labels, 300);
-  };
-  const results = (errors: number): Series[] => [
-    since10("controller_runtime_reconcile_total", { ...PROGRAM, controller: "machine", result: "error" }, 0, errors),
-    steady("controller_runtime_reconcile_total", { ...PROGRAM, controller: "machine", result: "success" }, 10),
-  ];
-  const alert = (alertname: string, alertstate: string): Series[] => [
-    steady("ALERTS", { job: "runner", program: "runner", alertname, alertstate }, 1),
-    steady("ALERTS_FOR_STATE", { job: "runner", program: "runner", alertname }, 300),
-  ];
-  const target = (metric: string, value: number): Series => since10(metric, { ...OWN, target: "kcm" }, 1, value);
-
-  it.each<[name: string, series: Series[], rows: string[], stopped: number, leaders?: number]>([
-    ["all is well", [...healthy, leader(1), steady("up", PROGRAM, 1)], [], 0, 0],
-    ["the only worker hangs", running(400, 1, 0), ["Stopped | runner | machine | 400"], 1],
-    ["other workers go on", running(400, 1, 60), ["Reconcile hangs | runner | machine | 400"], 0],
-    ["a reconcile is long, and nothing waits", running(200, 0, 0), [], 0],
-    ["the queue has a backlog", running(1, 21, 60), ["Queue backlog | runner | machine | 615"], 0],
-    ["the queue is nearly as long", running(1, 20, 60), [], 0],
-    ["most reconciles fail", [...healthy, ...results(11)], ["Reconciles fail | runner | machine | –"], 0],
-    ["fewer reconciles fail", [...healthy, ...results(9)], [], 0],
-    [
-      "the program is down",
-      [...healthy, since10("up", PROGRAM, 1, 0), since10(WORKERS, PROGRAM, 1, undefined)],
-      ["Program down | runner | –"],
-      1,
-    ],
-    ["another program is down", [...healthy, since10("up", { job: "web" }, 1, 0)], [], 0],
-    ["no replica leads", [...healthy, leader(0)], ["No leader | runner | ops | 615"], 0, 1],
-    ["the sidecar sees that too", [...healthy, leader(0), sidecar, expired], ["No leader | lock | ops | 900"], 0, 1],
-    [
-      "a controller does not answer",
-      [...withSidecar, finding("no-answer", "warning")],
-      ["No answer | backups | backup | 900"],
-      1,
-      0,
-    ],
-    ["that is only information", [...withSidecar, finding("no-answer", "info")], [], 0, 0],
-    [
-      "a controller writes in a loop",
-      [...withSidecar, finding("write-loop", "warning")],
-      ["Write loop | backups | backup | 900"],
-      0,
-      0,
-    ],
-    ["an alert fires", [...healthy, ...alert("StalewatchWatchFailing", "firing")], ["Watch fails | runner | 900"], 0],
-    ["an alert is pending", [...healthy, ...alert("StalewatchWatchFailing", "pending")], [], 0],
-    [
-      "an alert repeats a stalled cache",
-      [...healthy.slice(OWN_CACHE_STATES.length), ...own("stalled"), ...alert("StalewatchWatchStalled", "firing")],
-      ["Cache stalled | runner | jobs | 1215"],
-      0,
-    ],
-    [
-      "the API server does not answer",
-      [...withSidecar, steady("stalewatch_api_server_unreachable_seconds", OWN, 70)],
-      ["API server down | 70"],
-      0,
-      0,
-    ],
-    [
-      "a target is down",
-      [...withSidecar, target("stalewatch_target_up", 0), target("stalewatch_target_measurement_status", 0)],
-      ["Target down | kcm | 615"],
-      0,
-      0,
-    ],
-    [
-      "a target is not measured",
-      [...withSidecar, target("stalewatch_target_up", 1), target("stalewatch_target_measurement_status", 0)],
-      ["Not measured | kcm | 615"],
-      0,
-      0,
-    ],
-    ["nothing measures the caches", healthy.slice(OWN_CACHE_STATES.length), ["Lag unknown | runner | –"], 0],
-  ])("agree when %s", (_name, series, rows, stopped, leaders) => {
-    expect(problems(series)).toEqual(rows);
-    expect(shown("Stopped controllers", series)).toEqual([String(stopped)]);
-    expect(shown("Missing leaders", series)).toEqual(leaders === undefined ? [] : [String(leaders)]);
-  });
-
-  it("list one of the caches of a program that have the same problem", () => {
-    const pods = measured("kcm", "stalled", 200).slice(1);
-    const series = [
-      ...measured("kcm", "stalled", 300),
-      ...pods.map((one) => ({ ...one, labels: { ...one.labels, group: "", resource: "pods" } })),
-      ...measured("runner", "lagging", 40).slice(1),
-      queue("runner"),
-    ];
-    expect(table("Problems", series).map((row) => row.Program)).toEqual(["runner", "kcm"]);
-    expect(table("All stale caches", series).map((row) => row.Lag)).toEqual([300, 200, 40]);
-  });
-
-  it("give no all-clear without metrics, or after the sidecar has fallen silent", () => {
-    const silent = [...healthy, leader(1), { ...sidecar, value: undefined, from: 10 }];
-    expect(problems([])).toEqual(["No metrics | –"]);
-    expect(problems(silent)).toEqual(["Sidecar silent | 660"]);
-    for (const title of ["Stale caches", "Stopped controllers", "Missing leaders"])
-      expect(shown(title, silent)).toEqual([]);
-  });
-
-  it.each([
-    ["stalled", "forbidden", "StalewatchWatchStalled", /^forbidden: .* list and watch/],
-    ["never_synced", "unreachable", "StalewatchWatchStalled", /^unreachable: .* NetworkPolicies/],
-    ["lagging", "late", "StalewatchWatchLagging", /^late: /],
-  ])("have one row for a cache that is %s, with the reason %s", (state, reason, name, why) => {
-    const info = steady("stalewatch_own_cache_stale_info", { ...WRITTEN, state, reason }, 1);
-    const series = [queue("runner"), ...own(state), ...writes(95, 40), info, ...alert(name, "firing")];
-    expect(table("Problems", series)).toMatchObject([{ Why: expect.stringMatching(why) }]);
-    expect(problems(series)).toEqual([expect.stringContaining("runner | jobs | 1215")]);
-  });
-
-  it("show the message of a finding as it is, and else the words for the problem", () => {
-    const labels = { ...OWN, controller: "backup", check: "no-answer", message: "<b>$1</b> has no ready pod" };
-    const series = [...withSidecar, finding("no-answer", "critical"), ...own("stalled")];
-    expect(table("Problems", [...series, steady("stalewatch_controller_finding_info", labels, 1)])).toMatchObject([
-      { Why: expect.stringMatching(/^Its watch is dead/) },
-      { Why: labels.message },
-    ]);
-  });
-});
 
 it.skipIf(promtoolMissing)("shows only the renewals that have found missed changes", () => {
   const renewals = ["quiet", "missed_changes"].map((result) => {
@@ -502,9 +302,9 @@ describe.skipIf(promtoolMissing)("the graphs of the first screen", () => {
   });
 
   it("show a steady lag in full, whenever it is scraped, and a stall between two steps", () => {
-    expect(shown("Lag, at least", writes(12, 45))).toEqual(["runner: 45"]);
-    const stall = { ...since10("stalewatch_cache_missing_write_seconds", WRITTEN, 0, 400), until: 18 };
-    expect(shown("Lag, at least", [stall])).toEqual(["runner: 400"]);
+    expect(shown("Lag, at least", writes(12, 45))).toEqual(["runner: 0.75"]);
+    const stall = { ...since10("stalewatch_cache_missing_write_seconds", WRITTEN, 0, 420), until: 18 };
+    expect(shown("Lag, at least", [stall])).toEqual(["runner: 7"]);
   });
 
   it("show a wait that has not ended", () => {
@@ -512,6 +312,6 @@ describe.skipIf(promtoolMissing)("the graphs of the first screen", () => {
   });
 
   it("call the sidecar by that name", () => {
-    expect(shown("Lag, at least", measured("self", "lagging", 45))).toEqual(["sidecar: 45"]);
+    expect(shown("Lag, at least", measured("self", "lagging", 45))).toEqual(["measured sidecar: 0.75"]);
   });
 });

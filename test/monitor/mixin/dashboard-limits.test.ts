@@ -48,6 +48,7 @@ function columnsOf(table: Panel): Column[] {
 describe.each(Object.entries(files))("%s", (_file, json) => {
   const dashboard = dashboardIn(json);
   const panels = panelsOf(dashboard);
+  const graphs = panels.filter(({ type }) => type === "timeseries");
   const titlesWhere = (test: (panel: Panel) => boolean): string[] => panels.filter(test).map(({ title }) => title);
 
   it("fills the first screen of a laptop, and folds all else", () => {
@@ -58,26 +59,31 @@ describe.each(Object.entries(files))("%s", (_file, json) => {
     for (const row of dashboard.panels.slice(open.length)) expect(row).toMatchObject({ collapsed: true });
   });
 
-  // The name of the program takes about 600 characters.
-  it("has no query of over 3,000 characters, except for the definition of an outage and the advice on the sync period", () => {
-    const long = panels.flatMap(({ title, targets }) =>
-      targets.filter(({ expr }) => expr.length > 3_000).map(() => title),
-    );
-    expect(long).toEqual(titlesWhere(({ title }) => title === "Problems" || title === "Controllers"));
+  it("has no query of over 1,500 characters, and none that VictoriaMetrics rejects with ten long cluster names", () => {
+    const clusters = Array.from({ length: 10 }, (_, index) => `production-europe-west-1-payments-blue-${index}`);
+    const bytesOf = (expr: string): number => Buffer.byteLength(expr.replaceAll("$cluster", `(${clusters.join("|")})`));
+    expect(titlesWhere(({ targets }) => targets.some(({ expr }) => expr.length > 1_500))).toEqual([]);
+    expect(titlesWhere(({ targets }) => targets.some(({ expr }) => bytesOf(expr) > 16_384))).toEqual([]);
   });
 
-  it("has plain seconds, counts per minute and a soft maximum on the axes", () => {
-    for (const { fieldConfig } of panels.filter(({ type }) => type === "timeseries")) {
-      const unit = expect.stringMatching(/^(suffix:s|suffix:\/min|short|percentunit)$/);
+  it("has durations, counts per minute or percentages on the axes, with a soft maximum", () => {
+    for (const { fieldConfig } of graphs) {
+      const unit = expect.stringMatching(/^(s|suffix:min|suffix:\/min|short|percentunit)$/);
       expect(fieldConfig.defaults).toMatchObject({ unit, custom: { axisSoftMax: expect.any(Number) } });
     }
   });
 
-  it("needs no recording rule", () => {
-    const selectors = panels.flatMap(({ targets }) =>
-      targets.flatMap(({ expr }) => parseQuery(filledIn(expr)).selectors),
+  it("limits each query of a graph to ten lines", () => {
+    const queries = graphs.flatMap(({ targets }) => targets.map(({ expr }) => expr));
+    expect(queries.filter((expr) => !expr.includes("topk(10,"))).toEqual([]);
+  });
+
+  it("needs the rules only for the table of problems", () => {
+    const readsRules = ({ expr }: { expr: string }): boolean =>
+      parseQuery(filledIn(expr)).selectors.some(({ metric }) => /:|^ALERTS/.test(metric));
+    expect(titlesWhere(({ targets }) => targets.some(readsRules))).toEqual(
+      titlesWhere(({ title }) => title === "Problems"),
     );
-    expect(selectors.filter(({ metric }) => metric.includes(":"))).toEqual([]);
   });
 
   it("has no row whose value is NaN, which VictoriaMetrics drops", () => {
@@ -157,4 +163,16 @@ describe("the first screen of Controllers", () => {
 it("links to the status page only if its address is known", () => {
   expect(Object.values(files).join("")).toContain(`${STATUS_URL}/?finding=`);
   expect(Object.values(dashboardFiles()).join("")).not.toContain("finding=");
+});
+
+it.each([
+  ['env="prod"', false],
+  ['env=~"prod$"', false],
+  ['env="$cluster"', true],
+  ['env="${cluster}"', true],
+])("puts the selector %s into each query only if it uses a variable", (selector, isInline) => {
+  const json = dashboardFiles({ selector })["stalewatch-jobs.json"];
+  const dashboard = dashboardIn(json);
+  expect(panelsOf(dashboard)[0]?.targets[0]?.expr.includes(selector)).toBe(isInline);
+  expect(dashboard.templating.list.some(({ name }) => name === "sidecars")).toBe(!isInline);
 });

@@ -48,20 +48,24 @@ export function firedAlerts(
     expr: `${name}_over_time(${firing}) or vector(0)`,
     eval_time: `${minutes}m`,
   }));
-  const needed = file.groups.filter(({ name }) => !name.includes("unused-by-alerts"));
-  // Rendering annotations would take most of the time.
-  const groups = needed.map(({ name, rules }) => ({
-    name,
-    rules: rules.map((rule) => ({ ...rule, annotations: {} })),
-  }));
-  const [firsts, lasts, counts] = results({ groups }, series, minutes, { promql_expr_test: queries }).map((got) => {
-    const samples = got.matchAll(/\{(alertname="Stalewatch.*?)\} ([\d.E+]+)/g);
-    return new Map(Array.from(samples, ([, labels = "", value]) => [labels, Number(value)]));
-  });
+  const [firsts, lasts, counts] = results(withoutTexts(file), series, minutes, { promql_expr_test: queries }).map(
+    (got) => {
+      const samples = got.matchAll(/\{(alertname="Stalewatch.*?)\} ([\d.E+]+)/g);
+      return new Map(Array.from(samples, ([, labels = "", value]) => [labels, Number(value)]));
+    },
+  );
   return Array.from(firsts ?? [], ([labels, from]) => {
     const until = (lasts?.get(labels) ?? 0) + 1;
     return { labels: parseLabels(labels), from, until, wasInterrupted: counts?.get(labels) !== until - from };
   });
+}
+
+/** Leaves out the annotations, whose rendering would take most of the time, and the rules that no alert needs. */
+function withoutTexts({ groups }: RuleFile): RuleFile {
+  const needed = groups.filter(({ name }) => !name.includes("unused-by-alerts"));
+  return {
+    groups: needed.map(({ name, rules }) => ({ name, rules: rules.map((rule) => ({ ...rule, annotations: {} })) })),
+  };
 }
 
 /** Returns the values of each query at a minute, rounded to three decimals. */
@@ -69,17 +73,18 @@ export function queryResults(queries: readonly string[], series: readonly Series
   return labelledResults(queries, series, minute).map((samples) => samples.map(({ value }) => value));
 }
 
-/** Like `queryResults`, with the labels of each value. */
+/** Like `queryResults`, with the labels of each value. The queries may read the results of `rules`. */
 export function labelledResults(
   queries: readonly string[],
   series: readonly Series[],
   minute: number,
+  rules: RuleFile = { groups: [] },
 ): { labels: Labels; value: number }[][] {
   const tests = queries.map((query) => ({
     expr: `label_replace(round(${query}, 0.001), "is", "result", "", "") or vector(0)`,
     eval_time: `${minute}m`,
   }));
-  return results({ groups: [] }, series, minute, { promql_expr_test: tests }).map((got) => {
+  return results(withoutTexts(rules), series, minute, { promql_expr_test: tests }).map((got) => {
     const [line = ""] = got.split("\n");
     return Array.from(line.matchAll(/\{([^{}]*is="result".*?)\} ([^\s,]+)/g), ([, labels = "", value]) => ({
       labels: parseLabels(labels),

@@ -105,7 +105,7 @@ describe.skipIf(promtoolMissing)('the table "Stuck or failed"', () => {
       ...finding("stuck", "scheduler", 600, "not renewed", { namespace: "kube-system" }),
       ...finding("stuck", "export", 300, "", { caused_by: "stale-lock" }),
     ];
-    expect(rowsOf(table, series, "shop")).toEqual([
+    expect(rowsOf(table, series, { namespace: "shop" })).toEqual([
       { Severity: "Warning", For: "–", Reason: expect.stringContaining("Select all namespaces") },
     ]);
   });

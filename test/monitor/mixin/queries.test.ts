@@ -3,6 +3,8 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import type { MetricDefinition } from "../../../src/runtime/base/index.ts";
 import { dashboardFiles, ruleFile } from "../../../src/monitor/mixin/index.ts";
+import { NAMES } from "../../../src/monitor/mixin/rules/identity.ts";
+import { INSTALLED } from "../../../src/monitor/mixin/rules/jobs.ts";
 import { panelsOf } from "./dashboard-panels.ts";
 import { exportedFamilies, filledIn, foreignFamilies, parseQuery, unknownIn, variableQuery } from "./promql.ts";
 import { promtoolMissing, promtoolOn } from "./promtool.ts";
@@ -98,12 +100,13 @@ describe.each(Object.entries(dashboardFiles()))("%s", (file, json) => {
   );
 
   it.each(queries)("%s only uses exported metrics and labels", (_name, expr) => {
-    const alerts = { alertname: "open", alertstate: ["pending", "firing"] } as const;
+    const ofAlerts = ["alertname", "program", "program_id", "controller", "target"].map((name) => [name, "open"]);
+    const alerts = { ...Object.fromEntries(ofAlerts), alertstate: ["pending", "firing"] };
     const known = new Map([...families, ...foreignFamilies]).set("ALERTS", alerts).set("ALERTS_FOR_STATE", alerts);
+    known.set(NAMES, { program: "open" }).set(INSTALLED, {});
     // The rows of a table share their labels, although some have no value for one.
-    const ofRows = new Set(["label target", "label resource"]);
     const unknown = unknownIn(filledIn(expr), known);
-    expect(unknown.filter((text) => !expr.startsWith("sort_desc") || !ofRows.has(text))).toEqual([]);
+    expect(unknown.filter((text) => !expr.startsWith("sort_desc") || text !== "label resource")).toEqual([]);
   });
 
   it.skipIf(promtoolMissing)("has queries that are valid for promtool", () => {

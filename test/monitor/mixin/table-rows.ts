@@ -1,4 +1,4 @@
-import { dashboardFiles } from "../../../src/monitor/mixin/index.ts";
+import { dashboardFiles, type RuleFile } from "../../../src/monitor/mixin/index.ts";
 import { panelsOf } from "./dashboard-panels.ts";
 import { labelledResults, type Series } from "./evaluate.ts";
 import { filledIn } from "./promql.ts";
@@ -29,11 +29,21 @@ export function panelNamed(dashboard: string, title: string): Table {
   return panel;
 }
 
+export interface TableView {
+  /** The value of the variable. Defaults to all. */
+  readonly namespace?: string;
+  /** Defaults to none. */
+  readonly rules?: RuleFile;
+  /** Defaults to `NOW`. */
+  readonly minute?: number;
+}
+
 /** Returns the rows of a table in their order, with the cells that are not empty by their heading. */
-export function rowsOf(table: Table, series: readonly Series[], namespace: string = ".*"): Row[] {
+export function rowsOf(table: Table, series: readonly Series[], view: TableView = {}): Row[] {
+  const { namespace = ".*", rules, minute = NOW } = view;
   const queries = table.targets.map(({ expr }) => filledIn(expr.replaceAll("$namespace", namespace)));
   const merged: Row[] = [];
-  for (const [index, samples] of labelledResults(queries, series, NOW).entries()) {
+  for (const [index, samples] of labelledResults(queries, series, minute, rules).entries()) {
     // In one answer, a label that only some series have is empty in the others.
     const empty = Object.fromEntries(samples.flatMap(({ labels }) => Object.keys(labels).map((name) => [name, ""])));
     for (const { labels, value } of samples)
@@ -57,8 +67,9 @@ function merge(rows: Row[], cells: Row): void {
 function withHeadings({ transformations }: Table, row: Row): Row {
   const cells: Row = {};
   for (const { alias, reduce, renameByName = {} } of transformations.map(({ options }) => options)) {
-    const sources = (reduce?.include ?? []).map((field) => [field, alias ?? ""] as const);
-    for (const [field, heading] of [...sources, ...Object.entries(renameByName)]) {
+    const values = (reduce?.include ?? []).flatMap((field) => row[field] ?? []).map(Number);
+    if (alias !== undefined && values.length > 0) cells[alias] = Math.max(...values);
+    for (const [field, heading] of Object.entries(renameByName)) {
       const cell = row[field];
       if (cell !== undefined && cell !== "") cells[heading] = cell;
     }

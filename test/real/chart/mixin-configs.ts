@@ -27,6 +27,7 @@ export const MIXIN_CONFIGS: Readonly<Record<string, Readonly<Record<string, unkn
     label: { page: "yes", tier: '{{ $labels.namespace | reReplaceAll "-.*" "" }}' },
     severity: { StalewatchJobFailed: "info", StalewatchDown: "warning", StalewatchEventsLost: "off" },
   },
+  "a selector with a Grafana variable": { selector: 'env="$cluster"', "controller-selector": 'env=~"prod$"' },
   "some settings": {
     "cluster-label": "namespace",
     selector: 'job="stalewatch"',

@@ -8,7 +8,7 @@ import {
   PER_MINUTE,
   PROCESS,
 } from "./panels.ts";
-import { problems, verdicts } from "./problems.ts";
+import { problems } from "./problems.ts";
 import { highestOf, labeled, meanOf, peakOf, perMinute, quantileOf, rateOf } from "./programs.ts";
 import { queuePanels, sidecarQueues } from "./queues.ts";
 import { intervals, latenessOfRequeues, requeues } from "./requeues.ts";
@@ -59,7 +59,6 @@ const latency: PanelSpec = {
   description:
     "Requests include waits for the client's rate limiter and retries, but no watches. If the event loop of Node.js is over 50 ms late, the process needs more CPU.",
   unit: "s",
-  ranksLegend: true,
   noValue: "No program exports the duration of its requests",
   queries: [{ expr: highestOf(LATENCIES, "line", CLIENTS) }],
 };
@@ -67,16 +66,14 @@ const latency: PanelSpec = {
 export const controllersDashboard: DashboardSpec = {
   name: "controllers",
   title: "Controllers",
-  question: "Do the controllers answer, which caches are stale, how late are requeues, and do the queues drain?",
+  question: "Which controllers have a problem, which caches are stale, and do the queues drain?",
   variables: controllerVariables,
   firstScreen: [
-    ...verdicts,
     problems,
-    { ...lag, width: 5, height: 7 },
-    { ...skippedReconciles, width: 6, height: 7 },
-    // Its legend has resources as long as validatingadmissionpolicybindings.
-    { ...cacheVersions, width: 7, height: 7 },
-    { ...requeues, width: 6, height: 7 },
+    { ...lag, width: 5 },
+    { ...cacheVersions, width: 7 },
+    { ...skippedReconciles, width: 6 },
+    { ...requeues, width: 6 },
   ],
   rows: {
     "Why is a cache stale?": [

@@ -3,7 +3,7 @@ import { adaptQuery, type MixinSettings, renameLabels } from "../settings.ts";
 import { controllersDashboard } from "./controllers.ts";
 import { jobsDashboard } from "./jobs.ts";
 import { DATASOURCE, panelOf } from "./panel-json.ts";
-import { type DashboardSpec, type DashboardVariable, FIRING } from "./panels.ts";
+import { type DashboardSpec, type DashboardVariable, OF_ALERTS } from "./panels.ts";
 import { syncPeriodDashboard } from "./sync-period.ts";
 
 const DASHBOARDS: readonly DashboardSpec[] = [jobsDashboard, controllersDashboard, syncPeriodDashboard];
@@ -43,8 +43,14 @@ export const SELECTOR_VARIABLES = [
   ["controllerSelector", "programs"],
 ] as const;
 
+/** Matches a selector that uses a Grafana variable. */
+export const USES_VARIABLE: RegExp = /\$[\w{]/;
+
+/** Grafana before version 12 doesn't expand a variable inside a constant, so a selector that uses one goes into each query. */
 function withSelectorVariables(spec: DashboardSpec, settings: MixinSettings): grafana.Dashboard {
-  const selectors = SELECTOR_VARIABLES.filter(([key]) => settings[key] !== undefined);
+  const selectors = SELECTOR_VARIABLES.filter(
+    ([key]) => settings[key] !== undefined && !USES_VARIABLE.test(settings[key]),
+  );
   const references = Object.fromEntries(selectors.map(([key, name]) => [key, `\${${name}:raw}`]));
   const dashboard = dashboardOf(spec, { ...settings, ...references });
   const hidden = { hide: grafana.VariableHide.HideVariable, skipUrlSync: true };
@@ -62,8 +68,8 @@ function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dash
     .tags(["stalewatch", "kubernetes"])
     .editable()
     .timezone("utc")
-    .refresh("30s")
-    .time({ from: "now-3h", to: "now" })
+    .refresh("1m")
+    .time({ from: "now-1h", to: "now" })
     .tooltip(grafana.DashboardCursorSync.Crosshair)
     .links(DASHBOARDS.filter((other) => other !== spec).map((other) => linkBetween(spec, other)))
     .withVariable(
@@ -112,7 +118,7 @@ function linkBetween(from: DashboardSpec, to: DashboardSpec): grafana.DashboardL
 }
 
 function alertsOn(panelIds: number[], settings: MixinSettings): grafana.AnnotationQueryBuilder {
-  const alerts = `ALERTS{${FIRING}, alertname=~"Stalewatch(Cache|Watch|ApiServer).+", severity="critical"}`;
+  const alerts = `ALERTS{${OF_ALERTS}, alertstate="firing", alertname=~"Stalewatch(Cache|Watch|ApiServer).+", severity="critical"}`;
   return (
     new grafana.AnnotationQueryBuilder()
       .name("Critical alerts about caches")

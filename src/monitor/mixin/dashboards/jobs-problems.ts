@@ -124,7 +124,7 @@ export const worstProblems: PanelSpec = {
   type: "table",
   title: "Stuck or failed",
   description: `Root causes, the worst first. If more than ${ROWS_PER_REASON} have the same reason, only the oldest is shown, and the folded row below has all. ${NEXT_STEPS}`,
-  unit: "s",
+  unit: "dtdurations",
   noValue: "Not known: no sidecar of Stalewatch is scraped",
   queries: [
     ...agesOfEachState((all) => `${all} unless on (${REASON}) ${OWNERS} > ${ROWS_PER_REASON}`),
@@ -146,7 +146,7 @@ export const allProblems: PanelSpec = {
   type: "table",
   title: "All that is stuck or failed",
   description: `Each root cause, also if many have the same reason. ${NEXT_STEPS}`,
-  unit: "s",
+  unit: "dtdurations",
   height: 14,
   noValue: 'Nothing to list. "Stuck or failed" says whether that is healthy',
   queries: agesOfEachState((all) => all),

@@ -52,7 +52,7 @@ const cronJobs: PanelSpec = {
   title: "CronJobs",
   description:
     "A streak of failures may be longer than shown: the sidecar knows the last 10 runs, and after a restart only the Jobs that still exist. For schedules and runs, run: stalewatch cronjobs -n NAMESPACE",
-  unit: "s",
+  unit: "dtdurations",
   width: 17,
   height: 6,
   noValue: "No sidecar reports a CronJob",
@@ -171,6 +171,7 @@ export const jobsDashboard: DashboardSpec = {
       unit: "short",
       width: 7,
       height: 6,
+      legendOrder: "names",
       noValue: NO_JOBS,
       queries: [
         { ...perMinute("succeeded"), color: "green" },
@@ -200,10 +201,11 @@ export const jobsDashboard: DashboardSpec = {
       {
         type: "graph",
         title: "Duration of successful runs",
-        description: "The 8 slowest CronJobs. A duration that approaches the schedule's interval leads to missed runs.",
+        description:
+          "The ten slowest CronJobs. A duration that approaches the schedule's interval leads to missed runs.",
         unit: "s",
         noValue: "No sidecar reports a successful run",
-        queries: [{ legend: "{{object_namespace}}/{{name}}", expr: `topk(8, ${DURATION})` }],
+        queries: [{ legend: "{{object_namespace}}/{{name}}", expr: DURATION }],
       },
       {
         title: "Delay of scheduled runs",

@@ -5,7 +5,7 @@ import { PanelBuilder as StatBuilder } from "@grafana/grafana-foundation-sdk/sta
 import type { PanelBuilder as TableBuilder } from "@grafana/grafana-foundation-sdk/table";
 import { PanelBuilder as TimeseriesBuilder } from "@grafana/grafana-foundation-sdk/timeseries";
 import { adaptQuery, type MixinSettings, renameLabels } from "../settings.ts";
-import type { PanelQuery, PanelSpec } from "./panels.ts";
+import { MAX_LINES, type PanelQuery, type PanelSpec } from "./panels.ts";
 import { groupingLabels, refIdOf, tablePanel, thresholds } from "./table-json.ts";
 
 /** The data source that the user selects. */
@@ -20,8 +20,8 @@ const WITHOUT_REPEATED_WORD = {
 /** Makes `$__rate_interval` at least 4 minutes, which hold two scrapes, whatever the data source takes for the scrape interval. */
 const MIN_STEP = "1m";
 
-/** The end of each legend, which most lines share. Grafana cuts a long legend there, and a scrape job as the program can be long. */
-const ORIGIN = ["namespace", "program", "target", "cluster"];
+/** The end of each legend. Grafana cuts a long one, so the namespace, which mostly follows from the program, comes last. */
+const ORIGIN = ["program", "target", "cluster", "namespace"];
 
 export function panelOf(spec: PanelSpec, settings: MixinSettings): StatBuilder | TableBuilder | TimeseriesBuilder {
   const targets = spec.queries.map((query, index) => {
@@ -50,16 +50,17 @@ export function panelOf(spec: PanelSpec, settings: MixinSettings): StatBuilder |
 
 /** Shortens lists of labels and of strings. In the annotation of the ConfigMap, each double quote takes four bytes. */
 function compact(expr: string): string {
-  return expr.replaceAll(/(, )?"((?:[^"\\]|\\.)*)"| ?\(\w+(?:, \w+)+\)/g, (all, comma?: string, text?: string) => {
+  return expr.replaceAll(/(, )?"((?:[^"\\]|\\.)*)"| ?\(\w+(?:, \w+)*\)/g, (all, comma?: string, text?: string) => {
     if (text === undefined) return all.replaceAll(" ", "");
     return comma && !/['"]/.test(text) ? `,'${text}'` : all;
   });
 }
 
 /** Only a graph depends on the zoom. */
-function expressionOf({ expr }: PanelQuery, { type }: PanelSpec): string {
+function expressionOf({ expr, isBounded }: PanelQuery, { type }: PanelSpec): string {
   const line = expr.replaceAll(/(?<=\()\n *|\n *(?=\))/g, "").replaceAll(/\n +/g, " ");
-  return type === "graph" ? line : line.replaceAll("$__rate_interval", "5m");
+  if (type !== "graph") return line.replaceAll("$__rate_interval", "5m");
+  return isBounded ? line : `topk(${MAX_LINES}, ${line})`;
 }
 
 function legendOf(query: PanelQuery, settings: MixinSettings): string {
@@ -98,17 +99,17 @@ function statPanel({ width = 4, height = 3, redFrom, unit }: PanelSpec): StatBui
 }
 
 function graphPanel(spec: PanelSpec): TimeseriesBuilder {
-  const { width = 8, unit, redFrom, ranksLegend, quietUpTo, softMax = 1, queries } = spec;
-  // A ranked legend needs this height for three whole lines.
-  const { height = ranksLegend ? 9 : 8 } = spec;
+  // A ranked legend needs a height of 9 for three whole lines.
+  const { width = 8, height = 9, unit, redFrom, legendOrder, quietUpTo, softMax = 1, queries } = spec;
   const legend = new common.VizLegendOptionsBuilder().showLegend(true).placement(common.LegendPlacement.Bottom);
-  if (ranksLegend)
-    legend.displayMode(common.LegendDisplayMode.Table).calcs(["lastNotNull"]).sortBy("Last *").sortDesc(true);
+  if (legendOrder !== "names") {
+    const isDescending = legendOrder !== "lowest";
+    legend.displayMode(common.LegendDisplayMode.Table).calcs(["lastNotNull"]).sortBy("Last *").sortDesc(isDescending);
+  }
   const builder = new TimeseriesBuilder()
     .span(width)
     .height(height)
-    // Grafana would mark the axis with 3.33 and 6.67 mins.
-    .unit(unit === "s" ? "suffix:s" : unit)
+    .unit(unit)
     .axisSoftMax(softMax)
     .lineWidth(2)
     .withTransformation(WITHOUT_REPEATED_WORD)

@@ -35,8 +35,8 @@ export interface PanelSpec {
   readonly height?: number;
   /** A stat is green below this value and red from it. A graph has a dashed line there. */
   readonly redFrom?: number;
-  /** The legend of a graph has the last values, the highest first, so that it names the worst of many lines. */
-  readonly ranksLegend?: boolean;
+  /** The legend of a graph shows the last values, the highest first by default. `names` is for a graph with a few fixed lines. */
+  readonly legendOrder?: "lowest" | "names";
   /** The legend of a graph omits the lines that never exceed this value, so that it has room for the others. */
   readonly quietUpTo?: number;
   /** The axis of a graph reaches at least this value. Defaults to 1. */
@@ -48,18 +48,22 @@ export interface PanelSpec {
   readonly queries: readonly PanelQuery[];
   /** The columns of a table, after that of the cluster. Other labels are hidden, but links can use them. */
   readonly columns?: readonly ColumnSpec[];
+  /** Each row of a table has room for two lines. Grafana makes a row taller for a long label, but not for the words that replace one. */
+  readonly hasTallRows?: boolean;
   /** The headings by which a table is sorted, the first one first. */
   readonly sortBy?: Readonly<Record<string, "ascending" | "descending">>;
 }
 
 export interface PanelQuery {
   readonly expr: string;
-  /** The heading of its column in a table. Several queries may fill one column. In a graph, a word of the legend. */
+  /** The heading of its column in a table. If several queries fill one column, it shows the highest value. In a graph, a word of the legend. */
   readonly name?: string;
   /** Such as "{{controller}} waits". The namespace, the program and the cluster follow it. Defaults to the other labels of the first `by`. */
   readonly legend?: string;
   /** The color of its lines in a graph. */
   readonly color?: Color;
+  /** It chooses its worst lines itself. Any other query of a graph is cut to the highest values of each step. */
+  readonly isBounded?: true;
   /** Shows the exemplars of the series in a graph, as dots that link to traces. */
   readonly exemplars?: boolean;
 }
@@ -99,14 +103,17 @@ export type Link =
 
 export const PER_MINUTE = "suffix:/min";
 
+/** The most lines that one query of a graph returns at a time. */
+export const MAX_LINES = 10;
+
 export const CLUSTER = 'cluster=~"$cluster"';
 
 /** Matchers for the processes and controllers that the user has selected in the dashboard's variables. */
 export const PROCESS: string = `${CLUSTER}, namespace=~"$namespace", job=~"$job"`;
-export const CONTROLLER: string = `${CLUSTER}, controller=~"$controller"`;
+export const CONTROLLER: string = `${PROCESS}, controller=~"$controller"`;
 
 /** Matchers for the alerts of the selected processes, and for those of the sidecar, which name none. */
-export const FIRING: string = `${CLUSTER}, namespace=~"$namespace|", job=~"$job|", alertstate="firing"`;
+export const OF_ALERTS: string = `${CLUSTER}, namespace=~"$namespace|", job=~"$job|", controller=~"$controller|"`;
 
 export const controllerVariables: readonly DashboardVariable[] = [
   { name: "namespace", title: "Namespace", series: `workqueue_adds_total{${CLUSTER}}`, label: "namespace" },
@@ -122,12 +129,9 @@ export function histogramQuantile(quantile: number, sumOf: (suffix: string, more
   return [sumOf("", ""), sumOf("_bucket", ", le")].map((sum) => `histogram_quantile(${quantile}, ${sum})`).join(" or ");
 }
 
-/** A stat that counts `series`. It is 0 only while one of the observers, by default a sidecar, is scraped, and otherwise unknown. */
-export function problemCount(
-  series: string,
-  observers: string = `stalewatch_check_threshold_seconds{${CLUSTER}}`,
-): Pick<PanelSpec, "type" | "unit" | "redFrom" | "queries"> {
-  const expr = `count(${series}) or 0 * group(${observers})`;
+/** A stat that counts `series`. It is 0 only while a sidecar is scraped, and otherwise unknown. */
+export function problemCount(series: string): Pick<PanelSpec, "type" | "unit" | "redFrom" | "queries"> {
+  const expr = `count(${series}) or 0 * group(stalewatch_check_threshold_seconds{${CLUSTER}})`;
   return { type: "stat", unit: "short", redFrom: 1, queries: [{ expr }] };
 }
 

@@ -1,265 +1,198 @@
-// The counts at the top, and the table of problems. Both use the same conditions, so that they agree.
-import {
-  allReconciles,
-  controllerProcesses,
-  crashLoops,
-  downPrograms,
-  errorsWithoutConflicts,
-  INSTANCE,
-  JOB,
-  jobAsName,
-  LEADER,
-  PROGRAM,
-  queueAsController,
-  scraped,
-  type SeriesSource,
-  WORKERS,
-} from "../definitions.ts";
-import { relabel, withLabel } from "../promql.ts";
-import { CLUSTER, CONTROLLER, FIRING, needsSidecar, type PanelSpec, problemCount, PROCESS, SIDECAR } from "./panels.ts";
-import { EXPLANATIONS, wordsFor } from "./problem-words.ts";
-import { exceptStandbys, highestOf, IN_CLUSTER, labeled, NAMES, WITH_CONTROLLERS, withProgram } from "./programs.ts";
-import { BACKLOG, QUEUE } from "./queues.ts";
-import {
-  CACHE_OBSERVERS,
-  LATE_WITHOUT_STATE,
-  ofOwnCaches,
-  OWN_STALE,
-  OWN_STALE_STATES,
-  programAsTarget,
-  STALE_CACHES,
-  STALE_STATES,
-  WITH_REASON,
-  withSidecarNamed,
-} from "./stale-caches.ts";
+// The table of problems. The alert rules decide what is wrong, the exporters say why, and the last rows name what nobody can see.
+import { INSTANCE, JOB, jobAsName, PROGRAM, PROGRAM_INFO, withExportedName } from "../definitions.ts";
+import { MISSING_WRITE, OWN_STATE, STALE_INFO } from "../own-staleness.ts";
+import { relabel, type Relabeling } from "../promql.ts";
+import { NAMES } from "../rules/identity.ts";
+import { INSTALLED } from "../rules/jobs.ts";
+import { CLUSTER, OF_ALERTS, type PanelSpec, PROCESS, SIDECAR } from "./panels.ts";
+import { EXPLANATIONS, PROBLEM_WORDS } from "./problem-words.ts";
+import { WITH_CONTROLLERS } from "./programs.ts";
+import { LOWER_BOUND } from "./stale-caches.ts";
 
 /** For a row without a time. VictoriaMetrics would drop a series with NaN. */
 const NO_AGE = -1;
 
-function copied(from: string, to: string, expr: string): string {
-  return `label_replace(${expr}, "${to}", "$1", "${from}", "(.+)")`;
+/** The labels that identify an alert in the table. Grafana merges the results of several queries by them. */
+const ALERT = "cluster, namespace, alertname, alertstate, program_id, target, controller";
+
+const PROGRAMS = `${NAMES}{${CLUSTER}}`;
+
+function copy(from: string, to: string): Relabeling {
+  return [to, "$1", from, "(.+)"];
 }
 
-/** Turns series whose value is the age of a problem into rows. Their `state` also selects the text of "Why". */
-function rows(seconds: string): string {
-  return byRow(copied("state", "message", seconds));
+/** Turns alerts whose value is their age into rows. Without a `why` label, the alert's name selects the explanation. */
+function rows(alerts: string): string {
+  const labelled = relabel(
+    alerts,
+    copy("target", "who"),
+    copy("program_id", "who"),
+    ["who", "sidecar", "who", "self"],
+    copy("controller", "part"),
+    copy("resource", "part"),
+    copy("alertname", "message"),
+    copy("why", "message"),
+  );
+  return `sort_desc(max by (${ALERT}, who, part, message) (${labelled}))`;
 }
 
-function byRow(series: string): string {
-  return `sort_desc(max by (cluster, namespace, state, target, resource, message) (${series}))`;
+function named(names: string): string {
+  return `alertname=~"Stalewatch(${names})"`;
 }
 
-function ofControllers(series: string): string {
-  return copied("controller", "resource", programAsTarget(series));
+/** Selects alerts, except for a program that also has one of the `worse` ones. One stale cache raises several, and should get one row. */
+function alerts(names: string, worse?: string): string {
+  const selected = `ALERTS{${OF_ALERTS}, ${named(names)}}`;
+  if (worse === undefined) return selected;
+  return `(${selected} unless on (cluster, program_id) ALERTS{${CLUSTER}, ${named(worse)}})`;
 }
 
-/** Returns the time since `value` was last healthy, or else for how long it has existed, up to an hour. */
-function ageOf(value: string, isHealthy: string): string {
-  return `(time() - max_over_time(timestamp(${value} ${isHealthy})[1h:15s]) or 15 * count_over_time(${value}[1h:15s]))`;
+function ages(selected: string): string {
+  return `${selected} * ignoring (alertstate) group_left () (time() - ALERTS_FOR_STATE{${CLUSTER}})`;
 }
 
-const RECENT_SIDECAR = `last_over_time(${SIDECAR}[1d])`;
-
-const EXPIRED_LEASES = `min by (cluster, object_namespace, name) (stalewatch_stuck_since_timestamp_seconds{${CLUSTER}, reason="LeaseNotRenewed"})`;
-const LEASES = copied("object_namespace", "namespace", EXPIRED_LEASES);
-const CANDIDATES = `${LEADER}{${PROCESS}}`;
-const LEASE = "cluster, namespace, name";
-const LEADERS = `max by (${LEASE}) (${CANDIDATES})`;
-/** During a rollout, the holder of a lease may export another name than its standby. */
-const IS_HELD = `${CANDIDATES} + on (${JOB}, name) group_left () max by (${JOB}, name) (${CANDIDATES})`;
-const WITHOUT_LEADER = `(${highestOf(IS_HELD, "name", CANDIDATES)} == 0 unless on (${LEASE}) ${LEASES})`;
-
-const OUTAGES = labeled("state", {
-  ApiServerUnreachable: `max by (cluster) (stalewatch_api_server_unreachable_seconds{${CLUSTER}}) > 0`,
-  LeaderMissing: `${copied("name", "target", `time() - ${LEASES}`)} or ${programAsTarget(`${WITHOUT_LEADER} + on (${LEASE}) group_left () ${ageOf(LEADERS, "> 0")}`)}`,
-});
-
-/** A process that is down exports nothing, so its name comes from the last day. */
-const LAST_NAMES = `${NAMES} or last_over_time(${NAMES}[1d]) unless on (${INSTANCE}) (${NAMES} or up{${CLUSTER}} == 1)`;
-const LAST_DAY: SeriesSource = {
-  ...IN_CLUSTER,
-  withProgram: (expr) => `(${withProgram(expr, `last_over_time(${WORKERS}{${PROCESS}}[1d])`, LAST_NAMES)})`,
-};
-/** The scrape jobs that had queues and in which no target answers. This also covers programs of client-go. */
-const JOBS_DOWN = jobAsName(
-  `max by (${JOB}) (up{${PROCESS}}) == 0 and on (${JOB}) last_over_time(workqueue_adds_total{${CLUSTER}}[1d]) unless on (${JOB}) ${RECENT_SIDECAR}`,
-);
-/** A program with live replicas has the row "No leader" instead. */
-const DOWN = `group by (${PROGRAM}) ((${downPrograms(LAST_DAY)}) <= 0 or ${JOBS_DOWN} unless on (${JOB}) ${controllerProcesses(LAST_DAY, "1d")})`;
-
-function staleFor(caches: string, states: string): string {
-  return `(${caches}) * ignoring (state, reason) group_left () ${ageOf(`max without (state) (${states})`, "== 0")}`;
+/** An alert for which an exporter knows the cache or controller, the reason, and for how long it has had the problem. */
+interface ExplainedAlert {
+  readonly name: string;
+  /** The alerts that replace its row. */
+  readonly worse?: string;
+  /** The labels that match an alert with its details. */
+  readonly on: string;
+  /** Has the labels `resource` and `why`. The value is the age, or 0 if that is unknown. */
+  readonly details: string;
 }
 
-const OWN_CACHES = programAsTarget(ofOwnCaches(`${staleFor(WITH_REASON, OWN_STALE_STATES)} or ${LATE_WITHOUT_STATE}`));
-/** The namespace of these series is that of the sidecar. */
-const MEASURED_CACHES = `max by (cluster, target, resource, state) (${withSidecarNamed(staleFor(`${STALE_STATES} == 1`, STALE_STATES))})`;
-/** The many caches of one program must not push other problems off the screen. */
-const OLDEST_CACHES = `topk by (cluster, namespace, target, state, reason) (1, ${OWN_CACHES}\nor ${MEASURED_CACHES})`;
-
-const DEPTH = `sum without (priority) (workqueue_depth{${QUEUE}})`;
-const LOWEST_DEPTH = exceptStandbys(
-  `sum without (priority) (min_over_time(workqueue_depth{${QUEUE}}[5m])) and ${DEPTH}`,
-);
-const LONGEST = `workqueue_longest_running_processor_seconds{${QUEUE}}`;
-const STOPPED = `(${LONGEST} > 120 and ${DEPTH} > 0 unless increase(workqueue_work_duration_seconds_count{${CLUSTER}}[5m]) > 0)`;
-
-const QUEUE_PROBLEMS = labeled("state", {
-  ControllerStopped: STOPPED,
-  WorkerHung: `${LONGEST} > 300 unless ${STOPPED}`,
-  QueueNotDraining: `${ageOf(DEPTH, `<= ${BACKLOG}`)} and ${LOWEST_DEPTH} > ${BACKLOG}`,
-});
-
-function increaseOf(counter: string): string {
-  return `increase(${counter}[5m])`;
+function ownCaches(state: string): Pick<ExplainedAlert, "on" | "details"> {
+  const stale = `${STALE_INFO}{${CLUSTER}, ${state}}`;
+  const aged = `${stale} * ignoring (state, reason) group_left () ${MISSING_WRITE}{${CLUSTER}} or 0 * ${stale}`;
+  const withProgram = `(${aged}) * on (${INSTANCE}) group_left (program) ${PROGRAMS}`;
+  // A reason gets a prefix, because it may have the name of a state.
+  return { on: PROGRAM, details: relabel(withProgram, ["why", "reason $1", "reason", "(.+)"]) };
 }
 
-const FAILING = `${errorsWithoutConflicts(IN_CLUSTER, increaseOf)} > 2 > ${allReconciles(scraped(CONTROLLER), increaseOf)} / 2`;
-
-const FINDING_SINCE = "stalewatch_controller_finding_since_timestamp_seconds";
-const FINDINGS = `${FINDING_SINCE}{${CLUSTER}, severity!="info"}`;
-const OF_FINDING = "cluster, controller, check";
-/** Two replicas of the sidecar may have different messages. */
-const MESSAGES = `topk by (${OF_FINDING}) (1, stalewatch_controller_finding_info{${CLUSTER}})`;
-const WITH_MESSAGES = `${FINDINGS} * on (${OF_FINDING}) group_left (message) ${MESSAGES} or ${copied("check", "message", `${FINDINGS} unless on (${OF_FINDING}) ${MESSAGES}`)}`;
-
-const TARGET_UP = `max by (cluster, target) (stalewatch_target_up{${CLUSTER}})`;
-const MEASURED = `max by (cluster, target) (stalewatch_target_measurement_status{${CLUSTER}})`;
-
-const QUEUES = `workqueue_adds_total{${PROCESS}}`;
-const UNOBSERVED = `${NO_AGE} * group by (${INSTANCE}) (${QUEUES}) unless on (${INSTANCE}) (${CACHE_OBSERVERS}) unless on (cluster) ${RECENT_SIDECAR}`;
-
-const BLIND_SPOTS = labeled("state", {
-  Down: `time() - max by (cluster) (max_over_time(timestamp(${SIDECAR})[1d:15s])) unless on (cluster) ${SIDECAR}`,
-  TargetDown: `${ageOf(TARGET_UP, "> 0")} and ${TARGET_UP} == 0`,
-  unmeasured: `${ageOf(MEASURED, "> 0")} and ${MEASURED} == 0 unless ${TARGET_UP} == 0`,
-  unobserved: programAsTarget(withProgram(UNOBSERVED, WITH_CONTROLLERS)),
-  absent: `${NO_AGE} * absent(${QUEUES} or stalewatch_build_info{${CLUSTER}})`,
-});
-
-function alerts(names: string): string {
-  return `ALERTS{${CLUSTER}, alertname=~"Stalewatch(${names})"}`;
+function measuredCaches(states: string): Pick<ExplainedAlert, "on" | "details"> {
+  const stale = `(stalewatch_cache_state{${CLUSTER}, state=~"${states}"} == 1)`;
+  const aged = `${stale} * ignoring (state) group_left () ${LOWER_BOUND} or 0 * ${stale}`;
+  return { on: "cluster, target", details: relabel(aged, copy("state", "why")) };
 }
 
-/** The alerts for which the same program has a row that says more. */
-const EXPLAINED = [
-  `${alerts("WatchStalled|WatchLagging")} and on (${PROGRAM}) ${OWN_STALE}`,
-  `${alerts("Cache.+")} and on (cluster, target) ${STALE_STATES} == 1`,
-  `${alerts("ControllerNotAnswering|WriteLoop")} and on (cluster, program) ${FINDINGS}`,
-].join(" or ");
-const ABOUT_PROGRAMS = `ALERTS{${FIRING}, alertname=~"Stalewatch.+", alertname!~"Stalewatch(Job.+|OldFindings|SeriesDropped|Test.*)"}`;
-const ALERT_AGES = relabel(
-  `time() - ALERTS_FOR_STATE{${CLUSTER}} and ignoring (alertstate) (${ABOUT_PROGRAMS} unless (${EXPLAINED}))`,
-  ["state", "$1", "alertname", "Stalewatch(.+)"],
-  ["target", "$1", "job", "(.+)"],
-  ["target", "$1", "owner_name", "(.+)"],
-);
+function findings(check: string): Pick<ExplainedAlert, "on" | "details"> {
+  const matchers = `${CLUSTER}, check="${check}"`;
+  const since = `stalewatch_controller_finding_since_timestamp_seconds{${matchers}, severity!="info"}`;
+  const aged = `stalewatch_controller_finding_info{${matchers}} * on (cluster, controller) group_left () (time() - min by (cluster, controller) (${since}))`;
+  return { on: "cluster, program", details: relabel(aged, copy("controller", "resource"), copy("message", "why")) };
+}
 
-/** Causes come before their effects. Grafana merges the row of an alert into an equal one, which then has the age of the alert. */
-const ROWS: readonly string[] = [
-  rows(OUTAGES),
-  rows(withLabel("state", "ControllerDown", programAsTarget(`${NO_AGE} * ${DOWN}`))),
-  // A reason gets a prefix, because it may have the name of a problem.
-  byRow(relabel(OLDEST_CACHES, ["message", "$1", "state", "(.+)"], ["message", "reason $1", "reason", "(.+)"])),
-  byRow(copied("check", "state", ofControllers(`time() - min without (namespace) (${WITH_MESSAGES})`))),
-  rows(withLabel("state", "ReconcileErrors", ofControllers(withProgram(`0 * (${FAILING}) + ${NO_AGE}`)))),
-  rows(ofControllers(withProgram(queueAsController(QUEUE_PROBLEMS), WITH_CONTROLLERS))),
-  rows(withSidecarNamed(ofControllers(ALERT_AGES))),
-  rows(BLIND_SPOTS),
+const STALLED = "WatchStalled|CacheStalled|CacheNeverSynced";
+
+/** Causes come before their effects. */
+const EXPLAINED: readonly ExplainedAlert[] = [
+  { name: "WatchStalled", ...ownCaches('state!="lagging"') },
+  { name: "CacheNeverSynced", worse: "WatchStalled", ...measuredCaches("never_synced") },
+  { name: "CacheStalled", worse: "WatchStalled", ...measuredCaches("lagging|stalled|rewind") },
+  { name: "WatchLagging", worse: STALLED, ...ownCaches('state="lagging"') },
+  { name: "CacheLagging", worse: `${STALLED}|WatchLagging`, ...measuredCaches("lagging") },
+  { name: "WriteLoop", ...findings("write-loop") },
+  { name: "ControllerNotAnswering", ...findings("no-answer") },
 ];
+
+/** Each row gets the details with the highest age, and an alert without any keeps its row. */
+function explainedRows({ name, worse, on, details }: ExplainedAlert): string {
+  const oldest = `topk by (${on}) (1, ${details} or -ALERTS{${CLUSTER}})`;
+  return rows(`${alerts(name, worse)} * on (${on}) group_left (resource, why) ${oldest}`);
+}
+
+/** The column shows the higher of the two ages, so that it agrees with the lag graph and with a finding's message. */
+const AGES_OF_EXPLAINED: readonly string[] = [...Map.groupBy(EXPLAINED, ({ worse }) => worse)].map(([worse, group]) => {
+  return `max by (${ALERT}) (${ages(alerts(group.map(({ name }) => name).join("|"), worse))})`;
+});
+
+const OUTAGES = "ApiServer.+|LeaderMissing|ControllerDown|Down";
+const OF_CACHES = "WatchFailing|EventsLost|StaleSkips|StaleReads";
+const OTHERS = "ControllerStopped|WorkerHung|ReconcileErrors|QueueNotDraining|TargetDown|CollectorFailing";
+
+/** Turns series into rows that no alert stands for. Their state sorts them between or after the firing and the pending alerts. */
+function remarks(problem: string, state: "gone" | "unknown", series: string): string {
+  const labelled = relabel(
+    `label_join(${series}, "who", "/", "namespace", "program")`,
+    ["who", "$1", "who", "/?(.*)"],
+    ["alertname", problem, "", ""],
+    ["alertstate", state, "", ""],
+    copy("alertname", "message"),
+  );
+  return `max by (${PROGRAM}, alertname, alertstate, who, message) (${labelled})`;
+}
+
+/** Returns for how long series have been missing, if they existed in the last hour. A lost scrape or two don't count. */
+function missingFor(selector: string, by: string, rename: (series: string) => string): string {
+  return `time() - max by (${by}) (${rename(`max_over_time(timestamp(${selector})[1h:1m])`)}) > 150`;
+}
+
+const INFO = `${PROGRAM_INFO}{${PROCESS}}`;
+const QUEUES = `workqueue_adds_total{${PROCESS}}`;
+
+/** The programs that export their name, and the scrape jobs of the others. They need no rules, which forget a target that is removed. */
+const GONE: readonly string[] = [
+  // A process that has only changed its name isn't gone.
+  `${missingFor(INFO, PROGRAM, (seen) => `${withExportedName(seen)} unless on (${INSTANCE}) ${INFO}`)}
+    unless on (${PROGRAM}) ${withExportedName(INFO)}`,
+  `${missingFor(QUEUES, `${JOB}, program`, jobAsName)}
+    unless on (${JOB}) (${QUEUES} or last_over_time(${INFO}[65m]) or last_over_time(${SIDECAR}[65m]))`,
+].map((gone) => remarks("gone", "gone", `${gone} unless on (${PROGRAM}) ${alerts("ControllerDown")}`));
+
+const WITHOUT_RULES = `group by (cluster) (${QUEUES} unless on (cluster) (${PROGRAMS} or ${SIDECAR}) or ${SIDECAR} unless on (cluster) ${INSTALLED}{${CLUSTER}})`;
+const UNMEASURED = `max by (cluster, target) (stalewatch_target_measurement_status{${CLUSTER}}) == 0 unless on (cluster, target) stalewatch_target_up{${CLUSTER}} == 0`;
+const UNOBSERVED = `${PROGRAMS} and on (${INSTANCE}) (${WITH_CONTROLLERS}) unless on (${INSTANCE}) ${OWN_STATE}{${CLUSTER}, state="ok"} unless on (cluster) last_over_time(${SIDECAR}[1d])`;
+
+const BLIND_SPOTS: readonly string[] = Object.entries({
+  "no rules": WITHOUT_RULES,
+  "no metrics": `absent(${QUEUES} or stalewatch_build_info{${CLUSTER}})`,
+  unmeasured: relabel(UNMEASURED, copy("target", "program")),
+  unobserved: UNOBSERVED,
+}).map(([problem, series]) => remarks(problem, "unknown", `0 * (${series}) + ${NO_AGE}`));
 
 export const problems: PanelSpec = {
   type: "table",
   title: "Problems",
   description:
-    "Lists the problems that the metrics show now, and each firing alert about a program. Causes come before their effects. If several caches of a program have the same problem, it lists the oldest, and the folded row below has all. The sidecar's rows are filtered only by cluster.",
-  unit: "s",
-  height: 7,
-  noValue: "No problem found in the caches, controllers, leaders and queues that report",
-  queries: ROWS.map((expr) => ({ name: "For at least", expr })),
+    "The pending and firing alerts about controllers and caches, with causes above their effects, and programs that disappeared in the last hour. A program gets one row for its stale caches, and the collapsed row below lists them all. Only the cluster filters the sidecar's rows.",
+  unit: "dtdurations",
+  hasTallRows: true,
+  noValue: "No problem found: no alert about a controller or a cache is pending or firing",
+  queries: [
+    rows(ages(alerts(OUTAGES))),
+    ...EXPLAINED.map(explainedRows),
+    rows(ages(alerts(OF_CACHES, STALLED))),
+    rows(ages(alerts(OTHERS))),
+    ...GONE,
+    ...BLIND_SPOTS,
+    ...AGES_OF_EXPLAINED,
+  ].map((expr) => ({ name: "For", expr })),
   columns: [
+    { heading: "Problem", label: "alertname", width: 140, verdicts: PROBLEM_WORDS },
     {
-      heading: "Problem",
-      label: "state",
-      width: 150,
-      verdicts: wordsFor(),
+      heading: "Alert",
+      label: "alertstate",
+      width: 75,
+      verdicts: {
+        firing: { color: "red", text: "Firing" },
+        pending: { color: "orange", text: "Pending" },
+        gone: { color: "text", text: "–" },
+        unknown: { color: "text", text: "–" },
+      },
     },
     {
       heading: "Program",
-      label: "target",
-      width: 200,
-      links: [{ title: "Open the status page", statusPath: "/" }],
+      label: "who",
+      width: 240,
+      links: [
+        { title: "Show only its namespace", dashboard: "controllers", variables: { namespace: "namespace" } },
+        { title: "Open the status page", statusPath: "/" },
+      ],
     },
-    {
-      heading: "Namespace",
-      label: "namespace",
-      width: 150,
-      links: [{ title: "Show only this namespace", dashboard: "controllers", variables: { namespace: "namespace" } }],
-    },
-    { heading: "Cache or controller", label: "resource", width: 190 },
-    {
-      heading: "Why",
-      label: "message",
-      width: 400,
-      grows: true,
-      verdicts: EXPLANATIONS,
-    },
-    { heading: "For at least", width: 110, unit: "dtdurations", verdicts: { [NO_AGE]: { color: "text", text: "–" } } },
+    { heading: "Affects", label: "part", width: 180 },
+    { heading: "Why", label: "message", width: 570, grows: true, verdicts: EXPLANATIONS },
+    { heading: "For", width: 100, verdicts: { [NO_AGE]: { color: "text", text: "–" } } },
   ],
+  sortBy: { Alert: "ascending" },
 };
-
-/** Who can show that nothing is wrong: a sidecar, or the programs themselves unless a sidecar has stopped within the last day. */
-function sidecarOr(programs: string): string {
-  return `${SIDECAR} or (${programs}) unless on (cluster) ${RECENT_SIDECAR}`;
-}
-
-const STOPPED_QUEUES = `group by (cluster, namespace, instance, name) (${STOPPED} and on (${INSTANCE}) (${WITH_CONTROLLERS}))`;
-const UP = `(up{${CLUSTER}} unless on (${INSTANCE}) ${crashLoops(IN_CLUSTER)} or 0 * up{${CLUSTER}}) unless on (cluster, job, instance) ${RECENT_SIDECAR}`;
-const HAD_CONTROLLERS = `last_over_time(${WORKERS}{${PROCESS}}[1d]) or last_over_time(${QUEUES}[1d])`;
-/** A short form of `DOWN`. A program whose targets are gone counts only with its alert. */
-const NOT_UP = `max by (${PROGRAM}) (${withProgram(UP, HAD_CONTROLLERS, LAST_NAMES)}) == 0 or group by (${PROGRAM}) (ALERTS{${FIRING}, alertname="StalewatchControllerDown"})`;
-
-export const verdicts: readonly PanelSpec[] = [
-  {
-    title: "Stale caches",
-    description:
-      "Caches that exceed --lag-budget, receive no changes or have never synced. Without the sidecar, only those that the library or the Go package reports for its own program.",
-    width: 5,
-    ...problemCount(STALE_CACHES, sidecarOr(CACHE_OBSERVERS)),
-  },
-  {
-    title: "Stopped controllers",
-    description:
-      "Controllers that do not answer changes, which needs the sidecar, or that have finished no reconcile for 5 minutes while objects wait. A program that is down counts as one.",
-    width: 5,
-    ...problemCount(
-      `group by (cluster, controller) (${FINDING_SINCE}{${CLUSTER}, severity!="info", check="no-answer"}) or ${STOPPED_QUEUES} or ${NOT_UP}`,
-      sidecarOr(`workqueue_depth{${CLUSTER}}`),
-    ),
-  },
-  {
-    title: "Missing leaders",
-    description:
-      "Leases that no replica renews. Without the sidecar, only those of the programs that Prometheus scrapes.",
-    width: 5,
-    noValue: "no Lease seen",
-    ...problemCount(`${EXPIRED_LEASES} or ${WITHOUT_LEADER}`, sidecarOr(LEADERS)),
-  },
-  {
-    type: "stat",
-    title: "Deepest queue",
-    description:
-      "Objects that wait for a worker of one controller, at the lowest point of the last 5 minutes, so that a short resync does not count.",
-    unit: "short",
-    width: 5,
-    redFrom: BACKLOG + 1,
-    queries: [{ expr: `max(${LOWEST_DEPTH} and on (${INSTANCE}) (${WITH_CONTROLLERS}))` }],
-  },
-  needsSidecar({
-    title: "Targets down",
-    description:
-      "Processes that the sidecar cannot scrape, or that are up but cannot be measured, so that a stale cache would not show.",
-    // An older sidecar has only the second metric.
-    ...problemCount(`${MEASURED} == 0 or ${TARGET_UP} == 0`),
-  }),
-];

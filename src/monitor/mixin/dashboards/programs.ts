@@ -1,18 +1,9 @@
 // Queries that turn the series of processes into one value per program, however often each process is scraped.
-import {
-  INSTANCE,
-  jobAsName,
-  PROGRAM,
-  PROGRAM_INFO,
-  type SeriesScope,
-  scraped,
-  standbys,
-  withExportedName,
-} from "../definitions.ts";
+import { INSTANCE, jobAsName, PROGRAM, PROGRAM_INFO, scraped, standbys, withExportedName } from "../definitions.ts";
 import { withLabel } from "../promql.ts";
-import { CLUSTER, histogramQuantile, type PanelQuery, type PanelSpec, PROCESS } from "./panels.ts";
+import { CLUSTER, histogramQuantile, type PanelQuery, type PanelSpec, PROCESS, SIDECAR } from "./panels.ts";
 
-export const NAMES: string = `${PROGRAM_INFO}{${PROCESS}}`;
+const NAMES = `${PROGRAM_INFO}{${PROCESS}}`;
 /** A rate outlasts its process. */
 const RECENT_NAMES = `last_over_time(${NAMES}[$__rate_interval])`;
 
@@ -20,35 +11,30 @@ const RECENT_NAMES = `last_over_time(${NAMES}[$__rate_interval])`;
  * Adds the label `program` to series with the labels of `INSTANCE`, and keeps those of the selected processes. A process that exports no
  * name must be among `unnamed`.
  */
-export function withProgram(expr: string, unnamed: string = WITH_QUEUES, named: string = RECENT_NAMES): string {
+export function withProgram(expr: string, unnamed: string = WITH_QUEUES): string {
   // An exported name has the value 1, so it wins.
-  const names = `topk by (${INSTANCE}) (1, ${withExportedName(named)} or ${jobAsName(`0 * (${unnamed})`)})`;
-  return `(${expr}) * on (${INSTANCE}) group_left (program) clamp_min(${names}, 1)`;
+  const names = `topk by (${INSTANCE}) (1, ${withExportedName(RECENT_NAMES)} or ${jobAsName(`0 * (${unnamed})`)})`;
+  return `(${expr}) * on (${INSTANCE}) group_left (program) ${names} ^ 0`;
 }
 
-export const SIDECARS: string = `stalewatch_check_threshold_seconds{${CLUSTER}}`;
-
 /** The processes with work queues, except the sidecar. It matches by instance, because a scrape job may cover other programs too. */
-const WITH_QUEUES = `workqueue_adds_total{${PROCESS}} unless on (cluster, job, instance) ${SIDECARS}`;
+const WITH_QUEUES = `workqueue_adds_total{${PROCESS}} unless on (cluster, job, instance) ${SIDECAR}`;
 
 /** In k3s, the process of the API server also runs the controllers of Kubernetes. */
 const API_SERVERS = `workqueue_adds_total{${CLUSTER}, name="autoregister"} unless ignoring (name) workqueue_adds_total{${CLUSTER}, name="deployment"}`;
 
 /** Omits the sidecar and the API server. */
 export function exceptForeign(series: string): string {
-  return `${series} unless on (cluster, job, instance) (${SIDECARS} or ${API_SERVERS})`;
+  return `${series} unless on (cluster, job, instance) (${SIDECAR} or ${API_SERVERS})`;
 }
 
 /** The processes for a first screen. The kubelet and the scheduler queue only their certificates and logs. */
 export const WITH_CONTROLLERS: string = exceptForeign(
-  `workqueue_adds_total{${PROCESS}, name!~"Dynamic(CA|Client|Serving).+|RequestHeaderAuth.+|kubelet_.+"}`,
+  `workqueue_adds_total{${PROCESS}, name!~"(Dynamic(CA|Client|Serving)|RequestHeaderAuth|kubelet_).+"}`,
 );
 
-/** For the definitions that the rules have too. `withProgram` selects the namespace and the scrape job. */
-export const IN_CLUSTER: SeriesScope = scraped(CLUSTER);
-
 export function exceptStandbys(series: string): string {
-  return `(${series} unless on (${INSTANCE}) ${standbys(IN_CLUSTER)})`;
+  return `(${series} unless on (${INSTANCE}) ${standbys(scraped(CLUSTER))})`;
 }
 
 function listOf(...labels: readonly string[]): string {

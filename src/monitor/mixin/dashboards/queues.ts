@@ -1,5 +1,5 @@
 import { queueAsController } from "../definitions.ts";
-import { CLUSTER, CONTROLLER, type PanelSpec, PER_MINUTE } from "./panels.ts";
+import { CLUSTER, CONTROLLER, type PanelSpec, PER_MINUTE, SIDECAR } from "./panels.ts";
 import {
   durationGraph,
   exceptStandbys,
@@ -9,7 +9,6 @@ import {
   peakOf,
   perMinute,
   rateOf,
-  SIDECARS,
   totalOf,
 } from "./programs.ts";
 
@@ -42,7 +41,6 @@ export const queuePanels: readonly PanelSpec[] = [
       "The maximum of each step, without standbys. Resyncs include the first list, and wait until no change is queued.",
     unit: "short",
     width: 12,
-    ranksLegend: true,
     noValue: "No program exports workqueue_depth",
     queries: [{ expr: totalOf(BY_PRIORITY, "controller, priority") }],
   },
@@ -53,7 +51,6 @@ export const queuePanels: readonly PanelSpec[] = [
       "Mean time that objects wait for a worker. Changes take effect this much later. With only native histograms, the median.",
     unit: "s",
     width: 12,
-    ranksLegend: true,
     noValue: "No object has left a queue, or no program exports its queues",
     queries: [{ expr: highestOf(WAITS, "name, line") }],
   },
@@ -64,7 +61,6 @@ export const queuePanels: readonly PanelSpec[] = [
       "Errors are retried with backoff. Skipped reconciles count as requeue_after, and in Go as success or requeue.",
     unit: PER_MINUTE,
     width: 12,
-    ranksLegend: true,
     noValue: "Needs controller-runtime or the library",
     queries: [{ expr: perMinute(rateOf("controller_runtime_reconcile_total", CONTROLLER), "controller, result") }],
   },
@@ -74,7 +70,6 @@ export const queuePanels: readonly PanelSpec[] = [
     description:
       "If the longest in progress grows steadily, it hangs. If exemplars are stored, dots link to traces (TypeScript library only).",
     width: 12,
-    ranksLegend: true,
     noValue: "No reconcile has run, or no program exports their duration",
     queries: [
       ...durations.queries,
@@ -87,7 +82,7 @@ export const queuePanels: readonly PanelSpec[] = [
 ];
 
 function ofSidecar(series: string): string {
-  return `max by (cluster, name) (${series} and on (cluster, instance) ${SIDECARS})`;
+  return `max by (cluster, name) (${series} and on (cluster, instance) ${SIDECAR})`;
 }
 
 export const sidecarQueues: PanelSpec = {

@@ -2,6 +2,7 @@ import { withLabel } from "../promql.ts";
 import { recentMedian } from "./answers.ts";
 import { CLUSTER, CONTROLLER, type PanelSpec, PER_MINUTE } from "./panels.ts";
 import { durationGraph, highestOf, meanOf, perMinute, rateOf } from "./programs.ts";
+import { eachMinute, worstLines } from "./worst-lines.ts";
 
 const BY = "controller, interval";
 const LATENESS = "requeue_lateness_seconds";
@@ -9,12 +10,19 @@ const LATENESS = "requeue_lateness_seconds";
 export const requeues: PanelSpec = {
   type: "graph",
   title: "Requeues by interval",
-  description:
-    "Requeues that have fired, or that an earlier event has superseded. The legend omits intervals without any.",
+  description: "The ten most frequent requeues, including those that an earlier event superseded.",
   unit: PER_MINUTE,
   quietUpTo: 0,
   noValue: "Needs a program that exports requeues_total",
-  queries: [{ expr: perMinute(rateOf("requeues_total", CONTROLLER, "outcome"), "interval, controller") }],
+  queries: [
+    eachMinute(
+      worstLines({
+        series: rateOf("requeues_total", CONTROLLER, "outcome"),
+        by: "interval, controller",
+        replicas: "sum",
+      }),
+    ),
+  ],
 };
 
 export const latenessOfRequeues: PanelSpec = {
@@ -22,7 +30,6 @@ export const latenessOfRequeues: PanelSpec = {
   description:
     "Time from when a requeue was due until its reconcile started. If exemplars are stored, dots link to traces of the reconciles that requested the requeues.",
   width: 9,
-  ranksLegend: true,
   noValue: "No requeue has fired, or no program exports their lateness",
   ...durationGraph(LATENESS, CONTROLLER, (series) => highestOf(series, BY)),
 };

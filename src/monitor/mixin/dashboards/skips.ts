@@ -1,54 +1,68 @@
 import { SKIPPING_CONTROLLERS } from "../../targets/index.ts";
-import { queueAsController } from "../definitions.ts";
 import { withLabel } from "../promql.ts";
-import { CLUSTER, CONTROLLER, type PanelSpec, PER_MINUTE } from "./panels.ts";
-import { labeled, perMinute, rateOf } from "./programs.ts";
+import { CLUSTER, CONTROLLER, type PanelQuery, type PanelSpec, PER_MINUTE, PROCESS } from "./panels.ts";
+import { rateOf } from "./programs.ts";
+import { staleFirst } from "./stale-caches.ts";
+import { eachMinute, everSeen, highestEver, worstLines, worstOf } from "./worst-lines.ts";
 
 const OF_LIBRARY = "stale_sync_skips_total";
 const OF_CLUSTER_API = "capi_reconcile_stale_cache_skips_total";
 
-/** kube-controller-manager has the controller in the name of the metric, so only its queue shows whether the user has selected it. */
-const NOT_SELECTED = queueAsController(`workqueue_adds_total{${CLUSTER}, name!~"$controller"}`);
-const OF_KUBERNETES = labeled(
-  "controller",
-  Object.fromEntries(Object.entries(SKIPPING_CONTROLLERS).map(([queue, counter]) => [queue, rateOf(counter, CLUSTER)])),
-);
+const SKIPS = rateOf(OF_LIBRARY, CONTROLLER, "group, controller");
 
-/** A failed scrape ends a series at once, but not its rate. */
-function recent(counter: string): string {
-  return `last_over_time(${counter}{${CLUSTER}}[$__rate_interval])`;
+/** kube-controller-manager has the controller in the name of the metric, so only its queue shows whether the user has selected it. */
+function ofKubernetes([queue, counter]: readonly [string, string]): PanelQuery {
+  const others = `workqueue_adds_total{${CLUSTER}, name="${queue}", name!~"$controller"}`;
+  const rates = `${withLabel("controller", queue, rateOf(counter, PROCESS))} unless on (cluster, job) ${others}`;
+  return {
+    expr: `60 * max by (cluster, job, controller, resource) (${rates})`,
+    legend: "{{controller}} {{resource}} {{job}}",
+  };
 }
 
-/** The controllers whose skips Prometheus scrapes itself. */
+const OF_TARGET = "cluster, target, controller, resource";
+const RELAYED = worstOf(rateOf("stalewatch_target_stale_sync_skips_total", CLUSTER), OF_TARGET);
+
+/** The controllers whose skips Prometheus scrapes itself. The sidecar names a Kubernetes controller after its metric. */
 const SCRAPED = [
-  ...[OF_LIBRARY, OF_CLUSTER_API].map(recent),
-  // The sidecar names a controller after its metric.
+  ...[OF_LIBRARY, OF_CLUSTER_API].map((counter) => everSeen(`${counter}{${CLUSTER}}`)),
   ...Object.values(SKIPPING_CONTROLLERS).map((counter) => {
-    return withLabel("controller", counter.replace(`_controller_${OF_LIBRARY}`, ""), recent(counter));
+    return withLabel(
+      "controller",
+      counter.replace(`_controller_${OF_LIBRARY}`, ""),
+      everSeen(`${counter}{${CLUSTER}}`),
+    );
   }),
 ].join(" or ");
-
-const RELAYED = `rate(stalewatch_target_stale_sync_skips_total{${CLUSTER}}[$__rate_interval])`;
 
 export const skippedReconciles: PanelSpec = {
   type: "graph",
   title: "Skipped reconciles",
   description:
-    "By the cache that did not yet contain the controller's latest writes. Some are normal after many writes, a steady rate is not. The sidecar adds the controllers that Prometheus does not scrape. The legend omits controllers without skips. If exemplars are stored, dots link to traces of skipped reconciles.",
+    "Reconciles that waited for a cache to receive the controller's own writes: stale caches, and then the ten with the most skips. A few are normal after a burst of writes, but a high, steady rate isn't. The sidecar adds the controllers that Prometheus doesn't scrape. If exemplars are stored, dots link to traces.",
   unit: PER_MINUTE,
+  softMax: 30,
   quietUpTo: 0,
   noValue: "Needs a program that exports stale_sync_skips_total",
   queries: [
-    { expr: perMinute(rateOf(OF_LIBRARY, CONTROLLER, "group"), "controller, resource"), exemplars: true },
-    { expr: perMinute(rateOf(OF_CLUSTER_API, CONTROLLER), "controller, cached_kind") },
     {
-      expr: perMinute(
-        `(${OF_KUBERNETES}) unless on (cluster, job, controller) ${NOT_SELECTED}`,
-        "controller, resource",
+      ...eachMinute(
+        worstLines({
+          series: SKIPS,
+          by: "resource",
+          replicas: "sum",
+          scores: staleFirst(highestEver(SKIPS)),
+        }),
       ),
+      exemplars: true,
     },
+    eachMinute(
+      worstLines({ series: rateOf(OF_CLUSTER_API, CONTROLLER), by: "controller, cached_kind", replicas: "sum" }),
+    ),
+    ...Object.entries(SKIPPING_CONTROLLERS).map(ofKubernetes),
     {
-      expr: `60 * max by (cluster, target, controller, resource) (${RELAYED}) unless on (cluster, controller) (${SCRAPED})`,
+      expr: `60 * max by (${OF_TARGET}) (${RELAYED}) unless on (cluster, controller) group by (cluster, controller) (${SCRAPED})`,
+      isBounded: true,
     },
   ],
 };

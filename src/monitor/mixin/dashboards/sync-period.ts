@@ -8,47 +8,30 @@ import {
   type PanelSpec,
   PER_MINUTE,
 } from "./panels.ts";
-import {
-  exceptStandbys,
-  highestOf,
-  labeled,
-  peakOf,
-  perMinute,
-  rateOf,
-  totalOf,
-  WITH_CONTROLLERS,
-} from "./programs.ts";
-import { QUEUE } from "./queues.ts";
-import {
-  ADVISED,
-  DROPS_RESYNCS,
-  ofResyncs,
-  PERIOD,
-  RESYNC,
-  RESYNC_SHARE,
-  verdictColumn,
-  VERDICTS,
-  WORKERS,
-} from "./sync-period-verdicts.ts";
-import { waitOfChanges, workByCause } from "./sync-period-work.ts";
+import { exceptStandbys, highestOf, peakOf, perMinute, rateOf, totalOf, WITH_CONTROLLERS } from "./programs.ts";
+import { BACKLOG, QUEUE } from "./queues.ts";
+import { shareOfWorkers, waitForWorker, workByCause } from "./sync-period-work.ts";
 
 // All panels but one work with only the metrics of client-go's work queues and requests, which every controller exports.
 
+/** The share of busy workers from which StalewatchQueueNotDraining counts a queue as overloaded. */
+const OVERLOADED = 0.8;
+
 const NO_QUEUES = "Not known: Prometheus scrapes no work queue of a controller";
 
-/** Keeps a legend readable: kube-controller-manager alone has dozens of queues. */
-function highest(expr: string, floor: number = 0): string {
-  return `topk(5, (${expr}) > ${floor})`;
+function gauge(name: string): string {
+  return `${name}{${CONTROLLER}}`;
 }
 
-/** A line for each controller that stands out, and one for the highest of those up to the floor. */
-function linesOf(expr: string, floor: number, name: string = ""): readonly PanelQuery[] {
-  return [{ name, expr: highest(expr, floor) }, quietLine(expr, floor)];
+/** The TypeScript library measures its resyncs, and the Go package estimates them. No program exports both. */
+function ofResyncs(name: string): string {
+  return `(${gauge(`stalewatch_sync_period_${name}`)} or ${gauge(`stalewatch_sync_period_estimated_${name}`)})`;
 }
 
-function quietLine(expr: string, floor: number): PanelQuery {
-  return { name: "quiet controllers", expr: `max by (cluster) ((${expr}) <= ${floor})` };
-}
+const PERIOD = gauge("stalewatch_sync_period_seconds");
+const WORKERS = gauge("controller_runtime_max_concurrent_reconciles");
+/** The seconds that all workers need for one resync. */
+const RESYNC = `${ofResyncs("objects")} * ${ofResyncs("reconcile_seconds")} / ${WORKERS}`;
 
 function perController(expr: string): string {
   return highestOf(expr, "controller");
@@ -73,16 +56,13 @@ function perQueue(series: string): string {
 
 const DEPTH = `workqueue_depth{${QUEUE}}`;
 const QUEUED = perQueue(depthOf(DEPTH));
-/** A queue that has had objects keeps its line at 0. Otherwise two peaks would look like one long backlog. */
-const ONCE_QUEUED = perQueue(depthOf(`${peakOf(DEPTH)} and max_over_time(${DEPTH}[$__range]) > 0`));
 
 /** The histogram counts a reconcile only when it ends. At least this many have not ended, one of them for a minute. */
 const HANGING = `workqueue_unfinished_work_seconds{${QUEUE}} / (workqueue_longest_running_processor_seconds{${CLUSTER}} > 60)`;
 
-/** The seconds of work per second. The gauge misses short reconciles, so the histogram comes first. */
-const BUSY = perQueue(
-  `sum without (name) (${queueRate("workqueue_work_duration_seconds_sum")}) or ${activeWorkers(CONTROLLER)} or ${queueAsController(HANGING)}`,
-);
+/** The seconds of work per second. */
+const WORK = `sum without (name) (${queueRate("workqueue_work_duration_seconds_sum")}) or ${queueAsController(HANGING)}`;
+const BUSY = perQueue(shareOfWorkers(WORK));
 
 /** The table has no room for another column, so the namespace follows the name of the program. */
 function withNamespace(query: PanelQuery): PanelQuery {
@@ -94,22 +74,21 @@ const controllers: PanelSpec = {
   type: "table",
   title: "Controllers",
   description:
-    "The worst first. Busy is the average number of workers in a reconcile. Only Stalewatch's libraries export a period and a recommendation, which is one for all controllers that share the period. Before you change a setting, run: stalewatch tune CONTROLLER --prometheus URL. It also rates other programs, checks the CPU and the API server, and prints the line to paste.",
+    "The busiest first. Busy is the share of time that the workers spend in reconciles. If a program doesn't export their number, it's the share of one worker, and can exceed 100%. Only Stalewatch's libraries export a period and recommend one. Before you change a setting, run: stalewatch tune CONTROLLER --prometheus URL. It checks the CPU and the API server too, and prints the line to paste.",
   unit: "s",
   height: 7,
   noValue: NO_QUEUES,
   queries: [
-    { name: "Verdict", expr: perQueue(VERDICTS) },
-    { name: "Period", expr: perController(PERIOD) },
-    { name: "Work per resync", expr: perController(`${RESYNC} unless ${DROPS_RESYNCS}`) },
-    { name: "Recommended", expr: perController(ADVISED) },
-    { name: "Objects", expr: perController(ofResyncs("objects")) },
-    { name: "Workers", expr: perController(WORKERS) },
-    { name: "Busy", expr: `round(${BUSY}, 0.01)` },
+    { name: "Busy", expr: BUSY },
     { name: "Queued", expr: QUEUED },
+    { name: "Workers", expr: perController(WORKERS) },
+    { name: "Objects", expr: perController(ofResyncs("objects")) },
+    { name: "Work per resync", expr: perController(RESYNC) },
+    { name: "Period", expr: perController(PERIOD) },
+    { name: "Recommended", expr: perController(gauge("stalewatch_sync_period_recommended_seconds")) },
   ].map(withNamespace),
   columns: [
-    { heading: "Program", label: "program", width: 120, grows: true },
+    { heading: "Program", label: "program", width: 270, grows: true },
     {
       heading: "Controller",
       label: "controller",
@@ -127,32 +106,31 @@ const controllers: PanelSpec = {
         },
       ],
     },
-    verdictColumn,
-    { heading: "Period", width: 85, verdicts: { 0: { color: "text", text: "off" } } },
+    { heading: "Busy", width: 80, unit: "percentunit", redFrom: OVERLOADED },
+    { heading: "Queued", width: 90, unit: "short", redFrom: BACKLOG + 1 },
+    { heading: "Workers", width: 80, unit: "short" },
+    { heading: "Objects", width: 80, unit: "short" },
     { heading: "Work per resync", width: 130 },
-    { heading: "Recommended", width: 122 },
-    { heading: "Objects", width: 70, unit: "short" },
-    { heading: "Workers", width: 75, unit: "short" },
-    { heading: "Busy", width: 68, unit: "locale" },
-    { heading: "Queued", width: 86, unit: "short" },
+    { heading: "Period", width: 110, verdicts: { 0: { color: "text", text: "off" } } },
+    { heading: "Recommended", width: 130 },
   ],
-  sortBy: { Verdict: "descending", Queued: "descending", Busy: "descending" },
+  sortBy: { Busy: "descending", Queued: "descending" },
 };
 
 /** How long the queued objects take at the current rate of reconciles. */
 const DRAIN = `sum without (name) (${depthOf(peakOf(DEPTH))} / (${queueRate("workqueue_work_duration_seconds_count")} > 0))`;
 
-const TIME_SPENT = labeled("line", {
+const TIME_SPENT: Readonly<Record<string, string>> = {
   "in reconciles": `${rateOf("workqueue_work_duration_seconds_sum", CLUSTER, "name, controller")} or sum without (controller) (${activeWorkers(CLUSTER)})`,
   "in API requests": rateOf("rest_client_request_duration_seconds_sum", CLUSTER, "verb, host"),
   "in the rate limiter": rateOf("rest_client_rate_limiter_duration_seconds_sum", CLUSTER, "verb, host"),
   "on the CPU": rateOf("process_cpu_seconds_total", CLUSTER),
-});
+};
 
 const FAILED_REQUESTS = rateOf("rest_client_requests_total", `${CLUSTER}, code=~"409|429|5..|<error>"`, "method, host");
 
 function mostFrequent(rates: string, by: string = "controller"): string {
-  return highest(perMinute(rates, by));
+  return `${perMinute(rates, by)} > 0`;
 }
 
 export const syncPeriodDashboard: DashboardSpec = {
@@ -160,38 +138,38 @@ export const syncPeriodDashboard: DashboardSpec = {
   title: "Sync period",
   question: "How long does a change wait, where does the workers' time go, and what should --sync-period be?",
   variables: controllerVariables,
-  firstScreen: [controllers, { ...workByCause, queries: workByCause.queries.map(withNamespace) }, waitOfChanges],
+  firstScreen: [controllers, { ...workByCause, queries: workByCause.queries.map(withNamespace) }, waitForWorker],
   rows: {
     "Does the queue drain?": [
       {
         type: "graph",
         title: "Share of its own period",
         description:
-          "The time that a controller needs for one resync, and for what is queued now, divided by its period. From 100%, the next resync begins before the queue is empty. One line has the highest of the quiet controllers, which are at 10% or less. In Go, the resync is an estimate, which does not apply if a predicate drops resyncs.",
+          "The time that a controller needs for one resync, and for what is queued now, divided by its period. From 100%, the next resync begins before the queue is empty. In Go, the resync is an estimate, which doesn't apply if a predicate drops resyncs.",
         unit: "percentunit",
         redFrom: 1,
         noValue: "No resync is known yet. Only Stalewatch's libraries measure it",
         queries: [
-          ...linesOf(perController(RESYNC_SHARE), 0.1, "resync"),
-          { name: "queue", expr: highest(perController(`${DRAIN} / (${PERIOD} > 0)`), 0.1) },
+          { name: "resync", expr: perController(`${RESYNC} / (${PERIOD} > 0)`) },
+          { name: "queue", expr: `${perController(`${DRAIN} / (${PERIOD} > 0)`)} > 0.1` },
         ],
       },
       {
         type: "graph",
         title: "Queued objects",
-        description: "The five longest queues, at their maximum in each step. Quiet controllers have an empty queue.",
+        description: "The longest queues, at their maximum in each step.",
         unit: "short",
         noValue: NO_QUEUES,
-        queries: [{ name: "", expr: `topk(5, ${ONCE_QUEUED})` }, quietLine(QUEUED, 0)],
+        queries: [{ expr: perQueue(depthOf(peakOf(DEPTH))) }],
       },
       {
         type: "graph",
         title: "Busy workers",
         description:
-          "Average number of workers that run a reconcile, for the five busiest controllers. One line has the highest of the quiet ones, which are at 0.1 or less. If all workers stay busy, objects wait in the queue. For kube-controller-manager, their number is a flag such as --concurrent-deployment-syncs.",
-        unit: "short",
+          "The share of time that the workers spend in reconciles. Near 100%, objects wait in the queue. For a program that doesn't export its number of workers, such as kube-controller-manager, 100% is one worker.",
+        unit: "percentunit",
         noValue: NO_QUEUES,
-        queries: linesOf(BUSY, 0.1),
+        queries: [{ expr: BUSY }],
       },
     ],
     "What limits the workers?": [
@@ -199,10 +177,13 @@ export const syncPeriodDashboard: DashboardSpec = {
         type: "graph",
         title: "Time of the workers",
         description:
-          "Seconds per second, for all controllers of a program. API requests include the rate limiter. If the rate limiter is near the reconciles, raise the client's rate limit: more workers would only wait. If only the requests are, the API server is slow. A missing line is not ruled out: controller-runtime exports neither by default.",
-        unit: "short",
+          "For all controllers of a program, where 100% is one worker. API requests include the rate limiter. If the rate limiter is near the reconciles, raise the client's rate limit: more workers would only wait. If only the requests are, the API server is slow. A missing line is not ruled out: controller-runtime exports neither by default.",
+        unit: "percentunit",
         noValue: NO_QUEUES,
-        queries: [{ expr: totalOf(TIME_SPENT, "line", WITH_CONTROLLERS) }],
+        queries: Object.entries(TIME_SPENT).map(([name, series]) => ({
+          name,
+          expr: totalOf(series, "", WITH_CONTROLLERS),
+        })),
       },
       {
         type: "graph",

@@ -21,7 +21,7 @@ export function tablePanel(spec: PanelSpec, settings: MixinSettings): TableBuild
   const builder = new TableBuilder()
     .span(width)
     .height(height)
-    .cellHeight(common.TableCellHeight.Sm)
+    .cellHeight(spec.hasTallRows ? common.TableCellHeight.Lg : common.TableCellHeight.Sm)
     .withTransformation({ id: "merge", options: {} })
     .sortBy(
       Object.entries(sortBy).map(([heading, order]) => {
@@ -35,7 +35,7 @@ export function tablePanel(spec: PanelSpec, settings: MixinSettings): TableBuild
     const { heading, label } = column;
     let fields = label ? [renameLabels(label, settings)] : valueFields(queries, heading);
     if (queries.filter(({ name }) => name === heading).length > 1) {
-      const reduce = { reducer: "lastNotNull", include: fields };
+      const reduce = { reducer: "max", include: fields };
       const options = { mode: "reduceRow", reduce, alias: heading, timeSeries: false };
       builder.withTransformation({ id: "calculateField", options });
       for (const field of fields) excludeByName[field] = true;
@@ -89,6 +89,7 @@ function propertiesOf(
     "custom.align": verdicts && column.unit === "none" ? "left" : undefined,
     // Without the unit "string", Grafana takes the name 1e3 for the number 1000.
     unit: label ? "string" : (column.unit ?? unit),
+    decimals: column.unit === "percentunit" ? 0 : undefined,
     mappings: mappingsOf(column, queries),
     thresholds: type === "auto" ? undefined : thresholds(redFrom === undefined ? [] : [[redFrom, "red"]]).build(),
     links: links.length > 0 ? links : undefined,

@@ -7,13 +7,15 @@ import {
   PROGRAM_IN_JOB,
   PROGRAM_INFO,
   scraped,
-  VANISHED_MINUTES,
   WORKERS,
 } from "../definitions.ts";
 import { promql } from "../promql.ts";
 import type { RuleGroup } from "./definition.ts";
 import { NAMES, PROGRAM_ID, PROGRAM_NAME } from "./identity.ts";
 import { recent } from "./lost-scrapes.ts";
+
+/** For how long a program without `up` counts as down after its last sample. */
+const VANISHED_MINUTES = 60;
 
 const SEEN = "instance:stalewatch_internal_seen:timestamp";
 const LAST_SEEN = "instance:stalewatch_internal_last_seen:timestamp";

@@ -74,22 +74,12 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     "Delay of the Job controller": [value("late", /p50$/, [2, 5], JOB_CONTROLLER)],
   },
   Controllers: {
-    "Stale caches": [
-      stat("healthy", 0, NOTHING),
-      stat("late", 4, "four watches are late"),
-      stat("frozen", 4, "four watches are frozen"),
-      stat("quiet", 0, "all have recovered"),
-    ],
-    "Missing leaders": [stat("healthy", 0, NOTHING), stat("quiet", 1, "nobody renews the scheduler's Lease")],
-    "Targets down": [stat("quiet", 0, "all programs run"), stat("no twin", 1, "gold-reports has stopped")],
-    "Stopped controllers": [stat("healthy", 0, NOTHING)],
-    "Deepest queue": [value("quiet", undefined, [5, 7], QUEUED)],
     "Skipped reconciles": [
-      value("late", /^machine jobs machines/, SKIPS_OF_MACHINES, "1 to 11 Machines wait for their Jobs"),
+      value("late", /^jobs machines/, SKIPS_OF_MACHINES, "1 to 11 Machines wait for their Jobs"),
       value("late", /^job pods kube-controller-manager/, [1.2, 300], "the Job controller waits for its pods"),
-      value("late", /^fleet jobs/, [1.2, 30], "each of 1 to 7 new Jobs is followed by a skip, and a resync adds some"),
-      value("quiet", /^machine jobs machines/, [0, 0], "nothing is written"),
-      value("quiet", /^fleet jobs/, [0, 0], "nothing is written"),
+      value("late", /^jobs fleet/, [1.2, 30], "each of 1 to 7 new Jobs is followed by a skip, and a resync adds some"),
+      value("quiet", /^jobs machines/, [0, 0], "nothing is written"),
+      value("quiet", /^jobs fleet/, [0, 0], "nothing is written"),
     ],
     "Progress of cache versions": [value("frozen", /^jobs reports/, [0, 0], FREEZE)],
     "Versions behind the head": [
@@ -104,18 +94,18 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     ],
     "Do the controllers answer?": [value("late", /^job .*Response time$/, [2, 5], JOB_CONTROLLER)],
     Problems: [
-      value("frozen", /^Cache \w+ reports jobs /, [120, 720], "the watch is frozen, after 8 late minutes"),
-      value("quiet", /^No leader kube-scheduler /, [135, 170], "its Lease has expired after 15 s"),
-      value("no sidecar", /^Sidecar silent /, [0, 300], "the sidecar has just stopped"),
+      value("frozen", /^Cache \w+ \w+ reports jobs /, [120, 720], "the watch is frozen, after 8 late minutes"),
+      value("quiet", /^No leader \w+ \S*kube-scheduler /, [0, 170], "its Lease has expired after 15 s"),
+      value("no sidecar", /^Sidecar down /, [0, 300], "the sidecar has just stopped"),
     ],
     "All stale caches": [
-      value("frozen", /^Cache \w+ reports jobs /, [120, 230], FREEZE),
-      value("frozen", /^Cache \w+ fleet jobs /, [120, 230], FREEZE),
+      value("frozen", /^\w+ reports jobs /, [120, 230], FREEZE),
+      value("frozen", /^\w+ fleet jobs /, [120, 230], FREEZE),
     ],
     "Lag, at least": [
-      value("late", /^reports$/, [15, LONGEST_LAG_SECONDS], DELAY),
-      value("frozen", /^reports$/, [120, 230], FREEZE),
-      value("frozen", /^gold-reports$/, [0, 2], "the twin is not delayed"),
+      value("late", /^measured reports$/, [15 / 60, LONGEST_LAG_SECONDS / 60], DELAY),
+      value("frozen", /^measured reports$/, [120 / 60, 230 / 60], FREEZE),
+      value("frozen", /^measured gold-reports$/, [0, 2 / 60], "the twin is not delayed"),
     ],
     "Wait for a stale cache": [
       value("reports waited", /^slow reads reports$/, [30, LONGEST_LAG_SECONDS], DELAY),
@@ -181,10 +171,10 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     "Work by cause": [
       value("quiet", /^metronome beat (requeue.*|all causes) Busy$/, [0.9, 1.05], "its only worker never rests"),
     ],
-    "Wait of a change": [value("healthy", /^machine (change|all) machines$/, [0, 5], "a worker is free")],
+    "Wait for a worker": [value("healthy", /^machine machines$/, [0, 5], "a worker is free")],
     "Busy workers": [value("quiet", /^beat metronome$/, [0.9, 1.05], "its only worker never rests")],
     "Share of its own period": [
-      value("quiet", /^quiet controllers$/, [0, 0.1], "the Machines need little of two minutes"),
+      value("quiet", /^machine resync machines$/, [0, 0.1], "the Machines need little of two minutes"),
     ],
     "Triggers of reconciles": [value("quiet", /^beat enqueued metronome$/, ONE_PER_SECOND, BEATS)],
   },

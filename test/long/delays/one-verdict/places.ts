@@ -83,7 +83,7 @@ export function saysStale(sample: Sample, place: Place, { name }: Program, resou
     "own page": [sample.ownPages[name] ?? "", String.raw` ${resource}[\w.]* ${STALE}`],
     "sidecar's page": [sample.sidecarPage, String.raw` ${resource}[\w.]* in ${name} ${STALE}`],
     lag: [lag.join("\n"), `^${name} ${resource} ${STALE}`],
-    dashboard: [sample.dashboard.join("\n"), String.raw`^Cache ${STALE} \| ${name} \| ${resource} `],
+    dashboard: [sample.dashboard.join("\n"), String.raw`^Cache ${STALE} \| \w+ \| ${name} \| ${resource} `],
   } as const;
   const [text, row] = rows[place];
   return new RegExp(row, "m").test(text);

@@ -97,7 +97,7 @@ const staleCache: Fault = {
   name: "stale cache",
   notifies: "platform StalewatchCacheLagging",
   text: /^kube-controller-manager has a stale cache of pods\n/,
-  shows: /Stale caches: 1\n.*Cache lagging \| kube-controller-manager \| pods /s,
+  shows: /Cache lagging \| Firing \| kube-controller-manager \| pods /,
   inject: ({ proxy }) => (proxy.delayMs = 8_000),
   fix: ({ proxy }) => (proxy.delayMs = 0),
 };
@@ -106,7 +106,7 @@ const deadWatch: Fault = {
   name: "dead watch",
   notifies: "on-call StalewatchCacheStalled",
   text: /^kube-controller-manager has a stalled cache of pods\n/,
-  shows: /Stale caches: 1\n.*Cache \w+ \| kube-controller-manager \| pods /s,
+  shows: /Cache \w+ \| Firing \| kube-controller-manager \| pods /,
   inject: ({ proxy }) => proxy.halfOpen(),
   fix: ({ proxy }) => proxy.cut(),
 };
@@ -115,7 +115,7 @@ const lostLeader: Fault = {
   name: "lost leader",
   notifies: "on-call StalewatchLeaderMissing",
   text: /^kube-system\/kube-controller-manager has no leader\n.*that are waiting for a leader: \d+/,
-  shows: /Lease \| kube-controller-manager .*Targets down: 1\n/s,
+  shows: /Lease \| kube-controller-manager .*Target down \| /s,
   async inject({ cluster, controllerManager }) {
     await controllerManager.kill();
     // Shortens the lease like all other durations. A running leader could not keep one that is so short.
@@ -130,7 +130,7 @@ const shortSyncPeriod: Fault = {
   notifies: "platform StalewatchQueueNotDraining",
   text: /^Controller orders of shop-operator cannot drain its queue\n.*Next: Find the limit /,
   shows:
-    /Controllers\n {4}shop-operator \| orders \| Verdict: Period too short.*Period: 1 s .*Recommended: (\d\d s|[\d.]+ min).*Busy: (3\.[6-9]|4)/,
+    /Controllers\n {4}shop-operator \| orders \| Busy: (9\d|1\d\d)% .*Period: 1 s \| Recommended: (\d\d s|[\d.]+ min)/,
   inject: (monitored) => monitored.startOrders("1s"),
   fix: (monitored) => monitored.startOrders("20s"),
 };

@@ -15,18 +15,15 @@ export const dashboards: readonly Dashboard[] = Object.values(dashboardFiles({ s
 );
 
 /** Matches the queries that need a metric that only some programs have. Quick tests cover them. */
-const OF_OTHER_PROGRAMS = /consistency_wait|_controller_stale_sync|capi_|_period_objects.* <= /;
+const OF_OTHER_PROGRAMS = /consistency_wait|_controller_stale_sync|capi_|deriv\(informer_|rate_limiter/;
 
 /** Matches the queries that show a line only for failures. */
-const OF_FAILURES = /rest_client_requests_total\{[^}]*code|^topk.*(?:result="error"|_recovered_)/;
+const OF_FAILURES = /rest_client_requests_total\{[^}]*code|^topk.*(?:result="error"|_recovered_)|state="stalled"/;
 
-/** Matches the line for the quiet controllers, which is missing if each one is busy. */
-const OF_QUIET_CONTROLLERS = /^max by \(cluster\) .* <= [\d.]+\)$/;
-
-/** The queries of a panel, without those that each give one verdict in a column. Quick tests cause each verdict. */
+/** The queries of a panel, without those that each give one kind of row in a column. Quick tests cause each kind. */
 function measurementsOf({ targets = [], transformations = [] }: Panel): readonly string[] {
-  const verdicts = new Set(transformations.flatMap(({ options }) => options.reduce?.include ?? []));
-  return targets.filter(({ refId }) => !verdicts.has(`Value #${refId}`)).map(({ expr }) => expr);
+  const kinds = new Set(transformations.flatMap(({ options }) => options.reduce?.include ?? []));
+  return targets.filter(({ refId }) => !kinds.has(`Value #${refId}`)).map(({ expr }) => expr);
 }
 
 /** The queries of the dashboards with such a title that the library and the sidecar fill. `alone` leaves out what needs the sidecar. */
@@ -36,8 +33,8 @@ export function queriesOf(title: RegExp, alone = false): readonly string[] {
     .flatMap(panelsOf)
     .filter(({ description }) => !alone || !description?.startsWith("Needs the sidecar."))
     .flatMap(measurementsOf)
-    .filter((expr) => !OF_OTHER_PROGRAMS.test(expr) && !OF_FAILURES.test(expr) && !OF_QUIET_CONTROLLERS.test(expr))
-    .filter((expr) => !alone || !/cache_lag_upper|run_lateness|LeaseNotRenewed/.test(expr));
+    .filter((expr) => !OF_OTHER_PROGRAMS.test(expr) && !OF_FAILURES.test(expr))
+    .filter((expr) => !alone || !/cache_lag_|run_lateness|LeaseNotRenewed/.test(expr));
 }
 
 /** The panels that are empty, and say so, while nothing fails. */
@@ -45,9 +42,10 @@ const EMPTY_IF_HEALTHY = new Set(["Failed requests", "Errors and retries", "All 
 
 export const panelQueries: readonly string[] = queriesOf(/./);
 
-/** Selects all values of each variable, or one cluster or job. Rates and medians span a minute. */
+/** Selects all values of each variable, or one cluster or job. Rates and medians span a minute, and graphs rank their lines every 5 s. */
 function filledIn(expr: string, cluster = ".*", job = ".*"): string {
   return expr
+    .replaceAll(":$__interval", ":5s")
     .replaceAll(/\$__\w+/g, "1m")
     .replaceAll(/\[(5m|3h)\]/g, "[1m]")
     .replaceAll("$cluster", cluster)

@@ -70,7 +70,12 @@ export function testDashboards(reader: DashboardReader): void {
   });
 
   test.each([
-    ["a wrong unit", '{"id":"unit","value":"s"}', '{"id":"unit","value":"ms"}', / shows [\d.]+ as [\d.]+ ms$/],
+    [
+      "a wrong unit",
+      '{"id":"unit","value":"dtdurations"}',
+      '{"id":"unit","value":"ms"}',
+      / shows [\d.]+ as [\d.]+ ms$/,
+    ],
     ["a unit for labels", '{"id":"unit","value":"string"}', '{"id":"unit","value":"s"}', / shows 2024 as 33.7 mins$/],
     ["a lost column", '"excludeByName":{', '"excludeByName":{"severity":true,', / has the row: Stuck /],
     ["a broken link", "fields.owner_kind", "fields.kind", / has the row: .*finding=2024\/\/export/],

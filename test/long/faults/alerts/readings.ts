@@ -23,14 +23,7 @@ function each(pattern: string, titles: readonly string[]): Patterns {
 }
 
 const OF_JOBS = ["Stuck", "Failed", "Late CronJobs"];
-const COUNTS = [
-  ...OF_JOBS,
-  "Stale caches",
-  "Stopped controllers",
-  "Missing leaders",
-  "Targets down",
-  "Silent clusters",
-];
+const COUNTS = [...OF_JOBS, "Silent clusters"];
 
 const WORST = "Stuck or failed";
 const FINDINGS = "All that is stuck or failed";
@@ -46,19 +39,17 @@ function optional(cells: Patterns): string {
 /** The columns, units and links of each row, whatever the state of the cluster. */
 const ROWS: Patterns = {
   ...each("(COUNT|no sidecar)( in red)?", COUNTS),
-  ...each("(COUNT|unknown)( in red)?", ["Stale caches", "Stopped controllers", "Deepest queue"]),
-  "Missing leaders": "(COUNT|no Lease seen)( in red)?",
   ...each("COUNT|none seen", ["Unfinished Jobs", "Succeeded in 1 hour"]),
   [WORST]: `${FINDING}${optional({ "Same reason": "TEXT", "Spread over": "TEXT" })}|(Healthy|Not known|Warning)( | For: –)? | TEXT`,
   [FINDINGS]: String.raw`${FINDING} | \4`,
   CronJobs: `WORD | WORD( | [A-Z][a-z ]+)?${optional({ "Last result": "TEXT", Missed: "COUNT", "Succeeded ago": "TIME", "Next run in": "(TIME|due now)" })}`,
-  Problems: "TEXT( | WORD){0,3} | TEXT | For at least: (TIME|–)",
+  Problems: "TEXT | (Firing|Pending|–)( | WORD){0,2} | TEXT | For: (TIME|–)",
   "All stale caches": "TEXT( | WORD){2,3} | Lag: (TIME|–)",
   "Do the controllers answer?": `WORD( | WORD | Waiting objects: COUNT | Longest wait: TIME)?${optional({ "Response time": "(TIME|none)" })}`,
   Intervals: `(WORD | )?WORD | WORD${optional({ Configured: "TIME", "Mean requested": "TIME", Fired: "RATE", Superseded: "RATE", "Runs are late by": "(TIME|none)" })}`,
   "Queues (sidecar)": `WORD${optional({ Queued: "COUNT", "Mean wait": "TIME", "Mean duration": "TIME", "Longest in progress": "TIME", Reconciles: "RATE", Errors: "RATE" })}`,
-  Controllers: `WORD | WORD${optional({ Verdict: "TEXT", Period: "(TIME|off)", "Work per resync": "TIME", Recommended: "TIME", Objects: "COUNT", Workers: "COUNT", Busy: "COUNT", Queued: "COUNT" })}`,
-  "Work by cause": `WORD | WORD | TEXT${optional({ Busy: "COUNT", Reconciles: "RATE", Interval: "TIME", "Late by": "TIME" })}`,
+  Controllers: `WORD | WORD${optional({ Busy: "SHARE", Queued: "COUNT", Workers: "COUNT", Objects: "COUNT", "Work per resync": "TIME", Period: "(TIME|off)", Recommended: "TIME" })}`,
+  "Work by cause": `WORD | WORD | TEXT${optional({ Busy: "SHARE", Reconciles: "RATE", "Late by": "TIME" })}`,
   ...each("(LEGEND )?p(99|50)( LEGEND)?: TIME", [
     "Delay of scheduled runs",
     "Delay of the Job controller",
@@ -69,20 +60,14 @@ const ROWS: Patterns = {
     "Lag, at least",
     "Wait for a stale cache",
     "Time in the queue",
-    "Wait of a change",
+    "Wait for a worker",
     "Duration of reconciles",
     "Latency of requests and the event loop",
   ]),
   "Progress of cache versions": "LEGEND: RATE",
   "Versions behind the head": "LEGEND: COUNT",
-  "Share of its own period": "LEGEND: SHARE",
-  ...each("LEGEND: COUNT", [
-    "Jobs that run and finish",
-    "Stuck objects",
-    "Queued objects",
-    "Time of the workers",
-    "Busy workers",
-  ]),
+  ...each("LEGEND: SHARE", ["Share of its own period", "Time of the workers", "Busy workers"]),
+  ...each("LEGEND: COUNT", ["Jobs that run and finish", "Stuck objects", "Queued objects"]),
   ...each("LEGEND: RATE", [
     "Skipped reconciles",
     "Failed watches and requests",
@@ -107,24 +92,24 @@ function findings(count: number, verdict: string, owner: string, finding: string
   };
 }
 
-/** `busy` is a number of its four workers. */
+/** `busy` is a percentage. */
 function orders(busy: string, period: string): string {
-  return `shop-operator | orders | Verdict: TEXT | Period: ${period} | Work per resync: TIME | Recommended: TIME | Objects: 100 | Workers: 4 | Busy: ${busy} | Queued: COUNT`;
+  return `shop-operator | orders | Busy: ${busy}% | Queued: COUNT | Workers: 4 | Objects: 100 | Work per resync: TIME | Period: ${period} | Recommended: TIME`;
 }
 
 /** The whole text of each table and stat, and of some graphs. */
 const HEALTHY: Patterns = {
   ...each("0\n", COUNTS),
-  ...each("COUNT\n", ["Unfinished Jobs", "Succeeded in 1 hour", "Deepest queue"]),
+  ...each("COUNT\n", ["Unfinished Jobs", "Succeeded in 1 hour"]),
   [WORST]: "Healthy | .*\n",
   [FINDINGS]: "",
   "All stale caches": "",
   // A resync may be in the queue.
-  Problems: "(Queue backlog | shop-operator | .*\n)?",
+  Problems: "(Queue backlog | Pending | shop-operator | .*\n)?",
   CronJobs: among(
     "steady | heartbeat | WORD | Last result: Succeeded | Missed: 0 | Succeeded ago: TIME | Next run in: TEXT",
   ),
-  "Skipped reconciles": among("orders configmaps shop-operator: RATE"),
+  "Skipped reconciles": among("configmaps shop-operator: RATE"),
   "Versions behind the head": among(String.raw`pods kube-controller-manager: [12]?\d`),
   "Requeues by interval": among("Tick orders shop-operator: RATE"),
   "Lateness of requeues": among("orders Tick p99 shop-operator: TIME"),
@@ -132,7 +117,7 @@ const HEALTHY: Patterns = {
   Intervals: among("cronjob | schedule | .*"),
   "Queues (sidecar)": "ROWS",
   "Work by cause": "ROWS",
-  Controllers: among(orders(String.raw`(0\.[4-9]\d*|[12](\.\d+)?|3(\.[01]\d*)?)`, "20 s")),
+  Controllers: among(orders(String.raw`[1-7]\d`, "20 s")),
 };
 
 const IMAGE = "Image example.test/main cannot be pulled | image-pull";
@@ -141,16 +126,15 @@ const PODS_BEHIND = among(String.raw`pods kube-controller-manager: ([3-9]\d|\d{3
 /** The one stale cache, and what may follow from it. */
 function staleCache(state: string, lag: string): Patterns {
   return {
-    "Stale caches": "1 in red\n",
-    Problems: `Cache ${state} | kube-controller-manager | pods | TEXT | For at least: TIME\n((?!Cache).*\n)*`,
-    "All stale caches": `Cache ${state} | kube-controller-manager | pods | Lag: ${lag}\n`,
+    Problems: `Cache ${state} | Firing | kube-controller-manager | pods | TEXT | For: TIME\n((?!Cache).*\n)*`,
+    "All stale caches": `(Lagging|Stalled) | kube-controller-manager | pods | Lag: ${lag}\n`,
     "Versions behind the head": PODS_BEHIND,
   };
 }
 
 /** While the Job controller is late, it depends on the moment which healthy Jobs and CronJobs wait for it. */
 const LATE_JOBS: Patterns = {
-  ...each("COUNT( in red)?\n", ["Stuck", "Late CronJobs", "Stopped controllers", "Deepest queue"]),
+  ...each("COUNT( in red)?\n", ["Stuck", "Late CronJobs"]),
   [WORST]: "ROWS",
   [FINDINGS]: "(WORD | Stuck | (steady|data) | .*\n)*",
   CronJobs: among("steady | heartbeat | .*Missed: .*"),
@@ -187,22 +171,20 @@ const FAULTS: Readonly<Record<string, Patterns>> = {
       "Webhook policy.example.com does not answer: TEXT | WORD",
     ),
   },
-  "stale cache": { ...LATE_JOBS, ...staleCache("lagging", String.raw`[1-9](\.\d+)? s`) },
+  "stale cache": { ...LATE_JOBS, ...staleCache("lagging", String.raw`[1-9] seconds?`) },
   "dead watch": { ...LATE_JOBS, ...staleCache("(lagging|stalled)", "TIME") },
   "lost leader": {
     ...LATE_JOBS,
-    ...each("1 in red\n", ["Missing leaders", "Targets down"]),
     Stuck: "COUNT in red\n",
     [FINDINGS]: among("Critical | Stuck | kube-system | Lease | kube-controller-manager <TEXT> | .* | stale-lock"),
-    Problems: `No leader | kube-controller-manager | kube-system | .*\n${among("Target down | kube-controller-manager | .*")}`,
+    Problems: `No leader | Firing | (kube-system/)?kube-controller-manager | .*\n${among("Target down | WORD | kube-controller-manager | .*")}`,
     "Versions behind the head": "(?!ROWSWORD kube-controller-manager)ROWS",
   },
   "short sync period": {
     // Resyncs supersede the requeues.
     "Lateness of requeues": "ROWS",
-    "Deepest queue": String.raw`\d{2,3} in red\n`,
-    Problems: "Queue backlog | shop-operator | orders | .*\n",
-    Controllers: `${orders(String.raw`(3\.[2-9]\d*|4(\.[0-3]\d*)?)`, "1 s")}\nROWS`,
+    Problems: "Queue backlog | Firing | shop-operator | orders | .*\n",
+    Controllers: `${orders(String.raw`([89]|10)\d`, "1 s")}\nROWS`,
   },
   "failed nightly run": {
     Failed: "1 in red\n",
@@ -215,13 +197,11 @@ const FAULTS: Readonly<Record<string, Patterns>> = {
     CronJobs: among("shop | nightly | .*Missed: 0( | Next run in: TEXT)?"),
   },
   "stopped sidecar": {
-    ...each("no sidecar\n", [...OF_JOBS, "Targets down"]),
-    ...each("unknown\n", ["Stale caches", "Stopped controllers"]),
+    ...each("no sidecar\n", OF_JOBS),
     ...each("(COUNT|none seen)\n", ["Unfinished Jobs", "Succeeded in 1 hour"]),
     ...each("", [WORST, "CronJobs"]),
-    "Missing leaders": "no Lease seen\n",
     "Silent clusters": "1 in red\n",
-    Problems: among("Sidecar silent | .*"),
+    Problems: among("Sidecar down | .*"),
     "Versions behind the head": "",
     // Only what covers the time range remains.
     "Do the controllers answer?": "(WORD | Response time: TEXT\n)*",
@@ -249,8 +229,9 @@ const FACTORS: Readonly<Record<string, number>> = {
   day: 86_400,
   days: 86_400,
   K: 1_000,
-  "%": 0.01,
 };
+
+const WHOLE_UNITS: Readonly<Record<string, number>> = { second: 1, minute: 60, hour: 3_600, day: 86_400 };
 
 /** Whether the text means what Prometheus has answered, apart from rounding. */
 function isTrue({ isLabel, isReworded, value, text }: Cell): boolean {
@@ -259,7 +240,9 @@ function isTrue({ isLabel, isReworded, value, text }: Cell): boolean {
   if (typeof value !== "number" || Number.isNaN(value)) return !/\d/.test(text);
   const [, number, unit = ""] = new RegExp(`^(${NUMBER}) ?(\\S*)`).exec(text) ?? [];
   // A duration in words is rounded down.
-  if (/^(second|minute)s?$/.test(unit)) return Number(number) === Math.floor(value / (unit.startsWith("m") ? 60 : 1));
+  const rounded = WHOLE_UNITS[unit.replace(/s$/, "")];
+  if (rounded !== undefined && !text.includes(".")) return Math.abs(Number(number) * rounded - value) < rounded;
+  if (unit === "%") return Math.abs(Number(number) - 100 * value) <= 1;
   return Math.abs(Number(number) * (FACTORS[unit] ?? 1) - value) <= Math.abs(value) * 0.02 + 1e-9;
 }
 

@@ -1,0 +1,137 @@
+import { execFileSync } from "node:child_process";
+import { join } from "node:path";
+import { parse } from "yaml";
+import type { RuleFile } from "../src/monitor/mixin/index.ts";
+import { missingLine, missingTools } from "../test/real/harness/suites.ts";
+import { type Benchmark, compare, type Comparison, median, NO_GOAL } from "./benchmark.ts";
+import { type FleetQuery, LoadedFleet, type QueryCost } from "./fleet/loaded-fleet.ts";
+import { FLEET, type FleetSize } from "./fleet/series.ts";
+
+const CHECKOUT = join(import.meta.dirname, "..");
+const TEN_TIMES: FleetSize = { clusters: 10 * FLEET.clusters, operators: 10 * FLEET.operators, jobs: 10 * FLEET.jobs };
+const RUNS = 3;
+const STEP_SECONDS = 60;
+
+/** The most CPU time next to the last release. At ten times the size, each may cost twelve times as much. */
+const GOALS: Readonly<Record<string, number>> = { rules: 0.25, controllers: 0.1, "sync-period": 0.1, jobs: NO_GOAL };
+const SCALING_GOAL = 12;
+
+type Workloads = Readonly<Record<string, readonly FleetQuery[]>>;
+type Costs = ReadonlyMap<string, QueryCost>;
+
+interface DashboardJson {
+  readonly time: { readonly from: string };
+  readonly panels: readonly { readonly targets?: readonly { readonly expr: string; readonly range?: boolean }[] }[];
+}
+
+interface Mixin {
+  readonly rules: RuleFile;
+  readonly workloads: Workloads;
+}
+
+/** Reads the rules as the guides install them, and the queries with which each dashboard opens. */
+function mixinOf(checkout: string): Mixin {
+  const print = (...args: readonly string[]): string =>
+    execFileSync(process.execPath, [join(checkout, "bin/stalewatch.js"), ...args], { encoding: "utf8" });
+  const flags = print("rules", "--help").includes("--unused-rules") ? ["--unused-rules=false"] : [];
+  const rules = parse(print("rules", ...flags)) as RuleFile;
+  const names = Object.keys(GOALS).filter((name) => name !== "rules");
+  const screens = names.map(
+    (name) => [name, firstScreenOf(JSON.parse(print("dashboards", name)) as DashboardJson)] as const,
+  );
+  return {
+    rules,
+    workloads: { rules: rules.groups.flatMap((group) => group.rules), ...Object.fromEntries(screens) },
+  };
+}
+
+function hoursOf({ time }: DashboardJson): number {
+  return Number(/^now-(\d+)h$/.exec(time.from)?.[1]);
+}
+
+/** Selects all clusters. The panels of collapsed rows are inside those rows, so they are left out. */
+function firstScreenOf(dashboard: DashboardJson): readonly FleetQuery[] {
+  const range = { seconds: hoursOf(dashboard) * 3_600, step: STEP_SECONDS };
+  const values: Readonly<Record<string, string>> = {
+    $__range: `${range.seconds}s`,
+    $__interval: `${range.step}s`,
+    $__rate_interval: `${4 * range.step}s`,
+  };
+  const targets = dashboard.panels.flatMap((panel) => panel.targets ?? []);
+  return targets.map((target) => ({
+    expr: target.expr.replaceAll(/\$[a-z_]+/g, (variable) => values[variable] ?? ".*"),
+    ...(target.range && { range }),
+  }));
+}
+
+/** Replaces each query with a sum of each metric that it reads, and for a counter of its rate. That is the least that reading them costs. */
+function plainSums(queries: readonly FleetQuery[]): readonly FleetQuery[] {
+  const sums = queries.flatMap(({ expr, range }) => {
+    const withoutLabels = expr.replaceAll(/"[^"]*"|'[^']*'|\b(?:by|on|without|ignoring|group_left) ?\([^)]*\)/g, "");
+    const metrics = withoutLabels.replaceAll(/\{[^}]*\}/g, " ").match(/\b[a-z]+[_:][\w:]+\b(?! ?\()/g) ?? [];
+    return metrics.map((metric) => {
+      const read = /_(?:total|count|sum)$/.test(metric) ? `rate(${metric}[4m])` : metric;
+      return { expr: `sum(${read})`, ...(range && { range }) };
+    });
+  });
+  return [...new Map(sums.map((query) => [JSON.stringify(query), query])).values()];
+}
+
+async function measure(fleet: LoadedFleet, workloads: Workloads): Promise<Costs> {
+  const costs = new Map<string, QueryCost>();
+  for (const [name, queries] of Object.entries(workloads)) {
+    const runs: QueryCost[] = [];
+    for (let run = 0; run < RUNS; run++) runs.push(await fleet.costOf(queries));
+    const samples = median(runs.map((cost) => cost.samples));
+    costs.set(name, { cpuSeconds: median(runs.map((cost) => cost.cpuSeconds)), samples });
+  }
+  return costs;
+}
+
+/** Measures each set of workloads in a new Prometheus with the results of these rules. */
+async function costsIn(size: FleetSize, { rules }: Mixin, ...sets: readonly Workloads[]): Promise<Costs[]> {
+  await using fleet = await LoadedFleet.start(size);
+  await fleet.addResultsOf(rules);
+  const costs: Costs[] = [];
+  for (const workloads of sets) costs.push(await measure(fleet, workloads));
+  return costs;
+}
+
+function figures(ours: Costs, peer: string, others: Costs, goalOf: (name: string) => number): Comparison[] {
+  return [...ours].flatMap(([part, { cpuSeconds, samples }]) => {
+    const other = others.get(part) ?? { cpuSeconds: Number.NaN, samples: Number.NaN };
+    const name = part === "rules" ? "one evaluation of the rules" : `first screen of ${part}`;
+    return [
+      compare({ name, unit: "CPU s", ours: cpuSeconds, peer, peerValue: other.cpuSeconds, goal: goalOf(part) }),
+      compare({ name, unit: "samples", ours: samples, peer, peerValue: other.samples, goal: NO_GOAL }),
+    ];
+  });
+}
+
+/**
+ * Measures what the rules and each first screen cost Prometheus in a fleet of 30 clusters, 200 operators, 2,000 caches and 5,000 Jobs, and
+ * in one that is ten times as large. Each version gets its own Prometheus with three hours of history, and each dashboard opens with its own time range. The queries go
+ * by HTTP, and a figure is the median of three runs. Storing the results of rules and rendering the texts of alerts are not included.
+ */
+export const prometheusCost: Benchmark = {
+  name: "prometheus-cost",
+  missing: () => (missingTools(["prometheus"]).length > 0 ? missingLine(["prometheus"]) : undefined),
+  async run(versions) {
+    const mixin = mixinOf(CHECKOUT);
+    const sums = Object.entries(mixin.workloads).map(([name, queries]) => [name, plainSums(queries)] as const);
+    const [ours = new Map(), plain = new Map()] = await costsIn(
+      FLEET,
+      mixin,
+      mixin.workloads,
+      Object.fromEntries(sums),
+    );
+    const all = figures(ours, "plain sums", plain, () => NO_GOAL);
+    for (const { name, checkout } of versions) {
+      const other = mixinOf(checkout);
+      const [theirs = new Map()] = await costsIn(FLEET, other, other.workloads);
+      all.push(...figures(ours, name, theirs, (part) => (name === "release" ? (GOALS[part] ?? NO_GOAL) : NO_GOAL)));
+    }
+    const [large = new Map()] = await costsIn(TEN_TIMES, mixin, mixin.workloads);
+    return [...all, ...figures(large, "a tenth of the fleet", ours, () => SCALING_GOAL)];
+  },
+};
