@@ -31,6 +31,8 @@ type trigger struct {
 	due   moment
 	// interval is set for causeRequeue.
 	interval *intervalSeries
+	// event is set for a causeChange that a watch event explains.
+	event blamedEvent
 }
 
 // moment is monotonic time since the start of the process. 0 means never.
@@ -49,6 +51,7 @@ type adds struct {
 	// before that of this package.
 	last      moment
 	isLastLow bool
+	blamed    blamedEvent
 	// events is nil without a tracer provider.
 	events *confirmedEvents
 }
@@ -62,6 +65,8 @@ type causes[request comparable] struct {
 	firstList     *replay
 	cluster       *cluster
 	pending       pendingEvents
+	origins       origins
+	loops         writeLoops[request]
 	// Both maps are nil without the queue of Gate.Options.
 	queued map[request]adds
 	taken  map[request]adds
@@ -96,7 +101,14 @@ func (c *causes[request]) add(req request, priority int, now moment) {
 	noted := c.settle(req, c.queued[req])
 	noted.last = now
 	noted.isLastLow = priority == handler.LowPriority
-	if named, isNamed := any(req).(reconcile.Request); isNamed && c.cluster != nil && hasTracerProvider() {
+	named, isNamed := any(req).(reconcile.Request)
+	if c.cluster != nil && !noted.isLastLow {
+		if delivered, isFound := c.cluster.root().deliveries.find(named.NamespacedName); isFound {
+			noted.blamed = c.origins.blame(noted.blamed, delivered, named.NamespacedName)
+			c.loops.enqueued(req, delivered.object)
+		}
+	}
+	if isNamed && c.cluster != nil && hasTracerProvider() {
 		if noted.events == nil {
 			noted.events = &confirmedEvents{}
 		}
@@ -189,7 +201,8 @@ func (c *causes[request]) peek(req request) ([causeCount]moment, confirmedEvents
 func (c *causes[request]) triggerOf(req request, asked *requeue, hasFailed bool, now moment) (trigger, timer) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	due := c.settle(req, c.taken[req]).due
+	noted := c.settle(req, c.taken[req])
+	due := noted.due
 	var first, remaining timer
 	if asked != nil {
 		first = asked.first
@@ -205,6 +218,8 @@ func (c *causes[request]) triggerOf(req request, asked *requeue, hasFailed bool,
 		found := trigger{cause: cause(each), due: at}
 		if found.cause == causeRequeue {
 			found.interval = first.interval
+		} else if found.cause == causeChange {
+			found.event = noted.blamed
 		}
 		return found, remaining
 	}

@@ -42,7 +42,8 @@ type cluster struct {
 	controllers sync.Map
 
 	// Only a root uses the other fields.
-	replays replays
+	replays    replays
+	deliveries deliveries
 	// retiredConnection is the last one that has had a dead watch.
 	retiredConnection atomic.Pointer[net.Conn]
 	// pendingEvents has the *pendingEvents of each gate's queue as a key.

@@ -34,6 +34,7 @@ type Gate[request comparable] struct {
 	causes     causes[request]
 	work       *workCounters
 	resyncs    resyncEstimate
+	running    runningReconciles
 	checkSetup sync.Once
 	// expectsCall is true from the creation of its queue until the first reconcile.
 	expectsCall atomic.Bool
@@ -54,7 +55,7 @@ type Gate[request comparable] struct {
 // lower case, so that its metrics have the same label "controller" as those of controller-runtime.
 func NewGate[request comparable](name string, reconciler reconcile.TypedReconciler[request]) *Gate[request] {
 	registerMetrics()
-	return &Gate[request]{
+	gate := &Gate[request]{
 		name:       name,
 		spanName:   name + " reconcile",
 		reconciler: reconciler,
@@ -65,6 +66,10 @@ func NewGate[request comparable](name string, reconciler reconcile.TypedReconcil
 		objects:    map[request]*object{},
 		written:    map[schema.GroupResource]bool{},
 	}
+	gate.causes.origins.controller = name
+	gate.causes.loops.gauge = writeLoopObjects.WithLabelValues(name)
+	gate.running.limit = stuckAfter
+	return gate
 }
 
 // String names the Source in the log of the controller.
@@ -127,14 +132,16 @@ func (g *Gate[request]) Reconcile(ctx context.Context, req request) (result reco
 
 	ctx, span, begun := g.begin(ctx, req)
 	defer span.End()
-	current := &run{Context: ctx, controller: g.name}
+	current := &run{Context: ctx, controller: g.name, origins: &g.causes.origins}
 	current.follow = func(resource schema.GroupResource, writes []*missingWrite) {
 		g.follow(current.Context, req, resource, writes)
 	}
 	// A panic leaves this error in place, and continues to the controller.
 	err = errPanic
 	begun.estimate = g.resyncs.begin(ctx, g.name, req)
+	g.running.add(current, begun.at)
 	defer func() {
+		g.running.remove(current)
 		current.end()
 		g.finish(req, span, current, begun, result, err)
 	}()
@@ -198,6 +205,7 @@ func (g *Gate[request]) finish(
 	now := currentMoment()
 	g.resyncs.record(begun.estimate, now-begun.at, err)
 	g.work.record(begun.trigger, begun.at, now)
+	g.countOrigin(req, ended, begun, now)
 	retries := begun.retries
 	outcome := outcomeOf(err, ended.hasChanged.Load())
 	g.outcomes.record(span, outcome, err)
@@ -230,6 +238,17 @@ func (g *Gate[request]) finish(
 	} else {
 		state.previous = newPredecessor(span, linkRequeue, now)
 		next.askedBy = state.previous
+	}
+}
+
+// countOrigin follows a streak of own writes. Another client's change in between neither ends it nor counts toward it.
+func (g *Gate[request]) countOrigin(req request, ended *run, begun beginning, now moment) {
+	event := begun.trigger.event
+	isOwn := event.scope != nil && g.causes.origins.count(event, now-begun.at) == originOwnWrite
+	if event.scope == nil || !ended.hasChanged.Load() {
+		g.causes.loops.end(req)
+	} else if isOwn {
+		g.causes.loops.proceed(ended, req, event.scope, now)
 	}
 }
 

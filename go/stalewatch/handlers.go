@@ -22,10 +22,12 @@ type handlers struct {
 	all map[registration]*timedHandler
 	// longestCall is that of the last poll.
 	longestCall atomic.Int64
+	// informer is the one that calls them.
+	informer *informer
 }
 
 func (h *handlers) add(handler eventHandler, register func(eventHandler) (registration, error)) (registration, error) {
-	timed := &timedHandler{next: handler}
+	timed := &timedHandler{next: handler, informer: h.informer}
 	registered, err := register(timed)
 	if err != nil {
 		return registered, err
@@ -62,7 +64,8 @@ func (h *handlers) poll(now time.Time) {
 
 // timedHandler doesn't read the clock, because every event would pay for that.
 type timedHandler struct {
-	next eventHandler
+	next     eventHandler
+	informer *informer
 	// steps counts the starts and ends of calls, so it's odd during one.
 	steps       atomic.Uint64
 	polledSteps uint64
@@ -72,18 +75,23 @@ type timedHandler struct {
 func (t *timedHandler) OnAdd(object any, isInFirstList bool) {
 	t.steps.Add(1)
 	defer t.steps.Add(1)
+	if !isInFirstList {
+		defer t.deliver(nil, object).end(t)
+	}
 	t.next.OnAdd(object, isInFirstList)
 }
 
 func (t *timedHandler) OnUpdate(old, object any) {
 	t.steps.Add(1)
 	defer t.steps.Add(1)
+	defer t.deliver(old, object).end(t)
 	t.next.OnUpdate(old, object)
 }
 
 func (t *timedHandler) OnDelete(object any) {
 	t.steps.Add(1)
 	defer t.steps.Add(1)
+	defer t.deliver(nil, object).end(t)
 	t.next.OnDelete(object)
 }
 

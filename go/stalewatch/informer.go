@@ -69,6 +69,7 @@ type informer struct {
 // follow starts to receive the events of the informer, and makes it known to writes and metrics.
 func (i *informer) follow(shared toolscache.SharedIndexInformer) {
 	i.shared = shared
+	i.handlers.informer = i
 	i.missing = map[string][]*missingWrite{}
 	i.overdue = map[string]*missingWrite{}
 	handler := toolscache.ResourceEventHandlerDetailedFuncs{

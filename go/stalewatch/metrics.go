@@ -19,6 +19,7 @@ var (
 	byType     = []string{"controller", "group", "resource"}
 	byInterval = []string{"controller", "interval"}
 	byCause    = []string{"controller", "cause", "interval"}
+	byOrigin   = []string{"controller", "origin", "group", "resource"}
 	byCache    = []string{"name", "group", "version", "resource"}
 
 	skips = counter("stale_sync_skips_total",
@@ -58,6 +59,13 @@ var (
 		"Total time that reconciles have spent in a worker, by cause.", byCause...)
 	workWaitSeconds = counter("stalewatch_work_wait_seconds_total",
 		"Total time from when a cause made a key due until its reconcile started.", byCause...)
+	changeReconciles = counter("stalewatch_change_reconciles_total",
+		"Total reconciles that a watch event triggered, by its resource type and by whether the controller's own "+
+			"write caused it.", byOrigin...)
+	changeSeconds = counter("stalewatch_change_seconds_total",
+		"Total time that the reconciles of stalewatch_change_reconciles_total have spent in a worker.", byOrigin...)
+	writeLoopObjects = gauge("stalewatch_write_loop_objects",
+		"Number of objects that keep being reconciled only because of the controller's own writes.", "controller")
 
 	longestWait = prometheus.NewDesc("stalewatch_longest_stale_sync_wait_seconds",
 		"Longest time for which a key is now waiting until the cache contains the controller's writes. 0 if none waits.",
@@ -107,7 +115,7 @@ var registerMetrics = sync.OnceFunc(func() {
 	for _, each := range []prometheus.Collector{
 		skips, waitSeconds, timeouts, unattributedWrites, reconciles, conflicts, programInfo, packageInfo,
 		requeues, requeueInterval, requeueDelay, requeueLateness,
-		workReconciles, workSeconds, workWaitSeconds,
+		workReconciles, workSeconds, workWaitSeconds, changeReconciles, changeSeconds, writeLoopObjects,
 		watchRenewals, watchRestarts, listFailures, relists, missedEvents,
 		collector{[]*prometheus.Desc{longestWait}, collectWaits},
 		collector{[]*prometheus.Desc{missingSeconds, lateSeconds}, collectLag},

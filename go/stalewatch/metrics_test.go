@@ -35,6 +35,7 @@ func TestMetricsAreThoseOfTheLibrary(t *testing.T) {
 	o.reconcile(func(ctx context.Context) (reconcile.Result, error) {
 		return RequeueAfter(ctx, "Poll", time.Hour), o.createChild(ctx)
 	})
+	(&origins{controller: o.name}).count(blamedEvent{scope: o.informer().scope.Load()}, time.Second)
 	o.informer().progress.noteRewound()
 	o.informer().audit.verifiedAt.Store(&time.Time{})
 	o.informer().count(missedEvents, changeAdded)

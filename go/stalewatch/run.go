@@ -16,6 +16,7 @@ type run struct {
 	context.Context
 	controller string
 	follow     func(schema.GroupResource, []*missingWrite)
+	origins    *origins
 	// hasChanged means that a write has succeeded, and is not known to have left its object as it was.
 	hasChanged atomic.Bool
 

@@ -118,6 +118,7 @@ func (t *transport) send(request *http.Request, written target) (*http.Response,
 	run := runFrom(request.Context())
 	if isSuccess && run != nil && !changesNothing(writes, recipients) {
 		run.hasChanged.Store(true)
+		run.origins.wrote(writes)
 	}
 	if len(recipients) > 0 {
 		announce(run, written, writes, recipients, isSuccess)

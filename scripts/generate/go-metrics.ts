@@ -31,6 +31,9 @@ const SHARED: readonly string[] = [
   "stalewatch_work_reconciles_total",
   "stalewatch_work_seconds_total",
   "stalewatch_work_wait_seconds_total",
+  "stalewatch_change_reconciles_total",
+  "stalewatch_change_seconds_total",
+  "stalewatch_write_loop_objects",
   "store_resource_version",
 ];
 

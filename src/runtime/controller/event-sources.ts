@@ -15,7 +15,9 @@ import type { ConsistencyGate } from "./consistency/gate.ts";
 import { resolveController } from "./metadata.ts";
 import { LOW_PRIORITY, type PriorityQueue } from "./queue/priority-queue.ts";
 import type { TriggerType } from "./queue/triggers.ts";
+import type { ChangeOrigins } from "./reconcile/origins.ts";
 import type { TriggerLinks } from "./reconcile/trigger-links.ts";
+import type { WriteLoops } from "./reconcile/write-loops.ts";
 import { keyOfTarget, type Origin } from "./references.ts";
 import type { LostTriggerDetector } from "./requeue/lost-triggers.ts";
 import type { OwnChanges } from "./requeue/own-changes.ts";
@@ -36,6 +38,8 @@ export interface EventSourcesOptions {
   readonly gate: ConsistencyGate;
   readonly lostTriggers: LostTriggerDetector;
   readonly ownChanges: OwnChanges;
+  readonly origins: ChangeOrigins;
+  readonly writeLoops: WriteLoops;
   /** Undefined if tracing is off. */
   readonly triggerLinks: TriggerLinks | undefined;
   readonly env: Env;
@@ -95,7 +99,7 @@ export class EventSources {
   #handOver(resource: Resource, isOwn: boolean): (event: InformerEvent<KubeObject>) => void {
     const { options } = this.#sources;
     let current: InformerEvent<KubeObject>;
-    const enqueue = (key: string): void => this.#enqueue(key, resource, current);
+    const enqueue = (key: string): void => this.#enqueue(key, resource, current, isOwn);
     return (event) => {
       current = event;
       if (isOwn && event.type !== "update") this.#objects += event.type === "add" ? 1 : -1;
@@ -113,7 +117,7 @@ export class EventSources {
     // `onDeleted` must always run, and the controller forgets the object then.
     const isSelected = event.type === "delete" || statesOf(event).some((object) => this.#matches(object));
     if (isSelected && this.#passesOwn(source, event))
-      ownChanges.filter(key, event, () => this.#enqueue(key, this.#resource, event));
+      ownChanges.filter(key, event, () => this.#enqueue(key, this.#resource, event, true));
     if (event.type !== "update") this.#objects += event.type === "add" ? 1 : -1;
     if (event.cause !== "list" && event.cause !== "resync") return;
     this.#sampled.all += 1;
@@ -233,10 +237,14 @@ export class EventSources {
     return owner && keyOf(owner.metadata);
   }
 
-  #enqueue(key: string, resource: Resource, event: InformerEvent<KubeObject>): void {
-    const { queue, triggerLinks, env } = this.#sources;
+  #enqueue(key: string, resource: Resource, event: InformerEvent<KubeObject>, isOfKey = false): void {
+    const { queue, triggerLinks, origins, writeLoops, env } = this.#sources;
     if (event.cause !== "resync") triggerLinks?.add(key, resource, event);
     const { type, priority } = triggerOf(event);
+    if (priority !== LOW_PRIORITY) {
+      origins.enqueued(key, resource, event, isOfKey);
+      writeLoops.enqueued(key, event.object);
+    }
     const at = env.clock.monotonic();
     if (event.cause === "list") this.listedAt = at;
     queue.add(key, { trigger: { type, at }, priority });

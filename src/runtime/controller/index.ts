@@ -60,6 +60,7 @@ export {
   ownCacheState,
   writeMetrics,
 } from "./metrics.ts";
+export type { ChangeOrigin } from "./reconcile/origins.ts";
 export { workMetrics } from "./reconcile/work.ts";
 export { annotationsChanged, generationChanged, labelsChanged } from "./predicates.ts";
 export { workqueueMetrics } from "./queue/metrics.ts";

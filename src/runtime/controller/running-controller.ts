@@ -24,9 +24,12 @@ import { type AddOptions, LOW_PRIORITY, PriorityQueue } from "./queue/priority-q
 import type { RateLimiter } from "./queue/rate-limiter.ts";
 import type { QueueEntry, QueueStatus, Trigger, TriggerType, WaitingEntry } from "./queue/triggers.ts";
 import { type FailedReconcile, type ReconcileCompletion, ReconcileMetrics } from "./reconcile/completion.ts";
+import { type BlamedEvent, ChangeOrigins, type OriginAccount } from "./reconcile/origins.ts";
+import { StuckReconciles } from "./reconcile/stuck.ts";
 import type { WriteSpans } from "./reconcile/tracing.ts";
 import { TriggerLinks } from "./reconcile/trigger-links.ts";
 import { trackWork, type WorkTracker } from "./reconcile/work.ts";
+import { WriteLoops } from "./reconcile/write-loops.ts";
 import { invalidReferenceLog, type Origin } from "./references.ts";
 import type { Interval } from "./requeue/intervals.ts";
 import type { FallbackType, RecoveredTrigger } from "./requeue/lost-triggers.ts";
@@ -100,6 +103,10 @@ interface ControllerLoad extends Readonly<Record<WorkType, { readonly count: num
   readonly syncPeriodMs: number;
   /** Number of objects that a resync enqueues. An estimate if the controller has `select`. */
   readonly objects: number;
+  /** The part of `changes` that watch events triggered. Always set by a Manager, like `loopingObjects`. */
+  readonly origins?: readonly OriginAccount[];
+  /** Number of objects that keep being reconciled only because of the controller's own writes. */
+  readonly loopingObjects?: number;
   /** Of all controllers that share the client. */
   readonly client?: Readonly<ClientUsage> | undefined;
 }
@@ -121,6 +128,9 @@ export class RunningController {
   readonly #queue: PriorityQueue;
   readonly #requeues: RequeueTracker;
   readonly #workTracker: WorkTracker | undefined;
+  readonly #origins: ChangeOrigins;
+  readonly #writeLoops: WriteLoops;
+  readonly #stuck: StuckReconciles;
   readonly #metrics: ReconcileMetrics;
   readonly #recorder: EventRecorder;
   readonly #logInvalidReference: (origin: Origin) => void;
@@ -148,6 +158,9 @@ export class RunningController {
     this.#concurrency = concurrency;
     this.#env = env;
     this.#workTracker = trackWork(name, env.meter);
+    this.#origins = new ChangeOrigins(name, env.meter);
+    this.#writeLoops = new WriteLoops(name, env);
+    this.#stuck = new StuckReconciles(name, this.#running, env);
     this.#requeues = new RequeueTracker(name, intervals, env.meter, this.#workTracker);
     this.#queue = new PriorityQueue({
       name,
@@ -173,6 +186,8 @@ export class RunningController {
       recorder: this.#recorder,
       logInvalidReference: this.#logInvalidReference,
       triggerLinks: this.#triggerLinks,
+      origins: this.#origins,
+      writeLoops: this.#writeLoops,
       metrics: this.#metrics,
       waitsForOwnWrites: host.waitsForOwnWrites(resource.kind),
       enqueue: (key, type, span) => this.#queue.add(key, { trigger: this.#trigger(type, span) }),
@@ -219,7 +234,11 @@ export class RunningController {
     const workers = Array.from({ length: this.#concurrency }, () => this.#work());
     const gates = Array.from(this.#partitions.values(), ({ gate }) => gate);
     const unpublish = publishLongestWaits(this.#env.meter, this.#name, gates);
-    await Promise.all([...workers, ...partitions]).finally(unpublish);
+    await Promise.all([...workers, ...partitions]).finally(() => {
+      unpublish();
+      this.#writeLoops.stop();
+      this.#stuck.stop();
+    });
   }
 
   /** Starts no more reconciles. Those in progress continue. */
@@ -261,6 +280,8 @@ export class RunningController {
         ...structuredClone(this.#load),
         runningMs: this.#startedAt === undefined ? 0 : this.#env.clock.monotonic() - this.#startedAt,
         syncPeriodMs: this.#host.syncPeriodMs,
+        origins: this.#origins.accounts(),
+        loopingObjects: this.#writeLoops.objects,
         client: this.#host.clientUsage(),
         objects: partitions.reduce((sum, { sources }) => sum + sources.selectedObjects, 0),
       },
@@ -283,6 +304,7 @@ export class RunningController {
 
   async #reconcile(entry: QueueEntry): Promise<void> {
     const partition = this.#partitionOf(entry.key);
+    const event = this.#origins.take(entry.key);
     if (!partition) {
       this.#triggerLinks.take(entry.key);
       return this.#queue.done(entry.key);
@@ -290,21 +312,23 @@ export class RunningController {
     const { clock } = this.#env;
     const startedAt = clock.monotonic();
     this.#running.set(entry.key, startedAt);
+    this.#stuck.started();
     this.#metrics.started(entry.triggers);
     if (entry.requeue) this.#requeues.fired(entry.requeue, startedAt);
     const cause = this.#workTracker?.started(entry, partition.sources.listedAt);
     const failures = this.#queue.failures(entry.key);
-    let isSkipped = false;
+    let outcome: ReconcileOutcome = "error";
     try {
       const { completion, span } = await partition.runner.run(entry, failures, this.#stop.signal);
-      isSkipped = completion.outcome === "skipped";
+      outcome = completion.outcome;
       this.#metrics.completed(entry.key, completion, clock, failures);
       this.#addAgain(entry, completion, span);
     } finally {
       const endedAt = clock.monotonic();
-      if (cause && isSkipped) this.#workTracker?.skipped(entry.key, cause);
+      if (cause && outcome === "skipped") this.#workTracker?.skipped(entry.key, cause);
       else if (cause) this.#workTracker?.ended(cause, startedAt, endedAt);
       this.#countWork(entry, endedAt - startedAt);
+      this.#countOrigin(entry.key, event, outcome, endedAt - startedAt);
       this.#metrics.ended();
       this.#running.delete(entry.key);
       this.#queue.done(entry.key);
@@ -318,6 +342,14 @@ export class RunningController {
     const work = this.#load[type === undefined ? "resyncs" : isListed ? "firstList" : "changes"];
     work.count += 1;
     work.ms += ms;
+  }
+
+  #countOrigin(key: string, event: BlamedEvent | undefined, outcome: ReconcileOutcome, ms: number): void {
+    if (outcome === "skipped") return event && this.#origins.putBack(key, event);
+    const origin = event && this.#origins.count(event, ms);
+    // Another client's change in between neither ends a loop nor counts toward one.
+    if (!event || outcome === "unchanged") this.#writeLoops.ended(key);
+    else if (origin === "own_write") this.#writeLoops.continued(key, event.resource, this.#env.clock.monotonic());
   }
 
   /** Retries or requeues the key, as the reconcile's completion requires. */

@@ -1,10 +1,11 @@
 import { expect, test } from "vitest";
 import { readOnlyMeter } from "../../../src/monitor/jobs/evaluation/namespace-evaluators.ts";
 import { sleep } from "../../../src/runtime/base/index.ts";
-import { Controller, defineInterval, LOW_PRIORITY } from "../../../src/runtime/controller/index.ts";
+import { Controller, defineInterval, defineWatch, LOW_PRIORITY } from "../../../src/runtime/controller/index.ts";
 import { causeOf } from "../../../src/runtime/controller/queue/cause.ts";
 import type { QueueEntry, TriggerType } from "../../../src/runtime/controller/queue/triggers.ts";
 import { trackWork } from "../../../src/runtime/controller/reconcile/work.ts";
+import { resources } from "../../../src/runtime/kube/index.ts";
 import { runs } from "./objects.ts";
 import { Rig } from "./rig.ts";
 
@@ -70,4 +71,92 @@ test("a skip passes its cause on, once", async () => {
 test("the sidecar's own controllers track no work", async () => {
   await using rig = await Rig.make();
   expect(trackWork("jobs", readOnlyMeter(rig.meter))).toBeUndefined();
+});
+
+function changes(rig: Rig, origin: string, resource = runs.resource): number | undefined {
+  const group = resource === runs.resource ? runs.group : "";
+  return rig.meter.value("stalewatch_change_reconciles_total", { controller: "runner", origin, group, resource });
+}
+
+/** Each reconcile takes a second, and writes the status that `statusAt` returns for its number. */
+async function writing(rig: Rig, statusAt: (step: number) => object | undefined): Promise<void> {
+  let step = 0;
+  rig.createRun("export");
+  await rig.run(
+    new Controller("runner", {
+      for: runs,
+      async reconcile({ object, write, signal }) {
+        await sleep(rig.clock, 1_000, signal);
+        const status = statusAt((step += 1));
+        if (status) await write.patchStatus(object, status);
+      },
+    }),
+  );
+}
+
+function loops(rig: Rig): { objects: number | undefined; logged: unknown[] } {
+  return {
+    objects: rig.meter.value("stalewatch_write_loop_objects", { controller: "runner" }),
+    logged: logged(rig, "Object is in a write loop"),
+  };
+}
+
+function logged(rig: Rig, text: string): unknown[] {
+  return rig.lines.filter(({ message }) => message === text).map((line) => line["object"]);
+}
+
+const timeOf = (step: number): string => new Date(step * 1_000).toISOString();
+const LOOP = { objects: 1, logged: ["shop/export"] };
+const QUIET = { objects: 0, logged: [] };
+
+test.each([
+  ["a timestamp", 20, LOOP, (step: number) => ({ at: timeOf(step) })],
+  ["two phases in turn", 20, LOOP, (step: number) => ({ phase: step % 2 ? "Pending" : "Ready" })],
+  ["a counter", 310, LOOP, (step: number) => ({ step })],
+  ["200 real steps", 200, QUIET, (step: number) => ({ step, at: timeOf(step) })],
+])("a controller that writes %s for %i s has %j", async (_, seconds, expected, statusAt) => {
+  await using rig = await Rig.make();
+  await writing(rig, statusAt);
+  await rig.settle(seconds * 1_000);
+  expect(loops(rig)).toEqual(expected);
+  expect(changes(rig, "own_write")).toBeGreaterThan(seconds - 3);
+});
+
+test("a loop outlasts a user's change, and ends with the first reconcile that writes nothing", async () => {
+  await using rig = await Rig.make();
+  await writing(rig, (step) => (step < 30 ? { at: timeOf(step) } : undefined));
+  await rig.settle(20_500);
+  rig.cluster.objects.patch(runs, "shop/export", { spec: { edited: true } });
+  await rig.settle(2_000);
+  expect([loops(rig), changes(rig, "spec")]).toEqual([LOOP, 1]);
+  await rig.settle(20_000);
+  expect(loops(rig)).toEqual({ ...LOOP, objects: 0 });
+});
+
+test("another client's change counts under the resource type of its event", async () => {
+  await using rig = await Rig.make();
+  rig.createRun("export");
+  const watches = [defineWatch(resources.configMaps, () => [{ namespace: "shop", name: "export" }])];
+  await rig.run(new Controller("runner", { for: runs, watches, reconcile() {} }));
+  rig.cluster.objects.create(resources.configMaps, { metadata: { name: "lock", namespace: "shop" } });
+  await rig.settle();
+  rig.cluster.objects.patch(runs, "shop/export", { metadata: { labels: { seen: "yes" } } });
+  await rig.settle();
+  expect([changes(rig, "event", "configmaps"), changes(rig, "event"), changes(rig, "spec")]).toEqual([1, 1, undefined]);
+});
+
+test("a reconcile is logged once when it has run for five minutes", async () => {
+  await using rig = await Rig.make();
+  rig.createRun("slow");
+  rig.createRun("stuck");
+  await rig.run(
+    new Controller("runner", {
+      for: runs,
+      reconcile: ({ key, signal }) => sleep(rig.clock, key === "shop/slow" ? 299_000 : 900_000, signal),
+    }),
+  );
+  await rig.settle(598_000);
+  expect(logged(rig, "Reconcile is stuck")).toEqual([]);
+  await rig.settle(700_000);
+  expect(logged(rig, "Reconcile is stuck")).toEqual(["shop/stuck"]);
 });

@@ -32,6 +32,7 @@ import type { OwnChanges } from "../requeue/own-changes.ts";
 import { ReconcileCalls, ReconcileReader } from "./api-calls.ts";
 import type { ReconcileCompletion, ReconcileMetrics } from "./completion.ts";
 import { hasConflict } from "./conflicts.ts";
+import type { ChangeOrigins } from "./origins.ts";
 import { Rejections } from "./rejections.ts";
 import { ReconcileSpan, type WriteSpans } from "./tracing.ts";
 import type { TriggerLinks } from "./trigger-links.ts";
@@ -47,6 +48,7 @@ export interface ReconcileRunnerOptions extends FieldManagerNames {
   readonly gate: ConsistencyGate;
   readonly lostTriggers: LostTriggerDetector;
   readonly ownChanges: OwnChanges;
+  readonly origins: ChangeOrigins;
   readonly recorder: EventRecorder;
   readonly triggerLinks: TriggerLinks;
   readonly writeSpans: WriteSpans;
@@ -204,6 +206,7 @@ export class ReconcileRunner {
       object,
       caches,
       gate,
+      origins: this.#options.origins,
       writeSpans,
     });
     const context: ReconcileContext = {

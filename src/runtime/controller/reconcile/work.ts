@@ -1,6 +1,8 @@
 import { type Counter, type Meter, type MetricDefinition, noopMeter } from "../../base/index.ts";
 import { type Cause, causeOf, type CauseType, causeTypes } from "../queue/cause.ts";
 import type { QueueEntry } from "../queue/triggers.ts";
+import { originMetrics } from "./origins.ts";
+import { writeLoopObjects } from "./write-loops.ts";
 
 type WorkMetric = MetricDefinition<"controller" | "cause" | "interval">;
 
@@ -22,7 +24,7 @@ const workWaitSeconds: WorkMetric = workMetric(
   "Total time from when a cause made a key due until its reconcile started.",
 );
 
-export const workMetrics: readonly MetricDefinition[] = [workReconciles, workSeconds, workWaitSeconds];
+export const workMetrics: readonly MetricDefinition[] = [workReconciles, workSeconds, workWaitSeconds, ...originMetrics, writeLoopObjects];
 
 type Series = Readonly<Record<"reconciles" | "seconds" | "waitSeconds", Counter>>;
 

@@ -28,6 +28,7 @@ import { defaultFieldManager, type FieldManagerNames } from "../field-manager.ts
 import { ReconcileCalls } from "./api-calls.ts";
 import { draftToApply, draftToCreate } from "./drafts.ts";
 import type { ForeignWrite } from "./foreign-write.ts";
+import type { ChangeOrigins } from "./origins.ts";
 import { Revisions, type Sent, writtenKey } from "./revisions.ts";
 import type { WriteSpans } from "./tracing.ts";
 
@@ -39,6 +40,7 @@ export interface RecordingWriterOptions<T extends KubeObject> extends FieldManag
   readonly object: DeepReadonly<T>;
   readonly caches: ControllerCaches;
   readonly gate: Pick<ConsistencyGate, "wrote" | "deleted" | "lostResponse">;
+  readonly origins: Pick<ChangeOrigins, "wrote">;
   /** Undefined if tracing is off. */
   readonly writeSpans: WriteSpans | undefined;
 }
@@ -395,13 +397,15 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
       this.#changed = true;
       return;
     }
-    const { calls, gate, object, writeSpans } = this.#options;
+    const { calls, gate, object, origins, writeSpans } = this.#options;
     const key = writtenKey(resource, answer.metadata);
     // A scale lacks the labels, which decide whether a cache will contain the object.
     const metadata = { ...(resource.subresource && this.#written.get(key)), ...answer.metadata };
     // A write that removes the last finalizer gets no new version.
     const wasRemoved = answer.metadata.deletionTimestamp !== undefined && isGone(answer);
-    if (wasRemoved || !calls.hasSeen(resource, metadata.resourceVersion)) this.#changed = true;
+    const isNew = !calls.hasSeen(resource, metadata.resourceVersion);
+    if (wasRemoved || isNew) this.#changed = true;
+    if (isNew) origins.wrote(metadata.resourceVersion);
     calls.saw(resource, metadata.resourceVersion);
     this.#written.set(key, metadata);
     gate.wrote(object, resource, metadata);

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package stalewatch
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"regexp"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+)
+
+const (
+	// A streak is a loop once maxRepeats of its writes have led to a state that it had reached before.
+	maxRepeats = 10
+	// A counter or a random value makes every state new, just as real steps do. Only its length gives such a loop away.
+	maxSteps     = 50
+	maxStepsTime = 5 * time.Minute
+	// streakIdleTime is how long a streak is kept whose last write triggered nothing.
+	streakIdleTime  = 5 * time.Minute
+	maxStreakEvents = 16
+)
+
+// volatile matches what differs between two writes of the same state: versions, and times in RFC 3339 or since 1970.
+var volatile = regexp.MustCompile(`(?:resourceVersion|[gG]eneration)":"?\d+|\d{4}-\d\d-\d\d[T ][\d:.]+|\b\d{10,19}\b`)
+
+// streak is the reconciles of one request that its own writes triggered, and that wrote again.
+type streak struct {
+	since   moment
+	lastAt  moment
+	steps   int
+	repeats int
+	isLoop  bool
+	// events has the objects of the events since the last step.
+	events []metav1.Object
+	states map[[sha256.Size]byte]bool
+}
+
+// writeLoops finds the objects that keep being reconciled only because of the controller's own writes, by the same
+// rules as write-loops.ts of the TypeScript library.
+type writeLoops[request comparable] struct {
+	gauge prometheus.Gauge
+	// isActive spares most reconciles the mutex. It's true while the maps exist, and a timer waits to clean them.
+	isActive atomic.Bool
+
+	mu      sync.Mutex
+	streaks map[request]*streak
+	// logged has the time at which each request was last in a loop. One that pauses is still logged only once.
+	logged map[request]moment
+}
+
+func (l *writeLoops[request]) enqueued(req request, object metav1.Object) {
+	if !l.isActive.Load() {
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if current := l.streaks[req]; current != nil && current.steps < maxSteps && len(current.events) < maxStreakEvents {
+		current.events = append(current.events, object)
+	}
+}
+
+// proceed is for a reconcile that a write to the type of written triggered, and that has written again.
+func (l *writeLoops[request]) proceed(ctx context.Context, req request, written *scope, now moment) {
+	if steps, isNew := l.step(req, now); isNew {
+		log.FromContext(ctx).Error(nil, "Object is in a write loop", "object", req,
+			"written", resourceName(written.GroupVersionResource), "reconciles", steps,
+			"remedy", "write only when something other than a timestamp has changed, or filter the watch on generation")
+	}
+}
+
+// step returns the length of the streak, and whether it's a loop that hasn't been logged yet.
+func (l *writeLoops[request]) step(req request, now moment) (int, bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !l.isActive.Swap(true) {
+		l.streaks = map[request]*streak{}
+		l.logged = map[request]moment{}
+		time.AfterFunc(streakIdleTime, l.forgetIdle)
+	}
+	current := l.streaks[req]
+	if current == nil {
+		current = &streak{since: now, states: map[[sha256.Size]byte]bool{}}
+		l.streaks[req] = current
+	}
+	current.advance(now)
+	if current.repeats < maxRepeats && (current.steps < maxSteps || now-current.since < maxStepsTime) {
+		return current.steps, false
+	}
+	if !current.isLoop {
+		current.isLoop = true
+		l.gauge.Inc()
+	}
+	_, isLogged := l.logged[req]
+	l.logged[req] = now
+	return current.steps, !isLogged
+}
+
+func (s *streak) advance(now moment) {
+	s.steps++
+	s.lastAt = now
+	if text, err := json.Marshal(s.events); err == nil && len(s.events) > 0 {
+		state := sha256.Sum256(volatile.ReplaceAll(text, nil))
+		if s.states[state] {
+			s.repeats++
+		}
+		s.states[state] = true
+	}
+	s.events = nil
+}
+
+// end is for a reconcile that has changed nothing, or whose predecessor has triggered nothing.
+func (l *writeLoops[request]) end(req request) {
+	if !l.isActive.Load() {
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.remove(req)
+}
+
+// remove needs the mutex.
+func (l *writeLoops[request]) remove(req request) {
+	if ended := l.streaks[req]; ended != nil && ended.isLoop {
+		l.gauge.Dec()
+	}
+	delete(l.streaks, req)
+}
+
+func (l *writeLoops[request]) forgetIdle() {
+	limit := currentMoment() - streakIdleTime
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for req, each := range l.streaks {
+		if each.lastAt <= limit {
+			l.remove(req)
+		}
+	}
+	for req, at := range l.logged {
+		if at <= limit {
+			delete(l.logged, req)
+		}
+	}
+	if len(l.streaks)+len(l.logged) == 0 {
+		l.isActive.Store(false)
+		return
+	}
+	time.AfterFunc(streakIdleTime/5, l.forgetIdle)
+}

@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package stalewatch
+
+import (
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	toolscache "k8s.io/client-go/tools/cache"
+)
+
+// A queue isn't told which event caused an add. But a handler adds its requests before it returns, so the event is one
+// of those that are being delivered at that moment. That also covers a handler that maps an event to any request.
+
+// delivery is a change that an event handler is processing.
+type delivery struct {
+	handler *timedHandler
+	scope   *scope
+	object  metav1.Object
+	// keepsSpec is true for an update that leaves the generation as it was.
+	keepsSpec bool
+}
+
+// deliveries has those of one manager, the oldest first.
+type deliveries struct {
+	count   atomic.Int32
+	mu      sync.Mutex
+	current []delivery
+}
+
+// deliver notes the start of a call. old is nil unless it's an update. The result is nil for a resync.
+func (t *timedHandler) deliver(old, item any) *deliveries {
+	if tombstone, ok := item.(toolscache.DeletedFinalStateUnknown); ok {
+		item = tombstone.Obj
+	}
+	object, isObject := item.(metav1.Object)
+	if !isObject || t.informer == nil {
+		return nil
+	}
+	started := delivery{handler: t, scope: t.informer.scope.Load(), object: object}
+	if before, isUpdate := old.(metav1.Object); isUpdate {
+		if before.GetResourceVersion() == object.GetResourceVersion() {
+			return nil
+		}
+		started.keepsSpec = object.GetGeneration() != 0 && object.GetGeneration() == before.GetGeneration()
+	}
+	all := &t.informer.cluster.root().deliveries
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	all.current = append(all.current, started)
+	all.count.Add(1)
+	return all
+}
+
+func (d *deliveries) end(of *timedHandler) {
+	if d == nil {
+		return
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if at := slices.IndexFunc(d.current, func(each delivery) bool { return each.handler == of }); at >= 0 {
+		d.current = slices.Delete(d.current, at, at+1)
+		d.count.Add(-1)
+	}
+}
+
+// find prefers an event of the requested object or of one that it owns, and otherwise takes the latest.
+func (d *deliveries) find(request types.NamespacedName) (delivery, bool) {
+	if d.count.Load() == 0 {
+		return delivery{}, false
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if len(d.current) == 0 {
+		return delivery{}, false
+	}
+	for _, each := range d.current[:len(d.current)-1] {
+		if each.hasName(request) || each.isOwnedBy(request) {
+			return each, true
+		}
+	}
+	return d.current[len(d.current)-1], true
+}
+
+func (d delivery) hasName(request types.NamespacedName) bool {
+	return d.object.GetName() == request.Name && d.object.GetNamespace() == request.Namespace
+}
+
+func (d delivery) isOwnedBy(request types.NamespacedName) bool {
+	return slices.ContainsFunc(d.object.GetOwnerReferences(), func(owner metav1.OwnerReference) bool {
+		return owner.Name == request.Name
+	})
+}
+
+// The values of the label "origin".
+const (
+	originOwnWrite = "own_write"
+	// originSpec means that the reconciled object was created or deleted, or got a new generation.
+	originSpec  = "spec"
+	originEvent = "event"
+)
+
+// blamedEvent is the event that is blamed for a reconcile. Its scope is nil if there is none.
+type blamedEvent struct {
+	scope   *scope
+	version uint64
+	isSpec  bool
+}
+
+// rememberedWrites is the least number of later writes for which a write is still recognized.
+const rememberedWrites = 8192
+
+type originKey struct {
+	origin   string
+	resource schema.GroupResource
+}
+
+type originSeries struct {
+	reconciles prometheus.Counter
+	seconds    prometheus.Counter
+}
+
+// origins splits the changes of one controller by the event behind them, like origins.ts of the TypeScript library.
+type origins struct {
+	controller string
+
+	mu             sync.Mutex
+	written        map[uint64]struct{}
+	writtenEarlier map[uint64]struct{}
+	series         map[originKey]originSeries
+}
+
+// wrote is for the writes of a reconcile that have changed something.
+func (o *origins) wrote(writes []write) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.written == nil || len(o.written) >= rememberedWrites {
+		o.writtenEarlier = o.written
+		o.written = make(map[uint64]struct{}, len(o.writtenEarlier))
+	}
+	for _, each := range writes {
+		if each.version != 0 {
+			o.written[each.version] = struct{}{}
+		}
+	}
+}
+
+// isOwn needs the mutex.
+func (o *origins) isOwn(event blamedEvent) bool {
+	_, isRecent := o.written[event.version]
+	_, isEarlier := o.writtenEarlier[event.version]
+	return isRecent || isEarlier
+}
+
+// blame keeps the first event that the controller didn't cause itself, or else its last write.
+func (o *origins) blame(earlier blamedEvent, next delivery, request types.NamespacedName) blamedEvent {
+	if earlier.scope != nil {
+		o.mu.Lock()
+		defer o.mu.Unlock()
+		if !o.isOwn(earlier) {
+			return earlier
+		}
+	}
+	isSpec := !next.keepsSpec && next.hasName(request) && !next.isOwnedBy(request)
+	return blamedEvent{scope: next.scope, version: versionOf(next.object), isSpec: isSpec}
+}
+
+// count returns the origin. That is known only now, because an event often arrives before the response to its write.
+func (o *origins) count(event blamedEvent, took time.Duration) string {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	key := originKey{origin: originEvent, resource: event.scope.GroupResource()}
+	if o.isOwn(event) {
+		key.origin = originOwnWrite
+	} else if event.isSpec {
+		key.origin = originSpec
+	}
+	series, exists := o.series[key]
+	if !exists {
+		labels := []string{o.controller, key.origin, key.resource.Group, key.resource.Resource}
+		series = originSeries{changeReconciles.WithLabelValues(labels...), changeSeconds.WithLabelValues(labels...)}
+		if o.series == nil {
+			o.series = map[originKey]originSeries{}
+		}
+		o.series[key] = series
+	}
+	series.reconciles.Inc()
+	series.seconds.Add(took.Seconds())
+	return key.origin
+}

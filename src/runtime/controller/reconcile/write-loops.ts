@@ -1,0 +1,118 @@
+// Finds objects that keep being reconciled only because of the controller's own writes. go/stalewatch/loop.go follows the same rules.
+import { createHash } from "node:crypto";
+import type { Env, Gauge, MetricDefinition, Timer } from "../../base/index.ts";
+import { type Resource, resourceName } from "../../kube/index.ts";
+
+export const writeLoopObjects: MetricDefinition<"controller"> = {
+  name: "stalewatch_write_loop_objects",
+  type: "gauge",
+  help: "Number of objects that keep being reconciled only because of the controller's own writes.",
+  labels: { controller: "open" },
+  stability: "ALPHA",
+};
+
+/** A streak is a loop once this many of its writes have led to a state that it had reached before. */
+const MAX_REPEATS = 10;
+/** A counter or a random value makes every state new, just as real steps do. Only its length gives such a loop away. */
+const MAX_STEPS = 50;
+const MAX_STEPS_MS = 5 * 60_000;
+/** A streak whose last write triggered nothing is forgotten after this time. */
+const IDLE_MS = 5 * 60_000;
+const MAX_EVENTS = 16;
+
+/** What differs between two writes of the same state: versions, and times in RFC 3339 or since 1970. */
+const VOLATILE = /(?:resourceVersion|[gG]eneration)":"?\d+|\d{4}-\d\d-\d\d[T ][\d:.]+|\b\d{10,19}\b/g;
+
+/** The reconciles of one key that its own writes triggered, and that wrote again. */
+interface Streak {
+  readonly since: number;
+  lastAt: number;
+  steps: number;
+  repeats: number;
+  /** The objects of the events since the last step. */
+  events: unknown[];
+  readonly states: Set<string>;
+}
+
+export class WriteLoops {
+  readonly #controller: string;
+  readonly #env: Env;
+  readonly #gauge: Gauge;
+  readonly #streaks: Map<string, Streak> = new Map();
+  readonly #looping: Set<string> = new Set();
+  /** When each key was last in a loop. One that pauses now and then is still logged only once. */
+  readonly #logged: Map<string, number> = new Map();
+  #timer: Timer | undefined;
+
+  constructor(controller: string, env: Env) {
+    this.#controller = controller;
+    this.#env = env;
+    this.#gauge = env.meter.gauge(writeLoopObjects).labels({ controller });
+    this.#gauge.set(0);
+  }
+
+  get objects(): number {
+    return this.#looping.size;
+  }
+
+  enqueued(key: string, object: unknown): void {
+    const streak = this.#streaks.get(key);
+    if (streak && streak.steps < MAX_STEPS && streak.events.length < MAX_EVENTS) streak.events.push(object);
+  }
+
+  /** A write to `resource` triggered a reconcile, which has written again. */
+  continued(key: string, resource: Resource, now: number): void {
+    const streak = this.#streaks.get(key) ?? this.#start(key, now);
+    streak.steps += 1;
+    streak.lastAt = now;
+    if (streak.events.length > 0) {
+      const state = createHash("sha256").update(JSON.stringify(streak.events).replaceAll(VOLATILE, "")).digest("hex");
+      if (streak.states.has(state)) streak.repeats += 1;
+      streak.states.add(state);
+      streak.events = [];
+    }
+    if (streak.repeats >= MAX_REPEATS || (streak.steps >= MAX_STEPS && now - streak.since >= MAX_STEPS_MS))
+      this.#report(key, resource, streak);
+  }
+
+  /** A reconcile has changed nothing, or the previous one has triggered nothing. */
+  ended(key: string): void {
+    if (this.#streaks.size > 0 && this.#streaks.delete(key) && this.#looping.delete(key)) this.#gauge.set(this.objects);
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+    for (const key of this.#streaks.keys()) this.ended(key);
+  }
+
+  #start(key: string, now: number): Streak {
+    const streak: Streak = { since: now, lastAt: now, steps: 0, repeats: 0, events: [], states: new Set() };
+    this.#streaks.set(key, streak);
+    this.#timer ??= this.#env.clock.setTimer(() => this.#forgetIdle(), IDLE_MS);
+    return streak;
+  }
+
+  #report(key: string, resource: Resource, { steps, lastAt }: Streak): void {
+    this.#looping.add(key);
+    this.#gauge.set(this.objects);
+    if (!this.#logged.has(key)) {
+      this.#env.log.warn("Object is in a write loop", {
+        controller: this.#controller,
+        object: key,
+        written: resourceName(resource),
+        reconciles: steps,
+        remedy: "write only when something other than a timestamp has changed, or filter the watch on generation",
+      });
+    }
+    this.#logged.set(key, lastAt);
+  }
+
+  #forgetIdle(): void {
+    const { clock } = this.#env;
+    const limit = clock.monotonic() - IDLE_MS;
+    for (const [key, { lastAt }] of this.#streaks) if (lastAt <= limit) this.ended(key);
+    for (const [key, at] of this.#logged) if (at <= limit) this.#logged.delete(key);
+    const isEmpty = this.#streaks.size + this.#logged.size === 0;
+    this.#timer = isEmpty ? undefined : clock.setTimer(() => this.#forgetIdle(), IDLE_MS / 5);
+  }
+}
