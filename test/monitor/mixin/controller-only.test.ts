@@ -44,6 +44,7 @@ describe("the rules for a controller without a sidecar", () => {
       "WorkerHung",
       "QueueNotDraining",
       "ReconcileErrors",
+      "WriteLoop",
       "WatchStalled",
       "WatchLagging",
       "WatchFailing",

@@ -9,7 +9,7 @@ export interface Inhibition {
 }
 
 const FROM_SIDECAR =
-  "Job.+|ApiServerStale|Cache.+|ControllerNotAnswering|WriteLoop|LeaderMissing|OldFindings|TargetDown|SeriesDropped";
+  "Job.+|ApiServerStale|Cache.+|ControllerNotAnswering|LeaderMissing|OldFindings|TargetDown|SeriesDropped";
 const FROM_CACHES =
   "Cache.+|Controller.+|Stale.+|Watch.+|EventsLost|LeaderMissing|WorkerHung|QueueNotDraining|ReconcileErrors";
 
@@ -20,6 +20,11 @@ const NOTIFIES: Matcher = ["severity", "!~", "info"];
 const ofClusters: readonly Inhibition[] = [
   // Without the sidecar, these alerts end although their problems may not.
   { source: [alertNamed("Down")], target: [alertNamed(`(${FROM_SIDECAR}|ApiServerUnreachable)`)] },
+  // A loop that a library reports names its controller, and doesn't depend on the sidecar.
+  {
+    source: [alertNamed("(Down|ApiServerUnreachable)")],
+    target: [alertNamed("WriteLoop"), ["controller", "!~", ".+"]],
+  },
   // Without the API server, the sidecar sees nothing and every controller fails.
   { source: [alertNamed("ApiServerUnreachable")], target: [alertNamed(`(${FROM_SIDECAR})`)] },
   { source: [alertNamed("ApiServerUnreachable"), NOTIFIES], target: [alertNamed(`(${FROM_CACHES})`)] },
@@ -70,7 +75,7 @@ const EXPLANATIONS: readonly CauseStep[] = [
   { cause: "ControllerStopped", symptoms: "WorkerHung|QueueNotDraining", canPage: true, controller: "same" },
   { cause: "StaleSkips|StaleReads", symptoms: "WatchLagging|QueueNotDraining" },
   { cause: "WatchLagging", symptoms: "QueueNotDraining" },
-  { cause: "WorkerHung|ReconcileErrors", symptoms: "QueueNotDraining", controller: "same" },
+  { cause: "WorkerHung|ReconcileErrors|WriteLoop", symptoms: "QueueNotDraining", controller: "same" },
 ];
 
 function anyOf(pattern: string): Matcher {

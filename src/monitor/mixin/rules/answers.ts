@@ -1,24 +1,23 @@
-import { promql } from "../promql.ts";
 import { askSidecar, listTemplate, type RuleGroup } from "./definition.ts";
 import { fromSidecar } from "./lost-scrapes.ts";
 import { withProgramId } from "./program-ids.ts";
 
-const FINDING = "stalewatch_controller_finding_since_timestamp_seconds";
+export const FINDING = "stalewatch_controller_finding_since_timestamp_seconds";
 const UNANSWERED = "controller:stalewatch_no_answer_since:min";
 
 /** The command to run next. It omits a name that a shell would not take as one plain word, and then lists all controllers. */
-const SHOW_PROGRAM = askSidecar(
+export const SHOW_PROGRAM: string = askSidecar(
   'stalewatch controllers{{ if match "^[0-9A-Za-z][-./:\\\\w]*$" $labels.program }} {{ $labels.program }}{{ end }}',
   `${FINDING}{cluster=%q, program=%q}`,
 );
 
 /** Returns a template that lists the messages of a program's findings. It is empty if users drop the metric with the messages. */
-function findingMessages(check: string): string {
+export function findingMessages(check: string): string {
   const query = `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="${check}"})`;
   return listTemplate(query, "controller", { item: "{{ .Labels.controller }}: {{ .Labels.message }}", after: ". " });
 }
 
-/** Alerts for controllers in any language that do not react to their objects, or rewrite them in a loop. There is one per program. */
+/** Alerts for controllers in any language that do not react to their objects. There is one per program. */
 export const answerRules: RuleGroup = {
   name: "stalewatch.answers",
   records: {
@@ -43,18 +42,6 @@ min by (cluster, program, controller, severity) ${fromSidecar(`${FINDING}{check=
       why: "There is one alert for each program, with the highest severity of its controllers.",
       summary: "{{ $labels.program }} does not answer",
       description: `${findingMessages("no-answer")}This has lasted for {{ $value | humanizeDuration }} or more.`,
-      next: SHOW_PROGRAM,
-      page: "show=controllers",
-    },
-    {
-      name: "StalewatchWriteLoop",
-      severity: "warning",
-      expr: promql`time() - min by (cluster, program) ${fromSidecar(`${FINDING}{check="write-loop", severity!="info"}`)}`,
-      for: "2m",
-      when: "an object is rewritten every second or more often",
-      why: "There is one alert for each program, because a loop often affects many objects.",
-      summary: "An object of {{ $labels.program }} is rewritten in a loop",
-      description: `${findingMessages("write-loop")}This began {{ $value | humanizeDuration }} ago. Each write loads etcd and its watchers.`,
       next: SHOW_PROGRAM,
       page: "show=controllers",
     },

@@ -16,12 +16,14 @@ import { programIdRules } from "./program-ids.ts";
 import { releasedRules, releasedSidecarRules } from "./released.ts";
 import { ownerLabelRecords, releasedJobRules } from "./released-jobs.ts";
 import { collectorRules, selfRules } from "./self.ts";
+import { writeLoopRules } from "./write-loops.ts";
 
 /** The groups that need only the controllers' own metrics. */
 const withoutSidecar: readonly RuleGroup[] = [
   identityRules,
   availabilityRules,
   controllerRules,
+  writeLoopRules,
   watchRules,
   skipRules,
   waitRules,
@@ -42,6 +44,7 @@ const groups: readonly RuleGroup[] = [
   answerRules,
   availabilityRules,
   controllerRules,
+  writeLoopRules,
   watchRules,
   waitRules,
   selfRules,

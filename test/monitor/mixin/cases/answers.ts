@@ -139,7 +139,7 @@ export const answerCases: readonly RuleCase[] = [
       message: message(LOOP, "Widget shop/a is rewritten in a loop by operator"),
     },
     minutes: [7, 20, 30],
-    labels: { ...WARNING, program: "widget" },
+    labels: { ...WARNING, program: "widget", program_id: "widget" },
     summary: "An object of widget is rewritten in a loop",
     description:
       "widget: Widget shop/a is rewritten in a loop by operator. This began 4m 0s ago. Each write loads etcd and its watchers. Next: stalewatch controllers widget",

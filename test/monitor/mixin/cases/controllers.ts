@@ -193,6 +193,27 @@ export const controllerCases: readonly RuleCase[] = [
     },
   },
   {
+    alert: "StalewatchWriteLoop",
+    series: { looping: series("stalewatch_write_loop_objects", RUNNER, 3, 0), depth: emptyQueue },
+    minutes: [7, 20, 30],
+    labels: { severity: "warning", ...RUNNER, ...IDS },
+    summary: "Controller runner of operator in ops triggers itself in a loop",
+    description:
+      'Its own writes keep triggering reconciles of 3 of its objects. Each write loads etcd and its watchers. Next: Search its log for "write loop". Adding workers would only speed the loop up.',
+    silent: { "the library's loop ends after a minute": { looping: { until: 6 } } },
+    firing: {
+      "a single object loops": { looping: { value: 1 } },
+      "the loop also fills the queue": { ...overload(), looping: { until: 50 } },
+      "the sidecar sees the same loop": {
+        finding: series(
+          "stalewatch_controller_finding_since_timestamp_seconds",
+          { program: "operator", controller: "runner", check: "write-loop", severity: "warning" },
+          180,
+        ),
+      },
+    },
+  },
+  {
     alert: "StalewatchQueueNotDraining",
     series: { depth: series("workqueue_depth", QUEUE, 21, 0), reconciles },
     minutes: [73, 85, 94],
