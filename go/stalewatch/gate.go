@@ -241,14 +241,17 @@ func (g *Gate[request]) finish(
 	}
 }
 
-// countOrigin follows a streak of own writes. Another client's change in between neither ends it nor counts toward it.
+// countOrigin also follows the streak of the request's own writes.
 func (g *Gate[request]) countOrigin(req request, ended *run, begun beginning, now moment) {
 	event := begun.trigger.event
 	isOwn := event.scope != nil && g.causes.origins.count(event, now-begun.at) == originOwnWrite
-	if event.scope == nil || !ended.hasChanged.Load() {
+	switch {
+	case event.scope == nil || !ended.hasChanged.Load():
 		g.causes.loops.end(req)
-	} else if isOwn {
+	case isOwn:
 		g.causes.loops.proceed(ended, req, event.scope, now)
+	default:
+		g.causes.loops.interrupt(req)
 	}
 }
 

@@ -115,6 +115,19 @@ func (s *streak) advance(now moment) {
 	s.events = nil
 }
 
+// interrupt is for another client's change. That doesn't end a loop, but many short streaks must not add up to one.
+func (l *writeLoops[request]) interrupt(req request) {
+	if !l.isActive.Load() {
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if current := l.streaks[req]; current != nil && !current.isLoop {
+		current.steps /= 2
+		current.repeats /= 2
+	}
+}
+
 // end is for a reconcile that has changed nothing, or whose predecessor has triggered nothing.
 func (l *writeLoops[request]) end(req request) {
 	if !l.isActive.Load() {

@@ -73,6 +73,19 @@ func TestACounterIsALoopOnlyAfterManyStepsAndMinutes(t *testing.T) {
 	}
 }
 
+func TestShortStreaksDoNotAddUpToALoop(t *testing.T) {
+	loops := &NewGate("short", idleReconciler).causes.loops
+	for step := range 300 {
+		if step%3 == 0 {
+			loops.interrupt(ownerRequest)
+		}
+		loops.enqueued(ownerRequest, configMap("same"))
+		if _, isNew := loops.step(ownerRequest, time.Duration(step)*time.Minute); isNew {
+			t.Fatalf("step %d is a loop", step)
+		}
+	}
+}
+
 func TestAMappedEventCountsUnderItsType(t *testing.T) {
 	t.Parallel()
 	o := start(t, setup{existing: []client.Object{secret("a")}})

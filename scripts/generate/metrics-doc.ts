@@ -65,7 +65,7 @@ const QUESTIONS: readonly Question[] = [
     heading: "Do reconciles succeed?",
     pattern: /^controller_runtime_|^stalewatch_(reconciles|reconcile_conflicts|recorded_events)_total$/,
   },
-  { heading: "Do the queues drain?", pattern: /^workqueue_|^stalewatch_(sync_period|work)_/ },
+  { heading: "Do the queues drain?", pattern: /^workqueue_|^stalewatch_(sync_period|work|change|write_loop)_/ },
   {
     heading: "Do lists and watches work?",
     pattern:

@@ -347,9 +347,9 @@ export class RunningController {
   #countOrigin(key: string, event: BlamedEvent | undefined, outcome: ReconcileOutcome, ms: number): void {
     if (outcome === "skipped") return event && this.#origins.putBack(key, event);
     const origin = event && this.#origins.count(event, ms);
-    // Another client's change in between neither ends a loop nor counts toward one.
     if (!event || outcome === "unchanged") this.#writeLoops.ended(key);
     else if (origin === "own_write") this.#writeLoops.continued(key, event.resource, this.#env.clock.monotonic());
+    else this.#writeLoops.interrupted(key);
   }
 
   /** Retries or requeues the key, as the reconcile's completion requires. */

@@ -133,6 +133,27 @@ test("a loop outlasts a user's change, and ends with the first reconcile that wr
   expect(loops(rig)).toEqual({ ...LOOP, objects: 0 });
 });
 
+test("a write after each change of a user is no loop, even if the reconcile after it writes elsewhere", async () => {
+  await using rig = await Rig.make();
+  rig.createRun("export");
+  let step = 0;
+  await rig.run(
+    new Controller("runner", {
+      for: runs,
+      async reconcile({ object, write }) {
+        step += 1;
+        if (step % 2) await write.patchStatus(object, { at: timeOf(step) });
+        else await write.create(resources.configMaps, { metadata: { name: `log-${step}` } });
+      },
+    }),
+  );
+  for (let edit = 0; edit < 30; edit += 1) {
+    rig.cluster.objects.patch(runs, "shop/export", { metadata: { annotations: { at: timeOf(edit) } } });
+    await rig.settle(1_000);
+  }
+  expect([loops(rig), changes(rig, "own_write")]).toEqual([QUIET, 31]);
+});
+
 test("another client's change counts under the resource type of its event", async () => {
   await using rig = await Rig.make();
   rig.createRun("export");

@@ -24,7 +24,13 @@ const workWaitSeconds: WorkMetric = workMetric(
   "Total time from when a cause made a key due until its reconcile started.",
 );
 
-export const workMetrics: readonly MetricDefinition[] = [workReconciles, workSeconds, workWaitSeconds, ...originMetrics, writeLoopObjects];
+export const workMetrics: readonly MetricDefinition[] = [
+  workReconciles,
+  workSeconds,
+  workWaitSeconds,
+  ...originMetrics,
+  writeLoopObjects,
+];
 
 type Series = Readonly<Record<"reconciles" | "seconds" | "waitSeconds", Counter>>;
 

@@ -75,6 +75,14 @@ export class WriteLoops {
       this.#report(key, resource, streak);
   }
 
+  /** Another client's change came in between. That doesn't end a loop, but many short streaks must not add up to one. */
+  interrupted(key: string): void {
+    const streak = this.#streaks.get(key);
+    if (!streak || this.#looping.has(key)) return;
+    streak.steps >>= 1;
+    streak.repeats >>= 1;
+  }
+
   /** A reconcile has changed nothing, or the previous one has triggered nothing. */
   ended(key: string): void {
     if (this.#streaks.size > 0 && this.#streaks.delete(key) && this.#looping.delete(key)) this.#gauge.set(this.objects);

@@ -393,10 +393,7 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
 
   /** `answer` is undefined if the object was deleted. */
   #wrote(resource: Resource, answer: KubeObject | undefined): void {
-    if (!answer) {
-      this.#changed = true;
-      return;
-    }
+    if (!answer) return void (this.#changed = true);
     const { calls, gate, object, origins, writeSpans } = this.#options;
     const key = writtenKey(resource, answer.metadata);
     // A scale lacks the labels, which decide whether a cache will contain the object.
