@@ -11,13 +11,14 @@ import {
   recommendInProcess,
 } from "../../monitor/tune/index.ts";
 import {
+  assess,
   type Inputs,
   inputsFrom,
   type Limit,
   predictOrSimulate,
-  type ProcessMember,
   recommend,
   type Recommendation,
+  type Situation,
   type Values,
   WEEK_SECONDS,
   withProcessPeriod,
@@ -36,11 +37,13 @@ import { renderRanking } from "../tables/ranking.ts";
 import { renderRecommendation } from "../tables/tune.ts";
 
 interface TuneSettings extends Partial<Values>, PrometheusSettings, SidecarSettings, OutputSettings {
+  readonly details: boolean;
   readonly explain: boolean;
 }
 
 const flags: Flags<TuneSettings> = {
   ...prometheusFlags,
+  details: toggle("--details", "also print the reasons, the forecast, and each input with its source"),
   explain: toggle("--explain", "also print every PromQL query with its result"),
   ...sidecarFlags(["prometheus"]),
   ...outputFlags,
@@ -77,7 +80,9 @@ export const command: Command<TuneSettings> = {
           ? await recommendOne(settings, context, options)
           : { answer: await askController(settings, context) };
       await print(terminal, settings, answer, () =>
-        [renderRecommendation(answer), titled("Run one of these", commands)].filter(Boolean).join("\n"),
+        [renderRecommendation(answer, settings.details), titled("Run one of these", commands)]
+          .filter(Boolean)
+          .join("\n"),
       );
       const isAnswered = answer.decision !== "not-enough-data" || COMPLETE_ANSWERS.has(answer.limit);
       return isAnswered ? EXIT.success : EXIT.failure;
@@ -129,17 +134,17 @@ async function askController(settings: TuneSettings, { argument, signal }: Conte
   if (!found) throw unknownController(argument, names);
   const given = givenInputs(settings);
   const member = withGiven(found, given);
-  // An older controller lacks some fields.
-  if (Object.keys(given).length === 0) return { ...member.answer, ...found };
+  // An older controller lacks some fields. No flag changes the advice about useless work.
+  if (Object.keys(given).length === 0 || found.decision === "change-code")
+    return { ...withProcessPeriod(member, [member]), ...found };
   const neighbors = controllers.filter((other) => other !== found).map((other) => withGiven(other, onlyShared(given)));
   return withProcessPeriod(member, [member, ...neighbors]);
 }
 
-function withGiven({ controller, inputs, missing, waitSeconds }: Recommendation, given: Inputs): ProcessMember {
+function withGiven({ controller, inputs, missing, waitSeconds }: Recommendation, given: Inputs): Situation {
   const lacking =
     given.objects && given.reconcileSeconds ? { missing: [] } : { missing, waitSeconds: waitSeconds ?? undefined };
-  const measurement = { inputs: { ...inputs, ...given }, ...lacking };
-  return { answer: recommend(controller, measurement, predictOrSimulate), measurement };
+  return assess(controller, { inputs: { ...inputs, ...given }, ...lacking }, predictOrSimulate);
 }
 
 interface Outcome {

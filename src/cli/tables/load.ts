@@ -1,5 +1,5 @@
 import { pluralize } from "../../runtime/base/index.ts";
-import type { Cause, Limit, Load, WorkerTime } from "../../runtime/tuning/index.ts";
+import type { Limit, Load, WorkerTime } from "../../runtime/tuning/index.ts";
 
 export const LIMITS: Readonly<Record<Limit, string>> = {
   "rate-limiter": "rate limiter",
@@ -11,6 +11,10 @@ export const LIMITS: Readonly<Record<Limit, string>> = {
   period: "period",
   external: "elsewhere",
   "call-budget": "call budget",
+  "own-writes": "own writes",
+  events: "events",
+  requeues: "requeues",
+  "first-list": "first list",
 };
 
 /** No sentence if nothing is known. */
@@ -36,7 +40,7 @@ export function describeWorkerTime(time: WorkerTime | null): readonly string[] {
 
 /** Sentences about how busy a controller is, and why. */
 export function describeLoad(load: Load): readonly string[] {
-  const { workers, utilization, busyWorkers, reconcilesPerSecond, errorShare, parts, largest, isBacklogged } = load;
+  const { workers, utilization, busyWorkers, reconcilesPerSecond, errorShare, parts, isBacklogged } = load;
   const busy =
     workers === null || utilization === null
       ? `On average, ${Number(busyWorkers.toFixed(2))} of an unknown number of workers are busy (--workers).`
@@ -47,12 +51,9 @@ export function describeLoad(load: Load): readonly string[] {
       : "";
   const headroom = `${busy} ${hanging}${isBacklogged ? "The queue is hardly ever empty. " : ""}Headroom: ${headroomOf(load)}.`;
   if (parts.length === 0) return [headroom, "No reconcile has ended."];
-  const split = parts.map(({ causes, share }) => `${percent(share)} ${either(causes)}`).join("; ");
-  const isUnclear = parts.some(({ causes }) => causes.length > 1);
   return [
     headroom,
     `There are ${reconcilesPerSecond} reconciles per second, and ${errorShare === null ? "an unknown share" : percent(errorShare)} fail.`,
-    `${largest ? `The largest cause is ${largest}` : "The largest cause is not known"}: ${split}.${isUnclear ? ' The metrics cannot distinguish causes that are joined by "or".' : ""}`,
   ];
 }
 
@@ -60,7 +61,7 @@ export function headroomOf({ headroom, workers, isBacklogged }: Load): string {
   return `${workers === null && !isBacklogged && headroom < 1 ? "≥" : ""}${Math.floor(headroom * 100 + 1e-9)}%`;
 }
 
-export function either(causes: readonly Cause[]): string {
+export function either(causes: readonly string[]): string {
   return [causes.slice(0, -1).join(", "), causes.at(-1)].filter(Boolean).join(" or ");
 }
 

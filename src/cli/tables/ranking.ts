@@ -1,10 +1,10 @@
 import type { RankedController, Ranking } from "../../monitor/tune/index.ts";
 import { exactDuration, pluralize, roundedDuration } from "../../runtime/base/index.ts";
-import { type Inputs, isNearTarget, type Limit, type Load, shownPeriods } from "../../runtime/tuning/index.ts";
+import { type Inputs, type Limit, type Load, shownPeriods } from "../../runtime/tuning/index.ts";
 import { renderTable, titled } from "../output.ts";
-import { either, headroomOf, LIMITS, percent } from "./load.ts";
-import { bulleted, MIN_HEADROOM, renderMissing, wrapped } from "./tune.ts";
-import { describeIntervals } from "./work.ts";
+import { headroomOf, LIMITS, percent } from "./load.ts";
+import { bulleted, renderMissing, wrapped } from "./tune.ts";
+import { causeName, describeIntervals } from "./work.ts";
 
 /** Renders a summary, a row for each controller that needs a change, their settings, and the rest in a few words. */
 export function renderRanking({ controllers: all, missing, leftOut }: Ranking): string {
@@ -22,7 +22,7 @@ export function renderRanking({ controllers: all, missing, leftOut }: Ranking): 
       one.limit ? LIMITS[one.limit] : "-",
       load ? headroomOf(load) : "-",
       typeof load?.errorShare === "number" ? percent(load.errorShare) : "-",
-      load ? largestOf(load) : "-",
+      largestOf(one),
       durationOf(inputs.syncPeriodSeconds),
       durationOf(inputs.requeueAfterSeconds),
       adviceOf(one),
@@ -45,21 +45,27 @@ export function renderRanking({ controllers: all, missing, leftOut }: Ranking): 
       : one.controller;
   const notes = all.filter(isSeen).flatMap((one) => one.notes.map((note) => `${nameOf(one)}: ${note}`));
   const next = wrapped(
-    "Add the name of a controller to see the reasons, the setting and what is not known. Do that before you change a period.",
+    "Before you change anything, add the name of a controller to see its verdict and where its time goes.",
   );
   const settings = controllers.flatMap((one) =>
     one.limit && one.apply ? [`${nameOf(one)}:`, ...one.apply.split("\n").map((line) => `  ${line}`)] : [],
   );
   const doubts = controllers.flatMap((one) => one.notRuledOut.map((text) => `${nameOf(one)}: ${text}`));
+  const checks = all.flatMap((one) => one.checkFirst.map((text) => `${nameOf(one)}: ${text}`));
+  const undecided = rest
+    .filter((one) => isSeen(one) && !keepsUp(one))
+    .map((one) => one.verdict?.replace(one.controller, nameOf(one)) ?? "");
   const unseen = rest.filter((one) => !isSeen(one)).map((one) => `${nameOf(one)}: ${adviceOf(one)}`);
   return [
     summaryOf(controllers.length, all.length, unseen.length),
     rows.length > 0 && renderTable(header, rows),
+    bulleted("Check first", checks),
     titled("Set", settings),
+    bulleted("No verdict yet", undecided),
     bulleted("Not ruled out", doubts),
     bulleted("Not evaluated", unseen),
     bulleted("Note", notes),
-    describeRest(rest.filter(isSeen), leftOut.length) + next,
+    describeRest(rest.filter(keepsUp), leftOut.length) + next,
   ]
     .filter(Boolean)
     .join("\n");
@@ -77,7 +83,7 @@ function describeRest(rest: readonly RankedController[], leftOut: number): strin
   const sentences = [
     least &&
       `${pluralize(rest.length, "controller")} ${rest.length === 1 ? "keeps" : "keep"} up, with a headroom of ${rest.length > 1 && least.headroom < 1 ? "at least " : ""}${headroomOf(least).replace("≥", "")}.`,
-    waiting > 0 && `For ${waiting}, there is not enough data to evaluate the period.`,
+    waiting > 0 && `The sync period is a separate question, and can't be rated yet for ${waiting}.`,
     estimated > 0 && `For ${estimated}, the period is fine by an estimate: no resync has been measured.`,
     leftOut > 0 &&
       `${pluralize(leftOut, "queue")} of Kubernetes' libraries or of Stalewatch ${leftOut === 1 ? "is" : "are"} left out.`,
@@ -89,19 +95,13 @@ function isSeen({ load }: RankedController): boolean {
   return load?.endedSecondsAgo === null;
 }
 
-function isBusy(answer: RankedController, load: Load): boolean {
-  return !isNearTarget(answer) && load.headroom < MIN_HEADROOM && (load.workers !== null || load.isBacklogged);
+function keepsUp({ state }: RankedController): boolean {
+  return state === "keeps-up" || state === "idle";
 }
 
-function needsChange(answer: RankedController): boolean {
-  const { load, limit, decision, syncPeriodSeconds } = answer;
-  if (load?.endedSecondsAgo !== null) return false;
-  return (
-    limit !== null ||
-    load.hangingWorkers > 0 ||
-    isBusy(answer, load) ||
-    (decision === "change" && syncPeriodSeconds !== null)
-  );
+function needsChange({ state, remedy, load }: RankedController): boolean {
+  const isStalled = state === "catching-up" && load?.reconcilesPerSecond === 0 && load.isBacklogged;
+  return state !== null && (remedy !== null || state === "overloaded" || isStalled);
 }
 
 function durationOf(input: Inputs["syncPeriodSeconds"]): string {
@@ -109,9 +109,13 @@ function durationOf(input: Inputs["syncPeriodSeconds"]): string {
   return input.value === 0 ? "off" : `${roundedDuration(input.value)}${input.source === "assumed" ? " (assumed)" : ""}`;
 }
 
-function largestOf({ largest, parts }: Load): string {
-  const causes = parts[0]?.causes ?? [];
-  return largest ?? (causes.length === 2 ? either(causes) : causes.length === 0 ? "-" : "unclear");
+function largestOf({
+  ledger: {
+    entries: [largest],
+  },
+}: RankedController): string {
+  if (!largest) return "-";
+  return largest.causes.length > 2 ? "unclear" : causeName(largest);
 }
 
 /** For the limits that no setting removes. */
@@ -121,6 +125,9 @@ const REMEDIES: Readonly<Partial<Record<Limit, string>>> = {
   cpu: "more CPU, or less work",
   external: "less work: more workers have not helped",
   cache: "find the stale cache: stalewatch lag",
+  "own-writes": "skip unchanged writes",
+  events: "filter that watch",
+  "first-list": "use a priority queue",
 };
 
 function remedyOf(answer: RankedController): string | undefined {
@@ -137,11 +144,11 @@ function adviceOf(answer: RankedController): string {
   const remedy = remedyOf(answer);
   if (remedy) return remedy;
   if (load.hangingWorkers > 0) return `${pluralize(load.hangingWorkers, "hanging worker")}: set a timeout`;
+  if (answer.askAgainSeconds !== null && answer.remedy === null)
+    return `ask again in ${roundedDuration(answer.askAgainSeconds)}`;
   if (load.isBacklogged && load.busyWorkers < 0.5 * (load.workers ?? 1)) return "keys wait: check for hanging workers";
   const step = answer.decision === "not-enough-data" ? nextStep(answer, load) : settingOf(answer, load);
-  const advice = answer.isEstimate ? `${step} (estimate)` : step;
-  const isRemedy = answer.apply !== null && (answer.syncPeriodSeconds !== null || answer.recommendedSeconds === null);
-  return isBusy(answer, load) && !isRemedy ? `very busy; ${advice}` : advice;
+  return answer.isEstimate ? `${step} (estimate)` : step;
 }
 
 function nextStep(answer: RankedController, { reconcilesPerSecond, seconds }: Load): string {

@@ -1,69 +1,103 @@
 import { exactDuration, oneLine, pluralize, roundedDuration } from "../../runtime/base/index.ts";
-import {
-  type Inputs,
-  isNearTarget,
-  type Recommendation,
-  ROUND_OF_REQUEUES,
-  shownPeriods,
-} from "../../runtime/tuning/index.ts";
+import { type Inputs, type Recommendation, shownPeriods } from "../../runtime/tuning/index.ts";
 import { type FlagTable, nameOf } from "../flags/definition.ts";
 import { inputFlags } from "../flags/tune.ts";
 import { renderTable, titled } from "../output.ts";
 import { describeLoad, describeWorkerTime, LIMITS } from "./load.ts";
-import { describeIntervals, describeWait, renderWork } from "./work.ts";
+import { describeIntervals, describeWait, renderLedger } from "./work.ts";
 
 const WIDTH = 80;
 
-/** Renders today's wait, the answer, its reasons, the setting to paste and the inputs, for a terminal of 80 columns. */
-export function renderRecommendation(answer: Recommendation): string {
+/**
+ * Renders one verdict, the table of causes and the setting to paste, for a terminal of 80 columns. Without a measured load, there is no
+ * verdict, and the details are the answer.
+ */
+export function renderRecommendation(answer: Recommendation, showsDetails = false): string {
+  if (answer.verdict === null) return renderDetails(answer);
+  const { verdict, starvedKeys, ledger } = answer;
+  // The table of a library has the wait of each cause.
+  const wait = starvedKeys || (!ledger.isCounted && answer.state !== "keeps-up") ? describeWait(answer) : "";
+  return [
+    wrapped(`${verdict} ${wait}`.trim()),
+    renderLedger(answer),
+    bulleted("Check first", answer.checkFirst),
+    renderSettings(answer),
+    bulleted("Note", answer.notes),
+    wrapped(describePeriod(answer)),
+    showsDetails ? renderDetails(answer) : wrapped("Add --details for the reasons, and for what isn't known."),
+  ]
+    .filter(Boolean)
+    .join("\n");
+}
+
+/** The second answer, which must not read as a verdict about the load. */
+function describePeriod(answer: Recommendation): string {
+  const { syncPeriodSeconds: today, recommendedSeconds, limit, waitSeconds } = answer;
+  const periods = shownPeriods(answer);
+  if (!periods || recommendedSeconds === null) {
+    if (limit !== null) return "The sync period can be rated once this is fixed.";
+    const when =
+      waitSeconds === null
+        ? "can't be rated from these metrics yet"
+        : `can be rated in ${roundedDuration(waitSeconds)}`;
+    return `Whether the sync period is right is a separate question. It ${when}.`;
+  }
+  const range = `${answer.isEstimate ? "By an estimate, any" : "Any"} period from ${periods.range} would do.`;
+  if (today === null) return `Today's sync period isn't known. ${range}`;
+  if (answer.decision === "keep") return `The sync period of ${exactDuration(today)} is fine. ${range}`;
+  const why = recommendedSeconds > today && today > 0 ? "cost more than they need to" : "are too rare";
+  const shared = "periodDecidedBy" in answer ? `${String(answer.periodDecidedBy)} shares the period` : `resyncs ${why}`;
+  const change = `sync period from ${today === 0 ? "off" : exactDuration(today)} to ${exactDuration(recommendedSeconds)}`;
+  return `${limit === null ? `Separately, ${shared}, so change` : "Change"} the ${change}. ${range}`;
+}
+
+/** Renders the reasons, the load and the inputs. Without a verdict, it includes the warnings and the setting. */
+export function renderDetails(answer: Recommendation): string {
+  const { verdict, reasons, missing, rangeSeconds, notKnown } = answer;
   const wait = describeWait(answer);
-  return `${wait && `${wrapped(wait)}\n`}${renderAnswer(answer)}`;
-}
-
-function renderAnswer(answer: Recommendation): string {
-  const measured = `${answer.notes.length > 0 ? `\nNote:\n${bullets(answer.notes)}` : ""}${renderLoad(answer)}${renderWork(answer)}`;
-  if (answer.reasons.length === 0) return `${renderCalm(answer)}${renderMissing(answer.missing)}${measured}`;
-  // The model has had no part in this advice.
-  const isMeasured = answer.workersNeeded === null || answer.work.some(({ interval }) => interval !== null);
-  if (answer.rangeSeconds === null && isMeasured && answer.workerTime !== null)
-    return `${renderAdvice(answer)}${measured}`;
-  return `${renderAdvice(answer)}${renderCapacity(answer)}${measured}${renderGaps(answer)}\n${renderInputs(answer.inputs)}`;
-}
-
-/** With less, a controller needs attention even without a recommendation. */
-export const MIN_HEADROOM = 0.3;
-
-/** Says what the ranking says too. */
-function renderCalm(answer: Recommendation): string {
-  const { load, limit } = answer;
-  if (limit !== null || load?.endedSecondsAgo !== null || load.hangingWorkers > 0) return "";
-  const keepsUp = (load.headroom >= MIN_HEADROOM || isNearTarget(answer)) && load.reconcilesPerSecond > 0;
-  return keepsUp
-    ? `The controller has kept up for ${roundedDuration(load.seconds)}, so no change is needed for that load.\n\n`
-    : "";
+  const alone = (text: string): string => (verdict === null ? text : "");
+  const lacking =
+    verdict === null ? renderMissing(missing) : bulleted("To rate the sync period, this is missing", missing);
+  return [
+    reasons.length > 0 ? `${headline(answer)}\n${bullets(reasons)}` : lacking,
+    alone(bulleted("Check first", answer.checkFirst)),
+    alone(renderSettings(answer)),
+    bulleted("Not ruled out", answer.notRuledOut),
+    renderCapacity(answer),
+    alone(bulleted("Note", answer.notes)),
+    renderLoad(answer, wait),
+    bulleted("Not known", notKnown),
+    (rangeSeconds !== null || notKnown.length > 0 || (reasons.length > 0 && !answer.workerTime)) &&
+      renderInputs(answer.inputs),
+  ]
+    .filter(Boolean)
+    .join("\n");
 }
 
 export function renderMissing(missing: readonly string[]): string {
   return `No recommendation. This is missing:\n${bullets(missing)}`;
 }
 
-function renderLoad({ load, workerTime }: Recommendation): string {
-  return load
-    ? `\nLoad in ${load.endedSecondsAgo === null ? "the" : "its"} last ${roundedDuration(load.seconds)}:\n${bullets([...describeLoad(load), ...describeWorkerTime(workerTime)])}`
-    : "";
+function renderLoad({ load, workerTime }: Recommendation, wait: string): string {
+  if (!load) return "";
+  const title = `Load in ${load.endedSecondsAgo === null ? "the" : "its"} last ${roundedDuration(load.seconds)}`;
+  return bulleted(title, [...describeLoad(load), wait, ...describeWorkerTime(workerTime)].filter(Boolean));
 }
 
+/** The headline, its reasons and the setting. */
 export function renderAdvice(answer: Recommendation): string {
-  const advice = `${headline(answer)}\n${bullets(answer.reasons)}`;
-  const setting = titled("Set", answer.apply?.split("\n") ?? []);
-  const instead = answer.decision === "add-workers" ? answer.intervals.map(({ apply }) => apply) : [];
-  return [advice, setting, titled(setting ? "Or set" : "Set", instead), bulleted("Not ruled out", answer.notRuledOut)]
-    .filter(Boolean)
-    .join("\n");
+  return [`${headline(answer)}\n${bullets(answer.reasons)}`, renderSettings(answer)].filter(Boolean).join("\n");
+}
+
+function renderSettings({ apply, decision, intervals, checkFirst, ledger }: Recommendation): string {
+  const isInDoubt = checkFirst.length > 0 && decision === "add-workers" && ledger.entries.length > 0;
+  const setting = titled(isInDoubt ? "Only if the work is real, set" : "Set", apply?.split("\n") ?? []);
+  const instead = decision === "add-workers" ? intervals.map((one) => one.apply) : [];
+  return [setting, titled(setting ? "Or set" : "Set", instead)].filter(Boolean).join("\n");
 }
 
 function capacityHeadline({ decision, limit, workers, inputs, shortestSafeSeconds, load }: Recommendation): string {
-  if (decision === "not-enough-data" && limit) return `Limit: ${LIMITS[limit]}    (more workers do not help)`;
+  if (decision !== "add-workers" && limit) return `Limit: ${LIMITS[limit]}    (more workers do not help)`;
   const before = inputs.workers?.value;
   const why =
     shortestSafeSeconds === null && load?.isBacklogged ? "the queue does not drain" : "no sync period alone helps";
@@ -72,7 +106,8 @@ function capacityHeadline({ decision, limit, workers, inputs, shortestSafeSecond
 }
 
 function intervalHeadline(answer: Recommendation): string {
-  const workers = answer.workers === null ? "more workers do not help" : `with ${answer.workers} workers`;
+  const alone = answer.limit === "period" ? "the queue does not drain" : "more workers do not help";
+  const workers = answer.workers === null ? alone : `with ${answer.workers} workers`;
   return `${describeIntervals(answer)}    (${workers})`;
 }
 
@@ -94,38 +129,7 @@ function renderCapacity({ mostObjects, workersNeeded, recommendedSeconds, inputs
   const polled = requeue === undefined ? "" : `, if each requeues after ${roundedDuration(requeue)}`;
   const objects = `${pluralize(inputs.workers?.value ?? 1, "worker")} can handle up to ${pluralize(mostObjects, "object")} at ${exactDuration(recommendedSeconds)}${polled}.`;
   const workers = workersNeeded === null ? "" : ` Today's period needs ${pluralize(workersNeeded, "worker")}.`;
-  return `\n${wrapped(objects + workers)}`;
-}
-
-/** What could change the answer, and is not known. */
-function renderGaps({ inputs, isEstimate, recommendedSeconds, syncPeriodSeconds }: Recommendation): string {
-  const isLonger = (recommendedSeconds ?? 0) > (syncPeriodSeconds ?? 0);
-  const isMeasured = Object.values(inputs).some(({ source }) => source !== "flag" && source !== "assumed");
-  const gaps = [
-    !isMeasured &&
-      !inputs.requeueAfterSeconds &&
-      "Whether the controller polls with RequeueAfter. If so, this answer leaves out that load: set --requeue-after.",
-    isLonger &&
-      !inputs.repairWithinSeconds &&
-      inputs.externalDrift?.source === "assumed" &&
-      "Whether resyncs find drift in an external system. If so, do not apply this: set --repair-within or --external-drift.",
-    isEstimate &&
-      "The number of objects that a real resync enqueues (--objects). Each type in Owns or Watches enqueues the objects once more, and a predicate such as GenerationChangedPredicate drops resyncs.",
-    ...estimatesOf(inputs),
-    !inputs.recoveredTriggers && "How often events are lost (--recovered-triggers).",
-    !inputs.kubeApiQps && inputs.resync?.value === "batch" && "Whether the client has a rate limit (--kube-api-qps).",
-  ].filter((gap) => gap !== false);
-  return gaps.length === 0 ? "" : `\nNot known:\n${bullets(gaps)}`;
-}
-
-/** What the history shows only roughly. */
-function estimatesOf({ syncPeriodSeconds, objects }: Inputs): readonly (string | false)[] {
-  return [
-    syncPeriodSeconds?.source === "workqueue_adds_total" &&
-      "The configured period (--sync-period). Informers deviate from it by up to 10%, and other regular bursts look like resyncs. If yours is longer than the advice, keep it.",
-    objects?.source === ROUND_OF_REQUEUES &&
-      "The number of objects (--objects). One counts twice here if its reconcile writes to it, and so causes another.",
-  ];
+  return wrapped(objects + workers);
 }
 
 /** Names each input by the flag that replaces it. */

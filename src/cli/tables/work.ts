@@ -1,7 +1,7 @@
 import { exactDuration, roundedDuration } from "../../runtime/base/index.ts";
-import type { Recommendation, Work } from "../../runtime/tuning/index.ts";
+import type { LedgerEntry, Recommendation } from "../../runtime/tuning/index.ts";
 import { renderTable } from "../output.ts";
-import { percent } from "./load.ts";
+import { either, percent } from "./load.ts";
 
 /** Says how many objects stay queued, and how long a change waits today. Empty if that is not measured. */
 export function describeWait(answer: Recommendation): string {
@@ -28,17 +28,23 @@ function waitText(seconds: number): string {
   return seconds < 0.001 ? "under 1ms" : roundedDuration(seconds);
 }
 
-/** A row for each cause and each interval. Empty if the program exports neither. */
-export function renderWork({ work, load }: Recommendation): string {
-  if (work.length === 0) return "";
-  const row = ({ cause, interval, busyWorkers, reconcilesPerSecond, waitSeconds }: Work): readonly string[] => [
-    interval ? `requeues: ${interval.name}` : cause,
-    busyWorkers !== null && load?.workers ? percent(Math.min(1, busyWorkers / load.workers)) : "-",
-    `${reconcilesPerSecond}`,
-    interval ? roundedDuration(interval.seconds) : "-",
-    waitSeconds === null ? "-" : waitText(waitSeconds),
+/** Such as "own writes: widgets.example.com" or "requeues or changes". */
+export function causeName({ causes, name }: LedgerEntry): string {
+  return name === null ? either(causes) : `${either(causes)}: ${name}`;
+}
+
+/** A row for each cause. Empty if no reconcile has ended. */
+export function renderLedger({ ledger: { entries, isCounted, seconds }, load }: Recommendation): string {
+  if (entries.length === 0) return "";
+  const row = (entry: LedgerEntry): readonly string[] => [
+    `${causeName(entry)}${entry.intervalSeconds ? `, every ${roundedDuration(entry.intervalSeconds)}` : ""}`,
+    load?.workers ? percent(Math.min(1, entry.busyWorkers / load.workers)) : "-",
+    `${Number(entry.reconcilesPerSecond.toPrecision(2))}`,
+    waitText(entry.busyWorkers / entry.reconcilesPerSecond),
+    ...(isCounted ? [entry.waitSeconds === null ? "-" : waitText(entry.waitSeconds)] : []),
   ];
-  return `\n${renderTable(["CAUSE", "WORKERS' TIME", "PER SECOND", "EVERY", "LATE BY"], work.map(row))}`;
+  const title = `${isCounted ? "CAUSE" : "LIKELY CAUSE"} (LAST ${roundedDuration(seconds)})`;
+  return renderTable([title, "WORKER TIME", "PER SECOND", "TAKES", ...(isCounted ? ["WAITS"] : [])], entries.map(row));
 }
 
 /** Such as "DriftCheck: 5m -> 20m". */

@@ -25,6 +25,7 @@ import {
   MIN_BATCH,
   MIN_SCRAPES,
   OVERLOAD_SCRAPES,
+  presentSteps,
   quantile,
   type QueueScrape,
   type QueueStep,
@@ -37,6 +38,7 @@ import { lastWorkerIncrease } from "./worker-increase.ts";
 
 const ADDS = "workqueue_adds_total";
 const WORK = "workqueue_work_duration_seconds";
+const STILL_LISTING = "A reconcile of each object: the controller is still in its first list. Try again after it.";
 /** Another replica takes over within this time. */
 const FAILOVER_SECONDS = 300;
 
@@ -126,9 +128,9 @@ function withEarlierResyncs(current: MeasuredHistory, whole: MeasuredHistory): M
 /** Says when to ask again, if today's workers have had too few scrapes. */
 function recentWorkerChange(all: History["processes"]): readonly string[] {
   const processes = sinceWorkerChange(all);
-  const scrapesLeft = OVERLOAD_SCRAPES - scrapeCount({ processes }).scrapes;
-  if (processes.length === all.length || scrapesLeft <= 0) return [];
   const { interval } = scrapeCount({ processes: all });
+  const scrapesLeft = presentSteps(interval) + 1 - scrapeCount({ processes }).scrapes;
+  if (processes.length === all.length || scrapesLeft <= 0) return [];
   const when = interval > 0 ? `in ${roundedDuration(scrapesLeft * interval)}` : "later";
   return [
     `The number of workers has changed, and only the load since then counts. To see whether they suffice, ask again ${when}.`,
@@ -203,7 +205,9 @@ function measureResyncs(history: History, known: Partial<Values>, leastScrapes: 
   // Requeues show the objects and their reconciles, as a resync does.
   const polls = requeues?.ofAll || (known.objects !== undefined && pollsWithinPeriod(known));
   const period = reconciles > 0 && !polls ? known.syncPeriodSeconds : 0;
-  const tooShort = missingHistory(scrapes * interval, reconciles, period);
+  // Reconciles of the first list don't count, but there are some.
+  const isListing = steps.length === 0 && processes.some((life) => life.at(-1)?.reconciles);
+  const tooShort = isListing ? lacking(STILL_LISTING) : missingHistory(scrapes * interval, reconciles, period);
   if (scrapes < leastScrapes) {
     const mayBeOverloaded = scrapes < OVERLOAD_SCRAPES && isAlwaysDeep(steps);
     return tooFewScrapes(history, mayBeOverloaded ? OVERLOAD_SCRAPES : MIN_SCRAPES, tooShort);
@@ -240,8 +244,7 @@ function estimateResyncs(history: History, expected: Partial<Values>, estimate: 
   const { processes, lives, rhythm } = history;
   if (scrapeCount(history).scrapes < OVERLOAD_SCRAPES) return tooFewScrapes(history, OVERLOAD_SCRAPES, { missing: [] });
   // The estimate has only the objects that the current process has reconciled.
-  if (endOf(lives.flat()) < endOf(processes.flat().filter(({ adds }) => adds > 0)))
-    return lacking("A reconcile of each object: the controller is still in its first list. Try again after it.");
+  if (endOf(lives.flat()) < endOf(processes.flat().filter(({ adds }) => adds > 0))) return lacking(STILL_LISTING);
   // Until a resync is due, none is hidden among the changes.
   const syncPeriodSeconds = isResyncDue(history, expected) ? expected.syncPeriodSeconds : undefined;
   const { inputs } = batchResyncs(lives, { ...rhythm, resyncs: { ...rhythm.resyncs, syncPeriodSeconds } }, expected);

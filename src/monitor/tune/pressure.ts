@@ -1,4 +1,4 @@
-import type { RecentWaits, Pressure, Values } from "../../runtime/tuning/index.ts";
+import { MAX_LOAD, type Present, type Pressure, type RecentWaits, type Values } from "../../runtime/tuning/index.ts";
 import {
   allStepsOf,
   endOf,
@@ -6,6 +6,7 @@ import {
   MIN_BATCH,
   MIN_SCRAPES,
   OVERLOAD_SCRAPES,
+  presentSteps,
   type ProcessCounter,
   quantile,
   type QueueScrape,
@@ -55,14 +56,11 @@ export function measurePressure(
   if (!busiest) return undefined;
   const { life, last } = busiest;
   const longer = allStepsOf(life.slice(-MIN_SCRAPES));
-  const isStanding = life.length >= OVERLOAD_SCRAPES && keysWait(last, known.workers);
-  // Between two resyncs, even a queue that never becomes empty gets shorter.
-  const steps = isStanding && !isDraining(last) ? last : longer;
-  const [seconds, reconciles, work] = [
-    total(steps, "seconds"),
-    total(steps, "reconciles"),
-    total(steps, "workSeconds"),
-  ];
+  const overload = overloadOf(life, last, longer, known.workers);
+  const steps = overload ?? longer;
+  const seconds = total(steps, "seconds");
+  const reconciles = total(steps, "reconciles");
+  const work = total(steps, "workSeconds");
   if (reconciles === 0 || work === 0) return undefined;
   const perSecond = (name: ProcessCounter): number | undefined => {
     const measured = steps.filter((step) => step[name] !== undefined);
@@ -70,9 +68,9 @@ export function measurePressure(
   };
   const adds = steps.map((step) => step.adds);
   return {
-    isOverloaded: isStanding && keysWait(steps, known.workers) && !isDraining(steps),
+    isOverloaded: overload !== undefined,
     awaitsResyncs: life.length < MIN_SCRAPES && quantile(adds, 0.5) < (0.25 * total(steps, "adds")) / steps.length,
-    isSettled: life.length >= OVERLOAD_SCRAPES,
+    isSettled: life.length >= OVERLOAD_SCRAPES || overload !== undefined,
     seconds,
     backlogSeconds: endOf(life) - (life[life.findLastIndex(({ depth }) => depth <= 0) + 1]?.atSeconds ?? endOf(life)),
     requeueShare: Math.min(1, total(steps, "requestedRequeues") / reconciles),
@@ -94,23 +92,99 @@ export function measurePressure(
       inRequests: perSecond("requestSeconds"),
       inCacheWaits: perSecond("readWaitSeconds"),
       requestsPerSecond: perSecond("requests"),
+      writesPerSecond: perSecond("writes"),
       rejectionsPerSecond: perSecond("rejections"),
       conflictsPerSecond: perSecond("conflicts"),
       usedCores: perSecond("cpuSeconds"),
     },
+    now: measurePresent(life, known.workers),
   };
+}
+
+/** The steps over which the queue has been standing. Undefined if it isn't. */
+function overloadOf(
+  life: readonly QueueScrape[],
+  last: readonly QueueStep[],
+  longer: readonly QueueStep[],
+  workers: number | undefined,
+): readonly QueueStep[] | undefined {
+  const stands = (steps: readonly QueueStep[]): boolean => keysWait(steps, workers) && !isDraining(steps);
+  if (life.length >= OVERLOAD_SCRAPES && keysWait(last, workers)) {
+    // Between two resyncs, even a queue that never becomes empty gets shorter.
+    const standing = [last, longer].find(stands);
+    if (standing) return standing;
+  }
+  const count = presentSteps(gapOf(life));
+  const present = last.slice(-count);
+  return present.length === count && stands(present) && keepsRefilling(present) ? present : undefined;
+}
+
+/** A wave of requeues arrives at the pace of the workers, and keeps them busy with hardly any wait. */
+const LATE_SECONDS = 5;
+
+/** A start, a resync or a bulk change adds its keys once, and then the queue shrinks. An overload keeps adding them. */
+function keepsRefilling(steps: readonly QueueStep[]): boolean {
+  const reconciles = total(steps, "reconciles");
+  const depth = total(steps, "depth") / steps.length;
+  const steadyAdds = total(steps, "adds") - Math.max(...steps.map(({ adds }) => adds));
+  return (
+    steps.every((step) => step.depth > 0) &&
+    steps.some((step) => step.depth >= step.depthBefore) &&
+    (depth > MIN_BATCH || (depth * total(steps, "seconds")) / reconciles >= LATE_SECONDS) &&
+    steadyAdds >= 0.6 * reconciles
+  );
+}
+
+/** A share of fewer reconciles is mostly chance. */
+const MIN_RECONCILES = 30;
+
+function measurePresent(life: readonly QueueScrape[], workers = Infinity): Present | undefined {
+  const count = presentSteps(gapOf(life));
+  const listed = stepsOf(life).slice(-count);
+  const steps = listed.length > 0 ? listed : allStepsOf(life.slice(-count - 1));
+  const step = steps.at(-1);
+  if (!step) return undefined;
+  const seconds = total(steps, "seconds");
+  const reconciles = total(steps, "reconciles");
+  const busyWorkers = total(steps, "workSeconds") / seconds;
+  const isBehind = hasBacklog(step, workers);
+  const tail = steps.slice(-2);
+  const shrinks = tail.every(({ depth, depthBefore }) => depth < depthBefore);
+  const perSecond = (total(tail, "depthBefore") - total(tail, "depth")) / total(tail, "seconds");
+  const waited = life.length - 1 - life.findLastIndex(({ depth }) => depth <= 0);
+  const left = [count + 1, OVERLOAD_SCRAPES].find((scrapes) => scrapes > waited) ?? waited + count;
+  return {
+    seconds,
+    busyWorkers: listed.length > 0 || isBehind ? busyWorkers : 0,
+    isBusy: isBehind || (listed.length > 0 && busyWorkers > MAX_LOAD * workers),
+    isBehind,
+    isListing: listed.length === 0,
+    missingSeconds: (count - listed.length) * step.seconds,
+    depth: step.depth,
+    errorShare: reconciles >= MIN_RECONCILES ? Math.min(1, total(steps, "errors") / reconciles) : undefined,
+    drainSeconds: shrinks ? Math.max(step.seconds, step.depth / perSecond) : undefined,
+    verdictSeconds: (left - waited) * step.seconds,
+  };
+}
+
+/** Whether the waiting keys need more than half a minute, or have waited for a whole step while no worker was free. */
+function hasBacklog({ depth, depthBefore, reconciles, workSeconds, seconds }: QueueStep, workers: number): boolean {
+  const available = Number.isFinite(workers) ? workers : Math.max(1, workSeconds / seconds);
+  const isOccupied = reconciles === 0 || workSeconds >= 0.9 * available * seconds;
+  return (Math.min(depth, depthBefore) > 0 && isOccupied) || (depth * workSeconds) / reconciles / available > 30;
 }
 
 /** The last scrape of the busiest process, and how far back its present state reaches. Leaves out a first list that has ended. */
 export function presentOf(
   processes: readonly (readonly QueueScrape[])[],
   known: Partial<Values>,
-): { readonly last: QueueScrape; readonly seconds: number } | undefined {
+): { readonly last: QueueScrape; readonly seconds: number; readonly latestSeconds: number } | undefined {
   const life = busiestOf(processes)?.life ?? [];
   const last = life.at(-1);
   const pressure = measurePressure([life], known);
   if (!last || !pressure) return undefined;
-  return { last, seconds: Math.min(pressure.seconds, total(stepsOf(life), "seconds") || Infinity) };
+  const seconds = Math.min(pressure.seconds, total(stepsOf(life), "seconds") || Infinity);
+  return { last, seconds, latestSeconds: pressure.now?.seconds ?? seconds };
 }
 
 /** Leaves out the time up to an overload that a restart has ended. Its settings are not today's. */
@@ -120,7 +194,9 @@ export function sinceRelief(
 ): readonly (readonly QueueScrape[])[] {
   if (!now?.isSettled || now.isOverloaded) return processes;
   const end = endOf(processes.flat());
-  const overloaded = processes.filter((life) => endOf(life) < end && measurePressure([life], {})?.isOverloaded);
+  const overloaded = processes.filter(
+    (life) => endOf(life) < end && life.length >= OVERLOAD_SCRAPES && measurePressure([life], {})?.isOverloaded,
+  );
   const relief = endOf(overloaded.flat());
   return processes.filter((life) => endOf(life) > relief);
 }

@@ -1,5 +1,5 @@
 import { oneLine, roundedDuration } from "../../runtime/base/index.ts";
-import { type Inputs, type Measurement, valuesOf } from "../../runtime/tuning/index.ts";
+import { type CountedWork, type Inputs, type Measurement, valuesOf } from "../../runtime/tuning/index.ts";
 import type { PromSeries } from "../targets/index.ts";
 import { measureHistory } from "./history.ts";
 import { hangingWorkersOf, partsOfWork } from "./load.ts";
@@ -27,8 +27,8 @@ import {
   selectorsOf,
 } from "./series.ts";
 import { withStaleCaches } from "./stale-caches.ts";
-import { MIN_SCRAPES, type QueueScrape, splitIntoLives } from "./steps.ts";
-import { inputsOfWork, readWork, type RecentWork } from "./work.ts";
+import { MIN_SCRAPES, OVERLOAD_SCRAPES, type QueueScrape, splitIntoLives } from "./steps.ts";
+import { inputsOfWork, readWork } from "./work.ts";
 
 export interface QueryOptions {
   readonly query: PromQuery;
@@ -158,14 +158,15 @@ async function measureTarget(
     : {};
   const replicas = new Map(series.adds.map((adds) => [adds, scrapesOf(adds, series, shared)]));
   const estimate = await readEstimate(gauge, own);
-  const recentWork = await workOfBusiest(controller, replicas, gauges, options);
+  const { work, ...recentWork } = await workOfBusiest(controller, replicas, gauges, options);
   const actual = valuesOf({ ...estimate, ...gauges });
-  const exported = { ...inputsOfWork(recentWork.work, actual), ...gauges };
+  const exported = { ...inputsOfWork(work, actual), ...gauges };
   const known = { ...exported, ...given };
   const fromSeconds = firstPointOf(now, points, interval);
   const measured = measureHistory([...replicas.values()], valuesOf(known), estimate, fromSeconds);
-  const parts = partsOfWork(recentWork.work);
+  const parts = partsOfWork(work);
   const { pressure } = measured;
+  const longestRunning = own.ofQueue("workqueue_longest_running_processor_seconds");
   const instant: HistoryQuery = (promql) => query(promql, now);
   const cpu = pressure && (await readCpu(gauge, ofProcess, latest, pressure, exported.resync !== undefined));
   // A counter that does not exist has measured nothing.
@@ -176,6 +177,8 @@ async function measureTarget(
   return {
     ...measured,
     ...recentWork,
+    loopingObjects: await gauge(own.ofController("stalewatch_write_loop_objects")),
+    slowestSeconds: await gauge(`max_over_time(${longestRunning}[${OVERLOAD_SCRAPES * interval}s])`),
     exportedObjects: actual.objects,
     inputs: { ...Object.fromEntries(inputs), ...known },
     cacheWaits: await withStaleCaches(measured.cacheWaits, instant, { controller, selectors: own, interval }),
@@ -185,7 +188,7 @@ async function measureTarget(
       ...(parts.length > 0 && { parts }),
       hangingWorkers: hangingWorkersOf(
         measured.load,
-        await gauge(selectors.ofQueue("workqueue_longest_running_processor_seconds")),
+        await gauge(longestRunning),
         await gauge(selectors.ofQueue("workqueue_unfinished_work_seconds")),
       ),
       // --workers can be a plan.
@@ -203,13 +206,19 @@ async function workOfBusiest(
   replicas: ReadonlyMap<PromSeries, readonly QueueScrape[]>,
   gauges: Inputs,
   { query, selector }: QueryOptions,
-): Promise<RecentWork> {
+): Promise<Pick<Measurement, "counted" | "latest"> & Pick<CountedWork, "work">> {
   const present = presentOf([...replicas.values()].flatMap(splitIntoLives), valuesOf(gauges));
   const [replica] = [...replicas].find(([, scrapes]) => present && scrapes.includes(present.last)) ?? [];
-  if (!present || !replica) return { work: [], queueWaitSeconds: undefined };
+  if (!present || !replica) return { work: [] };
   const matchers = [matchersOf([...IDENTITY, "instance"], replica.labels), selector].filter(Boolean).join(",");
-  const time = { atSeconds: present.last.atSeconds, seconds: present.seconds };
-  return await readWork(query, selectorsOf(controller, matchers), time);
+  const read = (seconds: number): Promise<CountedWork> =>
+    readWork(query, selectorsOf(controller, matchers), { atSeconds: present.last.atSeconds, seconds });
+  const counted = await read(present.seconds);
+  return {
+    work: counted.work,
+    counted,
+    latest: present.latestSeconds === present.seconds ? counted : await read(present.latestSeconds),
+  };
 }
 
 const EXPORTED_DURATIONS = [

@@ -1,10 +1,10 @@
 import {
+  assess,
   type Inputs,
   type Measurement,
   predictOrSimulate,
-  type ProcessMember,
   type ProcessRecommendation,
-  recommend,
+  type Situation,
   withProcessPeriod,
 } from "../../runtime/tuning/index.ts";
 import { findProcesses, keyOf, quietQueues } from "./processes.ts";
@@ -66,7 +66,7 @@ export async function recommendInProcess(
   options: QueryOptions,
 ): Promise<ProcessRecommendation> {
   const member = memberOf(controller, measurement);
-  const { answer } = member;
+  const answer = withProcessPeriod(member, [member]);
   if (answer.decision === "not-enough-data" || answer.syncPeriodSeconds === null) return answer;
   const process = (await findProcesses(options)).find((queues) => queues.some(({ name }) => name === controller));
   const neighbors = process?.filter(({ name }) => name !== controller && !INTERNAL.test(name)) ?? [];
@@ -84,11 +84,11 @@ export async function recommendInProcess(
   return withProcessPeriod(member, [member, ...measured, ...unmeasured]);
 }
 
-function memberOf(controller: string, measurement: Measurement): ProcessMember {
-  return { answer: recommend(controller, measurement, predictOrSimulate), measurement };
+function memberOf(controller: string, measurement: Measurement): Situation {
+  return assess(controller, measurement, predictOrSimulate);
 }
 
-interface MeasuredQueue extends ProcessMember {
+interface MeasuredQueue extends Situation {
   readonly queue: ScrapedQueue;
 }
 

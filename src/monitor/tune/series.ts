@@ -128,6 +128,7 @@ export async function readProcess(history: HistoryQuery, ofProcess: Selectors["o
     limiterSeconds: await seconds("rest_client_rate_limiter_duration_seconds"),
     requestSeconds: await seconds("rest_client_request_duration_seconds"),
     requests: await history(ofProcess("rest_client_requests_total")),
+    writes: await history(ofProcess("rest_client_requests_total", 'method=~"POST|PUT|PATCH"')),
     rejections: await history(ofProcess("rest_client_requests_total", 'code="429"')),
     conflicts: await history(ofProcess("rest_client_requests_total", 'code="409"')),
     cpuSeconds: await history(ofProcess("process_cpu_seconds_total")),

@@ -27,6 +27,7 @@ const processCounters = [
   "limiterSeconds",
   "requestSeconds",
   "requests",
+  "writes",
   "rejections",
   "conflicts",
   "cpuSeconds",
@@ -54,8 +55,13 @@ export interface QueueStep extends QueueScrape {
 export type LifeSteps = readonly QueueStep[];
 
 export const MIN_SCRAPES = 120;
-/** Enough to call a controller overloaded: ten minutes at 30 s. */
+/** Enough to call even a short or bursty queue overloaded: ten minutes at 30 s. */
 export const OVERLOAD_SCRAPES = 20;
+/** The number of steps in the last three minutes. A controller's present state is judged from these. */
+export function presentSteps(interval: number): number {
+  return Math.min(OVERLOAD_SCRAPES - 1, Math.max(3, Math.ceil(180 / interval)));
+}
+
 /** The fewest keys that count as a resync or a backlog. Fewer look like ordinary changes. */
 export const MIN_BATCH = 10;
 

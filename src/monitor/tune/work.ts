@@ -1,12 +1,22 @@
 // Reads where the workers' time goes, from the counters by cause and by requeue interval that both libraries export.
 import { oneLine } from "../../runtime/base/index.ts";
-import { type Inputs, inputsFrom, type Values, type Work } from "../../runtime/tuning/index.ts";
+import {
+  cacheName,
+  type ChangeWork,
+  type CountedWork,
+  type Inputs,
+  inputsFrom,
+  type Values,
+  type Work,
+} from "../../runtime/tuning/index.ts";
 import type { PromSeries } from "../targets/index.ts";
 import type { PromQuery, Selectors } from "./series.ts";
 
 const RECONCILES = "stalewatch_work_reconciles_total";
 const SECONDS = "stalewatch_work_seconds_total";
 const WAIT = "stalewatch_work_wait_seconds_total";
+const CHANGES = "stalewatch_change_reconciles_total";
+const CHANGE_SECONDS = "stalewatch_change_seconds_total";
 const REQUEUES = "requeues_total";
 const LENGTH = "requeue_interval_seconds";
 const DELAY = "requeue_delay_seconds";
@@ -30,20 +40,22 @@ interface WorkCounters {
   readonly seconds: number;
 }
 
-export interface RecentWork {
-  /** The most expensive first. Empty without one of the libraries. */
-  readonly work: readonly Work[];
-  /** Of all keys, whatever has added them. */
-  readonly queueWaitSeconds: number | undefined;
-}
-
 /** Compares the counters of one process at both ends of a time in which it has not restarted. */
 export async function readWork(
   query: PromQuery,
   { ofController, ofQueue }: Selectors,
   { atSeconds, seconds }: { readonly atSeconds: number; readonly seconds: number },
-): Promise<RecentWork> {
-  const names = [RECONCILES, SECONDS, WAIT, REQUEUES, LENGTH, `(${DELAY}|${LATENESS})_(sum|count)`];
+): Promise<CountedWork> {
+  const names = [
+    RECONCILES,
+    SECONDS,
+    WAIT,
+    CHANGES,
+    CHANGE_SECONDS,
+    REQUEUES,
+    LENGTH,
+    `(${DELAY}|${LATENESS})_(sum|count)`,
+  ];
   const read = async (at: number): Promise<readonly PromSeries[]> => [
     ...(await query(ofController("", `__name__=~"${names.join("|")}"`), at)),
     ...(await query(ofQueue("", `__name__=~"${QUEUE_WAIT}_(sum|count)"`), at)),
@@ -60,6 +72,8 @@ export async function readWork(
     ...[...intervals].flatMap((name) => workOfInterval(counters, name)),
   ];
   return {
+    seconds,
+    changes: changesOf(series, counters),
     work: work.toSorted((a, b) => (b.busyWorkers ?? 0) - (a.busyWorkers ?? 0)),
     queueWaitSeconds: meanOf(increase, QUEUE_WAIT) ?? undefined,
   };
@@ -69,7 +83,7 @@ export async function readWork(
 function readingOf(series: readonly PromSeries[]): Reading {
   return (metric, wanted) => {
     const matchers = Object.entries({ __name__: metric, ...wanted });
-    const copies = series.filter(({ labels }) => matchers.every(([name, value]) => labels[name] === value));
+    const copies = series.filter(({ labels }) => matchers.every(([name, value]) => (labels[name] ?? "") === value));
     return Math.max(0, ...copies.map(({ samples }) => samples[0]?.[1] ?? 0));
   };
 }
@@ -102,6 +116,20 @@ function workOfCause(
   ];
 }
 
+function changesOf(series: readonly PromSeries[], { increase, exists, seconds }: WorkCounters): readonly ChangeWork[] {
+  const found = new Map<string, ChangeWork>();
+  for (const { labels } of exists(CHANGE_SECONDS) ? series : []) {
+    const { origin, group = "", resource } = labels;
+    if (!resource || (origin !== "own_write" && origin !== "spec" && origin !== "event")) continue;
+    const wanted = { origin, group, resource };
+    const reconcilesPerSecond = ratio(increase(CHANGES, wanted), seconds) ?? 0;
+    const busyWorkers = ratio(increase(CHANGE_SECONDS, wanted), seconds) ?? 0;
+    const type = oneLine(cacheName(wanted));
+    if (reconcilesPerSecond > 0) found.set(`${origin} ${type}`, { origin, type, reconcilesPerSecond, busyWorkers });
+  }
+  return [...found.values()];
+}
+
 /** A delay includes up to a tenth of jitter. If it differs by more, objects have lengths of their own. */
 const JITTER = 0.11;
 
@@ -118,22 +146,31 @@ function workOfInterval({ exists, total, increase, seconds }: WorkCounters, name
   // If Prometheus drops the counter of those that have ended, all requests would seem to wait still.
   if (!delay || objects + fired === 0 || !exists(REQUEUES)) return [];
   const length = total(LENGTH, labels);
+  const isDeclared = Math.abs(delay - length) <= JITTER * length;
   const isTimed = exists(SECONDS) && exists(RECONCILES);
   return [
     {
       cause: "requeues",
       interval: {
         name: oneLine(name),
-        seconds: Math.abs(delay - length) <= JITTER * length ? length : delay,
+        seconds: isDeclared ? length : delay,
+        isOverridden: length > 0 && !isDeclared,
         objects,
         firedShare: firedShare ?? 1,
       },
       reconcilesPerSecond: ratio(fired, seconds) ?? 0,
       busyWorkers: isTimed ? ratio(increase(SECONDS, labels), seconds) : null,
-      reconcileSeconds: isTimed ? ratio(round(SECONDS, labels), round(RECONCILES, labels)) : null,
+      reconcileSeconds: isTimed ? durationOf(round, increase, labels) : null,
       waitSeconds: meanOf(increase, LATENESS, labels),
     },
   ];
+}
+
+/** The mean over a whole round, unless reconciles have clearly become slower since. */
+function durationOf(round: Reading, increase: Reading, labels: PromSeries["labels"]): number | null {
+  const usual = ratio(round(SECONDS, labels), round(RECONCILES, labels));
+  const recent = ratio(increase(SECONDS, labels), increase(RECONCILES, labels));
+  return increase(RECONCILES, labels) >= 30 && (recent ?? 0) > 2 * (usual ?? 0) ? recent : usual;
 }
 
 /** The model has one interval for all objects, whose reconciles are like those of a resync. It takes any others for changes. */

@@ -1,7 +1,25 @@
 import type { Inputs } from "./inputs.ts";
+import type { Ledger } from "./ledger.ts";
 import type { Limit, WorkerTime } from "./limit.ts";
 import type { Load } from "./load.ts";
 import type { Work } from "./work.ts";
+
+/**
+ * Whether a controller keeps up. `impaired`: its queue may drain, but it loops, fails, hangs or is late. `busy`: it has little time to
+ * spare. `catching-up`: it has a backlog, which isn't known to be an overload.
+ */
+export type State = "overloaded" | "impaired" | "starting" | "catching-up" | "busy" | "keeps-up" | "idle";
+
+export type Remedy =
+  | "skip-own-writes"
+  | "filter-watch"
+  | "fix-errors"
+  | "lengthen-interval"
+  | "change-period"
+  | "add-workers"
+  | "use-priority-queue"
+  | "raise-limit"
+  | "set-timeout";
 
 /** A requeue interval, or the sync period, that is to be longer. */
 export interface IntervalAdvice {
@@ -17,7 +35,18 @@ export interface IntervalAdvice {
 /** `stalewatch tune -o json`, and an entry of `/api/v1/sync-period`. Unknown values are null. It is advice for today's load only. */
 export interface Recommendation {
   readonly controller: string;
-  readonly decision: "change" | "keep" | "add-workers" | "lengthen-interval" | "not-enough-data";
+  readonly decision: "change" | "keep" | "add-workers" | "lengthen-interval" | "change-code" | "not-enough-data";
+  /** Both are null unless Prometheus is scraping the controller. They say nothing about the sync period, unless that overloads it. */
+  readonly state: State | null;
+  readonly verdict: string | null;
+  readonly remedy: Remedy | null;
+  readonly ledger: Ledger;
+  /** What could make the verdict or the setting wrong, and how to find out. */
+  readonly checkFirst: readonly string[];
+  /** For a start or a backlog: until the verdict can change. `waitSeconds` is about the sync period. */
+  readonly askAgainSeconds: number | null;
+  /** What could change the rating of the period. */
+  readonly notKnown: readonly string[];
   /** No resync has been measured yet, so the advice rests on the last reconcile of each object. */
   readonly isEstimate: boolean;
   /** What keeps the queue from draining. Null if nothing does, or if that is not known. */

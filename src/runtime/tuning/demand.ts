@@ -1,8 +1,10 @@
 // The work that a controller is asked to do, which a full queue hides: what comes back at an interval, and the rest.
-import type { Recommendation } from "./answer.ts";
-import { type Measurement, type Values, valuesOf } from "./inputs.ts";
+import type { Measurement, Values } from "./inputs.ts";
+import { isOf, sumOf } from "./ledger.ts";
 import type { Pressure } from "./limit.ts";
-import { USUAL_PERIODS } from "./periods.ts";
+import { demandAt, withMargin } from "./model.ts";
+import { isTooShort } from "./period.ts";
+import type { Situation } from "./situation.ts";
 
 /** Objects that are reconciled again and again. */
 export interface Periodic {
@@ -12,6 +14,7 @@ export interface Periodic {
   readonly seconds: number;
   /** `seconds` is only derived from the queue, and must not be shown. */
   readonly isDerived?: boolean;
+  readonly isOverridden?: boolean;
   readonly objects: number;
   readonly reconcileSeconds: number;
 }
@@ -27,32 +30,25 @@ export function workersFor({ cause, objects, reconcileSeconds, seconds }: Period
   return (objects * reconcileSeconds) / (cause === "requeues" ? seconds + reconcileSeconds : seconds);
 }
 
-export function rateOf({ objects, seconds }: Periodic): number {
-  return objects / seconds;
-}
-
-export function sumOf<T>(items: readonly T[], valueOf: (item: T) => number): number {
-  return items.reduce((sum, item) => sum + valueOf(item), 0);
-}
-
 export function busyWorkersOf({ periodic, otherWorkers }: Demand): number {
   return otherWorkers + sumOf(periodic, workersFor);
 }
 
-/** Undefined unless it is known how many objects requeue. A given interval beats exported ones, and those beat an inferred one. */
-export function demandOf(
-  { inputs }: Recommendation,
-  measurement: Measurement,
-  periodSeconds: number | null,
-): Demand | undefined {
-  const values = valuesOf(inputs);
-  const pressure = measurement.pressure?.isSettled ? measurement.pressure : undefined;
-  const isGiven = inputs.requeueAfterSeconds?.source === "flag";
-  const givenSeconds = inputs.reconcileSeconds?.source === "flag" ? values.reconcileSeconds : undefined;
-  const exported = pressure && !isGiven ? exportedRequeues(measurement, pressure, givenSeconds) : [];
-  const requeues = exported.length > 0 ? exported : commonRequeue(values, pressure, isGiven);
-  if (requeues.length === 0) return undefined;
-  const resyncs = resyncsOf(values, periodSeconds);
+/** Early averages count only while keys wait. */
+function usablePressure({ pressure }: Measurement): Pressure | undefined {
+  return pressure?.isSettled || pressure?.now?.isBehind ? pressure : undefined;
+}
+
+/**
+ * Undefined unless it is known how many objects requeue, or resyncs are the largest cause. A given interval beats exported ones, and
+ * those beat an inferred one.
+ */
+export function demandOf(situation: Situation, periodSeconds: number | undefined): Demand | undefined {
+  const { measurement, values, inputs, largest, period } = situation;
+  const pressure = usablePressure(measurement);
+  const requeues = requeuesOf(situation, pressure);
+  const resyncs = resyncsOf(situation, periodSeconds);
+  if (requeues.length === 0 && (period || resyncs.length === 0 || !isOf(largest, "resyncs"))) return undefined;
   const isPlanned = inputs.changesPerSecond?.source === "flag";
   return {
     periodic: [...requeues, ...resyncs],
@@ -63,17 +59,23 @@ export function demandOf(
   };
 }
 
-function resyncsOf({ objects, reconcileSeconds }: Partial<Values>, seconds: number | null): readonly Periodic[] {
+function requeuesOf({ measurement, inputs, values }: Situation, pressure: Pressure | undefined): readonly Periodic[] {
+  const isGiven = inputs.requeueAfterSeconds?.source === "flag";
+  const givenSeconds = inputs.reconcileSeconds?.source === "flag" ? values.reconcileSeconds : undefined;
+  const exported = pressure && !isGiven ? exportedRequeues(measurement, pressure, givenSeconds) : [];
+  return exported.length > 0 ? exported : commonRequeue(values, pressure, isGiven);
+}
+
+function resyncsOf({ values, measurement }: Situation, seconds: number | undefined): readonly Periodic[] {
+  const measured = measurement.counted?.work.find(({ cause }) => cause === "resyncs");
+  const { objects = measurement.exportedObjects, reconcileSeconds = measured?.reconcileSeconds } = values;
   return seconds && objects && reconcileSeconds
     ? [{ cause: "resyncs", name: null, seconds, objects, reconcileSeconds }]
     : [];
 }
 
-function otherWorkersOf(
-  { work = [] }: Measurement,
-  { busyWorkers, requeueShare }: Pressure,
-  ofResyncs: number,
-): number {
+function otherWorkersOf({ counted }: Measurement, { busyWorkers, requeueShare }: Pressure, ofResyncs: number): number {
+  const work = counted?.work ?? [];
   if (work.every((one) => one.busyWorkers === null)) return Math.max(0, busyWorkers * (1 - requeueShare) - ofResyncs);
   const others = work.filter(({ cause }) => cause === "changes" || cause === "retries");
   return sumOf(others, (one) => one.busyWorkers ?? 0);
@@ -83,12 +85,15 @@ function otherWorkersOf(
  * The keys that stay queued, as at a low priority. A wait is measured only when it ends, and the keys that get their turn fill
  * rate × wait places of the queue. Undefined if they explain at least half of it.
  */
-export function starvedKeysOf({ pressure, queueWaitSeconds }: Measurement): number | undefined {
+export function starvedKeysOf({ pressure, counted }: Measurement): number | undefined {
+  const queueWaitSeconds = counted?.queueWaitSeconds;
   if (!pressure || queueWaitSeconds === undefined) return undefined;
   const { depth, leastDepth, reconcilesPerSecond, addsPerSecond } = pressure;
   const isStanding = pressure.isOverloaded || (!pressure.isSettled && addsPerSecond >= 0.9 * reconcilesPerSecond);
   const starved = Math.round(Math.min(leastDepth, depth - reconcilesPerSecond * queueWaitSeconds));
-  return isStanding && starved >= Math.max(MIN_STARVED, depth / 2) ? starved : undefined;
+  // Until the queue has turned over a few times, the waits that have ended are shorter than those that go on.
+  const share = pressure.backlogSeconds * reconcilesPerSecond < 5 * depth ? 0.75 : 0.5;
+  return isStanding && starved >= Math.max(MIN_STARVED, share * depth) ? starved : undefined;
 }
 
 /** Fewer keys can be in the queue at each scrape by chance. */
@@ -99,7 +104,8 @@ function exportedRequeues(
   pressure: Pressure,
   givenSeconds: number | undefined,
 ): readonly Periodic[] {
-  const { work = [], exportedObjects, inputs } = measurement;
+  const { exportedObjects, inputs } = measurement;
+  const work = measurement.counted?.work ?? [];
   const { isOverloaded, busyWorkers, reconcilesPerSecond, depth, requeueShare } = pressure;
   const counted = sumOf(work, ({ interval }) => interval?.objects ?? 0);
   // An object that waits for its interval is counted, but is not in the queue.
@@ -117,8 +123,15 @@ function exportedRequeues(
     const most = (interval.objects + running) * Math.min(1, 2 * interval.firedShare);
     const seen = running + one.reconcilesPerSecond * (interval.seconds + (one.waitSeconds ?? 0));
     const objects = scale * (isOverloaded ? most : Math.min(most, seen));
-    const { name, seconds } = interval;
-    return { cause: "requeues", name, seconds, objects, reconcileSeconds: givenSeconds ?? measuredSeconds };
+    const { name, seconds, isOverridden } = interval;
+    return {
+      cause: "requeues",
+      name,
+      seconds,
+      isOverridden,
+      objects,
+      reconcileSeconds: givenSeconds ?? measuredSeconds,
+    };
   });
 }
 
@@ -161,22 +174,79 @@ function requeueOfQueue(
   return derived > 0 ? [{ ...timed, seconds: derived, isDerived: true, objects: requeueShare * all }] : [];
 }
 
-/**
- * Lengthens whatever costs most, one usual value at a time, until all together cost no more than `available`. Keeps the order.
- * Undefined if that is impossible within `longestOf`.
- */
-export function lengthened(
-  periodic: readonly Periodic[],
-  costOf: (one: Periodic) => number,
-  available: number,
-  longestOf: (one: Periodic) => number,
-): readonly Periodic[] | undefined {
-  let plan = periodic;
-  while (sumOf(plan, costOf) > available) {
-    const [costliest] = plan.filter((one) => one.seconds < longestOf(one)).toSorted((a, b) => costOf(b) - costOf(a));
-    if (!costliest) return undefined;
-    const next = USUAL_PERIODS.find((usual) => usual > costliest.seconds) ?? Infinity;
-    plan = plan.with(plan.indexOf(costliest), { ...costliest, seconds: Math.min(next, longestOf(costliest)) });
-  }
-  return plan;
+/** How many workers the work would keep busy if none of it had to wait, and where that number comes from. */
+export interface Need {
+  readonly busyWorkers: number;
+  /** `period`: what the sync period requires. `hidden`: estimated from a full queue. `slow`: a few reconciles block the others. */
+  readonly basis: "period" | "counted" | "hidden" | "measured" | "slow";
+}
+
+/** The largest demand that the evidence supports. Undefined if today's workers suffice. */
+export function needOf(situation: Situation): Need | undefined {
+  const { period, measurement, workers, toleratedLoad } = situation;
+  const counted = countedDemand(situation);
+  const ofPeriod = period && !period.range ? demandAt(period.values, period.seconds).busyWorkers : undefined;
+  const measured: readonly Need[] = [
+    { basis: "counted", busyWorkers: counted },
+    measurement.pressure?.isOverloaded
+      ? { basis: "hidden", busyWorkers: counted >= workers ? 0 : hiddenDemand(situation, measurement.pressure) }
+      : { basis: "measured", busyWorkers: counted > 0 || period ? 0 : steadyDemand(situation) },
+    { basis: "slow", busyWorkers: slowDemand(situation) },
+  ];
+  const needs = measured.filter(({ busyWorkers }) => busyWorkers > toleratedLoad * workers);
+  const all = ofPeriod === undefined ? needs : [...needs, { basis: "period" as const, busyWorkers: ofPeriod }];
+  // Of two that lead to about the same workers, the measured one explains them better.
+  return all.reduce<Need | undefined>(
+    (most, one) => (most && withMargin(most.busyWorkers) >= withMargin(one.busyWorkers) ? most : one),
+    undefined,
+  );
+}
+
+/** The demand at the recommended period, or 0 unless known intervals make up much of it. */
+function countedDemand(situation: Situation): number {
+  const { measurement, period, values } = situation;
+  const demand = demandOf(situation, period?.range ? period.seconds : values.syncPeriodSeconds);
+  if (!demand || !usablePressure(measurement) || measurement.load?.hangingWorkers) return 0;
+  // Once the period is rated, its model accounts for the resyncs.
+  const known = demand.periodic.filter(({ cause, isDerived }) => (cause === "requeues" ? !isDerived : !period));
+  return sumOf(known, workersFor) > busyWorkersOf(demand) / 3 ? busyWorkersOf(demand) : 0;
+}
+
+/** Without the number of objects, the work that arrives is taken to be this multiple of the adds. */
+const UNSEEN_DEMAND = 3;
+const MAX_DEMAND = 10;
+
+/** Only an object that is not in the queue can add its key, so the adds understate the demand. */
+function hiddenDemand({ period, values, largest, workers }: Situation, pressure: Pressure): number {
+  const { depth, addsPerSecond, reconcilesPerSecond, firstList = 0 } = pressure;
+  const isModeled = isOf(largest, "resyncs") || values.requeueAfterSeconds !== undefined || values.workersLimitRate;
+  if (period && isModeled && (!period.range || isTooShort(period))) return 0;
+  // Workers that hang, or that something else holds back, are not too few.
+  if (pressure.awaitsResyncs || pressure.busyWorkers < 0.8 * workers) return 0;
+  const { objects = firstList } = values;
+  const unseen = objects >= depth ? objects / Math.max(1, objects - depth - workers) : UNSEEN_DEMAND;
+  return workers * Math.min(MAX_DEMAND, unseen * Math.max(1, addsPerSecond / reconcilesPerSecond));
+}
+
+/** While the queue drains, the busy workers are the whole demand. That needs neither the objects nor their intervals. */
+function steadyDemand({ measurement: { pressure, load }, largest }: Situation): number {
+  if (!pressure?.isSettled || !load?.workers || load.isBacklogged || isOf(largest, "resyncs")) return 0;
+  const goesOn =
+    pressure.requeueShare >= 0.5 || (pressure.now?.isBusy && pressure.depth > 0 && !pressure.awaitsResyncs);
+  return goesOn && pressure.addsPerSecond >= 0.9 * pressure.reconcilesPerSecond ? pressure.busyWorkers : 0;
+}
+
+const SLOW_SECONDS = 10;
+/** A change that waits longer than this for a worker is late. */
+export const LATE_SECONDS = 5;
+
+/** If changes wait behind a few slow reconciles, one more worker must be free for them. */
+function slowDemand({ measurement }: Situation): number {
+  const { pressure, load, counted, latest, slowestSeconds = 0 } = measurement;
+  if (!pressure || pressure.isOverloaded || load?.hangingWorkers) return 0;
+  const waits = [counted, latest].map(
+    (some) => some?.work.find(({ cause }) => cause === "changes")?.waitSeconds ?? some?.queueWaitSeconds ?? 0,
+  );
+  const isSlow = slowestSeconds >= Math.max(SLOW_SECONDS, (3 * pressure.busyWorkers) / pressure.reconcilesPerSecond);
+  return isSlow && Math.max(...waits) >= LATE_SECONDS ? pressure.busyWorkers + 1 : 0;
 }

@@ -1,5 +1,5 @@
-// tuning/: what the sync period of a controller should be (docs/sync-period.md).
-// Start with model.ts, then recommendation.ts, limit.ts and levers.ts.
+// tuning/: why a controller is busy, what helps, and what its sync period should be (docs/sync-period.md).
+// situation.ts collects the ledger of worker time and the rated period, plan.ts decides, and recommendation.ts puts that into words.
 export type { Recommendation } from "./answer.ts";
 export { cacheName, type RecentWaits } from "./cache-limit.ts";
 export {
@@ -11,8 +11,10 @@ export {
   type Values,
   valuesOf,
 } from "./inputs.ts";
+export type { LedgerEntry } from "./ledger.ts";
 export {
   type Limit,
+  type Present,
   type Pressure,
   type ProcessUse,
   REJECTED_SHARE,
@@ -22,11 +24,11 @@ export {
 export { publishSyncPeriods, recommendLive } from "./live.ts";
 export { type Cause, type Load, MAX_ERROR_SHARE, type MeasuredLoad } from "./load.ts";
 export { resyncObjects, resyncReconcileSeconds, syncPeriod, tuningMetrics } from "./metrics.ts";
-export { type Behavior, MAX_RESYNC_SHARE, predict, SHORTEST_SHARE, type Workload } from "./model.ts";
+export { type Behavior, MAX_LOAD, MAX_RESYNC_SHARE, predict, SHORTEST_SHARE, type Workload } from "./model.ts";
 export { shownPeriods } from "./periods.ts";
-export { WEEK_SECONDS } from "./period-bounds.ts";
+export { WEEK_SECONDS } from "./period.ts";
 export { recommend } from "./recommendation.ts";
-export { type ProcessMember, type ProcessRecommendation, withProcessPeriod } from "./process-period.ts";
+export { type ProcessRecommendation, withProcessPeriod } from "./process-period.ts";
 export { predictOrSimulate, simulate } from "./simulation.ts";
-export { isNearTarget, MAX_TOLERATED_LOAD } from "./tolerance.ts";
-export type { Throughput, Work, WorkerIncrease } from "./work.ts";
+export { assess, MAX_TOLERATED_LOAD, type Situation } from "./situation.ts";
+export type { ChangeWork, CountedWork, Throughput, Work, WorkerIncrease } from "./work.ts";

@@ -3,7 +3,7 @@ import type { RecentWaits } from "./cache-limit.ts";
 import type { Pressure } from "./limit.ts";
 import type { MeasuredLoad } from "./load.ts";
 import type { Workload } from "./model.ts";
-import type { Work, WorkerIncrease } from "./work.ts";
+import type { CountedWork, WorkerIncrease } from "./work.ts";
 
 /** Everything that a recommendation depends on. */
 export interface Values extends Workload {
@@ -44,10 +44,15 @@ export interface Measurement {
   readonly waitSeconds?: number | undefined;
   readonly load?: MeasuredLoad | undefined;
   readonly pressure?: Pressure | undefined;
-  readonly work?: readonly Work[];
-  /** The objects that `work` is about. The inputs may plan for more. */
+  /** Over the same time as `pressure`, and over the last minutes. */
+  readonly counted?: CountedWork | undefined;
+  readonly latest?: CountedWork | undefined;
+  /** Undefined unless a library looks for write loops. */
+  readonly loopingObjects?: number | undefined;
+  /** The longest reconcile that recent scrapes have seen running. */
+  readonly slowestSeconds?: number | undefined;
+  /** The objects that `counted` is about. The inputs may plan for more. */
   readonly exportedObjects?: number | undefined;
-  readonly queueWaitSeconds?: number | undefined;
   readonly workerIncrease?: WorkerIncrease | undefined;
   readonly cacheWaits?: RecentWaits | undefined;
   /** Such as 31, if the process is a program of Kubernetes 1.31. */

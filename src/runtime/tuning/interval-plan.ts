@@ -1,30 +1,27 @@
 // Finds the longer intervals with which today's workers suffice.
-import { exactDuration, pluralize, roundedDuration } from "../base/index.ts";
-import type { IntervalAdvice } from "./answer.ts";
-import { busyWorkersOf, type Demand, lengthened, type Periodic, rateOf, sumOf, workersFor } from "./demand.ts";
+import { busyWorkersOf, type Demand, type Periodic, workersFor } from "./demand.ts";
 import type { Measurement, Values } from "./inputs.ts";
-import { requeueSetting, type Settings } from "./known-controllers.ts";
-import { amount, percent } from "./limit.ts";
+import type { Settings } from "./known-controllers.ts";
+import { sumOf } from "./ledger.ts";
 import { MAX_LOAD } from "./model.ts";
-import { cancelsRequeues, DAY, repairLimitSeconds } from "./period-bounds.ts";
+import { cancelsRequeues, DAY, repairLimitSeconds } from "./period.ts";
+import { USUAL_PERIODS } from "./periods.ts";
+import type { Situation } from "./situation.ts";
 
-export interface Levers {
-  readonly measurement: Measurement;
-  readonly settings: Settings;
-  readonly values: Partial<Values>;
+export interface IntervalPlan {
+  readonly changes: readonly { readonly today: Periodic; readonly seconds: number }[];
+  /** The forecast. */
   readonly workers: number;
-  /** At today's period. */
-  readonly demand: Demand | undefined;
+  readonly busyWorkers: number;
+  readonly callsPerSecond: number;
 }
 
-interface IntervalPlan {
-  readonly intervals: readonly IntervalAdvice[];
-  readonly requeueAfterSeconds: number | null;
-  readonly forecast: string;
-}
-
-/** The intervals with which today's workers and the budget suffice. Undefined if there are none, or if today's do. */
-export function planOf({ measurement, demand, values, workers, settings }: Levers): IntervalPlan | undefined {
+/** The intervals with which these workers and the budget suffice. Undefined if there are none, or if today's do. */
+export function planIntervals(
+  { measurement, values, settings }: Situation,
+  demand: Demand | undefined,
+  workers: number,
+): IntervalPlan | undefined {
   const { repairWithinSeconds = Infinity } = values;
   // If nothing repairs in time today, longer intervals do not either.
   if (!demand?.periodic.some(({ seconds }) => seconds <= repairWithinSeconds)) return undefined;
@@ -39,28 +36,36 @@ export function planOf({ measurement, demand, values, workers, settings }: Lever
   let periodic: readonly Periodic[] | undefined = demand.periodic;
   for (const [costOf, available] of limits) periodic &&= lengthened(periodic, costOf, available, longestOf);
   if (!periodic || periodic === demand.periodic) return undefined;
-
-  const intervals = periodic.flatMap((one, at) => {
+  const changes = periodic.flatMap((one, at) => {
     const today = demand.periodic[at];
-    return today && today !== one ? adviceFor(today, one.seconds, settings) : [];
+    return today && today !== one ? { today, seconds: one.seconds } : [];
   });
-  const longest = Math.max(...intervals.map(({ recommendedSeconds }) => recommendedSeconds));
-  const busy = describeShare(busyWorkersOf({ ...demand, periodic }) / workers, measurement);
-  const calls =
-    callBudgetPerSecond < Infinity ? `, and make ${amount(callsOf(periodic, values))} calls per second` : "";
-  const doubt = periodic.some(({ isDerived }) => isDerived)
-    ? " This assumes that requeues with one interval cause the load. If yours is already longer, keep it. Set --requeue-after to today's value to check it."
-    : "";
-  return {
-    intervals,
-    requeueAfterSeconds: intervals.find(({ cause }) => cause === "requeues")?.recommendedSeconds ?? null,
-    forecast: `${pluralize(workers, "worker")} would then be busy ${busy} of the time${calls}. The price: what no event announces is found after up to ${roundedDuration(longest)}.${doubt}`,
-  };
+  const busyWorkers = busyWorkersOf({ ...demand, periodic });
+  return { changes, workers, busyWorkers, callsPerSecond: callsOf(periodic, values) };
 }
 
-/** Reconciles that no longer wait for a limit become shorter. */
-function describeShare(share: number, measurement: Measurement): string {
-  return ceilingOf(measurement) < Infinity ? `at most ${percent(share)}` : percent(share);
+/**
+ * Lengthens whatever costs most, one usual value at a time, until all together cost no more than `available`. Keeps the order.
+ * Undefined if that is impossible within `longestOf`.
+ */
+function lengthened(
+  periodic: readonly Periodic[],
+  costOf: (one: Periodic) => number,
+  available: number,
+  longestOf: (one: Periodic) => number,
+): readonly Periodic[] | undefined {
+  let plan = periodic;
+  while (sumOf(plan, costOf) > available) {
+    const [costliest] = plan.filter((one) => one.seconds < longestOf(one)).toSorted((a, b) => costOf(b) - costOf(a));
+    if (!costliest) return undefined;
+    const next = USUAL_PERIODS.find((usual) => usual > costliest.seconds) ?? Infinity;
+    plan = plan.with(plan.indexOf(costliest), { ...costliest, seconds: Math.min(next, longestOf(costliest)) });
+  }
+  return plan;
+}
+
+function rateOf({ objects, seconds }: Periodic): number {
+  return objects / seconds;
 }
 
 /** The periodic reconciles per second that fit through a limit elsewhere. Workers that wait for it do not show how full it is. */
@@ -76,13 +81,6 @@ function longestSeconds({ cause, seconds }: Periodic, values: Partial<Values>, {
   if (repairWithinSeconds === undefined) return cause === "resyncs" && externalDrift ? seconds : DAY;
   if (seconds > repairWithinSeconds) return DAY;
   return cause === "resyncs" ? Math.min(DAY, Math.floor(repairLimitSeconds(values))) : repairWithinSeconds;
-}
-
-function adviceFor(today: Periodic, recommendedSeconds: number, settings: Settings): IntervalAdvice {
-  const { cause, name, seconds, isDerived } = today;
-  const duration = exactDuration(recommendedSeconds);
-  const apply = cause === "resyncs" ? settings.period(duration) : requeueSetting(duration, name, settings);
-  return { cause, name, seconds: isDerived ? null : seconds, recommendedSeconds, apply };
 }
 
 export function callsOf(periodic: readonly Periodic[], values: Partial<Values>): number {

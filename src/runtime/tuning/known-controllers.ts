@@ -7,6 +7,10 @@ export interface Settings {
   readonly workers: (count: number) => string;
   /** The interval at which it polls. `which` describes the reconciles concerned. Defaults to a line of Go. */
   readonly requeue?: (duration: string, which: string) => string;
+  /** Lets changes overtake the first list. Absent if the program has no such setting. */
+  readonly priorityQueue?: string;
+  /** Ignores updates that keep the generation. Absent unless the program is the user's own. */
+  readonly generationFilter?: string;
   /** The most workers to set, or 0 without such a setting. `reason` is a sentence. */
   readonly mostWorkers?: { readonly count: number; readonly reason: string };
   /** The rate limit of its client, in calls per second. */
@@ -28,6 +32,8 @@ function goDuration(duration: string): string {
 
 /** Kubebuilder generates no flag for any of these. */
 const CONTROLLER_RUNTIME: Settings = {
+  priorityQueue: "UsePriorityQueue: ptr.To(true)  // controller-runtime's controller.Options",
+  generationFilter: "builder.WithPredicates(predicate.GenerationChangedPredicate{})",
   period: (duration) => `SyncPeriod: ptr.To(${goDuration(duration)})  // controller-runtime's cache.Options`,
   workers: (count) => `MaxConcurrentReconciles: ${count}  // controller-runtime's controller.Options`,
   // client-go creates no client from a QPS without a Burst.
@@ -35,14 +41,15 @@ const CONTROLLER_RUNTIME: Settings = {
 };
 
 const CLIENT_GO: Settings = {
-  ...CONTROLLER_RUNTIME,
+  qps: CONTROLLER_RUNTIME.qps,
   period: (duration) => `# Set the resync period of its informers to ${duration}. See the program's --help.`,
   workers: (count) => `# Set its workers to ${count}. See the program's --help.`,
 };
 
 const LIBRARY: Settings = {
+  generationFilter: "predicate: generationChanged",
   period: (duration) => `syncPeriod: "${duration}"  // option of the Manager`,
-  requeue: (duration, which) => `duration: "${duration}"  // at least, for ${which}`,
+  requeue: (duration, which) => `duration: "${duration}"  // at least, for ${which}, or in the flag that sets it`,
   workers: (count) => `concurrency: ${count}  // option of the Controller`,
   qps: (rate) => `// The Manager has no rate limit. Raise that of your own client to ${rate}.`,
 };
@@ -216,11 +223,6 @@ export function settingsOf(controller: string, { inputs, kubernetesMinor }: Meas
 export function requeueSetting(duration: string, name: string | null, { requeue }: Settings): string {
   const which = name === null ? "each periodic requeue" : `the interval ${name}`;
   return requeue?.(duration, which) ?? `RequeueAfter: ${goDuration(duration)}  // at least, for ${which}`;
-}
-
-/** Limits the `needed` workers to what can be set, but never to fewer than there are. */
-export function allowedWorkers(needed: number, today: number, { mostWorkers }: Settings): number {
-  return Math.max(today, Math.min(needed, mostWorkers?.count ?? Infinity));
 }
 
 /** Replaces the rate limit that the user sets with the one that the controller's client gets. */

@@ -10,7 +10,11 @@ export type Limit =
   | "workers"
   | "period"
   | "external"
-  | "call-budget";
+  | "call-budget"
+  | "own-writes"
+  | "events"
+  | "requeues"
+  | "first-list";
 
 /** What a whole process uses, on average. The metrics of the client name no controller. Undefined if it is not exported. */
 export interface ProcessUse {
@@ -23,6 +27,7 @@ export interface ProcessUse {
   /** Reads of controller-runtime that wait until the cache contains the program's writes. */
   readonly inCacheWaits?: number | undefined;
   readonly requestsPerSecond?: number | undefined;
+  readonly writesPerSecond?: number | undefined;
   /** Answers with 429. */
   readonly rejectionsPerSecond?: number | undefined;
   /** Answers with 409. */
@@ -34,13 +39,33 @@ export interface ProcessUse {
   readonly throttledShare?: number | undefined;
 }
 
+/** The last three minutes, or the time since the first list has ended. */
+export interface Present {
+  readonly seconds: number;
+  readonly busyWorkers: number;
+  /** Keys wait, or the workers have less time to spare than advice aims at. */
+  readonly isBusy: boolean;
+  /** A backlog has built up, which may or may not drain. */
+  readonly isBehind: boolean;
+  readonly isListing: boolean;
+  /** Until three minutes have been seen since the first list. */
+  readonly missingSeconds: number;
+  readonly depth: number;
+  /** Undefined if there were too few reconciles to tell. */
+  readonly errorShare: number | undefined;
+  /** Until the queue is empty. Undefined unless it is shrinking. */
+  readonly drainSeconds: number | undefined;
+  /** Until the backlog has lasted long enough to count as an overload. */
+  readonly verdictSeconds: number;
+}
+
 /** The latest work of a controller. */
 export interface Pressure {
   /** Keys have waited all the time, and the queue is not on its way to empty. */
   readonly isOverloaded: boolean;
   /** Keys come in bursts, and more history will show whether those are resyncs. */
   readonly awaitsResyncs: boolean;
-  /** The process has been scraped often enough for advice. */
+  /** The process has been scraped often enough for its averages to count. */
   readonly isSettled: boolean;
   readonly seconds: number;
   /** Since a scrape has last seen an empty queue. */
@@ -55,6 +80,8 @@ export interface Pressure {
   readonly addsPerSecond: number;
   readonly reconcilesPerSecond: number;
   readonly process: ProcessUse;
+  /** Undefined if only totals are known. */
+  readonly now: Present | undefined;
 }
 
 /** Shares of the time in reconciles. Null if the metric is missing. The rest is other waiting, such as for an external system. */
@@ -87,7 +114,7 @@ export function workerTimeOf({ busyWorkers, process }: Pressure): WorkerTime {
 
 /** A limit that more workers do not remove. */
 export interface Obstacle {
-  readonly limit: Exclude<Limit, "workers" | "period" | "external" | "call-budget">;
+  readonly limit: Limit;
   readonly evidence: string;
   readonly remedy: string;
   /** The calls per second to allow. */
@@ -229,20 +256,8 @@ function doubtsAboutCpu({ usedCores, cores, throttledShare }: ProcessUse): reado
   ].filter((text) => text !== false);
 }
 
-/** Without the number of objects, the work that arrives is taken to be this multiple of the adds. */
-const UNSEEN_DEMAND = 3;
-const MAX_DEMAND = 10;
-
-/** The workers that would be 70 % busy. Only an object that is not in the queue can add its key, so the adds understate the demand. */
-export function workersToDrain(pressure: Pressure, workers: number, objects: number = pressure.firstList ?? 0): number {
-  const { depth, addsPerSecond, reconcilesPerSecond } = pressure;
-  const unseen = objects >= depth ? objects / Math.max(1, objects - depth - workers) : UNSEEN_DEMAND;
-  const demand = Math.min(MAX_DEMAND, unseen * Math.max(1, addsPerSecond / reconcilesPerSecond));
-  return Math.ceil((workers * demand) / 0.7);
-}
-
 export function percent(share: number): string {
-  return `${Math.round(share * 100)}%`;
+  return share > 0 && share < 0.01 ? "less than 1%" : `${Math.round(share * 100)}%`;
 }
 
 export function amount(value: number): number {

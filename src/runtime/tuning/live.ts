@@ -6,14 +6,12 @@ import { inputsFrom, type Measurement, missingHistory } from "./inputs.ts";
 import type { Pressure } from "./limit.ts";
 import { recommendedPeriod, resyncDrain, resyncObjects, resyncReconcileSeconds, syncPeriod } from "./metrics.ts";
 import { withProcessPeriod } from "./process-period.ts";
-import { recommend } from "./recommendation.ts";
+import { assess } from "./situation.ts";
+import type { CountedWork } from "./work.ts";
 
 /** Recommends for the controllers of this process, from everything that they have done since their start. */
 export function recommendLive(controllers: readonly ControllerStatus[]): readonly Recommendation[] {
-  const process = controllers.map((status) => {
-    const measurement = measure(status, controllers);
-    return { answer: recommend(status.name, measurement), measurement };
-  });
+  const process = controllers.map((status) => assess(status.name, measure(status, controllers)));
   return process.map((member) => withProcessPeriod(member, process));
 }
 
@@ -45,7 +43,19 @@ function measure(status: ControllerStatus, all: readonly ControllerStatus[]): Me
   // Totals do not show whether a cache is stale now, so they count only while keys wait.
   const skips = status.waitingForCache > 0 ? reconciles.skipped : 0;
   const cacheWaits = { reconciles: count, workSeconds: workSecondsOf(status), skips, caches: awaitedCaches(status) };
-  return { inputs, pressure, cacheWaits, ...missingHistory(historySeconds, count, syncPeriodSeconds) };
+  const ofChanges = { counted: countedChanges(status), loopingObjects: load.loopingObjects };
+  return { inputs, pressure, cacheWaits, ...ofChanges, ...missingHistory(historySeconds, count, syncPeriodSeconds) };
+}
+
+/** The totals don't split the other causes as the metrics do, but they show whether own writes or events dominate. */
+function countedChanges({ load: { origins = [], runningMs } }: ControllerStatus): CountedWork {
+  const changes = origins.map(({ origin, resource, count, ms }) => ({
+    origin,
+    type: cacheName(resource),
+    reconcilesPerSecond: (1_000 * count) / runningMs,
+    busyWorkers: ms / runningMs,
+  }));
+  return { seconds: runningMs / 1_000, work: [], changes, queueWaitSeconds: undefined };
 }
 
 function awaitedCaches({ skips = [] }: ControllerStatus): readonly string[] {
@@ -80,6 +90,7 @@ function pressureOf(
     busyWorkers: workSecondsOf(status) / seconds,
     addsPerSecond: reconciles / seconds,
     reconcilesPerSecond: reconciles / seconds,
+    now: undefined,
     process: {
       busyWorkers: all.reduce((sum, one) => sum + workSecondsOf(one), 0) / seconds,
       inLimiter: client.limiterSeconds / seconds,

@@ -131,23 +131,31 @@ export function shortestSafeSeconds(workload: Workload, maxLoad: number = MAX_LO
   });
 }
 
-/** The workers and the rate limit at which this period is safe. `qps` is undefined if today's limit is enough. */
-export function capacityFor(
+/** The busy workers that this period amounts to, and the rate limit that it needs. `qps` is undefined if today's is enough. */
+export function demandAt(
   workload: Workload,
   periodSeconds: number,
-): { readonly workers: number; readonly qps: number | undefined } {
+): { readonly busyWorkers: number; readonly qps: number | undefined } {
+  const demandOn = (limit: Limit): number => {
+    const used = baseUse(workload, limit);
+    const resyncUse = (workload.objects * limit.resyncCost) / (SHORTEST_SHARE * periodSeconds);
+    // A batch must also end in time.
+    return Math.max(
+      used + resyncUse,
+      workload.resync === "batch" ? MAX_LOAD * (used + resyncUse / MAX_DRAIN_SHARE) : 0,
+    );
+  };
   const client = clientLimit(workload);
-  const qps = client && Math.ceil(needed(workload, client, periodSeconds));
+  const qps = client && withMargin(demandOn(client));
   return {
-    workers: Math.ceil(worst({ ...workload, kubeApiQps: 0 }, (limit) => needed(workload, limit, periodSeconds))),
+    busyWorkers: worst({ ...workload, kubeApiQps: 0 }, demandOn),
     qps: qps && qps > client.perSecond ? qps : undefined,
   };
 }
 
-function needed(workload: Workload, limit: Limit, periodSeconds: number): number {
-  const used = baseUse(workload, limit);
-  const resyncUse = (workload.objects * limit.resyncCost) / (SHORTEST_SHARE * periodSeconds);
-  return Math.max((used + resyncUse) / MAX_LOAD, workload.resync === "batch" ? used + resyncUse / MAX_DRAIN_SHARE : 0);
+/** The workers, or the calls per second, of which this demand uses at most `MAX_LOAD`. Every size in the advice comes from here. */
+export function withMargin(demand: number): number {
+  return Math.ceil(demand / MAX_LOAD - 1e-9);
 }
 
 /** The most objects for which this period is safe, at today's rate of changes. More objects also requeue more often. */

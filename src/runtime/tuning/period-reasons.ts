@@ -1,28 +1,67 @@
 // The sentences with which the model explains a period.
 import { exactDuration, pluralize, roundedDuration } from "../base/index.ts";
-import type { Values } from "./inputs.ts";
-import { allowedWorkers, type Settings } from "./known-controllers.ts";
-import {
-  baseLoad,
-  type Behavior,
-  capacityFor,
-  predict,
-  shortestSafeRequeueSeconds,
-  shortestSafeSeconds,
-} from "./model.ts";
-import { budgetSeconds, mustNotLengthen } from "./period-bounds.ts";
+import { ROUND_OF_REQUEUES, type Values } from "./inputs.ts";
+import { limitReasons } from "./known-controllers.ts";
+import { percent } from "./limit.ts";
+import { baseLoad, demandAt, predict, shortestSafeRequeueSeconds, shortestSafeSeconds, withMargin } from "./model.ts";
+import { budgetSeconds, mustNotLengthen, type RatedPeriod } from "./period.ts";
+import { mostWorkersOf, type Plan } from "./plan.ts";
+import type { Situation } from "./situation.ts";
+
+export function periodReasons(situation: Situation, period: RatedPeriod, plan: Plan): readonly string[] {
+  const { measurement, settings } = situation;
+  const { values, range, seconds, today, mayShorten } = period;
+  const { isEstimate } = measurement;
+  return [
+    isEstimate === true &&
+      `This is an estimate from ${pluralize(values.objects, "object")} and ${roundedDuration(values.reconcileSeconds)} per reconcile, because no resync has been measured.`,
+    drainReason(period, measurement.drainSeconds),
+    ...(range ? [loadReason(situation, period), benefitReason(values, seconds)] : capacityReasons(period, plan)),
+    range !== undefined &&
+      mayShorten &&
+      "Keep today's period unless it is below the range. Set --sync-period to have it checked.",
+    ...limitReasons(values),
+    // At the default period, the program has no such line yet.
+    ...(isEstimate && range && seconds === today
+      ? ["The period can stay as it is. This line sets it:", settings.period(exactDuration(today))]
+      : []),
+  ].filter((text) => text !== false);
+}
+
+function capacityReasons(period: RatedPeriod, { sizing, qps }: Plan): readonly string[] {
+  const { values, seconds } = period;
+  const needed = sizing?.needed ?? values.workers;
+  const requeue = longerRequeueSeconds(period);
+  const remedies = [
+    needed > values.workers && `${needed} workers`,
+    qps && `a client rate limit of ${qps} calls per second`,
+  ];
+  const alternative = requeue && qps ? ` Or requeue less often: after more than ${roundedDuration(requeue)}.` : "";
+  return [
+    ...(period.safe > period.longest ? [noPeriodReason(period)] : []),
+    `With ${remedies.filter(Boolean).join(" and ")}, ${exactDuration(seconds)} is safe.${alternative}`,
+    ...(sizing?.bound === "setting" ? [shortageReason({ ...values, workers: sizing.workers, kubeApiQps: 0 })] : []),
+  ];
+}
+
+/** The requeue interval that helps instead of more capacity, if there is one. */
+export function longerRequeueSeconds({ values, seconds }: RatedPeriod): number | undefined {
+  const { requeueAfterSeconds = Infinity, repairWithinSeconds = Infinity } = values;
+  const requeue = shortestSafeRequeueSeconds(values);
+  return requeue > requeueAfterSeconds && requeue < Math.min(seconds, repairWithinSeconds) ? requeue : undefined;
+}
 
 /** Says what the most workers that can be set achieve. */
-export function shortageReason(values: Values, { mostWorkers }: Settings): string {
+function shortageReason(values: Values): string {
   const safe = shortestSafeSeconds(values);
   const result =
     safe === Infinity
       ? "no period is safe, so the controller needs less work"
       : `the period must be at least ${roundedDuration(safe)}`;
-  return `${mostWorkers?.reason} With ${pluralize(values.workers, "worker")}, ${result}.`;
+  return `With ${pluralize(values.workers, "worker")}, ${result}.`;
 }
 
-export function noPeriodReason(values: Values, safe: number, longest: number): string {
+function noPeriodReason({ values, safe, longest }: RatedPeriod): string {
   if (safe === Infinity) {
     const work = values.requeueAfterSeconds === undefined ? "Changes" : "Requeues and changes";
     return `${work} alone need ${percent(baseLoad(values))} of what the controller can do. Up to 70% is safe.`;
@@ -33,12 +72,7 @@ export function noPeriodReason(values: Values, safe: number, longest: number): s
     : `${start}, but above ${roundedDuration(longest)} missed changes wait too long.`;
 }
 
-export function drainReason(
-  values: Values,
-  today: number | undefined,
-  behavior: Behavior,
-  measured: number | undefined,
-): string {
+function drainReason({ values, today, behavior }: RatedPeriod, measured: number | undefined): string {
   const { drainSeconds, drains } = behavior;
   if (drainSeconds === Infinity) return "The queue never becomes empty, even without resyncs.";
   const seen =
@@ -49,17 +83,18 @@ export function drainReason(
   return `${takes} At ${exactDuration(today)}, the next one ${drainSeconds >= today ? "begins" : "can begin"} before it has ended.`;
 }
 
-export function loadReason(values: Values, settings: Settings, period: number, today: number | undefined): string {
+function loadReason(situation: Situation, { values, seconds: period, today }: RatedPeriod): string {
+  const most = mostWorkersOf(situation).count;
   const { utilization, drainSeconds } = predict(values, period);
-  const isThrottled = capacityFor(values, shortestSafeSeconds(values) * 0.99).qps !== undefined;
+  const isThrottled = demandAt(values, shortestSafeSeconds(values) * 0.99).qps !== undefined;
   const blocksChanges = values.resync === "batch" && !values.priorityQueue;
   return [
     `At ${exactDuration(period)}, the ${values.workers === 1 ? "worker is" : "workers are"} busy ${percent(utilization)} of the time.`,
-    today !== undefined && today !== period && workersInstead(values, settings, today),
+    today !== undefined && today !== period && workersInstead(values, most, today),
     blocksChanges && `At any period, a change during a resync waits up to ${roundedDuration(drainSeconds)}.`,
     isThrottled
       ? "The client's rate limit sets the pace, so more workers do not help."
-      : blocksChanges && settings.mostWorkers?.count !== 0 && "More workers shorten that.",
+      : blocksChanges && most > values.workers && "More workers shorten that.",
     values.callBudgetPerSecond !== undefined &&
       `The call budget needs at least ${roundedDuration(budgetSeconds(values))}.`,
   ]
@@ -67,13 +102,14 @@ export function loadReason(values: Values, settings: Settings, period: number, t
     .join(" ");
 }
 
-function workersInstead(values: Values, settings: Settings, today: number): string | false {
-  const { workers, qps } = capacityFor(values, today);
-  const canBeSet = workers > values.workers && workers === allowedWorkers(workers, values.workers, settings);
+function workersInstead(values: Values, most: number, today: number): string | false {
+  const { busyWorkers, qps } = demandAt(values, today);
+  const workers = withMargin(busyWorkers);
+  const canBeSet = workers > values.workers && workers <= most;
   return canBeSet && !qps && `With ${workers} workers, ${exactDuration(today)} would be safe.`;
 }
 
-export function benefitReason(values: Values, period: number): string {
+function benefitReason(values: Values, period: number): string {
   const { syncPeriodSeconds: today, recoveredTriggers, historySeconds, requeueAfterSeconds = Infinity } = values;
   if (requeueAfterSeconds < period) {
     // The budget treats both alike, so they can change places.
@@ -93,6 +129,18 @@ export function benefitReason(values: Values, period: number): string {
   return `A change whose event was lost is found after ${roundedDuration(period / 2)} on average${before}.${off || found}`;
 }
 
-export function percent(share: number): string {
-  return share < 0.01 ? "less than 1%" : `${Math.round(share * 100)}%`;
+/** What could change the rating of the period, and is not known. */
+export function periodGaps({ inputs, measurement }: Situation): readonly string[] {
+  const isMeasured = Object.values(inputs).some(({ source }) => source !== "flag" && source !== "assumed");
+  return [
+    !isMeasured &&
+      !inputs.requeueAfterSeconds &&
+      "Whether the controller polls with RequeueAfter. If so, this answer leaves out that load: set --requeue-after.",
+    measurement.isEstimate === true &&
+      "The number of objects that a real resync enqueues (--objects). Each type in Owns or Watches enqueues the objects once more, and a predicate such as GenerationChangedPredicate drops resyncs.",
+    inputs.objects?.source === ROUND_OF_REQUEUES &&
+      "The number of objects (--objects). One counts twice here if its reconcile writes to it, and so causes another.",
+    !inputs.recoveredTriggers && "How often events are lost (--recovered-triggers).",
+    !inputs.kubeApiQps && inputs.resync?.value === "batch" && "Whether the client has a rate limit (--kube-api-qps).",
+  ].filter((gap) => gap !== false);
 }

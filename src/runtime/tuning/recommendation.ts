@@ -1,316 +1,234 @@
-import { exactDuration, pluralize, roundedDuration } from "../base/index.ts";
-import type { Recommendation } from "./answer.ts";
-import { starvedKeysOf } from "./demand.ts";
-import { type Inputs, inputsFrom, type Measurement, type Values, valuesOf } from "./inputs.ts";
-import {
-  allowedWorkers,
-  limitReasons,
-  perObject,
-  type Settings,
-  settingsOf,
-  withClientLimit,
-} from "./known-controllers.ts";
-import { withinThroughput, withLevers } from "./levers.ts";
-import { workerTimeOf } from "./limit.ts";
-import { MAX_ERROR_SHARE, withHeadroom } from "./load.ts";
-import {
-  baseLoad,
-  type Behavior,
-  capacityFor,
-  mostObjects,
-  predict,
-  resyncWorkSeconds,
-  shortestSafeRequeueSeconds,
-  shortestSafeSeconds,
-} from "./model.ts";
-import {
-  budgetSeconds,
-  DAY,
-  longestSeconds,
-  repairLimitSeconds,
-  WEEK_SECONDS,
-  worthwhileSeconds,
-} from "./period-bounds.ts";
-import { benefitReason, drainReason, loadReason, noPeriodReason, percent, shortageReason } from "./period-reasons.ts";
-import { USUAL_PERIODS } from "./periods.ts";
-import { withRemedy } from "./remedy.ts";
-import { toleratedLoad } from "./tolerance.ts";
+// Turns a plan into the answer that people and programs read. Nothing here decides anything.
+import { exactDuration, roundedDuration } from "../base/index.ts";
+import type { IntervalAdvice, Recommendation } from "./answer.ts";
+import { demandOf, starvedKeysOf, workersFor } from "./demand.ts";
+import type { Measurement } from "./inputs.ts";
+import { requeueSetting } from "./known-controllers.ts";
+import { sumOf } from "./ledger.ts";
+import { notRuledOut, workerTimeOf } from "./limit.ts";
+import { withHeadroom } from "./load.ts";
+import { baseLoad, demandAt, MAX_LOAD, mostObjects, predict, resyncWorkSeconds, withMargin } from "./model.ts";
+import { longerRequeueSeconds, periodGaps } from "./period-reasons.ts";
+import type { RatedPeriod } from "./period.ts";
+import { type Plan, planOf, stateOf } from "./plan.ts";
+import { followsPeriod, reasonsOf } from "./reasons.ts";
+import { assess, type Situation } from "./situation.ts";
+import { askAgainSecondsOf, checksOf, verdictOf } from "./verdict.ts";
 
-const HOUR = 3_600;
-/** controller-runtime's default. */
-const DEFAULT_PERIOD = 10 * HOUR;
-
-/** Decides about the sync period of a controller, and about what limits it. `behaviorOf` can replace the formulas with a simulation. */
+/** Says why a controller is busy and what helps, and rates its sync period. `behaviorOf` can replace the formulas with a simulation. */
 export function recommend(
   controller: string,
   measurement: Measurement,
   behaviorOf: typeof predict = predict,
 ): Recommendation {
-  const settings = withinThroughput(settingsOf(controller, measurement), measurement);
-  const modeled = byModel(withoutAdvice(controller, measurement, settings), measurement, settings, behaviorOf);
-  const marked = measurement.isEstimate ? asEstimate(modeled, settings) : modeled;
-  return withLevers(withRemedy(marked, measurement, settings), measurement, settings);
+  const situation = assess(controller, measurement, behaviorOf);
+  return describePlan(situation, planOf(situation));
 }
 
-/** Only in a standing queue without priorities does a change wait like any key. */
-function changeWaitOf({ work = [], inputs, pressure, queueWaitSeconds }: Measurement): number | undefined {
-  const ofAnyKey = inputs.priorityQueue?.value === false && pressure?.isOverloaded ? queueWaitSeconds : undefined;
-  return work.find(({ cause }) => cause === "changes")?.waitSeconds ?? ofAnyKey;
-}
-
-function withoutAdvice(controller: string, measurement: Measurement, settings: Settings): Recommendation {
-  const { load, pressure, notes = [] } = measurement;
-  const known = perObject(measurement.inputs, settings);
-  const inputs = { ...known, ...assumptions(known, settings), ...known };
-  const missing = measurement.missing.length > 0 ? measurement.missing : missingValues(valuesOf(inputs));
+export function describePlan(situation: Situation, plan: Plan): Recommendation {
+  const { controller, measurement, inputs, ledger, period } = situation;
+  const { pressure } = measurement;
+  const state = stateOf(situation, plan);
+  const decision = decisionOf(situation, plan);
+  const reasons = reasonsOf(situation, plan);
+  const intervals = intervalsOf(situation, plan);
+  const isRated = period !== undefined && followsPeriod(situation, plan);
+  const requeue = period && plan.sizing && plan.remedy === "add-workers" ? longerRequeueSeconds(period) : undefined;
   return {
     controller,
-    decision: "not-enough-data",
-    isEstimate: false,
-    limit: null,
-    staleCaches: [],
-    notRuledOut: [],
+    decision,
+    state,
+    verdict: state && verdictOf(situation, plan, state),
+    remedy: plan.remedy,
+    ledger,
+    checkFirst: checksOf(situation, plan),
+    askAgainSeconds: rounded(askAgainSecondsOf(situation, plan, state)),
+    notKnown: isRated ? periodGaps(situation) : [],
+    isEstimate: isRated && measurement.isEstimate === true,
+    limit: plan.limit,
+    notRuledOut: doubtsOf(situation, plan),
     workerTime: pressure ? workerTimeOf(pressure) : null,
     syncPeriodSeconds: inputs.syncPeriodSeconds?.value ?? null,
-    recommendedSeconds: null,
-    rangeSeconds: null,
-    shortestSafeSeconds: null,
-    drains: null,
-    utilization: null,
-    drainSeconds: null,
-    measuredDrainSeconds: rounded(measurement.drainSeconds),
-    workers: null,
-    requeueAfterSeconds: null,
-    intervals: [],
-    workersNeeded: null,
-    mostObjects: null,
-    reasons: [],
-    apply: null,
+    ...todaysPeriod(period),
+    ...(isRated ? ratedPeriod(situation, period) : unratedPeriod(plan)),
+    workers: workersOf(situation, plan, decision),
+    requeueAfterSeconds: rounded(requeue) ?? requeueOf(intervals),
+    intervals,
+    reasons,
+    apply: settingsFor(situation, plan, intervals).join("\n") || null,
     inputs,
-    missing,
-    waitSeconds: rounded(measurement.waitSeconds),
-    load: withHeadroom(load, inputs.workersLimitRate?.value),
-    work: measurement.work ?? [],
-    changeWaitSeconds: rounded(changeWaitOf(measurement)),
-    queueWaitSeconds: rounded(measurement.queueWaitSeconds),
-    starvedKeys: starvedKeysOf(measurement) ?? null,
-    notes,
+    ...missingOf(situation, plan, decision, reasons),
+    ...measuredOf(situation, plan),
   };
 }
 
-function byModel(
-  unknown: Recommendation,
-  measurement: Measurement,
-  settings: Settings,
-  behaviorOf: typeof predict,
-): Recommendation {
-  const { load } = measurement;
-  const { inputs, missing } = unknown;
-  if (missing.length > 0) return unknown;
+function decisionOf(situation: Situation, plan: Plan): Recommendation["decision"] {
+  const { remedy, qps } = plan;
+  if (remedy === "add-workers" || remedy === "lengthen-interval") return remedy;
+  if (remedy === "skip-own-writes" || remedy === "filter-watch" || remedy === "use-priority-queue")
+    return "change-code";
+  if (situation.period && followsPeriod(situation, plan))
+    return situation.period.seconds === situation.period.today ? "keep" : "change";
+  return qps === undefined ? "not-enough-data" : "add-workers";
+}
 
-  const values = withClientLimit(valuesOf(inputs) as Values, settings);
-  const conflict = conflictIn(values);
-  if (conflict !== undefined) return { ...unknown, missing: [conflict] };
-  const today = values.syncPeriodSeconds || undefined;
-  const predicted = behaviorOf(values, today ?? DEFAULT_PERIOD);
-  // A measurement counts more than the model. A resync is not over before its first reconcile.
-  const behavior = {
-    ...predicted,
-    drainSeconds: Math.max(predicted.drainSeconds, values.reconcileSeconds),
-    drains: predicted.drains && measurement.drainSeconds !== Infinity,
-  };
-  const longest = longestSeconds(values);
-  const tolerated = toleratedMinimum(unknown, values);
-  const safe = Math.max(tolerated ?? shortestSafeSeconds(values), values.reconcileSeconds);
-  const mayShorten = load !== undefined && values.syncPeriodSeconds === undefined && longest >= DAY;
-  const situation = { values, settings, today, safe, longest, behavior, mayShorten };
-  const { reasons, ...advice } = safe > longest ? moreCapacity(situation) : bestPeriod(situation);
+function workersOf({ workers }: Situation, { sizing }: Plan, decision: Recommendation["decision"]): number | null {
+  if (decision === "add-workers") return sizing?.workers ?? workers;
+  return decision === "lengthen-interval" ? (sizing?.workers ?? null) : null;
+}
+
+function todaysPeriod(
+  period: RatedPeriod | undefined,
+): Pick<Recommendation, "shortestSafeSeconds" | "drainSeconds" | "drains" | "utilization"> {
+  const today = period?.today ? period.behavior : undefined;
   return {
-    ...unknown,
-    load: withHeadroom(
-      load,
-      values.workersLimitRate,
-      baseLoad(values) + resyncWorkSeconds(values) / (today ?? Infinity),
-    ),
-    shortestSafeSeconds: rounded(safe),
-    drainSeconds: rounded(behavior.drainSeconds),
-    ...(today && {
-      drains: behavior.drains,
-      utilization: rounded(behavior.utilization),
-      workersNeeded: capacityFor(values, today).workers,
-    }),
-    limit: periodLimit(situation, advice),
-    ...advice,
-    reasons: [drainReason(values, today, behavior, measurement.drainSeconds), ...reasons, ...limitReasons(values)],
-    // Both aim at the usual margin, and would contradict the advice.
-    ...(tolerated !== undefined && { workersNeeded: values.workers, mostObjects: null }),
+    shortestSafeSeconds: rounded(period?.safe),
+    drainSeconds: rounded(period?.behavior.drainSeconds),
+    drains: today?.drains ?? null,
+    utilization: rounded(today?.utilization),
   };
 }
 
-/** The shortest safe period at the tolerated load. Undefined unless the tolerance spares further workers. */
-function toleratedMinimum(answer: Recommendation, values: Values): number | undefined {
-  const period = Math.min(values.syncPeriodSeconds || DEFAULT_PERIOD, longestSeconds(values));
-  const minimum = shortestSafeSeconds(values, toleratedLoad(answer));
-  return minimum <= period && shortestSafeSeconds(values) > longestSeconds(values) ? minimum : undefined;
+type PeriodFields = Pick<Recommendation, "recommendedSeconds" | "rangeSeconds" | "workersNeeded" | "mostObjects">;
+
+function unratedPeriod({ sizing, remedy }: Plan): PeriodFields {
+  const workersNeeded = remedy === "add-workers" && sizing?.basis === "counted" ? sizing.needed : null;
+  return { recommendedSeconds: null, rangeSeconds: null, workersNeeded, mostObjects: null };
 }
 
-/** Marks advice for which no resync has been measured. */
-function asEstimate(answer: Recommendation, settings: Settings): Recommendation {
-  const { decision, syncPeriodSeconds: today } = answer;
-  if (decision === "not-enough-data") return answer;
-  const { objects, reconcileSeconds } = valuesOf(answer.inputs) as Values;
-  const reasons = [
-    `This is an estimate from ${pluralize(objects, "object")} and ${roundedDuration(reconcileSeconds)} per reconcile, because no resync has been measured.`,
-    ...answer.reasons,
-  ];
-  // At the default period, the program has no such line yet.
-  if (decision === "keep" && today)
-    reasons.push("Nothing needs to change. This line sets the period:", settings.period(exactDuration(today)));
-  return { ...answer, isEstimate: true, reasons };
+function ratedPeriod(situation: Situation, period: RatedPeriod): PeriodFields {
+  const { values, today, seconds, range, isTolerated } = period;
+  const needed = today ? withMargin(demandAt(values, today).busyWorkers) : null;
+  return {
+    recommendedSeconds: range ? seconds : null,
+    rangeSeconds: range ? [rounded(range[0]) ?? 0, rounded(range[1]) ?? 0] : null,
+    // Both aim at the usual margin, and would contradict a tolerated load.
+    workersNeeded: isTolerated ? values.workers : needed,
+    mostObjects: range && !isTolerated ? mostObjectsOf(situation, period) : null,
+  };
 }
 
-function assumptions({ reconcileSeconds, kubeApiQps, callBudgetPerSecond }: Inputs, { defaults }: Settings): Inputs {
-  return inputsFrom("assumed", {
-    workers: 1,
-    changeSeconds: reconcileSeconds?.value,
-    changesPerSecond: 0,
-    errorShare: 0,
-    resync: "batch",
-    priorityQueue: true,
-    callsPerReconcile: (kubeApiQps ?? callBudgetPerSecond) && 1,
-    historySeconds: WEEK_SECONDS,
-    externalDrift: false,
-    ...defaults,
-    ...(kubeApiQps && { kubeApiBurst: Math.ceil(kubeApiQps.value) }),
+/** The model takes most intervals for changes, but they grow with the objects. */
+function mostObjectsOf(situation: Situation, { values, seconds }: RatedPeriod): number {
+  const modeled = mostObjects(values, seconds);
+  const demand = values.requeueAfterSeconds === undefined ? demandOf(situation, seconds) : undefined;
+  if (!demand) return modeled;
+  const growth = (MAX_LOAD * values.workers - demand.otherWorkers) / sumOf(demand.periodic, workersFor);
+  return Math.min(modeled, Math.floor(Math.max(1, growth) * values.objects));
+}
+
+function intervalsOf({ settings }: Situation, { intervals }: Plan): readonly IntervalAdvice[] {
+  return (intervals?.changes ?? []).map(({ today: { cause, name, seconds, isDerived, isOverridden }, ...next }) => {
+    const duration = exactDuration(next.seconds);
+    const overridden = `// Raise the ${name} interval to at least ${duration} where its delay is set, such as in each object. Its declared duration isn't used.`;
+    const ofRequeue = isOverridden ? overridden : requeueSetting(duration, name, settings);
+    const apply = cause === "resyncs" ? settings.period(duration) : ofRequeue;
+    return { cause, name, seconds: isDerived ? null : seconds, recommendedSeconds: next.seconds, apply };
   });
 }
 
-function missingValues(values: Partial<Values>): readonly string[] {
-  const { objects, reconcileSeconds, errorShare = 0, externalDrift, repairWithinSeconds, syncPeriodSeconds } = values;
-  if (objects === 0)
-    return ["Objects. Without any, every period works. To plan ahead, set --objects to the number that you expect."];
+function requeueOf(intervals: readonly IntervalAdvice[]): number | null {
+  return intervals.find(({ cause }) => cause === "requeues")?.recommendedSeconds ?? null;
+}
+
+/** The lines to paste. */
+function settingsFor(situation: Situation, plan: Plan, intervals: readonly IntervalAdvice[]): readonly string[] {
+  const { settings, workers, period } = situation;
+  const { remedy, sizing, qps, obstacle, periodSeconds } = plan;
+  if (remedy === "skip-own-writes" || remedy === "filter-watch") return filtersFor(situation, plan);
+  if (remedy === "use-priority-queue") return [settings.priorityQueue].filter((line) => line !== undefined);
+  const isOfIntervals = remedy === "lengthen-interval";
+  const setsPeriod = !isOfIntervals && period && periodSeconds !== period.today && !period.mayShorten;
   return [
-    objects === undefined && "The number of objects. Set --objects, or measure it with --prometheus.",
-    reconcileSeconds === undefined &&
-      "The duration of a reconcile. Set --reconcile-time, or measure it with --prometheus.",
-    errorShare > MAX_ERROR_SHARE &&
-      `Normal reconciles: ${percent(errorShare)} fail overall. Fix the errors first. If they are fixed, set --history to the time since then.`,
-    externalDrift === true &&
-      !repairWithinSeconds &&
-      !syncPeriodSeconds &&
-      "How long drift in the external system may last. Set --repair-within.",
-  ].filter((text) => text !== false);
+    ...(isOfIntervals ? intervals.map(({ apply }) => apply) : []),
+    sizing && sizing.workers > workers && settings.workers(sizing.workers),
+    qps && settings.qps(qps, obstacle && 2 * qps),
+    setsPeriod && periodSeconds && settings.period(exactDuration(periodSeconds)),
+  ].filter((line) => typeof line === "string");
 }
 
-/** Returns why no number of workers meets the requirements. */
-function conflictIn(values: Values): string | undefined {
-  const longest = longestSeconds(values);
-  const limit = `the period must not exceed ${roundedDuration(longest)} (see --repair-within)`;
-  if (values.reconcileSeconds > longest)
-    return `Faster reconciles. One takes ${roundedDuration(values.reconcileSeconds)}, but ${limit}.`;
-  const budget = budgetSeconds(values);
-  return budget > longest
-    ? `A larger --call-budget. This one needs a period of ${roundedDuration(budget)}, but ${limit}.`
-    : undefined;
+function filtersFor({ settings, measurement }: Situation, { remedy, waste }: Plan): readonly string[] {
+  const type = waste?.name ?? "its objects";
+  if (remedy === "filter-watch")
+    return [`// Add a predicate to the watch of ${type} that passes only changes to what the controller reads.`];
+  // On a core type, which has no generation, the filter drops nothing or everything. It would also stop a controller that takes steps.
+  const filter = measurement.loopingObjects && type.includes(".") ? settings.generationFilter : undefined;
+  return [
+    `// Write ${type} only when something other than a timestamp has changed.`,
+    ...(filter ? [`${filter}  // or this on the watch of ${type}, if only the status changes`] : []),
+  ];
 }
 
-interface Situation {
-  readonly values: Values;
-  readonly settings: Settings;
-  /** Undefined if it is unknown, or if resyncs are off. All periods are seconds. */
-  readonly today: number | undefined;
-  readonly safe: number;
-  readonly longest: number;
-  readonly behavior: Behavior;
-  /** The controller runs with an unknown period, and nothing requires a shorter one. */
-  readonly mayShorten: boolean;
+function doubtsOf(
+  { measurement: { pressure, load } }: Situation,
+  { limit, obstacle, sizing }: Plan,
+): readonly string[] {
+  if (!pressure) return [];
+  if (limit !== "workers")
+    return obstacle?.qps && pressure.process.inLimiter === undefined ? notRuledOut(pressure) : [];
+  const mayBeResyncs =
+    sizing?.basis === "hidden" && load?.parts.some(({ causes, share }) => share >= 0.5 && causes.includes("resyncs"));
+  const ofPeriod = mayBeResyncs
+    ? ["A sync period that is too short. To check it, set --sync-period and --objects."]
+    : [];
+  return [...notRuledOut(pressure), ...ofPeriod];
 }
 
-type Advice = Partial<Recommendation> & Pick<Recommendation, "decision" | "reasons">;
+function missingOf(
+  { missing, measurement }: Situation,
+  { obstacle, remedy }: Plan,
+  decision: Recommendation["decision"],
+  reasons: readonly string[],
+): Pick<Recommendation, "missing" | "waitSeconds"> {
+  if (decision !== "not-enough-data") return { missing: [], waitSeconds: null };
+  if (obstacle) return { missing: [`Normal reconciles. ${obstacle.evidence}`], waitSeconds: null };
+  if (remedy === "raise-limit") return { missing: reasons.slice(-1), waitSeconds: null };
+  const lacking = missing.length > 0 ? missing : ["Normal reconciles. The controller is starting, or many fail."];
+  return { missing: lacking, waitSeconds: rounded(measurement.waitSeconds) };
+}
 
-function bestPeriod({ values, settings, today, safe, longest, behavior, mayShorten }: Situation): Advice {
-  const { historySeconds } = values;
-  const shortest = Math.max(safe, Math.min(worthwhileSeconds(values), longest));
-  // A short history is a weak reason for a change. It weakens neither the minimum nor what the user requires.
-  const doubt = historySeconds < DAY ? 1.5 : historySeconds < WEEK_SECONDS ? 1.2 : 1.1;
-  const isKept =
-    today !== undefined &&
-    behavior.drains &&
-    today >= Math.max(shortest / doubt, safe, budgetSeconds(values)) &&
-    today <= Math.min(longest * doubt, repairLimitSeconds(values));
-  const distance = (period: number): number => Math.abs(Math.log(period / (today ?? DEFAULT_PERIOD)));
-  const fitting = USUAL_PERIODS.filter(
-    (usual) => usual >= shortest && usual <= longest && (behavior.drains || usual > (today ?? 0)),
-  );
-  const period = isKept
-    ? today
-    : (fitting.toSorted((a, b) => distance(a) - distance(b))[0] ??
-      wholeUnits(longest, Math.max(safe, budgetSeconds(values))));
+type MeasuredFields = "staleCaches" | "measuredDrainSeconds" | "load" | "work" | "starvedKeys" | "notes";
+
+function measuredOf(
+  situation: Situation,
+  { limit, sizing }: Plan,
+): Pick<Recommendation, MeasuredFields | "changeWaitSeconds" | "queueWaitSeconds"> {
+  const { measurement, period, values, workers } = situation;
+  const { work = [], queueWaitSeconds } = measurement.counted ?? {};
+  const modeled = period && baseLoad(period.values) + resyncWorkSeconds(period.values) / (period.today ?? Infinity);
+  const demand = sizing?.basis === "counted" ? sizing.busyWorkers / workers : modeled;
   return {
-    decision: period === today ? "keep" : "change",
-    recommendedSeconds: period,
-    rangeSeconds: [rounded(shortest) ?? 0, rounded(longest) ?? 0],
-    mostObjects: mostObjects(values, period),
-    apply: period === today || mayShorten ? null : settings.period(exactDuration(period)),
-    reasons: [
-      loadReason(values, settings, period, today),
-      benefitReason(values, period),
-      ...(mayShorten
-        ? ["Keep today's period unless it is below the range. Set --sync-period to have it checked."]
-        : []),
-    ],
+    staleCaches: limit === "cache" ? (measurement.cacheWaits?.caches ?? []) : [],
+    measuredDrainSeconds: rounded(measurement.drainSeconds),
+    load: withHeadroom(measurement.load, values.workersLimitRate, demand),
+    work,
+    changeWaitSeconds: rounded(changeWaitOf(measurement)),
+    queueWaitSeconds: rounded(queueWaitSeconds),
+    starvedKeys: starvedKeysOf(measurement) ?? null,
+    notes: [...(measurement.notes ?? []), ...notesOn(situation)],
   };
 }
 
-/** Rounds down to minutes, or else to seconds, as long as that is not below `least`. */
-function wholeUnits(seconds: number, least: number): number {
-  return (
-    [60, 1].map((unit) => Math.floor(seconds / unit) * unit).find((whole) => whole > 0 && whole >= least) ?? seconds
-  );
+/** Only in a standing queue without priorities does a change wait like any key. */
+function changeWaitOf({ counted, inputs, pressure }: Measurement): number | undefined {
+  const isLikeAny = inputs.priorityQueue?.value === false && pressure?.isOverloaded;
+  const ofAnyKey = isLikeAny ? counted?.queueWaitSeconds : undefined;
+  return counted?.work.find(({ cause }) => cause === "changes")?.waitSeconds ?? ofAnyKey;
 }
 
-function periodLimit({ today, safe, behavior }: Situation, { recommendedSeconds }: Partial<Advice>): "period" | null {
-  const isLonger = today !== undefined && (recommendedSeconds ?? 0) > today;
-  return isLonger && (today < safe || !behavior.drains) ? "period" : null;
-}
-
-/** No period is both safe and short enough. */
-function moreCapacity({ values, settings, today, safe, longest, mayShorten }: Situation): Advice {
-  const period = today !== undefined && today <= longest ? today : wholeUnits(Math.min(longest, DEFAULT_PERIOD), 0);
-  const capacity = capacityFor(values, period);
-  const allowed = allowedWorkers(capacity.workers, values.workers, settings);
-  const isEnough = allowed >= capacity.workers;
-  const requeue = longerRequeueSeconds(values, period);
-  const remedies = [
-    capacity.workers > values.workers && `${capacity.workers} workers`,
-    capacity.qps && `a client rate limit of ${capacity.qps} calls per second`,
-  ];
-  const lines = [
-    allowed > values.workers && settings.workers(allowed),
-    capacity.qps && settings.qps(capacity.qps),
-    isEnough && !mayShorten && period !== today && settings.period(exactDuration(period)),
-  ];
-  const alternative =
-    requeue && capacity.qps ? ` Or requeue less often: after more than ${roundedDuration(requeue)}.` : "";
-  return {
-    decision: "add-workers",
-    limit: capacity.qps ? "rate-limiter" : "workers",
-    workers: allowed,
-    requeueAfterSeconds: rounded(requeue),
-    apply: lines.filter(Boolean).join("\n") || null,
-    reasons: [
-      noPeriodReason(values, safe, longest),
-      `With ${remedies.filter(Boolean).join(" and ")}, ${exactDuration(period)} is safe.${alternative}`,
-      ...(isEnough ? [] : [shortageReason({ ...values, workers: allowed, kubeApiQps: 0 }, settings)]),
-    ],
-  };
-}
-
-/** The requeue interval that helps instead of more capacity, if there is one. */
-function longerRequeueSeconds(values: Values, period: number): number | undefined {
-  const { requeueAfterSeconds = Infinity, repairWithinSeconds = Infinity } = values;
-  const requeue = shortestSafeRequeueSeconds(values);
-  return requeue > requeueAfterSeconds && requeue < Math.min(period, repairWithinSeconds) ? requeue : undefined;
+function notesOn(situation: Situation): readonly string[] {
+  const { measurement, inputs, period } = situation;
+  const { pressure, load, slowestSeconds = 0 } = measurement;
+  if (!pressure) return [];
+  const isPlanned = inputs.objects?.source === "flag" && period?.range !== undefined;
+  const hangs = pressure.isOverloaded && Boolean(load?.hangingWorkers);
+  return [
+    isPlanned &&
+      pressure.requeueShare >= 0.5 &&
+      !demandOf(situation, period.seconds) &&
+      "Most reconciles requeue. Set --requeue-after, or the forecast takes them for changes, which do not grow with the objects.",
+    hangs && `A worker has been stuck in one reconcile for ${roundedDuration(slowestSeconds)}.`,
+  ].filter((note) => note !== false);
 }
 
 /** More digits would claim a precision that the inputs do not have. */

@@ -109,9 +109,9 @@ describeReal("stalewatch tune names the limit", TOOLS, () => {
     const tune = (...flags: string[]): ReturnType<typeof stalewatch> =>
       stalewatch("tune", "--prometheus", prometheus.url, ...flags);
     await eventually("an estimate", async () => (await tune("orders")).code === 0, PATIENCE);
-    const [{ stdout }, rows] = [await tune("orders"), await syncPeriodRows(prometheus)];
+    const [{ stdout }, rows] = [await tune("orders", "--details"), await syncPeriodRows(prometheus)];
     console.log([stdout, (await tune()).stdout, ...rows].join("\n"));
-    expect(stdout).toMatch(/^--sync-period: keep 10h +\(estimate: [^]* 100 objects and 2\d\dms per reconcile/);
+    expect(stdout).toMatch(/^--sync-period: keep 10h +\(estimate: [^]* 100 objects and 2\d\dms per reconcile/m);
     expect(rows).toEqual([
       expect.stringMatching(/Objects: 100 \| Work per resync: 1[01]\S* s \| Period: 10 hours \| Recommended: 10 hours/),
     ]);

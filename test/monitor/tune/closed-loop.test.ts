@@ -66,3 +66,66 @@ test.each(SEEDS)("the queue of controller %i drains within three changes, and no
   }
   expect(state.drains, story.join("\n")).toBe(true);
 });
+
+const FAULTS = {
+  "a hot loop": (pick) => ({
+    objects: [...objectsOf(pick(1, 3, 12, 60), pick(0.2, 0.5, 1)).map(looping), ...objectsOf(pick(0, 5, 50), 0.2)],
+  }),
+  "a noisy watch": (pick) => ({ objects: objectsOf(pick(40, 60, 300), pick(0.5, 1)), noiseSeconds: pick(1, 4) }),
+  "a slow object": (pick) => ({
+    objects: [...objectsOf(1, pick(45, 60, 120), "Slow"), ...objectsOf(pick(20, 100), 0.1)],
+    intervals: { Slow: pick(20, 30) },
+    workers: 1,
+    changesPerSecond: 0.2,
+  }),
+  "a long start": (pick) => ({ objects: objectsOf(pick(2_500, 4_000), 0.5), workers: 1 }),
+};
+
+function looping(object) {
+  return { ...object, loops: true };
+}
+
+function faultySetup(random, fault) {
+  const pick = (...values) => values[Math.floor(random() * values.length)];
+  const usual = { intervals: {}, workers: pick(1, 2, 4), period: 36_000, changesPerSecond: pick(0.02, 0.1) };
+  return { ...usual, hasPriorities: pick(true, false), hasPackage: pick(true, true, false), ...FAULTS[fault](pick) };
+}
+
+/** Does what the answer says, beginning with its checks. Each fix works only on the fault that the answer names. */
+function fixed(setup, { remedy, checkFirst, ledger, workers }) {
+  const isTold = (wanted, check) => remedy === wanted || checkFirst.some((text) => text.includes(check));
+  if (setup.objects.some(({ loops }) => loops) && isTold("skip-own-writes", "hot loop"))
+    return { ...setup, objects: setup.objects.map((object) => ({ ...object, loops: false })) };
+  const namesNoise = remedy !== "filter-watch" || ledger.entries[0].name === "configmaps";
+  if (setup.noiseSeconds && namesNoise && isTold("filter-watch", "noisy watch")) return { ...setup, noiseSeconds: 0 };
+  if (remedy === "use-priority-queue") return { ...setup, hasPriorities: true };
+  return remedy === "add-workers" ? { ...setup, workers } : undefined;
+}
+
+const FAULTY = SEEDS.map((seed) => [Object.keys(FAULTS)[seed % 4], seed]);
+
+test.each(FAULTY)("following the advice for %s (%i) ends it, and never increases useless work", async (fault, seed) => {
+  const random = seededRandom(seed);
+  const controller = new SimulatedController(random);
+  let setup = faultySetup(random, fault);
+  const story = [JSON.stringify({ ...setup, objects: setup.objects.length })];
+  const states = [];
+  for (let changes = 0; setup && changes <= 2; changes += 1) {
+    let state = controller.run(setup, 5);
+    let answer = await controller.tune();
+    // Five minutes are too few for reconciles that take two.
+    if (answer.askAgainSeconds !== null || random() < 0.5) {
+      state = controller.run(setup, 15);
+      answer = await controller.tune();
+    }
+    story.push(`${setup.workers} workers, ${JSON.stringify(state)}: ${answer.verdict}`);
+    expect(state.useless, story.join("\n")).toBeLessThanOrEqual(states.at(-1)?.useless ?? Infinity);
+    expect(answer.workers ?? 0, story.join("\n")).toBeLessThanOrEqual(Math.max(setup.objects.length, setup.workers));
+    if (fault === "a long start") expect([answer.state, answer.workers], story.join("\n")).toEqual(["starting", null]);
+    states.push(state);
+    setup = fixed(setup, answer);
+  }
+  expect(setup, story.join("\n")).toBeUndefined();
+  expect(states.at(-1).useless, story.join("\n")).toBe(0);
+  if (fault === "a slow object") expect(states.at(-1).changeWait, story.join("\n")).toBeLessThan(5);
+});

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { renderRanking } from "../../../src/cli/tables/ranking.ts";
-import { renderRecommendation } from "../../../src/cli/tables/tune.ts";
+import { renderDetails, renderRecommendation } from "../../../src/cli/tables/tune.ts";
 import { measureWithPrometheus, type QueryOptions, type QueueScrape } from "../../../src/monitor/tune/index.ts";
 import { type Inputs, inputsFrom, recommend, type Recommendation } from "../../../src/runtime/tuning/index.ts";
 import { samplesOf } from "./fake-prometheus.ts";
@@ -35,12 +35,12 @@ async function tune(history: readonly QueueScrape[], gauges: Gauges = {}, given:
   };
   const measured = await measureWithPrometheus("orders", given, { query, selector: "", historySeconds: 86_400 });
   const answer = recommend("orders", measured);
-  expect(renderRecommendation(answer)).not.toMatch(/NaN|undefined|null|Infinity/);
+  expect(renderRecommendation(answer, true)).not.toMatch(/NaN|undefined|null|Infinity/);
   return answer;
 }
 
 function textOf(answer: Recommendation): string {
-  return renderRecommendation(answer).replaceAll(/\s+/g, " ");
+  return renderDetails(answer).replaceAll(/\s+/g, " ");
 }
 
 function rankingOf(answer: Recommendation): string {

@@ -23,11 +23,10 @@ function after(...lives) {
 }
 
 describe("a controller that polls too much", () => {
-  it("gets the wait of a change, both levers, and where the time goes, as the guide shows", async () => {
+  it("gets a verdict, both levers, and where the time goes, as the guide shows", async () => {
     const text = renderRecommendation(await after(TWO_INTERVALS).tune());
     const guide = readFileSync("docs/sync-period.md", "utf8");
-    expect(guide).toContain(text.slice(0, text.indexOf("Not ruled out")));
-    expect(guide).toContain(text.slice(text.indexOf("CAUSE")));
+    expect(guide).toContain(text);
   });
 
   it.each([true, false])("is as busy as forecast with the longer interval (package: %s)", async (hasPackage) => {
@@ -53,12 +52,12 @@ describe("a controller that polls too much", () => {
       const answer = await after({}).tune({}, dropped);
       expect(answer.workers).toBeGreaterThanOrEqual(12);
       expect(answer.workers).toBeLessThan(17);
-      expect(renderRecommendation(answer)).not.toMatch(/NaN|undefined|Infinity|null/);
+      expect(renderRecommendation(answer, true)).not.toMatch(/NaN|undefined|Infinity|null/);
     },
   );
 
   it("gets no setting from too little history", async () => {
-    expect(await after({ minutes: 8 }).tune()).toMatchObject({ apply: null, intervals: [], waitSeconds: 120 });
+    expect(await after({ minutes: 2 }).tune()).toMatchObject({ apply: null, intervals: [], state: "starting" });
   });
 
   it("gets a bounded step, and the rest once workers have helped", async () => {
@@ -143,7 +142,7 @@ describe("a period that is not exported", () => {
 
 it("tells a calm plain controller that it keeps up, and takes no wait of a resync for that of a change", async () => {
   const calm = { intervals: {}, period: 300, workers: 10, hasPackage: false, hasPriorities: false, minutes: 15 };
-  expect(renderRecommendation(await after(calm).tune())).toMatch(/^A key waits[^]*has kept up/);
+  expect(renderRecommendation(await after(calm).tune(), true)).toMatch(/has kept up[^]*A key waits/);
   expect(renderRecommendation(await after({ ...calm, workers: 1 }).tune())).not.toContain("has kept up");
 });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { renderRanking } from "../../../src/cli/tables/ranking.ts";
-import { renderRecommendation } from "../../../src/cli/tables/tune.ts";
+import { renderDetails, renderRecommendation } from "../../../src/cli/tables/tune.ts";
 import { measureWithPrometheus, type PromQuery, rankControllers } from "../../../src/monitor/tune/index.ts";
 import { recommend, type Recommendation } from "../../../src/runtime/tuning/index.ts";
 
@@ -68,7 +68,7 @@ function prometheus(changes: Metrics, scrapes = 20, names = ["orders"]): PromQue
 async function tune(changes: Metrics, scrapes = 20, name = "orders"): Promise<Recommendation> {
   const options = { query: prometheus(changes, scrapes), selector: "", historySeconds: 30 * 86_400 };
   const answer = recommend(name, await measureWithPrometheus(name, {}, options));
-  expect(renderRecommendation(answer)).not.toMatch(/NaN|undefined|null|Infinity/);
+  expect(renderRecommendation(answer, true)).not.toMatch(/NaN|undefined|null|Infinity/);
   return answer;
 }
 
@@ -98,7 +98,7 @@ describe("a controller whose cache is 45 s late", () => {
   it("gets no workers, unlike one whose reconciles are that slow for another reason", async () => {
     const answer = await tune(readYourWrites);
     expect(answer).toMatchObject({ limit: "cache", workers: null, apply: null, workerTime: { cache: 0.999 } });
-    expect(renderRecommendation(answer).replaceAll(/\s+/g, " ")).toMatch(
+    expect(renderDetails(answer).replaceAll(/\s+/g, " ")).toMatch(
       /^Limit: cache \(more workers do not help\).* 45s per reconcile\..*stalewatch lag.*Time in reconciles: 100% cache;/,
     );
     expect(await tune({ ...readYourWrites, [READ_WAITS]: 0 })).toMatchObject({
@@ -215,8 +215,8 @@ describe("an overloaded controller", () => {
   it("gets the flags of kube-controller-manager, which exports neither workers nor errors", async () => {
     const answer = await tune({ ...THROTTLED, [WORKERS]: undefined, [ERRORS]: undefined, 409: 8 }, 20, "deployment");
     expect(answer).toMatchObject({ workers: 5, workerTime: { rateLimiter: 0.892, apiServer: 0.06, cpu: 0.01 } });
-    expect(renderRecommendation(answer)).toMatch(
-      /^Raise the client's rate limit[^]*\n {2}--kube-api-qps=100 --kube-api-burst=200 /,
+    expect(renderRecommendation(answer, true)).toMatch(
+      /\n {2}--kube-api-qps=100 --kube-api-burst=200 [^]*\nRaise the client's rate limit/,
     );
   });
 
@@ -245,7 +245,7 @@ describe("an overloaded controller", () => {
     const ranking = await rankControllers({}, { query, selector: "", historySeconds: 3_600 });
     expect(ranking.controllers).toMatchObject([{ limit: "workers", apply }]);
     expect(renderRanking(ranking)).toContain(apply ? "workers: 2 -> 9" : "no more workers can be set");
-    expect(ranking.controllers.map(renderRecommendation).join("")).toMatch(
+    expect(ranking.controllers.map(renderDetails).join("")).toMatch(
       apply ? /^Workers: 2 -> 9/ : /^Workers: 2, and no more can be set[^]*upgrade to\s+1\.32/,
     );
   });
@@ -293,8 +293,9 @@ describe("an overloaded controller", () => {
     },
   );
 
-  it("needs 20 scrapes", async () => {
-    expect(await tune(THROTTLED, 19)).toMatchObject({ limit: null, decision: "not-enough-data" });
+  it("needs three minutes, and says when those are over", async () => {
+    expect(await tune(THROTTLED, 5)).toMatchObject({ limit: null, state: "catching-up", askAgainSeconds: 60 });
+    expect(await tune(THROTTLED, 7)).toMatchObject({ limit: "rate-limiter", state: "overloaded" });
   });
 
   it("gets advice after a long calm, and none once the queue is empty", async () => {
@@ -356,7 +357,7 @@ it("leaves out internal queues and those of the sidecar", async () => {
   const query = prometheus(CALM, 20, ["orders", "jobs", "DynamicCABundle-client-ca-bundle"]);
   const ranking = await rankControllers({}, { query, selector: "", historySeconds: 3_600 });
   expect(ranking.leftOut).toEqual(["DynamicCABundle-client-ca-bundle", "jobs"]);
-  expect(renderRanking(ranking)).toMatch(/^0 of 1 controller needs a change\.\n\n1 controller keeps up/);
+  expect(renderRanking(ranking)).toMatch(/^0 of 1 controller needs a change\.\n[^]*\n1 controller keeps up/);
 });
 
 describe("a controller that exports its sync period", () => {

@@ -1,7 +1,7 @@
 // One change must be enough for a controller whose requeues keep its first list from the only worker.
 import { describe, expect, it } from "vitest";
 import { renderRanking } from "../../../src/cli/tables/ranking.ts";
-import { renderRecommendation } from "../../../src/cli/tables/tune.ts";
+import { renderDetails, renderRecommendation } from "../../../src/cli/tables/tune.ts";
 import { measureHistory } from "../../../src/monitor/tune/history.ts";
 import { seededRandom } from "../../../src/runtime/base/index.ts";
 import type { Recommendation } from "../../../src/runtime/tuning/index.ts";
@@ -34,7 +34,7 @@ describe("after a change of the workers", () => {
     const answer = await after([1, 30], [9, minutes]);
     expect(answer).toMatchObject({ apply: null, waitSeconds: (10 - minutes) * 60 });
     expect(answer.load?.headroom).toBeCloseTo(0.28, 1);
-    expect(rankingOf(answer)).toContain(`ask again in ${10 - minutes}m`);
+    expect(rankingOf(answer).includes("ask again in 90s")).toBe(minutes === 2);
     expect(rankingOf(answer)).not.toContain("hanging");
   });
 
@@ -74,15 +74,15 @@ it.each([0, 3])(
 );
 
 describe("objects that stay queued", () => {
-  it.each([6, 20])("come first in the answer after %i minutes", async (minutes) => {
-    expect(renderRecommendation(await after([1, minutes]))).toMatch(/^About 16\d objects stay in the queue/);
+  it.each([6, 20])("are part of the verdict after %i minutes", async (minutes) => {
+    expect(renderRecommendation(await after([1, minutes]))).toMatch(/About\s16\d\sobjects\sstay/);
   });
 
   it.each<Life>([
     [1, 20, { prefersRequeues: false }],
     [10, 20],
   ])("are not reported if each has its turn with %i workers", async (...life) => {
-    expect(renderRecommendation(await after(life))).toMatch(/^A key waits/);
+    expect(renderDetails(await after(life))).toMatch(/- A key waits/);
   });
 });
 

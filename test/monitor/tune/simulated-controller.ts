@@ -5,10 +5,14 @@ import { inputsFrom, recommend } from "../../../src/runtime/tuning/index.ts";
 
 const SCRAPE_SECONDS = 30;
 const PRECEDENCE = ["change", "first_list", "requeue", "resync"];
+const OWN_WRITE = "origin=own_write group=example.com resource=orders";
+const SPEC = "origin=spec group=example.com resource=orders";
+const NOISE = "origin=event group= resource=configmaps";
 
 /**
  * `setup` has `objects` with their `seconds` and `interval`, the `intervals` by name, `workers`, `period`, `changesPerSecond`, the `limit`
  * of an external API in calls per second, `hasPriorities`, `prefersRequeues`, `dropsResyncs` and `hasPackage`.
+ * An object that `loops` writes its status in each reconcile. Every `noiseSeconds`, an unrelated ConfigMap enqueues all objects.
  */
 class Process {
   now = 0;
@@ -17,6 +21,8 @@ class Process {
   counters = new Map();
   running = 0;
   nextCall = 0;
+  useless = 0;
+  changeWaits = [];
 
   constructor(setup, random) {
     this.setup = setup;
@@ -25,6 +31,7 @@ class Process {
     for (const object of this.objects) this.add(object, "first_list");
     if (!setup.dropsResyncs) this.after(2 * setup.period, () => this.resync());
     if (setup.changesPerSecond) this.change();
+    if (setup.noiseSeconds) this.noise();
   }
 
   after(seconds, run) {
@@ -46,14 +53,22 @@ class Process {
     this.after(this.setup.period, () => this.resync());
   }
 
+  noise() {
+    this.after(this.setup.noiseSeconds, () => {
+      for (const object of this.objects) this.add(object, "change", NOISE);
+      this.noise();
+    });
+  }
+
   change() {
     this.after(-Math.log(1 - this.random()) / this.setup.changesPerSecond, () => {
-      this.add(this.objects[Math.floor(this.random() * this.objects.length)], "change");
+      this.add(this.objects[Math.floor(this.random() * this.objects.length)], "change", SPEC);
       this.change();
     });
   }
 
-  add(object, cause) {
+  add(object, cause, origin) {
+    if (origin && (!object.origin || object.origin === OWN_WRITE)) object.origin = origin;
     if (!object.cause) this.count("workqueue_adds_total");
     else if (PRECEDENCE.indexOf(object.cause) <= PRECEDENCE.indexOf(cause)) return;
     Object.assign(object, { cause, since: this.now });
@@ -68,12 +83,18 @@ class Process {
   }
 
   start(object) {
-    const { cause, since, due, interval } = object;
+    const { cause, since, due, interval, origin } = object;
     this.timers.delete(object.timer);
     if (due !== undefined)
       this.count(`requeues_total interval=${interval} outcome=${due <= this.now ? "fired" : "superseded"}`);
     if (due <= this.now) this.observe("requeue_lateness_seconds", this.now - due, ` interval=${interval}`);
-    Object.assign(object, { cause: undefined, due: undefined, isRunning: true });
+    Object.assign(object, {
+      cause: undefined,
+      origin: undefined,
+      due: undefined,
+      isRunning: true,
+      startedAt: this.now,
+    });
     this.running += 1;
     this.nextCall = Math.max(this.now, this.nextCall + 1 / (this.setup.limit ?? Infinity));
     const seconds = this.nextCall - this.now + object.seconds * (0.8 + 0.4 * this.random());
@@ -85,8 +106,19 @@ class Process {
       this.count(`stalewatch_work_seconds_total ${labels}`, seconds);
       this.count(`stalewatch_work_wait_seconds_total ${labels}`, wait);
       this.observe("workqueue_work_duration_seconds", seconds);
+      if (origin) this.count(`stalewatch_change_reconciles_total ${origin}`);
+      if (origin) this.count(`stalewatch_change_seconds_total ${origin}`, seconds);
+      if (origin === OWN_WRITE || origin === NOISE) this.useless += 1;
+      if (origin === OWN_WRITE) object.streak = (object.streak ?? 0) + 1;
+      if (cause === "change") this.changeWaits.push(wait);
+      if (object.loops) this.write(object);
       this.end(Object.assign(object, { isRunning: false, took: seconds }));
     });
+  }
+
+  write(object) {
+    this.count("writes");
+    this.add(object, "change", OWN_WRITE);
   }
 
   end(object) {
@@ -111,7 +143,7 @@ class Process {
         }
       }
       const next = this.timers.peek();
-      if (!next || next.order > end) return;
+      if (!next || next.order > end) return void (this.now = end);
       this.now = next.order;
       this.timers.pop();
       next.key();
@@ -123,7 +155,13 @@ class Process {
     const all = Object.entries({
       workqueue_work_duration_seconds_sum: 0,
       workqueue_work_duration_seconds_count: 0,
+      writes: 0,
       ...Object.fromEntries(this.counters),
+      workqueue_longest_running_processor_seconds: Math.max(
+        0,
+        ...this.objects.map(({ isRunning, startedAt }) => (isRunning ? this.now - startedAt : 0)),
+      ),
+      stalewatch_write_loop_objects: this.objects.filter(({ streak }) => streak >= 12).length,
       workqueue_depth: this.queues[0].size + this.queues[1].size,
       controller_runtime_reconcile_errors_total: 0,
       controller_runtime_max_concurrent_reconciles: this.setup.workers,
@@ -143,7 +181,10 @@ export class SimulatedController {
     this.random = random;
   }
 
-  /** Restarts the controller. Returns the busy share of its workers in the second half of the time, and whether the queue drained then. */
+  /**
+   * Restarts the controller. Returns the busy share of its workers in the second half of the time, and whether the queue drained then.
+   * `useless` counts the reconciles per second that only loops and noise triggered.
+   */
   run(setup, minutes = 40) {
     this.setup = setup;
     const process = new Process(setup, this.random);
@@ -155,7 +196,9 @@ export class SimulatedController {
     const half = this.scrapes.slice(-minutes - 1);
     const work = half.at(-1).workqueue_work_duration_seconds_sum - half[0].workqueue_work_duration_seconds_sum;
     const busy = work / (minutes * SCRAPE_SECONDS * setup.workers);
-    return { busy, drains: busy < 0.95 && half.some((scrape) => scrape.workqueue_depth === 0) };
+    const drains = busy < 0.95 && half.some((scrape) => scrape.workqueue_depth === 0);
+    const changeWait = process.changeWaits.reduce((sum, wait) => sum + wait, 0) / process.changeWaits.length;
+    return { busy, drains, useless: process.useless / (minutes * 60), changeWait };
   }
 
   /** Prometheus lacks the metrics that match `dropped`. */
@@ -179,9 +222,11 @@ export class SimulatedController {
       }));
       return series.filter(({ labels }) => new RegExp(`^(${names})$`).test(labels["__name__"]));
     }
-    const metric = /(\w+)\{/.exec(promql)[1];
+    const metric = promql.includes("PATCH") ? "writes" : /(\w+)\{/.exec(promql)[1];
     if (!(metric in scrape) || (promql.includes("priority!=") && !this.setup.hasPriorities)) return [];
     const history = this.scrapes.map((one, nth) => [nth * SCRAPE_SECONDS, one[metric] ?? 0]);
+    if (promql.includes("max_over_time"))
+      return [{ labels: {}, samples: [[at, Math.max(...history.slice(-20).map(([, value]) => value))]] }];
     return [{ labels: {}, samples: promql.endsWith("]") ? history : [history[index]] }];
   }
 }

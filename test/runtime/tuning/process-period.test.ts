@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import {
+  assess,
   inputsFrom,
   type ProcessRecommendation,
-  recommend,
   type Values,
   withProcessPeriod,
 } from "../../../src/runtime/tuning/index.ts";
@@ -17,8 +17,7 @@ function answers(light: Partial<Values>, heavy: Partial<Values> = {}): ProcessRe
       resync: "spread",
       ...values,
     });
-    const measurement = { inputs, missing: [] };
-    return { answer: recommend(name, measurement), measurement };
+    return assess(name, { inputs, missing: [] });
   });
   return process.map((member) => withProcessPeriod(member, process));
 }

@@ -34,6 +34,7 @@ function advice(answer: Recommendation): Html {
         ? html`Raise the <b>rate limit</b>`
         : html`Use <b>${answer.workers ?? "more"} workers</b>`,
     "lengthen-interval": html`Requeue <b>less often</b>`,
+    "change-code": html`Remove <b>useless work</b>`,
     "not-enough-data":
       answer.reasons.length > 0 ? html`More workers <b>do not help</b>` : html`<span class="soft">No advice yet</span>`,
   }[answer.decision];

@@ -1,0 +1,166 @@
+// Rates the sync period, which is a separate question from whether the controller keeps up.
+import { roundedDuration } from "../base/index.ts";
+import type { Measurement, Values } from "./inputs.ts";
+import { percent } from "./limit.ts";
+import { MAX_ERROR_SHARE } from "./load.ts";
+import { type Behavior, type predict, resyncWorkSeconds, shortestSafeSeconds } from "./model.ts";
+import { USUAL_PERIODS } from "./periods.ts";
+
+export const DAY: number = 24 * 3_600;
+export const WEEK_SECONDS: number = 7 * DAY;
+
+/** Informers choose up to 110 % of the period. */
+export const LONGEST_SHARE = 1.1;
+
+/** controller-runtime's default. */
+const DEFAULT_PERIOD = 10 * 3_600;
+
+/** All periods are in seconds. */
+export interface RatedPeriod {
+  readonly values: Values;
+  /** Undefined if it is unknown, or if resyncs are off. */
+  readonly today: number | undefined;
+  /** At today's period. */
+  readonly behavior: Behavior;
+  readonly safe: number;
+  readonly longest: number;
+  /** The period to run with. */
+  readonly seconds: number;
+  /** The suitable periods. Undefined if `seconds` is only safe with more capacity. */
+  readonly range: readonly [number, number] | undefined;
+  /** The controller runs with an unknown period, and nothing requires a shorter one, so no setting is printed. */
+  readonly mayShorten: boolean;
+  /** Only the tolerance for a load near the target spares further workers. */
+  readonly isTolerated: boolean;
+}
+
+export function ratePeriod(
+  values: Values,
+  { load, drainSeconds }: Measurement,
+  toleratedLoad: number,
+  behaviorOf: typeof predict,
+): RatedPeriod {
+  const today = values.syncPeriodSeconds || undefined;
+  const predicted = behaviorOf(values, today ?? DEFAULT_PERIOD);
+  // A measurement counts more than the model. A resync is not over before its first reconcile.
+  const behavior = {
+    ...predicted,
+    drainSeconds: Math.max(predicted.drainSeconds, values.reconcileSeconds),
+    drains: predicted.drains && drainSeconds !== Infinity,
+  };
+  const longest = longestSeconds(values);
+  const tolerated = shortestSafeSeconds(values, toleratedLoad);
+  const isTolerated = tolerated <= Math.min(today ?? DEFAULT_PERIOD, longest) && shortestSafeSeconds(values) > longest;
+  const safe = Math.max(isTolerated ? tolerated : shortestSafeSeconds(values), values.reconcileSeconds);
+  const mayShorten = load !== undefined && values.syncPeriodSeconds === undefined && longest >= DAY;
+  const rated = { values, today, behavior, safe, longest, mayShorten, isTolerated };
+  if (safe <= longest) return { ...rated, ...bestPeriod(rated) };
+  const seconds = today !== undefined && today <= longest ? today : wholeUnits(Math.min(longest, DEFAULT_PERIOD), 0);
+  return { ...rated, seconds, range: undefined };
+}
+
+type Choice = "seconds" | "range";
+
+function bestPeriod({ values, today, safe, longest, behavior }: Omit<RatedPeriod, Choice>): Pick<RatedPeriod, Choice> {
+  const { historySeconds } = values;
+  const shortest = Math.max(safe, Math.min(worthwhileSeconds(values), longest));
+  const least = Math.max(safe, budgetSeconds(values));
+  // A short history is a weak reason for a change. It weakens neither the minimum nor what the user requires.
+  const doubt = historySeconds < DAY ? 1.5 : historySeconds < WEEK_SECONDS ? 1.2 : 1.1;
+  const isKept =
+    today !== undefined &&
+    behavior.drains &&
+    today >= Math.max(shortest / doubt, least) &&
+    today <= Math.min(longest * doubt, repairLimitSeconds(values));
+  const distance = (period: number): number => Math.abs(Math.log(period / (today ?? DEFAULT_PERIOD)));
+  const [nearest = wholeUnits(longest, least)] = USUAL_PERIODS.filter(
+    (usual) => usual >= shortest && usual <= longest && (behavior.drains || usual > (today ?? 0)),
+  ).toSorted((a, b) => distance(a) - distance(b));
+  return { seconds: isKept ? today : nearest, range: [shortest, longest] };
+}
+
+/** Rounds down to minutes, or else to seconds, as long as that is not below `least`. */
+function wholeUnits(seconds: number, least: number): number {
+  return (
+    [60, 1].map((unit) => Math.floor(seconds / unit) * unit).find((whole) => whole > 0 && whole >= least) ?? seconds
+  );
+}
+
+/** Whether today's period overloads the controller, and a longer one is the fix. */
+export function isTooShort({ today, seconds, range, safe, behavior }: RatedPeriod): boolean {
+  return range !== undefined && today !== undefined && seconds > today && (today < safe || !behavior.drains);
+}
+
+/** Returns why the period can't be rated. */
+export function missingForPeriod(values: Partial<Values>): readonly string[] {
+  const { objects, reconcileSeconds, errorShare = 0, externalDrift, repairWithinSeconds, syncPeriodSeconds } = values;
+  if (objects === 0)
+    return ["Objects. Without any, every period works. To plan ahead, set --objects to the number that you expect."];
+  const missing = [
+    objects === undefined && "The number of objects. Set --objects, or measure it with --prometheus.",
+    reconcileSeconds === undefined &&
+      "The duration of a reconcile. Set --reconcile-time, or measure it with --prometheus.",
+    errorShare > MAX_ERROR_SHARE &&
+      `Normal reconciles: ${percent(errorShare)} fail overall. Fix the errors first. If they are fixed, set --history to the time since then.`,
+    externalDrift === true &&
+      !repairWithinSeconds &&
+      !syncPeriodSeconds &&
+      "How long drift in the external system may last. Set --repair-within.",
+  ].filter((text) => text !== false);
+  return missing.length > 0 ? missing : conflictsIn(values as Values);
+}
+
+/** Returns why no number of workers meets the requirements. */
+function conflictsIn(values: Values): readonly string[] {
+  const longest = longestSeconds(values);
+  const limit = `the period must not exceed ${roundedDuration(longest)} (see --repair-within)`;
+  if (values.reconcileSeconds > longest)
+    return [`Faster reconciles. One takes ${roundedDuration(values.reconcileSeconds)}, but ${limit}.`];
+  const budget = budgetSeconds(values);
+  return budget > longest
+    ? [`A larger --call-budget. This one needs a period of ${roundedDuration(budget)}, but ${limit}.`]
+    : [];
+}
+
+function longestSeconds(values: Values): number {
+  const { recoveredTriggers = 0, historySeconds, syncPeriodSeconds = DAY } = values;
+  // On average, at most one missed change waits for a resync.
+  const byMissedChanges = (2 * historySeconds) / recoveredTriggers;
+  return Math.min(DAY, repairLimitSeconds(values), byMissedChanges, mustNotLengthen(values) ? syncPeriodSeconds : DAY);
+}
+
+/** The longest period that repairs in time. Requeues may already do that. */
+export function repairLimitSeconds({
+  repairWithinSeconds = Infinity,
+  requeueAfterSeconds = Infinity,
+}: Partial<Values>): number {
+  return requeueAfterSeconds <= repairWithinSeconds ? Infinity : repairWithinSeconds / LONGEST_SHARE;
+}
+
+export function mustNotLengthen({ externalDrift, repairWithinSeconds }: Values): boolean {
+  return externalDrift && repairWithinSeconds === undefined;
+}
+
+/** The shortest period at which resyncs are worth their cost. */
+function worthwhileSeconds(values: Values): number {
+  const { recoveredTriggers, repairWithinSeconds, historySeconds, externalDrift } = values;
+  const isUseful = Boolean(recoveredTriggers) || repairWithinSeconds !== undefined || externalDrift;
+  const shareOfTime = recoveredTriggers === 0 && historySeconds >= WEEK_SECONDS ? 0.01 : 0.2;
+  return Math.max(isUseful ? 0 : resyncWorkSeconds(values) / shareOfTime, budgetSeconds(values));
+}
+
+/** The shortest period within what requeues leave of the budget. If they leave nothing, their interval has to change. */
+export function budgetSeconds(values: Values): number {
+  const { objects, callsPerReconcile = 0, callBudgetPerSecond = Infinity, requeueAfterSeconds = Infinity } = values;
+  const calls = objects * callsPerReconcile;
+  const alone = calls / callBudgetPerSecond;
+  const likely = Math.max(alone, Math.min(values.syncPeriodSeconds || DAY, longestSeconds(values)));
+  if (cancelsRequeues(values, likely)) return alone;
+  const left = callBudgetPerSecond - calls / requeueAfterSeconds;
+  return left > 0 ? calls / left : alone;
+}
+
+/** Whether a resync always comes before the requeue, and replaces it. A plain queue keeps the earlier timer. */
+export function cancelsRequeues({ priorityQueue, requeueAfterSeconds = 0 }: Partial<Values>, period: number): boolean {
+  return priorityQueue === true && requeueAfterSeconds > LONGEST_SHARE * period;
+}

@@ -1,0 +1,118 @@
+// The evidence, the forecast and the price of a plan.
+import { pluralize, roundedDuration } from "../base/index.ts";
+import { demandOf, type Periodic, workersFor } from "./demand.ts";
+import { callsOf, type IntervalPlan } from "./interval-plan.ts";
+import { amount, percent, type Pressure } from "./limit.ts";
+import { periodReasons } from "./period-reasons.ts";
+import type { Plan } from "./plan.ts";
+import type { Situation } from "./situation.ts";
+import { describeRemedy } from "./verdict.ts";
+import type { Throughput } from "./work.ts";
+
+/** Whether the plan comes from the rating of the sync period. Any other fault distorts that rating, so it's left out. */
+export function followsPeriod({ period }: Situation, { remedy, sizing, periodSeconds }: Plan): boolean {
+  if (!period || remedy === "lengthen-interval") return false;
+  return remedy === "add-workers" ? sizing?.basis === "period" : periodSeconds !== undefined;
+}
+
+export function reasonsOf(situation: Situation, plan: Plan): readonly string[] {
+  const { period, measurement } = situation;
+  const { remedy, obstacle, intervals, limit } = plan;
+  const backlog = backlogOf(measurement.pressure);
+  const ofWorkers = remedy === "add-workers" ? workerReasons(situation, plan) : [];
+  if (period && followsPeriod(situation, plan))
+    return [...periodReasons(situation, period, plan), ...(obstacle ? describeRemedy(situation, plan) : ofWorkers)];
+  if (remedy === "add-workers") return [...needReasons(situation, plan), ...backlog, ...ofWorkers];
+  if (intervals) return [forecastOf(situation, intervals), ...backlog, limitEvidence(situation, plan)];
+  if (limit === "external" || limit === "call-budget") {
+    const within = situation.values.repairWithinSeconds === undefined ? "" : " within --repair-within";
+    const none = `No setting is known to help: no interval${within} removes enough work. Raise that limit, or make fewer calls.`;
+    return [...backlog, limitEvidence(situation, plan), ruleForUnknownInterval(situation) || none];
+  }
+  return limit === null || !measurement.pressure
+    ? []
+    : [...backlog, ...describeRemedy(situation, plan)].filter(Boolean);
+}
+
+function backlogOf(pressure: Pressure | undefined): readonly string[] {
+  if (!pressure?.isOverloaded) return [];
+  const { backlogSeconds, seconds, depth } = pressure;
+  const state =
+    backlogSeconds < seconds ? "is hardly ever empty" : `has not been empty for ${roundedDuration(backlogSeconds)}`;
+  return [`The queue ${state}. On average, it holds ${pluralize(Math.round(depth), "key")}.`];
+}
+
+function needReasons(situation: Situation, { sizing }: Plan): readonly string[] {
+  if (!sizing) return [];
+  const { basis, busyWorkers, needed } = sizing;
+  if (basis === "hidden") return [`A full queue hides how much work arrives, so ${needed} workers are an estimate.`];
+  if (basis === "slow") return [`With ${needed} workers, one is usually free while the slow reconciles run.`];
+  const periodic = basis === "counted" ? demandOf(situation, situation.values.syncPeriodSeconds)?.periodic : undefined;
+  return [
+    `${pluralize(needed, "worker")} would be busy ${percent(busyWorkers / needed)} of the time, and the queue would drain.`,
+    ...(periodic ?? []).filter((one) => workersFor(one) >= busyWorkers / 10).map(describePeriodic),
+  ];
+}
+
+function describePeriodic(one: Periodic): string {
+  const name = one.cause === "resyncs" ? "The sync period" : one.name ? `The interval ${one.name}` : "RequeueAfter";
+  return `${name} needs ${pluralize(amount(workersFor(one)), "worker")}: ${pluralize(Math.round(one.objects), "object")} every ${roundedDuration(one.seconds)}, at ${roundedDuration(one.reconcileSeconds)} each.`;
+}
+
+/** Says why the workers are fewer than needed, what they cost, what to check afterwards, and what the alternative is. */
+function workerReasons(situation: Situation, { sizing, intervals, limit }: Plan): readonly string[] {
+  const { measurement, settings, workers } = situation;
+  if (!sizing) return [];
+  const bounds = {
+    objects: `An object gets only one worker at a time, so more than ${sizing.workers} would stay idle.`,
+    setting: settings.mostWorkers?.reason ?? "",
+    step: `Begin with ${sizing.workers}, because nothing shows yet that more workers help.`,
+  };
+  const bound = sizing.bound !== undefined && bounds[sizing.bound];
+  if (limit !== "workers") return bound ? [bound] : [];
+  const grows = sizing.workers > workers;
+  return [
+    bound,
+    grows && "The price of workers: more calls at once, to the API server and to each system that reconciles use.",
+    grows &&
+      measurement.pressure?.isOverloaded === true &&
+      "Afterwards, the queue should drain. Run this command again a few minutes after the restart: it reports if the workers have not helped.",
+    intervals ? `Or reconcile less often. ${forecastOf(situation, intervals)}` : ruleForUnknownInterval(situation),
+  ].filter((text) => text !== false);
+}
+
+function forecastOf({ measurement, values }: Situation, plan: IntervalPlan): string {
+  const { changes, workers, busyWorkers, callsPerSecond } = plan;
+  // Reconciles that no longer wait for a limit become shorter.
+  const busy = `${measurement.workerIncrease?.hasHelped === false ? "at most " : ""}${percent(busyWorkers / workers)}`;
+  const calls = values.callBudgetPerSecond === undefined ? "" : `, and make ${amount(callsPerSecond)} calls per second`;
+  const longest = Math.max(...changes.map(({ seconds }) => seconds));
+  const doubt = changes.some(({ today }) => today.isDerived)
+    ? " This assumes that requeues with one interval cause the load. If yours is already longer, keep it. Set --requeue-after to today's value to check it."
+    : "";
+  return `${pluralize(workers, "worker")} would then be busy ${busy} of the time${calls}. The price: a change that triggers no event is found after up to ${roundedDuration(longest)}.${doubt}`;
+}
+
+function limitEvidence(situation: Situation, plan: Plan): string {
+  const { limit } = plan;
+  const { measurement, values } = situation;
+  const increase = measurement.workerIncrease;
+  if (limit === "external" && increase)
+    return `More workers do not help: ${describeThroughput(increase.before)}, and ${describeThroughput(increase.after)}. The limit is elsewhere, such as the rate limit of an external API, or a lock.`;
+  const periodic = demandOf(situation, values.syncPeriodSeconds)?.periodic ?? [];
+  return limit === "call-budget"
+    ? `Requeues and resyncs ask for ${amount(callsOf(periodic, values))} calls per second, and --call-budget allows ${values.callBudgetPerSecond}.`
+    : describeRemedy(situation, plan).join(" ");
+}
+
+function describeThroughput({ busyWorkers, reconcilesPerSecond }: Throughput): string {
+  return `${pluralize(Math.round(busyWorkers), "worker")} finished ${amount(reconcilesPerSecond)} reconciles per second, of ${roundedDuration(busyWorkers / reconcilesPerSecond)} each`;
+}
+
+/** Today, an object has its turn once per interval and wait. The workers are safe if that takes half as long again. */
+function ruleForUnknownInterval(situation: Situation): string | false {
+  const { pressure } = situation.measurement;
+  if (!pressure?.isOverloaded || pressure.requeueShare < 0.5 || demandOf(situation, undefined)) return false;
+  const turnSeconds = (pressure.depth + pressure.busyWorkers) / pressure.reconcilesPerSecond;
+  return `Most reconciles return RequeueAfter. If that causes the load, lengthen it: add ${roundedDuration(turnSeconds)}, and multiply by 1.5. The price: what only a requeue finds is found that much later. Set --requeue-after to today's value for a forecast.`;
+}

@@ -1,0 +1,69 @@
+// Collects what is known about a controller, before anything is decided.
+import { type Inputs, inputsFrom, type Measurement, type Values, valuesOf } from "./inputs.ts";
+import { perObject, type Settings, settingsOf, withClientLimit } from "./known-controllers.ts";
+import { largestOf, type Ledger, type LedgerEntry, ledgerOf } from "./ledger.ts";
+import { withHeadroom } from "./load.ts";
+import { MAX_LOAD, predict } from "./model.ts";
+import { missingForPeriod, type RatedPeriod, ratePeriod, WEEK_SECONDS } from "./period.ts";
+
+export interface Situation {
+  readonly controller: string;
+  readonly measurement: Measurement;
+  readonly settings: Settings;
+  /** The measured and given inputs, and assumptions for the rest. */
+  readonly inputs: Inputs;
+  readonly values: Partial<Values>;
+  readonly workers: number;
+  /** The busy share above which today's workers are too few. */
+  readonly toleratedLoad: number;
+  readonly ledger: Ledger;
+  readonly largest: LedgerEntry | undefined;
+  /** Undefined if something is `missing` to rate the sync period. */
+  readonly period: RatedPeriod | undefined;
+  readonly missing: readonly string[];
+}
+
+/** `behaviorOf` can replace the formulas for a resync with a simulation. */
+export function assess(controller: string, measurement: Measurement, behaviorOf: typeof predict = predict): Situation {
+  const settings = settingsOf(controller, measurement);
+  const known = perObject(measurement.inputs, settings);
+  const inputs = { ...known, ...assumptions(known, settings), ...known };
+  const values = valuesOf(inputs);
+  const missing = measurement.missing.length > 0 ? measurement.missing : missingForPeriod(values);
+  const toleratedLoad = toleratedLoadOf(measurement, values);
+  const ledger = ledgerOf(measurement);
+  const period =
+    missing.length > 0
+      ? undefined
+      : ratePeriod(withClientLimit(values as Values, settings), measurement, toleratedLoad, behaviorOf);
+  const facts = { inputs, values, workers: values.workers ?? 1, toleratedLoad, ledger, largest: largestOf(ledger) };
+  return { controller, measurement, settings, ...facts, period, missing };
+}
+
+/** Advice aims at MAX_LOAD, from inputs that are never exact. A near miss is not worth another restart. */
+const TOLERANCE = 0.05;
+export const MAX_TOLERATED_LOAD: number = MAX_LOAD + TOLERANCE;
+
+/** The tolerance applies if today's workers are about as busy as advice aims at, and a key waits for less time than a reconcile takes. */
+function toleratedLoadOf({ load, counted }: Measurement, values: Partial<Values>): number {
+  const today = withHeadroom(load, values.workersLimitRate);
+  if (!today || today.workers !== values.workers || today.hangingWorkers > 0) return MAX_LOAD;
+  const keysWait = (counted?.queueWaitSeconds ?? Infinity) > today.busyWorkers / today.reconcilesPerSecond;
+  return !keysWait && Math.abs(1 - today.headroom - MAX_LOAD) <= TOLERANCE ? MAX_TOLERATED_LOAD : MAX_LOAD;
+}
+
+function assumptions({ reconcileSeconds, kubeApiQps, callBudgetPerSecond }: Inputs, { defaults }: Settings): Inputs {
+  return inputsFrom("assumed", {
+    workers: 1,
+    changeSeconds: reconcileSeconds?.value,
+    changesPerSecond: 0,
+    errorShare: 0,
+    resync: "batch",
+    priorityQueue: true,
+    callsPerReconcile: (kubeApiQps ?? callBudgetPerSecond) && 1,
+    historySeconds: WEEK_SECONDS,
+    externalDrift: false,
+    ...defaults,
+    ...(kubeApiQps && { kubeApiBurst: Math.ceil(kubeApiQps.value) }),
+  });
+}

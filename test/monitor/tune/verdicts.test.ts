@@ -1,0 +1,118 @@
+// Each cause gets its own remedy within five minutes, and its healthy twin gets none.
+import { describe, expect, it } from "vitest";
+import { renderRanking } from "../../../src/cli/tables/ranking.ts";
+import { renderRecommendation } from "../../../src/cli/tables/tune.ts";
+import { seededRandom } from "../../../src/runtime/base/index.ts";
+import { objectsOf, SimulatedController } from "./simulated-controller.ts";
+
+const USUAL = {
+  intervals: {},
+  workers: 1,
+  period: 36_000,
+  changesPerSecond: 0.05,
+  hasPriorities: true,
+  hasPackage: true,
+};
+const looping = (count) => objectsOf(count, 0.5).map((object) => ({ ...object, loops: true }));
+const polling = (count, seconds, Poll) => ({ objects: objectsOf(count, seconds, "Poll"), intervals: { Poll } });
+const LONG_LIST = { objects: objectsOf(2_000, 0.5), changesPerSecond: 0.5 };
+
+function after(setup, minutes = 5, dropped = /^$/) {
+  const controller = new SimulatedController(seededRandom(1));
+  controller.run({ ...USUAL, ...setup }, minutes);
+  return controller.tune({}, dropped);
+}
+
+const textOf = (answer) => renderRecommendation(answer).replaceAll(/\s+/g, " ");
+
+it.each([
+  ["a hot loop", { objects: looping(12) }, "overloaded", "skip-own-writes", /GenerationChangedPredicate/],
+  ["one looping object", { objects: looping(1), workers: 4 }, "impaired", "skip-own-writes", /1 object, which its log/],
+  [
+    "a noisy watch",
+    { objects: objectsOf(60, 0.2), noiseSeconds: 4 },
+    "overloaded",
+    "filter-watch",
+    /watch of configmaps/,
+  ],
+  [
+    "real changes",
+    { objects: objectsOf(60, 1), changesPerSecond: 3 },
+    "overloaded",
+    "add-workers",
+    /Changes to orders/,
+  ],
+  ["polling", polling(100, 0.9, 30), "overloaded", "add-workers", /Or set: RequeueAfter/],
+  ["a requeue after 5 ms", { ...polling(2, 0.05, 0.005), workers: 4 }, "impaired", "lengthen-interval", /busy loop/],
+  ["a short period", { objects: objectsOf(60, 1), period: 30 }, "overloaded", "lengthen-interval", /SyncPeriod/],
+  [
+    "a slow object",
+    { objects: [...objectsOf(1, 45, "Slow"), ...objectsOf(50, 0.1)], intervals: { Slow: 30 }, changesPerSecond: 0.2 },
+    "impaired",
+    "add-workers",
+    /slow reconciles, which take \d\ds or more/,
+  ],
+  ["a long start", LONG_LIST, "starting", null, /first list.* ask again in 1\dm/],
+  [
+    "a long start without priorities",
+    { ...LONG_LIST, hasPriorities: false },
+    "starting",
+    "use-priority-queue",
+    /UsePrio/,
+  ],
+  ["light polling", polling(100, 0.1, 60), "keeps-up", null, /has kept up.* separate question/],
+  ["light noise", { objects: objectsOf(60, 0.01), noiseSeconds: 4 }, "keeps-up", null, /filter that watch/],
+  ["a fixed retry", polling(30, 0.05, 5), "keeps-up", null, /every 5s.* back off/],
+])("%s", async (_, setup, state, remedy, text) => {
+  const answer = await after(setup);
+  expect(answer, textOf(answer)).toMatchObject({ state, remedy });
+  expect(textOf(answer)).toMatch(text);
+  expect(answer.workers === null).toBe(remedy !== "add-workers");
+  expect(renderRecommendation(answer, true)).not.toMatch(/NaN|undefined|Infinity|null/);
+  // The JSON has each warning of the text.
+  const [, warnings = ""] =
+    /Check first: (.*?) (Set:|Only if|Whether the sync|The sync period)/.exec(textOf(answer)) ?? [];
+  expect(warnings).toBe(answer.checkFirst.map((check) => `- ${check}`).join(" "));
+});
+
+describe.each([
+  ["no library", { hasPackage: false }, undefined],
+  ["a library of 0.7.0", {}, /stalewatch_(change|write_loop)/],
+])("with %s", (_, setup, dropped) => {
+  it("a hot loop gets the way to tell it from real changes, and no more workers than objects", async () => {
+    const answer = await after({ objects: looping(12), workers: 4, ...setup }, 15, dropped);
+    expect(answer.workers).toBe(12);
+    expect(textOf(answer)).toMatch(/just like a hot loop.* kubectl get .* Only if the work is real, set/);
+  });
+
+  it("a calm controller gets no such warning", async () => {
+    expect(await after({ objects: objectsOf(12, 0.5), ...setup }, 15, dropped)).toMatchObject({ checkFirst: [] });
+  });
+
+  it("a start needs no change, and isn't called changes", async () => {
+    const answer = await after({ ...LONG_LIST, ...setup }, 5, dropped);
+    expect(answer.ledger.entries[0].causes).toEqual(["first list"]);
+    expect(renderRanking({ controllers: [{ ...answer, labels: {} }], leftOut: [], missing: [] })).toMatch(
+      /^0 of 1 controller needs a change[^]*orders is starting/,
+    );
+  });
+});
+
+it.each([true, false])("a wave of requeues is no overload at any moment (package: %s)", async (hasPackage) => {
+  for (let minutes = 16; minutes < 31; minutes += 1) {
+    const answer = await after({ ...polling(300, 1, 900), hasPackage }, minutes);
+    expect(answer.remedy, textOf(answer)).toBeNull();
+  }
+});
+
+it("gives no all-clear from the first minute after a start", async () => {
+  const { state, askAgainSeconds } = await after(polling(10, 0.1, 20), 1.5);
+  expect(state).toBe("starting");
+  expect((await after(polling(10, 0.1, 20), 1.5 + askAgainSeconds / 60)).state).toBe("keeps-up");
+});
+
+it("says when a start will end", async () => {
+  const { askAgainSeconds } = await after(LONG_LIST);
+  expect((await after(LONG_LIST, 5 + askAgainSeconds / 60 - 2)).state).toBe("starting");
+  expect((await after(LONG_LIST, 5 + askAgainSeconds / 60 + 5)).state).toBe("keeps-up");
+});
