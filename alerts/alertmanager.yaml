@@ -71,13 +71,20 @@ inhibit_rules:
   - source_matchers:
       - alertname="StalewatchDown"
     target_matchers:
-      - alertname=~"Stalewatch(Job.+|ApiServerStale|Cache.+|ControllerNotAnswering|WriteLoop|LeaderMissing|OldFindings|TargetDown|SeriesDropped|ApiServerUnreachable)"
+      - alertname=~"Stalewatch(Job.+|ApiServerStale|Cache.+|ControllerNotAnswering|LeaderMissing|OldFindings|TargetDown|SeriesDropped|ApiServerUnreachable)"
+    equal:
+      - cluster
+  - source_matchers:
+      - alertname=~"Stalewatch(Down|ApiServerUnreachable)"
+    target_matchers:
+      - alertname="StalewatchWriteLoop"
+      - controller!~".+"
     equal:
       - cluster
   - source_matchers:
       - alertname="StalewatchApiServerUnreachable"
     target_matchers:
-      - alertname=~"Stalewatch(Job.+|ApiServerStale|Cache.+|ControllerNotAnswering|WriteLoop|LeaderMissing|OldFindings|TargetDown|SeriesDropped)"
+      - alertname=~"Stalewatch(Job.+|ApiServerStale|Cache.+|ControllerNotAnswering|LeaderMissing|OldFindings|TargetDown|SeriesDropped)"
     equal:
       - cluster
   - source_matchers:
@@ -291,7 +298,7 @@ inhibit_rules:
       - cluster
       - program_id
   - source_matchers:
-      - alertname=~"Stalewatch(WorkerHung|ReconcileErrors)"
+      - alertname=~"Stalewatch(WorkerHung|ReconcileErrors|WriteLoop)"
       - program_id=~".+"
       - severity!~"info"
     target_matchers:

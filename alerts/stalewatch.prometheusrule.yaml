@@ -674,36 +674,6 @@ spec:
               controllers{{ if match "^[0-9A-Za-z][-./:\\w]*$" $labels.program }} {{ $labels.program }}{{ end }}
               --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch controllers{{ if match
               "^[0-9A-Za-z][-./:\\w]*$" $labels.program }} {{ $labels.program }}{{ end }}{{ end }}
-        # Fires if an object is rewritten every second or more often. There is one alert for each program, because a
-        # loop often affects many objects.
-        - alert: StalewatchWriteLoop
-          expr: |-
-            time() - min by (cluster, program) (
-              stalewatch_controller_finding_since_timestamp_seconds{check="write-loop", severity!="info"}
-              or last_over_time(stalewatch_controller_finding_since_timestamp_seconds{check="write-loop", severity!="info"}[150s])
-                unless on (cluster, job, instance) stalewatch_check_threshold_seconds
-            )
-          for: 2m
-          keep_firing_for: 10m
-          labels:
-            severity: warning
-          annotations:
-            summary: >-
-              {{ with $labels.cluster }}[{{ . }}] {{ end }}An object of {{ $labels.program }} is rewritten in a loop{{
-              range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
-            description: >-
-              {{ with printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q,
-              check="write-loop"})` (or $labels.cluster "") (or $labels.program "") | query }}{{ range $i, $_ :=
-              sortByLabel "controller" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.controller }}: {{
-              .Labels.message }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}This began {{ $value |
-              humanizeDuration }} ago. Each write loads etcd and its watchers. Next: {{ range printf `topk(1,
-              stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
-              stalewatch_controller_finding_since_timestamp_seconds{cluster=%q, program=%q})` (or $labels.cluster "")
-              (or $labels.cluster "") (or $labels.program "") | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec
-              deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch controllers{{ if match
-              "^[0-9A-Za-z][-./:\\w]*$" $labels.program }} {{ $labels.program }}{{ end }} --sidecar {{
-              .Labels.sidecar_address }}{{ else }}stalewatch controllers{{ if match "^[0-9A-Za-z][-./:\\w]*$"
-              $labels.program }} {{ $labels.program }}{{ end }}{{ end }}
     - name: stalewatch.availability
       rules:
         # The processes that use controller-runtime or a Stalewatch library, except the sidecar. The value is the
@@ -981,6 +951,50 @@ spec:
             description: >-
               {{ $value | humanizePercentage }} of its reconciles fail. Changes to the affected objects have no effect
               until a retry succeeds. Next: Find the error in its log.
+    - name: stalewatch.write-loops
+      rules:
+        # Fires if a controller keeps reconciling an object only because of its own writes, or the sidecar sees an
+        # object being rewritten every second or more often. A loop often affects many objects, so there is one
+        # alert for each controller, or from the sidecar for each program.
+        - alert: StalewatchWriteLoop
+          expr: |-
+            max by (cluster, namespace, job, program, controller) (
+              last_over_time(stalewatch_write_loop_objects[5m])
+                * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
+            ) > 0
+            or on (cluster, program)
+            time() - min by (cluster, program) (
+              stalewatch_controller_finding_since_timestamp_seconds{check="write-loop", severity!="info"}
+              or last_over_time(stalewatch_controller_finding_since_timestamp_seconds{check="write-loop", severity!="info"}[150s])
+                unless on (cluster, job, instance) stalewatch_check_threshold_seconds
+            )
+          for: 2m
+          keep_firing_for: 10m
+          labels:
+            program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
+            severity: warning
+          annotations:
+            summary: >-
+              {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ if $labels.controller }}Controller {{ if ne (or
+              $labels.program "") (or $labels.controller "") }}{{ $labels.controller }}{{ if $labels.program }} of {{
+              end }}{{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} triggers itself in a
+              loop{{ else }}An object of {{ $labels.program }} is rewritten in a loop{{ end }}{{ range query
+              "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            description: >-
+              {{ if $labels.controller }}Its own writes keep triggering reconciles of {{ $value }} of its objects.{{
+              else }}{{ with printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q,
+              program=%q, check="write-loop"})` (or $labels.cluster "") (or $labels.program "") | query }}{{ range $i,
+              $_ := sortByLabel "controller" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.controller }}: {{
+              .Labels.message }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}This began {{ $value |
+              humanizeDuration }} ago.{{ end }} Each write loads etcd and its watchers. Next: {{ if $labels.controller
+              }}Search its log for "write loop". Adding workers would only speed the loop up.{{ else }}{{ range printf
+              `topk(1, stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
+              stalewatch_controller_finding_since_timestamp_seconds{cluster=%q, program=%q})` (or $labels.cluster "")
+              (or $labels.cluster "") (or $labels.program "") | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec
+              deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch controllers{{ if match
+              "^[0-9A-Za-z][-./:\\w]*$" $labels.program }} {{ $labels.program }}{{ end }} --sidecar {{
+              .Labels.sidecar_address }}{{ else }}stalewatch controllers{{ if match "^[0-9A-Za-z][-./:\\w]*$"
+              $labels.program }} {{ $labels.program }}{{ end }}{{ end }}{{ end }}
     - name: stalewatch.watches
       rules:
         # The cache that the text of the next alert names, with its latest reason. If these were labels of the

@@ -26,12 +26,17 @@ generated: {
   "inhibitRules": [
     {
       "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchDown"}],
-      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(Job.+|ApiServerStale|Cache.+|ControllerNotAnswering|WriteLoop|LeaderMissing|OldFindings|TargetDown|SeriesDropped|ApiServerUnreachable)"}],
+      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(Job.+|ApiServerStale|Cache.+|ControllerNotAnswering|LeaderMissing|OldFindings|TargetDown|SeriesDropped|ApiServerUnreachable)"}],
+      "equal": ["{{ $.clusterLabel }}"],
+    },
+    {
+      "sourceMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(Down|ApiServerUnreachable)"}],
+      "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchWriteLoop"},{"name":"controller","matchType":"!~","value":".+"}],
       "equal": ["{{ $.clusterLabel }}"],
     },
     {
       "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchApiServerUnreachable"}],
-      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(Job.+|ApiServerStale|Cache.+|ControllerNotAnswering|WriteLoop|LeaderMissing|OldFindings|TargetDown|SeriesDropped)"}],
+      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(Job.+|ApiServerStale|Cache.+|ControllerNotAnswering|LeaderMissing|OldFindings|TargetDown|SeriesDropped)"}],
       "equal": ["{{ $.clusterLabel }}"],
     },
     {
@@ -195,7 +200,11 @@ generated: {
       "equal": ["{{ $.clusterLabel }}","program_id"],
     },
     {
-      "sourceMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(WorkerHung|ReconcileErrors)"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"!~","value":"info"}],
+      "sourceMatch": [
+        {"name":"alertname","matchType":"=~","value":"Stalewatch(WorkerHung|ReconcileErrors|WriteLoop)"},
+        {"name":"program_id","matchType":"=~","value":".+"},
+        {"name":"severity","matchType":"!~","value":"info"},
+      ],
       "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchQueueNotDraining"},{"name":"severity","matchType":"=","value":"warning"}],
       "equal": ["{{ $.clusterLabel }}","program_id","controller"],
     },

@@ -567,40 +567,6 @@ generated: {
             {{- end }}
           },
         },
-        {
-          "alert": "StalewatchWriteLoop",
-          "expr": "time() - min by ({{ $.clusterLabel }}, program) (\n  stalewatch_controller_finding_since_timestamp_seconds{check=\"write-loop\", severity!=\"info\"{{ with $.selector }}, {{ . }}{{ end }}}\n  or last_over_time(stalewatch_controller_finding_since_timestamp_seconds{check=\"write-loop\", severity!=\"info\"{{ with $.selector }}, {{ . }}{{ end }}}[150s])\n    unless on ({{ $.clusterLabel }}, job, instance) stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n)",
-          "for": "2m",
-          {{- if not $.noKeepFiringFor }}
-          "keep_firing_for": "10m",
-          {{- end }}
-          "labels": {"severity":"warning"},
-          "annotations": {
-            "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}An object of {{ "{{" }} $labels.program }} is rewritten in a loop{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
-            {{- if $.runbookUrl }}
-            {{- if $.statusUrl }}
-            "description": "{{ "{{" }} with printf `group by (controller, message) (stalewatch_controller_finding_info{{ "{" }}{{ $.clusterLabel }}=%q, program=%q, check=\"write-loop\"})` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.program \"\") | query }}{{ "{{" }} range $i, $_ := sortByLabel \"controller\" . }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} .Labels.controller }}: {{ "{{" }} .Labels.message }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}. {{ "{{" }} end }}This began {{ "{{" }} $value | humanizeDuration }} ago. Each write loads etcd and its watchers. Next: {{ "{{" }} range printf `topk(1, stalewatch_check_sidecar_info{{ "{" }}{{ $.clusterLabel }}=%q} and on (job, instance) stalewatch_controller_finding_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=%q, program=%q})` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.{{ $.clusterLabel }} \"\") (or $labels.program \"\") | query }}kubectl -n {{ "{{" }} .Labels.sidecar_namespace }} exec deploy/{{ "{{" }} .Labels.sidecar_name }} -c stalewatch -- stalewatch controllers{{ "{{" }} if match \"^[0-9A-Za-z][-./:\\\\w]*$\" $labels.program }} {{ "{{" }} $labels.program }}{{ "{{" }} end }} --sidecar {{ "{{" }} .Labels.sidecar_address }}{{ "{{" }} else }}stalewatch controllers{{ "{{" }} if match \"^[0-9A-Za-z][-./:\\\\w]*$\" $labels.program }} {{ "{{" }} $labels.program }}{{ "{{" }} end }}{{ "{{" }} end }}\nStatus: {{ $.statusUrl }}/?show=controllers\nRunbook: {{ $.runbookUrl }}/StalewatchWriteLoop.md",
-            {{- else }}
-            "description": "{{ "{{" }} with printf `group by (controller, message) (stalewatch_controller_finding_info{{ "{" }}{{ $.clusterLabel }}=%q, program=%q, check=\"write-loop\"})` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.program \"\") | query }}{{ "{{" }} range $i, $_ := sortByLabel \"controller\" . }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} .Labels.controller }}: {{ "{{" }} .Labels.message }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}. {{ "{{" }} end }}This began {{ "{{" }} $value | humanizeDuration }} ago. Each write loads etcd and its watchers. Next: {{ "{{" }} range printf `topk(1, stalewatch_check_sidecar_info{{ "{" }}{{ $.clusterLabel }}=%q} and on (job, instance) stalewatch_controller_finding_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=%q, program=%q})` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.{{ $.clusterLabel }} \"\") (or $labels.program \"\") | query }}kubectl -n {{ "{{" }} .Labels.sidecar_namespace }} exec deploy/{{ "{{" }} .Labels.sidecar_name }} -c stalewatch -- stalewatch controllers{{ "{{" }} if match \"^[0-9A-Za-z][-./:\\\\w]*$\" $labels.program }} {{ "{{" }} $labels.program }}{{ "{{" }} end }} --sidecar {{ "{{" }} .Labels.sidecar_address }}{{ "{{" }} else }}stalewatch controllers{{ "{{" }} if match \"^[0-9A-Za-z][-./:\\\\w]*$\" $labels.program }} {{ "{{" }} $labels.program }}{{ "{{" }} end }}{{ "{{" }} end }}\nRunbook: {{ $.runbookUrl }}/StalewatchWriteLoop.md",
-            {{- end }}
-            {{- else }}
-            {{- if $.statusUrl }}
-            "description": "{{ "{{" }} with printf `group by (controller, message) (stalewatch_controller_finding_info{{ "{" }}{{ $.clusterLabel }}=%q, program=%q, check=\"write-loop\"})` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.program \"\") | query }}{{ "{{" }} range $i, $_ := sortByLabel \"controller\" . }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} .Labels.controller }}: {{ "{{" }} .Labels.message }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}. {{ "{{" }} end }}This began {{ "{{" }} $value | humanizeDuration }} ago. Each write loads etcd and its watchers. Next: {{ "{{" }} range printf `topk(1, stalewatch_check_sidecar_info{{ "{" }}{{ $.clusterLabel }}=%q} and on (job, instance) stalewatch_controller_finding_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=%q, program=%q})` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.{{ $.clusterLabel }} \"\") (or $labels.program \"\") | query }}kubectl -n {{ "{{" }} .Labels.sidecar_namespace }} exec deploy/{{ "{{" }} .Labels.sidecar_name }} -c stalewatch -- stalewatch controllers{{ "{{" }} if match \"^[0-9A-Za-z][-./:\\\\w]*$\" $labels.program }} {{ "{{" }} $labels.program }}{{ "{{" }} end }} --sidecar {{ "{{" }} .Labels.sidecar_address }}{{ "{{" }} else }}stalewatch controllers{{ "{{" }} if match \"^[0-9A-Za-z][-./:\\\\w]*$\" $labels.program }} {{ "{{" }} $labels.program }}{{ "{{" }} end }}{{ "{{" }} end }}\nStatus: {{ $.statusUrl }}/?show=controllers",
-            {{- else }}
-            "description": "{{ "{{" }} with printf `group by (controller, message) (stalewatch_controller_finding_info{{ "{" }}{{ $.clusterLabel }}=%q, program=%q, check=\"write-loop\"})` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.program \"\") | query }}{{ "{{" }} range $i, $_ := sortByLabel \"controller\" . }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} .Labels.controller }}: {{ "{{" }} .Labels.message }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}. {{ "{{" }} end }}This began {{ "{{" }} $value | humanizeDuration }} ago. Each write loads etcd and its watchers. Next: {{ "{{" }} range printf `topk(1, stalewatch_check_sidecar_info{{ "{" }}{{ $.clusterLabel }}=%q} and on (job, instance) stalewatch_controller_finding_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=%q, program=%q})` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.{{ $.clusterLabel }} \"\") (or $labels.program \"\") | query }}kubectl -n {{ "{{" }} .Labels.sidecar_namespace }} exec deploy/{{ "{{" }} .Labels.sidecar_name }} -c stalewatch -- stalewatch controllers{{ "{{" }} if match \"^[0-9A-Za-z][-./:\\\\w]*$\" $labels.program }} {{ "{{" }} $labels.program }}{{ "{{" }} end }} --sidecar {{ "{{" }} .Labels.sidecar_address }}{{ "{{" }} else }}stalewatch controllers{{ "{{" }} if match \"^[0-9A-Za-z][-./:\\\\w]*$\" $labels.program }} {{ "{{" }} $labels.program }}{{ "{{" }} end }}{{ "{{" }} end }}",
-            {{- end }}
-            {{- end }}
-            {{- if $.statusUrl }}
-            "status_url": "{{ $.statusUrl }}/?show=controllers",
-            {{- end }}
-            {{- if $.runbookUrl }}
-            "runbook_url": "{{ $.runbookUrl }}/StalewatchWriteLoop.md",
-            {{- end }}
-            {{- if $.grafanaUrl }}
-            "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-controllers?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.controller }}&var-controller={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with and $labels.job $labels.namespace }}&var-namespace={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
-            {{- end }}
-          },
-        },
       ],
     },
     {
@@ -773,6 +739,45 @@ generated: {
             {{- end }}
             {{- if $.runbookUrl }}
             "runbook_url": "{{ $.runbookUrl }}/StalewatchReconcileErrors.md",
+            {{- end }}
+            {{- if $.grafanaUrl }}
+            "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-controllers?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.controller }}&var-controller={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with and $labels.job $labels.namespace }}&var-namespace={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
+            {{- end }}
+          },
+        },
+      ],
+    },
+    {
+      "name": "stalewatch.write-loops",
+      "rules": [
+        {
+          "alert": "StalewatchWriteLoop",
+          "expr": "max by ({{ $.clusterLabel }}, namespace, job, program, controller) (\n  last_over_time(stalewatch_write_loop_objects{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info\n) > 0\nor on ({{ $.clusterLabel }}, program)\ntime() - min by ({{ $.clusterLabel }}, program) (\n  stalewatch_controller_finding_since_timestamp_seconds{check=\"write-loop\", severity!=\"info\"{{ with $.selector }}, {{ . }}{{ end }}}\n  or last_over_time(stalewatch_controller_finding_since_timestamp_seconds{check=\"write-loop\", severity!=\"info\"{{ with $.selector }}, {{ . }}{{ end }}}[150s])\n    unless on ({{ $.clusterLabel }}, job, instance) stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n)",
+          "for": "2m",
+          {{- if not $.noKeepFiringFor }}
+          "keep_firing_for": "10m",
+          {{- end }}
+          "labels": {"program_id":"{{ "{{" }} with $labels.namespace }}{{ "{{" }} . }}/{{ "{{" }} end }}{{ "{{" }} $labels.program }}","severity":"warning"},
+          "annotations": {
+            "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} if $labels.controller }}Controller {{ "{{" }} if ne (or $labels.program \"\") (or $labels.controller \"\") }}{{ "{{" }} $labels.controller }}{{ "{{" }} if $labels.program }} of {{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} $labels.program }}{{ "{{" }} with $labels.namespace }} in {{ "{{" }} . }}{{ "{{" }} end }} triggers itself in a loop{{ "{{" }} else }}An object of {{ "{{" }} $labels.program }} is rewritten in a loop{{ "{{" }} end }}{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
+            {{- if $.runbookUrl }}
+            {{- if $.statusUrl }}
+            "description": "{{ "{{" }} if $labels.controller }}Its own writes keep triggering reconciles of {{ "{{" }} $value }} of its objects.{{ "{{" }} else }}{{ "{{" }} with printf `group by (controller, message) (stalewatch_controller_finding_info{{ "{" }}{{ $.clusterLabel }}=%q, program=%q, check=\"write-loop\"})` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.program \"\") | query }}{{ "{{" }} range $i, $_ := sortByLabel \"controller\" . }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} .Labels.controller }}: {{ "{{" }} .Labels.message }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}. {{ "{{" }} end }}This began {{ "{{" }} $value | humanizeDuration }} ago.{{ "{{" }} end }} Each write loads etcd and its watchers. Next: {{ "{{" }} if $labels.controller }}Search its log for \"write loop\". Adding workers would only speed the loop up.{{ "{{" }} else }}{{ "{{" }} range printf `topk(1, stalewatch_check_sidecar_info{{ "{" }}{{ $.clusterLabel }}=%q} and on (job, instance) stalewatch_controller_finding_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=%q, program=%q})` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.{{ $.clusterLabel }} \"\") (or $labels.program \"\") | query }}kubectl -n {{ "{{" }} .Labels.sidecar_namespace }} exec deploy/{{ "{{" }} .Labels.sidecar_name }} -c stalewatch -- stalewatch controllers{{ "{{" }} if match \"^[0-9A-Za-z][-./:\\\\w]*$\" $labels.program }} {{ "{{" }} $labels.program }}{{ "{{" }} end }} --sidecar {{ "{{" }} .Labels.sidecar_address }}{{ "{{" }} else }}stalewatch controllers{{ "{{" }} if match \"^[0-9A-Za-z][-./:\\\\w]*$\" $labels.program }} {{ "{{" }} $labels.program }}{{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} end }}\nStatus: {{ $.statusUrl }}/?show=controllers\nRunbook: {{ $.runbookUrl }}/StalewatchWriteLoop.md",
+            {{- else }}
+            "description": "{{ "{{" }} if $labels.controller }}Its own writes keep triggering reconciles of {{ "{{" }} $value }} of its objects.{{ "{{" }} else }}{{ "{{" }} with printf `group by (controller, message) (stalewatch_controller_finding_info{{ "{" }}{{ $.clusterLabel }}=%q, program=%q, check=\"write-loop\"})` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.program \"\") | query }}{{ "{{" }} range $i, $_ := sortByLabel \"controller\" . }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} .Labels.controller }}: {{ "{{" }} .Labels.message }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}. {{ "{{" }} end }}This began {{ "{{" }} $value | humanizeDuration }} ago.{{ "{{" }} end }} Each write loads etcd and its watchers. Next: {{ "{{" }} if $labels.controller }}Search its log for \"write loop\". Adding workers would only speed the loop up.{{ "{{" }} else }}{{ "{{" }} range printf `topk(1, stalewatch_check_sidecar_info{{ "{" }}{{ $.clusterLabel }}=%q} and on (job, instance) stalewatch_controller_finding_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=%q, program=%q})` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.{{ $.clusterLabel }} \"\") (or $labels.program \"\") | query }}kubectl -n {{ "{{" }} .Labels.sidecar_namespace }} exec deploy/{{ "{{" }} .Labels.sidecar_name }} -c stalewatch -- stalewatch controllers{{ "{{" }} if match \"^[0-9A-Za-z][-./:\\\\w]*$\" $labels.program }} {{ "{{" }} $labels.program }}{{ "{{" }} end }} --sidecar {{ "{{" }} .Labels.sidecar_address }}{{ "{{" }} else }}stalewatch controllers{{ "{{" }} if match \"^[0-9A-Za-z][-./:\\\\w]*$\" $labels.program }} {{ "{{" }} $labels.program }}{{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} end }}\nRunbook: {{ $.runbookUrl }}/StalewatchWriteLoop.md",
+            {{- end }}
+            {{- else }}
+            {{- if $.statusUrl }}
+            "description": "{{ "{{" }} if $labels.controller }}Its own writes keep triggering reconciles of {{ "{{" }} $value }} of its objects.{{ "{{" }} else }}{{ "{{" }} with printf `group by (controller, message) (stalewatch_controller_finding_info{{ "{" }}{{ $.clusterLabel }}=%q, program=%q, check=\"write-loop\"})` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.program \"\") | query }}{{ "{{" }} range $i, $_ := sortByLabel \"controller\" . }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} .Labels.controller }}: {{ "{{" }} .Labels.message }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}. {{ "{{" }} end }}This began {{ "{{" }} $value | humanizeDuration }} ago.{{ "{{" }} end }} Each write loads etcd and its watchers. Next: {{ "{{" }} if $labels.controller }}Search its log for \"write loop\". Adding workers would only speed the loop up.{{ "{{" }} else }}{{ "{{" }} range printf `topk(1, stalewatch_check_sidecar_info{{ "{" }}{{ $.clusterLabel }}=%q} and on (job, instance) stalewatch_controller_finding_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=%q, program=%q})` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.{{ $.clusterLabel }} \"\") (or $labels.program \"\") | query }}kubectl -n {{ "{{" }} .Labels.sidecar_namespace }} exec deploy/{{ "{{" }} .Labels.sidecar_name }} -c stalewatch -- stalewatch controllers{{ "{{" }} if match \"^[0-9A-Za-z][-./:\\\\w]*$\" $labels.program }} {{ "{{" }} $labels.program }}{{ "{{" }} end }} --sidecar {{ "{{" }} .Labels.sidecar_address }}{{ "{{" }} else }}stalewatch controllers{{ "{{" }} if match \"^[0-9A-Za-z][-./:\\\\w]*$\" $labels.program }} {{ "{{" }} $labels.program }}{{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} end }}\nStatus: {{ $.statusUrl }}/?show=controllers",
+            {{- else }}
+            "description": "{{ "{{" }} if $labels.controller }}Its own writes keep triggering reconciles of {{ "{{" }} $value }} of its objects.{{ "{{" }} else }}{{ "{{" }} with printf `group by (controller, message) (stalewatch_controller_finding_info{{ "{" }}{{ $.clusterLabel }}=%q, program=%q, check=\"write-loop\"})` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.program \"\") | query }}{{ "{{" }} range $i, $_ := sortByLabel \"controller\" . }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} .Labels.controller }}: {{ "{{" }} .Labels.message }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}. {{ "{{" }} end }}This began {{ "{{" }} $value | humanizeDuration }} ago.{{ "{{" }} end }} Each write loads etcd and its watchers. Next: {{ "{{" }} if $labels.controller }}Search its log for \"write loop\". Adding workers would only speed the loop up.{{ "{{" }} else }}{{ "{{" }} range printf `topk(1, stalewatch_check_sidecar_info{{ "{" }}{{ $.clusterLabel }}=%q} and on (job, instance) stalewatch_controller_finding_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=%q, program=%q})` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.{{ $.clusterLabel }} \"\") (or $labels.program \"\") | query }}kubectl -n {{ "{{" }} .Labels.sidecar_namespace }} exec deploy/{{ "{{" }} .Labels.sidecar_name }} -c stalewatch -- stalewatch controllers{{ "{{" }} if match \"^[0-9A-Za-z][-./:\\\\w]*$\" $labels.program }} {{ "{{" }} $labels.program }}{{ "{{" }} end }} --sidecar {{ "{{" }} .Labels.sidecar_address }}{{ "{{" }} else }}stalewatch controllers{{ "{{" }} if match \"^[0-9A-Za-z][-./:\\\\w]*$\" $labels.program }} {{ "{{" }} $labels.program }}{{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} end }}",
+            {{- end }}
+            {{- end }}
+            {{- if $.statusUrl }}
+            "status_url": "{{ $.statusUrl }}/?show=controllers",
+            {{- end }}
+            {{- if $.runbookUrl }}
+            "runbook_url": "{{ $.runbookUrl }}/StalewatchWriteLoop.md",
             {{- end }}
             {{- if $.grafanaUrl }}
             "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-controllers?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.controller }}&var-controller={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with and $labels.job $labels.namespace }}&var-namespace={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
@@ -1309,7 +1314,6 @@ generated: {
   "StalewatchCacheStalled": ["# Fires if a cache receives no changes, lags by more than the threshold, or is from before a restore of","# etcd. Its value is the lag, or -1 after a restore."],
   "StalewatchCacheNeverSynced": ["# Fires if a cache cannot complete its first list. It leaves the sidecar's own caches to","# StalewatchWatchFailing."],
   "StalewatchControllerNotAnswering": ["# Fires if a controller has no leader or no ready pod, or objects wait for it. There is one alert for each","# program, with the highest severity of its controllers."],
-  "StalewatchWriteLoop": ["# Fires if an object is rewritten every second or more often. There is one alert for each program, because a","# loop often affects many objects."],
   "StalewatchControllerDown": ["# Fires if each replica of a program is down, in a crash loop, or not the leader. The value is the best","# score of its replicas, or 0 if Prometheus has not reached any for 150 s."],
   "StalewatchControllerStopped": ["# Fires if objects are waiting, and no reconcile has finished for 10 minutes. With the default wait, that is","# 20 minutes after the last reconcile."],
   "StalewatchWorkerHung": ["# Fires if one reconcile has run for longer than the threshold. With the defaults, that is 25 minutes after","# it began."],
@@ -1323,6 +1327,11 @@ generated: {
     "# reconciles fail and none succeeds. The share leaves out conflicts that a retry resolves, or all conflicts",
     "# of the process if the program doesn't count those. A failing object is retried as rarely as every 1000 s,",
     "# so the second condition looks 4 minutes further back.",
+  ],
+  "StalewatchWriteLoop": [
+    "# Fires if a controller keeps reconciling an object only because of its own writes, or the sidecar sees an",
+    "# object being rewritten every second or more often. A loop often affects many objects, so there is one",
+    "# alert for each controller, or from the sidecar for each program.",
   ],
   "StalewatchWatchStalled": [
     "# Fires if a program reports a cache as stalled or never synced, or has waited for its own write for longer",
