@@ -328,20 +328,16 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ if $labels.controller }}Controller {{ if ne (or
-            $labels.program "") (or $labels.controller "") }}{{ $labels.controller }}{{ if $labels.program }} of {{ end
-            }}{{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} triggers itself in a loop{{
-            else }}An object of {{ $labels.program }} is rewritten in a loop{{ end }}{{ range query "vector(time())" }}
-            (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}An object of {{ $labels.program }} is rewritten in a loop{{
+            range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
-            {{ if $labels.controller }}Its own writes keep triggering reconciles of {{ $value }} of its objects.{{ else
-            }}{{ with printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q,
-            check="write-loop"})` (or $labels.cluster "") (or $labels.program "") | query }}{{ range $i, $_ :=
-            sortByLabel "controller" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.controller }}: {{
-            .Labels.message }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}This began {{ $value |
-            humanizeDuration }} ago.{{ end }} Each write loads etcd and its watchers. Next: {{ if $labels.controller
-            }}Search its log for "write loop". Adding workers would only speed the loop up.{{ else }}{{ range printf
-            `topk(1, stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
+            {{ with $labels.controller }}Controller {{ . }} keeps triggering itself.{{ else }}{{ with printf `group by
+            (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="write-loop"})` (or
+            $labels.cluster "") (or $labels.program "") | query }}{{ range $i, $_ := sortByLabel "controller" . }}{{ if
+            lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.controller }}: {{ .Labels.message }}{{ else if eq $i 8 }} and
+            more{{ end }}{{ end }}. {{ end }}This began {{ $value | humanizeDuration }} ago.{{ end }} Each write loads
+            etcd and its watchers. Next: {{ with $labels.controller }}Search its log for "write loop".{{ else }}{{ range
+            printf `topk(1, stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
             stalewatch_controller_finding_since_timestamp_seconds{cluster=%q, program=%q})` (or $labels.cluster "") (or
             $labels.cluster "") (or $labels.program "") | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec
             deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch controllers{{ if match

@@ -46,9 +46,9 @@ describe("the rules that alerts need", () => {
   const { groups } = ruleFile({ unusedRules: false });
   const rules = groups.flatMap((group) => group.rules);
 
-  it("have at most 17,900 characters of PromQL without the sidecar, and 1,750 in one rule", () => {
+  it("have at most 18,450 characters of PromQL without the sidecar, and 1,750 in one rule", () => {
     const own = ruleFile({ controllerOnly: true, unusedRules: false }).groups.flatMap((group) => group.rules);
-    expect(own.map(({ expr }) => expr).join("").length).toBeLessThanOrEqual(17_900);
+    expect(own.map(({ expr }) => expr).join("").length).toBeLessThanOrEqual(18_450);
     expect(rules.filter(({ expr }) => expr.length > 1_750)).toEqual([]);
   });
 

@@ -7,7 +7,7 @@ import { ALERTED, CONTROLLER, perProgram, PROGRAM_ID, PROGRAM_NAME, withProgram 
 import { last } from "./lost-scrapes.ts";
 
 /** Names the controller in a summary. It says a name once if the program has the same, as is usual with only one controller. */
-export const CONTROLLER_NAME: string = `Controller {{ if ne (or $labels.program "") (or $labels.controller "") }}{{ $labels.controller }}{{ if $labels.program }} of {{ end }}{{ end }}${PROGRAM_NAME}`;
+const NAME = `Controller {{ if ne (or $labels.program "") (or $labels.controller "") }}{{ $labels.controller }}{{ if $labels.program }} of {{ end }}{{ end }}${PROGRAM_NAME}`;
 
 const FINISHED = "queue:workqueue_finished:total";
 const HAS_WORKED = "queue:stalewatch_internal_has_worked:bool";
@@ -45,7 +45,7 @@ and on (${CONTROLLER}) ${PROGRESS} == 0`,
   keepFiringFor: "12m",
   when: "objects are waiting, and no reconcile has finished for 10 minutes",
   why: "With the default wait, that is 20 minutes after the last reconcile.",
-  summary: `${CONTROLLER_NAME} has stopped working`,
+  summary: `${NAME} has stopped working`,
   description: "{{ $value }} objects are waiting, and no reconcile finishes. The controller ignores all changes.",
   next: "Save its log, and restart the process.",
 };
@@ -59,7 +59,7 @@ const workerHung: AlertRule = {
   for: "10m",
   when: "one reconcile has run for longer than the threshold",
   why: "With the defaults, that is 25 minutes after it began.",
-  summary: `${CONTROLLER_NAME} has a hung worker`,
+  summary: `${NAME} has a hung worker`,
   description:
     "One reconcile has run for {{ $value | humanizeDuration }}. Changes to its object have no effect, and the controller stops when all workers hang.",
   next: "Find the unfinished reconcile in its log, then restart the process.",
@@ -140,7 +140,7 @@ unless on (${CONTROLLER})
   keepFiringFor: "5m",
   when: "more than five reconciles have failed in 15 minutes and their share exceeds the threshold, or reconciles fail and none succeeds",
   why: "The share leaves out conflicts that a retry resolves, or all conflicts of the process if the program doesn't count those. A failing object is retried as rarely as every 1000 s, so the second condition looks 4 minutes further back.",
-  summary: `${CONTROLLER_NAME} keeps failing`,
+  summary: `${NAME} keeps failing`,
   description:
     "{{ $value | humanizePercentage }} of its reconciles fail. Changes to the affected objects have no effect until a retry succeeds.",
   next: "Find the error in its log.",

@@ -1,14 +1,13 @@
 // One alert with two witnesses: a library counts the objects that its controller keeps triggering, and the sidecar sees frequent writes.
 import { promql } from "../promql.ts";
 import { FINDING, findingMessages, SHOW_PROGRAM } from "./answers.ts";
-import { CONTROLLER_NAME } from "./controllers.ts";
 import type { RuleGroup } from "./definition.ts";
 import { perProgram, PROGRAM_ID } from "./identity.ts";
 import { fromSidecar, last } from "./lost-scrapes.ts";
 
-/** Only a library's alert names a controller. */
+/** Only a library's alert names a controller, which is the dot in its text. */
 function byWitness(library: string, sidecar: string): string {
-  return `{{ if $labels.controller }}${library}{{ else }}${sidecar}{{ end }}`;
+  return `{{ with $labels.controller }}${library}{{ else }}${sidecar}{{ end }}`;
 }
 
 export const writeLoopRules: RuleGroup = {
@@ -24,15 +23,12 @@ time() - min by (cluster, program) ${fromSidecar(`${FINDING}{check="write-loop",
       for: "2m",
       when: "a controller keeps reconciling an object only because of its own writes, or the sidecar sees an object being rewritten every second or more often",
       why: "A loop often affects many objects, so there is one alert for each controller, or from the sidecar for each program.",
-      summary: byWitness(
-        `${CONTROLLER_NAME} triggers itself in a loop`,
-        "An object of {{ $labels.program }} is rewritten in a loop",
-      ),
+      summary: "An object of {{ $labels.program }} is rewritten in a loop",
       description: `${byWitness(
-        "Its own writes keep triggering reconciles of {{ $value }} of its objects.",
+        "Controller {{ . }} keeps triggering itself.",
         `${findingMessages("write-loop")}This began {{ $value | humanizeDuration }} ago.`,
       )} Each write loads etcd and its watchers.`,
-      next: byWitness('Search its log for "write loop". Adding workers would only speed the loop up.', SHOW_PROGRAM),
+      next: byWitness('Search its log for "write loop".', SHOW_PROGRAM),
       page: "show=controllers",
     },
   ],

@@ -197,9 +197,9 @@ export const controllerCases: readonly RuleCase[] = [
     series: { looping: series("stalewatch_write_loop_objects", RUNNER, 3, 0), depth: emptyQueue },
     minutes: [7, 20, 30],
     labels: { severity: "warning", ...RUNNER, ...IDS },
-    summary: "Controller runner of operator in ops triggers itself in a loop",
+    summary: "An object of operator is rewritten in a loop",
     description:
-      'Its own writes keep triggering reconciles of 3 of its objects. Each write loads etcd and its watchers. Next: Search its log for "write loop". Adding workers would only speed the loop up.',
+      'Controller runner keeps triggering itself. Each write loads etcd and its watchers. Next: Search its log for "write loop".',
     silent: { "the library's loop ends after a minute": { looping: { until: 6 } } },
     firing: {
       "a single object loops": { looping: { value: 1 } },
