@@ -17,7 +17,7 @@ import { LOW_PRIORITY, type PriorityQueue } from "./queue/priority-queue.ts";
 import type { TriggerType } from "./queue/triggers.ts";
 import type { ChangeOrigins } from "./reconcile/origins.ts";
 import type { TriggerLinks } from "./reconcile/trigger-links.ts";
-import type { WriteLoops } from "./reconcile/write-loops.ts";
+import type { WriteLoopDetector } from "./reconcile/write-loops.ts";
 import { keyOfTarget, type Origin } from "./references.ts";
 import type { LostTriggerDetector } from "./requeue/lost-triggers.ts";
 import type { OwnChanges } from "./requeue/own-changes.ts";
@@ -39,7 +39,7 @@ export interface EventSourcesOptions {
   readonly lostTriggers: LostTriggerDetector;
   readonly ownChanges: OwnChanges;
   readonly origins: ChangeOrigins;
-  readonly writeLoops: WriteLoops;
+  readonly writeLoops: WriteLoopDetector;
   /** Undefined if tracing is off. */
   readonly triggerLinks: TriggerLinks | undefined;
   readonly env: Env;

@@ -9,7 +9,7 @@ import { EventSources } from "./event-sources.ts";
 import type { PriorityQueue } from "./queue/priority-queue.ts";
 import type { TriggerType } from "./queue/triggers.ts";
 import { ReconcileRunner, type ReconcileRunnerOptions } from "./reconcile/runner.ts";
-import type { WriteLoops } from "./reconcile/write-loops.ts";
+import type { WriteLoopDetector } from "./reconcile/write-loops.ts";
 import type { Origin } from "./references.ts";
 import { LostTriggerDetector } from "./requeue/lost-triggers.ts";
 import { OwnChanges } from "./requeue/own-changes.ts";
@@ -22,7 +22,7 @@ export interface PartitionOptions extends Omit<
 > {
   readonly options: ControllerOptions<KubeObject, string>;
   readonly queue: PriorityQueue;
-  readonly writeLoops: WriteLoops;
+  readonly writeLoops: WriteLoopDetector;
   readonly logInvalidReference: (origin: Origin) => void;
   readonly waitsForOwnWrites: boolean;
   readonly syncPeriodMs: number;

@@ -29,7 +29,7 @@ import { StuckReconciles } from "./reconcile/stuck.ts";
 import type { WriteSpans } from "./reconcile/tracing.ts";
 import { TriggerLinks } from "./reconcile/trigger-links.ts";
 import { trackWork, type WorkTracker } from "./reconcile/work.ts";
-import { WriteLoops } from "./reconcile/write-loops.ts";
+import { WriteLoopDetector } from "./reconcile/write-loops.ts";
 import { invalidReferenceLog, type Origin } from "./references.ts";
 import type { Interval } from "./requeue/intervals.ts";
 import type { FallbackType, RecoveredTrigger } from "./requeue/lost-triggers.ts";
@@ -129,7 +129,7 @@ export class RunningController {
   readonly #requeues: RequeueTracker;
   readonly #workTracker: WorkTracker | undefined;
   readonly #origins: ChangeOrigins;
-  readonly #writeLoops: WriteLoops;
+  readonly #writeLoops: WriteLoopDetector;
   readonly #stuck: StuckReconciles;
   readonly #metrics: ReconcileMetrics;
   readonly #recorder: EventRecorder;
@@ -159,7 +159,7 @@ export class RunningController {
     this.#env = env;
     this.#workTracker = trackWork(name, env.meter);
     this.#origins = new ChangeOrigins(name, env.meter);
-    this.#writeLoops = new WriteLoops(name, env);
+    this.#writeLoops = new WriteLoopDetector(name, env);
     this.#stuck = new StuckReconciles(name, this.#running, env);
     this.#requeues = new RequeueTracker(name, intervals, env.meter, this.#workTracker);
     this.#queue = new PriorityQueue({

@@ -34,7 +34,7 @@ interface Streak {
   readonly states: Set<string>;
 }
 
-export class WriteLoops {
+export class WriteLoopDetector {
   readonly #controller: string;
   readonly #env: Env;
   readonly #gauge: Gauge;
