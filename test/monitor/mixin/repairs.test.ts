@@ -33,7 +33,9 @@ const pairs = causes.flatMap((cause) => {
   const hidden = symptoms
     .filter(({ alert }) => isInhibited(CONFIG, labelsOf(cause.alert), labelsOf(alert)))
     // These two can't be due together, because only a controller that finishes reconciles fails to drain its queue.
-    .filter(({ alert }) => cause.alert !== "StalewatchControllerStopped" || alert !== "StalewatchQueueNotDraining");
+    .filter(({ alert }) => cause.alert !== "StalewatchControllerStopped" || alert !== "StalewatchQueueNotDraining")
+    // Only a library's loop explains a queue, and a variant of this case covers that.
+    .filter(() => cause.alert !== "StalewatchWriteLoop");
   return hidden.map((symptom) => ({ name: `${cause.alert} and ${symptom.alert}`, cause, symptom }));
 });
 

@@ -327,6 +327,19 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
     ]);
   });
 
+  it("names the controller whose library reports a write loop", () => {
+    const labels = { job: "operator", controller: "runner" };
+    const series = [
+      seriesNamed("controller_runtime_max_concurrent_reconciles", labels, 1, 1),
+      seriesNamed("stalewatch_write_loop_objects", labels, 3, 0),
+    ];
+    expect(renderedAlerts(ruleFile({ controllerOnly: true }), series, { StalewatchWriteLoop: 8 })).toMatchObject([
+      {
+        description: expect.stringMatching(/^Controller runner keeps triggering itself\..* "write loop"\.$/) as string,
+      },
+    ]);
+  });
+
   it("lists the first eight stalled caches of a target", () => {
     const stalled = "abcdefghi"
       .split("")

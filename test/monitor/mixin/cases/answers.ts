@@ -1,7 +1,9 @@
 import { type Labels, type Series, START } from "../evaluate.ts";
 import { type Changes, type RuleCase, series } from "../rule-case.ts";
 import { cacheState } from "./caches.ts";
+import { overload } from "./controllers.ts";
 import { stuck } from "./jobs.ts";
+import { RUNNER } from "./rivals.ts";
 
 const ALERT = "StalewatchControllerNotAnswering";
 const program = "kube-controller-manager";
@@ -75,6 +77,15 @@ const orders: NonNullable<RuleCase["others"]> = Object.fromEntries(
   }),
 );
 
+/** Only a library reports the loop. */
+function ofLibrary(changes: Partial<Series>): Changes {
+  return {
+    finding: { labels: { severity: "info" } },
+    looping: { ...series("stalewatch_write_loop_objects", RUNNER, 1, 0), ...changes },
+    workers: series("controller_runtime_max_concurrent_reconciles", RUNNER, 1, 1),
+  };
+}
+
 export const answerCases: readonly RuleCase[] = [
   {
     alert: ALERT,
@@ -146,6 +157,17 @@ export const answerCases: readonly RuleCase[] = [
     silent: {
       "the severity is info": { finding: { labels: { severity: "info" } } },
       "the loop ends after two minutes": { finding: { until: 7 } },
+      "a library's loop ends after a minute": ofLibrary({ until: 6 }),
+      "a library counts no looping object": ofLibrary({ value: 0 }),
+    },
+    firing: {
+      "a library counts one looping object": ofLibrary({}),
+      "a library's loop also fills the queue": {
+        ...ofLibrary({ until: 50 }),
+        ...overload(),
+        depth: { ...series("workqueue_depth", { ...RUNNER, name: "runner" }, 3, 0), until: 50 },
+      },
+      "a library and the sidecar see the same loop": { ...ofLibrary({}), finding: { labels: { program: "operator" } } },
     },
     others: { "the controller does not answer": [{ finding: { labels: { check: "no-answer" } } }, ALERT] },
   },

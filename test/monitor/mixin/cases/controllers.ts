@@ -101,7 +101,7 @@ const OVERLOAD: Changes = {
 };
 
 /** The overload with other values, which ends before the queue has been deep for an hour. */
-function overload(values: Readonly<Record<string, number>> = {}): Changes {
+export function overload(values: Readonly<Record<string, number>> = {}): Changes {
   const changed = Object.entries(OVERLOAD).map(([name, one]) => {
     return [name, { ...one, until: 50, ...(name in values && { value: values[name] }) }] as const;
   });
@@ -190,27 +190,6 @@ export const controllerCases: readonly RuleCase[] = [
         "StalewatchReconcileErrors",
         "StalewatchWorkerHung",
       ],
-    },
-  },
-  {
-    alert: "StalewatchWriteLoop",
-    series: { looping: series("stalewatch_write_loop_objects", RUNNER, 3, 0), depth: emptyQueue },
-    minutes: [7, 20, 30],
-    labels: { severity: "warning", ...RUNNER, ...IDS },
-    summary: "An object of operator is rewritten in a loop",
-    description:
-      'Controller runner keeps triggering itself. Each write loads etcd and its watchers. Next: Search its log for "write loop".',
-    silent: { "the library's loop ends after a minute": { looping: { until: 6 } } },
-    firing: {
-      "a single object loops": { looping: { value: 1 } },
-      "the loop also fills the queue": { ...overload(), looping: { until: 50 } },
-      "the sidecar sees the same loop": {
-        finding: series(
-          "stalewatch_controller_finding_since_timestamp_seconds",
-          { program: "operator", controller: "runner", check: "write-loop", severity: "warning" },
-          180,
-        ),
-      },
     },
   },
   {
