@@ -44,6 +44,31 @@ export const CHANGED_NOTIFICATIONS: readonly ChangedNotifications[] = [
     ],
   },
   {
+    kind: "a notification for a quiet scenario",
+    reason: "A library now reports its controller's write loop.",
+    setups: [...DEFAULTS, OTHER_SETTINGS, CONTROLLER_ONLY],
+    scenarios: [
+      "StalewatchWriteLoop fires if a library counts one looping object",
+      "StalewatchWriteLoop fires if a library's loop also fills the queue",
+    ],
+  },
+  {
+    kind: "a notification for a quiet scenario",
+    reason:
+      "The rules without the sidecar now include StalewatchWriteLoop, which also reads a sidecar's findings if there are any.",
+    setups: [CONTROLLER_ONLY],
+    scenarios: [
+      "StalewatchJobsBlocked differs if Kueue is in a write loop",
+      "StalewatchControllerNotAnswering differs if the finding is a loop",
+      "StalewatchWriteLoop fires and resolves",
+      "StalewatchWriteLoop fires if a library and the sidecar see the same loop",
+      "StalewatchWriteLoop survives a scrape gap of 8 minutes",
+      "StalewatchWriteLoop survives a restart as a new pod",
+      "StalewatchWriteLoop survives a restart that resets the counters",
+      "StalewatchWriteLoop fires once for two replicas",
+    ],
+  },
+  {
     kind: "another alert instead",
     reason: "Of two alerts that are due together, the order of the inhibitions now decides which one notifies.",
     setups: DEFAULTS,

@@ -124,7 +124,7 @@ export function checksOf(situation: Situation, plan: Plan): readonly string[] {
   const { loopingObjects } = situation.measurement;
   const instead = sizing ? `it needs about ${pluralize(sizing.workers, "worker")} instead` : "nothing needs to change";
   return [
-    loopingObjects === undefined ? hiddenCause(situation, plan) : unclearChanges(situation, plan),
+    situation.largest?.name ? unclearChanges(situation, plan) : hiddenCause(situation, plan),
     remedy === "filter-watch" && `If every event of ${waste?.name} really needs a reconcile, ${instead}.`,
     remedy === "skip-own-writes" &&
       !loopingObjects &&
@@ -151,11 +151,12 @@ function addsCapacity({ remedy, qps }: Plan): boolean {
 
 /** Changes that even a library can't vouch for. */
 function unclearChanges({ largest }: Situation, plan: Plan): string | false {
-  if (!largest || !isOf(largest, "changes") || !addsCapacity(plan) || largest.name?.includes(".")) return false;
-  const doubt = largest.name
-    ? `Most core types have no generation, so any update of ${largest.name} counts as a change.`
-    : "No watch event explains these changes, so the program enqueues them itself.";
-  return `${doubt} If most of them don't matter, filter them instead.`;
+  return (
+    isOf(largest, "changes") &&
+    addsCapacity(plan) &&
+    !largest?.name?.includes(".") &&
+    `Most core types have no generation, so any update of ${largest?.name} counts as a change. If most of them don't matter, filter them instead.`
+  );
 }
 
 /** Work that the workers can do, but that is often a mistake. */
@@ -177,11 +178,13 @@ const WATCH =
   "run kubectl get TYPE -A --watch -o custom-columns=NAME:.metadata.name,GENERATION:.metadata.generation,VERSION:.metadata.resourceVersion";
 
 /** Useless work and real changes look alike unless a library tells them apart, and more capacity makes useless work worse. */
-function hiddenCause({ measurement: { pressure }, largest }: Situation, plan: Plan): string | false {
+function hiddenCause({ measurement, largest }: Situation, plan: Plan): string | false {
+  const { pressure, loopingObjects } = measurement;
   if (!pressure || !largest?.causes.includes("changes")) return false;
   const { writesPerSecond } = pressure.process;
   const writes = (writesPerSecond ?? Number.NaN) / pressure.reconcilesPerSecond;
-  const start = "Without a current Stalewatch library, real changes look just like";
+  const lacking = loopingObjects === undefined ? "a current Stalewatch library" : "the events behind them";
+  const start = `Without ${lacking}, real changes look just like`;
   const loop = `${start} a hot loop, in which the controller's own writes trigger it. To tell them apart, ${WATCH}. If versions keep rising while nobody edits the objects, skip unchanged writes`;
   if (!addsCapacity(plan)) {
     // Leader election alone writes every two seconds.

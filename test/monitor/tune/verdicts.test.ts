@@ -116,3 +116,10 @@ it("says when a start will end", async () => {
   expect((await after(LONG_LIST, 5 + askAgainSeconds / 60 - 2)).state).toBe("starting");
   expect((await after(LONG_LIST, 5 + askAgainSeconds / 60 + 5)).state).toBe("keeps-up");
 });
+
+it("warns about a hot loop if the library can't see the events, as with a custom informer", async () => {
+  const controller = new SimulatedController(seededRandom(1));
+  controller.run({ ...USUAL, objects: objectsOf(60, 1), changesPerSecond: 3 }, 5);
+  const { checkFirst } = await controller.tune({}, /stalewatch_change/);
+  expect(checkFirst).toEqual([expect.stringMatching(/^Without the events behind them/)]);
+});
