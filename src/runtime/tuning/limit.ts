@@ -164,7 +164,9 @@ function throttled(pressure: Pressure, kubeApiQps: number | undefined, qpsFactor
   const { requestsPerSecond: calls } = pressure.process;
   const share = workerTimeOf(pressure).rateLimiter;
   // The defaults of client-go and of controller-runtime before 0.21. Leader election has a client of its own.
-  const reached = (kubeApiQps === undefined ? [5, 20] : [kubeApiQps * qpsFactor]).find(
+  // The calls of several busy controllers can add up to one of those by chance.
+  const defaults = pressure.busyWorkers >= (pressure.process.busyWorkers ?? 0) / 2 ? [5, 20] : [];
+  const reached = (kubeApiQps === undefined ? defaults : [kubeApiQps * qpsFactor]).find(
     (qps) => calls !== undefined && calls >= 0.98 * qps && calls <= 1.02 * qps + 0.5,
   );
   if (share === null ? reached === undefined || !pressure.isOverloaded : share < THROTTLED_SHARE) return undefined;

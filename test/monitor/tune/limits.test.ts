@@ -269,6 +269,10 @@ describe("an overloaded controller", () => {
     expect(await tune({ ...THROTTLED, 429: 2 })).toMatchObject({ limit: "api-server", apply: null });
   });
 
+  it("isn't taken for throttled because a process with busier controllers makes 20 calls per second", async () => {
+    expect((await tune({ [LIMITER]: undefined, [`process ${WORK}`]: 50 })).limit).toBe("workers");
+  });
+
   it("is not blamed for the waits of a busier controller in its process", async () => {
     expect(await tune({ ...THROTTLED, [`process ${WORK}`]: 50 })).toMatchObject({
       limit: "workers",
