@@ -949,8 +949,7 @@ groups:
             last_over_time(stalewatch_write_loop_objects[5m])
               * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
           ) > 0
-          or on (cluster, program)
-          time() - min by (cluster, program) (
+          or time() - min by (cluster, program) (
             stalewatch_controller_finding_since_timestamp_seconds{check="write-loop", severity!="info"}
             or last_over_time(stalewatch_controller_finding_since_timestamp_seconds{check="write-loop", severity!="info"}[150s])
               unless on (cluster, job, instance) stalewatch_check_threshold_seconds

@@ -101,6 +101,12 @@ export const inhibitions: readonly Inhibition[] = [
     target: [alertNamed("ControllerNotAnswering"), hasSeverity("warning")],
     equal: ["program"],
   },
+  // If a library and the sidecar both see a loop, the library's alert names the controller.
+  {
+    source: [alertNamed("WriteLoop"), ["controller", "=~", ".+"], NOTIFIES],
+    target: [alertNamed("WriteLoop"), ["controller", "!~", ".+"]],
+    equal: ["program"],
+  },
   // A process that has crashed has neither a leader nor metrics. Only these names show that a lease and a target are the same program.
   ...["kube-controller-manager", "kube-scheduler"].map((name): Inhibition => ({
     source: [alertNamed("LeaderMissing"), ["owner_name", "=", name]],

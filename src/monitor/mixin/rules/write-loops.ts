@@ -18,8 +18,7 @@ export const writeLoopRules: RuleGroup = {
       severity: "warning",
       labels: PROGRAM_ID,
       expr: promql`${perProgram("max", last("stalewatch_write_loop_objects"), "controller")} > 0
-or on (cluster, program)
-time() - min by (cluster, program) ${fromSidecar(`${FINDING}{check="write-loop", severity!="info"}`)}`,
+or time() - min by (cluster, program) ${fromSidecar(`${FINDING}{check="write-loop", severity!="info"}`)}`,
       for: "2m",
       when: "a controller keeps reconciling an object only because of its own writes, or the sidecar sees an object being rewritten every second or more often",
       why: "A loop often affects many objects, so there is one alert for each controller, or from the sidecar for each program.",
