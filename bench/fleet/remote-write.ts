@@ -20,7 +20,7 @@ function nested(field: number, ...parts: readonly Uint8Array[]): Buffer {
 }
 
 /** A Snappy block that consists of one literal, so it isn't compressed at all. */
-function uncompressed(bytes: Buffer): Buffer {
+function uncompressed(bytes: Buffer): Buffer<ArrayBuffer> {
   const literal = Buffer.from([63 << 2, 0, 0, 0, 0]);
   literal.writeUInt32LE(bytes.length - 1, 1);
   return Buffer.concat([Buffer.from(varint(bytes.length)), literal, bytes]);

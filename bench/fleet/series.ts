@@ -2,7 +2,7 @@
 import { checks } from "../../src/monitor/checks/index.ts";
 import { OWN_CACHE_STATES } from "../../src/runtime/controller/metrics.ts";
 
-export type FleetLabels = Readonly<Record<string, string>>;
+type FleetLabels = Readonly<Record<string, string>>;
 
 export interface FleetSeries {
   /** Includes `__name__`. */

@@ -12,23 +12,15 @@ export {
   valuesOf,
 } from "./inputs.ts";
 export type { LedgerEntry } from "./ledger.ts";
-export {
-  type Limit,
-  type Present,
-  type Pressure,
-  type ProcessUse,
-  REJECTED_SHARE,
-  THROTTLED_SHARE,
-  type WorkerTime,
-} from "./limit.ts";
+export { type Limit, type Present, type Pressure, type ProcessUse, THROTTLED_SHARE, type WorkerTime } from "./limit.ts";
 export { publishSyncPeriods, recommendLive } from "./live.ts";
-export { type Cause, type Load, MAX_ERROR_SHARE, type MeasuredLoad } from "./load.ts";
+export { type Cause, type Load, type MeasuredLoad } from "./load.ts";
 export { resyncObjects, resyncReconcileSeconds, syncPeriod, tuningMetrics } from "./metrics.ts";
-export { type Behavior, MAX_LOAD, MAX_RESYNC_SHARE, predict, SHORTEST_SHARE, type Workload } from "./model.ts";
+export { type Behavior, MAX_LOAD, predict, SHORTEST_SHARE, type Workload } from "./model.ts";
 export { shownPeriods } from "./periods.ts";
 export { WEEK_SECONDS } from "./period.ts";
 export { recommend } from "./recommendation.ts";
 export { type ProcessRecommendation, withProcessPeriod } from "./process-period.ts";
 export { predictOrSimulate, simulate } from "./simulation.ts";
-export { assess, MAX_TOLERATED_LOAD, type Situation } from "./situation.ts";
+export { assess, type Situation } from "./situation.ts";
 export type { ChangeWork, CountedWork, Throughput, Work, WorkerIncrease } from "./work.ts";

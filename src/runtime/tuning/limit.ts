@@ -123,7 +123,7 @@ export interface Obstacle {
 
 /** Calls wait only while the limiter has no tokens, so it sets the pace long before they wait most of the time. */
 export const THROTTLED_SHARE = 0.2;
-export const REJECTED_SHARE = 0.05;
+const REJECTED_SHARE = 0.05;
 const CONFLICT_SHARE = 0.2;
 const FULL_CPU_SHARE = 0.85;
 /** A healthy API server answers a write within tens of milliseconds. */

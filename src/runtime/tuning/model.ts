@@ -43,8 +43,6 @@ export const SHORTEST_SHARE = 0.9;
 /** With these margins, 99 % of the recommended periods still drain if each input is wrong by a fifth. */
 export const MAX_LOAD = 0.7;
 const MAX_DRAIN_SHARE = 0.5;
-/** A period is never safe if one resync needs more than this share of it. */
-export const MAX_RESYNC_SHARE: number = SHORTEST_SHARE * MAX_LOAD;
 /** Above this load, chance alone fills the queue. */
 const SATURATED = 0.95;
 

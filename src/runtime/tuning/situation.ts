@@ -42,7 +42,7 @@ export function assess(controller: string, measurement: Measurement, behaviorOf:
 
 /** Advice aims at MAX_LOAD, from inputs that are never exact. A near miss is not worth another restart. */
 const TOLERANCE = 0.05;
-export const MAX_TOLERATED_LOAD: number = MAX_LOAD + TOLERANCE;
+const MAX_TOLERATED_LOAD: number = MAX_LOAD + TOLERANCE;
 
 /** The tolerance applies if today's workers are about as busy as advice aims at, and a key waits for less time than a reconcile takes. */
 function toleratedLoadOf({ load, counted }: Measurement, values: Partial<Values>): number {
