@@ -106,6 +106,27 @@ describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
     expect(graph("Wait for a worker", series)).toEqual([[7, 7]]);
   });
 
+  it.each([
+    ["own_write", ["change", "change: own writes"]],
+    ["event", ["change"]],
+  ])("shows the controller's own writes as a part of the changes: %s", (origin, causes) => {
+    const part = { stalewatch_change_reconciles_total: 30, stalewatch_change_seconds_total: 30 };
+    const whole = { stalewatch_work_reconciles_total: 120, stalewatch_work_seconds_total: 120 };
+    const series = [
+      ...queue("program", 0),
+      ...steady({ controller: "orders", cause: "change" }, whole),
+      ...steady({ controller: "orders", origin, resource: "orders" }, part),
+      ...steady({ controller: "orders", origin, resource: "pods" }, part),
+    ];
+    const rows = [
+      { Busy: 2, Reconciles: 120 },
+      { Busy: 1, Reconciles: 60 },
+    ];
+    expect(rowsOf(panelNamed("sync-period", "Work by cause"), series)).toMatchObject(
+      causes.map((Cause, at) => ({ Cause, ...rows[at] })),
+    );
+  });
+
   it("draws each controller against its own period", () => {
     const series = [...queue("hasty", 100), ...resyncs("hasty", 20), ...queue("calm", 0), ...resyncs("calm", 500)];
     expect(graph("Share of its own period", series)).toEqual([[0.05, 1.25], [0.5]]);

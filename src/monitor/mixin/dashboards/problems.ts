@@ -146,7 +146,7 @@ const UNOBSERVED = `${PROGRAMS} and on (${INSTANCE}) (${WITH_CONTROLLERS}) unles
 
 const BLIND_SPOTS: readonly string[] = Object.entries({
   "no rules": WITHOUT_RULES,
-  "no metrics": `absent(${QUEUES} or stalewatch_build_info{${CLUSTER}})`,
+  "no metrics": `absent(${QUEUES} or ${INFO} or stalewatch_build_info{${CLUSTER}})`,
   unmeasured: relabel(UNMEASURED, copy("target", "program")),
   unobserved: UNOBSERVED,
 }).map(([problem, series]) => remarks(problem, "unknown", `0 * (${series}) + ${NO_AGE}`));

@@ -44,22 +44,35 @@ const RESULTS = labeled("cause", {
   "asked to requeue": endedWith("requeue_after"),
 });
 
+/** The part of the changes that a controller causes itself, which is nearly all of them in a write loop. */
+function ownWrites(counter: string): string {
+  const rate = rateOf(counter, `${CONTROLLER}, origin="own_write"`, "group, resource");
+  return withLabel("cause", "change: own writes", `${rate} > 0`);
+}
+
+const WORK_TIMES = [
+  `${rateOf("stalewatch_work_seconds_total", CONTROLLER)} > 0`,
+  ownWrites("stalewatch_change_seconds_total"),
+  withoutCauses(WHOLE_TIME),
+];
+const RECONCILE_RATES = [
+  `${rateOf(RECONCILES, CONTROLLER)} > 0`,
+  ownWrites("stalewatch_change_reconciles_total"),
+  withoutCauses(RESULTS),
+];
+
 export const workByCause: PanelSpec = {
   type: "table",
   title: "Work by cause",
   description:
-    "Averages over 5 minutes. Busy is the share of the workers' time that the cause takes. Late by is the wait for a worker. Only Stalewatch's libraries after 0.6.0 export the time of each cause. Other programs have one row for all causes, and rows for how their reconciles ended.",
+    "Five-minute averages. Busy is the share of worker time spent on each cause, and Late by is the wait for a worker. Own writes are included in the change row. Operators without a Stalewatch library have one row for all causes, and rows for how their reconciles ended.",
   unit: "s",
   width: 16,
   height: 10,
   noValue: "No reconcile has ended in 5 minutes, or no work queue is scraped",
   queries: [
-    ...[`${rateOf("stalewatch_work_seconds_total", CONTROLLER)} > 0`, withoutCauses(WHOLE_TIME)].map((work) => {
-      return { name: "Busy", expr: perCause(shareOfWorkers(work)) };
-    }),
-    ...[`${rateOf(RECONCILES, CONTROLLER)} > 0`, withoutCauses(RESULTS)].map((rates) => {
-      return { name: "Reconciles", expr: `60 * ${perCause(rates)}` };
-    }),
+    ...WORK_TIMES.map((work) => ({ name: "Busy", expr: perCause(shareOfWorkers(work)) })),
+    ...RECONCILE_RATES.map((rates) => ({ name: "Reconciles", expr: `60 * ${perCause(rates)}` })),
     { name: "Late by", expr: perCause(WAITS_BY_CAUSE) },
   ],
   columns: [
