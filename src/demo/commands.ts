@@ -56,19 +56,13 @@ export class Commands {
     this.#narrator.say(`\n$ ${this.program} ${command} --sidecar ${url}\n${output.trimEnd()}`);
   }
 
-  /** Waits for the expected findings in one namespace or in all, and prints them. */
-  async showJobs(
-    what: string,
-    isExpected: (findings: JobsAnswer["findings"]) => boolean,
-    namespace?: string,
-  ): Promise<void> {
-    const selection = namespace === undefined ? "" : `&selector=&namespace=${namespace}`;
+  /** Waits for the expected findings, and prints them. */
+  async showJobs(what: string, isExpected: (findings: JobsAnswer["findings"]) => boolean): Promise<void> {
     const answer = await this.#narrator.until(what, async () => {
-      const jobs = await this.#answer<JobsAnswer>(`/api/v1/jobs?logs${selection}`);
+      const jobs = await this.#answer<JobsAnswer>("/api/v1/jobs");
       return isExpected(jobs.findings) && jobs.unread.length === 0 && jobs;
     });
-    const { selector: _, ...unselected } = answer;
-    this.print(namespace === undefined ? "jobs" : `jobs -n ${namespace}`, this.#commandLine.renderJobs(unselected));
+    this.print("jobs", this.#commandLine.renderJobs(answer));
   }
 
   showControllers(answer: ControllersAnswer): void {

@@ -1,12 +1,13 @@
-import { exactDuration, isAbort, type Log, pluralize, systemClock, whenAborted } from "../runtime/base/index.ts";
+import { exactDuration, isAbort, type Log, systemClock, whenAborted } from "../runtime/base/index.ts";
 import type { CachesAnswer, CacheView, SyncPeriodAnswer } from "../runtime/status/index.ts";
 import { shellQuoted } from "../monitor/findings/index.ts";
 import { isFinishedJob, resources } from "../runtime/kube/index.ts";
 import type { Manager } from "../runtime/manager/index.ts";
+import { firstAlert } from "./alert.ts";
 import { type CommandLine, Commands } from "./commands.ts";
 import { upgradeWithFailingHook } from "./helm-stand-in.ts";
 import { changeTerraformRuns, createTerraformRuns, jobsOfRuns, RUNNER } from "./job-runner.ts";
-import { createJob, deleteJob, FAILING_INVOICES, NAMESPACE, pushImage, updateJob } from "./jobs.ts";
+import { createJob, NAMESPACE, pushImage, updateJob } from "./jobs.ts";
 import { Narrator } from "./narrator.ts";
 import { createProblems, FAILED_CRONJOB, OPERATOR, WAITING_JOB } from "./problems.ts";
 import { raceOfRunner } from "./race.ts";
@@ -25,7 +26,7 @@ export interface DemoOptions extends CommandLine {
 }
 
 /**
- * Shows a stale cache and its metrics, then what the sidecar says about controllers, Jobs and the sync period, and a race.
+ * Shows a stale cache with its metrics and traces, a stuck Job with its alert, the sync period, and then the other tools.
  * Then keeps running for users who want to look around. Stops everything before it returns.
  * Rejects with `DEMO_TIMEOUT` if something does not happen in time.
  */
@@ -37,18 +38,15 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   const narrator = new Narrator({ ...options, pauses: forMs === undefined, clock: systemClock, signal: ended });
   const demo = new Demo(stage, { ...options, signal: ended }, narrator);
   narrator.say(`Status page: ${stage.urls.status}/`);
-  narrator.say("Eleven scenes play in a simulated cluster. Then it is yours to explore. Ctrl-C ends the demo.");
+  narrator.say("Eight scenes play in a simulated cluster, and then it's yours to explore. Press Ctrl-C to stop.");
   try {
     await demo.tolerateStaleCache();
+    await demo.findStuckJob();
+    await demo.tuneSyncPeriod();
     await demo.findStaleCache();
     await demo.findSilentController();
-    await demo.findStuckJob();
-    await demo.explainFailedJob();
-    await demo.findSilentJob();
     await demo.explainFailedHook();
     await demo.explainRefusedOperator();
-    await demo.recover();
-    await demo.tuneSyncPeriod();
     await demo.findRace();
     await demo.leaveProblems();
     stage.failed.throwIfAborted();
@@ -59,8 +57,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
 }
 
 const STUCK_JOB = "nightly-export";
-const SILENT_JOB = "train-ranker";
-const RUNS = ["index", "invoice", "backup"];
+const RUNS = ["index", "invoice", "backup"] as const;
 
 /** Each method is a scene. All results come from the sidecar's own endpoints, or from `wait`. A fault lasts until it was seen, however slow the machine is. */
 class Demo {
@@ -77,11 +74,11 @@ class Demo {
   }
 
   async tolerateStaleCache(): Promise<void> {
-    const { cluster, runnerEvents } = this.#stage;
+    const { cluster, runnerEvents, runnerTraces } = this.#stage;
     const scrape = (): Promise<RunnerMetrics> => readRunnerMetrics(this.#stage, this.#narrator);
     this.#narrator.title("A controller with a stale cache");
     this.#narrator.say(
-      "A controller creates one Job per TerraformRun. Its cache of Jobs receives no events for a while.",
+      "A controller creates one Job for each TerraformRun, but its Job cache has stopped receiving events.",
     );
     await this.#narrator.until("the first list", async () => (await this.#runnerJobs())?.synced);
     // The sidecar later calls this controller critical only if it has watched its answers.
@@ -93,17 +90,63 @@ class Demo {
     const created = jobsOfRuns(cluster).length;
     const cached = (await this.#runnerJobs())?.objects;
     this.#narrator.say(
-      `The API server has ${pluralize(created, "new Job")}, the cache ${cached}. Many controllers would now create them again.`,
+      `The API server has ${created} new Jobs and the cache has ${cached}, so many controllers would create them again.`,
     );
     runnerEvents.resume();
     await this.#narrator.until("the cache", async () => (await this.#runnerJobs())?.objects === created);
     const { skips, lines } = await scrape();
     this.#narrator.say(
-      `This one skips ${skips} reconciles until its cache is up to date. There are still ${jobsOfRuns(cluster).length} Jobs.`,
+      `This one skips ${skips} reconciles until its cache catches up. There are still ${jobsOfRuns(cluster).length} Jobs.`,
     );
-    this.#narrator.say(`\nThree metrics at ${this.#stage.urls.runnerMetrics}/metrics show what has happened:\n`);
+    this.#narrator.say(`\nThree metrics at ${this.#stage.urls.runnerMetrics}/metrics show what happened:`);
     for (const line of lines) this.#narrator.say(`  ${line}`);
+    const key = `${NAMESPACE}/${RUNS[0]}`;
+    const traces = await this.#narrator.until("the traces", () => runnerTraces.draw(key));
+    this.#narrator.say(
+      `\nSo do the traces for ${key}. One reconcile creates the Job, and the next waits for the cache:`,
+    );
+    for (const line of traces) this.#narrator.say(`  ${line}`);
     await this.#narrator.pause();
+  }
+
+  async findStuckJob(): Promise<void> {
+    const { cluster, urls } = this.#stage;
+    this.#narrator.title("A stuck Job");
+    this.#narrator.say(
+      `The image for Job ${STUCK_JOB} doesn't exist. Kubernetes retries forever, so the Job never fails.`,
+    );
+    createJob(cluster, { name: STUCK_JOB }, { image: "export:v9", outcome: "image-pull-fails" });
+    await this.#commands.showJobs("the stuck Job", (findings) => findings.some(({ check }) => check === "image-pull"));
+    const alert = await this.#narrator.until("the alert", () => firstAlert(urls.metrics, this.#options.signal));
+    this.#narrator.say(`\nThe sidecar exports this alert for Prometheus ${soonerThan("10 minutes")}:\n  ${alert}`);
+    await this.#narrator.pause();
+    pushImage(cluster, STUCK_JOB);
+  }
+
+  async tuneSyncPeriod(): Promise<void> {
+    this.#narrator.title("A sync period that is too short");
+    this.#narrator.say("The orders controller resyncs all of its 100 objects every second.");
+    const seconds = await this.#recommendedSeconds();
+    await using manager = this.#stage.startOrders(seconds * 1_000);
+    await manager.whenListening();
+    const depths: number[] = [];
+    await this.#narrator.until("the queue to drain", () => noteDepth(manager, depths) === 0);
+    this.#narrator.say(`\nQueue depth at ${exactDuration(seconds)}: ${chartOf(depths)}. Now it drains.`);
+    await this.#narrator.pause();
+  }
+
+  async #recommendedSeconds(): Promise<number> {
+    await using manager = this.#stage.startOrders(1_000);
+    const { status } = await manager.whenListening();
+    const depths: number[] = [];
+    const answer = await this.#narrator.until("the recommendation", async () => {
+      noteDepth(manager, depths);
+      const text = await this.#narrator.read(`${status}/api/v1/sync-period`);
+      return (JSON.parse(text) as SyncPeriodAnswer).controllers.find(({ decision }) => decision === "change");
+    });
+    this.#narrator.say(`Queue depth at 1s: ${chartOf(depths)}. It never drains.`);
+    this.#commands.print("tune orders", this.#options.renderAdvice(answer), status);
+    return answer.recommendedSeconds ?? 0;
   }
 
   async findStaleCache(): Promise<void> {
@@ -111,11 +154,12 @@ class Demo {
     this.#narrator.title("A stale cache in another process");
     // The true lag counts from one change, so no other may be on its way.
     const finishedJob = await this.#narrator.until("the end of the Jobs", () => {
-      const jobs = jobsOfRuns(cluster);
-      return jobs.every((job) => isFinishedJob(job)) && jobs[0];
+      return cluster.objects.list(resources.jobs).every((job) => isFinishedJob(job)) && jobsOfRuns(cluster)[0];
     });
     await this.#untilCacheIs("fresh");
-    this.#narrator.say(`The controller ${EXTERNAL} stops receiving events. Its own logs and metrics show no error.`);
+    this.#narrator.say(
+      `The ${EXTERNAL} controller stops receiving events, but its own logs and metrics show no error.`,
+    );
     external.events.pause();
     updateJob(cluster, finishedJob.metadata.name);
     const changedAt = Date.now();
@@ -130,7 +174,7 @@ class Demo {
   async findSilentController(): Promise<void> {
     this.#narrator.title("A silent controller with a green health check");
     this.#narrator.say(
-      `The watches of the controller ${RUNNER} are dead, and ${RUNS.length} TerraformRuns have changed.`,
+      `The ${RUNNER} controller's watches are dead, so it misses changes to ${RUNS.length} TerraformRuns.`,
     );
     this.#stage.runnerEvents.pause();
     changeTerraformRuns(this.#stage.cluster, RUNS);
@@ -138,52 +182,10 @@ class Demo {
     const health = await this.#get("runnerHealth", "/healthz");
     this.#narrator.say(`\n$ curl ${this.#stage.urls.runnerHealth}/healthz\n${health.trim()}`);
     this.#commands.showControllers(answer);
-    this.#narrator.say(`\nThe demo reports this after ${REPORTED_AFTER_MS / 1_000} seconds. The default is 2 minutes.`);
+    this.#narrator.say(`It's reported ${soonerThan("2 minutes")}.`);
     await this.#narrator.pause();
     this.#stage.runnerEvents.resume();
-  }
-
-  async findStuckJob(): Promise<void> {
-    this.#narrator.title("A stuck Job");
-    this.#narrator.say(
-      `The image of Job ${STUCK_JOB} does not exist. Kubernetes retries forever, so the Job never fails.`,
-    );
-    createJob(this.#stage.cluster, { name: STUCK_JOB }, { image: "export:v9", outcome: "image-pull-fails" });
-    await this.#commands.showJobs("the stuck Job", (findings) => findings.some(({ check }) => check === "image-pull"));
-    this.#narrator.say(
-      `\nThe demo reports this after ${REPORTED_AFTER_MS / 1_000} seconds. The default is 10 minutes.`,
-    );
-    await this.#narrator.pause();
-    pushImage(this.#stage.cluster, STUCK_JOB);
-  }
-
-  async explainFailedJob(): Promise<void> {
-    const { cluster } = this.#stage;
-    const job = { namespace: "billing", name: "invoices" };
-    this.#narrator.title("A failed Job, and the line of its log that says why");
-    this.#narrator.say(`Job ${job.name} fails. Kubernetes only says that it has reached its backoff limit.`);
-    createJob(cluster, job, FAILING_INVOICES);
-    // For the next scene, which would have to wait.
-    createJob(cluster, { name: SILENT_JOB }, { image: "train:v2", outcome: "not-scheduled", schedulerName: "volcano" });
-    await this.#commands.showJobs(
-      "the failed Job",
-      (findings) => findings.some(({ check, log }) => check === "job-failed" && log?.line),
-      job.namespace,
-    );
-    await this.#narrator.pause();
-    deleteJob(cluster, job);
-  }
-
-  async findSilentJob(): Promise<void> {
-    this.#narrator.title("A Job without any error");
-    this.#narrator.say(
-      `The scheduler of Job ${SILENT_JOB} does not run. Kubernetes reports no event and no condition.`,
-    );
-    await this.#commands.showJobs("the Job without a scheduler", (findings) =>
-      findings.some(({ object }) => object.name === SILENT_JOB),
-    );
-    await this.#narrator.pause();
-    deleteJob(this.#stage.cluster, { name: SILENT_JOB });
+    await this.#commands.untilStatus(RUNNER, "ok");
   }
 
   async explainFailedHook(): Promise<void> {
@@ -191,7 +193,7 @@ class Demo {
     const { signal } = this.#options;
     this.#narrator.title("A Helm upgrade whose hook fails");
     this.#narrator.say(
-      "The demo does not run Helm. A stand-in creates the Job of the hook, and deletes it with its log when it has failed.",
+      "A stand-in for Helm creates the hook's Job, and deletes it along with its log as soon as it fails.",
     );
     const helm = `helm upgrade shop ./chart -n ${NAMESPACE} --kubeconfig ${shellQuoted(kubeconfig)}`;
     this.#narrator.say(`\n$ ${this.#commands.program} wait --logs -- ${helm}`);
@@ -209,66 +211,24 @@ class Demo {
   async explainRefusedOperator(): Promise<void> {
     this.#narrator.title("An operator that lacks a permission");
     this.#narrator.say(
-      `The operator ${REPORT_OPERATOR} is ready, but gets nothing done. Stalewatch has no profile for it.`,
+      `${REPORT_OPERATOR} is ready but gets nothing done. Stalewatch has never seen this operator before.`,
     );
     await using operator = startReportOperator(this.#stage.cluster, this.#options.log);
     this.#commands.showControllers(await this.#commands.untilStatus(REPORT_OPERATOR, "warning"));
-    this.#narrator.say(`\nThe demo reports this after ${REPORTED_AFTER_MS / 1_000} seconds. The default is 2 minutes.`);
     await this.#narrator.pause();
     operator.grantPermission();
     await this.#commands.untilStatus(REPORT_OPERATOR, "ok");
-    this.#narrator.say(
-      "The simulated cluster does not enforce roles, so the demo grants the permission itself. The operator works again.",
-    );
-  }
-
-  async recover(): Promise<void> {
-    this.#narrator.title("Recovery");
-    this.#narrator.say(
-      `The image of Job ${STUCK_JOB} exists now, Job ${SILENT_JOB} is deleted, and both controllers receive events again.`,
-    );
-    await this.#untilCacheIs("fresh");
-    await this.#commands.untilStatus(RUNNER, "ok");
-    await this.#commands.showJobs("the Job", (findings) => findings.length === 0);
-    await this.#narrator.pause();
-  }
-
-  async tuneSyncPeriod(): Promise<void> {
-    this.#narrator.title("A sync period that is too short");
-    this.#narrator.say(
-      "The controller orders reconciles all of its 100 objects every second. It runs only in this scene.",
-    );
-    const seconds = await this.#recommendedSeconds();
-    await using manager = this.#stage.startOrders(seconds * 1_000);
-    await manager.whenListening();
-    const depths: number[] = [];
-    await this.#narrator.until("the queue to drain", () => noteDepth(manager, depths) === 0);
-    this.#narrator.say(`\nWaiting objects at ${exactDuration(seconds)}: ${chartOf(depths)}. The queue drains.`);
-    await this.#narrator.pause();
-  }
-
-  async #recommendedSeconds(): Promise<number> {
-    await using manager = this.#stage.startOrders(1_000);
-    const { status } = await manager.whenListening();
-    const depths: number[] = [];
-    const answer = await this.#narrator.until("the recommendation", async () => {
-      noteDepth(manager, depths);
-      const text = await this.#narrator.read(`${status}/api/v1/sync-period`);
-      return (JSON.parse(text) as SyncPeriodAnswer).controllers.find(({ decision }) => decision === "change");
-    });
-    this.#narrator.say(`Waiting objects at 1s: ${chartOf(depths)}. The queue never drains.`);
-    this.#commands.print("tune orders", this.#options.renderAdvice(answer), status);
-    return answer.recommendedSeconds ?? 0;
+    this.#narrator.say("The demo grants the permission, and the operator recovers.");
   }
 
   async findRace(): Promise<void> {
     const { renderRaces } = this.#options;
     this.#narrator.title("A race that creates a Job twice");
     this.#narrator.say(
-      "A controller that does not skip reconciles on a stale cache has a race. stalewatch race finds it, by delaying watches:\n",
+      "A controller that trusts a stale cache has a race, which stalewatch race finds by delaying its watches:\n",
     );
     this.#narrator.say(renderRaces(await raceOfRunner(false)).trimEnd());
-    this.#narrator.say("\nThe same controller, if it skips those reconciles:\n");
+    this.#narrator.say("\nThe same controller, when it waits for its cache:");
     this.#narrator.say(renderRaces(await raceOfRunner(true)).trimEnd());
     await this.#narrator.pause();
   }
@@ -278,9 +238,7 @@ class Demo {
     const { urls, kubeconfig, external } = this.#stage;
     const { program } = this.#commands;
     this.#narrator.title("Look around until you press Ctrl-C");
-    this.#narrator.say(
-      "The cluster gets four new problems: with a Job, a CronJob, a cache, and an operator that has no profile.",
-    );
+    this.#narrator.say("The cluster now gets four new problems, in a Job, a CronJob, a cache and an operator.");
     await createProblems(this.#stage, this.#narrator);
     using _routine = startRoutine(this.#stage);
     await this.#stage.restartSidecar();
@@ -299,7 +257,7 @@ class Demo {
   controller ${urls.runnerMetrics}/metrics
   health     ${urls.health}/readyz?verbose
 
-docs/prometheus.md shows the problems in Prometheus and Grafana. Or find them on the page, or in another terminal:
+To see them in Prometheus and Grafana, follow docs/prometheus.md. Or find them on the page, or from another terminal:
 
   export KUBECONFIG=${shellQuoted(kubeconfig)}
   ${program} jobs
@@ -332,6 +290,10 @@ docs/prometheus.md shows the problems in Prometheus and Grafana. Or find them on
   #get(listener: keyof Stage["urls"], path: string): Promise<string> {
     return this.#narrator.read(`${this.#stage.urls[listener]}${path}`);
   }
+}
+
+function soonerThan(usual: string): string {
+  return `after ${REPORTED_AFTER_MS / 1_000} seconds here, and ${usual} by default`;
 }
 
 /** Adds the depth of the queue to `depths` and returns it, once the controller has started. */

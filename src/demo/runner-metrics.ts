@@ -6,9 +6,9 @@ const STORE_VERSION = /^store_resource_version\{.*resource="jobs".*$/m;
 const REQUEUES = /^requeues_total\{.*interval="JobRunning",outcome="superseded".*$/m;
 
 const MEANINGS: readonly (readonly [series: RegExp, meaning: string])[] = [
-  [SKIPS, "Reconciles that were skipped because the cache of Jobs was stale"],
+  [SKIPS, "Reconciles skipped because the Job cache was stale"],
   [STORE_VERSION, "The resourceVersion that this cache has reached"],
-  [REQUEUES, "Requeues of the interval JobRunning that an earlier event has replaced"],
+  [REQUEUES, "JobRunning requeues that an earlier event made unnecessary"],
 ];
 
 /** One scrape of the controller of TerraformRuns. */

@@ -6,11 +6,13 @@ import { Controller } from "../runtime/controller/index.ts";
 import { type Cluster, defineResource, loadCluster, type Resource, resources } from "../runtime/kube/index.ts";
 import { MetricsEndpoint, type Target } from "../monitor/targets/index.ts";
 import { Manager, type ManagerOptions } from "../runtime/manager/index.ts";
+import { startOpenTelemetry } from "../runtime/telemetry/index.ts";
 import { EmbeddedCluster, simulateJobs } from "../testing/index.ts";
 import { DelayedEvents, type ExternalController, startExternalController } from "./external-controller.ts";
 import { jobRunner, RUNNER, runnerProfile, terraformRuns } from "./job-runner.ts";
 import { installReports, OPERATOR_USERS } from "./report-operator.ts";
 import { RunningSidecar, type SidecarUrls } from "./running-sidecar.ts";
+import { TraceRecorder } from "./traces.ts";
 
 /** Name of the external controller, as a target and as its cache. */
 export const EXTERNAL = "billing";
@@ -26,6 +28,7 @@ export interface Stage extends AsyncDisposable {
   readonly external: ExternalController;
   /** The watch events of the controller of TerraformRuns. */
   readonly runnerEvents: DelayedEvents;
+  readonly runnerTraces: TraceRecorder;
   /** Runs a controller with 100 objects and slow reconciles. The caller stops it. */
   startOrders(syncPeriodMs: number): Manager;
   /** What the cluster stores during `work` has timestamps from that long ago. */
@@ -65,12 +68,15 @@ export async function openStage(log: Log): Promise<Stage> {
     closers.push(() => external.stop());
     // Like in a cluster, the sidecar knows the controller of TerraformRuns only through its metrics and its objects.
     const runnerEvents = new DelayedEvents(connection.transport);
+    const telemetry = await startOpenTelemetry({ serviceName: RUNNER, version, log });
+    closers.push(() => telemetry.stop(1_000));
+    const runnerTraces = new TraceRecorder(telemetry.tracer, systemClock);
     const manager = startManager({
       controllers: [jobRunner()],
       cluster: { ...connection, transport: runnerEvents },
       healthProbeBindAddress: "127.0.0.1:0",
       syncPeriod: "2m", // the dashboard Sync period needs a resync
-      env: { log },
+      env: { log, tracer: runnerTraces },
     });
     closers.push(() => {
       runnerEvents.resume();
@@ -103,6 +109,7 @@ export async function openStage(log: Log): Promise<Stage> {
       urls,
       external,
       runnerEvents,
+      runnerTraces,
       startOrders,
       backdate,
       restartSidecar: () => startSidecar({ ...SHORT_TIMES, thresholds: [] }),
@@ -125,7 +132,7 @@ export const REPORTED_AFTER_MS = 2_000;
 
 /** With the defaults, the demo would take more than 10 minutes. */
 const SHORT_TIMES = {
-  thresholds: ["image-pull", "no-progress", "no-answer"].map((check) => ({
+  thresholds: ["image-pull", "no-answer"].map((check) => ({
     check,
     ages: { warningMs: REPORTED_AFTER_MS },
   })),

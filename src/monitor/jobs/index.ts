@@ -17,7 +17,7 @@ export { OfflineEvaluation, pauseAfter } from "./evaluation/offline.ts";
 export { evaluateDump, evaluateLeases, evaluateList, type OnceOptions } from "./evaluation/once.ts";
 export { publishJobActivity } from "./job-activity.ts";
 export { Jobs } from "./jobs.ts";
-export { alertSinceWith, findingLabelsWith, jobsMetrics } from "./metrics.ts";
+export { alertInfo, alertSinceWith, findingLabelsWith, jobsMetrics } from "./metrics.ts";
 export { isMissing, isNarrow } from "./selection.ts";
 export type { OwnerName } from "./named-owner.ts";
 export { lastPodIn } from "./last-events.ts";

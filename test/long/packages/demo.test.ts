@@ -67,37 +67,36 @@ describeReal("stalewatch demo, in real time", ["prometheus", "prometheus-alertma
         });
       await followGuide(text);
     });
-    const scenes = output.split(/^(?=(?:An? |Recovery|Look around)[^.\n]*$)/m).slice(1);
+    const scenes = output.split(/^(?=(?:An? |Look around)[^.\n]*$)/m).slice(1);
     expect(scenes.map((scene) => scene.split("\n")[0])).toEqual([
       "A controller with a stale cache",
+      "A stuck Job",
+      "A sync period that is too short",
       "A stale cache in another process",
       "A silent controller with a green health check",
-      "A stuck Job",
-      "A failed Job, and the line of its log that says why",
-      "A Job without any error",
       "A Helm upgrade whose hook fails",
       "An operator that lacks a permission",
-      "Recovery",
-      "A sync period that is too short",
       "A race that creates a Job twice",
       "Look around until you press Ctrl-C",
     ]);
-    const [skips, lagging, unanswered, stuck, failed, silent, hook, refused, recovery, period, race] = scenes;
+    const [skips, stuck, period, lagging, unanswered, hook, refused, race] = scenes;
+    expect(output.split("\n").indexOf("A stale cache in another process")).toBeLessThanOrEqual(60);
     // A copied command must not reach the cluster of the reader.
     expect(output.slice(0, output.indexOf("export KUBECONFIG"))).not.toMatch(/kubectl (?!--kubeconfig )/);
     expect(stuck).toMatch(/^shop +Job\/nightly-export +warning +\d+s +image-pull /m);
     expect(stuck).toMatch(/^ {2}kubectl --kubeconfig \S+ -n shop get pod nightly-export-\w+ -o jsonpath=.+$/m);
-
-    expect(failed).toMatch(/^billing +Job\/invoices .* job-failed .* Its log says: ERROR: bucket pdfs not found$/m);
+    expect(stuck).toMatch(/^ {2}StalewatchJobStuck: Job shop\/nightly-export is stuck: Image /m);
 
     expect(refused).toMatch(/^report-operator +warning .* ops\/reports lacks the permission to create configmaps/m);
-    expect(refused).toMatch(/ create role .* --verb=create && .* --serviceaccount=ops:reports\n[^]*works again\./);
+    expect(refused).toMatch(
+      / create role .* --verb=create && .* --serviceaccount=ops:reports\n[^]*operator recovers\./,
+    );
 
-    expect(hook).toContain("The demo does not run Helm.");
+    expect(hook).toContain("A stand-in for Helm");
     expect(hook).toMatch(/Its log says: ERROR: column "coupon" [^]* \(deleted\)[^]*^Job shop\/migrate has failed\.$/m);
 
     expect(race).toMatch(
-      /^ {2}created jobs.batch\/migrate-\*: \d instead of 1$[^]*skips those reconciles:\n\nNo race found/m,
+      /^ {2}created jobs.batch\/migrate-\*: \d instead of 1$[^]*waits for its cache:\nNo race found/m,
     );
     const [, skipped] = /skips (\d+) reconciles .* There are still 3 Jobs\./.exec(skips) ?? [];
     expect(Number(skipped)).toBeGreaterThanOrEqual(3);
@@ -107,6 +106,7 @@ describeReal("stalewatch demo, in real time", ["prometheus", "prometheus-alertma
     expect(skips).toMatch(
       /^ {2}store_resource_version\{.*"jobs"\} [1-9]\d*\n {2}# .+\n {2}requeues_total\{.*\} [1-9]\d*$/m,
     );
+    expect(skips).toMatch(/reconcile .* changed$[^]*─ create jobs .* 201$[^]* skipped$[^]*└─ wait for jobs /m);
 
     const [, min, max] =
       /^billing +billing +jobs\.batch +(?:lagging|stalled) +([\d.]+)-([\d.]+)s /m.exec(lagging) ?? [];
@@ -115,16 +115,11 @@ describeReal("stalewatch demo, in real time", ["prometheus", "prometheus-alertma
     expect(Number(lag)).toBeGreaterThanOrEqual(Number(min) - 0.05);
     expect(Number(lag)).toBeLessThanOrEqual(Number(max) + 0.05);
 
-    expect(silent).toMatch(
-      /^shop +Job\/train-ranker +warning +\d+s +no-progress +Scheduler volcano has not placed the pod$/m,
-    );
-
     expect(unanswered).toMatch(/^\$ curl \S+\/healthz\nok$/m);
     expect(unanswered).toMatch(/^job-runner +critical +3 .* No answer since /m);
 
-    expect(recovery).toContain("No stuck Jobs found: 4 of 4 Jobs healthy.");
     expect(period).toMatch(
-      /Waiting objects at 1s:( [1-9]\d*)+\.[^]*--sync-period: 1s -> (\w+) [^]*Waiting objects at \2:[ \d]* 0\./,
+      /Queue depth at 1s:( [1-9]\d*)+\.[^]*--sync-period: 1s -> (\w+) [^]*Queue depth at \2:[ \d]* 0\./,
     );
     for (const url of urls) await expect(fetch(url)).rejects.toThrow("fetch failed");
     expect(existsSync(kubeconfigIn(output))).toBe(false);
