@@ -15,7 +15,6 @@ import {
 import { LAGGING_REASONS, STALLED_REASONS } from "../src/monitor/mixin/stale-reasons.ts";
 import { pagesWithOutputs, withOutputs } from "../test/docs/outputs.ts";
 import { DOCUMENTED, recordingFiles } from "../test/field/recordings.ts";
-import { apiModel, entryPoints } from "./generate/api-model.ts";
 import { allAlertsDoc } from "./generate/all-alerts-doc.ts";
 import { architectureDoc } from "./generate/architecture-doc.ts";
 import { chartFiles } from "./generate/chart.ts";
@@ -61,9 +60,6 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
   "docs/reference/controllers.md": () => controllersDoc(read("docs/reference/controllers.md") ?? ""),
   "docs/reference/profiles.md": () => profilesDoc(read("docs/reference/profiles.md") ?? ""),
   ...Object.fromEntries(Object.entries(referencePages()).map(([name, page]) => [`docs/reference/${name}`, page])),
-  ...Object.fromEntries(
-    entryPoints.map((entry) => [`etc/${entry.replace("/", "-")}.api.md`, () => apiModel(entry).report]),
-  ),
   ...Object.fromEntries(Object.entries(recordingFiles(DOCUMENTED)).map(([path, text]) => [path, () => text])),
   "docs/architecture.md": () => architectureDoc(read("docs/architecture.md") ?? ""),
   ...Object.fromEntries(

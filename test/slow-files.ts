@@ -4,6 +4,7 @@
  */
 export const SLOW_FILES: readonly string[] = [
   // Static checks
+  "deprecated/library-exports",
   "docs/code-blocks",
   "docs/errors",
   "field/related-tests",

@@ -20,18 +20,20 @@ export const entryPoints = Object.keys(entries) as readonly EntryPoint[];
 /** An export, or a member of one, as API Extractor describes it. */
 export interface ApiItem {
   readonly kind: string;
+  /** Has a `~` before the name of a type that isn't exported. */
+  readonly canonicalReference: string;
   /** Missing for constructors and call signatures. */
   readonly name?: string;
   /** With its comment signs; empty if there is no comment. */
   readonly docComment?: string;
-  readonly excerptTokens?: readonly { readonly text: string }[];
+  readonly excerptTokens?: readonly { readonly text: string; readonly canonicalReference?: string }[];
   readonly members?: readonly ApiItem[];
 }
 
 export interface ApiModel {
-  /** The public API in one file, so that a review sees every change. */
+  /** The declarations of all exports, including the deprecated ones. */
   readonly report: string;
-  /** Without what is deprecated. */
+  /** The exports and the types that they mention, without what is deprecated. */
   readonly items: readonly ApiItem[];
 }
 
@@ -119,7 +121,7 @@ function configuration(folder: string, { entry, report, model }: Paths): IConfig
       reportFolder: folder,
       reportTempFolder: join(folder, "temp"),
     },
-    docModel: { enabled: true, apiJsonFilePath: model },
+    docModel: { enabled: true, apiJsonFilePath: model, includeForgottenExports: true },
     dtsRollup: { enabled: false },
     tsdocMetadata: { enabled: false },
     newlineKind: "lf",

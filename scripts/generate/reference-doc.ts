@@ -1,3 +1,5 @@
+import { exactDuration } from "../../src/runtime/base/index.ts";
+import { standardIntervals } from "../../src/runtime/patterns/index.ts";
 import { type ApiItem, apiModel, type EntryPoint, entryPoints } from "./api-model.ts";
 
 const GENERATED = "Generated from the doc comments: `npm run generate`.";
@@ -61,9 +63,38 @@ ${rows.join("\n")}
 }
 
 function entryPage(entry: EntryPoint): string {
-  const items = inReadingOrder(apiModel(entry).items);
-  const sections = entry === "stalewatch" ? mainSections(items) : items.map(section);
-  return `# ${entry}\n\n${GENERATED}\n\n${sections.join("\n\n")}\n`;
+  const items = inReadingOrder(exportsOf(entry));
+  const isMain = entry === "stalewatch";
+  const sections = isMain ? mainSections(items) : items.map((item) => section(item));
+  const declared = items.filter(({ name = "" }) => !isMain || !(WHOLE_OBJECTS.has(name) || MANAGER_PARTS.has(name)));
+  const shared = isMain ? "" : " Types that this page doesn't define are [exports of `stalewatch`](stalewatch.md).";
+  return `# ${entry}\n\n${GENERATED}${shared}\n\n${[...sections, ...otherTypeSections(entry, declared)].join("\n\n")}\n`;
+}
+
+function exportsOf(entry: EntryPoint): readonly ApiItem[] {
+  return apiModel(entry).items.filter(({ canonicalReference }) => !canonicalReference.includes("~"));
+}
+
+/** Defines the types that the declarations mention and that no page would define otherwise. A class is only described. */
+function otherTypeSections(entry: EntryPoint, declared: readonly ApiItem[]): readonly string[] {
+  const known = new Set([...exportsOf(entry), ...exportsOf("stalewatch")].map(({ name }) => name));
+  const others = apiModel(entry).items.filter(({ name }) => !known.has(name));
+  const byReference = new Map(others.map((item) => [item.canonicalReference, item]));
+  const mentioned = new Set<ApiItem>();
+  const follow = ({ excerptTokens = [], members = [] }: ApiItem): void => {
+    for (const { canonicalReference = "" } of excerptTokens) {
+      const item = byReference.get(canonicalReference);
+      if (!item || mentioned.has(item)) continue;
+      mentioned.add(item);
+      if (item.kind !== "Class") follow(item);
+    }
+    members.forEach(follow);
+  };
+  declared.forEach(follow);
+  const sections = others
+    .filter((item) => mentioned.has(item))
+    .map((item) => (item.kind === "Class" ? description(item) : section(item, "###")));
+  return ["## Other types", "The declarations above use these types, which you don't need to import.", ...sections];
 }
 
 function mainSections(items: readonly ApiItem[]): readonly string[] {
@@ -72,12 +103,12 @@ function mainSections(items: readonly ApiItem[]): readonly string[] {
   const others = items.filter((item) => !objects.includes(item) && !parts.includes(item));
   const names = objects.map(({ name }) => `\`${name}\``).join(", ");
   return [
-    ...others.map(section),
+    ...others.map((item) => section(item)),
     "## Objects with all fields",
     `These interfaces declare the common fields of Kubernetes objects whose caches keep all fields except managedFields: ${names}.`,
     "## Parts of a Manager",
     "A `Manager` uses these for you. If you use one alone, your editor shows its members and their comments.",
-    ...parts.map((item) => `### ${heading(item)}\n\n${textOf(item)}`),
+    ...parts.map(description),
   ];
 }
 
@@ -98,16 +129,25 @@ function heading({ kind, name = "" }: ApiItem): string {
   return `${words[kind] ?? kind.toLowerCase()} ${name.replace(/_\d+$/, "")}`;
 }
 
-function section(item: ApiItem): string {
-  const text = textOf(item);
+function description(item: ApiItem): string {
+  return `### ${heading(item)}\n\n${textOf(item)}`.trimEnd();
+}
+
+function section(item: ApiItem, level: string = "##"): string {
+  const interval = standardIntervals.find(({ name }) => name === item.name);
+  const duration =
+    interval && `Its type is \`${interval.type}\`, and its duration is ${exactDuration(interval.ms / 1_000)}.`;
+  const text = [textOf(item), duration].filter(Boolean).join(" ");
   // Not "ts", because tests compile only examples.
-  return [`## ${heading(item)}`, text, `\`\`\`typescript\n${declaration(item)}\n\`\`\``].filter(Boolean).join("\n\n");
+  return [`${level} ${heading(item)}`, text, `\`\`\`typescript\n${declaration(item)}\n\`\`\``]
+    .filter(Boolean)
+    .join("\n\n");
 }
 
 function declaration(item: ApiItem): string {
   const { members } = item;
   const head = excerpt(item)
-    .replace(/^export (declare )?/, "")
+    .replace(/^(export )?(declare )?/, "")
     .trim();
   if (item.kind === "Variable") return `const ${head};`;
   if (!members) return head;

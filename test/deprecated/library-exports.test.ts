@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import * as library from "stalewatch";
 import * as testing from "stalewatch/testing";
 import { describe, expect, test } from "vitest";
+import { apiModel } from "../../scripts/generate/api-model.ts";
 import released from "./library-exports.json" with { type: "json" };
 
 /** Exports of d025546 whose feature no longer exists. */
@@ -22,10 +23,10 @@ function read(path: string): string {
   return readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
 }
 
-/** The names in the API report, which `npm run generate` writes from the declarations. */
-function reported(entry: string): string[] {
+/** The names in the API report, which is made from the declarations. */
+function reported(entry: "stalewatch" | "stalewatch/testing"): string[] {
   const declarations = /^export (?:(?:class|const|function|interface|type) |\{ (?:\w+ as )?)(\w+)/gm;
-  return [...read(`etc/${entry.replace("/", "-")}.api.md`).matchAll(declarations)].map(([, name = ""]) => name);
+  return [...apiModel(entry).report.matchAll(declarations)].map(([, name = ""]) => name);
 }
 
 test("the list has all 252 exports of d025546", () => {
@@ -45,11 +46,23 @@ test.each([
   expect(read(`docs/reference/${page}.md`)).toMatch(new RegExp(`^## \\w+ ${name}$`, "m"));
 });
 
+test.each([
+  ["stalewatch", "IntervalSource"],
+  ["patterns", "LagGuardOptions"],
+  ["patterns", "RunOutcome"],
+])("the reference of %s defines %s, which isn't exported", (page, name) => {
+  expect(read(`docs/reference/${page}.md`)).toMatch(new RegExp(`^### \\w+ ${name}$`, "m"));
+});
+
+test("the reference gives the duration of a standard interval", () => {
+  expect(read("docs/reference/patterns.md")).toMatch(/^## const DriftCheck\n\n.* its duration is 30m\.$/m);
+});
+
 describe.each([
   { entry: "stalewatch", module: library, removed: REMOVED, page: "stalewatch", deprecated: "(Pass|keyOf|RetryBase)" },
   { entry: "stalewatch/testing", module: testing, removed: [], page: "testing", deprecated: "PodFate" },
 ] as const)("$entry", ({ entry, module, removed, page, deprecated }) => {
-  test("has every export of d025546, except those of removed features", () => {
+  test("has every export of d025546, except those of removed features", { timeout: 120_000 }, () => {
     const { values, types } = released[entry];
     const declared = reported(entry);
     const missing = [

@@ -3,11 +3,11 @@ import { join } from "node:path";
 
 export const root: string = join(import.meta.dirname, "../..");
 
-/** Returns the paths of all Markdown files, relative to the root. The API reports in etc/ are not documentation. */
+/** Returns the paths of all Markdown files, relative to the root. */
 export function documents(): string[] {
   return globSync("**/*.md", {
     cwd: root,
-    exclude: (path) => /(^|\/)(node_modules|etc|\.[^/]+)$/.test(path),
+    exclude: (path) => /(^|\/)(node_modules|\.[^/]+)$/.test(path),
   }).toSorted();
 }
 

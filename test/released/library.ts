@@ -1,5 +1,6 @@
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { apiModel, type EntryPoint } from "../../scripts/generate/api-model.ts";
 import { matchesIn, metricsIn, namesAfter } from "./names-in.ts";
 import type { Release } from "./releases.ts";
 import { PACKAGE, root, type Workspace } from "./workspace.ts";
@@ -36,7 +37,7 @@ export function entryPoints(workspace: Workspace): readonly string[] {
 
 /** Types do not exist at run time, so the API report of the checkout lists the candidates. */
 export function apiReport(entry: string): string {
-  return readFileSync(join(root, "etc", `${entry.replace("/", "-")}.api.md`), "utf8");
+  return apiModel(entry as EntryPoint).report;
 }
 
 function reportedTypes(entry: string): readonly string[] {
