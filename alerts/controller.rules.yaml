@@ -112,8 +112,8 @@ groups:
             end }} {{ if eq $value 2.0 }}keeps crashing{{ else if eq $value 1.0 }}has no leader{{ else }}is down{{ end
             }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
-            {{ if eq $value 2.0 }}No replica stays up. Read why with kubectl logs --previous.{{ else if eq $value 1.0
-            }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus gets metrics from none of its
+            {{ if eq $value 2.0 }}No replica stays up. To see why, run kubectl logs --previous.{{ else if eq $value 1.0
+            }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus can't scrape any of its
             replicas.{{ end }} Changes to its objects have no effect until one works again. Next: kubectl get pods {{
             with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}
   - name: stalewatch.controllers
@@ -198,8 +198,8 @@ groups:
             "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
             One reconcile has run for {{ $value | humanizeDuration }}. Changes to its object have no effect, and the
-            controller stops when all workers hang. Next: Find the unfinished reconcile in its log, then restart the
-            process.
+            controller stops once all workers are stuck. Next: Find the unfinished reconcile in its log, then restart
+            the process.
       # The queues whose workers are over 80% busy while objects arrive about as fast as they finish. A start, a
       # resync or a bulk change adds its objects only once, so it doesn't count. client-go doesn't export its
       # number of workers, so there objects must wait for over 30 s on average instead. Unlike rate(), deriv()
@@ -259,8 +259,8 @@ groups:
             {{ $value }} objects are waiting, and the workers can't catch up, so changes are late. {{ if printf
             `program:stalewatch_internal_throttled:ratio10m{cluster=%q, namespace=%q, program=%q}` (or $labels.cluster
             "") (or $labels.namespace "") (or $labels.program "") | query }}The program is throttled: raise its client's
-            rate limit.{{ else }}The sync period is too short, workers are too few, or requests are slow.{{ end }} Next:
-            Find the limit in the dashboard Sync period, or in workqueue_work_duration_seconds.
+            rate limit.{{ else }}It may have too few workers, a short sync period or slow requests.{{ end }} Next: Run
+            stalewatch tune, or open the Sync period dashboard.
       # The reconciles of each process and controller, by result. A library's counter comes first, because it
       # tells terminal errors apart.
       - record: result:stalewatch_internal_reconciles:increase15m
@@ -415,13 +415,13 @@ groups:
             Check that its ServiceAccount exists, then replace the pod.{{ else if eq $reason "not_served" }}The type is
             not served. Install the CRD, or serve this version again.{{ else if eq $reason "undecodable" }}It cannot
             decode an object. Find the error in its log, and correct that object.{{ else if eq $reason "conversion"
-            }}Objects cannot be converted. Repair the conversion webhook of the type.{{ else if eq $reason "throttled"
-            }}Its requests get status 429. Raise the limit of its priority level, or of the proxy.{{ else if eq $reason
+            }}Objects cannot be converted. Fix the type's conversion webhook.{{ else if eq $reason "throttled" }}Its
+            requests get status 429. Raise the limit of its priority level, or of the proxy.{{ else if eq $reason
             "server_error" }}Its requests fail. Find the error in its log, and check the API server.{{ else if eq
             $reason "unreachable" }}Its requests get no response. Check the API server, DNS and NetworkPolicies.{{ else
             if eq $reason "silent" }}Its watches deliver nothing. Restart it, unless the API server's own cache is
             stuck. To tell, run kubectl get {{ $type }} -A --watch and change an object. If kubectl misses the change
-            too, restart the API server instead.{{ else if eq $reason "rewound" }}The cache predates a restore of etcd.
+            too, restart the API server instead.{{ else if eq $reason "rewound" }}The cache predates an etcd restore.
             Restart the process.{{ else if eq $reason "stopped" }}Its informer has stopped. Save its log, and restart
             the process.{{ else if eq $reason "listing" }}The first list does not end. Check the number of objects, its
             CPU and the API server.{{ else }}Read its log. If lists or watches fail, fix that error. Otherwise restart
@@ -504,8 +504,8 @@ groups:
             printf "%.16s" }} UTC){{ end }}
           description: >-
             A relist found {{ $value | printf "%.0f" }} changes that an open watch had not delivered. The cache is
-            correct again. Other controllers may have lost events too, without noticing. Next: Check the API server, and
-            each proxy before it.
+            correct again. Other controllers may have lost events too, without noticing. Next: Check the API server and
+            any proxy in front of it.
   - name: stalewatch.skips
     rules:
       # The skipped reconciles of all known programs. kube-controller-manager has the controller in the name of
@@ -658,11 +658,11 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch exports old values{{ range query "vector(time())" }}
-            (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch is exporting old values{{ range query
+            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
-            A collector fails at each scrape, so some alerts can neither start nor resolve. Next: Find the line
-            Collector failed in the log of the process.
+            A collector fails at each scrape, so some alerts can neither start nor resolve. Next: Search the process log
+            for Collector failed.
   - name: stalewatch.unused-by-alerts.controllers
     rules:
       # The controllers and leases of each process but the sidecar.

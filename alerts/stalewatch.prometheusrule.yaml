@@ -278,7 +278,7 @@ spec:
               {{ $labels.check }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf
               "%.16s" }} UTC){{ end }}{{ end }}
             description: >-
-              This began {{ $value | humanizeDuration }} ago. Its Jobs do not start, or do not finish. Next: {{ range
+              This began {{ $value | humanizeDuration }} ago. Its Jobs aren't starting or finishing. Next: {{ range
               printf `topk(1, stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
               owner:stalewatch_internal_text:info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q})`
               (or $labels.cluster "") (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind
@@ -314,8 +314,8 @@ spec:
               range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{
               end }}
             description: >-
-              Affected Jobs and CronJobs: {{ $value }}. They raise no alerts of their own. Next: {{ range printf
-              `topk(1, stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
+              Affected Jobs and CronJobs: {{ $value }}. They won't alert individually. Next: {{ range printf `topk(1,
+              stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
               owner:stalewatch_internal_text:info{cluster=%q, cause=%q, namespace=~%q})` (or $labels.cluster "") (or
               $labels.cluster "") $labels.cause (or $labels.namespace ".*") | query }}kubectl -n {{
               .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{
@@ -376,7 +376,7 @@ spec:
               and more{{ end }}{{ end }}){{ end }}{{ range query "vector(time())" }} (as of {{ .Value |
               humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
             description: >-
-              They raise no alerts of their own until a run has succeeded. Next: {{ range printf `topk(1,
+              They won't alert individually until a run has succeeded. Next: {{ range printf `topk(1,
               stalewatch_check_sidecar_info{cluster=%q} and on (job, instance) stalewatch_finding_info{cluster=%q})` (or
               $labels.cluster "") (or $labels.cluster "") | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec
               deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs --sidecar {{ .Labels.sidecar_address
@@ -456,12 +456,12 @@ spec:
             severity: critical
           annotations:
             summary: >-
-              {{ with $labels.cluster }}[{{ . }}] {{ end }}The API server does not answer Stalewatch{{ range query
+              {{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch cannot reach the API server{{ range query
               "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
             description: >-
-              Requests have failed for {{ $value | humanizeDuration }}. If the API server is down, no controller works
-              and no Job starts. You get no alerts about Jobs or controllers until it answers. Next: kubectl get --raw
-              '/readyz?verbose'
+              Requests have failed for {{ $value | humanizeDuration }}. If the API server is down, controllers can't
+              work and Jobs can't start. You won't get alerts about Jobs or controllers until it responds. Next: kubectl
+              get --raw '/readyz?verbose'
     - name: stalewatch.skips
       rules:
         # The skipped reconciles of all known programs. kube-controller-manager has the controller in the name of
@@ -564,8 +564,8 @@ spec:
               max_over_time(stalewatch_cache_state{state=~"lagging|stalled|rewind"}[2m]) == 1
               or topk by (cluster, target) (1, stalewatch_cache_lag_lower_bound_seconds > 30)
             )
-        # Fires if a cache receives no changes, lags by more than the threshold, or is from before a restore of
-        # etcd. Its value is the lag, or -1 after a restore.
+        # Fires if a cache receives no changes, lags by more than the threshold, or predates an etcd restore. Its
+        # value is the lag, or -1 after a restore.
         - alert: StalewatchCacheStalled
           expr: |-
             max by (cluster, target) (
@@ -599,7 +599,7 @@ spec:
               }}, {{ end }}{{ .Labels.resource }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}{{ end }}{{ range query
               "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
             description: >-
-              It {{ if lt $value 0.0 }}predates a restore of etcd{{ else if $value }}has missed all changes for at least
+              It {{ if lt $value 0.0 }}predates an etcd restore{{ else if $value }}has missed all changes for at least
               {{ $value | humanizeDuration }}{{ else }}has stopped moving{{ end }}. Controllers act on old objects,
               usually until a restart. Next: stalewatch explain StalewatchCacheStalled
         # Fires if a cache cannot complete its first list. It leaves the sidecar's own caches to
@@ -660,7 +660,7 @@ spec:
             severity: "{{ $labels.severity }}"
           annotations:
             summary: >-
-              {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }} does not answer{{ range query
+              {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }} is not reconciling{{ range query
               "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
             description: >-
               {{ with printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q,
@@ -759,8 +759,8 @@ spec:
               down{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }}
               UTC){{ end }}
             description: >-
-              {{ if eq $value 2.0 }}No replica stays up. Read why with kubectl logs --previous.{{ else if eq $value 1.0
-              }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus gets metrics from none of its
+              {{ if eq $value 2.0 }}No replica stays up. To see why, run kubectl logs --previous.{{ else if eq $value
+              1.0 }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus can't scrape any of its
               replicas.{{ end }} Changes to its objects have no effect until one works again. Next: kubectl get pods {{
               with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}
     - name: stalewatch.controllers
@@ -845,8 +845,8 @@ spec:
               "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
             description: >-
               One reconcile has run for {{ $value | humanizeDuration }}. Changes to its object have no effect, and the
-              controller stops when all workers hang. Next: Find the unfinished reconcile in its log, then restart the
-              process.
+              controller stops once all workers are stuck. Next: Find the unfinished reconcile in its log, then restart
+              the process.
         # The queues whose workers are over 80% busy while objects arrive about as fast as they finish. A start, a
         # resync or a bulk change adds its objects only once, so it doesn't count. client-go doesn't export its
         # number of workers, so there objects must wait for over 30 s on average instead. Unlike rate(), deriv()
@@ -906,8 +906,8 @@ spec:
               {{ $value }} objects are waiting, and the workers can't catch up, so changes are late. {{ if printf
               `program:stalewatch_internal_throttled:ratio10m{cluster=%q, namespace=%q, program=%q}` (or $labels.cluster
               "") (or $labels.namespace "") (or $labels.program "") | query }}The program is throttled: raise its
-              client's rate limit.{{ else }}The sync period is too short, workers are too few, or requests are slow.{{
-              end }} Next: Find the limit in the dashboard Sync period, or in workqueue_work_duration_seconds.
+              client's rate limit.{{ else }}It may have too few workers, a short sync period or slow requests.{{ end }}
+              Next: Run stalewatch tune, or open the Sync period dashboard.
         # The reconciles of each process and controller, by result. A library's counter comes first, because it
         # tells terminal errors apart.
         - record: result:stalewatch_internal_reconciles:increase15m
@@ -1062,17 +1062,17 @@ spec:
               has no valid token. Check that its ServiceAccount exists, then replace the pod.{{ else if eq $reason
               "not_served" }}The type is not served. Install the CRD, or serve this version again.{{ else if eq $reason
               "undecodable" }}It cannot decode an object. Find the error in its log, and correct that object.{{ else if
-              eq $reason "conversion" }}Objects cannot be converted. Repair the conversion webhook of the type.{{ else
-              if eq $reason "throttled" }}Its requests get status 429. Raise the limit of its priority level, or of the
+              eq $reason "conversion" }}Objects cannot be converted. Fix the type's conversion webhook.{{ else if eq
+              $reason "throttled" }}Its requests get status 429. Raise the limit of its priority level, or of the
               proxy.{{ else if eq $reason "server_error" }}Its requests fail. Find the error in its log, and check the
               API server.{{ else if eq $reason "unreachable" }}Its requests get no response. Check the API server, DNS
               and NetworkPolicies.{{ else if eq $reason "silent" }}Its watches deliver nothing. Restart it, unless the
               API server's own cache is stuck. To tell, run kubectl get {{ $type }} -A --watch and change an object. If
               kubectl misses the change too, restart the API server instead.{{ else if eq $reason "rewound" }}The cache
-              predates a restore of etcd. Restart the process.{{ else if eq $reason "stopped" }}Its informer has
-              stopped. Save its log, and restart the process.{{ else if eq $reason "listing" }}The first list does not
-              end. Check the number of objects, its CPU and the API server.{{ else }}Read its log. If lists or watches
-              fail, fix that error. Otherwise restart the process.{{ end }}
+              predates an etcd restore. Restart the process.{{ else if eq $reason "stopped" }}Its informer has stopped.
+              Save its log, and restart the process.{{ else if eq $reason "listing" }}The first list does not end. Check
+              the number of objects, its CPU and the API server.{{ else }}Read its log. If lists or watches fail, fix
+              that error. Otherwise restart the process.{{ end }}
         # Fires if a program reports a cache as lagging, all the time or again and again. The condition ends as soon
         # as the cache is ok, unless it has already recovered and lagged again within 20 minutes.
         - alert: StalewatchWatchLagging
@@ -1151,8 +1151,8 @@ spec:
               humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
             description: >-
               A relist found {{ $value | printf "%.0f" }} changes that an open watch had not delivered. The cache is
-              correct again. Other controllers may have lost events too, without noticing. Next: Check the API server,
-              and each proxy before it.
+              correct again. Other controllers may have lost events too, without noticing. Next: Check the API server
+              and any proxy in front of it.
     - name: stalewatch.waits
       rules:
         # The reconciles of each controller, skipped or not. Both counters are recorded, so their ratio doesn't
@@ -1297,7 +1297,7 @@ spec:
               {{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch is not running or not scraped{{ range query
               "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
             description: >-
-              You get no alerts about stuck Jobs or stale caches until Prometheus receives its metrics again. Next:
+              You won't get alerts about stuck Jobs or stale caches until Prometheus receives its metrics again. Next:
               kubectl get pods -A -l app.kubernetes.io/name=stalewatch
         # Fires if the sidecar cannot scrape a target. If the sidecar itself ends, the last value bridges the time
         # until StalewatchDown fires.
@@ -1316,8 +1316,8 @@ spec:
               {{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch cannot scrape {{ $labels.target }}{{ range query
               "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
             description: >-
-              You get no alerts about stale caches of this target until the scrape works again. Next: stalewatch explain
-              StalewatchTargetDown
+              You won't get alerts about stale caches of this target until the scrape works again. Next: stalewatch
+              explain StalewatchTargetDown
         # Fires if there are more findings or CronJobs than `--max-series`. It waits for less than the range,
         # because the counter increases only once for a dropped finding.
         - alert: StalewatchSeriesDropped
@@ -1329,11 +1329,11 @@ spec:
             severity: warning
           annotations:
             summary: >-
-              {{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch exports only some objects{{ range query
-              "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+              {{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch is leaving objects out of its metrics{{ range
+              query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
             description: >-
-              Stalewatch has reached the limit of --max-series. You get no alerts about the objects that it leaves out.
-              Next: stalewatch jobs
+              Stalewatch has reached the limit of --max-series. You won't get alerts about the objects that it leaves
+              out. Next: stalewatch jobs
     - name: stalewatch.collectors
       rules:
         # Fires if a collector of the sidecar or of the TypeScript library keeps failing. The gauges of that
@@ -1347,11 +1347,11 @@ spec:
             severity: warning
           annotations:
             summary: >-
-              {{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch exports old values{{ range query "vector(time())"
-              }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+              {{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch is exporting old values{{ range query
+              "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
             description: >-
-              A collector fails at each scrape, so some alerts can neither start nor resolve. Next: Find the line
-              Collector failed in the log of the process.
+              A collector fails at each scrape, so some alerts can neither start nor resolve. Next: Search the process
+              log for Collector failed.
     - name: stalewatch.unused-by-alerts.controllers
       rules:
         # The controllers and leases of each process but the sidecar.

@@ -16,7 +16,7 @@ func remedyOf(reason string) string {
 	case "undecodable":
 		return "Find the error in its log, and correct that object. In Go, one object that doesn't fit its type fails every list. A proxy that changes responses has the same effect."
 	case "conversion":
-		return "Repair the conversion webhook of the type. The CRD names it in `spec.conversion`. Check its pods, its Service and its certificate."
+		return "Fix the type's conversion webhook. The CRD names it in `spec.conversion`. Check its pods, its Service and its certificate."
 	case "throttled":
 		return "Raise the limit of its priority level, or of the proxy. A FlowSchema assigns its ServiceAccount to a priority level."
 	case "server_error":

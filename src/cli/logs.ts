@@ -22,14 +22,13 @@ export interface LogSettings {
 export const logsFlags: Flags<LogSettings> = {
   logs: toggle(
     "--logs",
-    "read the logs of containers. Show an excerpt that explains each problem, and the last 20 lines of up to " +
-      "10 logs",
+    "read container logs. Show an excerpt that explains each problem, and the last 20 lines of up to " + "10 logs",
     {
       only: "flag",
       defaultHelp: "excerpts if a table is printed to a terminal, otherwise no logs",
     },
   ),
-  noLogs: toggle("--no-logs", "read no logs, even on a terminal", { only: "flag" }),
+  noLogs: toggle("--no-logs", "skip container logs, even on a terminal", { only: "flag" }),
 };
 
 /** A log may hold secrets, so it reaches a pipe or a file only on request. */

@@ -16,7 +16,7 @@ const COMMANDS_BY_TASK: Readonly<Record<string, readonly CommandEntry[]>> = {
   "Find stale caches": [
     {
       name: "lag",
-      summary: "Show how stale caches are, and how long controllers take to react",
+      summary: "Show cache lag, and how long controllers take to react",
       load: () => import("./commands/lag.ts"),
     },
     {
@@ -33,7 +33,7 @@ const COMMANDS_BY_TASK: Readonly<Record<string, readonly CommandEntry[]>> = {
     },
     {
       name: "tune",
-      summary: "Recommend a sync period and a number of workers",
+      summary: "Find why a controller is busy, and which setting to change",
       load: () => import("./commands/tune.ts"),
     },
   ],

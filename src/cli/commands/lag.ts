@@ -61,7 +61,7 @@ const monitorFlags: Flags<MonitorSettings> = {
 export const command: Command<LagSettings> = {
   flags: {
     ...monitorFlags,
-    all: toggle("--all", "list every cache, including the fresh caches", { only: "flag" }),
+    all: toggle("--all", "list every cache, including the fresh ones", { only: "flag" }),
     ...outputFlags,
     exitCode: toggle(
       "--exit-code",

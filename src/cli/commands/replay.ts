@@ -17,7 +17,7 @@ import { mayHideFindings, notRead, printRemarks } from "../unread.ts";
 type ReplaySettings = CheckSettings & OutputSettings & { readonly stepMs: number; readonly until?: number };
 
 export const command: Command<ReplaySettings> = {
-  argument: ["<FILE>", "file that stalewatch record has written"],
+  argument: ["<FILE>", "a file written by stalewatch record"],
   flags: {
     stepMs: flag(
       "--step DURATION",

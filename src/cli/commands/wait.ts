@@ -51,7 +51,7 @@ const flags: Flags<WaitSettings> = {
   }),
   condition: flag(
     "--for CONDITION",
-    "accepted so that a command line of kubectl wait still works. The only valid value is condition=complete, " +
+    "accepted for compatibility with kubectl wait. The only valid value is condition=complete, " +
       "which changes nothing",
     { parse: parseCondition },
     { only: "flag" },

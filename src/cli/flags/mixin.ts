@@ -120,12 +120,12 @@ export const mixinFlags: Flags<MixinSettings & ConfigSettings> = {
   ),
   selector: flag(
     "--selector MATCHERS",
-    'PromQL label matchers to add to each query of the metrics of the sidecar, such as job="stalewatch"',
+    'PromQL label matchers to add to each query of sidecar metrics, such as job="stalewatch"',
     selector,
   ),
   controllerSelector: flag(
     "--controller-selector MATCHERS",
-    'PromQL label matchers to add to each query of the metrics of controllers, such as env="prod"',
+    'PromQL label matchers to add to each query of controller metrics, such as env="prod"',
     selector,
   ),
   clusterLabel: flag("--cluster-label LABEL", "Prometheus label that holds the name of the cluster", labelName, {
@@ -148,10 +148,10 @@ export const mixinFlags: Flags<MixinSettings & ConfigSettings> = {
 
 export const ruleFlags: Flags<Omit<RuleSettings, "controllerOnly"> & ConfigSettings> = {
   ...mixinFlags,
-  grafanaUrl: flag("--grafana-url URL", "address of Grafana, for the annotation dashboard_url", address),
+  grafanaUrl: flag("--grafana-url URL", "Grafana's address, for the dashboard_url annotation", address),
   runbookUrl: flag(
     "--runbook-url URL",
-    "address at which you host a copy of docs/runbooks, for the annotation runbook_url",
+    "where you host a copy of docs/runbooks, for the runbook_url annotation",
     address,
   ),
   labels: list(
@@ -187,7 +187,7 @@ export const ruleFlags: Flags<Omit<RuleSettings, "controllerOnly"> & ConfigSetti
   ),
   unusedRules: toggle(
     "--unused-rules",
-    "include the recording rules of earlier releases that no alert or dashboard reads. Use --unused-rules=false " +
+    "include the recording rules from earlier releases that no alert or dashboard reads. Use --unused-rules=false " +
       "unless your own queries read them",
     { default: true },
   ),

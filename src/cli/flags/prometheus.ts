@@ -19,10 +19,10 @@ export interface PrometheusSettings {
 }
 
 export const prometheusFlags: Flags<PrometheusSettings> = inGroup("Prometheus", {
-  prometheus: flag("--prometheus URL", "read the metrics of controllers from this Prometheus", text),
+  prometheus: flag("--prometheus URL", "read controller metrics from this Prometheus", text),
   prometheusSelector: flag(
     "--prometheus-selector MATCHERS",
-    'PromQL label matchers that select the metrics of your controllers, such as job="orders"',
+    'PromQL label matchers that select your controllers, such as job="orders"',
     {
       parse: (matchers) => text.parse(matchers).replace(/^\{(.*)\}$/, "$1"),
     },
@@ -40,7 +40,7 @@ export const prometheusFlags: Flags<PrometheusSettings> = inGroup("Prometheus", 
     { parse: parseHeader, format: ([name]) => name },
     { split: (headers) => (/^[^=]*:/.test(headers) ? [headers] : splitPairs(headers)) },
   ),
-  prometheusCaFile: flag("--prometheus-ca-file FILE", "CA certificates with which to verify Prometheus", text),
+  prometheusCaFile: flag("--prometheus-ca-file FILE", "CA certificates for verifying Prometheus", text),
   prometheusCertFile: flag("--prometheus-cert-file FILE", "client certificate for Prometheus", text),
   prometheusKeyFile: flag("--prometheus-key-file FILE", "key for --prometheus-cert-file", text),
 });

@@ -126,7 +126,7 @@ export const runFlags: Flags<RunSettings> = {
   ),
   strictReadiness: toggle(
     "--strict-readiness",
-    "fail /readyz while the sidecar's cache of Jobs, of pods or of a --watch-resource type is stale",
+    "fail /readyz while the sidecar's Job, pod or --watch-resource cache is stale",
     {
       group: "Endpoints",
     },
@@ -153,7 +153,7 @@ export const runFlags: Flags<RunSettings> = {
   stateDir: flag(
     "--state-dir DIR",
     "folder for state that must survive a restart: when the sidecar first saw each problem that has no " +
-      "timestamp in the API, and failed Jobs that ttlSecondsAfterFinished has deleted",
+      "timestamp in the API, and failed Jobs that have since been deleted",
     text,
   ),
   maxSeries: flag("--max-series N", "maximum number of per-object series per metric", integer(0, 1_000_000), {

@@ -65,7 +65,7 @@ export const targetFlags: Flags<TargetSettings> = inGroup("Targets", {
   targetKeyFile: flag("--target-key-file FILE", "key for --target-cert-file", text),
   targetInsecureSkipTlsVerify: toggle(
     "--target-insecure-skip-tls-verify",
-    "skip verification of TLS certificates of every --target",
+    "skip TLS certificate verification for every --target",
   ),
   // Only the configuration file can describe targets with files of their own.
   targetSpecs: list(

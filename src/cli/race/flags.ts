@@ -103,7 +103,7 @@ export const raceFlags: Flags<RaceSettings> = {
   ),
   artifacts: flag(
     "--artifacts DIR",
-    "folder in which to save the controller's log and API writes for each run. Values of Secrets are masked",
+    "folder for the controller's log and API writes from each run. Secret values are masked",
     text,
     ONLY_FLAG,
   ),

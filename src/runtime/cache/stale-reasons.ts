@@ -57,7 +57,7 @@ export const ADVICE: Readonly<Record<StaleReason, Advice>> = {
   },
   conversion: {
     cause: "objects cannot be converted",
-    step: "Repair the conversion webhook of the type.",
+    step: "Fix the type's conversion webhook.",
     details: "The CRD names it in `spec.conversion`. Check its pods, its Service and its certificate.",
   },
   throttled: {
@@ -82,7 +82,7 @@ export const ADVICE: Readonly<Record<StaleReason, Advice>> = {
       "If other watches of the type are silent too, restart the API server instead. If the problem returns, look for a proxy that holds back responses.",
   },
   rewound: {
-    cause: "the cache predates a restore of etcd",
+    cause: "the cache predates an etcd restore",
     step: "Restart the process.",
     details: "A Manager, informerSource and Go's `Settings.Relist` recover without a restart.",
   },

@@ -154,8 +154,8 @@ describe.skipIf(promtoolMissing)("notifications", () => {
     ]);
     expect(Object.fromEntries(causes)).toEqual({
       a: "The program is throttled: raise its client's rate limit.",
-      b: "The sync period is too short, workers are too few, or requests are slow.",
-      c: "The sync period is too short, workers are too few, or requests are slow.",
+      b: "It may have too few workers, a short sync period or slow requests.",
+      c: "It may have too few workers, a short sync period or slow requests.",
     });
   });
 
@@ -194,7 +194,7 @@ describe.skipIf(promtoolMissing)("notifications", () => {
     const file = ruleFile({ statusUrl: "https://status.test", runbookUrl: "https://wiki.test" });
     const outage = { ...seriesNamed("stalewatch_api_server_unreachable_seconds", {}, 310, 0), until: 12 };
     const [{ summary, description = "" } = {}] = datedAlerts(file, [outage], { StalewatchApiServerUnreachable: 20 });
-    expect(summary).toBe("The API server does not answer Stalewatch (as of 1970-01-01 00:11 UTC)");
+    expect(summary).toBe("Stalewatch cannot reach the API server (as of 1970-01-01 00:11 UTC)");
     expect(description.slice(description.indexOf("Next")).split("\n")).toEqual([
       "Next: kubectl get --raw '/readyz?verbose'",
       "Status: https://status.test/?show=caches",
@@ -235,7 +235,7 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
         alertname: "StalewatchOldFindings",
         severity: "warning",
         summary: expect.stringMatching(/ was installed: 200 \(shop\/job-0, shop\/job-1, .* and more\)$/),
-        description: "They raise no alerts of their own until a run has succeeded. Next: stalewatch jobs",
+        description: "They won't alert individually until a run has succeeded. Next: stalewatch jobs",
       },
     ]);
   });
@@ -250,7 +250,7 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
       {
         severity: "critical",
         summary: expect.stringMatching(/^Jobs are blocked by webhook policy, among them [a-j]\/[\w-]+: timeout$/),
-        description: "Affected Jobs and CronJobs: 10. They raise no alerts of their own. Next: stalewatch jobs",
+        description: "Affected Jobs and CronJobs: 10. They won't alert individually. Next: stalewatch jobs",
       },
     ]);
   });
@@ -285,7 +285,7 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
     expect(renderedAlerts(ruleFile(), series, at)).toMatchObject([
       {
         summary: "kueue has a stalled cache of jobs",
-        description: expect.stringMatching(/^It predates a restore of etcd\. /) as string,
+        description: expect.stringMatching(/^It predates an etcd restore\. /) as string,
       },
       {
         summary: "capi has a stale cache of machines",

@@ -131,7 +131,7 @@ generated: {
           "overrides": [],
         },
         "title": "Stuck",
-        "description": "Jobs, CronJobs and other objects that make no progress without help. Includes those that only follow from a row of the table.",
+        "description": "Jobs, CronJobs and other objects that can't make progress without help, including those that are stuck only because of another problem.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -221,7 +221,7 @@ generated: {
         "gridPos": {"h":3,"w":4,"x":12,"y":0},
         "fieldConfig": {"defaults":{"unit":"short","thresholds":{"mode":"absolute","steps":[{"value":null,"color":"text"}]},"noValue":"none seen","min":0},"overrides":[]},
         "title": "Unfinished Jobs",
-        "description": "Jobs that run or are stuck, without suspended ones. Needs a sidecar of 0.6.0 or newer.",
+        "description": "Jobs that are running or stuck, excluding suspended ones. Needs sidecar 0.6.0 or newer.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -249,7 +249,7 @@ generated: {
         "gridPos": {"h":3,"w":4,"x":16,"y":0},
         "fieldConfig": {"defaults":{"unit":"short","thresholds":{"mode":"absolute","steps":[{"value":null,"color":"text"}]},"noValue":"none seen","min":0},"overrides":[]},
         "title": "Succeeded in 1 hour",
-        "description": "Jobs that have succeeded in the last hour. Needs a sidecar of 0.6.0 or newer.",
+        "description": "Jobs that succeeded in the last hour. Needs sidecar 0.6.0 or newer.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -280,7 +280,7 @@ generated: {
           "overrides": [],
         },
         "title": "Silent clusters",
-        "description": "Needs the sidecar. Clusters whose sidecar sent metrics in the last day, but does not now. Their problems are missing here.",
+        "description": "Needs the sidecar. Clusters whose sidecar has stopped sending metrics within the last day. Their problems are missing here.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -302,7 +302,7 @@ generated: {
           "sortBy": [{"displayName":"Severity","desc":false},{"displayName":"State","desc":true},{"displayName":"For","desc":true}],
         },
         "fieldConfig": {
-          "defaults": {"custom":{"align":"auto","inspect":false},"noValue":"Not known: no sidecar of Stalewatch is scraped","min":0},
+          "defaults": {"custom":{"align":"auto","inspect":false},"noValue":"Unknown: Prometheus isn't scraping a Stalewatch sidecar","min":0},
           "overrides": [
             {
               "matcher": {"id":"byName","options":"Cluster"},
@@ -428,7 +428,7 @@ generated: {
           },
         ],
         "title": "Stuck or failed",
-        "description": "Root causes, the worst first. If more than 3 have the same reason, only the oldest is shown, and the folded row below has all. For the next steps and the logs, run: stalewatch jobs -n NAMESPACE --logs",
+        "description": "Root causes, worst first. If more than 3 share a reason, only the oldest is shown, and the collapsed row below lists them all. For the next steps and the logs, run: stalewatch jobs -n NAMESPACE --logs",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -677,7 +677,7 @@ generated: {
         "type": "timeseries",
         "options": {"legend":{"displayMode":"list","placement":"bottom","showLegend":true,"calcs":[]},"tooltip":{"mode":"multi","sort":"desc"}},
         "fieldConfig": {
-          "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"short","noValue":"No Jobs, or no sidecar of 0.6.0 or newer","min":0},
+          "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"short","noValue":"No Jobs, or no sidecar (0.6.0 or newer)","min":0},
           "overrides": [
             {"matcher":{"id":"byFrameRefID","options":"A"},"properties":[{"id":"color","value":{"mode":"fixed","fixedColor":"green"}}]},
             {"matcher":{"id":"byFrameRefID","options":"B"},"properties":[{"id":"color","value":{"mode":"fixed","fixedColor":"red"}}]},
@@ -688,7 +688,7 @@ generated: {
         "gridPos": {"h":6,"w":7,"x":17,"y":11},
         "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
         "title": "Jobs that run and finish",
-        "description": "If the unfinished Jobs grow while none finish, they are stuck or wait for capacity.",
+        "description": "If unfinished Jobs pile up while none finish, they're stuck or waiting for capacity.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -846,7 +846,7 @@ generated: {
               },
             ],
             "title": "All that is stuck or failed",
-            "description": "Each root cause, also if many have the same reason. For the next steps and the logs, run: stalewatch jobs -n NAMESPACE --logs",
+            "description": "Every root cause, even if many share a reason. For the next steps and the logs, run: stalewatch jobs -n NAMESPACE --logs",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -874,7 +874,7 @@ generated: {
             "gridPos": {"h":9,"w":24,"x":0,"y":32},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Stuck objects",
-            "description": "By check, including those that follow from others.",
+            "description": "By check, including objects that are stuck because of another problem.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -1261,12 +1261,12 @@ generated: {
                         "reason unauthorized": {"color":"text","text":"unauthorized: It has no valid token. Check that its ServiceAccount exists, then replace the pod."},
                         "reason not_served": {"color":"text","text":"not_served: The type is not served. Install the CRD, or serve this version again."},
                         "reason undecodable": {"color":"text","text":"undecodable: It cannot decode an object. Find the error in its log, and correct that object."},
-                        "reason conversion": {"color":"text","text":"conversion: Objects cannot be converted. Repair the conversion webhook of the type."},
+                        "reason conversion": {"color":"text","text":"conversion: Objects cannot be converted. Fix the type's conversion webhook."},
                         "reason throttled": {"color":"text","text":"throttled: Its requests get status 429. Raise the limit of its priority level, or of the proxy."},
                         "reason server_error": {"color":"text","text":"server_error: Its requests fail. Find the error in its log, and check the API server."},
                         "reason unreachable": {"color":"text","text":"unreachable: Its requests get no response. Check the API server, DNS and NetworkPolicies."},
                         "reason silent": {"color":"text","text":"silent: Its watches deliver nothing. Restart it, unless the API server's own cache is stuck."},
-                        "reason rewound": {"color":"text","text":"rewound: The cache predates a restore of etcd. Restart the process."},
+                        "reason rewound": {"color":"text","text":"rewound: The cache predates an etcd restore. Restart the process."},
                         "reason stopped": {"color":"text","text":"stopped: Its informer has stopped. Save its log, and restart the process."},
                         "reason late": {"color":"text","text":"late: Changes reach it late. Check its CPU, its network and the API server."},
                         "reason listing": {"color":"text","text":"listing: The first list does not end. Check the number of objects, its CPU and the API server."},
@@ -1506,7 +1506,7 @@ generated: {
         "gridPos": {"h":9,"w":5,"x":0,"y":8},
         "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
         "title": "Lag, at least",
-        "description": "The lag of each program's worst cache, for the ten worst programs. If it grows steadily, a watch is dead. A library measures for how long its cache has lacked one of its own writes, and the sidecar compares the cache with the API server. The legend omits programs that stay within a second.",
+        "description": "The lag of each program's worst cache, for the ten worst programs. If it grows steadily, a watch is dead. A library measures how long its cache has been missing one of its own writes, and the sidecar compares the cache with the API server. The legend omits programs that stay within a second.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -1959,8 +1959,8 @@ generated: {
                 },
               },
             ],
-            "title": "Do the controllers answer?",
-            "description": "Needs the sidecar. An idle controller had nothing to answer. The response time is the median of the last 3 hours, estimated from buckets. For details, run: stalewatch controllers",
+            "title": "Do the controllers react?",
+            "description": "Needs the sidecar. An idle controller has had no change to react to. The response time is the median of the last 3 hours, estimated from buckets. For details, run: stalewatch controllers",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -2132,7 +2132,7 @@ generated: {
             "id": 15,
           },
         ],
-        "title": "Do the controllers answer, and on time?",
+        "title": "Do the controllers react, and on time?",
         "gridPos": {"x":0,"y":42,"h":1,"w":24},
       },
       {
@@ -2150,7 +2150,7 @@ generated: {
             "gridPos": {"h":9,"w":12,"x":0,"y":61},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Queued objects",
-            "description": "The maximum of each step, without standbys. Resyncs include the first list, and wait until no change is queued.",
+            "description": "The maximum in each step, excluding standbys. Resyncs include the first list, and wait until no change is queued.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -2173,7 +2173,7 @@ generated: {
             "gridPos": {"h":9,"w":12,"x":12,"y":61},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Time in the queue",
-            "description": "Mean time that objects wait for a worker. Changes take effect this much later. With only native histograms, the median.",
+            "description": "Mean time that objects wait for a worker. Changes take effect this much later. If only native histograms are stored, this is the median.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -2219,7 +2219,7 @@ generated: {
             "gridPos": {"h":9,"w":12,"x":12,"y":70},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Duration of reconciles",
-            "description": "If the longest in progress grows steadily, it hangs. If exemplars are stored, dots link to traces (TypeScript library only).",
+            "description": "If the longest running reconcile keeps growing, it's stuck. If exemplars are stored, dots link to traces (TypeScript library only).",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -2316,7 +2316,7 @@ generated: {
               },
             ],
             "title": "Queues (sidecar)",
-            "description": "Needs the sidecar. The sidecar checks objects with controllers of its own. If they fall behind, its findings are late.",
+            "description": "Needs the sidecar. The sidecar uses controllers of its own to check objects. If they fall behind, its findings are late.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -2490,7 +2490,7 @@ generated: {
           "sortBy": [{"displayName":"Busy","desc":true},{"displayName":"Queued","desc":true}],
         },
         "fieldConfig": {
-          "defaults": {"custom":{"align":"auto","inspect":false},"noValue":"Not known: Prometheus scrapes no work queue of a controller","min":0},
+          "defaults": {"custom":{"align":"auto","inspect":false},"noValue":"Unknown: Prometheus isn't scraping any controller's work queue","min":0},
           "overrides": [
             {
               "matcher": {"id":"byName","options":"Cluster"},
@@ -2802,7 +2802,7 @@ generated: {
             "type": "timeseries",
             "options": {"legend":{"displayMode":"table","placement":"bottom","showLegend":true,"calcs":["lastNotNull"],"sortBy":"Last *","sortDesc":true},"tooltip":{"mode":"multi","sort":"desc"}},
             "fieldConfig": {
-              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"short","noValue":"Not known: Prometheus scrapes no work queue of a controller","min":0},
+              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"short","noValue":"Unknown: Prometheus isn't scraping any controller's work queue","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
             "gridPos": {"h":9,"w":8,"x":8,"y":18},
@@ -2825,7 +2825,7 @@ generated: {
             "type": "timeseries",
             "options": {"legend":{"displayMode":"table","placement":"bottom","showLegend":true,"calcs":["lastNotNull"],"sortBy":"Last *","sortDesc":true},"tooltip":{"mode":"multi","sort":"desc"}},
             "fieldConfig": {
-              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"percentunit","noValue":"Not known: Prometheus scrapes no work queue of a controller","min":0},
+              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"percentunit","noValue":"Unknown: Prometheus isn't scraping any controller's work queue","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
             "gridPos": {"h":9,"w":8,"x":16,"y":18},
@@ -2857,13 +2857,13 @@ generated: {
             "type": "timeseries",
             "options": {"legend":{"displayMode":"table","placement":"bottom","showLegend":true,"calcs":["lastNotNull"],"sortBy":"Last *","sortDesc":true},"tooltip":{"mode":"multi","sort":"desc"}},
             "fieldConfig": {
-              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"percentunit","noValue":"Not known: Prometheus scrapes no work queue of a controller","min":0},
+              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"percentunit","noValue":"Unknown: Prometheus isn't scraping any controller's work queue","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
             "gridPos": {"h":9,"w":8,"x":0,"y":28},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Time of the workers",
-            "description": "For all controllers of a program, where 100% is one worker. API requests include the rate limiter. If the rate limiter is near the reconciles, raise the client's rate limit: more workers would only wait. If only the requests are, the API server is slow. A missing line is not ruled out: controller-runtime exports neither by default.",
+            "description": "For all controllers of a program, where 100% is one worker. API requests include the rate limiter. If the rate limiter takes most of the reconcile time, raise the client's rate limit, because more workers would only wait. If only the requests do, the API server is slow. controller-runtime exports neither by default, so a missing line rules nothing out.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -2901,7 +2901,7 @@ generated: {
             "type": "timeseries",
             "options": {"legend":{"displayMode":"table","placement":"bottom","showLegend":true,"calcs":["lastNotNull"],"sortBy":"Last *","sortDesc":true},"tooltip":{"mode":"multi","sort":"desc"}},
             "fieldConfig": {
-              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:/min","noValue":"No request has failed, or none is counted","min":0},
+              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:/min","noValue":"No request has failed, or nothing counts them","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
             "gridPos": {"h":9,"w":8,"x":8,"y":28},
@@ -2930,7 +2930,7 @@ generated: {
             "gridPos": {"h":9,"w":8,"x":16,"y":28},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Errors and retries",
-            "description": "Each retry is one more reconcile. A work queue also counts planned requeues as retries, and client-go counts no errors.",
+            "description": "Each retry is one more reconcile. A work queue also counts planned requeues as retries, and client-go doesn't count errors.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -2969,7 +2969,7 @@ generated: {
             "gridPos": {"h":9,"w":24,"x":0,"y":38},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Triggers of reconciles",
-            "description": "Regular peaks are resyncs. If they are most of the work, a longer period saves it. Stalewatch's library also tells the triggers apart, and counts resyncs that recovered a lost event: without any, a longer period loses nothing.",
+            "description": "Regular peaks are resyncs. If they are most of the work, a longer period saves it. Stalewatch's library also tells the triggers apart, and counts the resyncs that recovered a lost event. If there are none, a longer period costs you nothing.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {

@@ -123,9 +123,9 @@ const NEXT_STEPS = "For the next steps and the logs, run: stalewatch jobs -n NAM
 export const worstProblems: PanelSpec = {
   type: "table",
   title: "Stuck or failed",
-  description: `Root causes, the worst first. If more than ${ROWS_PER_REASON} have the same reason, only the oldest is shown, and the folded row below has all. ${NEXT_STEPS}`,
+  description: `Root causes, worst first. If more than ${ROWS_PER_REASON} share a reason, only the oldest is shown, and the collapsed row below lists them all. ${NEXT_STEPS}`,
   unit: "dtdurations",
-  noValue: "Not known: no sidecar of Stalewatch is scraped",
+  noValue: "Unknown: Prometheus isn't scraping a Stalewatch sidecar",
   queries: [
     ...agesOfEachState((all) => `${all} unless on (${REASON}) ${OWNERS} > ${ROWS_PER_REASON}`),
     ...agesOfEachState((all) => `max by (${ROW}) (topk by (severity, ${REASON}) (1, ${all}))`),
@@ -145,7 +145,7 @@ export const worstProblems: PanelSpec = {
 export const allProblems: PanelSpec = {
   type: "table",
   title: "All that is stuck or failed",
-  description: `Each root cause, also if many have the same reason. ${NEXT_STEPS}`,
+  description: `Every root cause, even if many share a reason. ${NEXT_STEPS}`,
   unit: "dtdurations",
   height: 14,
   noValue: 'Nothing to list. "Stuck or failed" says whether that is healthy',

@@ -40,7 +40,7 @@ function perMinute(result: string): PanelQuery {
   return { name: `${result}/min`, expr: `60 * sum by (cluster) (${finished("rate", result, "$__rate_interval")})` };
 }
 
-const NO_JOBS = "No Jobs, or no sidecar of 0.6.0 or newer";
+const NO_JOBS = "No Jobs, or no sidecar (0.6.0 or newer)";
 
 /** The sidecar remembers this many runs of a CronJob. */
 const MAX_STREAK = 10;
@@ -129,7 +129,7 @@ export const jobsDashboard: DashboardSpec = {
     {
       title: "Stuck",
       description:
-        "Jobs, CronJobs and other objects that make no progress without help. Includes those that only follow from a row of the table.",
+        "Jobs, CronJobs and other objects that can't make progress without help, including those that are stuck only because of another problem.",
       noValue: "no sidecar",
       ...problemCount(`group by (${OBJECT}) (${STUCK})`),
     },
@@ -148,7 +148,7 @@ export const jobsDashboard: DashboardSpec = {
     {
       type: "stat",
       title: "Unfinished Jobs",
-      description: "Jobs that run or are stuck, without suspended ones. Needs a sidecar of 0.6.0 or newer.",
+      description: "Jobs that are running or stuck, excluding suspended ones. Needs sidecar 0.6.0 or newer.",
       unit: "short",
       noValue: "none seen",
       queries: [{ expr: `sum(${RUNNING})` }],
@@ -156,7 +156,7 @@ export const jobsDashboard: DashboardSpec = {
     {
       type: "stat",
       title: "Succeeded in 1 hour",
-      description: "Jobs that have succeeded in the last hour. Needs a sidecar of 0.6.0 or newer.",
+      description: "Jobs that succeeded in the last hour. Needs sidecar 0.6.0 or newer.",
       unit: "short",
       noValue: "none seen",
       queries: [{ expr: `round(sum(${finished("increase", "succeeded", "1h")}))` }],
@@ -167,7 +167,7 @@ export const jobsDashboard: DashboardSpec = {
     {
       type: "graph",
       title: "Jobs that run and finish",
-      description: "If the unfinished Jobs grow while none finish, they are stuck or wait for capacity.",
+      description: "If unfinished Jobs pile up while none finish, they're stuck or waiting for capacity.",
       unit: "short",
       width: 7,
       height: 6,
@@ -186,7 +186,7 @@ export const jobsDashboard: DashboardSpec = {
       {
         type: "graph",
         title: "Stuck objects",
-        description: "By check, including those that follow from others.",
+        description: "By check, including objects that are stuck because of another problem.",
         unit: "short",
         width: 24,
         noValue: "Nothing was stuck in this time range, or no sidecar is scraped",

@@ -144,7 +144,7 @@ export function needsSidecar(panel: PanelSpec): PanelSpec {
 export const silentClusters: PanelSpec = needsSidecar({
   title: "Silent clusters",
   description:
-    "Clusters whose sidecar sent metrics in the last day, but does not now. Their problems are missing here.",
+    "Clusters whose sidecar has stopped sending metrics within the last day. Their problems are missing here.",
   ...problemCount(
     `group by (cluster) (last_over_time(${SIDECAR}[1d])) unless on (cluster) stalewatch_check_threshold_seconds{${CLUSTER}}`,
   ),

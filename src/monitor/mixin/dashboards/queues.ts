@@ -38,7 +38,7 @@ export const queuePanels: readonly PanelSpec[] = [
     type: "graph",
     title: "Queued objects",
     description:
-      "The maximum of each step, without standbys. Resyncs include the first list, and wait until no change is queued.",
+      "The maximum in each step, excluding standbys. Resyncs include the first list, and wait until no change is queued.",
     unit: "short",
     width: 12,
     noValue: "No program exports workqueue_depth",
@@ -48,7 +48,7 @@ export const queuePanels: readonly PanelSpec[] = [
     type: "graph",
     title: "Time in the queue",
     description:
-      "Mean time that objects wait for a worker. Changes take effect this much later. With only native histograms, the median.",
+      "Mean time that objects wait for a worker. Changes take effect this much later. If only native histograms are stored, this is the median.",
     unit: "s",
     width: 12,
     noValue: "No object has left a queue, or no program exports its queues",
@@ -68,7 +68,7 @@ export const queuePanels: readonly PanelSpec[] = [
     ...durations,
     title: "Duration of reconciles",
     description:
-      "If the longest in progress grows steadily, it hangs. If exemplars are stored, dots link to traces (TypeScript library only).",
+      "If the longest running reconcile keeps growing, it's stuck. If exemplars are stored, dots link to traces (TypeScript library only).",
     width: 12,
     noValue: "No reconcile has run, or no program exports their duration",
     queries: [
@@ -88,7 +88,7 @@ function ofSidecar(series: string): string {
 export const sidecarQueues: PanelSpec = {
   type: "table",
   title: "Queues (sidecar)",
-  description: "The sidecar checks objects with controllers of its own. If they fall behind, its findings are late.",
+  description: "The sidecar uses controllers of its own to check objects. If they fall behind, its findings are late.",
   unit: "s",
   queries: [
     { name: "Queued", expr: ofSidecar(`sum without (priority) (workqueue_depth{${CLUSTER}})`) },

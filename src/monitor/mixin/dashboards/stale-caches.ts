@@ -101,7 +101,7 @@ export const lag: PanelSpec = {
   type: "graph",
   title: "Lag, at least",
   description:
-    "The lag of each program's worst cache, for the ten worst programs. If it grows steadily, a watch is dead. A library measures for how long its cache has lacked one of its own writes, and the sidecar compares the cache with the API server. The legend omits programs that stay within a second.",
+    "The lag of each program's worst cache, for the ten worst programs. If it grows steadily, a watch is dead. A library measures how long its cache has been missing one of its own writes, and the sidecar compares the cache with the API server. The legend omits programs that stay within a second.",
   unit: "suffix:min",
   softMax: 1,
   quietUpTo: 0.02,

@@ -17,7 +17,7 @@ import { shareOfWorkers, waitForWorker, workByCause } from "./sync-period-work.t
 /** The share of busy workers from which StalewatchQueueNotDraining counts a queue as overloaded. */
 const OVERLOADED = 0.8;
 
-const NO_QUEUES = "Not known: Prometheus scrapes no work queue of a controller";
+const NO_QUEUES = "Unknown: Prometheus isn't scraping any controller's work queue";
 
 function gauge(name: string): string {
   return `${name}{${CONTROLLER}}`;
@@ -177,7 +177,7 @@ export const syncPeriodDashboard: DashboardSpec = {
         type: "graph",
         title: "Time of the workers",
         description:
-          "For all controllers of a program, where 100% is one worker. API requests include the rate limiter. If the rate limiter is near the reconciles, raise the client's rate limit: more workers would only wait. If only the requests are, the API server is slow. A missing line is not ruled out: controller-runtime exports neither by default.",
+          "For all controllers of a program, where 100% is one worker. API requests include the rate limiter. If the rate limiter takes most of the reconcile time, raise the client's rate limit, because more workers would only wait. If only the requests do, the API server is slow. controller-runtime exports neither by default, so a missing line rules nothing out.",
         unit: "percentunit",
         noValue: NO_QUEUES,
         queries: Object.entries(TIME_SPENT).map(([name, series]) => ({
@@ -191,14 +191,14 @@ export const syncPeriodDashboard: DashboardSpec = {
         description:
           "With 429, the API server throttles the program, and more workers make it worse. 409 is a conflict, or an object that exists already. <error> means no response.",
         unit: PER_MINUTE,
-        noValue: "No request has failed, or none is counted",
+        noValue: "No request has failed, or nothing counts them",
         queries: [{ expr: mostFrequent(FAILED_REQUESTS, "code") }],
       },
       {
         type: "graph",
         title: "Errors and retries",
         description:
-          "Each retry is one more reconcile. A work queue also counts planned requeues as retries, and client-go counts no errors.",
+          "Each retry is one more reconcile. A work queue also counts planned requeues as retries, and client-go doesn't count errors.",
         unit: PER_MINUTE,
         noValue: "No errors or retries, or no work queue is scraped",
         queries: [
@@ -215,7 +215,7 @@ export const syncPeriodDashboard: DashboardSpec = {
         type: "graph",
         title: "Triggers of reconciles",
         description:
-          "Regular peaks are resyncs. If they are most of the work, a longer period saves it. Stalewatch's library also tells the triggers apart, and counts resyncs that recovered a lost event: without any, a longer period loses nothing.",
+          "Regular peaks are resyncs. If they are most of the work, a longer period saves it. Stalewatch's library also tells the triggers apart, and counts the resyncs that recovered a lost event. If there are none, a longer period costs you nothing.",
         unit: PER_MINUTE,
         width: 24,
         noValue: "Nothing was enqueued, or no work queue is scraped",

@@ -68,9 +68,9 @@ group by (cluster, resource, problem) (
       keepFiringFor: "30m",
       when: "the sidecar gets no answers from the API server, or only server errors",
       why: "One replica of the sidecar that gets answers is enough to keep it silent.",
-      summary: "The API server does not answer Stalewatch",
+      summary: "Stalewatch cannot reach the API server",
       description:
-        "Requests have failed for {{ $value | humanizeDuration }}. If the API server is down, no controller works and no Job starts. You get no alerts about Jobs or controllers until it answers.",
+        "Requests have failed for {{ $value | humanizeDuration }}. If the API server is down, controllers can't work and Jobs can't start. You won't get alerts about Jobs or controllers until it responds.",
       next: "kubectl get --raw '/readyz?verbose'",
       page: "show=caches",
     },

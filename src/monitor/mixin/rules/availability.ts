@@ -93,7 +93,7 @@ and on (${PROGRAM_IN_JOB}) ${EXPECTED}`,
       why: "The value is the best score of its replicas, or 0 if Prometheus has not reached any for 150 s.",
       summary: `${PROGRAM_NAME} {{ if eq $value 2.0 }}keeps crashing{{ else if eq $value 1.0 }}has no leader{{ else }}is down{{ end }}`,
       description:
-        "{{ if eq $value 2.0 }}No replica stays up. Read why with kubectl logs --previous.{{ else if eq $value 1.0 }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus gets metrics from none of its replicas.{{ end }} Changes to its objects have no effect until one works again.",
+        "{{ if eq $value 2.0 }}No replica stays up. To see why, run kubectl logs --previous.{{ else if eq $value 1.0 }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus can't scrape any of its replicas.{{ end }} Changes to its objects have no effect until one works again.",
       next: "kubectl get pods {{ with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}",
     },
   ],

@@ -98,12 +98,12 @@ group by (cluster, target, resource) (
       threshold: { value: 300, unit: "seconds" },
       for: "1m",
       keepFiringFor: "25m",
-      when: "a cache receives no changes, lags by more than the threshold, or is from before a restore of etcd",
+      when: "a cache receives no changes, lags by more than the threshold, or predates an etcd restore",
       why: "Its value is the lag, or -1 after a restore.",
       summary: `${TARGET} has a stalled cache${listTemplate(`${STALLED}{cluster=%q, target=%q}`, "resource", { before: " of " })}`,
       // Without a known scope, the changes that a cache has missed may be outside its filter, so its lower bound is 0.
       description:
-        "It {{ if lt $value 0.0 }}predates a restore of etcd{{ else if $value }}has missed all changes for at least {{ $value | humanizeDuration }}{{ else }}has stopped moving{{ end }}. Controllers act on old objects, usually until a restart.",
+        "It {{ if lt $value 0.0 }}predates an etcd restore{{ else if $value }}has missed all changes for at least {{ $value | humanizeDuration }}{{ else }}has stopped moving{{ end }}. Controllers act on old objects, usually until a restart.",
       page: "show=caches",
     },
     {

@@ -61,7 +61,7 @@ const workerHung: AlertRule = {
   why: "With the defaults, that is 25 minutes after it began.",
   summary: `${NAME} has a hung worker`,
   description:
-    "One reconcile has run for {{ $value | humanizeDuration }}. Changes to its object have no effect, and the controller stops when all workers hang.",
+    "One reconcile has run for {{ $value | humanizeDuration }}. Changes to its object have no effect, and the controller stops once all workers are stuck.",
   next: "Find the unfinished reconcile in its log, then restart the process.",
 };
 
@@ -104,8 +104,8 @@ ${perProgram("sum", "rate(rest_client_rate_limiter_duration_seconds_sum[10m])")}
   when: "the queue keeps refilling above a tenth of the threshold while the workers are busy, or it was above the threshold in over half of the last 2 hours",
   why: "The second branch finds a long sync period that refills the queue only in bursts.",
   summary: `Controller {{ $labels.controller }} of ${PROGRAM_NAME} cannot drain its queue`,
-  description: `{{ $value }} objects are waiting, and the workers can't catch up, so changes are late. {{ if ${lookUp(`${THROTTLED}{${ALERTED}}`)} }}The program is throttled: raise its client's rate limit.{{ else }}The sync period is too short, workers are too few, or requests are slow.{{ end }}`,
-  next: "Find the limit in the dashboard Sync period, or in workqueue_work_duration_seconds.",
+  description: `{{ $value }} objects are waiting, and the workers can't catch up, so changes are late. {{ if ${lookUp(`${THROTTLED}{${ALERTED}}`)} }}The program is throttled: raise its client's rate limit.{{ else }}It may have too few workers, a short sync period or slow requests.{{ end }}`,
+  next: "Run stalewatch tune, or open the Sync period dashboard.",
   dashboard: "sync-period",
 };
 

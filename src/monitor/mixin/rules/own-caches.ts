@@ -174,7 +174,7 @@ const eventsLost: AlertRule = {
   summary: `Watches of ${PROGRAM_NAME} have lost events`,
   description:
     'A relist found {{ $value | printf "%.0f" }} changes that an open watch had not delivered. The cache is correct again. Other controllers may have lost events too, without noticing.',
-  next: "Check the API server, and each proxy before it.",
+  next: "Check the API server and any proxy in front of it.",
 };
 
 export const watchRules: RuleGroup = {

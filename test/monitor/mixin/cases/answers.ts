@@ -96,7 +96,7 @@ export const answerCases: readonly RuleCase[] = [
     },
     minutes: [6, 40, 62],
     labels: { severity: "critical", program, program_id: program },
-    summary: "kube-controller-manager does not answer",
+    summary: "kube-controller-manager is not reconciling",
     description:
       "deployment: No answer since 00:03:00 UTC. This has lasted for 3m 0s or more. Next: stalewatch controllers kube-controller-manager",
     silent: {

@@ -75,9 +75,9 @@ export const apiServerCases: readonly RuleCase[] = [
     series: { outage: series(UNREACHABLE, {}, 310, 0) },
     minutes: [10, 30, 60],
     labels: { severity: "critical" },
-    summary: "The API server does not answer Stalewatch",
+    summary: "Stalewatch cannot reach the API server",
     description:
-      "Requests have failed for 5m 10s. If the API server is down, no controller works and no Job starts. You get no alerts about Jobs or controllers until it answers. Next: kubectl get --raw '/readyz?verbose'",
+      "Requests have failed for 5m 10s. If the API server is down, controllers can't work and Jobs can't start. You won't get alerts about Jobs or controllers until it responds. Next: kubectl get --raw '/readyz?verbose'",
     silent: {
       "it answers again after 4 minutes": { outage: { until: 9 } },
       "it answers another replica": { replica: series(UNREACHABLE, { instance: "b" }, 0, 0) },

@@ -177,7 +177,7 @@ export const controllerCases: readonly RuleCase[] = [
     labels: { severity: "warning", ...RUNNER, ...IDS },
     summary: "Controller runner of operator in ops has a hung worker",
     description:
-      "One reconcile has run for 20m 0s. Changes to its object have no effect, and the controller stops when all workers hang. Next: Find the unfinished reconcile in its log, then restart the process.",
+      "One reconcile has run for 20m 0s. Changes to its object have no effect, and the controller stops once all workers are stuck. Next: Find the unfinished reconcile in its log, then restart the process.",
     silent: { "a reconcile has run for 900 s": { hung: { value: 900 } } },
     firing: {
       "a reconcile of client-go has run for 901 s": { hung: { value: 901, labels: { controller: "" } } },
@@ -199,7 +199,7 @@ export const controllerCases: readonly RuleCase[] = [
     labels: { severity: "warning", ...RUNNER, ...IDS },
     summary: "Controller runner of operator in ops cannot drain its queue",
     description:
-      "21 objects are waiting, and the workers can't catch up, so changes are late. The sync period is too short, workers are too few, or requests are slow. Next: Find the limit in the dashboard Sync period, or in workqueue_work_duration_seconds.",
+      "21 objects are waiting, and the workers can't catch up, so changes are late. It may have too few workers, a short sync period or slow requests. Next: Run stalewatch tune, or open the Sync period dashboard.",
     silent: {
       "the replica is a standby": { standby },
       "20 objects wait": { depth: { value: 20 } },

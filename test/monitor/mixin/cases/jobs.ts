@@ -58,7 +58,7 @@ export const jobCases: readonly RuleCase[] = [
     minutes: [7, 20, 35],
     labels: { severity: "warning", namespace: "shop", cause: "quota shop/compute" },
     summary: "Jobs are blocked by quota shop/compute: exceeded quota: compute",
-    description: "Affected Jobs and CronJobs: 1. They raise no alerts of their own. Next: stalewatch jobs -n shop",
+    description: "Affected Jobs and CronJobs: 1. They won't alert individually. Next: stalewatch jobs -n shop",
     silent: {
       "the finding is an effect": { finding: { labels: { caused_by: "stale-lock" } } },
       "kube-controller-manager had a stale cache of Jobs": ignoredWith({ resource: "jobs" }),
@@ -181,7 +181,7 @@ export const jobCases: readonly RuleCase[] = [
     minutes: [7, 20, 30],
     labels: { ...OWNER, check: "run-overdue" },
     summary: "CronJob shop/report is stuck: run-overdue",
-    description: "This began 2m 0s ago. Its Jobs do not start, or do not finish. Next: stalewatch jobs -n shop",
+    description: "This began 2m 0s ago. Its Jobs aren't starting or finishing. Next: stalewatch jobs -n shop",
     silent: { "the finding is an effect": { finding: { labels: { caused_by: "image-pull" } } } },
     others: {
       "a Job is stuck": [{ finding: { labels: { resource: "jobs" } } }, "StalewatchJobStuck"],
@@ -210,7 +210,7 @@ export const jobCases: readonly RuleCase[] = [
     minutes: [10, 25, 37],
     labels: { severity: "warning" },
     summary: "Jobs and CronJobs with problems from before Stalewatch was installed: 1 (shop/report)",
-    description: "They raise no alerts of their own until a run has succeeded. Next: stalewatch jobs",
+    description: "They won't alert individually until a run has succeeded. Next: stalewatch jobs",
     silent: { "the severity is info": { finding: { labels: { severity: "info" } } } },
     firing: {
       "the sidecar restarts": restarted(-101, {}),

@@ -8,7 +8,7 @@ export const selfCases: readonly RuleCase[] = [
     labels: { severity: "critical" },
     summary: "Stalewatch is not running or not scraped",
     description:
-      "You get no alerts about stuck Jobs or stale caches until Prometheus receives its metrics again. Next: kubectl get pods -A -l app.kubernetes.io/name=stalewatch",
+      "You won't get alerts about stuck Jobs or stale caches until Prometheus receives its metrics again. Next: kubectl get pods -A -l app.kubernetes.io/name=stalewatch",
     silent: {
       "a restart takes 8 minutes": { sidecar: { until: 13 } },
       "another replica is scraped": { replica: { ...sidecar, labels: { instance: "b" } } },
@@ -21,7 +21,7 @@ export const selfCases: readonly RuleCase[] = [
     labels: { severity: "warning", target: "kueue" },
     summary: "Stalewatch cannot scrape kueue",
     description:
-      "You get no alerts about stale caches of this target until the scrape works again. Next: stalewatch explain StalewatchTargetDown",
+      "You won't get alerts about stale caches of this target until the scrape works again. Next: stalewatch explain StalewatchTargetDown",
     silent: {
       "the target is up": { up: { value: 1 } },
       "another replica scrapes it": { replica: series("stalewatch_target_up", { target: "kueue", instance: "b" }, 1) },
@@ -33,9 +33,9 @@ export const selfCases: readonly RuleCase[] = [
     series: { dropped: series("stalewatch_series_dropped_total", { family: "stalewatch_finding_info" }, 1, 0) },
     minutes: [10, 40, 64],
     labels: { severity: "warning" },
-    summary: "Stalewatch exports only some objects",
+    summary: "Stalewatch is leaving objects out of its metrics",
     description:
-      "Stalewatch has reached the limit of --max-series. You get no alerts about the objects that it leaves out. Next: stalewatch jobs",
+      "Stalewatch has reached the limit of --max-series. You won't get alerts about the objects that it leaves out. Next: stalewatch jobs",
     silent: {
       "no series is dropped": { dropped: { value: 0 } },
     },
@@ -46,9 +46,9 @@ export const selfCases: readonly RuleCase[] = [
     series: { success: series("stalewatch_scrape_collector_success", { collector: "controllers" }, 0, 1) },
     minutes: [10, 40, 50],
     labels: { severity: "warning" },
-    summary: "Stalewatch exports old values",
+    summary: "Stalewatch is exporting old values",
     description:
-      "A collector fails at each scrape, so some alerts can neither start nor resolve. Next: Find the line Collector failed in the log of the process.",
+      "A collector fails at each scrape, so some alerts can neither start nor resolve. Next: Search the process log for Collector failed.",
     silent: {
       "the collector succeeds": { success: { value: 1 } },
       "it recovers after four minutes": { success: { until: 9 } },
