@@ -1,6 +1,4 @@
 import { expect, test } from "vitest";
-import { renderRaces } from "../../src/cli/tables/race.ts";
-import { raceOfRunner } from "../../src/demo/race.ts";
 import { cacheCases } from "../monitor/mixin/cases/caches.ts";
 import { codeBlocks, read } from "./markdown.ts";
 import { pagesWithOutputs, withOutputs } from "./outputs.ts";
@@ -27,17 +25,11 @@ test.each([
   expect(pagesWithOutputs().map(read).join("")).toContain(`\`\`\`console\n$ stalewatch ${command}`),
 );
 
-const [readmeAlert, readmeRace] = codeBlocks(read("README.md")).filter(({ language }) => language === "text");
+const [readmeAlert] = codeBlocks(read("README.md")).filter(({ language }) => language === "text");
 
 test("the README shows the notification of a tested case", () => {
   const { summary, description } = cacheCases.find(({ alert }) => alert === "StalewatchCacheStalled");
   expect(readmeAlert.text.trim().replaceAll("\n", " ")).toBe(`${summary} (as of 2030-01-31 09:11 UTC) ${description}`);
-});
-
-test("the README shows the race of the demo, up to its cause", async () => {
-  const { races, delaySeconds } = await raceOfRunner(false);
-  const report = renderRaces(races, delaySeconds * 1_000, { color: false });
-  expect(readmeRace.text).toBe(report.split("  Cause:")[0]);
 });
 
 test("an old output is replaced", async () => {

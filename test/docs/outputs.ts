@@ -12,7 +12,7 @@ import { scrapes } from "../monitor/tune/scrapes.ts";
 import { LoopbackServer } from "../runtime/kube/loopback-server.ts";
 import { addJob, addRoles, emptyCluster, troubledCluster } from "./example-cluster.ts";
 import { documents, read } from "./markdown.ts";
-import { afterFailedJob } from "./readme-scenes.ts";
+import { afterFailedJob } from "./failed-job.ts";
 import { runIn } from "./run-in.ts";
 
 const BLOCK = /^```console\n\$ (.*)\n[\s\S]*?^```/gm;

@@ -4,7 +4,7 @@ import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { codeBlocks, read } from "../docs/markdown.ts";
+import { codeBlocks, codeSpans, read } from "../docs/markdown.ts";
 import {
   clusterTools,
   Daemon,
@@ -19,17 +19,20 @@ import {
 import { createJob } from "./jobs.ts";
 
 const blocks = codeBlocks(read("README.md"));
-const printed = blocks
-  .filter(({ language }) => language === "sh")
-  .flatMap(({ text }) => text.replaceAll("\\\n", "").trimEnd().split("\n"));
+const printed = [
+  ...blocks
+    .filter(({ language }) => language === "sh")
+    .flatMap(({ text }) => text.replaceAll("\\\n", "").trimEnd().split("\n")),
+  ...codeSpans(read("README.md")).filter((span) => span.startsWith("stalewatch ")), // the table of tools
+];
 
 const RUN_ELSEWHERE = [
   "npm ci && npm run demo", // .ci/run
   "npm install ../stalewatch/", // installs the packed product
   "npm ci && npm run executable", // test/long/packages/release-files.test.ts
   'export PATH="$PWD/release:$PATH"',
-  "stalewatch race --install ", // test/real/race-trials.ts
   "npm ci && npm test", // .ci/run
+  "stalewatch race", // test/real/race-trials.ts
 ];
 
 /** Rejects unless the exit code is 0. */
@@ -97,9 +100,9 @@ describeReal("the commands of the README", [...clusterTools, "kubectl", "prometh
     expect(await run(command)).toMatch(answer);
   });
 
-  test("a dump has the Job", async () => {
-    await run("kubectl get");
-    expect(await run("stalewatch jobs -f")).toMatch(/of \d+ Jobs? healthy/);
+  test("the dump from docs/files.md has the Job", async () => {
+    const [commands] = codeBlocks(read("docs/files.md"));
+    expect(await shellOutput(`set -e\n${commands?.text}`, directory, env)).toMatch(/of \d+ Jobs? healthy/);
   });
 
   test("lag shows the caches, and run serves the page", async () => {

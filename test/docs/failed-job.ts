@@ -1,4 +1,4 @@
-// The failed Job of the README. It is that of the demo, on a virtual clock.
+// The failed Job in docs/jobs.md. It's the one from the demo, on a virtual clock.
 import type { Terminal } from "../../src/cli/index.ts";
 import { createJob, FAILING_INVOICES } from "../../src/demo/jobs.ts";
 import { emptyCluster } from "./example-cluster.ts";
