@@ -1,4 +1,4 @@
-# Publishes the executables, the image, the chart and the package for a tag. See CONTRIBUTING.md.
+# Publishes the executables, the image, the chart and the package for a tag. See docs/maintaining.md.
 name: Release
 on:
   push:

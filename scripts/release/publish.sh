@@ -42,7 +42,7 @@ sign() {
 }
 
 on_npm=$(look_up E404 npm view stalewatch versions --json)
-[ -n "$on_npm" ] || fail "stalewatch is not on npm, so it has no trusted publisher: create it as CONTRIBUTING.md describes"
+[ -n "$on_npm" ] || fail "stalewatch is not on npm, so it has no trusted publisher: create it as docs/maintaining.md describes"
 
 revision=org.opencontainers.image.revision
 publish_once "$image" docker buildx build --push --tag "$image:$version" --platform linux/amd64,linux/arm64 \

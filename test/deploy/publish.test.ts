@@ -79,7 +79,7 @@ test("a complete release is not published again", () => {
 
 test("nothing is published before the package exists on npm", () => {
   using remote = registries({ hasPlaceholder: false });
-  expect(remote.publish()).toMatchObject({ status: 1, stderr: expect.stringContaining("CONTRIBUTING.md") });
+  expect(remote.publish()).toMatchObject({ status: 1, stderr: expect.stringContaining("docs/maintaining.md") });
   expect(remote.lines("published")).toEqual([]);
 });
 

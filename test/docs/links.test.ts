@@ -50,9 +50,10 @@ describe("paths", () => {
 
 it("the table of contents leads to each guide and each page of the reference", () => {
   const contents = read("docs/README.md") + read("docs/reference/README.md").replaceAll("](", "](reference/");
-  // checks.md only forwards the links that releases print.
+  // These pages only forward links from earlier releases.
+  const moved = ["bundle.md", "checks.md", "race-ci.md", "race-tests.md"];
   const pages = globSync("{,reference/}*.md", { cwd: join(root, "docs") });
-  expect(pages.filter((page) => !contents.includes(`](${page})`)).toSorted()).toEqual(["README.md", "checks.md"]);
+  expect(pages.filter((page) => !contents.includes(`](${page})`)).toSorted()).toEqual(["README.md", ...moved]);
 });
 
 describe("relative links", () => {

@@ -45,7 +45,7 @@ afterAll(async () => {
 
 describe.each(["main.cjs", "main.mjs"])("the guide's bundle %s", (file) => {
   beforeAll(async () => {
-    const command = read("docs/bundle.md")
+    const command = read("docs/how-to.md")
       .split("\n")
       .find((line) => line.includes(`--outfile=${file}`));
     await run("sh", ["-c", command ?? "false"], installed.folder);
