@@ -9,15 +9,15 @@ interface TraceSearch {
 
 const CONTROLLER = { "stalewatch.controller": "CONTROLLER" };
 const STALE_CACHE: TraceSearch = {
-  finds: "the waits for a stale cache",
+  finds: "time spent waiting on a stale cache",
   tags: { "stalewatch.wait.reason": "stale_cache" },
   minDuration: "1s",
-  hint: "`stalewatch.resource` names the cache. A wait appears only when it has ended.",
+  hint: "`stalewatch.resource` tells you which cache it was. A wait only shows up once it's over.",
 };
 const LAST_RECONCILES: TraceSearch = {
-  finds: "the last reconciles of one of its controllers",
+  finds: "its most recent reconciles",
   tags: CONTROLLER,
-  hint: "The newest trace shows when it last worked.",
+  hint: "The newest trace shows when it was last working.",
 };
 
 export const traceSearches: Readonly<Record<string, TraceSearch>> = {
@@ -28,21 +28,21 @@ export const traceSearches: Readonly<Record<string, TraceSearch>> = {
   StalewatchControllerStopped: LAST_RECONCILES,
   StalewatchLeaderMissing: LAST_RECONCILES,
   StalewatchQueueNotDraining: {
-    finds: "the waits for a worker",
+    finds: "time spent waiting for a worker",
     tags: { ...CONTROLLER, "stalewatch.wait.reason": "queue" },
     minDuration: "1s",
-    hint: "The reconciles that ran during such a wait show what occupied the workers.",
+    hint: "The reconciles that ran during one of these waits show what was keeping the workers busy.",
   },
   StalewatchReconcileErrors: {
-    finds: "the reconciles that failed and are retried",
+    finds: "failed reconciles",
     tags: { ...CONTROLLER, "stalewatch.outcome": "error" },
-    hint: "Those without a retry have `terminal_error`. A span `wait for retry` is the backoff, and its reconcile links to the failure.",
+    hint: "Failures that aren't retried have the outcome `terminal_error` instead. In a retry, the `wait for retry` span is the backoff, and the reconcile links back to the failure.",
   },
   StalewatchStaleReads: {
-    finds: "the slow reconciles of one of its controllers",
+    finds: "slow reconciles",
     tags: CONTROLLER,
     minDuration: "10s",
-    hint: "A read that waits for the cache has no span, and shows as a gap.",
+    hint: "A read that's waiting for the cache doesn't have its own span, so look for a gap.",
   },
   StalewatchStaleSkips: { ...STALE_CACHE, tags: { ...CONTROLLER, ...STALE_CACHE.tags } },
   StalewatchWatchFailing: STALE_CACHE,
@@ -52,16 +52,16 @@ export const traceSearches: Readonly<Record<string, TraceSearch>> = {
     finds: "earlier slow reconciles and waits",
     tags: CONTROLLER,
     minDuration: "10s",
-    hint: "The reconcile that hangs appears only when it has ended.",
+    hint: "The stuck reconcile itself won't show up until it ends.",
   },
   StalewatchWriteLoop: {
-    finds: "the reconciles that write",
+    finds: "reconciles that wrote something",
     tags: { "stalewatch.outcome": "changed" },
-    hint: "`stalewatch.triggered_by` names the changes that triggered each.",
+    hint: "`stalewatch.triggered_by` shows which changes triggered each one.",
   },
 };
 
-const OPENING = "If the program exports [traces](../traces.md)";
+const OPENING = "If the controller exports [traces](../traces.md)";
 
 /** Returns a runbook with its search at the end of the section "Confirm". */
 export function withTraceSearch(page: string, { finds, tags, minDuration, hint }: TraceSearch): string {
@@ -73,11 +73,11 @@ export function withTraceSearch(page: string, { finds, tags, minDuration, hint }
   const start = page.includes(OPENING) ? page.indexOf(OPENING) : end;
   return `${page.slice(0, start)}${OPENING}, search for ${finds}:
 
-- Jaeger: the tags \`${jaeger}\`${minDuration ? `, with Min Duration \`${minDuration}\`` : ""}
+- Jaeger: \`${jaeger}\`${minDuration ? `, with Min Duration \`${minDuration}\`` : ""}
 - TraceQL: \`{ ${conditions.join(" && ")} }\`
 
 ${hint}
-For all reconciles and waits of one object, search only for \`stalewatch.key=NAMESPACE/NAME\`.
+To see everything that happened to one object, search for just \`stalewatch.key=NAMESPACE/NAME\`.
 
 ${page.slice(end)}`;
 }
