@@ -66,7 +66,8 @@ describe("commands in the docs", () => {
     foreign.push("--ignore-scripts", "--global"); // of npm
     foreign.push("--reset-then-reuse-values", "--no-hooks", "--set"); // of Helm
     foreign.push("--output-directory"); // of kubectl
-    foreign.push("--master", "--unmanaged-namespaces"); // of operators
+    foreign.push("--master"); // of operators
+    foreign.push("--beside"); // of the benchmarks
     // The changelog announces that a flag has left the help.
     const hidden = document === "CHANGELOG.md" ? Object.values(runFlags).filter((flag) => flag.hidden) : [];
     const known = new Set([...flags.values(), foreign, hidden.map((flag) => `--${nameOf(flag)}`)].flat());

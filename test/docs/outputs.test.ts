@@ -25,11 +25,11 @@ test.each([
   expect(pagesWithOutputs().map(read).join("")).toContain(`\`\`\`console\n$ stalewatch ${command}`),
 );
 
-const [readmeAlert] = codeBlocks(read("README.md")).filter(({ language }) => language === "text");
+const readmeAlert = codeBlocks(read("README.md")).find(({ language }) => language === "text");
 
 test("the README shows the notification of a tested case", () => {
   const { summary, description } = cacheCases.find(({ alert }) => alert === "StalewatchCacheStalled");
-  expect(readmeAlert.text.trim().replaceAll("\n", " ")).toBe(`${summary} (as of 2030-01-31 09:11 UTC) ${description}`);
+  expect(readmeAlert?.text.trim().replaceAll("\n", " ")).toBe(`${summary} (as of 2030-01-31 09:11 UTC) ${description}`);
 });
 
 test("an old output is replaced", async () => {

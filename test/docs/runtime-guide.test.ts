@@ -71,7 +71,8 @@ test("LagGuard protects a deleted object even then, and the previous controller 
 });
 
 test("the controllers of the how-tos run", async () => {
-  const files = new Map(codeBlocks(read("docs/how-to.md")).map(({ file, text }) => [file, text]));
+  const named = codeBlocks(read("docs/how-to.md")).filter(({ file }) => file !== "");
+  const files = new Map(named.map(({ file, text }) => [file, text]));
   for (const name of ["backup.ts", "start.ts"]) files.set(name, read(`examples/backup/${name}`));
   const check = `import { test } from "node:test";
     import { start } from "./start.ts";
