@@ -12,6 +12,7 @@ export interface Work {
   readonly outcome: string;
   readonly log?: readonly string[];
   readonly cpu?: string;
+  readonly schedulerName?: string;
 }
 
 export const FAILING_INVOICES: Work = {
@@ -24,13 +25,13 @@ export const FAILING_INVOICES: Work = {
 export function createJob(
   { objects }: EmbeddedCluster,
   metadata: Pick<ObjectMeta, "name" | "namespace" | "ownerReferences">,
-  { image, outcome, log, cpu = "100m" }: Work,
+  { image, outcome, log, cpu = "100m", ...pod }: Work,
 ): Job {
   const containers = [{ name: "main", image: `registry.example.com/${image}`, resources: { requests: { cpu } } }];
   const annotations = omitUndefined({ [OUTCOME_ANNOTATION]: outcome, [LOG_ANNOTATION]: log?.join("\n") });
   return objects.create(resources.jobs, {
     metadata: { namespace: NAMESPACE, ...metadata, annotations },
-    spec: { backoffLimit: 0, template: { spec: { restartPolicy: "Never", containers } } },
+    spec: { backoffLimit: 0, template: { spec: { restartPolicy: "Never", containers, ...pod } } },
   });
 }
 
