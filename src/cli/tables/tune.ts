@@ -22,9 +22,11 @@ export function renderRecommendation(answer: Recommendation, showsDetails = fals
     renderLedger(answer),
     bulleted("Check first", answer.checkFirst),
     renderSettings(answer),
+    // Any of these would make more workers useless.
+    (showsDetails || answer.limit === "workers") && bulleted("Not ruled out", answer.notRuledOut),
     bulleted("Note", answer.notes),
     wrapped(describePeriod(answer)),
-    showsDetails ? renderDetails(answer) : wrapped("Add --details for the reasons, and for what isn't known."),
+    showsDetails ? renderDetails(answer) : wrapped("Add --details to see the reasoning and the inputs."),
   ]
     .filter(Boolean)
     .join("\n");
@@ -35,6 +37,8 @@ function describePeriod(answer: Recommendation): string {
   const { syncPeriodSeconds: today, recommendedSeconds, limit, waitSeconds } = answer;
   const periods = shownPeriods(answer);
   if (!periods || recommendedSeconds === null) {
+    if (answer.intervals.some(({ cause }) => cause === "resyncs") && answer.decision === "lengthen-interval")
+      return "That period is the shortest that helps. The best one can be rated once the controller keeps up.";
     if (limit !== null) return "The sync period can be rated once this is fixed.";
     const when =
       waitSeconds === null
@@ -62,7 +66,7 @@ export function renderDetails(answer: Recommendation): string {
     reasons.length > 0 ? `${headline(answer)}\n${bullets(reasons)}` : lacking,
     alone(bulleted("Check first", answer.checkFirst)),
     alone(renderSettings(answer)),
-    bulleted("Not ruled out", answer.notRuledOut),
+    alone(bulleted("Not ruled out", answer.notRuledOut)),
     renderCapacity(answer),
     alone(bulleted("Note", answer.notes)),
     renderLoad(answer, wait),

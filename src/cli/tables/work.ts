@@ -11,7 +11,7 @@ export function describeWait(answer: Recommendation): string {
     changeWaitSeconds === null
       ? `The others wait ${waitText(queueWaitSeconds)}, on average.`
       : describeMeanWait(answer);
-  return `About ${starvedKeys} objects stay in the queue, and have not got a worker. ${others}`;
+  return `About ${starvedKeys} objects stay in the queue without ever getting a worker. ${others}`;
 }
 
 function describeMeanWait({ changeWaitSeconds, queueWaitSeconds, work }: Recommendation): string {

@@ -49,6 +49,7 @@ export function measureLoad(
       : byPattern(
           steps,
           rhythm,
+          known,
           steps.every(({ atSeconds }) => atSeconds > end),
         );
   return {
@@ -151,6 +152,7 @@ export function partsOfWork(work: readonly Work[]): MeasuredLoad["parts"] {
 function byPattern(
   steps: readonly QueueStep[],
   { resyncs, requeues, isUnclear }: Rhythm,
+  { objects = 0, syncPeriodSeconds = Infinity }: Partial<Values>,
   isFirstList: boolean,
 ): readonly CauseCount[] {
   let left = Math.max(total(steps, "adds"), isFirstList ? total(steps, "reconciles") : 0);
@@ -173,8 +175,11 @@ function byPattern(
     resyncs.perPeriod === 0 && resyncs.syncPeriodSeconds !== 0 && (isFirstList || isAlwaysDeep(steps))
       ? ["resyncs"]
       : [];
+  // The flags say how many keys those hidden resyncs bring.
+  const given = hidden.length > 0 && !isFirstList ? take((objects * total(steps, "seconds")) / syncPeriodSeconds) : 0;
   return [
     [retries, "retries"],
+    [given, "resyncs"],
     [jumps, "resyncs", ...ofJumps],
     [echoes, "requeues"],
     [take(Math.max(0, requested - echoes)), ...hidden, "requeues", "changes"],

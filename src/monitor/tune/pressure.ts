@@ -92,7 +92,8 @@ export function measurePressure(
       inRequests: perSecond("requestSeconds"),
       inCacheWaits: perSecond("readWaitSeconds"),
       requestsPerSecond: perSecond("requests"),
-      writesPerSecond: perSecond("writes"),
+      // The series of writes appears only with the first one.
+      writesPerSecond: perSecond("writes") ?? (perSecond("requests") === undefined ? undefined : 0),
       rejectionsPerSecond: perSecond("rejections"),
       conflictsPerSecond: perSecond("conflicts"),
       usedCores: perSecond("cpuSeconds"),
@@ -192,10 +193,10 @@ export function sinceRelief(
   processes: readonly (readonly QueueScrape[])[],
   now: Pressure | undefined,
 ): readonly (readonly QueueScrape[])[] {
-  if (!now?.isSettled || now.isOverloaded) return processes;
+  if (!now || now.isOverloaded || (!now.isSettled && now.now?.missingSeconds !== 0)) return processes;
   const end = endOf(processes.flat());
   const overloaded = processes.filter(
-    (life) => endOf(life) < end && life.length >= OVERLOAD_SCRAPES && measurePressure([life], {})?.isOverloaded,
+    (life) => endOf(life) < end && measurePressure([life], { workers: life.at(-1)?.workers })?.isOverloaded,
   );
   const relief = endOf(overloaded.flat());
   return processes.filter((life) => endOf(life) > relief);

@@ -66,9 +66,11 @@ function requeuesOf({ measurement, inputs, values }: Situation, pressure: Pressu
   return exported.length > 0 ? exported : commonRequeue(values, pressure, isGiven);
 }
 
-function resyncsOf({ values, measurement }: Situation, seconds: number | undefined): readonly Periodic[] {
+function resyncsOf({ values, measurement, ledger }: Situation, seconds: number | undefined): readonly Periodic[] {
   const measured = measurement.counted?.work.find(({ cause }) => cause === "resyncs");
-  const { objects = measurement.exportedObjects, reconcileSeconds = measured?.reconcileSeconds } = values;
+  const listed = ledger.entries.find((entry) => isOf(entry, "resyncs"));
+  const usualSeconds = measured?.reconcileSeconds ?? (listed && listed.busyWorkers / listed.reconcilesPerSecond);
+  const { objects = measurement.exportedObjects, reconcileSeconds = usualSeconds } = values;
   return seconds && objects && reconcileSeconds
     ? [{ cause: "resyncs", name: null, seconds, objects, reconcileSeconds }]
     : [];

@@ -221,7 +221,7 @@ export function settingsOf(controller: string, { inputs, kubernetesMinor }: Meas
 
 /** The line that sets a requeue interval. `name` is null for all of them. */
 export function requeueSetting(duration: string, name: string | null, { requeue }: Settings): string {
-  const which = name === null ? "each periodic requeue" : `the interval ${name}`;
+  const which = name === null ? "each periodic requeue" : `the ${name} interval`;
   return requeue?.(duration, which) ?? `RequeueAfter: ${goDuration(duration)}  // at least, for ${which}`;
 }
 

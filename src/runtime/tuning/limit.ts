@@ -169,7 +169,9 @@ function throttled(pressure: Pressure, kubeApiQps: number | undefined, qpsFactor
   const reached = (kubeApiQps === undefined ? defaults : [kubeApiQps * qpsFactor]).find(
     (qps) => calls !== undefined && calls >= 0.98 * qps && calls <= 1.02 * qps + 0.5,
   );
-  if (share === null ? reached === undefined || !pressure.isOverloaded : share < THROTTLED_SHARE) return undefined;
+  // A backlog can get more workers before it counts as an overload, so the limit must be recognized just as early.
+  const isBehind = pressure.isOverloaded || pressure.now?.isBehind;
+  if (share === null ? reached === undefined || !isBehind : share < THROTTLED_SHARE) return undefined;
   // A key waits only once, so the queue does not show how many calls are wanted.
   const wanted =
     (calls === undefined ? (kubeApiQps ?? 0) : calls / qpsFactor) * Math.min(5, Math.max(2, 1 / (1 - (share ?? 1))));

@@ -37,10 +37,13 @@ function capacityReasons(period: RatedPeriod, { sizing, qps }: Plan): readonly s
     qps && `a client rate limit of ${qps} calls per second`,
   ];
   const alternative = requeue && qps ? ` Or requeue less often: after more than ${roundedDuration(requeue)}.` : "";
+  const isCapped = sizing?.bound === "setting" || sizing?.bound === "objects";
+  const enough = `With ${remedies.filter(Boolean).join(" and ")}, ${exactDuration(seconds)} is safe.${alternative}`;
   return [
     ...(period.safe > period.longest ? [noPeriodReason(period)] : []),
-    `With ${remedies.filter(Boolean).join(" and ")}, ${exactDuration(seconds)} is safe.${alternative}`,
-    ...(sizing?.bound === "setting" ? [shortageReason({ ...values, workers: sizing.workers, kubeApiQps: 0 })] : []),
+    // More workers than objects would make nothing safe.
+    ...(sizing?.bound === "objects" && !qps ? [] : [enough]),
+    ...(isCapped ? [shortageReason({ ...values, workers: sizing.workers, kubeApiQps: 0 })] : []),
   ];
 }
 

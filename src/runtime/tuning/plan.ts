@@ -73,7 +73,7 @@ function planErrors(situation: Situation): Plan | undefined {
   return blockedBy({
     limit: "errors",
     evidence: isFailing ? `${percent(share)} of the reconciles fail.` : "Retries take most of the workers' time.",
-    remedy: "Fix the errors in the controller's log, or back off for longer. More workers would only retry faster.",
+    remedy: "Fix the errors in the controller's log, or back off for longer. More workers wouldn't stop the failures.",
   });
 }
 
@@ -92,7 +92,10 @@ const LONG_WAIT_SECONDS = 120;
 
 /** A backlog that drains needs no change, unless it takes long and only the client's rate limit holds it up. */
 function planThrottled(situation: Situation): Plan | undefined {
-  const { isBehind, drainSeconds = 0 } = situation.measurement.pressure?.now ?? {};
+  const { now, process } = situation.measurement.pressure ?? {};
+  // A rate of calls that matches a default limit is too little evidence against a healthy controller.
+  if (process?.inLimiter === undefined) return undefined;
+  const { isBehind, drainSeconds = 0 } = now ?? {};
   const obstacle = isBehind && drainSeconds > LONG_WAIT_SECONDS ? obstacleFor(situation) : undefined;
   return obstacle?.qps === undefined ? undefined : blockedBy(obstacle);
 }
@@ -112,7 +115,8 @@ function changesWaitBehindList({ measurement: { pressure, latest }, values, sett
   return areBehind && pressure.now.depth / pressure.reconcilesPerSecond > LONG_WAIT_SECONDS;
 }
 
-const RESTFUL_SECONDS = 10;
+/** The shortest interval that counts as polling rather than as a retry without backoff. */
+export const RESTFUL_SECONDS = 10;
 
 /** An interval below a second is a busy loop, often a number without its unit. More workers would only spin faster. */
 function planSpinning(situation: Situation): Plan | undefined {

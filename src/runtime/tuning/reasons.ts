@@ -55,7 +55,7 @@ function needReasons(situation: Situation, { sizing }: Plan): readonly string[] 
 }
 
 function describePeriodic(one: Periodic): string {
-  const name = one.cause === "resyncs" ? "The sync period" : one.name ? `The interval ${one.name}` : "RequeueAfter";
+  const name = one.cause === "resyncs" ? "The sync period" : one.name ? `The ${one.name} interval` : "RequeueAfter";
   return `${name} needs ${pluralize(amount(workersFor(one)), "worker")}: ${pluralize(Math.round(one.objects), "object")} every ${roundedDuration(one.seconds)}, at ${roundedDuration(one.reconcileSeconds)} each.`;
 }
 

@@ -3,13 +3,13 @@ import { pluralize, roundedDuration } from "../base/index.ts";
 import type { State } from "./answer.ts";
 import { isOf, type LedgerEntry, sumOf } from "./ledger.ts";
 import { amount, percent, type Present } from "./limit.ts";
-import type { Plan } from "./plan.ts";
+import { type Plan, RESTFUL_SECONDS } from "./plan.ts";
 import type { Situation } from "./situation.ts";
 
 export function verdictOf(situation: Situation, plan: Plan, state: State): string {
   const sentences = [describeState(situation, state), ...describeRemedy(situation, plan)];
   const seconds = askAgainSecondsOf(situation, plan, state);
-  if (seconds !== undefined) sentences.push(`To see how that ends, ask again in ${roundedDuration(seconds)}.`);
+  if (seconds !== undefined) sentences.push(`Ask again in ${roundedDuration(seconds)}.`);
   return sentences.filter(Boolean).join(" ");
 }
 
@@ -39,7 +39,7 @@ function describeState({ controller, measurement: { load, pressure } }: Situatio
     impaired: `${controller} needs attention.`,
     starting: now?.isBehind
       ? `${controller} is starting: ${backlog} while it works through its first list.`
-      : `${controller} has only just started, and has no backlog so far.`,
+      : `${controller} is starting, and it's too early to tell whether it keeps up.`,
     "catching-up": `${controller} has a backlog: ${backlog}, and ${trend}.`,
     busy: `${controller} has had little time to spare in the last ${observed}${busy}.`,
     "keeps-up": `${controller} has kept up for ${observed}${busy}.`,
@@ -67,7 +67,7 @@ export function describeRemedy(situation: Situation, plan: Plan): readonly strin
         looping
           ? `It's in a write loop: its own writes keep triggering ${pluralize(looping, "object")}, which its log names.`
           : cause,
-        "Skip writes that change nothing but a timestamp, or filter on generation. More workers would only write more.",
+        "Skip writes that only update a timestamp or undo an earlier write, or filter on generation. More workers would only write more.",
       ];
     case "filter-watch":
       return [cause, "Filter that watch. More workers would only do more of the same work."];
@@ -96,9 +96,12 @@ function describeCapacity(situation: Situation, plan: Plan, cause: string): read
   return [sizing?.basis === "slow" ? slow : cause, describeWorkers(situation, plan)];
 }
 
-function describeWorkers({ workers, settings }: Situation, { sizing, intervals }: Plan): string {
+function describeWorkers(situation: Situation, plan: Plan): string {
+  const { workers, settings } = situation;
+  const { sizing, intervals } = plan;
+  const go = hiddenCause(situation, plan) ? "If the work turns out to be real, go" : "Go";
   if (sizing && sizing.workers > workers)
-    return `Go from ${workers} to ${sizing.workers} workers${intervals ? ", or reconcile less often" : ""}.`;
+    return `${go} from ${workers} to ${sizing.workers} workers${intervals ? ", or reconcile less often" : ""}.`;
   const bound = sizing?.bound === "setting" ? settings.mostWorkers?.reason : "Each object already has a worker.";
   return `${bound} It needs less work or faster reconciles.`;
 }
@@ -108,7 +111,7 @@ function describeCause({ ledger, workers }: Situation, entry: LedgerEntry | unde
   if (!entry || !cause || !ledger.isCounted) return "";
   const subject = {
     "own writes": `Reconciles after its own writes to ${entry.name}`,
-    events: `Events of ${entry.name}`,
+    events: `Events from ${entry.name}`,
     changes: entry.name === null ? "Changes" : `Changes to ${entry.name}`,
     requeues: `Requeues for the ${entry.name} interval`,
     retries: "Retries",
@@ -122,10 +125,13 @@ function describeCause({ ledger, workers }: Situation, entry: LedgerEntry | unde
 export function checksOf(situation: Situation, plan: Plan): readonly string[] {
   const { remedy, limit, waste, sizing } = plan;
   const { loopingObjects } = situation.measurement;
-  const instead = sizing ? `it needs about ${pluralize(sizing.workers, "worker")} instead` : "nothing needs to change";
+  const instead = sizing
+    ? `it needs about ${pluralize(sizing.workers, "worker")} instead`
+    : "add workers instead, but only if objects keep waiting";
   return [
-    situation.largest?.name ? unclearChanges(situation, plan) : hiddenCause(situation, plan),
-    remedy === "filter-watch" && `If every event of ${waste?.name} really needs a reconcile, ${instead}.`,
+    hiddenCause(situation, plan),
+    unclearChanges(situation, plan),
+    remedy === "filter-watch" && `If every event from ${waste?.name} really needs a reconcile, ${instead}.`,
     remedy === "skip-own-writes" &&
       !loopingObjects &&
       `No object is known to loop yet. If the controller relies on its writes to move from step to step, don't filter them: ${instead}.`,
@@ -154,7 +160,7 @@ function unclearChanges({ largest }: Situation, plan: Plan): string | false {
   return (
     isOf(largest, "changes") &&
     addsCapacity(plan) &&
-    !largest?.name?.includes(".") &&
+    largest?.name?.includes(".") === false &&
     `Most core types have no generation, so any update of ${largest?.name} counts as a change. If most of them don't matter, filter them instead.`
   );
 }
@@ -164,28 +170,27 @@ function needlessWork({ largest, ledger }: Situation): string | false {
   if (!largest || largest.reconcilesPerSecond < 1) return false;
   const { intervalSeconds, reconcilesPerSecond, name } = largest;
   const rate = `${amount(reconcilesPerSecond)} reconciles per second`;
-  if (intervalSeconds !== null && intervalSeconds <= 10)
+  if (intervalSeconds !== null && intervalSeconds < RESTFUL_SECONDS)
     return `The ${name} interval requeues every ${roundedDuration(intervalSeconds)}, which makes ${rate}. If it retries a failure or waits for something, back off instead.`;
   const isMost = reconcilesPerSecond > 0.8 * sumOf(ledger.entries, (entry) => entry.reconcilesPerSecond);
   return (
     isMost &&
     isOf(largest, "events") &&
-    `Nearly all of its work comes from events of ${name}, at ${rate}. If most of them don't matter, filter that watch.`
+    `Nearly all of its work is triggered by events from ${name}, at ${rate}. If most of them don't matter, filter that watch.`
   );
 }
 
-const WATCH =
-  "run kubectl get TYPE -A --watch -o custom-columns=NAME:.metadata.name,GENERATION:.metadata.generation,VERSION:.metadata.resourceVersion";
+const WATCH = 'run "kubectl get TYPE -A --watch-only"';
 
 /** Useless work and real changes look alike unless a library tells them apart, and more capacity makes useless work worse. */
 function hiddenCause({ measurement, largest }: Situation, plan: Plan): string | false {
   const { pressure, loopingObjects } = measurement;
-  if (!pressure || !largest?.causes.includes("changes")) return false;
+  if (!pressure || !largest?.causes.includes("changes") || largest.name !== null) return false;
   const { writesPerSecond } = pressure.process;
   const writes = (writesPerSecond ?? Number.NaN) / pressure.reconcilesPerSecond;
   const lacking = loopingObjects === undefined ? "a current Stalewatch library" : "the events behind them";
   const start = `Without ${lacking}, real changes look just like`;
-  const loop = `${start} a hot loop, in which the controller's own writes trigger it. To tell them apart, ${WATCH}. If versions keep rising while nobody edits the objects, skip unchanged writes`;
+  const loop = `${start} a hot loop, in which the controller's own writes trigger it. To tell them apart, ${WATCH}. If objects keep being updated while nobody edits them, skip unchanged writes`;
   if (!addsCapacity(plan)) {
     // Leader election alone writes every two seconds.
     const isSuspect = plan.remedy === null && writes >= 0.8 && pressure.reconcilesPerSecond >= 0.75;

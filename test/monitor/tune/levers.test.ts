@@ -24,7 +24,7 @@ function after(...lives) {
 
 describe("a controller that polls too much", () => {
   it("gets a verdict, both levers, and where the time goes, as the guide shows", async () => {
-    const text = renderRecommendation(await after(TWO_INTERVALS).tune());
+    const text = renderRecommendation(await after({ ...TWO_INTERVALS, countsCalls: true }).tune());
     const guide = readFileSync("docs/sync-period.md", "utf8");
     expect(guide).toContain(text);
   });
@@ -81,7 +81,7 @@ describe("a controller that has got more workers", () => {
       decision: "lengthen-interval",
       limit: "external",
       workers: null,
-      apply: "RequeueAfter: 10 * time.Minute  // at least, for the interval Drift",
+      apply: "RequeueAfter: 10 * time.Minute  // at least, for the Drift interval",
     });
   });
 

@@ -13,6 +13,7 @@ const NOISE = "origin=event group= resource=configmaps";
  * `setup` has `objects` with their `seconds` and `interval`, the `intervals` by name, `workers`, `period`, `changesPerSecond`, the `limit`
  * of an external API in calls per second, `hasPriorities`, `prefersRequeues`, `dropsResyncs` and `hasPackage`.
  * An object that `loops` writes its status in each reconcile. Every `noiseSeconds`, an unrelated ConfigMap enqueues all objects.
+ * With `countsCalls`, each reconcile counts as one call to the API server, and the process exports its CPU time.
  */
 class Process {
   now = 0;
@@ -106,6 +107,7 @@ class Process {
       this.count(`stalewatch_work_seconds_total ${labels}`, seconds);
       this.count(`stalewatch_work_wait_seconds_total ${labels}`, wait);
       this.observe("workqueue_work_duration_seconds", seconds);
+      if (this.setup.countsCalls) this.count("rest_client_requests_total");
       if (origin) this.count(`stalewatch_change_reconciles_total ${origin}`);
       if (origin) this.count(`stalewatch_change_seconds_total ${origin}`, seconds);
       if (origin === OWN_WRITE || origin === NOISE) this.useless += 1;
@@ -156,6 +158,7 @@ class Process {
       workqueue_work_duration_seconds_sum: 0,
       workqueue_work_duration_seconds_count: 0,
       writes: 0,
+      ...(this.setup.countsCalls && { process_cpu_seconds_total: 0 }),
       ...Object.fromEntries(this.counters),
       workqueue_longest_running_processor_seconds: Math.max(
         0,
@@ -223,6 +226,7 @@ export class SimulatedController {
       return series.filter(({ labels }) => new RegExp(`^(${names})$`).test(labels["__name__"]));
     }
     const metric = promql.includes("PATCH") ? "writes" : /(\w+)\{/.exec(promql)[1];
+    if (promql.includes("code=")) return [];
     if (!(metric in scrape) || (promql.includes("priority!=") && !this.setup.hasPriorities)) return [];
     const history = this.scrapes.map((one, nth) => [nth * SCRAPE_SECONDS, one[metric] ?? 0]);
     if (promql.includes("max_over_time"))

@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { renderRanking } from "../../../src/cli/tables/ranking.ts";
 import { renderRecommendation } from "../../../src/cli/tables/tune.ts";
 import { seededRandom } from "../../../src/runtime/base/index.ts";
+import { inputsFrom, recommend } from "../../../src/runtime/tuning/index.ts";
 import { objectsOf, SimulatedController } from "./simulated-controller.ts";
 
 const USUAL = {
@@ -52,7 +53,7 @@ it.each([
     "add-workers",
     /slow reconciles, which take \d\ds or more/,
   ],
-  ["a long start", LONG_LIST, "starting", null, /first list.* ask again in 1\dm/],
+  ["a long start", LONG_LIST, "starting", null, /first list.* Ask again in 1\dm/],
   [
     "a long start without priorities",
     { ...LONG_LIST, hasPriorities: false },
@@ -71,7 +72,7 @@ it.each([
   expect(renderRecommendation(answer, true)).not.toMatch(/NaN|undefined|Infinity|null/);
   // The JSON has each warning of the text.
   const [, warnings = ""] =
-    /Check first: (.*?) (Set:|Only if|Whether the sync|The sync period)/.exec(textOf(answer)) ?? [];
+    /Check first: (.*?) (Set:|Only if|Not ruled out|Whether the sync|The sync period)/.exec(textOf(answer)) ?? [];
   expect(warnings).toBe(answer.checkFirst.map((check) => `- ${check}`).join(" "));
 });
 
@@ -82,7 +83,7 @@ describe.each([
   it("a hot loop gets the way to tell it from real changes, and no more workers than objects", async () => {
     const answer = await after({ objects: looping(12), workers: 4, ...setup }, 15, dropped);
     expect(answer.workers).toBe(12);
-    expect(textOf(answer)).toMatch(/just like a hot loop.* kubectl get .* Only if the work is real, set/);
+    expect(textOf(answer)).toMatch(/just like a hot loop.*"kubectl get .* Only if the work is real, set/);
   });
 
   it("a calm controller gets no such warning", async () => {
@@ -122,4 +123,58 @@ it("warns about a hot loop if the library can't see the events, as with a custom
   controller.run({ ...USUAL, objects: objectsOf(60, 1), changesPerSecond: 3 }, 5);
   const { checkFirst } = await controller.tune({}, /stalewatch_change/);
   expect(checkFirst).toEqual([expect.stringMatching(/^Without the events behind them/)]);
+});
+
+describe("without the client's histograms", () => {
+  const calling = (limit) => ({ ...polling(120, 0.02, 10), workers: 8, limit, countsCalls: true });
+
+  it("a backlog at a default rate limit gets no workers, even before it counts as an overload", async () => {
+    for (const minutes of [2, 3, 5])
+      expect(await after(calling(5), minutes)).toMatchObject({ limit: "rate-limiter", workers: 8 });
+  });
+
+  it("any other rate of calls comes with a warning", async () => {
+    expect(textOf(await after(calling(7)))).toMatch(/Not ruled out: .* If its QPS is about 7,/);
+  });
+
+  it("a start that happens to make five calls per second needs no change", async () => {
+    const start = { objects: objectsOf(5_000, 0.2), countsCalls: true };
+    expect(await after(start)).toMatchObject({ state: "starting", remedy: null });
+  });
+});
+
+describe("without a library, a sync period as short as the scrape interval", () => {
+  const setup = { ...USUAL, objects: objectsOf(800, 0.06), period: 30, hasPackage: false, hasPriorities: false };
+
+  it("isn't called a hot loop if the controller has never written", async () => {
+    const answer = await after({ ...setup, countsCalls: true }, 5, /PATCH/);
+    expect(textOf(answer)).toMatch(/If the work turns out to be real.* A sync period that is too short/);
+    expect(textOf(answer)).not.toMatch(/hot loop/);
+  });
+
+  it.each([
+    [30, "period"],
+    [36_000, "workers"],
+  ])("gets its remedy from the flags (%i s)", async (syncPeriodSeconds, limit) => {
+    const controller = new SimulatedController(seededRandom(1));
+    controller.run(setup, 6);
+    const answer = await controller.tune({ syncPeriodSeconds, objects: 800 });
+    expect(answer, textOf(answer)).toMatchObject({ limit });
+  });
+});
+
+it("forgets a short overload three minutes after the restart that ended it", async () => {
+  const controller = new SimulatedController(seededRandom(1));
+  controller.run({ ...USUAL, ...polling(60, 0.15, 2), workers: 2 }, 6);
+  controller.run({ ...USUAL, ...polling(60, 0.15, 10), workers: 2 }, 4.5);
+  expect(await controller.tune()).toMatchObject({ state: "keeps-up", checkFirst: [] });
+});
+
+it("doesn't call more workers than objects safe", () => {
+  const inputs = inputsFrom("flag", { objects: 2_000, reconcileSeconds: 30, syncPeriodSeconds: 30 });
+  const answer = recommend("", { inputs, missing: [] });
+  expect(answer.workers).toBe(2_000);
+  expect(answer.reasons.filter((reason) => reason.startsWith("With "))).toEqual([
+    expect.stringMatching(/^With 2000 workers, the period must be at least/),
+  ]);
 });
