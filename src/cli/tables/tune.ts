@@ -17,6 +17,7 @@ export function renderRecommendation(answer: Recommendation, showsDetails = fals
   const { verdict, starvedKeys, ledger } = answer;
   // The table of a library has the wait of each cause.
   const wait = starvedKeys || (!ledger.isCounted && answer.state !== "keeps-up") ? describeWait(answer) : "";
+  const lacksRemedy = answer.state === "overloaded" && answer.limit === null && answer.missing.length > 0;
   return [
     wrapped(`${verdict} ${wait}`.trim()),
     renderLedger(answer),
@@ -25,7 +26,7 @@ export function renderRecommendation(answer: Recommendation, showsDetails = fals
     // Any of these would make more workers useless.
     (showsDetails || answer.limit === "workers") && bulleted("Not ruled out", answer.notRuledOut),
     bulleted("Note", answer.notes),
-    wrapped(describePeriod(answer)),
+    lacksRemedy ? bulleted("To find the fix, this is missing", answer.missing) : wrapped(describePeriod(answer)),
     showsDetails ? renderDetails(answer) : wrapped("Add --details to see the reasoning and the inputs."),
   ]
     .filter(Boolean)

@@ -139,6 +139,16 @@ function keepsRefilling(steps: readonly QueueStep[]): boolean {
 /** A share of fewer reconciles is mostly chance. */
 const MIN_RECONCILES = 30;
 
+/** Looks back further than `count` steps if those have too few reconciles, but not to an earlier process, whose errors may be fixed. */
+function latestErrorShare(steps: readonly QueueStep[], count: number): number | undefined {
+  for (let length = count; length <= Math.max(count, steps.length); length += 1) {
+    const latest = steps.slice(-length);
+    const reconciles = total(latest, "reconciles");
+    if (reconciles >= MIN_RECONCILES) return Math.min(1, total(latest, "errors") / reconciles);
+  }
+  return undefined;
+}
+
 function measurePresent(life: readonly QueueScrape[], workers = Infinity): Present | undefined {
   const count = presentSteps(gapOf(life));
   const listed = stepsOf(life).slice(-count);
@@ -146,7 +156,6 @@ function measurePresent(life: readonly QueueScrape[], workers = Infinity): Prese
   const step = steps.at(-1);
   if (!step) return undefined;
   const seconds = total(steps, "seconds");
-  const reconciles = total(steps, "reconciles");
   const busyWorkers = total(steps, "workSeconds") / seconds;
   const isBehind = hasBacklog(step, workers);
   const tail = steps.slice(-2);
@@ -162,7 +171,7 @@ function measurePresent(life: readonly QueueScrape[], workers = Infinity): Prese
     isListing: listed.length === 0,
     missingSeconds: (count - listed.length) * step.seconds,
     depth: step.depth,
-    errorShare: reconciles >= MIN_RECONCILES ? Math.min(1, total(steps, "errors") / reconciles) : undefined,
+    errorShare: latestErrorShare(allStepsOf(life.slice(-MIN_SCRAPES)), steps.length),
     drainSeconds: shrinks ? Math.max(step.seconds, step.depth / perSecond) : undefined,
     verdictSeconds: (left - waited) * step.seconds,
   };
@@ -196,7 +205,7 @@ export function sinceRelief(
   if (!now || now.isOverloaded || (!now.isSettled && now.now?.missingSeconds !== 0)) return processes;
   const end = endOf(processes.flat());
   const overloaded = processes.filter(
-    (life) => endOf(life) < end && measurePressure([life], { workers: life.at(-1)?.workers })?.isOverloaded,
+    (life) => endOf(life) < end && measurePressure([life], { workers: life.at(-1)?.workers ?? Infinity })?.isOverloaded,
   );
   const relief = endOf(overloaded.flat());
   return processes.filter((life) => endOf(life) > relief);

@@ -1,4 +1,4 @@
-import { oneLine, roundedDuration } from "../../runtime/base/index.ts";
+import { exactDuration, oneLine, roundedDuration } from "../../runtime/base/index.ts";
 import { type CountedWork, type Inputs, type Measurement, valuesOf } from "../../runtime/tuning/index.ts";
 import type { PromSeries } from "../targets/index.ts";
 import { measureHistory } from "./history.ts";
@@ -27,7 +27,7 @@ import {
   selectorsOf,
 } from "./series.ts";
 import { withStaleCaches } from "./stale-caches.ts";
-import { MIN_SCRAPES, OVERLOAD_SCRAPES, type QueueScrape, splitIntoLives } from "./steps.ts";
+import { MIN_SCRAPES, OVERLOAD_SCRAPES, presentSteps, type QueueScrape, splitIntoLives } from "./steps.ts";
 import { inputsOfWork, readWork } from "./work.ts";
 
 export interface QueryOptions {
@@ -197,7 +197,7 @@ async function measureTarget(
       ...(series.errors.length === 0 && { errorShare: null }),
     },
     kubernetesMinor: await readKubernetesMinor(query, ofProcess, now),
-    notes: [...notesOn(endedSecondsAgo, exported, given), ...(measured.notes ?? [])],
+    notes: [...notesOn(endedSecondsAgo, exported, given), ...shortHistory(points, interval), ...(measured.notes ?? [])],
   };
 }
 
@@ -221,17 +221,26 @@ async function workOfBusiest(
   };
 }
 
-const EXPORTED_DURATIONS = [
-  ["--sync-period", "syncPeriodSeconds"],
-  ["--requeue-after", "requeueAfterSeconds"],
+/** Waiting doesn't help if --history itself is too short. */
+function shortHistory(points: number, interval: number): readonly string[] {
+  const needed = presentSteps(interval) + 1;
+  return points < needed
+    ? [`--history is too short for a verdict. Set it to at least ${exactDuration(needed * interval)}.`]
+    : [];
+}
+
+const EXPORTED_INPUTS = [
+  ["--sync-period", "syncPeriodSeconds", roundedDuration],
+  ["--requeue-after", "requeueAfterSeconds", roundedDuration],
+  ["--workers", "workers", String],
 ] as const;
 
 function notesOn(endedSecondsAgo: number | undefined, exported: Inputs, given: Inputs): readonly string[] {
-  const notes = EXPORTED_DURATIONS.flatMap(([flag, name]) => {
+  const notes = EXPORTED_INPUTS.flatMap(([flag, name, format]) => {
     const actual = exported[name]?.value;
     const flagged = given[name]?.value;
     if (actual === undefined || flagged === undefined || actual === flagged) return [];
-    return `${flag} is ${roundedDuration(flagged)}, but the controller exports ${roundedDuration(actual)}. The advice follows the flag.`;
+    return `${flag} is ${format(flagged)}, but the controller exports ${format(actual)}. The advice follows the flag.`;
   });
   if (endedSecondsAgo === undefined) return notes;
   const ended = `The last scrape was ${roundedDuration(endedSecondsAgo)} ago, and this describes the time before it.`;

@@ -44,11 +44,11 @@ function usablePressure({ pressure }: Measurement): Pressure | undefined {
  * those beat an inferred one.
  */
 export function demandOf(situation: Situation, periodSeconds: number | undefined): Demand | undefined {
-  const { measurement, values, inputs, largest, period } = situation;
+  const { measurement, values, inputs, period } = situation;
   const pressure = usablePressure(measurement);
   const requeues = requeuesOf(situation, pressure);
   const resyncs = resyncsOf(situation, periodSeconds);
-  if (requeues.length === 0 && (period || resyncs.length === 0 || !isOf(largest, "resyncs"))) return undefined;
+  if (requeues.length === 0 && (period || resyncs.length === 0 || !resyncsDominate(situation))) return undefined;
   const isPlanned = inputs.changesPerSecond?.source === "flag";
   return {
     periodic: [...requeues, ...resyncs],
@@ -57,6 +57,13 @@ export function demandOf(situation: Situation, periodSeconds: number | undefined
         ? otherWorkersOf(measurement, pressure, sumOf(resyncs, workersFor))
         : (values.changesPerSecond ?? 0) * (values.changeSeconds ?? 0),
   };
+}
+
+/** With fewer reconciles, one slow object sets the mean duration for all. */
+const MIN_RESYNCS = 10;
+
+function resyncsDominate({ largest, ledger }: Situation): boolean {
+  return isOf(largest, "resyncs") && (largest?.reconcilesPerSecond ?? 0) * ledger.seconds >= MIN_RESYNCS;
 }
 
 function requeuesOf({ measurement, inputs, values }: Situation, pressure: Pressure | undefined): readonly Periodic[] {

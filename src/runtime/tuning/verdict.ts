@@ -39,7 +39,7 @@ function describeState({ controller, measurement: { load, pressure } }: Situatio
     impaired: `${controller} needs attention.`,
     starting: now?.isBehind
       ? `${controller} is starting: ${backlog} while it works through its first list.`
-      : `${controller} is starting, and it's too early to tell whether it keeps up.`,
+      : `${controller} has no backlog so far, but it's too early for a verdict.`,
     "catching-up": `${controller} has a backlog: ${backlog}, and ${trend}.`,
     busy: `${controller} has had little time to spare in the last ${observed}${busy}.`,
     "keeps-up": `${controller} has kept up for ${observed}${busy}.`,

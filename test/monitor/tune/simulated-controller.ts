@@ -12,7 +12,8 @@ const NOISE = "origin=event group= resource=configmaps";
 /**
  * `setup` has `objects` with their `seconds` and `interval`, the `intervals` by name, `workers`, `period`, `changesPerSecond`, the `limit`
  * of an external API in calls per second, `hasPriorities`, `prefersRequeues`, `dropsResyncs` and `hasPackage`.
- * An object that `loops` writes its status in each reconcile. Every `noiseSeconds`, an unrelated ConfigMap enqueues all objects.
+ * An object that `loops` writes its status in each reconcile, and one that `fails` counts an error.
+ * Every `noiseSeconds`, an unrelated ConfigMap enqueues all objects.
  * With `countsCalls`, each reconcile counts as one call to the API server, and the process exports its CPU time.
  */
 class Process {
@@ -107,6 +108,7 @@ class Process {
       this.count(`stalewatch_work_seconds_total ${labels}`, seconds);
       this.count(`stalewatch_work_wait_seconds_total ${labels}`, wait);
       this.observe("workqueue_work_duration_seconds", seconds);
+      if (object.fails) this.count("controller_runtime_reconcile_errors_total");
       if (this.setup.countsCalls) this.count("rest_client_requests_total");
       if (origin) this.count(`stalewatch_change_reconciles_total ${origin}`);
       if (origin) this.count(`stalewatch_change_seconds_total ${origin}`, seconds);
@@ -158,6 +160,7 @@ class Process {
       workqueue_work_duration_seconds_sum: 0,
       workqueue_work_duration_seconds_count: 0,
       writes: 0,
+      controller_runtime_reconcile_errors_total: 0,
       ...(this.setup.countsCalls && { process_cpu_seconds_total: 0 }),
       ...Object.fromEntries(this.counters),
       workqueue_longest_running_processor_seconds: Math.max(
@@ -166,7 +169,6 @@ class Process {
       ),
       stalewatch_write_loop_objects: this.objects.filter(({ streak }) => streak >= 12).length,
       workqueue_depth: this.queues[0].size + this.queues[1].size,
-      controller_runtime_reconcile_errors_total: 0,
       controller_runtime_max_concurrent_reconciles: this.setup.workers,
       stalewatch_sync_period_seconds: this.setup.period,
       stalewatch_sync_period_estimated_objects: reconciled.length,
@@ -205,10 +207,10 @@ export class SimulatedController {
   }
 
   /** Prometheus lacks the metrics that match `dropped`. */
-  async tune(flags = {}, dropped = /^$/) {
+  async tune(flags = {}, dropped = /^$/, historySeconds = 604_800) {
     const query = (promql, at) =>
       Promise.resolve(this.answer(promql, at).filter(({ labels }) => !dropped.test(labels["__name__"] ?? promql)));
-    const options = { query, selector: "", historySeconds: 604_800 };
+    const options = { query, selector: "", historySeconds };
     return recommend("orders", await measureWithPrometheus("orders", inputsFrom("flag", flags), options));
   }
 

@@ -3,7 +3,8 @@ import { describe, expect, it } from "vitest";
 import { renderRanking } from "../../../src/cli/tables/ranking.ts";
 import { renderRecommendation } from "../../../src/cli/tables/tune.ts";
 import { seededRandom } from "../../../src/runtime/base/index.ts";
-import { inputsFrom, recommend } from "../../../src/runtime/tuning/index.ts";
+import { demandOf } from "../../../src/runtime/tuning/demand.ts";
+import { assess, inputsFrom, recommend } from "../../../src/runtime/tuning/index.ts";
 import { objectsOf, SimulatedController } from "./simulated-controller.ts";
 
 const USUAL = {
@@ -16,6 +17,7 @@ const USUAL = {
 };
 const looping = (count) => objectsOf(count, 0.5).map((object) => ({ ...object, loops: true }));
 const polling = (count, seconds, Poll) => ({ objects: objectsOf(count, seconds, "Poll"), intervals: { Poll } });
+const calling = (limit) => ({ ...polling(120, 0.02, 10), workers: 8, limit, countsCalls: true });
 const LONG_LIST = { objects: objectsOf(2_000, 0.5), changesPerSecond: 0.5 };
 
 function after(setup, minutes = 5, dropped = /^$/) {
@@ -126,8 +128,6 @@ it("warns about a hot loop if the library can't see the events, as with a custom
 });
 
 describe("without the client's histograms", () => {
-  const calling = (limit) => ({ ...polling(120, 0.02, 10), workers: 8, limit, countsCalls: true });
-
   it("a backlog at a default rate limit gets no workers, even before it counts as an overload", async () => {
     for (const minutes of [2, 3, 5])
       expect(await after(calling(5), minutes)).toMatchObject({ limit: "rate-limiter", workers: 8 });
@@ -177,4 +177,43 @@ it("doesn't call more workers than objects safe", () => {
   expect(answer.reasons.filter((reason) => reason.startsWith("With "))).toEqual([
     expect.stringMatching(/^With 2000 workers, the period must be at least/),
   ]);
+});
+
+it("says if --history is too short, or if --workers isn't what the controller runs", async () => {
+  const controller = new SimulatedController(seededRandom(1));
+  controller.run({ ...USUAL, ...polling(100, 0.9, 30) }, 5);
+  const notesOf = async (flags, historySeconds) => (await controller.tune(flags, undefined, historySeconds)).notes;
+  expect(await notesOf({}, 60)).toEqual(["--history is too short for a verdict. Set it to at least 210s."]);
+  expect(await notesOf({ workers: 20 })).toEqual([expect.stringContaining("is 20, but the controller exports 1.")]);
+  expect(await notesOf({ workers: 1 }, 210)).toEqual([]);
+});
+
+it.each([
+  [false, null],
+  [true, "fix-errors"],
+])("judges a quiet controller's errors since its restart (still failing: %s)", async (fails, remedy) => {
+  const controller = new SimulatedController(seededRandom(1));
+  const objects = objectsOf(20, 0.1, "Poll");
+  controller.run({ ...USUAL, objects: objects.map((one) => ({ ...one, fails: true })), intervals: { Poll: 20 } }, 10);
+  controller.run({ ...USUAL, objects: objects.map((one) => ({ ...one, fails })), intervals: { Poll: 600 } }, 18);
+  expect(await controller.tune()).toMatchObject({ remedy });
+});
+
+it("doesn't call the sync period a separate question while an overload has no remedy", async () => {
+  const controller = new SimulatedController(seededRandom(1));
+  controller.run({ ...USUAL, ...polling(100, 0.9, 30) }, 5);
+  const text = textOf(await controller.tune({ workers: 20 }));
+  expect(text).toMatch(/can't keep up.* To find the fix, this is missing/);
+  expect(text).not.toMatch(/separate question/);
+});
+
+it.each([
+  [2, undefined],
+  [20, 30],
+])("takes the cost of a resync from %i reconciles only if those are enough", (reconciles, seconds) => {
+  const reconcilesPerSecond = reconciles / 600;
+  const resyncs = { cause: "resyncs", interval: null, reconcilesPerSecond, busyWorkers: 30 * reconcilesPerSecond };
+  const counted = { seconds: 600, work: [{ ...resyncs, reconcileSeconds: 30 }], changes: [] };
+  const situation = assess("orders", { inputs: {}, missing: ["History."], exportedObjects: 20, counted });
+  expect(demandOf(situation, 600)?.periodic[0].reconcileSeconds).toBe(seconds);
 });
