@@ -71,9 +71,9 @@ export const controllersDashboard: DashboardSpec = {
   firstScreen: [
     problems,
     { ...lag, width: 5 },
-    { ...cacheVersions, width: 7 },
+    { ...cacheVersions, width: 6 },
     { ...skippedReconciles, width: 6 },
-    { ...requeues, width: 6 },
+    { ...requeues, width: 7 },
   ],
   rows: {
     "Why is a cache stale?": [

@@ -27,7 +27,7 @@ const ALERTS: Readonly<Record<string, Wording>> = {
   StaleSkips: ["orange", "Skipping reconciles", "It keeps waiting for its own writes to reach its cache."],
   StaleReads: ["orange", "Slow reads", "Its reads keep waiting for its own writes to reach its cache."],
   ControllerStopped: ["red", "Stopped", "Objects are waiting, but no reconcile finishes. Read its log."],
-  WorkerHung: ["orange", "Reconcile stuck", "One reconcile hasn't returned, and is blocking its object and a worker."],
+  WorkerHung: ["orange", "Reconcile stuck", "One reconcile hasn't returned. Save its log, then restart the process."],
   ReconcileErrors: ["orange", "Reconciles failing", "Many of its reconciles return an error. Read its log."],
   QueueNotDraining: [
     "orange",
