@@ -1,6 +1,6 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { readOnlyMeter } from "../../../src/monitor/jobs/evaluation/namespace-evaluators.ts";
-import { sleep } from "../../../src/runtime/base/index.ts";
+import { type Clock, sleep } from "../../../src/runtime/base/index.ts";
 import { Controller, defineInterval, defineWatch, LOW_PRIORITY } from "../../../src/runtime/controller/index.ts";
 import { causeOf } from "../../../src/runtime/controller/queue/cause.ts";
 import type { QueueEntry, TriggerType } from "../../../src/runtime/controller/queue/triggers.ts";
@@ -180,4 +180,22 @@ test("a reconcile is logged once when it has run for five minutes", async () => 
   expect(logged(rig, "Reconcile is stuck")).toEqual([]);
   await rig.settle(700_000);
   expect(logged(rig, "Reconcile is stuck")).toEqual(["shop/stuck"]);
+});
+
+test("the timers that look for loops and stuck reconciles don't keep the process alive", async () => {
+  await using rig = await Rig.make();
+  rig.createRun("export");
+  const setTimer = vi.spyOn(rig.clock as Clock, "setTimer");
+  let step = 0;
+  await rig.run(
+    new Controller("hanging", {
+      for: runs,
+      async reconcile({ object, write }) {
+        step += 1;
+        await (step < 3 ? write.patchStatus(object, { step }) : new Promise(() => {}));
+      },
+    }),
+  );
+  const options = setTimer.mock.calls.filter(([, delayMs]) => delayMs === 5 * 60_000).map((call) => call[2]);
+  expect(options).toEqual([{ unref: true }, { unref: true }]);
 });

@@ -20,7 +20,7 @@ export class StuckReconciles {
   }
 
   started(): void {
-    this.#timer ??= this.#env.clock.setTimer(() => this.#check(), STUCK_MS);
+    this.#timer ??= this.#env.clock.setTimer(() => this.#check(), STUCK_MS, { unref: true });
   }
 
   stop(): void {
@@ -38,6 +38,8 @@ export class StuckReconciles {
         log.warn("Reconcile is stuck", { controller: this.#controller, object, for: formatDuration(now - startedAt) });
     }
     this.#checkedUpTo = limit;
-    this.#timer = Number.isFinite(next) ? clock.setTimer(() => this.#check(), next - limit) : undefined;
+    this.#timer = Number.isFinite(next)
+      ? clock.setTimer(() => this.#check(), next - limit, { unref: true })
+      : undefined;
   }
 }

@@ -96,7 +96,7 @@ export class WriteLoopDetector {
   #start(key: string, now: number): Streak {
     const streak: Streak = { since: now, lastAt: now, steps: 0, repeats: 0, events: [], states: new Set() };
     this.#streaks.set(key, streak);
-    this.#timer ??= this.#env.clock.setTimer(() => this.#forgetIdle(), IDLE_MS);
+    this.#timer ??= this.#env.clock.setTimer(() => this.#forgetIdle(), IDLE_MS, { unref: true });
     return streak;
   }
 
@@ -121,6 +121,6 @@ export class WriteLoopDetector {
     for (const [key, { lastAt }] of this.#streaks) if (lastAt <= limit) this.ended(key);
     for (const [key, at] of this.#logged) if (at <= limit) this.#logged.delete(key);
     const isEmpty = this.#streaks.size + this.#logged.size === 0;
-    this.#timer = isEmpty ? undefined : clock.setTimer(() => this.#forgetIdle(), IDLE_MS / 5);
+    this.#timer = isEmpty ? undefined : clock.setTimer(() => this.#forgetIdle(), IDLE_MS / 5, { unref: true });
   }
 }
