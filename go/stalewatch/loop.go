@@ -7,6 +7,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"regexp"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -25,10 +26,31 @@ const (
 	// streakIdleTime is how long a streak is kept whose last write triggered nothing.
 	streakIdleTime  = 5 * time.Minute
 	maxStreakEvents = 16
+	// nearTime is wide enough to compare only the date of a time, in any time zone.
+	nearTime = 48 * time.Hour
 )
 
-// volatile matches what differs between two writes of the same state: versions, and times in RFC 3339 or since 1970.
+// volatile matches what may differ between two writes of the same state: versions, and times in RFC 3339 or since 1970.
 var volatile = regexp.MustCompile(`(?:resourceVersion|[gG]eneration)":"?\d+|\d{4}-\d\d-\d\d[T ][\d:.]+|\b\d{10,19}\b`)
+
+// keepProgress drops a match of volatile if it's a version or the current time. Other times and large numbers, such as
+// a byte count, may be progress.
+func keepProgress(match []byte) []byte {
+	// In any unit, the first ten digits of a time since 1970 are its seconds. A date has the same length.
+	start := string(match[:len(time.DateOnly)])
+	at, err := time.Parse(time.DateOnly, start)
+	if err != nil {
+		seconds, err := strconv.ParseInt(start, 10, 64)
+		if err != nil {
+			return nil
+		}
+		at = time.Unix(seconds, 0)
+	}
+	if time.Since(at).Abs() < nearTime {
+		return nil
+	}
+	return match
+}
 
 // streak is the reconciles of one request that its own writes triggered, and that wrote again.
 type streak struct {
@@ -106,9 +128,13 @@ func (s *streak) advance(now moment) {
 	s.steps++
 	s.lastAt = now
 	if text, err := json.Marshal(s.events); err == nil && len(s.events) > 0 {
-		state := sha256.Sum256(volatile.ReplaceAll(text, nil))
+		state := sha256.Sum256(volatile.ReplaceAllFunc(text, keepProgress))
 		if s.states[state] {
 			s.repeats++
+		}
+		// Interruptions can keep a streak alive forever.
+		if len(s.states) >= maxSteps {
+			clear(s.states)
 		}
 		s.states[state] = true
 	}

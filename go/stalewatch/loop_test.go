@@ -73,6 +73,45 @@ func TestACounterIsALoopOnlyAfterManyStepsAndMinutes(t *testing.T) {
 	}
 }
 
+func TestOnlyTheCurrentTimeIsIgnored(t *testing.T) {
+	now := time.Now()
+	for name, each := range map[string]struct {
+		valueAt func(step int) string
+		isLoop  bool
+	}{
+		"time":         {func(step int) string { return now.Add(time.Duration(step)).Format(time.RFC3339Nano) }, true},
+		"milliseconds": {func(step int) string { return strconv.FormatInt(now.UnixMilli()+int64(step), 10) }, true},
+		"bytes":        {func(step int) string { return strconv.FormatInt(int64(step+1)<<30, 10) }, false},
+		"cursor":       {func(step int) string { return now.AddDate(-1, 0, step).Format(time.RFC3339) }, false},
+	} {
+		loops := &NewGate("values", idleReconciler).causes.loops
+		isLoop := false
+		for step := range 20 {
+			object := configMap("same")
+			object.ResourceVersion = strconv.Itoa(step)
+			object.Data = map[string]string{"value": each.valueAt(step)}
+			loops.enqueued(ownerRequest, object)
+			_, isNew := loops.step(ownerRequest, time.Duration(step)*time.Second)
+			isLoop = isLoop || isNew
+		}
+		if isLoop != each.isLoop {
+			t.Errorf("%s: is a loop: %v", name, isLoop)
+		}
+	}
+}
+
+func TestAnInterruptedStreakRemembersFewStates(t *testing.T) {
+	loops := &NewGate("endless", idleReconciler).causes.loops
+	for step := range 1000 {
+		loops.interrupt(ownerRequest)
+		loops.enqueued(ownerRequest, configMap(strconv.Itoa(step)))
+		loops.step(ownerRequest, time.Duration(step)*time.Second)
+	}
+	if states := len(loops.streaks[ownerRequest].states); states > maxSteps {
+		t.Errorf("it remembers %d states", states)
+	}
+}
+
 func TestShortStreaksDoNotAddUpToALoop(t *testing.T) {
 	loops := &NewGate("short", idleReconciler).causes.loops
 	for step := range 300 {

@@ -105,12 +105,17 @@ function logged(rig: Rig, text: string): unknown[] {
   return rig.lines.filter(({ message }) => message === text).map((line) => line["object"]);
 }
 
-const timeOf = (step: number): string => new Date(step * 1_000).toISOString();
+/** When the virtual clock starts. */
+const START = Date.UTC(2026, 0, 1);
+const timeOf = (step: number): string => new Date(START + step * 1_000).toISOString();
 const LOOP = { objects: 1, logged: ["shop/export"] };
 const QUIET = { objects: 0, logged: [] };
 
 test.each([
   ["a timestamp", 20, LOOP, (step: number) => ({ at: timeOf(step) })],
+  ["milliseconds since 1970", 20, LOOP, (step: number) => ({ at: START + step })],
+  ["a byte count", 20, QUIET, (step: number) => ({ copied: step * 2 ** 30 })],
+  ["a cursor in the past", 20, QUIET, (step: number) => ({ until: timeOf((step - 100) * 86_400) })],
   ["two phases in turn", 20, LOOP, (step: number) => ({ phase: step % 2 ? "Pending" : "Ready" })],
   ["a counter", 310, LOOP, (step: number) => ({ step })],
   ["200 real steps", 200, QUIET, (step: number) => ({ step, at: timeOf(step) })],

@@ -20,8 +20,20 @@ const MAX_STEPS_MS = 5 * 60_000;
 const IDLE_MS = 5 * 60_000;
 const MAX_EVENTS = 16;
 
-/** What differs between two writes of the same state: versions, and times in RFC 3339 or since 1970. */
-const VOLATILE = /(?:resourceVersion|[gG]eneration)":"?\d+|\d{4}-\d\d-\d\d[T ][\d:.]+|\b\d{10,19}\b/g;
+/** What may differ between two writes of the same state: versions, and times in RFC 3339 or since 1970. */
+const VOLATILE = /(?:resourceVersion|[gG]eneration)":"?\d+|(\d{4}-\d\d-\d\d)[T ][\d:.]+|\b(\d{10})\d{0,9}\b/g;
+/** Wide enough to compare only the date of a time, in any time zone. */
+const NEAR_MS = 2 * 24 * 3_600_000;
+
+/** Hashes objects without their versions and without the current time. Other times and large numbers, such as a byte count, may be progress. */
+function stateOf(objects: readonly unknown[], wallNow: number): string {
+  const text = JSON.stringify(objects).replaceAll(VOLATILE, (match: string, date?: string, seconds?: string) => {
+    if (date === undefined && seconds === undefined) return "";
+    const at = date === undefined ? Number(seconds) * 1_000 : Date.parse(date);
+    return Math.abs(at - wallNow) < NEAR_MS ? "" : match;
+  });
+  return createHash("sha256").update(text).digest("hex");
+}
 
 /** The reconciles of one key that its own writes triggered, and that wrote again. */
 interface Streak {
@@ -66,8 +78,10 @@ export class WriteLoopDetector {
     streak.steps += 1;
     streak.lastAt = now;
     if (streak.events.length > 0) {
-      const state = createHash("sha256").update(JSON.stringify(streak.events).replaceAll(VOLATILE, "")).digest("hex");
+      const state = stateOf(streak.events, this.#env.clock.now());
       if (streak.states.has(state)) streak.repeats += 1;
+      // Interruptions can keep a streak alive forever.
+      if (streak.states.size >= MAX_STEPS) streak.states.clear();
       streak.states.add(state);
       streak.events = [];
     }
