@@ -18,6 +18,15 @@ const OVERDUE_MS = 2 * POLL_INTERVAL_MS;
 
 type Change = WatchEvent<KubeObject> & { readonly object: DeepReadonly<KubeObject> };
 
+interface Moment {
+  readonly monotonic: number;
+  readonly wall: number;
+}
+
+function momentOf(clock: Clock): Moment {
+  return { monotonic: clock.monotonic(), wall: clock.now() };
+}
+
 /**
  * Replaces the watch of a cache with a consistent list every ten seconds, for a few objects that change far more often than that. The
  * informer receives the differences as watch events, so they don't count as relists or lost events, and it retries a failed list as it
@@ -27,8 +36,8 @@ export class CachePoller {
   readonly #informer: Informer;
   readonly #client: ListerWatcher;
   readonly #clock: Clock;
-  /** The cache contains every change from before this monotonic time, once it has synced. */
-  #readAt: number;
+  /** The cache contains every change from before this moment, once it has synced. */
+  #readAt: Moment;
   #lastChange: string | undefined;
 
   /** Call it before the informer runs. */
@@ -36,13 +45,14 @@ export class CachePoller {
     this.#informer = informer;
     this.#client = client;
     this.#clock = clock;
-    this.#readAt = clock.monotonic();
+    this.#readAt = momentOf(clock);
     informer.replaceWatch((options) => this.#watch(options));
   }
 
-  /** How long ago the last list that has reached the cache was sent. */
+  /** How long ago the last list that has reached the cache was sent. Only the wall clock counts the time of a suspend. */
   get ageMs(): number {
-    return Math.ceil(this.#clock.monotonic() - this.#readAt);
+    const { monotonic, wall } = this.#readAt;
+    return Math.ceil(Math.max(this.#clock.monotonic() - monotonic, this.#clock.now() - wall));
   }
 
   /** The newest resourceVersion among the objects that last changed. Undefined until one has, as for a head watch. */
@@ -65,7 +75,7 @@ export class CachePoller {
     const { sendInitialEvents = false, onOpen, signal = new AbortController().signal } = options;
     let isInitial = sendInitialEvents;
     do {
-      const sentAt = this.#clock.monotonic();
+      const sentAt = momentOf(this.#clock);
       const { listed, resourceVersion } = await this.#list(signal);
       onOpen?.();
       const changes = isInitial ? listed : this.#changesIn(listed);

@@ -130,6 +130,18 @@ describe("a healthy leader", () => {
     }
   });
 
+  it("is not reported if the wall clock jumps between two lists, as after a suspend", async () => {
+    addLease(MANAGER);
+    addOperator();
+    await using sidecar = await startSidecar(cluster);
+    await renewFor(12_000, MANAGER, OPERATOR);
+    cluster.clock.shiftWall(5 * MINUTE);
+    for (let step = 0; step < 6; step += 1) {
+      await renewFor(2_000, MANAGER, OPERATOR);
+      expect([await findingsOf(sidecar), await leaderless(sidecar)]).toEqual([[], []]);
+    }
+  });
+
   it("is not reported if our last list saw a handover", async () => {
     addOperator();
     cluster.objects.patch(resources.leases, OPERATOR, { spec: { renewTime: time(40_000) } });
