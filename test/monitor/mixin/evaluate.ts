@@ -127,6 +127,8 @@ function results(file: RuleFile, series: readonly Series[], minutes: number, tes
   const output = promtoolOn(JSON.stringify(tests), ["test", "rules"], { "rules.json": JSON.stringify(file) });
   const got = output.split(/^\s+got:/m).slice(1);
   if (got.length === 0) throw new Error(`promtool returned no results: ${output}`);
+  const [failure] = /, time: \S+, err: .*/.exec(output) ?? [];
+  if (failure) throw new Error(`a query failed${failure}`);
   return got;
 }
 

@@ -1,6 +1,8 @@
 // The first table of the Controllers dashboard, with the alerts that the shipped rules raise.
 import { describe, expect, it } from "vitest";
 import { ruleFile } from "../../../src/monitor/mixin/index.ts";
+import { NAMES } from "../../../src/monitor/mixin/rules/identity.ts";
+import { INSTALLED } from "../../../src/monitor/mixin/rules/jobs.ts";
 import { OWN_CACHE_STATES } from "../../../src/runtime/controller/metrics.ts";
 import type { Labels, Series } from "./evaluate.ts";
 import { promtoolMissing } from "./promtool.ts";
@@ -77,7 +79,7 @@ function until(end: number, series: readonly Series[]): Series[] {
 }
 
 function problems(series: readonly Series[], view: TableView = { rules }): string[] {
-  return rowsOf(TABLE, series, view).map(({ Why: _, ...cells }) => {
+  return rowsOf(TABLE, series, view).map((cells) => {
     return ["Problem", "Alert", "Program", "Affects", "For"].flatMap((heading) => cells[heading] ?? []).join(" | ");
   });
 }
@@ -155,6 +157,32 @@ describe.skipIf(promtoolMissing)("the Problems table", { timeout: 60_000 }, () =
     const series = [...all, ...on({ job: "services" }, all), ...on({ prometheus_replica: "1" }, all)];
     expect(problems(series)).toEqual(["Cache stalled | Firing | prod/orders | jobs | 480"]);
     expect(problems(series, { rules, namespace: "staging" })).toEqual([]);
+  });
+
+  it("has one row if each Prometheus of a pair records the names of programs", () => {
+    const name = steady(NAMES, { ...ORDERS, program: "orders", prometheus_replica: "1" }, 1);
+    const alert = {
+      alertname: "StalewatchWatchStalled",
+      namespace: "prod",
+      program: "orders",
+      program_id: "prod/orders",
+    };
+    const recorded = [name, steady("ALERTS", { ...alert, alertstate: "firing" }, 1)];
+    const series = [...staleBecause("stalled", "silent"), ...recorded, ...on({ prometheus_replica: "2" }, recorded)];
+    expect(problems(series, {})).toEqual(["Cache stalled | Firing | prod/orders | jobs | 0"]);
+  });
+
+  it("shows a missing leader whichever namespace is selected", () => {
+    const lease = { namespace: "kube-system", owner_name: "kube-scheduler", reason: "LeaseNotRenewed" };
+    const expired = fromMinute(10, "stalewatch_stuck_since_timestamp_seconds", { ...lease, severity: "critical" }, 600);
+    expect(problems([...program(), ...sidecar(expired)], { rules, namespace: "prod" })).toEqual([
+      "No leader | Firing | kube-scheduler | 600",
+    ]);
+  });
+
+  it("asks for the rules if those that are loaded are too old to name the programs", () => {
+    const series = [...program(), ...sidecar(), steady(INSTALLED, {}, 1)];
+    expect(problems(series, {})).toEqual(["Rules not loaded | – | –"]);
   });
 
   describe("a program that has vanished", () => {

@@ -15,7 +15,11 @@ const ALERTS: Readonly<Record<string, Wording>> = {
   LeaderMissing: ["red", "No leader", "No replica holds its Lease, so none of its controllers runs. Check its pods."],
   ControllerDown: ["red", "Program down", "Every replica is down, keeps crashing or isn't the leader. Check its pods."],
   Down: ["red", "Sidecar down", "It has stopped sending metrics, so its findings are missing here."],
-  WatchStalled: ["red", "Cache stalled", "One of its caches has no working watch. The alert has the first step."],
+  WatchStalled: [
+    "red",
+    "Cache stalled",
+    "One of its caches has no working watch, or has recovered in the last half hour.",
+  ],
   CacheStalled: ["red", "Cache stalled", ASK_FOR_LAG],
   CacheNeverSynced: ["red", "Cache not synced", ASK_FOR_LAG],
   WatchLagging: ["orange", "Cache lagging", adviceFor("late")],
@@ -44,7 +48,7 @@ const REMARKS: Readonly<Record<string, Wording>> = {
   "no rules": [
     "orange",
     "Rules not loaded",
-    "This table lists alerts, so it can't show problems yet. Load the output of: stalewatch rules",
+    "This table needs the alert rules of its own release. Load the output of: stalewatch rules",
   ],
   "no metrics": [
     "blue",

@@ -65,7 +65,8 @@ interface ExplainedAlert {
 function ownCaches(state: string): Pick<ExplainedAlert, "on" | "details"> {
   const stale = `${STALE_INFO}{${CLUSTER}, ${state}}`;
   const aged = `${stale} * ignoring (state, reason) group_left () ${MISSING_WRITE}{${CLUSTER}} or 0 * ${stale}`;
-  const withProgram = `(${aged}) * on (${INSTANCE}) group_left (program) ${PROGRAMS}`;
+  // Each Prometheus of an HA pair records its own copy of a name.
+  const withProgram = `(${aged}) * on (${INSTANCE}) group_left (program) topk by (${INSTANCE}) (1, ${PROGRAMS})`;
   // A reason gets a prefix, because it may have the name of a state.
   return { on: PROGRAM, details: relabel(withProgram, ["why", "reason $1", "reason", "(.+)"]) };
 }
@@ -107,7 +108,8 @@ const AGES_OF_EXPLAINED: readonly string[] = [...Map.groupBy(EXPLAINED, ({ worse
   return `max by (${ALERT}) (${ages(alerts(group.map(({ name }) => name).join("|"), worse))})`;
 });
 
-const OUTAGES = "ApiServer.+|LeaderMissing|ControllerDown|Down";
+/** These ignore the selected namespace, because a missing leader in kube-system affects all others. */
+const OUTAGES = `ALERTS{${CLUSTER}, ${named("ApiServer.+|LeaderMissing|Down")}}`;
 const OF_CACHES = "WatchFailing|EventsLost|StaleSkips|StaleReads";
 const OTHERS = "ControllerStopped|WorkerHung|ReconcileErrors|QueueNotDraining|TargetDown|CollectorFailing";
 
@@ -140,7 +142,7 @@ const GONE: readonly string[] = [
     unless on (${JOB}) (${QUEUES} or last_over_time(${INFO}[65m]) or last_over_time(${SIDECAR}[65m]))`,
 ].map((gone) => remarks("gone", "gone", `${gone} unless on (${PROGRAM}) ${alerts("ControllerDown")}`));
 
-const WITHOUT_RULES = `group by (cluster) (${QUEUES} unless on (cluster) (${PROGRAMS} or ${SIDECAR}) or ${SIDECAR} unless on (cluster) ${INSTALLED}{${CLUSTER}})`;
+const WITHOUT_RULES = `group by (cluster) (${QUEUES} unless on (cluster) ${PROGRAMS} or ${SIDECAR} unless on (cluster) ${INSTALLED}{${CLUSTER}})`;
 const UNMEASURED = `max by (cluster, target) (stalewatch_target_measurement_status{${CLUSTER}}) == 0 unless on (cluster, target) stalewatch_target_up{${CLUSTER}} == 0`;
 const UNOBSERVED = `${PROGRAMS} and on (${INSTANCE}) (${WITH_CONTROLLERS}) unless on (${INSTANCE}) ${OWN_STATE}{${CLUSTER}, state="ok"} unless on (cluster) last_over_time(${SIDECAR}[1d])`;
 
@@ -160,7 +162,8 @@ export const problems: PanelSpec = {
   hasTallRows: true,
   noValue: "No problem found: no alert about a controller or a cache is pending or firing",
   queries: [
-    rows(ages(alerts(OUTAGES))),
+    rows(ages(OUTAGES)),
+    rows(ages(alerts("ControllerDown"))),
     ...EXPLAINED.map(explainedRows),
     rows(ages(alerts(OF_CACHES, STALLED))),
     rows(ages(alerts(OTHERS))),
