@@ -36,6 +36,10 @@ async function run(
   await wait(seconds);
 }
 
+function runAs(suffix: string, outcome: string, seconds: number): Promise<void> {
+  return run(outcome, seconds, {}, { name: `task-${suffix}`, generateName: "task-" });
+}
+
 async function remove(namespace = "default"): Promise<void> {
   cluster.objects.delete(resources.jobs, { namespace, name: "migrate" });
   await wait(1);
@@ -145,6 +149,59 @@ it("the replacement of a failing Job keeps the alert until it succeeds", async (
   expect(await seriesOf(sidecar, "info")).toMatchObject([{ state: "is failing" }]);
   await wait(60);
   expect(await alertsOf(sidecar)).toEqual([]);
+});
+
+it.each([
+  ["job-failed", []],
+  ["image-pull", [FAILED]],
+])("the running replacement of a failed Job, with %s silenced", async (check, expected) => {
+  await using sidecar = await start();
+  await run("fails 1s", 60);
+  expect(await alertsOf(sidecar)).toEqual([FAILED]);
+  await remove();
+  await run("runs-on", 30);
+  const annotations = { "stalewatch.dev/silence": `${check}=2030-01-01` };
+  cluster.objects.patch(resources.jobs, "migrate", { metadata: { annotations } });
+  await wait(15);
+  expect(await alertsOf(sidecar)).toEqual(expected);
+});
+
+it("a Job that fails after it has only been running long raises a second alert", async () => {
+  await using sidecar = await start({ thresholds: [{ check: "long-running", ages: { warningMs: MINUTE } }] });
+  await run("fails 150s", 100);
+  expect(await alertsOf(sidecar)).toEqual(["StalewatchJobStuck long-running"]);
+  await wait(60);
+  expect(await alertsOf(sidecar)).toEqual([FAILED, "StalewatchJobStuck long-running"]);
+});
+
+describe("while an earlier run stays stuck", () => {
+  it("a failure shares its alert", async () => {
+    await using sidecar = await start();
+    await runAs("a", "image-pull-fails", 130);
+    expect(await alertsOf(sidecar)).toEqual([STUCK]);
+    await runAs("b", "fails 1s", 15);
+    expect(await alertsOf(sidecar)).toEqual([STUCK]);
+  });
+
+  it("each failure after a success raises an alert, which the next success ends", async () => {
+    await using sidecar = await start();
+    await runAs("a", "image-pull-fails", 130);
+    for (const round of [1, 2]) {
+      await runAs(`good${round}`, "succeeds 1s", 15);
+      expect(await alertsOf(sidecar)).toEqual([STUCK]);
+      await runAs(`bad${round}`, "fails 1s", 15);
+      expect(await alertsOf(sidecar)).toEqual([FAILED, STUCK]);
+    }
+  });
+
+  it("the same problem after a success isn't old", async () => {
+    await runAs("a", "image-pull-fails", 130);
+    await using sidecar = await start();
+    await runAs("b", "succeeds 1s", 15);
+    expect(await areOld(sidecar)).toEqual([true]);
+    await runAs("c", "image-pull-fails", 130);
+    expect(await areOld(sidecar)).toEqual([false]);
+  });
 });
 
 describe("a Job that is stuck until its deadline", () => {

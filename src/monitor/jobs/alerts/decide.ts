@@ -112,7 +112,8 @@ export class AlertDecider {
     const { key, findings, raising } = runs;
     const record = workloads.get(key) ?? (raising.length > 0 ? workloads.set({ key, alerts: [] }) : undefined);
     if (!record) return [];
-    record.alerts = withNewAlerts(remainingAlerts(record, runs, sinceMsOf), raising, sinceMsOf);
+    record.alerts = remainingAlerts(record, runs, sinceMsOf);
+    record.alerts = withNewAlerts(record, raising, sinceMsOf);
     const finding = latestCause(raising) ?? latestCause(findings.filter((one) => keepsAlertGoing(one, now)));
     if (!finding && !this.#isTriedAgain(record)) {
       record.idleSinceMs ??= now;
@@ -170,18 +171,17 @@ function alertNameOf(check: CheckId, { object }: Finding): string {
   return isJobOrPod ? JOB_ALERTS.stuck : JOB_ALERTS.ownerStuck;
 }
 
-/** Returns the alerts that neither a success nor a silence has ended. A success ends nothing while an earlier problem lasts. */
+/** Returns the alerts that neither a success nor a silence has ended. If a problem outlasts a success, so do the alerts up to its own. */
 function remainingAlerts(
   { alerts, lastSuccessMs = Number.NEGATIVE_INFINITY }: WorkloadRecord,
   { findings, raising }: WorkloadRuns,
   sinceMsOf: AlertDeciderOptions["sinceMsOf"],
 ): readonly RaisedAlert[] {
-  const endedMs = raising.some((finding) => sinceMsOf(finding) < lastSuccessMs)
-    ? Number.NEGATIVE_INFINITY
-    : lastSuccessMs;
+  const lasting = raising.map((finding) => sinceMsOf(finding)).filter((ms) => ms < lastSuccessMs);
+  const goesOn = (sinceMs: number): boolean => sinceMs >= lastSuccessMs || lasting.some((ms) => sinceMs <= ms);
   const silenced = new Set(findings.filter(({ silencedUntil }) => silencedUntil !== undefined).flatMap(checksOf));
   for (const check of raising.flatMap(checksOf)) silenced.delete(check);
-  return alerts.filter(({ check, sinceMs }) => sinceMs >= endedMs && !silenced.has(check));
+  return alerts.filter(({ check, sinceMs }) => goesOn(sinceMs) && !silenced.has(check));
 }
 
 /** A finding that alerts as another check has an alert of its own too, for users who have muted the other one. */
@@ -190,12 +190,16 @@ function checksOf(finding: Finding): readonly CheckId[] {
 }
 
 function withNewAlerts(
-  known: readonly RaisedAlert[],
+  { alerts: known, lastSuccessMs }: WorkloadRecord,
   raising: readonly Finding[],
   sinceMsOf: AlertDeciderOptions["sinceMsOf"],
 ): readonly RaisedAlert[] {
   const alerts = new Map(known.map((alert) => [alert.check, alert]));
   for (const finding of raising.toSorted(byAge)) {
+    const afterSuccessMs =
+      lastSuccessMs !== undefined && lastSuccessMs <= sinceMsOf(finding) ? lastSuccessMs : undefined;
+    // Trouble after a success is new, even if an earlier Job still has the same.
+    for (const check of checksOf(finding)) if (isBeforeSuccess(alerts.get(check), afterSuccessMs)) alerts.delete(check);
     const sinceMs = alerts.get(alertedCheckOf(finding))?.sinceMs ?? sinceMsOf(finding);
     for (const check of checksOf(finding))
       getOrCreate(alerts, check, () => ({
@@ -203,15 +207,26 @@ function withNewAlerts(
         check,
         sinceMs,
         message: finding.message,
+        afterSuccessMs,
+        mayBeHealthy: finding.mayBeHealthy,
       }));
   }
   return [...alerts.values()];
 }
 
-/** The first alert covers the later ones. One from before the installation only joins StalewatchOldFindings, so it covers no new one. */
+function isBeforeSuccess(alert: RaisedAlert | undefined, successMs: number | undefined): boolean {
+  return alert !== undefined && successMs !== undefined && alert.sinceMs < successMs;
+}
+
+/**
+ * The first alert covers the later ones, unless a run has succeeded in between or its Job may be healthy. One from before the installation
+ * only joins StalewatchOldFindings, so it covers no new one.
+ */
 function coverOf(alert: RaisedAlert, all: readonly RaisedAlert[], installedMs: number): string {
   const isOld = ({ sinceMs }: RaisedAlert): boolean => sinceMs < installedMs;
-  const first = all.find((other) => isOld(other) === isOld(alert)) ?? alert;
+  const covers = (other: RaisedAlert): boolean =>
+    isOld(other) === isOld(alert) && !other.mayBeHealthy && !isBeforeSuccess(other, alert.afterSuccessMs);
+  const first = all.find((other) => other === alert || covers(other)) ?? alert;
   return first === alert ? "" : first.name;
 }
 

@@ -13,7 +13,7 @@ import {
   type Resource,
   resources,
 } from "../../../runtime/kube/index.ts";
-import { removedJobOrder } from "../../checks/index.ts";
+import { removedJobOrder, silenceOfJob } from "../../checks/index.ts";
 import { type Finding, nextAfter, OBSERVED, type ThresholdRules } from "../../findings/index.ts";
 import {
   type ClusterView,
@@ -104,7 +104,7 @@ export class Evaluator {
     const parts = { objects, runs: this.runs, events, states, now, cronTimeZone, lastScheduledMs };
     const view = new EvaluationView(object, parts);
     const job = resource === resources.jobs ? (object as DeepReadonly<Job>) : undefined;
-    const inherited = job && this.#inherit(job, now);
+    const inherited = job && this.#inherit(job, view, now);
     const own = evaluateObject({ resource, object, order, inherited }, view, now, thresholds);
     const { finding, dueAt, isWhole } = this.#withPredecessor(object, own, view, now);
     this.dependencies.set(key, view.dependencies(followsSeries(finding)));
@@ -118,10 +118,14 @@ export class Evaluator {
     return this.#publish(key, { finding, dueAt }, view.gaps);
   }
 
-  #inherit(job: DeepReadonly<Job>, now: number): JobTrouble | undefined {
+  #inherit(job: DeepReadonly<Job>, view: ClusterView, now: number): JobTrouble | undefined {
     const { findings, objects } = this.#options;
     this.#noteLastFinding(keyOf(job.metadata), now);
-    return findings.workloads.inherit(job, (ref) => objects.find(resources.jobs, ref));
+    const inherited = findings.workloads.inherit(job, (ref) => objects.find(resources.jobs, ref));
+    // A replacement that is running has no finding that could carry the silence.
+    if (!inherited || silenceOfJob(job, inherited.check, view, now).untilMs === undefined) return inherited;
+    findings.workloads.dropInherited(job);
+    return undefined;
   }
 
   /** The finding of a Job holds until its next evaluation, which may find that the Job is gone. */

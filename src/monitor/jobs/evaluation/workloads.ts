@@ -37,6 +37,9 @@ export interface RaisedAlert {
   readonly sinceMs: number;
   /** The first cause. */
   readonly message: string;
+  /** When a run last succeeded before this trouble began. */
+  readonly afterSuccessMs?: number | undefined;
+  readonly mayBeHealthy?: boolean | undefined;
 }
 
 /** All times are wall time in milliseconds. */
@@ -108,6 +111,14 @@ export class WorkloadRecords {
     const { uid } = job.metadata;
     if (record.latest?.uid === uid) record.latest = undefined;
     if (record.inherited?.uid === uid && record.inherited.check !== jobFailed.id) record.inherited = undefined;
+  }
+
+  /** Ends the trouble that a Job has taken over. */
+  dropInherited(job: DeepReadonly<Job>): void {
+    const record = this.#recordOf(job);
+    if (!record) return;
+    record.inherited = undefined;
+    record.latest = undefined;
   }
 
   /** Call this for each state of a Job, because a TTL may delete a successful one before it is evaluated. */
