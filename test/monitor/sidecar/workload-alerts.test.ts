@@ -140,6 +140,20 @@ describe("a Job that replaces a stuck one", () => {
   });
 });
 
+it.each([
+  ["keeps failing at once", "fails 1s", [FAILED]],
+  ["succeeds in between", "succeeds 1s", []],
+])("a Job that a program replaces, and that %s, with a job-failed threshold", async (_, second, expected) => {
+  await using sidecar = await start({ thresholds: [{ check: "job-failed", ages: { warningMs: 3 * MINUTE } }] });
+  for (const outcome of ["fails 1s", second, "fails 1s"]) {
+    await run(outcome, 5);
+    await remove();
+    await wait(60);
+    await alertsOf(sidecar);
+  }
+  expect(await alertsOf(sidecar)).toEqual(expected);
+});
+
 it("the replacement of a failing Job keeps the alert until it succeeds", async () => {
   await using sidecar = await start();
   await run("fails 1s", 60);

@@ -92,11 +92,12 @@ export class WorkloadRecords {
     return [...this.#records.values()];
   }
 
-  /** Call this with the finding of a Job that exists, or that has existed until now. */
+  /** Call this with a finding that has held until now. A failure counts at once, because a program may replace the Job within seconds. */
   noteFinding(finding: Finding, now: number): void {
     const sinceMs = Date.parse(finding.since ?? "");
     const isTrouble = isAboutRun(finding) && finding.severity !== "info" && finding.silencedUntil === undefined;
-    if (!isTrouble || finding.deleted || !(now - sinceMs >= MIN_CAUSE_MS)) return;
+    const minAgeMs = finding.check === jobFailed.id ? 0 : MIN_CAUSE_MS;
+    if (!isTrouble || !(now - sinceMs >= minAgeMs)) return;
     const key = workloadKeyOf(finding);
     const record = this.get(key) ?? this.set({ key, alerts: [] });
     if (sinceMs < (record.lastSuccessMs ?? sinceMs)) return;
