@@ -384,6 +384,16 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
     expect(fired.map(({ labels }) => labels["alertname"] ?? "").toSorted()).toEqual(expected);
   });
 
+  it.each([
+    ["1h", "StalewatchJobFailed"],
+    ["1m", "StalewatchJobStuck"],
+  ])("doesn't hold back a failure behind a slower alert: for %s", (duration, expected) => {
+    const findings = [stuck({}), stuck({ check: "job-failed", covered_by: "StalewatchJobStuck" })];
+    const file = ruleFile({ durations: [["StalewatchJobStuck", duration]] });
+    const fired = firedAlerts(file, withDecisions([sidecar, ...findings]), 8);
+    expect(fired.map(({ labels }) => labels["alertname"])).toEqual([expected]);
+  });
+
   it("quotes the message of a sidecar up to 0.7.0", () => {
     const { finding, message } = withMessage(stuck({ check: "job-failed" }), "exited with code 1");
     expect(renderedAlerts(ruleFile(), [sidecar, finding, message], { StalewatchJobFailed: 7 })).toMatchObject([

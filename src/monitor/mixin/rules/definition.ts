@@ -12,6 +12,8 @@ export interface Overrides {
   readonly hasOwnFor?: boolean;
   /** The severities that the user has set, by the name of the alert. */
   readonly severities?: ReadonlyMap<string, Severity | "off">;
+  /** The values of `for` that the user has set, by the name of the alert. */
+  readonly durations?: ReadonlyMap<string, string>;
   readonly ownerLabels?: readonly string[] | undefined;
 }
 

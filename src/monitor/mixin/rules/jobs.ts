@@ -1,4 +1,5 @@
 // The sidecar decides which alert each workload raises (jobs/alerts/). These rules select its decision and wait.
+import { parseDuration } from "../../../runtime/base/index.ts";
 import {
   bySeverity,
   controllerCause,
@@ -106,14 +107,18 @@ ${relabel(counted, ...PROGRAM_OF_CAUSE)}`,
 }
 
 const PER_WORKLOAD: readonly AlertRule["name"][] = [JOB_ALERTS.stuck, JOB_ALERTS.failed, JOB_ALERTS.ownerStuck];
+const WORKLOAD_WAIT = "2m";
 
-/** Selects the workloads that raise an alert. An earlier alert doesn't cover it if the user has made that one less severe. */
-function selectorOf(name: AlertRule["name"], { severities = new Map() }: Overrides): string {
+/** Selects the workloads that raise an alert. An earlier alert doesn't cover it if the user has made that one less severe or slower. */
+function selectorOf(name: AlertRule["name"], { severities = new Map(), durations = new Map() }: Overrides): string {
+  const waitOf = (alert: string): number => parseDuration(durations.get(alert) ?? WORKLOAD_WAIT);
   const severityOf = (alert: string): Parameters<typeof bySeverity>[0] => {
     const severity = severities.get(alert) ?? "warning";
     return severity === "off" ? undefined : severity;
   };
-  const weaker = PER_WORKLOAD.filter((other) => bySeverity(severityOf(other), severityOf(name)) > 0);
+  const weaker = PER_WORKLOAD.filter(
+    (other) => bySeverity(severityOf(other), severityOf(name)) > 0 || waitOf(other) > waitOf(name),
+  );
   const coveredBy = weaker.length > 0 ? `=~"|${weaker.join("|")}"` : '=""';
   return `${DECIDED}{alert="${name}", covered_by${coveredBy}}`;
 }
@@ -131,7 +136,7 @@ function perWorkload(
     name,
     expr: exprWith({}),
     exprWith,
-    for: "2m",
+    for: WORKLOAD_WAIT,
     summary: `${OWNER_NAME} ${withTexts(OF_OWNER, `{{ or .state "${state}" }}: ${CAUSES}`, `${state}: {{ $labels.check }}`)}`,
     next: askSidecar(command, textsOf(OF_OWNER)),
     dashboard: "jobs",

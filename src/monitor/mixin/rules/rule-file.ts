@@ -154,6 +154,7 @@ function prometheusAlert(rule: AlertRule, settings: RuleSettings, threshold?: nu
     threshold,
     hasOwnFor: setting(settings.durations) !== undefined,
     severities: new Map(settings.severities),
+    durations: new Map(settings.durations),
     ownerLabels: settings.ownerLabels,
   };
   const expr = rule.exprWith?.(overrides) ?? rule.expr;
