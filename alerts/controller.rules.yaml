@@ -414,7 +414,7 @@ groups:
             Grant list and watch to its ServiceAccount.{{ else if eq $reason "unauthorized" }}It has no valid token.
             Check that its ServiceAccount exists, then replace the pod.{{ else if eq $reason "not_served" }}The type is
             not served. Install the CRD, or serve this version again.{{ else if eq $reason "undecodable" }}It cannot
-            decode an object. Find the error in its log, and correct that object.{{ else if eq $reason "conversion"
+            decode an object. Find the error in its log, and fix that object.{{ else if eq $reason "conversion"
             }}Objects cannot be converted. Fix the type's conversion webhook.{{ else if eq $reason "throttled" }}Its
             requests get status 429. Raise the limit of its priority level, or of the proxy.{{ else if eq $reason
             "server_error" }}Its requests fail. Find the error in its log, and check the API server.{{ else if eq

@@ -8,19 +8,19 @@ package stalewatch
 func remedyOf(reason string) string {
 	switch reason {
 	case "forbidden":
-		return "Grant list and watch to its ServiceAccount. A restart doesn't help."
+		return "Grant list and watch to its ServiceAccount. A restart won't help."
 	case "unauthorized":
-		return "Check that its ServiceAccount exists, then replace the pod. Outside a cluster, renew the kubeconfig, or repair its credential plugin."
+		return "Check that its ServiceAccount exists, then replace the pod. Outside a cluster, renew the kubeconfig, or fix its credential plugin."
 	case "not_served":
-		return "Install the CRD, or serve this version again. The version that the program uses needs `served: true`. A restart doesn't help."
+		return "Install the CRD, or serve this version again. The version that the controller uses needs `served: true`. A restart won't help."
 	case "undecodable":
-		return "Find the error in its log, and correct that object. In Go, one object that doesn't fit its type fails every list. A proxy that changes responses has the same effect."
+		return "Find the error in its log, and fix that object. In Go, one object that doesn't fit its type fails every list. A proxy that changes responses has the same effect."
 	case "conversion":
 		return "Fix the type's conversion webhook. The CRD names it in `spec.conversion`. Check its pods, its Service and its certificate."
 	case "throttled":
 		return "Raise the limit of its priority level, or of the proxy. A FlowSchema assigns its ServiceAccount to a priority level."
 	case "server_error":
-		return "Find the error in its log, and check the API server. Also check etcd, and the APIService of an aggregated type."
+		return "Find the error in its log, and check the API server. Also check etcd, and the APIService if the type is aggregated."
 	case "unreachable":
 		return "Check the API server, DNS and NetworkPolicies. If the error is about a certificate, check whether the cluster's CA has changed."
 	case "silent":
@@ -34,7 +34,7 @@ func remedyOf(reason string) string {
 	case "listing":
 		return "Check the number of objects, its CPU and the API server. A namespace or a selector makes the cache smaller."
 	case "backlog":
-		return "Check its CPU, and look for a slow Transform or index function. The API server delivers in time. A CPU profile shows where the informer is busy."
+		return "Check its CPU, and look for a slow Transform or index function. The API server is delivering on time. A CPU profile shows where the informer is busy."
 	case "blocked_handler":
 		return "Find it in a goroutine dump. The cache is fresh, but that handler's controller gets no events. Predicates and map functions run in the handler too."
 	}

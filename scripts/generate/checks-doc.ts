@@ -16,7 +16,7 @@ export function checksDoc(): string {
   const [owner] = captfOwners;
   return `# Checks
 
-These checks find stuck Jobs, CronJobs and owners of Jobs, and controllers that do not answer. \`stalewatch explain CHECK\` prints the section of one check.
+These checks find stuck Jobs, CronJobs and owners of Jobs, and controllers that aren't responding. \`stalewatch explain CHECK\` prints the section of one check.
 This page is generated from the code: run \`npm run generate\`.
 
 A **healthy case** is a state that looks like the problem, but is normal. The checks of owners apply only to custom resources. The [glossary](../glossary.md) defines the other terms.
@@ -33,7 +33,7 @@ ${allChecks.map(({ id, title }) => `| [\`${id}\`](#${id}) | ${title} |`).join("\
 | \`warning\` | The team that owns the namespace needs to act. |
 | \`info\` | The finding is listed, but raises no alert. |
 
-Each check has thresholds for the age of a problem. By default, a warning never becomes critical with age. A finding that is younger than all thresholds is \`pending\`: \`stalewatch jobs --all\` lists it, and it
+Each check has thresholds for the age of a problem. By default, a warning never becomes critical with age. A finding that is still below all its thresholds is \`pending\`: \`stalewatch jobs --all\` lists it, and it
 raises no alert.
 
 Most ages count from a timestamp in the API. Some problems have none: the API does not say when a Job or pod was deleted, for example. The age of such a problem
@@ -58,8 +58,8 @@ The exception is Kueue: a Kueue that is scaled to zero is a cause, although its 
 | kube-scheduler has no leader | pods that it does not schedule |
 | Kueue has no leader | queued Jobs, \`WorkloadMissing\`, \`WorkloadIgnored\`, \`kueue-suspended\` and \`kueue-quota-leak\` |
 | a Lease has no leader | the findings of the [controllers](../controllers.md) that use this Lease |
-| a controller of kube-controller-manager is critical, or a scheduler does not answer | findings about the Job, CronJob or TTL controller, or about pods that this scheduler does not schedule |
-| the controller \`kueue\` does not answer, or is scaled to zero | the same as if Kueue has no leader |
+| a controller of kube-controller-manager is critical, or a scheduler isn't responding | findings about the Job, CronJob or TTL controller, or about pods that this scheduler does not schedule |
+| the controller \`kueue\` isn't responding, or is scaled to zero | the same as if Kueue has no leader |
 | the [API server's own cache lags](../lag.md#the-api-servers-own-cache) | findings about the controllers, schedulers and leases above, if the age of the finding is at most twice the lag |
 
 Only a sidecar measures the lag of the API server's cache. The last three causes in the table do not change the metrics of the findings that follow from them.

@@ -23,7 +23,7 @@ const TYPE_OR_VERSION = /^\S+[./]\S+$/;
 export function controllerNameOf(argument: string): string {
   const typed = oneLine(argument);
   if (looksLikeDump(argument)) throw new UsageError(`${typed} looks like a file`, `use -f ${typed}`);
-  if (argument.trim() === "") throw new UsageError("the name is empty", "name a controller, a program or a type");
+  if (argument.trim() === "") throw new UsageError("the name is empty", "name a controller, an operator or a type");
   return argument;
 }
 
@@ -61,7 +61,7 @@ export function requireController(answer: ShownAnswer, name: string, namespaces:
   ];
   const inOtherGroup = typesOf(answer).filter((type) => isNameOf(type, splitType(name).resource));
   const gap = answer.outage ?? answer.unread.find(({ required }) => required);
-  const problem = `no controller, program or type ${oneLine(name)} found${inNamespaces(namespaces)}`;
+  const problem = `no controller, operator or type ${oneLine(name)} found${inNamespaces(namespaces)}`;
   const similar = [inOtherGroup, names, typesOf(answer)]
     .map((some) => didYouMean(name, [...new Set(some)]))
     .find(Boolean);

@@ -79,14 +79,14 @@ function onlyInEvents(
   const sentences = lastEvents.map(({ object, at: eventAt, reason, message }) => {
     const age = eventAt === null ? "" : `, ${formatAge(Date.parse(at) - Date.parse(eventAt))} ago`;
     // The kubelet reports `Killing` only for a container that runs.
-    const fate = reason === "Killing" ? " was stopped while it ran" : "";
+    const fate = reason === "Killing" ? " was stopped while running" : "";
     return `${object.name === name ? "" : `${object.kind} ${object.name}${fate}: `}${message} (${reason}${age})`;
   });
   const where = namespaces.length === 1 ? "" : ` in namespace ${own?.namespace}`;
   const problem = `${own?.kind} ${name} not found${inNamespaces(namespaces)}, but its Events remain${where}: ${sentences.join("; ")}`;
   const hasSucceeded = lastEvents.some(({ reason }) => reason === "Completed");
   const remedy = hasSucceeded
-    ? "it has succeeded, so nothing needs to be done"
+    ? "it succeeded, so there is nothing to do"
     : "a log is deleted with its pod; to keep the next one of a Job, run the sidecar with --keep-logs";
   return new StalewatchError("JOB_NOT_FOUND", oneLine(problem), remedy);
 }
@@ -96,7 +96,7 @@ function podNotFound({ pods, unread }: JobsAnswer, name: string, namespaces: rea
   return new StalewatchError(
     "JOB_NOT_FOUND",
     `Pod ${oneLine(name)} has no finding of its own`,
-    "for its story, ask the cluster or a dump: a sidecar, a recording and --watch follow only Jobs",
+    "for its timeline, use the cluster or a dump: a sidecar, a recording and --watch follow only Jobs",
   );
 }
 

@@ -30,7 +30,7 @@ async function ownNamespace(options: ScopeOptions): Promise<OwnNamespace> {
   if (isChosen(settings) || (await mayListAny(undefined, options))) return {};
   if (!(await mayListAny(cluster.namespace, options))) return {};
   const source = cluster.source === "pod" ? "pod" : "context";
-  note(terminal, `you may not read all namespaces: showing only ${cluster.namespace}, the namespace of your ${source}`);
+  note(terminal, `you cannot read all namespaces: showing only ${cluster.namespace}, the namespace of your ${source}`);
   return { namespaces: [cluster.namespace] };
 }
 

@@ -45,7 +45,7 @@ describe("stalewatch controllers of a cluster", () => {
     deployments({});
     const { code, out, err } = await live(argv);
     expect({ code, err }).toEqual({ code: 10, err: "" });
-    expect(out).toMatch(/^deployment +critical +2 +\d+m\S* +No answer since .*, although its lease is renewed$/m);
+    expect(out).toMatch(/^deployment +critical +2 +\d+m\S* +No response since .*, although its lease is renewed$/m);
     expect(out).toMatch(/^ {2}Deployment shop\/a +NeverReconciled +\d+m\S*-10m\S* +metadata\.creationTimestamp$/m);
   });
 
@@ -107,7 +107,7 @@ describe("stalewatch controllers of a cluster", () => {
     expect(err).toMatch(/^warning: cannot [^\n]*\n$/);
     expect(out).toMatch(new RegExp(`^${controller} +unknown `, "m"));
     expect(out).toMatch(/^statefulset +idle /m);
-    expect(out).toContain("Cannot determine whether all controllers answer: ");
+    expect(out).toContain("Cannot determine whether all controllers are responding: ");
     expect(out).toContain(`Not read: ${unread}.\n`);
   });
 
@@ -554,7 +554,7 @@ Next:
   });
 
   it.each([
-    ["web-operater", 1, "no controller, program or type web-operater found: did you mean web-operator?"],
+    ["web-operater", 1, "no controller, operator or type web-operater found: did you mean web-operator?"],
     ["widgets.example.org", 1, "did you mean widgets.example.com?"],
     ["ample.com", 1, "did you mean policies.example.com or widgets.example.com?"],
     ["xyz", 1, "stalewatch controllers -o wide lists all"],

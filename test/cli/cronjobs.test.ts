@@ -131,8 +131,8 @@ describe("stalewatch cronjobs -f", () => {
       shop        index    succeeded   2/2    25m            5m       30m
       shop        backup   suspended   0/0    <none>         <none>   <none>
 
-      RUNS: successful and finished runs, of the last 10.
-      Runs before 2026-01-09T10:30:00Z are missing if their Job was deleted, except in a streak of failures.
+      RUNS: successful/finished, out of the last 10.
+      Runs before 2026-01-09T10:30:00Z are missing if their Job was deleted, unless they are part of a failure streak.
       To see what is wrong, use stalewatch jobs.
       "
     `);

@@ -67,12 +67,12 @@ describe.each([80, 120, 160])("30 faults at %i columns", (width) => {
 
   it("have their number and the worst on the first screen", () => {
     const screen = shown.split("\n").slice(0, SCREEN_LINES).join("\n");
-    expect(count).toMatch(/^30 problems, the worst first: \d+ failing, \d+ stuck, 2 slow\.$/);
+    expect(count).toMatch(/^30 problems, worst first: \d+ failing, \d+ stuck, 2 slow\.$/);
     expect(screen.match(/ warning .* (job-failed|crash-loop)/g)?.length).toBeGreaterThanOrEqual(5);
   });
 
   it("count the young problems on that screen too", () => {
-    expect(page({ young: { "image-pull": 3 } }, width)).toMatch(/^30 problems, .* And 3 young ones\.\n/);
+    expect(page({ young: { "image-pull": 3 } }, width)).toMatch(/^30 problems, .* And 3 pending ones\.\n/);
   });
 
   it("end with a step that names the first row, and the summary", () => {

@@ -18,7 +18,7 @@ describe("the name of an owner", () => {
     expect(code).toBe(10);
     expect(out).toMatch(/^Name: +resource-scan\nNamespace: +security\nKind: +CronJob\nSchedule: +17 \* \* \* \*\n/);
     expect(out).toContain("\nJobs, the newest 10 of 12:\n");
-    expect(out).toContain("warning: Job resource-scan-29824037 runs much longer than earlier runs");
+    expect(out).toContain("warning: Job resource-scan-29824037 is taking much longer than earlier runs");
   });
 
   it.each([

@@ -101,7 +101,7 @@ describe("jobs NAME without a finding", () => {
       "export-1-x/main": linesOf(() => "db: no response"),
     });
     const plain = await stalewatch("jobs", name, ...files);
-    expect(plain.out).toContain("still runs after 30m");
+    expect(plain.out).toContain("is still running after 30m");
     expect(plain.out).toContain("kubectl -n shop logs export-1-x -c main");
     expect(plain.out).not.toContain("no response");
     const { code, out } = await stalewatch("jobs", name, "--logs", "--exit-code", ...files);
@@ -121,7 +121,7 @@ describe("the logs of Jobs without a finding", () => {
   ])("name a running Job in the list if its log %s: %s", async (_, line, isNamed) => {
     const files = bundle([cronJob(), ...runWith("export-1", WORKING)], { "export-1-x/main": linesOf(line) });
     const { code, out } = await stalewatch("jobs", "--logs", "--exit-code", ...files);
-    expect([code, /only repeat an error:\n {2}Job shop\/export-1: .*connection refused/.test(out)]).toEqual([
+    expect([code, /keep repeating an error:\n {2}Job shop\/export-1: .*connection refused/.test(out)]).toEqual([
       0,
       isNamed,
     ]);
@@ -251,7 +251,7 @@ describe("a name that no longer exists", () => {
       "hook",
       /Job hook not found.*Pod hook-abcde: Back-off restarting.*backoff limit \(BackoffLimitExceeded.*--keep-logs/,
     ],
-    ["done", /Job done not found.*Job completed.*it has succeeded/],
+    ["done", /Job done not found.*Job completed.*it succeeded/],
     ["nightly", /CronJob nightly not found.*Created job nightly-1/],
     ["pod/hook-abcde", /Pod hook-abcde not found.*Back-off restarting/],
     ["web", /Job web not found in namespace default: check the name/],
@@ -275,14 +275,14 @@ describe("a name that no longer exists", () => {
 it.each([
   ["Killing", true],
   ["Started", false],
-])("a deleted Job whose pod has the Event %s was stopped while it ran: %s", async (reason, wasStopped) => {
+])("a deleted Job whose pod has the Event %s was stopped while running: %s", async (reason, wasStopped) => {
   const events = [
     event("Job", "hook", 0, "SuccessfulCreate", "Created pod: hook-abcde"),
     event("Pod", "hook-abcde", 1, reason, "container main"),
   ].map((one) => ({ apiVersion: "v1", kind: "Event", ...one, metadata: { ...one.metadata, uid: one.metadata.name } }));
   const { err } = await stalewatch("jobs", "hook", "-f", fileOf(jsonList(events)), `--at=${AT}`);
   expect(err).toContain("Created pod: hook-abcde");
-  expect(err.includes("Pod hook-abcde was stopped while it ran")).toBe(wasStopped);
+  expect(err.includes("Pod hook-abcde was stopped while running")).toBe(wasStopped);
 });
 
 it.each([

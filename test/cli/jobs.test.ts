@@ -83,8 +83,8 @@ describe("stalewatch jobs -f", () => {
   it("lists findings below their thresholds only with --all", async () => {
     const at = "2026-01-02T03:09:05Z";
     expect((await jobs(DUMP, "--at", at)).out).toBe(
-      "Young problems:\n  Job shop/export-1: Image registry.example/export:v9 cannot be pulled: it says why\n\n" +
-        "No stuck Jobs found: 1 of 2 Jobs healthy. Add --all to see 1 young problem (image-pull).\n",
+      "Pending problems:\n  Job shop/export-1: Image registry.example/export:v9 cannot be pulled: it says why\n\n" +
+        "No stuck Jobs found: 1 of 2 Jobs healthy. Add --all to see 1 pending problem (image-pull).\n",
     );
     expect((await jobs(DUMP, "--at", at, "--all")).out).toMatch(/ pending +5m +image-pull /);
   });

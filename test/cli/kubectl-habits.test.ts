@@ -291,7 +291,7 @@ describe("kubectl's habits", () => {
   });
 
   describe("for a user with one namespace", () => {
-    const NOTE = "note: you may not read all namespaces: showing only shop, the namespace of your context\n";
+    const NOTE = "note: you cannot read all namespaces: showing only shop, the namespace of your context\n";
 
     it.each(["jobs", "cronjobs", "controllers"])("%s shows that of the context", async (command) => {
       const limited = await run(`${command} -o json ${await inCluster("shop")}`);

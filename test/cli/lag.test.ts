@@ -263,7 +263,7 @@ describe("stalewatch lag --sidecar --exit-code", () => {
 
   it.each([
     [1, failed, "warning: the sidecar cannot scrape target orders: timed out: check it\n"],
-    [1, { up: null }, "warning: target orders has not answered its first scrape yet\n"],
+    [1, { up: null }, "warning: target orders has not responded to its first scrape yet\n"],
     [1, { leader: false }, "warning: target orders is a standby, and its leader is not measured: add a target for"],
   ])("exits with %i for a target with %j, and does not blame missing versions", async (code, target, line) => {
     const result = await withTarget(target, [own]);
@@ -406,7 +406,7 @@ describe("stalewatch lag", () => {
     const kubeconfig = fileOf(cluster.kubeconfig());
     const { code, err } = await run(["--kubeconfig", kubeconfig, "--for", "1h"], { until: /./ });
     expect(code).toBe(0);
-    expect(err).toMatch(/^note: without --target .* only the caches of Stalewatch itself\nMeasuring for 1h\n/);
+    expect(err).toMatch(/^note: without --target .* only Stalewatch's own caches\nMeasuring for 1h\n/);
   });
 
   it("explains why other controllers have no lag in seconds", async () => {
@@ -479,7 +479,7 @@ describe("stalewatch lag", () => {
         .poll(() => measure(hung))
         .toMatchObject({
           code: 1,
-          err: expect.stringContaining("has not answered its first scrape"),
+          err: expect.stringContaining("has not responded to its first scrape"),
         });
     },
   );

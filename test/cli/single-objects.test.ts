@@ -53,7 +53,7 @@ function warning(message: string): object {
 
 it("tells the story of a pod that has failed, and does not list it", async () => {
   const { code, out } = await ask([pod(137, "OOMKilled")], "jobs", "pod/task", "--exit-code");
-  expect(out).toMatch(/ start [^]* exit [^]*Pod task has failed[^]*with a limit of 32Mi[^]*where the pod comes from/);
+  expect(out).toMatch(/ start [^]* exit [^]*Pod task has failed[^]*with a limit of 32Mi[^]*where the pod is defined/);
   expect(code).toBe(10);
   expect((await ask([pod(137, "OOMKilled")], "jobs", "--exit-code")).code).toBe(0);
 });
@@ -167,5 +167,5 @@ it.each([
     spec: { schedulerName: "default-scheduler", ...spec },
     status: { phase: "Pending" },
   };
-  expect((await ask([waiting], "controllers")).out.includes("No answer to the creation")).toBe(isOwed);
+  expect((await ask([waiting], "controllers")).out.includes("No response to the creation")).toBe(isOwed);
 });

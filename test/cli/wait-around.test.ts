@@ -366,7 +366,7 @@ describe("waiting around a command", () => {
       const wait = await kubectl(line, output);
       wait.child.exit(0);
       expect(await wait.after(2 * SECOND)).toBe(code);
-      expect(wait.err()).toMatch(code === 1 ? /^error: kubectl has reported the Job a, .* default/ : /^warning: /);
+      expect(wait.err()).toMatch(code === 1 ? /^error: kubectl reported the Job a, .* default/ : /^warning: /);
     });
 
     it.each([

@@ -454,7 +454,7 @@ describe("stalewatch wait", () => {
     ["-n other", manifest, "wait reads one namespace, but got other and shop"],
     ["", manifest.replace("name: a", "generateName: a-"), "for generateName, use kubectl create"],
     ["", "configmap/x created", "no Job in standard input"],
-    ["", "PASSWORD=hunter2", "error: line 1 of standard input names no Job"],
+    ["", "PASSWORD=hunter2", "error: line 1 of standard input does not name a Job"],
     ["", `${manifest}spec: {{ .Values.hunter2 }}`, "error: standard input is a template"],
     ["-n other", manifest.replace("shop", "no"), "but got other and no"],
     ["", "kind: [hunter2", "error: standard input is neither YAML nor JSON"],
@@ -499,14 +499,14 @@ describe("stalewatch wait", () => {
   it("says so if it may not look for a Job without a namespace in the default one", async () => {
     const file = mixedManifest("shop/a shop/b shop/c");
     cluster.forbid({ namespace: "default" });
-    const err = "note: you may not list Jobs in default: waiting for those in shop\n";
+    const err = "note: you cannot list Jobs in default: waiting for those in shop\n";
     expect(await run(`-f ${file}`)).toMatchObject({ code: 0, err });
   });
 
   it("does not take an older Job for one without a namespace that kubectl has created elsewhere", async () => {
     const kubectl = kubectlThatRuns("echo job.batch/c created");
     const { code, err } = await run(`-f ${mixedManifest("shop/a shop/b shop/c")} -- ${kubectl} apply`);
-    expect([code, err]).toEqual([1, expect.stringContaining("kubectl has reported the Job c")]);
+    expect([code, err]).toEqual([1, expect.stringContaining("kubectl reported the Job c")]);
   });
 
   it("prints the output of kubectl, and exits with 1 if it never sees the Job in it", async () => {
@@ -514,7 +514,7 @@ describe("stalewatch wait", () => {
     expect(await run(`job/a -- ${kubectl} apply -f .`)).toEqual({
       code: 1,
       out: "job.batch/a created\n",
-      err: expect.stringMatching(/^error: kubectl has reported the Job a, .* with -n\n$/) as string,
+      err: expect.stringMatching(/^error: kubectl reported the Job a, .* with -n\n$/) as string,
     });
   });
 

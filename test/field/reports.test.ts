@@ -93,7 +93,7 @@ describe("next steps", () => {
     ["injected-proxy-keeps-running", "Make azwi-proxy a native sidecar"],
     ["oom-in-later-runs", "memory limit"],
     ["cronjob-corrected-job-not", "the Job keeps its old one"],
-    ["deadline-in-init-container", "what the init container waits for"],
+    ["deadline-in-init-container", "what the init container is waiting for"],
     ["oom-every-three-hours", "memory limit"],
     ["injected-container-violates", "container install-oneagent"],
     ["quota-needs-init-resources", "container wait"],
@@ -156,7 +156,7 @@ describe("next steps", () => {
         expect(USES.filter(([type, use]) => type.test(command) && !use.test(dump))).toEqual([]);
         expect(command).not.toMatch(/describe secrets?\b|get secrets?\b.* -o (?:yaml|json)/);
       }
-      const explained = findings.filter(({ message }) => !message.includes("the cause is not known"));
+      const explained = findings.filter(({ message }) => !message.includes("the cause is unknown"));
       expect(explained.filter(({ next }) => /^Read the events of the (?:Pod|Job)/.test(next[0]?.text ?? ""))).toEqual(
         [],
       );

@@ -44,7 +44,7 @@ describe("the summary and the table", () => {
       for (const { message } of all.youngProblems ?? []) {
         expect(unbroken).toContain(message.replaceAll(/\s|\.$/g, ""));
       }
-      if (young === 0) expect(page).not.toContain("Young problems:");
+      if (young === 0) expect(page).not.toContain("Pending problems:");
       const lines = page.trimEnd().split("\n").slice(0, -1);
       const prose = lines.filter((line, nth) => !(line.startsWith("  ") && isInStep(lines, nth)));
       expect(prose.filter((line) => line.length > WIDTH)).toEqual([]);

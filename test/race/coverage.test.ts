@@ -77,8 +77,8 @@ describe("a pass", () => {
         "Not tried:",
         "- the lateness together, answers: another kind was chosen",
         "- delaying tasks.example.com: another type was chosen",
-        "- what follows a pause of over 15s: if the program proceeds by RequeueAfter or another timer, set --settle above its interval",
-        "The trial covers only this scenario, and sees no effect outside the cluster.\n",
+        "- what follows a pause of over 15s: if the program continues after RequeueAfter or another timer, set --settle above its interval",
+        "The trial covers only this scenario, and cannot see effects outside the cluster.\n",
       ].join("\n"),
     );
   });
@@ -93,7 +93,7 @@ describe("a pass", () => {
 
   it("ends by saying that the program has created nothing, apart from its certificate", async () => {
     expect(renderTrial(await trial(onlyStatus, { resource: "tasks" }, createCertificate))).toMatch(
-      /\nThe program has created nothing.*\n$/,
+      /\nThe program did not create anything.*\n$/,
     );
   });
 
@@ -112,7 +112,7 @@ describe("a pass", () => {
   it("names a copy that the API server refuses", async () => {
     const samples = [{ ...TASK, metadata: { name: "a".repeat(250) } }];
     const { notTried } = await trial(finalizerWithShortJob, { samples, try: ["together"] });
-    const reason = expect.stringMatching(/refused a copy of the sample: .*metadata.name/);
+    const reason = expect.stringMatching(/rejected a copy of the sample: .*metadata.name/);
     expect(notTried.slice(0, 2)).toEqual([
       { what: "deleting a Task while it gets its children", reason },
       { what: "several objects of the kind Task", reason },
@@ -152,7 +152,7 @@ function withShortNames(write) {
 
 describe("the surroundings", () => {
   it.each([
-    ["POST", "/api/v1/namespaces/missing/configmaps", /refused each create of configmaps: .*"missing" not found/],
+    ["POST", "/api/v1/namespaces/missing/configmaps", /rejected each create of configmaps: .*"missing" not found/],
     ["GET", "/logs", /needs GET \/logs, which the embedded API server lacks/],
   ])("that refuse %s %s end the trial", async (method, path, message) => {
     const reconcile = async (context, api) => {

@@ -141,12 +141,12 @@ describe("findRaces", () => {
     expect((await trial(deleting, false, { resource: "jobs", try: ["late"] })).races).toHaveLength(races);
   });
 
-  it("reports for an early finalizer that the trial has deleted its own copy", async () => {
+  it("reports for an early finalizer that the trial deleted its own copy", async () => {
     const [race] = (await trial(RACES.finalizer, false, { resource: "jobs", try: ["late"] })).races;
-    expect(race?.harm).toContain("a copy of the sample, which the trial has deleted");
+    expect(race?.harm).toContain("a copy of the sample, which the trial deleted");
     expect(race?.cause).toMatch(/^the program changed tasks.example.com\/a-brief \(metadata.finalizers\), while/);
     expect(race?.timeline.map(({ text }) => text)).toContain(
-      "an event set off a reconcile: the scenario deleted tasks.example.com/a-brief",
+      "an event triggered a reconcile: the scenario deleted tasks.example.com/a-brief",
     );
   });
 
@@ -155,7 +155,7 @@ describe("findRaces", () => {
     const [first] = /a-\w+$/.exec(races[0]?.timeline[0]?.text ?? "") ?? [];
     expect(races[0]?.timeline).toEqual([
       { seconds: 0, text: `the program created jobs.batch/${first}` },
-      { seconds: 0.2, text: "an event set off a reconcile: the scenario touched tasks.example.com/a" },
+      { seconds: 0.2, text: "an event triggered a reconcile: the scenario touched tasks.example.com/a" },
       { seconds: 0.2, text: expect.stringMatching(/^with that not yet delivered, the program created jobs.batch\/a-/) },
       { seconds: 3, text: `the watch delivered jobs.batch/${first}` },
     ]);

@@ -79,7 +79,7 @@ describe("a problem of the last run", () => {
 
 const CREATE = { request: "POST /secrets", subject: "secrets", message: "no", isCreate: true, isForType: true };
 const messageOf = (...runs) => errorOfBaseline(runs)?.message;
-const blocked = (remedy) => `the API server has refused each create of secrets: no: ${remedy}`;
+const blocked = (remedy) => `the API server rejected each create of secrets: no: ${remedy}`;
 const refusing = (...subjects) => ({ refusals: subjects.map((subject) => ({ ...CREATE, subject })) });
 
 describe("a create that is rejected in both runs", () => {
@@ -140,7 +140,7 @@ describe("a baseline that agrees on nothing", () => {
 });
 
 it.each([
-  [{ changed: ["a", "b"] }, "the program writes no a or b, so no answer can be late: try another kind of lateness"],
+  [{ changed: ["a", "b"] }, "the program writes no a or b, so no response can be late: try another kind of lateness"],
   [{ unchanged: ["b"] }, "the scenario changes no b, so there is nothing to delay: it watches a, b"],
   [{}, "the program does not watch jobs, so there is nothing to delay: it watches a"],
 ])("a trial with the types %j says why it has nothing to delay", (types, message) => {

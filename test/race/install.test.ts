@@ -449,7 +449,7 @@ describe("the objects", () => {
     [[deployment({ envFrom: [{ configMapRef: { name: "settings" } }] })], `needs the ConfigMap ${NAMESPACE}/settings`],
     [[mounting({ mountPath: "/a" }, items("../../b")), SETTINGS], "the path ../../b leaves the volume one"],
     [[mounting({ mountPath: "/a".padEnd(300, "a") }, items("b")), SETTINGS], "cannot mount /aaa"],
-    [[namespaced("ConfigMap", "no/name")], "the API server has refused the ConfigMap no/name: "],
+    [[namespaced("ConfigMap", "no/name")], "the API server rejected the ConfigMap no/name: "],
   ])("end the trial if they are wrong, case %#", async (objects, message) => {
     await expect(start(objects, "true")).rejects.toMatchObject({
       code: "RACE_INSTALL",
@@ -622,7 +622,7 @@ describe.for([false, true])("with a mount namespace: %s, the files", { timeout: 
     expect(await output()).toEqual(
       inNamespace ? ["--leader-elect 127.0.0.1", NAMESPACE] : ["--leader-elect=false none"],
     );
-    expect(notes).toEqual(inNamespace ? [] : [expect.stringContaining("allows no mount namespace")]);
+    expect(notes).toEqual(inNamespace ? [] : [expect.stringContaining("does not allow mount namespaces")]);
   });
 });
 

@@ -170,7 +170,7 @@ describe("a trial", () => {
       "the program changed teams.example.com/red (status.observedGeneration)",
       "the watch delivered that the program changed teams.example.com/red (status.observedGeneration)",
       "the watch delivered that the scenario changed teams.example.com/red (spec.size)",
-      "the program got the answer to its write",
+      "the program got the response to its write",
     ]);
   });
 
@@ -179,7 +179,7 @@ describe("a trial", () => {
     expect(races[0].timeline.map(({ text }) => text)).toEqual([
       "the program created configmaps/red",
       "the watch delivered that the program created configmaps/red",
-      "the program got the answer to its write",
+      "the program got the response to its write",
     ]);
   });
 

@@ -37,7 +37,7 @@ describe.for(users)("as the user %s", { timeout: 120_000 }, (user) => {
     const runner = join(import.meta.dirname, "in-container.ts");
     const options = { cwd, env: { NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"] }, encoding: "utf8" } as const;
     const { stdout, stderr, status } = spawnSync(process.execPath, [runner, input], options);
-    const reason = "this system allows no mount namespace";
+    const reason = "this system does not allow mount namespaces";
     skip(status === NO_NAMESPACE && process.env["STALEWATCH_REQUIRE_REAL"] !== "1", reason);
     expect(status, reason).not.toBe(NO_NAMESPACE);
     expect(stderr).toBe("");

@@ -126,7 +126,12 @@ describe("the evidence", () => {
 });
 
 describe("the advice", () => {
-  const TOPICS = { framework: "Turn the gate", name: "Give each child", merged: "A reconcile may", live: "Before an" };
+  const TOPICS = {
+    framework: "Leave the controller's gate",
+    name: "Give each child",
+    merged: "A reconcile may",
+    live: "Before an",
+  };
   const own = write("created", "pods", { version: "1" });
   const foreign = { uid: "other", version: "2" };
 
@@ -142,7 +147,7 @@ describe("the advice", () => {
     ["is the same if the cache lacked an own write", { unseen: [foreign, own] }, ["framework", "live"]],
     ["is only a live read if it lacked only changes by others", { unseen: [foreign] }, ["live"]],
     ["covers events that come together", { lateness: "together" }, ["framework", "merged", "live"]],
-    ["is its own for a late answer", { lateness: "answers" }, [expect.stringContaining("waits for an answer")]],
+    ["is its own for a late answer", { lateness: "answers" }, [expect.stringContaining("waits for a response")]],
   ])("%s", (_, race, topics) => {
     expect(topicsOf(race)).toEqual(topics);
   });

@@ -23,7 +23,7 @@ async function open(
 describe("a sample", () => {
   it.each([
     [SETTINGS, "does not serve the Settings of settings.example.com/v1 in old.yaml"],
-    [{ ...TASK, metadata: {} }, "has refused the Task in old.yaml"],
+    [{ ...TASK, metadata: {} }, "rejected the Task in old.yaml"],
   ])("with %j is an error, unless its kustomization does not list it", async (object, problem) => {
     const { samples, notes } = await open();
     const sample: SampleFile = { name: "old.yaml", objects: [object, TASK] };
@@ -101,7 +101,7 @@ describe("a sample", () => {
       headers: { warning },
     }));
     await samples.apply({ name: "a.yaml", objects: [TASK] });
-    expect(notes).toEqual(['the API server has dropped the unknown field "spec.replcas" of the Task in a.yaml']);
+    expect(notes).toEqual(['the API server dropped the unknown field "spec.replcas" of the Task in a.yaml']);
   });
 });
 

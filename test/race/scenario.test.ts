@@ -210,7 +210,7 @@ describe("a copy of a sample with a finalizer", () => {
 
   it("is listed as not tried if it is refused", async () => {
     const { only, notTried } = await play({ guarded: ["a"], refusals: { "copy a-brief": 1 } });
-    const reason = "the API server has refused a copy of the sample: taken";
+    const reason = "the API server rejected a copy of the sample: taken";
     expect(notTried).toEqual([{ what: "deleting a Task while it gets its children", reason }]);
     expect(only("delete")).toEqual(["7000 delete a"]);
   });

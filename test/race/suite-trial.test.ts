@@ -153,12 +153,12 @@ it("explains the first failure, and lists the later ones", async () => {
     "  /src/a_test.go:3 (one child) fails, although the cache had been current for 1s:",
     "    4 is not 1",
     "  The last late event, delivered 1s before that: pods/a was created",
-    "  Either a race has left a wrong result, or the controller retries later than the test waits. To find out, let the test wait longer.",
+    "  Either a race left a wrong result, or the controller retries later than the test waits. To find out, let the test wait longer.",
     "  If the test reads from the manager's cached client, the fault may be in the test.",
     "  Later failures, which may follow from it:",
     "    /src/a_test.go:3 (later)",
     "  Repeat it: again",
-    "  To let it pass until it is fixed: --accept 'failed one child' --accept 'failed later'",
+    "  To accept it until it is fixed: --accept 'failed one child' --accept 'failed later'",
   ]);
 });
 
@@ -221,8 +221,8 @@ it.each([
   ["cannot be run", { ...failing(), specs: [], servers: 0 }, /^the command has exited with code 1 without a delay/],
   ["fails in each test", { ...FAILS, specs: [] }, /^the command has exited/],
   ["has a package that does not compile", { ...FAILS, hasBuildFailure: true }, /^the command has exited/],
-  ["starts no server", { servers: 0, events: [] }, /^no test has started.*--install/],
-  ["watches nothing", { events: [] }, /^no test has watched a change.*--install/],
+  ["starts no server", { servers: 0, events: [] }, /^no test started.*--install/],
+  ["watches nothing", { events: [] }, /^no test watched a change.*--install/],
 ])("a command that %s proves nothing", async (_, run, text) => {
   expect((await play([run])).result).toMatchObject({
     code: "RACE_INCONCLUSIVE",

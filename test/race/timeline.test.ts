@@ -175,7 +175,7 @@ describe("the timeline", () => {
   it("has the unseen write of the program, the trigger, the blamed write and the delivery", () => {
     expect(lines([event("other", 900, 1_900), eventOf(first, 2_010), event("b", 1_200.4, 1_200.4)])).toEqual([
       "0 the program created pods/a",
-      "0.2 an event set off a reconcile: the cluster changed pods/b",
+      "0.2 an event triggered a reconcile: the cluster changed pods/b",
       "0.5 with that not yet delivered, the program created pods/z",
       "1.01 the watch delivered pods/a",
     ]);
@@ -206,7 +206,7 @@ describe("the timeline", () => {
       "0.2 the watch delivered that the cluster changed pods/z",
       "0.3 the watch delivered that the cluster changed pods/z",
       "0.4 the watch delivered that the cluster changed pods/z",
-      "1 the program got the answer to its write",
+      "1 the program got the response to its write",
     ]);
   });
 

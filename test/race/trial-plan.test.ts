@@ -290,7 +290,7 @@ describe("the result", () => {
     [
       "what it skips for a timer",
       [{}, { hasWaitedForTimer: true }],
-      ["other kinds of lateness, and further scenarios: each run waits for a timer, and --resource TYPE tries them"],
+      ["other kinds of delay, and further scenarios: each run waits for a timer, and --resource TYPE tries them"],
     ],
     ["once what the runs could not play", [{}, { notTried: [{ what: "x", reason: "y" }] }], ["x: y"]],
     [
@@ -349,7 +349,7 @@ describe("the result", () => {
     [8, ["copies and a deleted child, while delaying tasks", LIFE]],
   ])("names what remains after a failure in run %i", (count, expected) => {
     const { notTried } = play({}, BOTH_TYPES, { "samples late pods": DUPLICATE }).result(count, "no etcd");
-    const remaining = notTried.filter(({ reason }) => reason === "the trial has ended early: no etcd");
+    const remaining = notTried.filter(({ reason }) => reason === "the trial ended early: no etcd");
     expect(remaining.map(({ what }) => what)).toEqual(expected);
   });
 });

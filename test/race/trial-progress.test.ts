@@ -126,7 +126,7 @@ describe("an interrupted trial", () => {
     const { soFar } = await interruptIn(run);
     expect(soFar).toMatchObject({ races: [], runs: run - 1, delayed, unfinished: { reason: "it was interrupted" } });
     expect(soFar.exercised).toEqual([{ resource: "secrets", created: 1, changed: 0, deleted: 0 }]);
-    expect(soFar.notTried[0]).toEqual({ what, reason: "the trial has ended early: it was interrupted" });
+    expect(soFar.notTried[0]).toEqual({ what, reason: "the trial ended early: it was interrupted" });
     expect(renderTrial(soFar)).toMatch(/^The trial is unfinished, with no race so far in \d runs?\./);
   });
 

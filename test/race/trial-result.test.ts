@@ -149,7 +149,7 @@ describe("a failure after a race", () => {
     ["pods", true],
     ["tasks", true],
   ]);
-  const later = { what: "delaying tasks", reason: expect.stringMatching(/^the trial has ended early: /) };
+  const later = { what: "delaying tasks", reason: expect.stringMatching(/^the trial ended early: /) };
 
   it("keeps the race, and names the types that remain", () => {
     const { order, result } = play({ without: [{ watched }], delayed: [TWO, TWO, NO_START] });
@@ -199,7 +199,7 @@ describe("a refusal in the runs without a delay", () => {
   const onlyChanges = { writes: [write("changed", "tasks")] };
 
   it.each([
-    ["of each create of a type", { refusals: [create] }, /refused each create of services: no port/],
+    ["of each create of a type", { refusals: [create] }, /rejected each create of services: no port/],
     ["of the only type that it creates", { refusals: [optional], ...onlyChanges }, /each create of services.*--crd/],
     [
       "of a path, again and again",

@@ -129,7 +129,7 @@ export function testInstallation({ inNamespace }: { inNamespace: boolean }): voi
     expect(project.read("runs/run-01.writes.jsonl")).toContain('"resource":"jobs.batch","name":"brown"');
     expect(project.read("runs/run-01.log")).toContain("converted to example.com/v1");
     expect(project.stdout).toContain("- installing Certificate: ");
-    expect(project.stderr.includes("allows no mount namespace")).toBe(!inNamespace);
+    expect(project.stderr.includes("does not allow mount namespaces")).toBe(!inNamespace);
     expect(project.remains()).toEqual([]);
   });
 }

@@ -86,7 +86,7 @@ export const command: Command<LagSettings> = {
     for (const target of targets ?? []) describeTarget(target, measurement, settings, terminal);
     for (const line of notesAbout(measurement)) note(terminal, line);
     if (!answer.outage && lacksLag(answer))
-      note(terminal, "stalewatch controllers shows which controllers have stopped answering, and needs no metrics");
+      note(terminal, "stalewatch controllers shows which controllers have stopped responding, and needs no metrics");
     await print(terminal, settings, answer, () => {
       const tables = (settings.all ? renderLag : renderLagBriefly)(withControllerNames(measurement), terminal);
       return [tables, explainMissingLag(measurement), summaryOf(measurement)].filter(Boolean).join("\n");
@@ -121,7 +121,7 @@ function describeTarget(
 ): void {
   const { name, up, message, remedy, caches, leader } = target;
   const subject = sidecar === undefined ? "" : "the sidecar ";
-  if (up === null) warn(terminal, `target ${name} has not answered its first scrape yet`);
+  if (up === null) warn(terminal, `target ${name} has not responded to its first scrape yet`);
   else if (!up)
     warn(terminal, `${subject}cannot scrape target ${name}: ${[message, remedy].filter(Boolean).join(": ")}`);
   else if (lacksVersions(target)) warn(terminal, `target ${name} has no lag in seconds: ${WHO_EXPORTS_VERSIONS}`);
@@ -158,7 +158,7 @@ ${WITHOUT_VERSIONS}`;
 }
 
 const WITHOUT_VERSIONS =
-  "Without versions, the table DELAY shows how fast controllers react, once they have acted on an object.\n";
+  "Without versions, the DELAY table shows how fast controllers react, once they have acted on an object.\n";
 
 /** Also measures the delays of objects that were created shortly before. */
 const DELAY_HISTORY_MS = 3_600_000;
@@ -180,7 +180,7 @@ async function measure(settings: MonitorSettings, { terminal, signal }: Context)
     version,
   };
   if (options.targets.length === 0)
-    note(terminal, "without --target or --prometheus, this measures only the caches of Stalewatch itself");
+    note(terminal, "without --target or --prometheus, this measures only Stalewatch's own caches");
   const monitor = new ClusterMonitor(options, env, "lag");
   const { source, caches: sources } = monitor;
   return await monitor.runDuring(async () => {
@@ -198,7 +198,7 @@ async function measure(settings: MonitorSettings, { terminal, signal }: Context)
       warn(terminal, `cannot cache ${type}: ${problem}`);
     const caches = sources.caches();
     if (!outage && watchedMs < CONFIRMED_AFTER_MS && caches.some(awaitsBound)) {
-      warn(terminal, "some caches have no upper bound of their lag yet: if they are idle, --for 90s finds one");
+      warn(terminal, "some caches have no upper bound on their lag yet: if they are idle, --for 90s finds one");
     }
     const answer = {
       at: new Date(env.clock.now()).toISOString(),

@@ -17,7 +17,7 @@ export function watchSignals({ signal, terminal }: Context): Interruption {
   const stop = (name: NodeJS.Signals): void => {
     if (received) return;
     received = name;
-    note(terminal, "stopping, and removing what the trial has created");
+    note(terminal, "stopping, and removing what the trial created");
     controller.abort();
   };
   // Ctrl-C also ends the reader of `2>&1 | tee`. The next note must not end this process.

@@ -21,7 +21,7 @@ export function placeOf({ context, installPaths }: RaceSettings, terminal: Termi
   const how = "export KUBEBUILDER_ASSETS=$(setup-envtest use -p path)";
   note(
     terminal,
-    `using the embedded API server, which has few built-in types and sets no defaults of CRDs. For a real one: ${how}`,
+    `using the embedded API server, which has few built-in types and does not apply CRD defaults. For a real one: ${how}`,
   );
   return { kind: "embedded" };
 }

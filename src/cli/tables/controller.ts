@@ -92,7 +92,7 @@ function describe(
     ...(isSingle && {
       "Objects:": isCounted && counts,
       "Last answer:": lastAnswerAt && ago(lastAnswerAt),
-      "Usually:": response && `answers in ${duration(response.usuallySeconds)}`,
+      "Usually:": response && `responds in ${duration(response.usuallySeconds)}`,
     }),
   }).flatMap(([label, value]) => (value ? [[label, value]] : []));
   const header = ["", "STATUS"];

@@ -244,7 +244,7 @@ function verdictOf(answer: ShownAnswer): string {
   const { length: problems } = controllers.filter(hasProblem);
   if (problems > 0)
     return `${problems} of ${pluralize(controllers.length, "controller")} ${problems === 1 ? "needs" : "need"} attention`;
-  if (mayHideProblems(answer)) return "Cannot determine whether all controllers answer";
+  if (mayHideProblems(answer)) return "Cannot determine whether all controllers are responding";
   // A namespace may be misspelled.
   if (controllers.every(({ status, objects }) => status === "idle" && objects.total === 0))
     return "No objects of a known controller found";

@@ -75,7 +75,7 @@ function renderJob(described: Described, { at, unread }: JobsAnswer, terminal: P
 
 /** The log that the command has read for a Job itself, or why there is none. */
 export function renderOwnLog({ namespace, name, log, noLog }: JobView): string {
-  if (noLog !== undefined) return `\nNo log of Job ${oneLine(name)}: ${WHY_NO_LOG[noLog]}.\n`;
+  if (noLog !== undefined) return `\nNo log for Job ${oneLine(name)}: ${WHY_NO_LOG[noLog]}.\n`;
   if (!log) return "";
   const excerpt = log.isUnfinished ? [] : neededExcerpt(log);
   const loop =
@@ -97,7 +97,7 @@ const LOST_LEADER =
 export function stillRuns({ name, namespace, log, noLog, timeline, hasLostLeader }: JobView, at: string): string {
   const startMs = Date.parse(timeline.find(({ step }) => step === "started")?.at ?? "");
   const age = Number.isNaN(startMs) ? "" : ` after ${formatAge(Date.parse(at) - startMs)}`;
-  const state = `Job ${oneLine(name)} still runs${age}. Its status shows no problem, but only its log shows whether it makes progress.${hasLostLeader ? `\n${LOST_LEADER}` : ""}`;
+  const state = `Job ${oneLine(name)} is still running${age}. Its status shows no problem, but only its log can show whether it is making progress.${hasLostLeader ? `\n${LOST_LEADER}` : ""}`;
   if (!log || log.lines || noLog !== undefined) return state;
   return `${state}\n  ${oneLine(kubectl({ metadata: { namespace } })`logs ${log.pod} -c ${log.container} --tail=20`)}`;
 }
@@ -108,9 +108,9 @@ function verdictOf(job: JobView | undefined, mayLackFindings: boolean, at: strin
   if (job.state === "failed")
     return "The Job has failed, but has no finding, because only the last finished run of its owner gets one.";
   if (job.failures !== undefined || job.pods?.failed)
-    return "It has no finding now, but pods or containers have failed earlier.";
+    return "It has no finding now, but pods or containers failed earlier.";
   if (job.state === "running" && job.log?.isUnfinished) return stillRuns(job, at);
-  return job.suspended ? "The Job is suspended, and gets no pods until it is resumed." : "No problem found.";
+  return job.suspended ? "The Job is suspended, and won't get any pods until it is resumed." : "No problem found.";
 }
 
 /** The counts have no name for these two. */

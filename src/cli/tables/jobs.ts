@@ -116,7 +116,7 @@ function renderYoung(answer: JobsAnswer): string {
   const { young = {} } = answer;
   const count = unlistedYoung(answer);
   if (count === 0) return "";
-  return ` Add --all to see ${pluralize(count, "young problem")} (${oneLine(Object.keys(young).join(", "))}).`;
+  return ` Add --all to see ${pluralize(count, "pending problem")} (${oneLine(Object.keys(young).join(", "))}).`;
 }
 
 function rowOf(finding: Finding): readonly string[] {

@@ -21,9 +21,9 @@ const COLORS: Readonly<Record<string, Style>> = {
 
 /** For a cache without a message of its own. */
 const WHY: Readonly<Record<CacheView["state"], string>> = {
-  stalled: "it receives no changes, so its watch is dead",
+  stalled: "it is not receiving changes, so its watch is dead",
   lagging: "the lag exceeds --lag-budget",
-  rewind: "it may contain changes that a restore of etcd has removed",
+  rewind: "it may contain changes that an etcd restore removed",
   never_synced: "it has not completed its first list",
   unknown: "its lag has not been measured yet",
   stopped: "its informer has stopped, or its process is a standby",

@@ -59,7 +59,7 @@ function scheduleFields(cronJob: CronJobView, now: number): readonly (readonly s
 function verdictOf(namespace: string, cronJob: CronJobView | undefined, answer: JobsAnswer): string {
   if (mayHideFindings(answer.unread) || hasUnknownJob(namespace, answer))
     return "Cannot determine whether it has a problem.";
-  if (cronJob?.suspended) return "The CronJob is suspended, and starts no run until it is resumed.";
+  if (cronJob?.suspended) return "The CronJob is suspended, and won't run until it is resumed.";
   const running = answer.jobs?.find(
     (job) => job.namespace === namespace && job.state === "running" && job.log?.isUnfinished,
   );

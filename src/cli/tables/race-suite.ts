@@ -23,7 +23,7 @@ export function renderSuite(result: ReportedSuite, terminal: Pick<Terminal, "col
   const gaps = notTried.map(({ what, reason }) => `${what}: ${reason}`);
   const lines = [
     `${describeFound(result, "confirmed failure")} Without a delay, ${pluralize(passed, "test")} passed.`,
-    ...listed("Failed only with a delay, which proves no race", describeOthers(otherFailures), MAX_LISTED),
+    ...listed("Failed only with a delay, which does not prove a race", describeOthers(otherFailures), MAX_LISTED),
     ...listed("Not compared, because they also fail without a delay", failingAnyway, MAX_LISTED),
     ...listed("Not tried", gaps),
     "The trial covers only what these tests assert.",
@@ -41,14 +41,14 @@ function renderSuiteRace(race: ReportedSuiteRace, terminal: Pick<Terminal, "colo
     ...(first?.message ?? "").split("\n").map((line) => `  ${quoted(line)}`),
     `The last late event, delivered ${inSeconds(lastLateEvent.secondsBefore)} before that: ${lastLateEvent.text}`,
     ...(race.alsoDelayed.length > 0 ? [`The same happens with late events of ${race.alsoDelayed.join(", ")}.`] : []),
-    "Either a race has left a wrong result, or the controller retries later than the test waits. To find out, let the test wait longer.",
+    "Either a race left a wrong result, or the controller retries later than the test waits. To find out, let the test wait longer.",
     "If the test reads from the manager's cached client, the fault may be in the test.",
   ];
   return [
     `${styled(terminal, ["bold", "red"], "A test fails")} with ${oneLine(race.delayed)} delayed by ${delay}:\n`,
     indented(explanation, "  "),
     section("Later failures, which may follow from it", firstOf(later.map(describeTest), MAX_LATER_FAILURES)),
-    indented([`Repeat it: ${race.command}`, `To let it pass until it is fixed: ${flags.join(" ")}`], "  "),
+    indented([`Repeat it: ${race.command}`, `To accept it until it is fixed: ${flags.join(" ")}`], "  "),
     "\n",
   ].join("");
 }

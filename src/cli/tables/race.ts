@@ -24,7 +24,7 @@ const MAX_WHAT_LENGTH = 120;
 const MAX_HARM_LENGTH = 400;
 const MAX_QUOTE_LENGTH = 200;
 /** No request shows that a program waits for a timer, so a result without a race names this gap until the user has chosen a time. */
-const AFTER_PAUSE = `what follows a pause of over ${formatDuration(LISTEN_MS)}: if the program proceeds by RequeueAfter or another timer, set --settle above its interval`;
+const AFTER_PAUSE = `what follows a pause of over ${formatDuration(LISTEN_MS)}: if the program continues after RequeueAfter or another timer, set --settle above its interval`;
 
 /** A race with what only the command knows. */
 export interface ReportedRace extends Race {
@@ -46,7 +46,7 @@ export function renderRaces(
 
 export function renderCures(races: readonly Pick<Race, "cures">[]): string {
   const cures = new Set(races.flatMap((race) => race.cures));
-  return cures.size > 0 ? `${indented(listed("Cures", [...cures]), "")}\n` : "";
+  return cures.size > 0 ? `${indented(listed("Fixes", [...cures]), "")}\n` : "";
 }
 
 function raceTitle(delay: Delay, scene: SceneName, terminal: Pick<Terminal, "color">): string {
@@ -60,7 +60,7 @@ function renderRace(race: ReportedRace, delayMs: number, terminal: Pick<Terminal
   const logged = race.logged.filter((line) => !race.timeline.some(({ text }) => text.endsWith(line)));
   const moments = race.timeline.map(({ seconds, text }) => [`${seconds.toFixed(3)}s`, oneLine(text)]);
   const flags = new Set(causesOf(race).map((difference) => `--accept ${shellQuoted(difference.title)}`));
-  const commands = [`Repeat it: ${command}`, `To let it pass until it is fixed: ${[...flags].join(" ")}`];
+  const commands = [`Repeat it: ${command}`, `To accept it until it is fixed: ${[...flags].join(" ")}`];
   return [
     raceTitle({ lateness: race.lateness, resource: race.delayed, ms: delayMs }, race.scenario, terminal),
     indented([quoted(harm, MAX_HARM_LENGTH), ...(cause === "" ? [] : [`Cause: ${cause}`])], "  "),
@@ -106,7 +106,7 @@ export function renderTrial(
       : [`The program continues after pauses, so a step ended after ${pauseSeconds}s without work.`]),
     ...(deeds.length > 0 ? [`Without a delay, the program ${deeds.slice(0, isPass ? undefined : 1).join("; ")}.`] : []),
     ...listed("The samples got this far", withStatusFirst.map(describeSample), most),
-    ...listed("Errors that last in each run without a delay", lastingErrors, most),
+    ...listed("Errors that persist in every run without a delay", lastingErrors, most),
     ...listed("Seen, but not confirmed", unconfirmed, most),
     ...listed("Not tried", gaps, most),
     lastLineOf(result),
@@ -141,9 +141,9 @@ function lastLineOf({ samples, exercised, provesNothing, advice }: RaceResult): 
     return `Even without a delay, ${problem}, so the trial ${worth}. ${help}`;
   }
   if (exercised.some(({ created }) => created > 0))
-    return "The trial covers only this scenario, and sees no effect outside the cluster.";
+    return "The trial covers only this scenario, and cannot see effects outside the cluster.";
   const hint = advice === undefined ? "If it should create objects, read its log with --artifacts DIR." : help;
-  return `The program has created nothing, so the trial says little. ${hint}`;
+  return `The program did not create anything, so the trial proves little. ${hint}`;
 }
 
 function describeSample({ resource, name, status, message }: SampleState): string {

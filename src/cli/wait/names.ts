@@ -83,7 +83,7 @@ function jobsInLines(text: string, source: string): readonly NamedJob[] {
     } catch {
       // The line may be from another file, and contain a secret.
       throw new UsageError(
-        `line ${index + 1} of ${source} names no Job`,
+        `line ${index + 1} of ${source} does not name a Job`,
         "pass the output of kubectl create, or job/NAME",
       );
     }

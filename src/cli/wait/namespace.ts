@@ -37,7 +37,7 @@ export async function selectedNamespace(
   } catch (error) {
     // The admin of one namespace may not look into the default one, and has hardly created a Job there.
     if (!isForbidden(error)) throw error;
-    note(context.terminal, oneLine(`you may not list Jobs in ${defaultNamespace}: waiting for those in ${namespace}`));
+    note(context.terminal, oneLine(`you cannot list Jobs in ${defaultNamespace}: waiting for those in ${namespace}`));
   }
   return namespace;
 }

@@ -51,8 +51,8 @@ const VERDICTS = {
   unread: ["could not be read", "could not be read"],
   absent: ["was not found", "were not found"],
   retrying: [
-    "has not finished yet, and is tried again after a failure",
-    "have not finished yet, and are tried again after a failure",
+    "has not finished yet, and is retrying after a failure",
+    "have not finished yet, and are retrying after a failure",
   ],
   unfinished: ["has not finished yet", "have not finished yet"],
   succeeded: ["has succeeded", "have succeeded"],

@@ -114,7 +114,7 @@ function controllersAtEveryTime(
   const certain = new Set(answer.controllers.filter(hasProblem).map(({ name }) => name));
   const doubtful = latest.controllers(query).controllers.filter((view) => hasProblem(view) && !certain.has(view.name));
   const names = doubtful.map(({ name }) => `controller ${name}`);
-  return { ...answer, unread: [...answer.unread, ...times.doubtAbout(names, "may have stopped answering")] };
+  return { ...answer, unread: [...answer.unread, ...times.doubtAbout(names, "may have stopped responding")] };
 }
 
 /** Adds to `unread` the types whose objects wait since an unknown time. Such a wait reaches no threshold, and may hide a finding. */
@@ -130,8 +130,8 @@ function withMissingAges(answer: ControllersAnswer, digests: DumpedDigests): Con
     if (!isUndated || !type.policy.isRequested) return [];
     const hasWrites = [...objects.values()].some(({ object }) => object.specWrite ?? object.otherWrite);
     const message = hasWrites
-      ? `the dump does not show since when some ${what} wait: use stalewatch record, which sees the changes`
-      : `the dump has no managedFields, which show since when ${what} wait: create it with kubectl get --show-managed-fields`;
+      ? `the dump does not show how long some ${what} have waited: use stalewatch record, which sees the changes`
+      : `the dump has no managedFields, which show how long ${what} have waited: create it with kubectl get --show-managed-fields`;
     return [{ what, namespace: null, required: true, message }];
   });
   return { ...answer, unread: [...answer.unread, ...missing] };

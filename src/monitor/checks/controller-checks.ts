@@ -5,47 +5,48 @@ import type { CheckInfo } from "./definition.ts";
 
 export const noAnswer: CheckInfo = {
   id: "no-answer",
-  title: "Controller does not answer",
-  description: "A controller does not run, or does not answer a change, a new object, a deletion or a scheduled run.",
+  title: "Controller is not responding",
+  description:
+    "A controller is not running, or is not responding to a change, a new object, a deletion or a scheduled run.",
   detects:
-    "One of four cases. (1) The program that runs the controller should be running, but has no leader or no " +
-    "ready pod. (2) The controller has not answered an object. An answer is an update of " +
+    "One of four cases. (1) The controller's process should be running, but has no leader or no " +
+    "ready pod. (2) The controller has not responded to an object. A response is an update of " +
     "`status.observedGeneration`, of the finalizers, of the time of the last run, or of a similar field. A " +
     "profile can name these fields for a resource type. Without a profile, Stalewatch relies on common field " +
-    "names. Other writes are not answers, because they may come from a timer. (3) The controller's log, pod or " +
+    "names. Other writes don't count, because they may come from a timer. (3) The controller's log, pod or " +
     "RBAC role shows that the controller cannot work. (4) Its three or more newest objects " +
     "fail with the same message. Before a sidecar reports a waiting object, it reads the " +
-    "object again, in case its own watch has missed the answer.",
+    "object again, in case its own watch has missed the response.",
   healthyCase:
     "The object is paused or belongs to another controller. Or its status shows a failure or work in progress, " +
     "and the time allowed for that state has not passed.",
   explanation:
-    "The controller does not run, has no leader, receives no events, or has more work than its workers can do. Its health checks usually stay green, and it may still renew its lease and write from timers.",
+    "The controller is down, has no leader, isn't receiving events, or has more work than its workers can handle. Its health checks usually stay green, and it may still renew its lease and write from timers.",
   remedy: [
     "Run `stalewatch controllers NAME --logs`, which reads the controller's pod and log, and suggests a fix.",
-    "Check that the controller runs and has a leader.",
-    "If the controller's work queue is empty, its watch receives no events. Restart the controller.",
-    "If its work queue is deep, run `stalewatch tune`. If a worker hangs, save the controller's log and restart the controller.",
-    "If only one object waits, read its events and the controller's log for its name.",
+    "Check that the controller is running and has a leader.",
+    "If the controller's work queue is empty, its watch isn't receiving events. Restart the controller.",
+    "If its work queue is deep, run `stalewatch tune`. If a worker is stuck, save the controller's log and then restart it.",
+    "If only one object is waiting, read its events and search the controller's log for its name.",
   ],
   thresholds: criticalAfter(2 * 60_000),
   severity:
     "warning after 2m. The [rule that applies to the object](../controllers.md#what-waits) says when the 2m start. " +
     "The finding is [critical](../controllers.md#when-it-is-critical) if the controller's process has stopped and " +
-    "has work to do, or if the controller has a built-in or tested profile and answers nothing while several objects " +
+    "has work to do, or if the controller has a built-in or tested profile and responds to nothing while several objects " +
     "wait. The finding is info if the controller is scaled to zero or is not installed. It is also info if an " +
-    "operator has answered newer objects and has never written to the waiting object",
+    "operator has reconciled newer objects and has never written to the waiting object",
   reasons: {
-    ChangeNotAcknowledged: "a change of the spec is not acknowledged",
+    ChangeNotAcknowledged: "a spec change has not been acknowledged",
     NeverReconciled: "a new object was never reconciled",
-    DeletionWaiting: "a deletion waits for the controller's finalizer",
+    DeletionWaiting: "a deletion is waiting for the controller's finalizer",
     RunOverdue: "a run is overdue by the object's own interval",
     RequestNotHandled: "a requested reconcile or operation has not begun",
     WorkOverdue: "work has been in progress for too long",
     StatusOutdated: "the status of an object contradicts its workload",
     NoLeader: "the controller has no leader",
     NotRunning: "the controller has no ready pod",
-    RequestRefused: "the API server refuses a request of the controller",
+    RequestRefused: "the API server is rejecting the controller's requests",
     ObjectsFail: "all objects, or all new ones, fail with the same message",
     CrashLoop: "the controller's container keeps crashing",
     ErrorInLog: "the controller's log repeats that it cannot watch, cannot lead, panics or is throttled",
@@ -62,20 +63,20 @@ export const writeLoop: CheckInfo = {
   id: "write-loop",
   title: "Object is rewritten in a loop",
   description:
-    "An object is written every second or more often, by one program or by several that undo each other's changes.",
+    "An object is written every second or more often, by one controller or by several that undo each other's changes.",
   detects: "At least 9 updates of one object in each period of 10 seconds. `metadata.managedFields` names the writers.",
   healthyCase:
-    "A timer, a refresh or a retry writes every few seconds, or a rollout changes the numbers of pods in the status.",
+    "A timer, a refresh or a retry writes every few seconds, or a rollout changes the pod counts in the status.",
   explanation:
     "A controller writes something new in each reconcile, such as a timestamp, and that write triggers its next reconcile. Or two controllers want different values in one field. Each write costs etcd a revision and every watcher an event.",
   remedy: [
     "Watch the object, and find the field that changes.",
-    "If one field manager writes: make its controller write only if something has changed, or ignore updates that do not change the generation.",
-    "If two field managers write: remove the field from the configuration of one of them.",
+    "If there is one field manager, make its controller write only when something has changed, or ignore updates that do not change the generation.",
+    "If there are two, remove the field from the configuration of one of them.",
   ],
   thresholds: warningAfter(30_000),
   reasons: {
-    WriteLoop: "one manager rewrites the object again and again",
+    WriteLoop: "one manager keeps rewriting the object",
     WriterFight: "several managers overwrite each other",
   },
   sources: ["https://github.com/redpanda-data/redpanda-operator/issues/1455"],

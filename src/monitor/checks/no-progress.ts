@@ -57,7 +57,7 @@ const STATE_NAME = "no progress";
 export const noProgress: Check<Job> = {
   id: "no-progress",
   title: "Job makes no progress",
-  description: "The Job stays at one step of its life, and no other check explains why.",
+  description: "The Job is stuck at one step of its lifecycle, and no other check explains why.",
   detects:
     "The Job is not finished or suspended, and it or one of its pods has waited too long for the next step: pod created, scheduled, sandbox and volumes ready, image pulled, init containers done, started, finished, counted.",
   healthyCase:
@@ -73,7 +73,7 @@ export const noProgress: Check<Job> = {
     "lists them every minute, using a label from `spec.selector.matchLabels`.",
   remedy: [
     "Read the events of the pod or the Job.",
-    "Check that the scheduler, the kubelet or the controller that the finding names runs, and read its log.",
+    "Check that the scheduler, kubelet or controller named in the finding is running, and read its log.",
     "If the step is slow by design, raise the threshold of this check for the namespace or for the Job's labels.",
   ],
   thresholds: warningAfter(POD_STEP_MS),
@@ -88,12 +88,12 @@ export const noProgress: Check<Job> = {
   reasons: {
     PodNotCreated: "it gets no pod",
     SchedulingGated: "a scheduling gate holds its pod",
-    PodNotScheduled: "its scheduler does not place its pod",
-    PodGroupNotScheduled: "its pod waits for its PodGroup",
+    PodNotScheduled: "its scheduler has not placed its pod",
+    PodGroupNotScheduled: "its pod is waiting for its PodGroup",
     PodNotReported: "the kubelet does not report on its pod",
     SandboxNotReady: "its pod does not start",
-    ImagePullNotFinished: "the pull of its image does not end",
-    PostStartHookNotFinished: "the postStart hook of its container does not return",
+    ImagePullNotFinished: "its image pull has not finished",
+    PostStartHookNotFinished: "its container's postStart hook has not returned",
     InitNotDone: "its pod does not get past an init container",
     ContainerNotStarted: "its container does not start",
     PodNotFinished: "its containers have ended, but its pod does not finish",
@@ -155,7 +155,10 @@ function stalledPod(
   return {
     ...text,
     ...since,
-    evidence: [...evidence, ...firstLines(others.map(({ pod }) => `${nameOf("Pod", pod)} waits for the same step`))],
+    evidence: [
+      ...evidence,
+      ...firstLines(others.map(({ pod }) => `${nameOf("Pod", pod)} is waiting at the same step`)),
+    ],
     ...(first.step === "ungated" && { thresholds: warningAfter(DELEGATED_STEP_MS) }),
     ...(first.step === "scheduled" && events && announcedNode(events, now)),
     ...(mayPull(first) &&
@@ -224,7 +227,7 @@ function lastProgress(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Pod>[]
 function unreadPods(job: DeepReadonly<Job>): Omit<RawFinding, keyof Since | "evidence"> {
   return {
     reason: "PodsNotKnown",
-    message: "Not all pods are ready, and why is not known: they could not be read by the Job's manual selector",
+    message: "Not all pods are ready, and the reason is unknown: they could not be read by the Job's manual selector",
     next: [listPods(job, "Check the pods.")],
     thresholds: warningAfter(SLOW_WORK_MS),
   };
@@ -240,7 +243,10 @@ function stalledManager(job: DeepReadonly<Job>): Omit<RawFinding, keyof Since | 
   return {
     reason: "StatusNotUpdated",
     message: `Controller ${manager} reports no ready pod, and has not finished the Job`,
-    next: [{ text: "Check that the controller runs.", command: "kubectl get deployments -A" }, readEvents("Job", job)],
+    next: [
+      { text: "Check that the controller is running.", command: "kubectl get deployments -A" },
+      readEvents("Job", job),
+    ],
     cause: `manager ${manager}`,
     thresholds: warningAfter(DELEGATED_STEP_MS),
   };

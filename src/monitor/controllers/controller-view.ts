@@ -121,7 +121,7 @@ function withEarlyError(calm: StatusAndWhy, why: string | undefined): StatusAndW
 
 function guessedTypes({ guessed = [], process }: ControllerRow): readonly string[] {
   const isShown = guessed.length > 0 && !process.link?.isGuess;
-  return isShown ? [`Only its name suggests that it also answers ${guessed.join(", ")}`] : [];
+  return isShown ? [`Only its name suggests that it also reconciles ${guessed.join(", ")}`] : [];
 }
 
 function missingRoles({ byType, process }: ControllerRow, { links }: ViewContext): readonly string[] {
@@ -165,7 +165,8 @@ function statusWithoutFinding(
   const waits = examined.flatMap((one) => one.waits).filter(({ isRemark }) => !isRemark);
   const isUnknown = waits.some((wait) => isUndated(wait, context));
   const problem =
-    whyUnread(row, context) ?? (isUnknown ? "objects wait, but their managedFields do not show since when" : undefined);
+    whyUnread(row, context) ??
+    (isUnknown ? "objects are waiting, but their managedFields do not show how long" : undefined);
   if (problem === undefined && process.stoppedAt !== undefined)
     return { status: "pending", why: describeStop(process) };
   const isPending =
@@ -179,7 +180,7 @@ function statusWithoutFinding(
 
 /** Returns a more exact reason for the status `idle`. Undefined if the usual sentence says enough. */
 function whyIdle({ byType, unchecked: [unread] = [] }: ControllerRow): string | undefined {
-  if (unread) return `Only its process is checked, and no object of ${unread.type}: ${unread.message}`;
+  if (unread) return `Only its process is checked, not the objects of ${unread.type}: ${unread.message}`;
   const types = byType.map(({ waits }) => waits);
   const unproven = types.find(({ type, hasReconciled, size }) => type.isAssumed && !hasReconciled && size > 0);
   if (unproven?.type.policy.isRequested) return `Nothing is known: ${missingAcknowledgement(unproven.type)}`;
@@ -187,7 +188,7 @@ function whyIdle({ byType, unchecked: [unread] = [] }: ControllerRow): string | 
   const [only, other] = types.map(({ type }) => type);
   /** Such a row is named after its program, so the sentence must name the type. */
   const isUnnamed = only?.policy.isRequested === false && only.profile.controller === undefined && !other;
-  return isUnnamed ? `No answer was seen in the last hour, and no ${only.kind} waits` : undefined;
+  return isUnnamed ? `No ${only.kind} has needed reconciling in the last hour` : undefined;
 }
 
 function whyUnread({ byType, unreadable = [] }: ControllerRow, { coverageOf }: ViewContext): string | undefined {
@@ -215,7 +216,7 @@ function withDeadline(
     ofStop,
   );
   if (calm.status === "unknown" || !Number.isFinite(at) || at < now) return calm;
-  const why = `${calm.why || "Objects wait, which is normal so far"}. That becomes a finding at ${timeText(at, now)}`;
+  const why = `${calm.why || "Objects are waiting, which is normal so far"}. That becomes a finding at ${timeText(at, now)}`;
   return { ...calm, why, findingAt: rfc3339(at) };
 }
 

@@ -56,7 +56,7 @@ function whyUnchecked(objects: ControllerObjects, context: QueryContext): Unchec
     return { type: pluralOf(type), reason: "no-convention", message };
   }
   if (type.policy.isRequested || !lacksTimes(objects, context)) return undefined;
-  const message = "objects wait, but their managedFields do not show since when: use a sidecar or --watch";
+  const message = "objects are waiting, but their managedFields do not show how long: use a sidecar or --watch";
   return { type: pluralOf(type), reason: "no-times", message };
 }
 
@@ -84,5 +84,5 @@ export function conventionOf({ waits: { type, stats, size } }: ControllerObjects
   const found = [stats.acknowledges ? "an observed generation" : [], stats.hasRuns ? "a next run" : []].flat();
   const fields = ofProfile?.join(" or ") ?? found.join(" and ");
   const manager = stats.manager === undefined || size === 0 ? "" : `, and ${stats.manager} writes their status`;
-  return oneLine(`${pluralOf(type)} show ${fields ? `an answer in ${fields}` : "no answer to a change"}${manager}`);
+  return oneLine(`${pluralOf(type)} show ${fields ? `a response in ${fields}` : "no response to a change"}${manager}`);
 }

@@ -119,7 +119,7 @@ function waitingJobsProblem(
     message: `${first.message}${program.remark}`,
     cause: program.cause,
     ...causeOfController({ lease: process.leaseFinding, object: first }),
-    next: [...program.next, { text: "List the objects that wait.", command: "stalewatch jobs" }],
+    next: [...program.next, { text: "List the waiting objects.", command: "stalewatch jobs" }],
     ...(silencedUntil && { silencedUntil }),
   };
 }

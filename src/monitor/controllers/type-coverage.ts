@@ -43,8 +43,8 @@ const REASONS: Readonly<Record<Unchecked["reason"] | "forbidden-built-in", Reaso
     words: "without a convention",
     meaning: "a missed change goes unnoticed until you add a profile",
   },
-  "no-times": { words: "without times", meaning: "the objects do not show since when they wait" },
-  "no-status": { words: "without a status", meaning: "a controller has no place to answer" },
+  "no-times": { words: "without times", meaning: "the objects do not show how long they have waited" },
+  "no-status": { words: "without a status", meaning: "a controller has nowhere to report progress" },
   skipped: { words: "skipped" },
 };
 

@@ -22,9 +22,9 @@ interface StatusInputs {
 /** The status of a controller without a finding. */
 export function baseStatus({ problem, isPending, lastAnswerAt, now }: StatusInputs): StatusAndWhy {
   if (problem !== undefined) return { status: "unknown", why: `${problem.charAt(0).toUpperCase()}${problem.slice(1)}` };
-  if (isPending) return { status: "pending", why: "Objects wait, but not yet for as long as the threshold" };
+  if (isPending) return { status: "pending", why: "Objects are waiting, but are still below the threshold" };
   if (now - lastAnswerAt <= OK_FOR_MS) return { status: "ok", why: "" };
-  return { status: "idle", why: "No answer was seen in the last hour, and nothing waits" };
+  return { status: "idle", why: "Nothing has needed reconciling in the last hour" };
 }
 
 export function timeOrNull(ms: number): string | null {

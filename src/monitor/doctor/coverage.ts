@@ -69,7 +69,7 @@ export async function examineCoverage(
 
 /** `rbac.installedTypes` adds only custom types, and only to a ClusterRole. */
 function adviceFor(denied: readonly NamedType[], namespaces: readonly string[]): string {
-  if (namespaces.length > 0) return "add those that you may read yourself";
+  if (namespaces.length > 0) return "add the ones that you can read yourself";
   const hasCustomType = denied.some(({ group }) => !isOfKubernetes(group));
   const more = denied.some(({ hasStatus }) => hasStatus === false) ? " and rbac.typesWithoutSubresource=true" : "";
   return hasCustomType ? `set rbac.installedTypes=true${more}, or add these` : "add these";
@@ -91,7 +91,7 @@ async function deniedIn(
   // The webhook of a cloud provider does not list what it allows. It usually knows users, and not service accounts.
   const { length } = await deniedVerbs(client, { ...first, verbs: VERBS, namespace }, signal);
   if (length > 0) return denied;
-  throw new Error("the API server cannot list your permissions: run doctor in the pod of the sidecar");
+  throw new Error("the API server cannot list your permissions: run doctor in the sidecar's pod");
 }
 
 function allows(rule: Readonly<Record<string, unknown>>, verb: string, type: NamedType): boolean {

@@ -200,13 +200,13 @@ const MAX_SKEW_MS = 5_000;
 
 function examineClock(aheadMs: number | undefined): DoctorResult {
   const check = "clock";
-  if (aheadMs === undefined) return skipped(check, "skipped: the API server sends no time");
+  if (aheadMs === undefined) return skipped(check, "skipped: the API server does not report its time");
   const skewMs = Math.abs(aheadMs);
   if (skewMs < MAX_SKEW_MS) {
     return { check, ok: true, message: `within ${Math.ceil((skewMs + 500) / 1_000)}s of the API server` };
   }
   const message = `${Math.round(skewMs / 1_000)}s ${aheadMs > 0 ? "behind" : "ahead of"} the API server`;
-  return { check, ok: false, message, remedy: "synchronize this machine's clock: the ages of Jobs are wrong" };
+  return { check, ok: false, message, remedy: "synchronize this machine's clock: Job ages are wrong" };
 }
 
 /** Returns how far the API server's clock is ahead, give or take half a second. */
@@ -306,7 +306,7 @@ async function examineTarget(target: Target, { clock, signal }: DoctorOptions): 
       return {
         check,
         ok: false,
-        message: `${name} does not export the versions of its caches`,
+        message: `${name} does not export its cache versions`,
         remedy: WHO_EXPORTS_VERSIONS,
       };
     }

@@ -45,6 +45,6 @@ export function logPermissions(options: LogAccessOptions): readonly NeededPermis
     permissionsFor(logs, where, purpose, ["get"]);
   return [
     ...(keepLogs || alertLogLine ? needed(namespaces, "to keep logs") : []),
-    ...(controllerLogs ? needed(named.length > 0 ? named : namespaces, "to read the logs of controllers") : []),
+    ...(controllerLogs ? needed(named.length > 0 ? named : namespaces, "to read controller logs") : []),
   ];
 }

@@ -9,13 +9,18 @@ type ChangeTarget = DeepReadonly<KubeObject>;
 
 export function deleteJob(job: ChangeTarget, when: string): NextStep {
   return {
-    text: `${when}, delete the Job. That stops its pods, and loses their work and logs.`,
+    text: `${when}, delete the Job. That stops its pods, and their work and logs are lost.`,
     command: kubectl(job)`delete job ${job.metadata.name}`,
   };
 }
 
 export function suspendJob(job: ChangeTarget): NextStep {
-  return patch("job", job, { spec: { suspend: true } }, "Suspend the Job. That stops its pods, and loses their work.");
+  return patch(
+    "job",
+    job,
+    { spec: { suspend: true } },
+    "Suspend the Job. That stops its pods, and their work is lost.",
+  );
 }
 
 export function resumeJob(job: ChangeTarget): NextStep {
@@ -25,27 +30,26 @@ export function resumeJob(job: ChangeTarget): NextStep {
 
 export function protectPods(job: ChangeTarget, annotation: string): NextStep {
   return {
-    text: "Protect the running pods from the autoscaler, and add the annotation where the Job comes from. Their nodes then stay, and cost money.",
+    text: "Protect the running pods from the autoscaler, and add the annotation where the Job is defined. Their nodes then stay, and cost money.",
     command: kubectl(job)`annotate pods -l job-name=${job.metadata.name} ${identifier(annotation)}`,
   };
 }
 
 export function forceDeletion(pod: ChangeTarget): NextStep {
   return {
-    text: "Or force the deletion of the pod, but only if none of its processes can still run. Otherwise the work runs twice at once.",
+    text: "Or force-delete the pod, but only if none of its processes can still be running. Otherwise the work runs twice at once.",
     command: kubectl(pod)`delete pod ${pod.metadata.name} --force --grace-period=0`,
   };
 }
 
 export function removeFinalizers(pod: ChangeTarget): NextStep {
-  const text =
-    "Remove all of them, if there is no other one. The clean-up that another one waits for would be skipped.";
+  const text = "Remove the finalizers, but only if there are no others, because their cleanup would be skipped.";
   return patch("pod", pod, { metadata: { finalizers: null } }, text);
 }
 
 export function deleteLeader(lease: ChangeTarget, pod: string): NextStep {
   return {
-    text: "If it hangs, delete its pod, so that another one can lead. That loses its log, and interrupts what it is doing.",
+    text: "If it hangs, delete its pod, so that another one can lead. That interrupts its work, and you lose its log.",
     command: kubectl(lease)`delete pod ${pod}`,
   };
 }
@@ -66,7 +70,8 @@ export function forbidOverlap(cronJob: ChangeTarget): NextStep {
 }
 
 export function keepFailedJob(cronJob: ChangeTarget): NextStep {
-  const text = "Keep the next failed Job, so that it shows why. Its pods and their logs then stay in the cluster.";
+  const text =
+    "Keep the next failed Job, so that you can see why it failed. Its pods and their logs then stay in the cluster.";
   return patch("cronjob", cronJob, { spec: { failedJobsHistoryLimit: 1 } }, text);
 }
 
@@ -113,14 +118,14 @@ export function deleteWorkload(workload: ChangeTarget): NextStep {
 /** `type` is that of the workload, such as `deployment`. */
 export function restartWorkload(workload: ChangeTarget, type: string, when: string): NextStep {
   return {
-    text: `${when}, restart it. That loses its log, and interrupts what it is doing.`,
+    text: `${when}, restart it. That interrupts its work, and you lose its log.`,
     command: kubectl(workload)`rollout restart ${type}/${workload.metadata.name}`,
   };
 }
 
 export function undoRollout(workload: ChangeTarget, type: string): NextStep {
   return {
-    text: "If the revision before had a working image, return to it. That also undoes the other changes of the last revision.",
+    text: "If the previous revision had a working image, roll back to it. That also undoes the other changes of the last revision.",
     command: kubectl(workload)`rollout undo ${type}/${workload.metadata.name}`,
   };
 }
@@ -149,7 +154,7 @@ export function uninstallWithoutHooks({ name, namespace }: HelmReleaseRef): Next
 
 export function raiseMemoryLimit(workload: ChangeTarget, type: string, container: string, limit: string): NextStep {
   return {
-    text: "Raise its memory limit, and do the same where the workload comes from. That replaces its pods, which may then take more of their node.",
+    text: "Raise its memory limit, and do the same in the workload's manifest. That replaces its pods, which may then take more of their node.",
     command: kubectl(
       workload,
     )`set resources ${type}/${workload.metadata.name} -c ${container} --limits=memory=${identifier(limit)}`,
@@ -174,7 +179,7 @@ export function grantPermission(account: ChangeTarget, { verbs, resource, namesp
   const createRole = `${create} ${shell`${kind} ${role} --resource=${identifier(resource)}`} ${flags}`;
   const bind = `${create} ${shell`${kind}binding ${role} --${kind}=${role} --serviceaccount=${home}:${name}`}`;
   return {
-    text: "Until then, this grants it. Do that only if the program should have it: everyone who controls its pods gets it too.",
+    text: "Until then, this grants it. Do that only if the operator should have it: everyone who controls its pods gets it too.",
     command: `${createRole} && ${bind}`,
   };
 }

@@ -35,15 +35,15 @@ export type NoLog =
   | "Excluded";
 
 export const WHY_NO_LOG: Readonly<Record<NoLog, string>> = {
-  NotStarted: "the container has never started",
+  NotStarted: "the container never started",
   Deleted: "it was deleted with its pod or container",
   Missed: "it was deleted before Stalewatch could save it",
-  NotKept: "the sidecar has not kept it, so use kubectl logs",
+  NotKept: "the sidecar did not keep it, so use kubectl logs",
   NotInDump: "the dump does not contain it",
-  Forbidden: "reading it needs the permission to get pods/log",
-  Unavailable: "the kubelet has not sent it, or not in time",
+  Forbidden: "reading it needs permission to get pods/log",
+  Unavailable: "the kubelet did not send it in time",
   Skipped: "too many other logs had to be read first",
-  Excluded: "the sidecar reads no logs in its namespace",
+  Excluded: "the sidecar does not read logs in its namespace",
 };
 
 interface FindingTexts {

@@ -165,8 +165,8 @@ export function explainByKueue(finding: Finding): Finding {
   if (finding.reason !== "Queued" || !finding.causedBy) return finding;
   return {
     ...finding,
-    headline: `Job ${oneLine(finding.object.name)} is queued: it waits for Kueue`,
-    message: "Kueue does not answer, so it cannot admit the Job even if there is quota",
+    headline: `Job ${oneLine(finding.object.name)} is queued: it is waiting for Kueue`,
+    message: "Kueue is not responding, so it cannot admit the Job even if there is quota",
     next: kueueSteps,
   };
 }
@@ -226,7 +226,7 @@ export function serverFinding(atMostMs: number, now: number): FindingCore | unde
     object: { kind: "APIServer", namespace: "", name: WATCH_CACHE.name },
     owner: { kind: "Program", name: "kube-apiserver" },
     since: Number.isFinite(atMostMs) ? new Date(now - 2 * atMostMs).toISOString() : null,
-    message: "The API server sends changes and their answers late",
+    message: "The API server is delivering changes late",
     next: [{ text: "Read how to confirm and fix it.", command: "stalewatch explain StalewatchApiServerStale" }],
   };
 }

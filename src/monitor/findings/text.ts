@@ -50,7 +50,7 @@ export function showEvents(
 ): NextStep {
   const selector = identifier(reason ? `reason=${reason}` : "type=Warning");
   return {
-    text: `${text} If no event is found, it has expired.`,
+    text: `${text} If there are no events, they have expired.`,
     command: kubectl(inNamespaceOf)`get events --field-selector involvedObject.name=${name},${selector}`,
   };
 }
@@ -149,6 +149,6 @@ export const READ_KUEUE_LOG: NextStep = {
 
 /** Next steps if Kueue does not answer. */
 export const kueueSteps: readonly NextStep[] = [
-  { text: "Check that Kueue runs.", command: "kubectl -n kueue-system get deployments,pods,leases" },
+  { text: "Check that Kueue is running.", command: "kubectl -n kueue-system get deployments,pods,leases" },
   READ_KUEUE_LOG,
 ];

@@ -50,7 +50,7 @@ function doubtAbout(lag: UnprovenLag): string | undefined {
   if (isCovered && lowerBoundMs <= toleratedMs && problem === undefined) return undefined;
   if (upperBoundMs === undefined) {
     const tooEarly =
-      "no upper bound yet: the cache is older than Stalewatch's watch, so wait, or increase --for of lag";
+      "no upper bound yet: the cache is older than Stalewatch's watch, so wait, or run lag with a longer --for";
     return (isCovered ? problem : undefined) ?? tooEarly;
   }
   const upper = formatDuration(upperBoundMs);
@@ -76,5 +76,5 @@ function problemOfProbes({ head, lagBudgetMs, at }: UnprovenLag): string | undef
     return "set --probe-interval at least 3s below --lag-budget";
   if ((liveness?.overdueMs ?? 0) > END_GRACE_MS) return "Stalewatch's own watch is late";
   const pauseMs = probeIntervalMs === undefined ? LONGEST_PAUSE_MS : lagBudgetMs;
-  return at - table.lastReadAt > pauseMs ? "the API server answers consistent reads too slowly" : undefined;
+  return at - table.lastReadAt > pauseMs ? "the API server serves consistent reads too slowly" : undefined;
 }

@@ -89,7 +89,9 @@ export class ExistingCluster implements AsyncDisposable {
   async #removeRun(confinement: Confinement, namespace: CreatedObject): Promise<void> {
     await confinement.close();
     for (const type of confinement.uncertain)
-      this.#noteOnce(`a write to ${type} got no answer, so an object of the run may remain: check the newest of them`);
+      this.#noteOnce(
+        `a write to ${type} got no response, so an object of the run may remain: check the newest of them`,
+      );
     for (const type of confinement.written.values())
       await this.#attempt(typeName(type), () => this.#release(type, namespace.name, confinement));
     // Objects go before their types.

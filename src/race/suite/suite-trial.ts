@@ -114,17 +114,13 @@ function typesToDelay(run: SuiteRun, wanted: string | undefined): readonly strin
       log,
     );
   if (run.servers === 0)
-    throw new InconclusiveError(
-      "no test has started the API server of envtest, so nothing was tried",
-      USE_SAMPLES,
-      log,
-    );
+    throw new InconclusiveError("no test started envtest's API server, so nothing was tried", USE_SAMPLES, log);
   const types = typesWithEvents(run);
   if (types.length === 0)
-    throw new InconclusiveError("no test has watched a change, so nothing can be late", USE_SAMPLES, []);
+    throw new InconclusiveError("no test watched a change, so nothing can be late", USE_SAMPLES, []);
   const selected = types.filter((type) => isTypeNamed(type, wanted));
   if (selected.length > 0) return selected;
-  throw new InconclusiveError(`no test has watched a change of ${wanted}`, `choose one of ${types.join(", ")}`, []);
+  throw new InconclusiveError(`no test watched a change of ${wanted}`, `choose one of ${types.join(", ")}`, []);
 }
 
 function passedIn({ results, specs }: SuiteRun): number {
@@ -216,7 +212,7 @@ function resultOf(runs: SuiteRuns, setup: SuiteSetup): SuiteResult {
     failingAnyway: [...new Set(runs.undelayed.flatMap(failuresIn).map(({ test }) => test))],
     notTried: [
       ...untried.flatMap(({ type, reason }) => notTriedIfAny("delaying", [type], reason)),
-      ...notTriedIfAny("delaying", remaining, `the trial has ended early: ${INTERRUPTED}`),
+      ...notTriedIfAny("delaying", remaining, `the trial ended early: ${INTERRUPTED}`),
       ...notTriedIfAny("delaying", unwanted, "another type was chosen"),
     ],
     ...(fatal && {

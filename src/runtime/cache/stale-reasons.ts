@@ -37,21 +37,21 @@ export const ADVICE: Readonly<Record<StaleReason, Advice>> = {
   forbidden: {
     cause: "it lacks a permission",
     step: "Grant list and watch to its ServiceAccount.",
-    details: "A restart doesn't help.",
+    details: "A restart won't help.",
   },
   unauthorized: {
     cause: "it has no valid token",
     step: "Check that its ServiceAccount exists, then replace the pod.",
-    details: "Outside a cluster, renew the kubeconfig, or repair its credential plugin.",
+    details: "Outside a cluster, renew the kubeconfig, or fix its credential plugin.",
   },
   not_served: {
     cause: "the type is not served",
     step: "Install the CRD, or serve this version again.",
-    details: "The version that the program uses needs `served: true`. A restart doesn't help.",
+    details: "The version that the controller uses needs `served: true`. A restart won't help.",
   },
   undecodable: {
     cause: "it cannot decode an object",
-    step: "Find the error in its log, and correct that object.",
+    step: "Find the error in its log, and fix that object.",
     details:
       "In Go, one object that doesn't fit its type fails every list. A proxy that changes responses has the same effect.",
   },
@@ -68,7 +68,7 @@ export const ADVICE: Readonly<Record<StaleReason, Advice>> = {
   server_error: {
     cause: "its requests fail",
     step: "Find the error in its log, and check the API server.",
-    details: "Also check etcd, and the APIService of an aggregated type.",
+    details: "Also check etcd, and the APIService if the type is aggregated.",
   },
   unreachable: {
     cause: "its requests get no response",
@@ -107,7 +107,7 @@ export const ADVICE: Readonly<Record<StaleReason, Advice>> = {
   backlog: {
     cause: "its store is behind its watch",
     step: "Check its CPU, and look for a slow Transform or index function.",
-    details: "The API server delivers in time. A CPU profile shows where the informer is busy.",
+    details: "The API server is delivering on time. A CPU profile shows where the informer is busy.",
     isLagging: true,
   },
   blocked_handler: {

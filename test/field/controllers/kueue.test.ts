@@ -55,6 +55,6 @@ describe("Jobs in dumps of Kueue", () => {
       `long-3 queued Queued by ${kind}`,
       `second-3 stuck WorkloadMissing manager Kueue by ${kind}`,
     ]);
-    for (const { message } of answer.findings) expect(message).toMatch(/^Kueue does not answer/);
+    for (const { message } of answer.findings) expect(message).toMatch(/^Kueue is not responding/);
   });
 });

@@ -112,7 +112,7 @@ describeReal("targets in Prometheus and in the cluster", [...clusterTools, "prom
     expect(report).toMatch(/impostor\/kcm-0: .*the certificate is for another host name/);
     expect(report).toContain("selects no running pod");
     expect(report).toContain("Service default/kubernetes has no selector");
-    expect(report).toMatch(/api (exports|does not export) the versions/);
+    expect(report).toMatch(/api (exports the|does not export its cache) versions/);
   });
 
   /** Starts a sidecar whose clock is ahead of Prometheus by `skewMs`. */

@@ -66,7 +66,7 @@ describeReal("stalewatch race", [...clusterTools, "kubectl"], () => {
     test.for([
       ["task.json", { ...TASK, metadata: { name: "A_" } }, /refused the Task in task.json: .*metadata.name/],
       ["task.json", { ...TASK, kind: "Other" }, /does not serve the Other .* with --crd/],
-      ["crd.json", { ...definitionOf("Task"), metadata: { name: "a" } }, /refused the CustomResourceDefinition a: /],
+      ["crd.json", { ...definitionOf("Task"), metadata: { name: "a" } }, /rejected the CustomResourceDefinition a: /],
     ] as const)("if a real API server refuses %s", async ([file, object, message], context) => {
       await using project = new RaceProject();
       project.write(file, object);
@@ -161,7 +161,7 @@ describeReal("stalewatch race", [...clusterTools, "kubectl"], () => {
     const args = [...TASK_FILES, "--resource", "jobs", "--delay", "2s", "--", ...controller("duplicate", false)];
     expect(await project.race(args), project.stderr).toBe(10);
     expect(project.stdout).toMatch(
-      /^Race with jobs.batch delayed by 2s:\n {2}created jobs.batch\/a-\*[^]*Timeline:[^]*Repeat it:[^]*Cures:[^]*Found 1 race/,
+      /^Race with jobs.batch delayed by 2s:\n {2}created jobs.batch\/a-\*[^]*Timeline:[^]*Repeat it:[^]*Fixes:[^]*Found 1 race/,
     );
   });
 

@@ -165,7 +165,7 @@ test.for<[link: string, line: RegExp, cause: () => Promise<unknown>, repair: () 
   ],
   [
     "the way to Alertmanager",
-    /^FAIL +alerting .* to no Alertmanager: set its spec.alerting/m,
+    /^FAIL +alerting .* to any Alertmanager: set its spec.alerting/m,
     () => patch("prometheus", { alerting: null }).then(() => reload("prometheus-stack-0")),
     () => patch("prometheus", { alerting: ALERTING }).then(() => reload("prometheus-stack-0")),
   ],
@@ -192,7 +192,7 @@ test.for<[link: string, line: RegExp, cause: () => Promise<unknown>, repair: () 
   ],
   [
     "the receiver",
-    /^FAIL +receiver .* to no receiver: set monitoring.receiver/m,
+    /^FAIL +receiver .* to any receiver: set monitoring.receiver/m,
     () => monitoring.kubectl("delete", "alertmanagerconfig", "stalewatch").then(() => reload("alertmanager-stack-0")),
     () => upgrade().then(() => reload("alertmanager-stack-0")),
   ],

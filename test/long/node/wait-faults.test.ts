@@ -31,7 +31,12 @@ const CASES: readonly (readonly [string, string, number, RegExp])[] = [
     10,
     /Why: +The pod was evicted: .*"5Mi"\.(?:\n +No log: +it was deleted| Its log ends with: 20\+0)/,
   ],
-  ["exit-log-only", "--timeout=120s", 1, /Why: +4 pods have failed: Container main exited with code 1[^]*tried again/],
+  [
+    "exit-log-only",
+    "--timeout=120s",
+    1,
+    /Why: +4 pods have failed: Container main exited with code 1[^]*retrying after a failure/,
+  ],
   ["secret-volume", "--timeout=100s", 10, /Why: .*secret "tls" not found[^]*1\. Create Secret tls/],
   ["secret-volume", "--fail-fast --timeout=100s", 10, /secret "tls" not found[^]*\nJob \S+ is blocked\.\n$/],
   ["memory-unit", "--timeout=60s", 10, /Why: .*memory limit of only 128m/],
@@ -45,12 +50,12 @@ const CASES: readonly (readonly [string, string, number, RegExp])[] = [
     /Why: +Container main exited .* Its log says: FATAL[^]*container main:/,
   ],
   ["oom-main", "--logs", 10, /Why: .*ran out of memory[^]*Pod (work-\w+):[^]*Log of \S+\/\1, container main/],
-  ["missing-command", "--logs", 10, /Why: .*no executable python.*\n +No log: +the container has never started/],
+  ["missing-command", "--logs", 10, /Why: .*no executable python.*\n +No log: +the container never started/],
   ["onfailure-limit", "--logs", 10, /Why: .*Its log says: FATAL|No log: +it was deleted/],
   ["ttl-zero", "--logs", 10, /Why: .*Its log says: FATAL|No log: +it was deleted/],
   ["liveness", "", 10, /Why: .*failed its liveness probe/],
-  ["poststart-hangs", "--timeout=60s", 10, /Why: .*its postStart hook does not return/],
-  ["registry-hangs", "--timeout=60s", 10, /Why: +The pull of image .* has not ended/],
+  ["poststart-hangs", "--timeout=60s", 10, /Why: .*its postStart hook has not returned/],
+  ["registry-hangs", "--timeout=60s", 10, /Why: +The pull of image .* has not finished/],
 ];
 
 async function resultOf(started: ReturnType<typeof startWait>) {

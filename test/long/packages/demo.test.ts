@@ -116,7 +116,7 @@ describeReal("stalewatch demo, in real time", ["prometheus", "prometheus-alertma
     expect(Number(lag)).toBeLessThanOrEqual(Number(max) + 0.05);
 
     expect(unanswered).toMatch(/^\$ curl \S+\/healthz\nok$/m);
-    expect(unanswered).toMatch(/^job-runner +critical +3 .* No answer since /m);
+    expect(unanswered).toMatch(/^job-runner +critical +3 .* No response since /m);
 
     expect(period).toMatch(
       /Queue depth at 1s:( [1-9]\d*)+\.[^]*--sync-period: 1s -> (\w+) [^]*Queue depth at \2:[ \d]* 0\./,

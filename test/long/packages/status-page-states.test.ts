@@ -224,7 +224,7 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
         await shows(page, "#targets-section", "billing");
         await eventually("the last scene", () => demo.tail().includes("export KUBECONFIG"), { timeoutMs: 240_000 });
         // The open page has followed the restart of the sidecar.
-        await shows(page, "#controllers-section", "No answer to the change of Backup");
+        await shows(page, "#controllers-section", "No response to a change to Backup");
         await shows(page, ".table", /lagging|stalled/);
         await page.emulateMedia({ colorScheme: "dark", reducedMotion: "reduce" });
         await page.screenshot({ path: `${screenshotFolder()}/status-demo.png` });

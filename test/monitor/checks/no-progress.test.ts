@@ -58,7 +58,7 @@ describe("a healthy life of a Job", () => {
     [
       "pod accepted",
       "SandboxNotReady",
-      "The pod's containers have not started, and the cause is not known: no event says why",
+      "The pod's containers have not started, and the cause is unknown: no event says why",
       "worker-1",
     ],
     [
@@ -70,10 +70,10 @@ describe("a healthy life of a Job", () => {
     [
       "init container runs",
       "SidecarNotStarted",
-      "The main containers wait for sidecar prepare, which does not count as started",
+      "The main containers are waiting for sidecar prepare, which does not count as started",
       undefined,
     ],
-    ["pulling", "ImagePullNotFinished", "The pull of image export:v9 has begun, and has not ended", undefined],
+    ["pulling", "ImagePullNotFinished", "The pull of image export:v9 started, but has not finished", undefined],
     [
       "container ended",
       "PodNotFinished",

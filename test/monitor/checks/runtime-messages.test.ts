@@ -45,7 +45,7 @@ describe("a pull that fails", () => {
 
 it.each([
   ['secret "db" not found', "Invalid", /^Create Secret db/],
-  ["services have not yet been read at least once", undefined, /load of the node/],
+  ["services have not yet been read at least once", undefined, /load on the node/],
 ])("a container that cannot be created after %j has its own step", (message, detail, step) => {
   const finding = waitingWith("CreateContainerConfigError", message);
   expect([finding?.detail, finding?.next[0]?.text]).toEqual([detail, expect.stringMatching(step)]);

@@ -40,9 +40,9 @@ describe("image-pull", () => {
   it.each([
     [
       `rpc error: code = NotFound desc = failed to resolve reference "${IMAGE}": ${IMAGE}: not found`,
-      "it is not found in the registry",
+      "it was not found in the registry",
     ],
-    ["failed to authorize: unexpected status: 401 Unauthorized", "the registry answers unauthorized"],
+    ["failed to authorize: unexpected status: 401 Unauthorized", "the registry returns unauthorized"],
     [
       "pull access denied, repository does not exist or may require authorization",
       "the repository does not exist, or the pod is unauthorized",

@@ -51,7 +51,7 @@ describe("the story of a pod", () => {
     const old = { ...mount, involvedObject: { ...mount.involvedObject, uid: "earlier" } };
     const scene = { job: running, pods: [podOf({ status: waiting("ContainerCreating") })] };
     expect(findingAt({ ...scene, events: [mount] }, 3_600)?.check).toBe("volume-mount");
-    expect(findingAt({ ...scene, events: [old] }, 3_600)?.message).toContain("the cause is not known");
+    expect(findingAt({ ...scene, events: [old] }, 3_600)?.message).toContain("the cause is unknown");
   });
 
   it.each([

@@ -83,8 +83,8 @@ it.each([
 });
 
 it.each([
-  ["BackoffLimitExceeded", /^5 earlier Jobs with this name have failed .* BackoffLimitExceeded$/],
-  ["SuccessfulCreate", /^The Job is deleted and created again/],
+  ["BackoffLimitExceeded", /^5 earlier Jobs with this name failed .* BackoffLimitExceeded$/],
+  ["SuccessfulCreate", /^The Job keeps being deleted and recreated/],
 ])("a Job whose predecessors have the event %s", (reason, message) => {
   const events = [0, 100, 200, 300, 400].map((first): Event => {
     const event = eventAbout(`earlier-${first}`, reason, { first });
@@ -134,8 +134,8 @@ it.each([
 describe("an object that does not exist", () => {
   it.each([
     ["gadgets.example.com", /^If the pod names gadgets.example.com fast, create it/],
-    ["volumeattachments.storage.k8s.io", /^Read the kubelet's whole message/],
-    ["nodes", /^Read the kubelet's whole message/],
+    ["volumeattachments.storage.k8s.io", /^Read the kubelet's full message/],
+    ["nodes", /^Read the kubelet's full message/],
   ])("of the type %s", (type, text) => {
     const said = { reason: "FailedCreatePodSandBox", message: `failed: ${type} "fast" not found` };
     expect(stepsForCause(said, { pod: podOf() })[0]?.text).toMatch(text);

@@ -123,7 +123,7 @@ describe("a Job whose pods are rejected", () => {
 
   it.each([
     ["tls: failed to verify certificate: x509: certificate signed by unknown authority", /is not trusted/],
-    ["context deadline exceeded", /does not answer/],
+    ["context deadline exceeded", /does not respond/],
   ])("says why a webhook has failed with %s", (error, words) => {
     const found = seen(
       [rejectedWith(`Internal error occurred: failed calling webhook "a.example.com": ${error}`)],

@@ -39,7 +39,7 @@ function crashing(terminated: object, backoff = "5m0s"): object {
 }
 
 describe("a process that is down, while nothing waits", () => {
-  it("has run out of memory", async () => {
+  it("ran out of memory", async () => {
     const row = await inspected([...HEALTHY, ...operator("10m"), crashing({ exitCode: 137, reason: "OOMKilled" })]);
     expect(row).toMatchObject({ status: "warning", finding: { cause: "not-running" } });
     expect(row.why).toMatch(/no ready pod: container manager ran out of memory with a limit of 200Mi/);
@@ -174,7 +174,7 @@ describe("a condition that quotes the API server", () => {
     ["x509: certificate signed by unknown authority", /does not trust its certificate$/, /webhookconfigurations/],
     [
       'no endpoints available for service "hooks"',
-      /nothing answers there$/,
+      /it does not respond$/,
       /^kubectl -n ops get endpointslices -l \S+=hooks$/,
     ],
   ])("names the webhook and its Service for %s", async (error, why, command) => {
@@ -321,10 +321,10 @@ describe("the log of a controller that is silent", () => {
 describe("a frozen watch", () => {
   it("is named with what was ruled out and what was not checked", async () => {
     const row = await inspected(SILENT, { log: "" });
-    expect(row.why).toMatch(/: its watch of widgets.example.com has probably stopped, or its workers hang$/);
+    expect(row.why).toMatch(/: its watch on widgets.example.com has probably stopped, or its workers are stuck$/);
     expect(row.finding).toMatchObject({
       cause: "frozen-watch",
-      ruledOut: ["a crash of its pod", "a failing watch or request in its whole log"],
+      ruledOut: ["a pod crash", "a failing watch or request in its whole log"],
       notChecked: ["Events (the dump has none)", "its metrics (add --prometheus)"],
     });
     expect(commandsOf(row).slice(0, 2)).toEqual([
@@ -359,15 +359,12 @@ describe("the metrics of a controller", () => {
     const { finding, why } = await inspected(SILENT, { log: "", metrics: FAILING });
     expect(finding?.cause).toBeNull();
     expect(why).toMatch(/most of its reconciles fail, but its watch may also have stopped$/);
-    expect(finding?.next.map(({ text }) => text)).toEqual([
-      "Read their errors.",
-      "Read the state of the oldest object.",
-    ]);
+    expect(finding?.next.map(({ text }) => text)).toEqual(["Read their errors.", "Check the oldest waiting object."]);
   });
 
   it.each([
     [{}, "frozen-watch", /has probably stopped$/],
-    [{ longestSeconds: [sample(900)] }, "hung-worker", /a worker of its queue widget hangs$/],
+    [{ longestSeconds: [sample(900)] }, "hung-worker", /a worker on its widget queue is stuck$/],
     [
       { longestSeconds: [sample(0), sample(900, { name: "widget", pod: "other-6f8d9c7b5-x2x4z" })] },
       "frozen-watch",

@@ -113,7 +113,7 @@ describe("a controller", () => {
     await advance(10 * MINUTE);
     expect(await rowOf(sidecar, "external-secrets")).toMatchObject({
       status: "warning",
-      why: expect.stringContaining("has answered others"),
+      why: expect.stringContaining("has reconciled others"),
     });
   });
 

@@ -75,7 +75,7 @@ async function verdict(items: readonly object[], log?: string): Promise<string> 
 describe("while nothing waits, a log that repeats", () => {
   it.each([
     [reconcileError(forbidden()), "RequestRefused (forbidden)", "lacks the permission to update services/status"],
-    [reconcileError(webhook("hooks.ops")), "RequestRefused (webhook-failed)", "nothing answers there"],
+    [reconcileError(webhook("hooks.ops")), "RequestRefused (webhook-failed)", "it does not respond"],
     [
       reconcileError(webhook("hooks.ops", "x509: certificate has expired")),
       "RequestRefused (webhook-failed)",
@@ -229,7 +229,7 @@ describe("the cause of a wait", () => {
   });
 
   it.each([
-    ["30m", /--namespace may limit it to namespace ops, and it has answered nothing elsewhere/],
+    ["30m", /--namespace may limit it to namespace ops, and it has reconciled nothing elsewhere/],
     ["100h", /has probably stopped/],
   ])("with its own namespace in --namespace, and a start %s ago", async (started, why) => {
     const limited = withContainer({ args: ["--namespace=ops"] });
@@ -403,6 +403,6 @@ it("does not take the process of the garbage collector for that of an operator",
   const manager = lease("kube-system/kube-controller-manager", "node-1_x", "2s");
   const { controllers } = await answerOf([collected, widget("b", { manager: "kr8s" }), manager]);
   expect(controllers.find(({ name }) => name === "kr8s")?.evidence[0]).toBe(
-    "Program not known: no Lease or workload fits",
+    "Workload unknown: no Lease or workload matches",
   );
 });

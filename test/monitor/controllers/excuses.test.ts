@@ -183,7 +183,7 @@ describe("an error in an object without a spec", () => {
     const row = await rowOf(...waiting, state("6m"));
     expect(row).toMatchObject({
       status: "warning",
-      why: "No answer to the creation of Widget shop/new-6m-0 and others since 11:54:01 UTC, and ConfigState shop/main reports poolsValid=False (ConfigurationError)",
+      why: "No response to the creation of Widget shop/new-6m-0 and others since 11:54:01 UTC, and ConfigState shop/main reports poolsValid=False (ConfigurationError)",
     });
     expect(row?.finding?.next[0]?.command).toBe("kubectl -n shop describe configstates.example.com main");
     expect(row?.finding?.next[0]?.text).toContain('Read ConfigState shop/main, which says: pool "b" overlaps with "a"');

@@ -23,7 +23,7 @@ it.each<[string, Partial<ControllerFinding>, number, string]>([
   ["mirrors", { reason: "NotRunning", cause: "not-running" }, 0, "mirrors is not running"],
   ["mirrors", { reason: "CrashLoop", cause: "not-running" }, 0, "mirrors keeps crashing"],
   ["mirrors", { reason: "CrashLoop", cause: "panic" }, 0, "mirrors panics"],
-  ["mirrors", { check: "write-loop" }, 0, "mirrors has objects that are rewritten in a loop"],
+  ["mirrors", { check: "write-loop" }, 0, "mirrors has objects in a write loop"],
 ])("the headline of %s with %j and %i waiting objects is: %s", (name, finding, waiting, headline) => {
   expect(controllerHeadline({ name, program: "mirrors", finding: { ...FINDING, ...finding }, waiting })).toBe(headline);
 });

@@ -67,12 +67,12 @@ describe("roles", () => {
   it("win against a name that spells the kind, and are shown", async () => {
     const row = await rowOf([alpha, deployment("widget-operator"), ...grant("alpha", STATUS)]);
     expect(row).toMatchObject({ name: "alpha", workload: { name: "alpha", isGuess: false } });
-    expect(row.evidence).toContain(`This is its program: it may write the status of ${WIDGETS}`);
+    expect(row.evidence).toContain(`This is its workload: it may write the status of ${WIDGETS}`);
   });
 
   it("are said to be missing in a dump without them", async () => {
     const { evidence } = await rowOf([deployment("widget-operator")]);
-    expect(evidence).toContain("The program is a guess: it is named after the kind Widget");
+    expect(evidence).toContain("The workload is a guess: it is named after the kind Widget");
     expect(evidence).toContainEqual(expect.stringContaining("Roles were not read"));
   });
 });
@@ -83,7 +83,7 @@ describe("two workloads with one account", () => {
   it("are named as candidates", async () => {
     const row = await rowOf(both);
     expect(row.workload).toBeNull();
-    expect(row.evidence).toContain("Program not known: it may be Deployment ops/alpha or Deployment ops/beta");
+    expect(row.evidence).toContain("Workload unknown: it may be Deployment ops/alpha or Deployment ops/beta");
   });
 
   it("are told apart by the Lease, or by the field manager", async () => {
@@ -172,5 +172,5 @@ it("a guess stays a guess in the row of a program that is known", async () => {
   const gadget = maker("example.org/v1", "Gadget", { status: { observedGeneration: 1 } });
   const roles = grant("widget-operator", "gadgets/status", "example.org");
   const { evidence } = await rowOf([deployment("widget-operator"), gadget("a"), ...roles]);
-  expect(evidence).toContain(`Only its name suggests that it also answers ${WIDGETS}`);
+  expect(evidence).toContain(`Only its name suggests that it also reconciles ${WIDGETS}`);
 });

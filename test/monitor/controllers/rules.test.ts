@@ -59,12 +59,12 @@ const CASES: Readonly<Record<string, Case>> = {
   "unanswered-change": {
     waits: changed("20m"),
     healthy: { ...changed("20m"), spec: { paused: true } },
-    message: /^No answer to the change of Widget shop\/a/,
+    message: /^No response to a change to Widget shop\/a/,
   },
   "new-object": {
     waits: { created: "20m", status: undefined },
     healthy: { created: "20m" },
-    message: /^No answer to the creation of Widget shop\/a/,
+    message: /^No response to the creation of Widget shop\/a/,
   },
   "unanswered-deletion": {
     waits: deleted("40m", "example.com/cleanup"),
@@ -84,18 +84,18 @@ const CASES: Readonly<Record<string, Case>> = {
   "unhandled-request": {
     waits: requested,
     healthy: { ...requested, status: { ...READY, lastHandledReconcileAt: "now" } },
-    message: /^No answer to the request for Widget shop\/a/,
+    message: /^No response to the request for Widget shop\/a/,
   },
-  "overdue-work": { waits: working("2h"), healthy: working("20m"), message: /^No progress of Widget shop\/a/ },
+  "overdue-work": { waits: working("2h"), healthy: working("20m"), message: /^No progress on Widget shop\/a/ },
   "change-while-failing": {
     waits: { ...changed("2h"), status: failing },
     healthy: { ...changed("2h"), written: "2h", status: failing },
-    message: /^No answer to the change of the failing Widget shop\/a/,
+    message: /^No response to a change to the failing Widget shop\/a/,
   },
   "unfinished-reconcile": {
     waits: unfinished("True"),
     healthy: unfinished("False"),
-    message: /^The reconcile of the change of Widget shop\/a has not succeeded/,
+    message: /^The change to Widget shop\/a has not been reconciled successfully/,
   },
   "outdated-copy": {
     waits: { ...changed("1h"), ...versions("2.0", "1.0") },
@@ -146,7 +146,7 @@ describe.each(["controller", "controllerName", "managedBy"])("a new object with 
   const newObject = { ...naming("blue"), created: "20m", status: undefined };
 
   it("waits if that controller has answered other objects", async () => {
-    expect(await warningAbout(newObject, others(naming("blue")))).toMatch(/^No answer to the creation/);
+    expect(await warningAbout(newObject, others(naming("blue")))).toMatch(/^No response to the creation/);
   });
 
   it.each([

@@ -25,7 +25,7 @@ it.each([
 ])("%s explains the objects that wait elsewhere", async (line) => {
   const row = await rowWith(line);
   expect(row.finding).toMatchObject({ cause: "other-namespace" });
-  expect(row.why).toMatch(/: its log lists namespace ops as watched, but no namespace in which an object waits$/);
+  expect(row.why).toMatch(/: its log lists namespace ops as watched, but none of the namespaces with waiting objects$/);
   expect(row.log?.line?.text).toBe(line);
   expect(commandsOf(row).join()).not.toContain("restart");
 });

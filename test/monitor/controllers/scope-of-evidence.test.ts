@@ -127,7 +127,7 @@ describe("new objects that all fail", () => {
 });
 
 it.each([
-  [4, "30s", "warning", /^No answer to 3 changes of Widget shop\/a, counted from its last answer at 11:40:00 UTC/],
+  [4, "30s", "warning", /^No response to 3 changes to Widget shop\/a, counting from its last response at 11:40:00 UTC/],
   [3, "30s", "pending", /becomes a finding/],
   [4, "15s", "pending", /becomes a finding/],
 ])("generation %i, changed %s ago and 20m after the last answer, is %s", async (generation, since, status, why) => {

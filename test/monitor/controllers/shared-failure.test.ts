@@ -46,7 +46,7 @@ describe("objects that fail alike", () => {
   it("are a warning that quotes them outside its message", async () => {
     const { finding, why, observations } = await rowOf(...others, failing("third", "10m"));
     const quote =
-      'The 3 newest Widget objects fail alike. Widget shop/third says: pods "third-0" is forbidden: exceeded quota: cpu';
+      'The 3 newest Widget objects fail the same way. Widget shop/third says: pods "third-0" is forbidden: exceeded quota: cpu';
     expect(finding).toMatchObject({ severity: "warning", reason: "ObjectsFail", cause: null, since: ago("10m") });
     expect([why, observations]).toEqual([`${finding?.message}. ${quote}`, [quote]]);
   });

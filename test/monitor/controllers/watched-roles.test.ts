@@ -49,7 +49,7 @@ it("a sidecar keeps a program linked whose binding is deleted, and sees that wit
     const { controllers } = await sidecar.json<ControllersAnswer>("/api/v1/controllers");
     return controllers.find(({ name }) => name === "alpha")?.evidence.find((line) => line.startsWith("This is its"));
   };
-  const allowed = "This is its program: it may write the status of widgets.example.com";
+  const allowed = "This is its workload: it may write the status of widgets.example.com";
 
   expect(await linkAfter(MINUTE)).toBe(allowed);
   cluster.objects.delete(bindings, "alpha");

@@ -59,14 +59,14 @@ describe("a type whose list fails", () => {
   }
 
   const FINDING =
-    "widgets.example.com cannot be listed: the API server cannot call webhook conversion.example.com of Service ops/hook, because nothing answers there";
+    "widgets.example.com cannot be listed: the API server cannot call webhook conversion.example.com of Service ops/hook, because it does not respond";
 
   it.each([
     ["a webhook", CONVERSION, [], FINDING],
     ["another error", "etcd is busy", [], "unknown"],
     ["a webhook, with a profile", CONVERSION, [{ ...widgets, acknowledges: ["status.observedGeneration"] }], FINDING],
   ])(
-    "from the start because of %s has a row, and is read a minute after the repair",
+    "from the start because of %s has a row, and is read a minute after the fix",
     async (_, message, profiles, later) => {
       addOperator();
       const fault = cluster.faults.failRequests({ match: widgets, status: 500, message });

@@ -99,7 +99,7 @@ describe("stalewatch doctor", () => {
       { check: "tracing", ok: true, message: "disabled: the OTEL_* variables do not turn it on" },
       { check: "cluster", ok: true, message: "https://kube.example:6443 is reachable" },
       { check: "version", ok: true, message: expect.stringMatching(/^Kubernetes v1\.\d+\.\d+/) as string },
-      { check: "clock", ok: true, skipped: true, message: "skipped: the API server sends no time" },
+      { check: "clock", ok: true, skipped: true, message: "skipped: the API server does not report its time" },
       { check: "access", ok: true, message: "can list and watch jobs.batch in all namespaces" },
       { check: "access", ok: true, message: "can list and watch pods in all namespaces" },
       { check: "access", ok: true, message: "can list and watch cronjobs.batch in all namespaces" },
@@ -340,7 +340,7 @@ describe("stalewatch doctor", () => {
       {
         check: "target",
         ok: false,
-        message: "old does not export the versions of its caches",
+        message: "old does not export its cache versions",
         remedy: expect.stringMatching(/since 1\.37.*examples\/cacheversions\.go/) as string,
       },
       { check: "target", ok: false, message: "locked: https://locked.test answers 401", remedy: "give a token" },

@@ -181,13 +181,13 @@ describe("the way of an alert", () => {
       [true, "rules", `${PROMETHEUS} selects PrometheusRule monitoring/stalewatch`],
       [true, "alerting", `${PROMETHEUS} sends its alerts to an Alertmanager`],
       [true, "receiver", `${ALERTMANAGER} sends warnings to ${RECEIVER}, and critical alerts to ${RECEIVER}`],
-      [true, "inhibitions", expect.stringContaining("hides no warning")],
+      [true, "inhibitions", expect.stringContaining("does not hide warnings")],
     ]);
     expect(found.filter(({ values }) => values)).toEqual([]);
   });
 
   it.each<[string, Partial<Installation>, DoctorResult["check"][], string]>([
-    ["Prometheus does not run", { pending: "prometheus" }, ["scrape", "alerting"], "none of its pods runs"],
+    ["Prometheus does not run", { pending: "prometheus" }, ["scrape", "alerting"], "none of its pods is running"],
     ["the first scrape is to come", { targets: [{ scrapePool: POOL, health: "unknown" }] }, ["scrape"], "yet"],
     ["a shard does not run", { prometheus: { shards: 2 }, targets: [] }, ["scrape"], "only 1 of its 2 shards"],
     ["another one scrapes", { otherPrometheus: { serviceMonitorSelector: {} } }, ["scrape", "rules"], "monitoring/a"],
@@ -195,8 +195,8 @@ describe("the way of an alert", () => {
     ["the spec relabels", { alerting: [{ ...HEALTHY.alerting[0], alertRelabelings: [{}] }] }, ["alerting"], "or drop"],
     ["Alertmanagers are forbidden", { forbidden: "alertmanagers" }, ["route"], "forbidden"],
     ["AlertmanagerConfigs are forbidden", { forbidden: "alertmanagerconfigs" }, ["route"], "forbidden"],
-    ["another Alertmanager is used", { alerting: [{ namespace: "other" }] }, ["route"], "not one of Prometheus"],
-    ["Alertmanager does not run", { pending: "alertmanager" }, ["receiver"], "none of its pods runs"],
+    ["another Alertmanager is used", { alerting: [{ namespace: "other" }] }, ["route"], "not managed by Prometheus"],
+    ["Alertmanager does not run", { pending: "alertmanager" }, ["receiver"], "none of its pods is running"],
     ["the configuration is not YAML", { config: `url: [${SECRET_URL}` }, ["receiver"], "cannot be evaluated"],
     ["a pattern works only in Go", { config: configWith(['a=~"(?P<b>c)"']) }, ["receiver"], "cannot be evaluated"],
   ])("is neither confirmed nor broken if %s", async (_, change, checks, why) => {
@@ -205,7 +205,7 @@ describe("the way of an alert", () => {
   });
 
   it.each<[Partial<Installation>, string]>([
-    [{}, "No check failed. Alerts have a way to a receiver."],
+    [{}, "No check failed. Alerts are routed to a receiver."],
     [
       { pending: "prometheus" },
       "No check failed, 2 could not run (scrape, alerting). Whether alerts arrive is unknown.",
@@ -213,7 +213,7 @@ describe("the way of an alert", () => {
     [{ targets: [] }, "1 check failed (scrape). Alerts may not arrive."],
     [
       { config: { ...LOADED, inhibit_rules: [{}] } },
-      "No check failed, 1 note to read. Alerts have a way to a receiver.",
+      "No check failed, 1 note to read. Alerts are routed to a receiver.",
     ],
   ])("with %j ends with: %s", async (change, summary) => {
     expect(summarize(await diagnoses(change))).toBe(summary);
@@ -228,7 +228,7 @@ describe("Prometheus", () => {
     ["dial tcp: i/o timeout", "NetworkPolicy"],
     ["x509: certificate signed by unknown authority", "monitoring.tlsConfig"],
     ["tls: handshake failure", "monitoring.tlsConfig"],
-    ["connection refused", "the pod of the sidecar is ready"],
+    ["connection refused", "the sidecar's pod is ready"],
   ])("cannot scrape with the error %j, unless another target is up", async (error, remedy) => {
     const message = `${PROMETHEUS} cannot scrape the sidecar (${error})`;
     expect(await problems({ targets: [down(error)] })).toEqual([failure("scrape", message, remedy)]);
@@ -246,17 +246,23 @@ describe("Prometheus", () => {
 
   it.each([
     [[], "set its spec.alerting.alertmanagers"],
-    [HEALTHY.alerting, "check that the Alertmanager in its spec.alerting runs"],
+    [HEALTHY.alerting, "check that the Alertmanager in its spec.alerting is running"],
   ])("reaches no Alertmanager with %j, which ends the way", async (alerting, remedy) => {
     const found = await diagnoses({ alerting, activeAlertmanagers: [] });
-    expect(found.at(-1)).toEqual(failure("alerting", `${PROMETHEUS} sends its alerts to no Alertmanager`, remedy));
+    expect(found.at(-1)).toEqual(
+      failure("alerting", `${PROMETHEUS} does not send its alerts to any Alertmanager`, remedy),
+    );
   });
 
   it("may have the target in any shard", async () => {
     const sharded = { prometheus: { shards: 2 }, targets: [] };
     expect(await problems({ ...sharded, shardTargets: HEALTHY.targets })).toEqual([]);
     expect(await problems({ ...sharded, shardTargets: [] })).toEqual([
-      failure("scrape", `${PROMETHEUS} has no target from ServiceMonitor monitoring/stalewatch`, "check that the pod"),
+      failure(
+        "scrape",
+        `${PROMETHEUS} has no target from ServiceMonitor monitoring/stalewatch`,
+        "check that the sidecar",
+      ),
     ]);
   });
 
@@ -297,12 +303,12 @@ describe("Alertmanager", () => {
     "alertmanagerConfigMatcherStrategy.type to OnNamespaceExceptForAlertmanagerNamespace",
   );
   const loses = (what: string, remedy: string): DoctorResult =>
-    failure("receiver", `${ALERTMANAGER} sends the ${what} of Stalewatch to no receiver`, remedy);
+    failure("receiver", `${ALERTMANAGER} does not route Stalewatch's ${what} to any receiver`, remedy);
 
   describe.each<[Partial<Installation>, DoctorResult]>([
     [
       { selector: undefined },
-      failure("route", `${ALERTMANAGER} selects no AlertmanagerConfig`, "set its alertmanagerConfigSelector"),
+      failure("route", `${ALERTMANAGER} does not select any AlertmanagerConfig`, "set its alertmanagerConfigSelector"),
     ],
     [
       { selector: { matchLabels: { release: "other" } } },
@@ -383,7 +389,7 @@ describe("Alertmanager", () => {
 
   it.each([
     [["alertname"], "would hide the warnings", stackInhibitionValues()],
-    [["alertname", "program"], "hides no warning", undefined],
+    [["alertname", "program"], "does not hide warnings", undefined],
   ])("remarks on an inhibition by %j, and does not fail", async (equal, text, values) => {
     const rule = { source_matchers: ['severity="critical"'], target_matchers: ['severity="warning"'], equal };
     const found = await diagnoses({ config: { ...LOADED, inhibit_rules: [rule] } });

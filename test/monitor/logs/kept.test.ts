@@ -129,7 +129,7 @@ describe("a sidecar with --keep-logs", () => {
   it("is the only one that reads logs", async () => {
     await failed({ keepLogs: false });
     expect(transport.paths).toEqual([]);
-    expect(await jobs(false, "--logs")).toMatch(/^note: the sidecar keeps no logs/);
+    expect(await jobs(false, "--logs")).toMatch(/^note: the sidecar is not keeping logs/);
   });
 
   it("saves the last line of a container that a deadline stops, and does not call it the cause", async () => {
@@ -158,13 +158,13 @@ describe("a sidecar with --keep-logs", () => {
     addPod(cluster, "a", uid, { spec: { nodeName: "worker" }, status: { phase: "Pending", initContainerStatuses } });
     await second();
     expect(await jobs(false, "--all", "--logs")).toContain(
-      "note: no log for Job default/a: the sidecar has not kept it",
+      "note: no log for Job default/a: the sidecar did not keep it",
     );
   });
 
   it.each([
     [404, "it was deleted before Stalewatch could save it"],
-    [403, "reading it needs the permission to get pods/log"],
+    [403, "reading it needs permission to get pods/log"],
   ])("names status %d", async (status, why) => {
     answer = status;
     await failed();

@@ -19,9 +19,9 @@ const CASES: Readonly<Record<string, readonly (readonly [string, string])[]>> = 
     ["couldn't find key URL in ConfigMap shop/settings", "Add key URL to ConfigMap settings"],
     ["container has runAsNonRoot and image will run as root", "runAsUser other than 0"],
     ['failed to prepare subPath for volumeMount "data" of container "main"', "mountPath or subPath"],
-    ["services have not yet been read at least once, cannot construct envvars", "Check the load of the node"],
+    ["services have not yet been read at least once, cannot construct envvars", "Check the load on the node"],
     ["grpc: error while marshaling: string field contains invalid UTF-8", "a variable must be text"],
-    ["failed to sync secret cache: timed out waiting for the condition", "Check the load of the node"],
+    ["failed to sync secret cache: timed out waiting for the condition", "Check the load on the node"],
     ["something new", "Correct what the message names"],
   ],
   CreateContainerError: [
@@ -36,7 +36,7 @@ const CASES: Readonly<Record<string, readonly (readonly [string, string])[]>> = 
     ["dial tcp: lookup a.example: no such host", "the node can reach it"],
     ["pull QPS exceeded", "registryPullQPS"],
   ],
-  InvalidImageName: [["", "Correct the name of the image"]],
+  InvalidImageName: [["", "Correct the image name"]],
   ErrImageNeverPull: [["", "Load the image onto the node"]],
   FailedMount: [
     [`${SETUP} secret "tls" not found`, "Create Secret tls"],
@@ -61,7 +61,7 @@ const CASES: Readonly<Record<string, readonly (readonly [string, string])[]>> = 
     ['AttachVolume.Attach failed for volume "pvc-1" : disk not found', "describe persistentvolume pvc-1"],
   ],
   FailedCreatePodSandBox: [
-    ['failed to setup network for sandbox: plugin type="calico" failed (add)', "network plugin runs"],
+    ['failed to setup network for sandbox: plugin type="calico" failed (add)', "network plugin is running"],
     ['failed to get sandbox runtime: no runtime for "runsc" is configured', "Install runtime runsc"],
   ],
   Unschedulable: [
@@ -126,7 +126,7 @@ describe("the first step", () => {
     const failed = job({ status: { conditions: [condition("Failed", 300, { reason: "DeadlineExceeded" })] } });
     const events = [podEvent("export-1-abcde", "Failed", 10, 'Failed to pull image "a.example/b:1": manifest unknown')];
     expect(findingAt({ job: failed, pods: [], events }, 600)?.next[0]).toEqual({
-      text: "Push the image, or change its name or tag where the Job comes from.",
+      text: "Push the image, or change its name or tag where the Job is defined.",
       command: expect.stringContaining("get job export-1 -o jsonpath='{.spec.template.spec.") as string,
     });
   });

@@ -123,7 +123,7 @@ it("doctor compares a PodMonitor with its own selectors, and keeps the other res
   cluster.forbid({ resource: "podmonitors" });
   expect((await diagnoses("scrape")).map(({ message }) => message)).toEqual([
     expect.stringContaining("selects ServiceMonitor"),
-    expect.stringContaining("scrapes the sidecar: none of its pods runs"),
+    expect.stringContaining("scrapes the sidecar: none of its pods is running"),
     expect.stringContaining("cannot check whether a Prometheus selects a PodMonitor"),
   ]);
 });

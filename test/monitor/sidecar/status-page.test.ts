@@ -226,7 +226,7 @@ describe("the controllers on the status page", () => {
     expect(countOf(page, "controllers")).toBe(1);
     expect(page).toContain("<small>of 7, 1 critical</small>");
     expect(page).not.toContain("0 critical");
-    expect(page).toMatch(/<b>deployment<\/b>.*<summary>1 controller known to answer/s);
+    expect(page).toMatch(/<b>deployment<\/b>.*<summary>1 controller known to respond/s);
     expect(page).toContain('href="?show=controllers"');
     for (const path of ["/?show=controllers", "/?show=controllers&q=default/cart"]) {
       const list = await pageOf(sidecar, path);
@@ -254,13 +254,13 @@ describe("the controllers on the status page", () => {
     const page = await pageOf(sidecar);
     expect([statusOf(page), countOf(page, "controllers")]).toEqual(["ok ok", 0]);
     expect(page).not.toContain('id="ok-controllers"');
-    expect(page).toMatch(/All clear.*2 of 7 controllers are known to answer\./s);
+    expect(page).toMatch(/All clear.*2 of 7 controllers are known to respond\./s);
   });
 
   it("says which types the all-clear covers, and finds one by its name", async () => {
     await using sidecar = await startSidecar(cluster);
     expect(await pageOf(sidecar)).toMatch(
-      /All clear.*known to answer\. \d+ types checked[,.].*<summary>\d+ types checked/s,
+      /All clear.*known to respond\. \d+ types checked[,.].*<summary>\d+ types checked/s,
     );
     const filtered = await pageOf(sidecar, "/?q=statefulsets.apps");
     expect(filtered).toMatch(/<li><b>apps<\/b>: [^<]*statefulsets/);
@@ -317,7 +317,7 @@ describe("the controllers on the status page", () => {
     await using sidecar = await startSidecar(cluster, { profiles: [{ group: "example.com", resource: "runs" }] });
     const page = await pageOf(sidecar);
     expect(statusOf(page)).toBe("warning unknown");
-    expect(page).toContain("1 of 7 controllers are known to answer, and 1 cannot be checked.");
+    expect(page).toContain("1 of 7 controllers are known to respond, and 1 cannot be checked.");
     expect(page).toContain("Stalewatch cannot check 1 controller: deployment.");
     expect(page.match(/cannot list deployments/gi)).toHaveLength(1);
     expect(page).toContain("does not serve runs.v1.example.com");
@@ -353,7 +353,7 @@ describe("the targets on the status page", () => {
       target.store({ group: "", resource: "pods", value: cluster.currentVersion() }),
     );
     expect([rowOf(page), countOf(page, "targets")]).toEqual(["ok: up", 0]);
-    expect(page).toMatch(/All clear.*1 of 1 caches of targets follow the API server/s);
+    expect(page).toMatch(/All clear.*1 of 1 target caches are keeping up with the API server/s);
     expect(sectionsOf(page).slice(0, 2)).toEqual(["controllers", "caches"]);
   });
 
@@ -448,7 +448,7 @@ describe("a link to a finding", () => {
   });
 
   it.each([
-    [2, "It has probably ended"],
+    [2, "It has probably resolved"],
     [52, "does not fit on this page"],
   ])("that is not listed among %i objects reports: %s", async (count, text) => {
     for (let index = 0; index < count; index += 1) addRejectedJob(`job-${index}`);

@@ -197,7 +197,7 @@ describe("a target's cache", () => {
       state: "never_synced",
       unsyncedSeconds: 120,
       lagLowerBoundSeconds: null,
-      message: "no first list for at least 2m: see the log and the permissions of its process",
+      message: "no first list for at least 2m: check its process's log and permissions",
     });
     expect((await about(sidecar)).notes).toEqual(["1 cache has never synced: jobs.v1.batch"]);
     jobs.value = cluster.currentVersion();

@@ -90,7 +90,7 @@ describe("failed Jobs on a real node", { concurrent: true }, () => {
       "--logs",
       "--request-timeout=2m",
     );
-    expect(direct).toContain("needs the permission to get pods/log");
+    expect(direct).toContain("needs permission to get pods/log");
     expect(await jobs(namespace, `--kubeconfig=${cluster.kubeconfig()}`, "--logs", "--request-timeout=2m")).toContain(
       "the disk is full",
     );
@@ -128,7 +128,7 @@ describe("failed Jobs on a real node", { concurrent: true }, () => {
       subjects: [{ apiGroup, kind: "User", name }],
     });
     const kubeconfig = cluster.kubeconfig({ credentials: cluster.authority.issue(name), namespace: namespace.name });
-    const note = `note: you may not read all namespaces: showing only ${namespace.name}, the namespace of your context`;
+    const note = `note: you cannot read all namespaces: showing only ${namespace.name}, the namespace of your context`;
     const args = [`--kubeconfig=${kubeconfig}`, "jobs"];
     // RBAC applies a new binding a moment later.
     await expect.poll(async () => (await stalewatch(...args)).stderr, { timeout: 30_000 }).toContain(note);

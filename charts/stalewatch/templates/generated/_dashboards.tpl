@@ -1260,7 +1260,7 @@ generated: {
                         "reason forbidden": {"color":"text","text":"forbidden: It lacks a permission. Grant list and watch to its ServiceAccount."},
                         "reason unauthorized": {"color":"text","text":"unauthorized: It has no valid token. Check that its ServiceAccount exists, then replace the pod."},
                         "reason not_served": {"color":"text","text":"not_served: The type is not served. Install the CRD, or serve this version again."},
-                        "reason undecodable": {"color":"text","text":"undecodable: It cannot decode an object. Find the error in its log, and correct that object."},
+                        "reason undecodable": {"color":"text","text":"undecodable: It cannot decode an object. Find the error in its log, and fix that object."},
                         "reason conversion": {"color":"text","text":"conversion: Objects cannot be converted. Fix the type's conversion webhook."},
                         "reason throttled": {"color":"text","text":"throttled: Its requests get status 429. Raise the limit of its priority level, or of the proxy."},
                         "reason server_error": {"color":"text","text":"server_error: Its requests fail. Find the error in its log, and check the API server."},

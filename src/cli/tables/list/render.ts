@@ -37,8 +37,8 @@ function countOf(problems: readonly Problem[], young: number): string {
     statusOf(worst) === "warning" ? troubleOf(main[0]) : statusOf(worst),
   );
   const counts = Array.from(byWord, ([word, { length }]) => `${length} ${word}`);
-  const more = young > 0 ? ` And ${pluralize(young, "young one")}.` : "";
-  return `${pluralize(problems.length, "problem")}, the worst first: ${counts.join(", ")}.${more}`;
+  const more = young > 0 ? ` And ${pluralize(young, "pending one")}.` : "";
+  return `${pluralize(problems.length, "problem")}, worst first: ${counts.join(", ")}.${more}`;
 }
 
 /** The first step of the worst problem. On a terminal, its row may have scrolled away, so the step names it. */
@@ -81,13 +81,15 @@ export function renderYoungProblems(
   );
   const omitted = count - youngProblems.length;
   if (lines.length === 0) return "";
-  return `Young problems:\n${lines.join("")}${omitted > 0 ? `  and ${omitted} more\n` : ""}\n`;
+  return `Pending problems:\n${lines.join("")}${omitted > 0 ? `  and ${omitted} more\n` : ""}\n`;
 }
 
 /** One line for each Job that has no finding, but whose log only repeats an error. */
 export function renderRepeating({ repeating = [] }: JobsAnswer, { width }: Pick<Terminal, "width">): string {
   const lines = repeating.map((job) => fitted(`  Job ${keyOf(job)}: ${job.log?.line?.text}`, width));
-  return lines.length > 0 ? `These still run, but their logs only repeat an error:\n${lines.join("")}\n` : "";
+  return lines.length > 0
+    ? `These are still running, but their logs keep repeating an error:\n${lines.join("")}\n`
+    : "";
 }
 
 /** The same exit code is the same cause only for runs of one CronJob. A young problem has no owner, but a run has its name. */

@@ -93,7 +93,7 @@ class CommandWait {
     if (!helm || catchesSigterm(helm)) return await this.#stop(child, jobs, reason);
     this.#report(await this.#suspectsIn(jobs), reason);
     const why = `SIGTERM would kill helm ${helm.subcommand} in the middle of its work`;
-    note(this.#context.terminal, `${REASONS[reason]}, but ${why}: waiting until it ends, at its own --timeout`);
+    note(this.#context.terminal, `${REASONS[reason]}, but ${why}: waiting for it to reach its own --timeout`);
     const last = await this.#follow(child, () => undefined);
     return await this.#afterOwnEnd(child, last.jobs, jobs.filter(hasProblem));
   }
@@ -166,7 +166,7 @@ class CommandWait {
     const absent = names.filter((name) => !awaited.some((state) => state.name === name));
     for (const name of absent) {
       if (unseen.has(name)) terminal.err(errorText(this.#unseenJobError(name, child), false));
-      else warn(terminal, `${child.name} has ended, and there is no Job ${namespace}/${name} to wait for`);
+      else warn(terminal, `${child.name} exited, and there is no Job ${namespace}/${name} to wait for`);
     }
     const code = awaited.length > 0 ? await awaitResult(this.#observer, this.#request, this.#context) : EXIT.success;
     return code === EXIT.success && absent.some((name) => unseen.has(name)) ? EXIT.failure : code;
@@ -181,7 +181,7 @@ class CommandWait {
   #unseenJobError(name: string, child: Child): StalewatchError {
     return new StalewatchError(
       "JOB_NOT_FOUND",
-      `${child.name} has reported the Job ${name}, but wait has not seen it in namespace ${this.#request.namespace}, so its result is unknown`,
+      `${child.name} reported the Job ${name}, but wait did not see it in namespace ${this.#request.namespace}, so its result is unknown`,
       "if the manifest names another namespace, pass that with -n",
     );
   }
@@ -208,7 +208,7 @@ class CommandWait {
     const running = jobs.filter(({ outcome }) => outcome === undefined).map(({ name }) => shell`job/${name}`);
     if (running.length === 0) return;
     const command = `stalewatch wait ${running.join(" ")} ${shell`-n ${this.#request.namespace}`}`;
-    note(this.#context.terminal, `${child.name} has ended first. To wait for the Jobs, run: ${command}`);
+    note(this.#context.terminal, `${child.name} exited first. To wait for the Jobs, run: ${command}`);
   }
 
   async #adviseOnHelm(): Promise<void> {

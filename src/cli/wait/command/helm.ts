@@ -69,7 +69,7 @@ function releaseSteps(helm: HelmCall, namespace: string, badEvents: readonly str
   if (name === undefined) return [];
   const release = { name, namespace };
   const look = (state: string): NextStep => ({
-    text: `See whether the release is still ${state}. Helm then refuses each upgrade.`,
+    text: `See whether the release is still ${state}. If so, Helm refuses every upgrade.`,
     command: shell`helm -n ${namespace} history ${name}`,
   });
   if (subcommand === "rollback") return [look("pending-rollback"), changes.rollBackWithoutHooks(release, revision)];

@@ -8,13 +8,13 @@ export const cronJobSuspended: Check<CronJob> = {
   title: "CronJob is suspended",
   description: "A CronJob that used to run is suspended.",
   detects: "`spec.suspend` is true, and the last scheduled run was due at least an hour ago.",
-  healthyCase: "The CronJob has never had a scheduled run. It is a template for runs that users or programs start.",
+  healthyCase: "The CronJob has never had a scheduled run. It is a template for runs that users or tools start.",
   explanation:
-    "A user or a program suspended the CronJob and has not resumed it. The API does not record the time of a suspension, so the age of the finding counts from the last scheduled run. The suspension may be intended: the finding has the severity `info`, so it raises no alert and does not change the exit code.",
+    "A user or a tool suspended the CronJob and has not resumed it. The API doesn't record when that happened, so the age of the finding counts from the last scheduled run. The suspension may be intended: the finding has the severity `info`, so it raises no alert and does not change the exit code.",
   remedy: [
     "Ask the CronJob's owner whether it is still needed.",
     "Set `spec.suspend` to false to resume it, or delete it.",
-    `To get a warning if it is forgotten, set the annotation \`${annotationNames.succeedWithin}\`.`,
+    `To get a warning if it is forgotten, set the \`${annotationNames.succeedWithin}\` annotation.`,
   ],
   thresholds: infoAfter(60 * 60_000),
   sources: ["https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/"],

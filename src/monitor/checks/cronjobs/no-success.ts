@@ -21,7 +21,7 @@ import {
 
 export const noSuccess: Check<CronJob> = {
   id: "no-success",
-  title: "Runs of a CronJob do not succeed",
+  title: "CronJob runs do not succeed",
   description: "A CronJob starts runs that do not succeed, and their Jobs no longer exist.",
   detects:
     "Runs have started since the last success, and their Jobs no longer exist. One deleted run is enough if `failedJobsHistoryLimit` is 0 or the Jobs have a TTL above 0. Otherwise the check needs two deleted runs.",
@@ -83,6 +83,6 @@ function explainDeletion(
   const ttl = ttlOf(cronJob);
   return {
     why: ttl === undefined ? "their Jobs were deleted" : `ttlSecondsAfterFinished ${ttl} deletes the failed Jobs`,
-    steps: [events, changes.runByHand(cronJob, "Start a run, and read its log.")],
+    steps: [events, changes.runByHand(cronJob, "Start a run and read its log.")],
   };
 }

@@ -38,7 +38,7 @@ const info: CheckInfo = {
   detects: "`concurrencyPolicy` is `Forbid`, a run is active, and a later run is due but has not started.",
   healthyCase: "The active run has not taken much longer than the longest earlier run that still exists.",
   explanation:
-    "The CronJob starts no run while another one is active. That run hangs or takes longer than the schedule allows. The CronJob skips the runs that are due meanwhile, and reports them only with a Normal event. The finding is about the CronJob. If the active Job runs and has no other problem, the Job also gets a `run-blocked` finding, with the severity `info`.",
+    "The CronJob doesn't start a run while another one is active. That run is stuck or takes longer than the schedule allows. The CronJob skips the runs that are due meanwhile, and reports them only with a Normal event. The finding is about the CronJob. If the active Job runs and has no other problem, the Job also gets a `run-blocked` finding, with the severity `info`.",
   remedy: [
     "Read the log of the active Job. It often has a finding of its own.",
     "If it hangs, delete it. The next run then starts immediately.",
@@ -90,7 +90,7 @@ export const runBlocked: Check<CronJob> = {
       next: [
         ...(job?.status.ready ? stepsForRunning(job) : []),
         {
-          text: "Check why the active Job does not finish.",
+          text: "Check why the active Job has not finished.",
           command: kubectl(cronJob)`describe job ${runs[0]?.entry.name ?? ""}`,
         },
         ...stepsForIdle(job),
@@ -118,7 +118,7 @@ export const runBlockedJob: Check<Job> = {
       ...overdueTimes(overdue),
       infoFromMs: Number.NEGATIVE_INFINITY,
       isNormalWhileYoung: true,
-      message: `The Job still runs, so CronJob ${quoted(cronJob.metadata.name)} starts no other run`,
+      message: `The Job is still running, so CronJob ${quoted(cronJob.metadata.name)} cannot start another run`,
       evidence: [
         `${nameOf("Job", job)}: startTime ${quoted(job.status.startTime)}`,
         `${nameOf("CronJob", cronJob)}: concurrencyPolicy Forbid, a run was due at ${rfc3339(overdue.since.sinceMs)}`,
@@ -146,13 +146,13 @@ function overdueTimes({
 
 function stepsForIdle(job: DeepReadonly<Job> | null | undefined): readonly NextStep[] {
   if (!job || job.status.ready || isDeleting(job)) return [];
-  return [changes.deleteJob(job, "A Job keeps its old template. If you have corrected that of the CronJob")];
+  return [changes.deleteJob(job, "A Job keeps its old template. If you have fixed the CronJob's template")];
 }
 
 function stepsForRunning(job: DeepReadonly<Job>): readonly NextStep[] {
   return [
     readLog(job),
     changes.deleteJob(job, "If it hangs"),
-    { text: "Set activeDeadlineSeconds in the CronJob, so that such a run ends by itself." },
+    { text: "Set activeDeadlineSeconds in the CronJob, so that a stuck run ends on its own." },
   ];
 }

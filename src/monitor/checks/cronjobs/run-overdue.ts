@@ -58,7 +58,7 @@ const info: CheckInfo = {
     "due yet in the controller's time zone. Or a condition of the owner names what the owner waits for.",
   explanation:
     "If the schedule or the time zone is invalid, the controller reports the error with a single event and never " +
-    "retries. Otherwise the controller does not run, has a long work queue, or is not allowed to create the Job. " +
+    "retries. Otherwise the controller is down, has a long work queue, or is not allowed to create the Job. " +
     "The controller never starts a run that has missed its `startingDeadlineSeconds`. If neither `spec.timeZone` " +
     "nor `--cron-time-zone` is set, Stalewatch infers the controller's time zone from the times of the last runs. " +
     "It assumes UTC if those times match the schedule in UTC. Otherwise it takes, of all matching zones, the zone " +
@@ -70,7 +70,7 @@ const info: CheckInfo = {
     "after the missed run.",
   remedy: [
     "Read the events of the object. `UnparseableSchedule`, `UnknownTimeZone`, `InvalidSchedule` and `FailedCreate` name the problem.",
-    "If several runs are overdue, check that their controller runs. For CronJobs this is kube-controller-manager.",
+    "If several runs are overdue, check that their controller is running. For CronJobs this is kube-controller-manager.",
     "To run a missed Job now, use `kubectl create job NAME --from=cronjob/CRONJOB`.",
     "If a run was skipped, increase `startingDeadlineSeconds`.",
   ],
@@ -89,7 +89,7 @@ const info: CheckInfo = {
     UnknownTimeZone: "its time zone does not exist",
     InvalidSchedule: "its schedule never matches a date",
     RunNotStarted: "a scheduled run has not started",
-    RunSkipped: "a run has missed its starting deadline",
+    RunSkipped: "a run missed its starting deadline",
     FailedCreate: "its Job cannot be created",
     ScheduleOverdue: "a scheduled task is overdue",
   },
@@ -131,7 +131,7 @@ function invalidSchedule(cronJob: DeepReadonly<CronJob>, reason: string, why: st
       `${nameOf("CronJob", cronJob)}: schedule "${quoted(schedule)}", timeZone ${timeZone === undefined ? "not set" : `"${quoted(timeZone)}"`}`,
     ],
     next: [
-      { text: "Correct the schedule where the CronJob comes from.", command: kubectl(cronJob)`get cronjob ${name}` },
+      { text: "Fix the schedule in the CronJob's manifest.", command: kubectl(cronJob)`get cronjob ${name}` },
       readEvents("CronJob", cronJob),
     ],
   };
@@ -185,8 +185,8 @@ function excuseLines(isControllerWorking: boolean, editedByMs: number | undefine
 }
 
 function zoneLines({ schedule, isZoneGuessed, hasOtherRules }: CronJobFacts, isInDoubt: boolean): readonly string[] {
-  const shifted = `The last run was an hour off the schedule in ${schedule?.zone}: the controller has other time zone data, or the schedule has changed`;
-  const guessed = `The time zone of the controller is taken to be ${schedule?.zone}: set spec.timeZone or --cron-time-zone`;
+  const shifted = `The last run was an hour off the schedule in ${schedule?.zone}: the controller has different time zone data, or the schedule has changed`;
+  const guessed = `The controller's time zone is assumed to be ${schedule?.zone}: set spec.timeZone or --cron-time-zone`;
   if (hasOtherRules) return [shifted];
   return isZoneGuessed || isInDoubt ? [guessed] : [];
 }
@@ -221,7 +221,7 @@ function skipped(cronJob: DeepReadonly<CronJob>, due: string): OverdueText {
       printObject(
         "cronjob",
         cronJob,
-        "Increase startingDeadlineSeconds where the CronJob comes from.",
+        "Increase startingDeadlineSeconds in the CronJob's manifest.",
         ".spec.startingDeadlineSeconds",
       ),
       changes.runByHand(cronJob, "Start the missed run by hand."),

@@ -32,7 +32,7 @@ export const successOverdue: Check<CronJob> = {
   healthyCase:
     "Neither the annotation nor a threshold is set. A threshold does not apply to a suspended CronJob that has never had a scheduled run.",
   explanation:
-    "The work of the CronJob is not done, whatever the reason: its runs fail, hang or do not start, or it is suspended. The finding ends when a run succeeds. An annotation that is not a positive duration is reported too, because it protects nothing.",
+    "The CronJob's work isn't getting done, whatever the reason: its runs fail, hang or do not start, or it is suspended. The finding ends when a run succeeds. An annotation that is not a positive duration is reported too, because it protects nothing.",
   remedy: [
     "Resume the CronJob if it is suspended. Otherwise, check its last Job.",
     "To do the work now, use `kubectl create job NAME --from=cronjob/CRONJOB`.",
@@ -42,7 +42,7 @@ export const successOverdue: Check<CronJob> = {
   severity: `warning after the time in \`${succeedWithin}\`. Without the annotation, warning after the threshold that you set for this check. With neither, the check reports nothing`,
   sources: ["https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/"],
   reasons: {
-    NoRecentSuccess: "its last success is too long ago",
+    NoRecentSuccess: "its last success was too long ago",
     InvalidSucceedWithin: `its annotation ${succeedWithin} is invalid`,
   },
   needsThreshold: (cronJob) => !findAnnotation(cronJob, succeedWithin),
@@ -70,7 +70,7 @@ export const successOverdue: Check<CronJob> = {
       ],
       next: spec.suspend
         ? [{ ...events, text: "Check why the CronJob is suspended." }, changes.resumeCronJob(cronJob)]
-        : [{ ...events, text: "Check what became of the last runs, and whether the schedule fits the limit." }],
+        : [{ ...events, text: "Check what happened to the last runs, and whether the schedule fits the limit." }],
     };
   },
 };
@@ -94,7 +94,7 @@ function invalidAnnotation(cronJob: DeepReadonly<CronJob>, annotation: PlacedAnn
     message: `Annotation ${succeedWithin} is "${text}", but must be a positive duration such as 26h or 8d`,
     evidence: [`${nameOf("CronJob", cronJob)}: annotation ${succeedWithin} "${text}"`],
     next: [
-      printObject("cronjob", cronJob, "Correct the annotation where the CronJob comes from.", annotation.path),
+      printObject("cronjob", cronJob, "Fix the annotation in the CronJob's manifest.", annotation.path),
       changes.setSucceedWithin(cronJob, succeedWithin),
     ],
   };

@@ -26,7 +26,7 @@ export const tooManyJobs: Check<CronJob> = {
   explanation:
     "Each scheduled run adds a Job, but none finishes or is deleted. The history limits apply only to finished Jobs, so Jobs whose pods never start stay forever, and fill the namespace and etcd.",
   remedy: [
-    "Check one of the Jobs: what blocks one of them blocks all.",
+    "Check one of the Jobs, because they are probably all blocked by the same thing.",
     "Suspend the CronJob until the problem is solved, and then delete the remaining Jobs.",
     "Set `concurrencyPolicy: Forbid` and an `activeDeadlineSeconds` to prevent it in the future.",
   ],
@@ -36,7 +36,7 @@ export const tooManyJobs: Check<CronJob> = {
     "https://github.com/kubernetes/kubernetes/issues/93783",
   ],
   reasons: {
-    JobsNotStarting: "its Jobs do not start and accumulate",
+    JobsNotStarting: "its Jobs pile up without starting",
     HistoryLimitExceeded: "its finished Jobs are not deleted",
   },
   evaluate(cronJob, cluster) {

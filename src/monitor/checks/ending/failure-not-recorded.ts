@@ -34,10 +34,10 @@ const GRACE_MS = 5 * 60_000;
 export const failureNotRecorded: Check<Job> = {
   id: "failure-not-recorded",
   title: "Job failure is not recorded",
-  description: "The Job has the condition `FailureTarget` but never gets `Failed`.",
+  description: "The Job has the `FailureTarget` condition but never gets `Failed`.",
   ...endingCheck({ interim: "FailureTarget", terminal: "Failed", result: "failed" }),
   explanation:
-    "The Job has failed. The Job controller adds the condition `Failed` only after all pods have terminated and are counted. Until then, alerts and controllers that wait for `Failed` see a running Job.",
+    "The Job has failed. The Job controller adds the `Failed` condition only after all pods have terminated and are counted. Until then, alerts and controllers that wait for `Failed` see a running Job.",
   sources: [
     "https://github.com/kubernetes/kubernetes/issues/125909",
     "https://github.com/karmada-io/karmada/issues/7844",
@@ -60,7 +60,7 @@ export function endingCheck(
     detects: `The condition \`${interim}\` is True, \`${terminal}\` is missing${result === "failed" ? "" : ", and no pod is within its grace period"}.`,
     healthyCase: `${result === "failed" ? "The pods end within minutes" : "Pods are within their grace period"}. The Job becomes \`${terminal}\` after the last one has terminated.`,
     remedy: [
-      "Find the pod that does not terminate, and check its node.",
+      "Find the pod that won't terminate, and check its node.",
       "If no pod is left, check that kube-controller-manager has a leader and can update the Job's status.",
     ],
     thresholds: criticalAfter(GRACE_MS),
@@ -112,7 +112,7 @@ function withUnreadPods(
 ): Pick<RawFinding, "reason" | "message" | "next" | "thresholds"> {
   return {
     reason: "PodsEnding",
-    message: `The Job has failed with ${conditionText(failure)}. Its status counts terminating pods, which were not read`,
+    message: `The Job failed with ${conditionText(failure)}. Its status counts terminating pods, which were not read`,
     next: [listPods(job, "Check which pods remain.")],
     thresholds: warningAfter(GRACE_MS),
   };
@@ -131,7 +131,7 @@ function heldByPod(pods: readonly DeepReadonly<Pod>[], cluster: ClusterView, now
   const lost = lostNodeOf(pods, cluster, now);
   if (lost) return { reason: "PodsTerminating", ...lost };
   const lingering = inGraceUntil(pods, now) === undefined ? lingeringPods(pods, now) : [];
-  const overdue = describeOverduePods(lingering, "still runs after its grace period", cluster, now);
+  const overdue = describeOverduePods(lingering, "is still running after its grace period", cluster, now);
   return overdue && { reason: "PodsTerminating", ...overdue };
 }
 
@@ -145,12 +145,12 @@ function inGrace(
   const pod = pods.filter((one) => isTerminating(one) && graceEndOf(one)?.sinceMs === untilMs).toSorted(byPodName)[0];
   const since = sinceOf(failure.lastTransitionTime, "Job condition FailureTarget");
   if (untilMs === undefined || !pod || !since) return undefined;
-  const text = "Let the process end at SIGTERM, or shorten the grace period where the Job comes from.";
+  const text = "Make the process exit on SIGTERM, or shorten the grace period in the Job's manifest.";
   return {
     reason: "PodsEnding",
     ...since,
     untilMs,
-    message: `The Job has failed with ${conditionText(failure)}. ${nameOf("Pod", pod)} still runs, and may do so until ${rfc3339(untilMs)}`,
+    message: `The Job failed with ${conditionText(failure)}. ${nameOf("Pod", pod)} is still running, and may continue until ${rfc3339(untilMs)}`,
     evidence: [lingeringLine({ pod, ...since })],
     next: [printObject("pod", pod, text, ".spec.terminationGracePeriodSeconds"), readEvents("Pod", pod)],
   };

@@ -10,14 +10,14 @@ const FOREGROUND = "foregroundDeletion";
 export const jobDeletionBlocked: Check<Job> = {
   id: "job-deletion-blocked",
   title: "Job cannot be deleted",
-  description: "The Job was deleted, but a finalizer keeps it.",
+  description: "The Job was deleted, but a finalizer is holding it.",
   detects: "The Job has a `deletionTimestamp` and a finalizer, and no pod is within its grace period.",
   healthyCase: "Pods of the Job are still within their grace period.",
   explanation:
     "Either the garbage collector cannot delete an object that the Job owns, or a controller does not remove its finalizer from the Job. Until then the Job's name is taken, and its namespace cannot be deleted.",
   remedy: [
-    "For the finalizer `foregroundDeletion`, find the object that remains, such as a pod on a lost node, or the webhook that rejects its deletion.",
-    "For any other finalizer, check that its controller runs.",
+    "For the `foregroundDeletion` finalizer, find the object that remains, such as a pod on a lost node, or the webhook that rejects its deletion.",
+    "For any other finalizer, check that its controller is running.",
     "Remove a finalizer by hand only if its controller no longer exists.",
   ],
   isAboutCleanup: true,
@@ -53,7 +53,7 @@ export const jobDeletionBlocked: Check<Job> = {
       reason: custom === undefined ? "ForegroundDeletion" : "CustomFinalizer",
       ...since,
       sharedText: finalizer,
-      message: `Finalizer ${finalizer} keeps the deleted Job${pods.length > 0 ? `, which still has ${pluralize(pods.length, "pod")}` : ""}`,
+      message: `Finalizer ${finalizer} is holding the deleted Job${pods.length > 0 ? `, which still has ${pluralize(pods.length, "pod")}` : ""}`,
       evidence: [
         `${nameOf("Job", job)}: deletionTimestamp ${oneLine(deletionTimestamp ?? "")}, finalizers ${oneLine(finalizers.join(" "))}`,
         ...firstLines(pods.map(podLine)),

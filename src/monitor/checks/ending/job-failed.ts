@@ -36,16 +36,16 @@ export const jobFailed: Check<Job> = {
   title: "Job has failed",
   description: "A Job has failed, and no later run has finished.",
   detects:
-    "The Job has the condition `Failed`, and no later run has finished. A later run is a later Job of the same " +
+    "The Job has the `Failed` condition, and no later run has finished. A later run is a later Job of the same " +
     "owner. Jobs without an owner count as runs of the same work if their labels differ only in versions, and " +
     "their names differ only in a timestamp or in a suffix from `generateName` or Helm. A suffix that only looks " +
     "random is not enough.",
-  healthyCase: "A pod has failed and its retry has succeeded, or a later run has succeeded.",
+  healthyCase: "A pod failed but its retry succeeded, or a later run succeeded.",
   explanation:
     "Kubernetes does not retry a failed Job, so its work is not done. The finding remains while the next run is in " +
     "progress. It ends when that run finishes, or when a user deletes the Job. If the next run fails too, the new " +
     "finding counts the runs since the last success, and its age counts from the first of them. If " +
-    "`ttlSecondsAfterFinished` deletes the failed Job, or a program does within 20 seconds of the failure, a " +
+    "`ttlSecondsAfterFinished` deletes the failed Job, or a tool does so within 20 seconds of the failure, a " +
     "sidecar keeps the finding until a later run finishes or the namespace is deleted, or " +
     "for 24 hours if the sidecar cannot read an owner of the Job. A sidecar keeps up to 2,000 deleted Jobs. If the " +
     "Job failed in the last three hours and no pod shows why, Stalewatch takes the reason from events. After a deadline, " +
@@ -71,7 +71,7 @@ export const jobFailed: Check<Job> = {
     Evicted: "its pod was evicted",
     PodFailed: "Kubernetes stopped or rejected its pod",
     BackoffLimitExceeded: "its pods failed too often",
-    Failed: "its controller has stopped it",
+    Failed: "its controller stopped it",
   },
   kubectlReasons: ["PodFailurePolicy", "FailedIndexes", "StartError"],
   evaluate(job, cluster, now) {

@@ -9,11 +9,11 @@ const ORPHAN = "orphan";
 export const orphanFinalizer: Check<Job> = {
   id: "orphan-finalizer",
   title: "Deleted Job keeps its orphan finalizer",
-  description: "The garbage collector does not remove the finalizer `orphan` from a deleted Job.",
-  detects: "The Job has a `deletionTimestamp` and the finalizer `orphan`.",
+  description: "The garbage collector does not remove the `orphan` finalizer from a deleted Job.",
+  detects: "The Job has a `deletionTimestamp` and the `orphan` finalizer.",
   healthyCase: "The Job was deleted seconds ago, and the garbage collector is removing its owner references.",
   explanation:
-    "The Job was deleted, but its pods are to be kept. Only the garbage collector removes this finalizer. The garbage collector does not run, has a long work queue, or does not know the resource type, so deleted Jobs accumulate.",
+    "The Job was deleted, but its pods are to be kept. Only the garbage collector removes this finalizer. The garbage collector is down, has a long work queue, or does not know the resource type, so deleted Jobs accumulate.",
   remedy: [
     "Check that kube-controller-manager has a leader, and that its garbage collector has synced. Its log names the types that it cannot list.",
     "Remove the finalizer by hand after the pods are deleted or have no owner reference to the Job.",

@@ -16,7 +16,7 @@ import { firstLines, nameOf, type RawFinding, warningAfter } from "../../finding
 const info: CheckInfo = {
   id: "pod-not-terminating",
   title: "Pod does not terminate",
-  description: "A pod still runs after its grace period, or its node is lost.",
+  description: "A pod is still running after its grace period, or its node is lost.",
   detects:
     "The pod's `deletionTimestamp` is in the past and its containers run. Or the node controller has marked or evicted the pod, and the pod's node is not ready. For a lost node, the age of the finding counts from the node's last heartbeat. If another check already had a warning for the Job before the node was lost, Stalewatch keeps reporting that finding.",
   healthyCase:
@@ -24,9 +24,9 @@ const info: CheckInfo = {
   explanation:
     "The kubelet has not reported that the pod terminated. Either the node is lost, so its containers may or may not run, or a process, a mount or the container runtime hangs. The Job waits for the pod, or runs a replacement at the same time.",
   remedy: [
-    "Check that the node is ready and that its kubelet runs.",
-    "If the node is lost for good, delete the Node object or add the taint `node.kubernetes.io/out-of-service`. Its pods are then removed.",
-    "If the node is ready, read the kubelet's log for the pod. Force the deletion only if none of its processes can still run.",
+    "Check that the node is ready and its kubelet is running.",
+    "If the node is lost for good, delete the Node object or add the `node.kubernetes.io/out-of-service` taint. Its pods are then removed.",
+    "If the node is ready, read the kubelet's log for the pod. Force-delete it only if none of its processes can still be running.",
   ],
   thresholds: warningAfter(5 * 60_000),
   sources: [
@@ -37,7 +37,7 @@ const info: CheckInfo = {
     "https://github.com/DataBiosphere/toil/issues/4246",
   ],
   reasons: {
-    GracePeriodExceeded: "the pod still runs after its grace period",
+    GracePeriodExceeded: "the pod is still running after its grace period",
     NodeLost: "the pod's node is lost",
   },
   kubectlReasons: ["Terminating", "Unknown", "FailedKillPod"],

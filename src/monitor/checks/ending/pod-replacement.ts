@@ -15,8 +15,8 @@ export const podReplacement: Check<Job> = {
     "With `podReplacementPolicy: Failed` or a `podFailurePolicy`, the Job creates a new pod only after the old one has terminated. The old pod's grace period is over, but the pod remains, so nothing runs.",
   remedy: [
     "Find out why the old pod does not terminate. Check its node first.",
-    "If the node is lost for good, delete the Node object or add the taint `node.kubernetes.io/out-of-service`.",
-    "Force the deletion of the pod only if none of its processes can still run: the policy prevents two pods at the same time.",
+    "If the node is lost for good, delete the Node object or add the `node.kubernetes.io/out-of-service` taint.",
+    "Force-delete the pod only if none of its processes can still be running, because the policy exists to keep two pods from running at once.",
   ],
   thresholds: warningAfter(5 * 60_000),
   sources: [

@@ -5,9 +5,9 @@ import { endingCheck } from "./failure-not-recorded.ts";
 export const successNotRecorded: Check<Job> = {
   id: "success-not-recorded",
   title: "Job success is not recorded",
-  description: "The Job has the condition `SuccessCriteriaMet` but never gets `Complete`.",
+  description: "The Job has the `SuccessCriteriaMet` condition but never gets `Complete`.",
   ...endingCheck({ interim: "SuccessCriteriaMet", terminal: "Complete", result: "succeeded" }),
   explanation:
-    "The Job has succeeded. The Job controller adds the condition `Complete` only after all pods have terminated and are counted. Until then, everything that waits for the Job continues to wait.",
+    "The Job has succeeded. The Job controller adds the `Complete` condition only after all pods have terminated and are counted. Until then, everything that waits for the Job continues to wait.",
   sources: ["https://github.com/kubernetes/kubernetes/blob/master/pkg/controller/job/job_controller.go"],
 };

@@ -46,7 +46,7 @@ const info: CheckInfo = {
   ],
   reasons: {
     JobFinished: "its pods keep their Job finalizer",
-    JobNotFound: "its Job was not found, but a finalizer keeps it",
+    JobNotFound: "its Job was not found, but a finalizer is holding it",
   },
   kubectlReasons: ["Terminating"],
 };
@@ -82,7 +82,7 @@ export const trackingFinalizerOrphanPod: Check<Pod> = {
     return {
       reason: "JobNotFound",
       ...since,
-      message: `Job ${oneLine(controllerOf(pod)?.name ?? "")} was not found, but its finalizer ${TRACKING_FINALIZER} keeps the deleted pod`,
+      message: `Job ${oneLine(controllerOf(pod)?.name ?? "")} was not found, but its finalizer ${TRACKING_FINALIZER} is holding the deleted pod`,
       evidence: [podLine(pod)],
       next: stepsFor(pod),
     };

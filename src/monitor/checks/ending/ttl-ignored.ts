@@ -11,7 +11,7 @@ export const ttlIgnored: Check<Job> = {
   detects: "The Job's TTL has expired, and the Job has no `deletionTimestamp`.",
   healthyCase: "The clocks of two machines differ by seconds, or the Job is deleted but kept by a finalizer.",
   explanation:
-    "The TTL controller does not run, has a long work queue, or is not allowed to delete the Job. Finished Jobs and their pods accumulate, which slows down everything that lists them.",
+    "The TTL controller is down, has a long work queue, or is not allowed to delete the Job. Finished Jobs and their pods accumulate, which slows down everything that lists them.",
   remedy: [
     "Check that kube-controller-manager has a leader, and that its `ttl-after-finished-controller` is enabled.",
     "Check that no webhook or policy rejects the deletion.",

@@ -21,15 +21,15 @@ const info: CheckInfo = {
   healthyCase:
     "The grace period ended less than a day ago, or the node is lost. `pod-not-terminating` reports both cases.",
   explanation:
-    "A process of the pod hangs in the kernel (state D), usually on a network file system that does not answer. It ignores all signals. Only a repair of what it waits for, or a restart of the node, ends it.",
+    "A process of the pod hangs in the kernel (state D), usually on a network file system that does not respond. It ignores all signals. It ends only when you fix what it's waiting for or restart the node.",
   remedy: [
     "On the node, look for processes of the pod in state D, and for the mount or device that they wait for.",
-    "Repair the mount, or unmount it by force.",
+    "Fix the mount, or force-unmount it.",
     "If that does not help, drain and restart the node.",
   ],
   thresholds: warningAfter(UNKILLABLE_AFTER_MS),
   sources: ["https://github.com/kubevirt/project-infra/issues/5070"],
-  reasons: { UnkillableProcess: "a process of the pod cannot be killed" },
+  reasons: { UnkillableProcess: "a process in the pod cannot be killed" },
   kubectlReasons: ["Terminating", "FailedKillPod"],
 };
 

@@ -6,8 +6,8 @@ import { kubectl, nameOf, quoted, warningAfter } from "../../findings/index.ts";
 export function missingJob(rules: OwnerRules): Check<OwnerObject> {
   return {
     id: "missing-job",
-    title: "Owner waits for a deleted Job",
-    description: "An owner waits for a Job that no longer exists.",
+    title: "Owner is waiting for a deleted Job",
+    description: "An owner is waiting for a Job that no longer exists.",
     detects: "The owner's status names an active Job that does not exist, and the owner does not change.",
     healthyCase:
       "The Job was deleted seconds ago. Owners that are paused, or whose `observedGeneration` is out of date, are not checked.",
@@ -24,7 +24,7 @@ export function missingJob(rules: OwnerRules): Check<OwnerObject> {
       "https://github.com/argoproj/argo-cd/issues/6880",
       "https://github.com/fluxcd/kustomize-controller/issues/373",
     ],
-    reasons: { ActiveJobNotFound: "it waits for a Job that no longer exists" },
+    reasons: { ActiveJobNotFound: "it is waiting for a Job that no longer exists" },
     evaluate(owner, cluster, now) {
       const active = ownerText(owner, rules.activeJob);
       if (active === undefined || isBehind(owner) || isPaused(owner)) return undefined;

@@ -42,7 +42,7 @@ export function nameConflict(rules: OwnerRules): Check<OwnerObject> {
     ],
     thresholds: warningAfter(WARNING_MS),
     sources: ["https://github.com/kubevela/terraform-controller/issues/84"],
-    reasons: { JobAlreadyExists: "an older Job has the name of the Job that it must create" },
+    reasons: { JobAlreadyExists: "an older Job already has the name that it needs" },
     kubectlReasons: ["AlreadyExists", "FailedCreate"],
     startsAt(owner) {
       const phase = phaseOf(owner, rules);

@@ -23,7 +23,7 @@ export function ownerDeletionBlocked(rules: OwnerRules): Check<OwnerObject> {
     description: "The owner cannot be deleted, because its destroy Job has not succeeded.",
     detects:
       "The owner has a `deletionTimestamp` and a finalizer, and its destroy Job has failed, does not exist, or cannot be created in a terminating namespace.",
-    healthyCase: "The destroy Job still runs.",
+    healthyCase: "The destroy Job is still running.",
     explanation:
       "The owner's controller removes its finalizer after a cleanup Job (the destroy Job) has deleted what the owner represents, such as cloud resources. That Job will not succeed without help, so the owner and everything that waits for its deletion remain.",
     remedy: [
@@ -116,7 +116,7 @@ function noDestroyJob(
   const found = namespace === undefined ? null : cluster.find(lookupResources.namespaces, { name: namespace });
   const terminating = sinceOf(found?.metadata.deletionTimestamp, "Namespace metadata.deletionTimestamp");
   if (!terminating) {
-    const message = `There is no destroy Job${running ? `, and ${nameOf("Job", running)} still runs` : ""}`;
+    const message = `There is no destroy Job${running ? `, and ${nameOf("Job", running)} is still running` : ""}`;
     return { ...deleted, reason: "DestroyJobNotFound", message, ...(running ? { job: running } : {}) };
   }
   const message = `Namespace ${quoted(namespace)} is terminating, so the destroy Job cannot be created`;

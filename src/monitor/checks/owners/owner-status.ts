@@ -49,7 +49,7 @@ export function ownerStatus(rules: OwnerRules): Check<OwnerObject> {
       ProgressingWithFailedJob: "it reports progress, but its newest Job has failed",
       ProgressingWithCompletedJob: "it reports progress, but its newest Job has completed",
       FailedWithCompletedJob: "it reports a failure, but its newest Job has completed",
-      ActiveJobFinished: "it waits for a Job that has finished",
+      ActiveJobFinished: "it is waiting for a Job that has finished",
       ConflictingConditions: "its conditions contradict each other",
     },
     evaluate(owner, cluster) {

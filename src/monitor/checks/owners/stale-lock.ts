@@ -38,8 +38,8 @@ const LEADER_THRESHOLDS = criticalAfter(30_000);
 
 const info: CheckInfo = {
   id: "stale-lock",
-  title: "Lock holder no longer runs",
-  description: "A lock belongs to a Job or pod that no longer runs, or a leader no longer renews its lease.",
+  title: "Lock holder is no longer running",
+  description: "A lock belongs to a Job or pod that is no longer running, or a leader no longer renews its lease.",
   detects:
     "The holder of a lock has finished, does not exist or started after the lock was acquired. Or a leader's lease has expired although the leader's pod runs.",
   healthyCase:
@@ -47,7 +47,7 @@ const info: CheckInfo = {
   explanation:
     "The holder stopped without releasing its lock, so everything that needs the lock waits or fails. Or a component has stopped renewing its lease, and no other replica has taken over. The component then runs, but does nothing.",
   remedy: [
-    "Check that the holder no longer runs: its Job, its pods and the user that the lock names.",
+    "Check that the holder is no longer running: its Job, its pods and the user that the lock names.",
     "Let the controller that owns the lease clear it. Many do so after the lease has expired.",
     "For Terraform state, use `terraform force-unlock` with the ID of the lock. Never edit the lease of a run that may still be in progress.",
     "If a leader does not renew its lease, restart its pods.",
@@ -116,7 +116,7 @@ function missingHolder(lease: DeepReadonly<Lease>, cluster: ClusterView, now: nu
     next: [
       readLease(lease),
       {
-        text: "Check that its holder no longer runs.",
+        text: "Check that its holder is no longer running.",
         command: kubectl(lease)`get job,pod ${lease.spec.holderIdentity ?? ""}`,
       },
     ],
@@ -223,7 +223,10 @@ export function staleLockOwner(rules: OwnerRules): Check<OwnerObject> {
         evidence: [quoted(lock.text)],
         next: [
           ownerEvents(owner, rules),
-          { text: "Check that the lock holder no longer runs.", command: kubectl(owner)`get pod ${lock.pod} -o wide` },
+          {
+            text: "Check that the lock holder is no longer running.",
+            command: kubectl(owner)`get pod ${lock.pod} -o wide`,
+          },
         ],
       };
     },

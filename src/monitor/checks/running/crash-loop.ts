@@ -63,11 +63,11 @@ export const crashLoop: Check<Job> = {
     "A later pod has succeeded. Or the new attempt has run for at least ten minutes, and at least twice as long " +
     "as the attempt that failed.",
   explanation:
-    "The container fails each time, and is started again. With `restartPolicy: OnFailure`, restarts count toward `backoffLimit`, but a high limit or a replaced pod lets the Job continue for hours or forever.",
+    "The container fails and restarts over and over. With `restartPolicy: OnFailure`, restarts count toward `backoffLimit`, but a high limit or a replaced pod lets the Job continue for hours or forever.",
   remedy: [
     "Read the log of the last crash.",
-    "Correct the image or the pod template where the Job comes from, and delete this Job.",
-    "Set a `backoffLimit` and an `activeDeadlineSeconds` that end such a Job.",
+    "Fix the image or the pod template where the Job is defined, and delete this Job.",
+    "Set a `backoffLimit` and an `activeDeadlineSeconds` so that the Job eventually fails.",
   ],
   alertsAs: "job-failed",
   alertState: "is failing",
@@ -83,7 +83,7 @@ export const crashLoop: Check<Job> = {
     CrashLoop: "its container keeps crashing",
     PodsFailing: "its pods keep failing",
     FailuresIgnored: "its pods keep failing, and its podFailurePolicy ignores that",
-    Retrying: "it has failed, and is tried again",
+    Retrying: "it failed and is being retried",
   },
   kubectlReasons: ["CrashLoopBackOff", "BackOff", "Error", "OOMKilled", "RunContainerError", "StartError", "Evicted"],
   evaluate(job, cluster, now) {
@@ -122,7 +122,7 @@ function crashingContainer(job: DeepReadonly<Job>, cluster: ClusterView, now: nu
   const message =
     first.restarts > 1
       ? `Container ${name} keeps crashing, with ${first.restarts} restarts${first.exit.exitCode ? `: it ${what}` : ""}`
-      : `Container ${name} ${first.exit.exitCode ? what : "has ended"}, and is started again`;
+      : `Container ${name} ${first.exit.exitCode ? what : "has ended"}, and is being restarted`;
   return {
     ...(isLoop(first) ? { reason: "CrashLoop" } : RETRYING),
     ...pickSince(first),

@@ -16,11 +16,11 @@ import { inGraceUntil, isFinishing, isSuspended } from "../../objects/index.ts";
 export const deadlineIgnored: Check<Job> = {
   id: "deadline-ignored",
   title: "Job runs past its deadline",
-  description: "The Job still runs after its `activeDeadlineSeconds`.",
+  description: "The Job is still running after its `activeDeadlineSeconds`.",
   detects: "`startTime` plus `activeDeadlineSeconds` is in the past, but the Job is neither failed nor failing.",
   healthyCase: "The Job is suspended, or its pods are within their grace period.",
   explanation:
-    "The Job controller enforces the deadline with a timer in memory. If it has lost the timer or does not run, the Job continues.",
+    "The Job controller enforces the deadline with a timer in memory. If it has lost the timer or is down, the Job continues.",
   remedy: [
     "Check that kube-controller-manager has a leader that renews its lease.",
     "Change the Job, for example by adding an annotation. The Job controller then checks the deadline.",
@@ -33,7 +33,7 @@ export const deadlineIgnored: Check<Job> = {
     "https://github.com/kubernetes/kubernetes/issues/105572",
     "https://github.com/kubernetes/kubernetes/issues/110239",
   ],
-  reasons: { DeadlineNotEnforced: "it still runs after its deadline" },
+  reasons: { DeadlineNotEnforced: "it is still running after its deadline" },
   startsAt(job, cluster, now) {
     const deadline = deadlineOf(job)?.sinceMs;
     return deadline === undefined || now < deadline ? deadline : inGraceUntil(cluster.podsOf(job.metadata.uid), now);

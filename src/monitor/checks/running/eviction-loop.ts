@@ -21,7 +21,7 @@ const FIRST_PODS_MS = 2 * 60_000;
 
 export const evictionLoop: Check<Job> = {
   id: "eviction-loop",
-  title: "Pods are evicted again and again",
+  title: "Pods keep being evicted",
   description: "The pods of a Job are evicted repeatedly, and its `podFailurePolicy` lets it start over each time.",
   detects:
     "The Job has a `podFailurePolicy`, and events show repeated evictions within an hour: three of one index, or three times as many as the Job has parallel pods.",
@@ -29,13 +29,13 @@ export const evictionLoop: Check<Job> = {
   explanation:
     "An ignored eviction does not count toward `backoffLimit`, so the Job does not fail, and its status does not show the eviction. Work without checkpoints never finishes if it takes longer than the time between two evictions.",
   remedy: [
-    "Read the events to see who evicts the pods.",
+    "Read the events to see what is evicting the pods.",
     'Protect the pods with the annotation `karpenter.sh/do-not-disrupt: "true"` or `cluster-autoscaler.kubernetes.io/safe-to-evict: "false"`, or with a higher priority.',
-    "Save checkpoints, so that a new pod continues the work.",
+    "Save checkpoints, so that a new pod can resume the work.",
   ],
   thresholds: infoAfter(0),
   sources: ["https://kubernetes.io/docs/tasks/job/pod-failure-policy/"],
-  reasons: { EvictedRepeatedly: "its pods are evicted again and again" },
+  reasons: { EvictedRepeatedly: "its pods keep being evicted" },
   evaluate(job, cluster, now) {
     if (now >= replacedMs(job, cluster) + WINDOW_MS) return undefined;
     const recent = evictionsOf(job, cluster.eventsOfRun(job) ?? [], now - WINDOW_MS);
@@ -53,11 +53,11 @@ export const evictionLoop: Check<Job> = {
       evidence: firstLines(evictions.map((event) => `Pod ${quoted(event.involvedObject?.name)}: ${eventLine(event)}`)),
       next: [
         {
-          text: "Read who evicts the pods.",
+          text: "Find out what is evicting the pods.",
           command: kubectl(job)`get events --field-selector reason=${identifier(latest.reason ?? "")}`,
         },
         protection(job, latest),
-        { text: "Save checkpoints, so that a new pod continues the work." },
+        { text: "Save checkpoints, so that a new pod can resume the work." },
       ],
     };
   },

@@ -15,7 +15,7 @@ import type { Check } from "../definition.ts";
 export const indexFailed: Check<Job> = {
   id: "index-failed",
   title: "Indexed Job cannot succeed",
-  description: "An index that the Job needs has failed for good, while other pods still run.",
+  description: "An index that the Job needs has failed permanently, while other pods still run.",
   detects:
     "`status.failedIndexes` is not empty, other pods are active, and no rule of the Job's `successPolicy` can still be met.",
   healthyCase: "The index has retries left, or the `successPolicy` does not need it.",
@@ -23,11 +23,11 @@ export const indexFailed: Check<Job> = {
     "An index that has reached `backoffLimitPerIndex` is never tried again. The Job fails only after all other indexes have ended. If their pods wait for the failed index, the Job runs forever.",
   remedy: [
     "Read the log of a pod of the failed index.",
-    "If the other indexes are of no use without it, delete the Job, and set `maxFailedIndexes: 0` where it comes from.",
+    "If the other indexes are of no use without it, delete the Job, and set `maxFailedIndexes: 0` where it is defined.",
   ],
   thresholds: warningAfter(5 * 60_000),
   sources: ["https://kubernetes.io/docs/concepts/workloads/controllers/job/#backoff-limit-per-index"],
-  reasons: { IndexFailed: "an index that it needs has failed for good" },
+  reasons: { IndexFailed: "an index that it needs has failed permanently" },
   evaluate(job, cluster, now) {
     if (!needsFailedIndex(job) || !job.status.active) return undefined;
     const indexes = job.status.failedIndexes ?? "";
@@ -46,8 +46,8 @@ export const indexFailed: Check<Job> = {
       ...described,
       reason: "IndexFailed",
       ...(ends.toSorted(bySince)[0] ?? cluster.unchangedSince(job, "failed index", "failed", now)),
-      headline: `Job ${oneLine(job.metadata.name)} cannot succeed: a required index has failed for good`,
-      message: `${failed} failed for good: ${described?.message ?? "no pod shows why"}`,
+      headline: `Job ${oneLine(job.metadata.name)} cannot succeed: a required index has failed permanently`,
+      message: `${failed} failed permanently: ${described?.message ?? "no pod shows why"}`,
       ...(described && { sharedText: described.message }),
       evidence: [`${nameOf("Job", job)}: failedIndexes "${quoted(indexes)}", active ${job.status.active ?? 0}`],
     };

@@ -22,20 +22,20 @@ const SURVIVED_MS = 10 * 60_000;
 
 export const jobRecreated: Check<Job> = {
   id: "job-recreated",
-  title: "Job is created again and again",
+  title: "Job keeps being recreated",
   description: "Something deletes the Job before it succeeds, and creates another one with the same name.",
   detects:
     "The Job is less than ten minutes old, and events show at least 5 earlier Jobs with the same name since a Job with that name last completed.",
   healthyCase: "The name is used again after each success.",
   explanation:
-    "Each Job looks young and healthy, but the work never finishes. Its creator may have a timeout that is too short, disagree with a webhook or another controller about the Job's spec, or replace each Job that fails.",
+    "Each Job looks new and healthy, but the work never finishes. Its creator may have a timeout that is too short, disagree with a webhook or another controller about the Job's spec, or replace each Job that fails.",
   remedy: [
-    "Read the events of all Jobs with this name, to see how long each has lived and whether it has failed.",
+    "Read the events of all Jobs with this name, to see how long each one lasted and whether it failed.",
     "Read the log of the controller that creates the Job, to see why it deletes it.",
   ],
   thresholds: warningAfter(10 * 60_000),
   sources: ["https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#uids"],
-  reasons: { RecreatedRepeatedly: "it is deleted and created again before it succeeds" },
+  reasons: { RecreatedRepeatedly: "it is deleted and recreated before it succeeds" },
   evaluate(job, cluster, now) {
     const untilMs = createdMs(job) + SURVIVED_MS;
     if (!(now < untilMs) || !hasFixedName(job) || !cluster.mayBeRecreated(job)) return undefined;
@@ -50,12 +50,12 @@ export const jobRecreated: Check<Job> = {
       ...pickSince(first),
       untilMs,
       ...failure,
-      message: failure?.message ?? "The Job is deleted and created again and again, and none has succeeded",
+      message: failure?.message ?? "The Job keeps being deleted and recreated, and has not succeeded",
       evidence: [`${nameOf("Job", job)}: events show ${predecessors.length} earlier Jobs with this name`],
       next: [
         ...(failure?.next ?? []),
         {
-          text: `Find out why ${owner ? `the controller of ${quoted(`${owner.kind} ${owner.name}`)}` : "its creator"} deletes the Job. The events show how long each has lived.`,
+          text: `Find out why ${owner ? `the controller of ${quoted(`${owner.kind} ${owner.name}`)}` : "its creator"} deletes the Job. The events show how long each one lasted.`,
           command: kubectl(
             job,
           )`get events --field-selector involvedObject.kind=Job,involvedObject.name=${name} --sort-by=.lastTimestamp`,
@@ -80,12 +80,12 @@ function whyFailed(
   const failed = predecessors.filter(({ failure }) => failure !== undefined);
   const last = failed.at(-1);
   if (!last || failed.length <= predecessors.length / 2) return undefined;
-  const message = `${failed.length} earlier Jobs with this name have failed and were replaced, the last with ${last.failure}`;
+  const message = `${failed.length} earlier Jobs with this name failed and were replaced, the last with ${last.failure}`;
   const crash = lastCrashIn(pods);
   if (crash) return { ...crash, message: `${message}. In this one, ${crash.what}` };
   const [pod] = pods;
   const text =
-    "The earlier logs were deleted with their pods. Read that of this attempt, and add --follow to see it fail.";
+    "The earlier logs were deleted with their pods. Read this attempt's log, and add --follow to see it fail.";
   const follow = pod ? [{ text, command: kubectl(pod)`logs ${pod.metadata.name} --all-containers --tail=50` }] : [];
   return { message, next: [...follow, KEEP_NEXT_LOG] };
 }

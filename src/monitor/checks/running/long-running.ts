@@ -43,7 +43,8 @@ const HOOK_LIMIT_MS = 60 * 60_000;
 export const longRunning: Check<Job> = {
   id: "long-running",
   title: "Job runs longer than usual",
-  description: "The Job runs much longer than earlier runs of the same work, or for many hours without any.",
+  description:
+    "The Job is taking much longer than earlier runs of the same work, or has run for many hours with no earlier run to compare.",
   detects:
     "The Job has a ready pod and no `activeDeadlineSeconds`. It has run for at least 15 minutes, and three times " +
     "as long as the usual duration. The usual duration is the 95th percentile of earlier successful runs. For " +
@@ -55,10 +56,11 @@ export const longRunning: Check<Job> = {
     "run, the limit is 12 hours, or one hour for a hook of Helm or Argo CD. It begins again with each pod that " +
     "succeeds, and a threshold replaces it. That finding changes `--exit-code` only for a hook, or if it is critical.",
   healthyCase: "This run has more work than usual, or the Job is meant to run that long.",
-  explanation: "The pods run without a visible problem, but for unusually long. The process hangs, or has much work.",
+  explanation:
+    "The pods show no problem, but have been running unusually long. The process is either stuck or has a lot of work.",
   remedy: [
     "Check the pod's log and CPU usage for progress.",
-    "If the process hangs, delete the pod. The Job creates another one.",
+    "If the process is stuck, delete the pod. The Job creates another one.",
     "Set an `activeDeadlineSeconds` that fits the usual duration.",
   ],
   alertState: "has been running unusually long",
@@ -69,7 +71,7 @@ export const longRunning: Check<Job> = {
     "warning after 12h, or 1h for a hook",
   sources: ["https://github.com/samber/awesome-prometheus-alerts/issues/157"],
   reasons: {
-    LongerThanUsual: "it runs much longer than earlier runs",
+    LongerThanUsual: "it is taking much longer than earlier runs",
     RunsLong: "it has run for over 12 hours, or longer than its threshold",
     HookRunsLong: "it is a hook that has run for over an hour",
   },
@@ -98,8 +100,8 @@ export const longRunning: Check<Job> = {
       reason: "LongerThanUsual",
       ...since,
       thresholds: history.thresholds,
-      headline: `Job ${oneLine(job.metadata.name)} runs much longer than earlier runs`,
-      message: `The Job still runs, but earlier runs of ${oneLine(owner ? `${owner.kind} ${owner.name}` : `${namePrefixOf(job)}*`)} finished within ${usual}${crash ? `. It has started over, because ${crash.what}` : ""}`,
+      headline: `Job ${oneLine(job.metadata.name)} is taking much longer than earlier runs`,
+      message: `The Job is still running, but earlier runs of ${oneLine(owner ? `${owner.kind} ${owner.name}` : `${namePrefixOf(job)}*`)} finished within ${usual}${crash ? `. It has started over, because ${crash.what}` : ""}`,
       evidence: [
         `${nameOf("Job", job)}: startTime ${oneLine(startTime)}, active ${active}, ready ${ready}`,
         `${pluralize(history.runs, "earlier run")}: 95th percentile ${usual}`,
@@ -155,7 +157,7 @@ function firstRunFinding(
     thresholds: warningAfter(limitOf(job)),
     isNormalWhileYoung: true,
     headline: `Job ${oneLine(job.metadata.name)} ${hasRun}`,
-    message: `The ${isHook(job) ? "hook" : "Job"} ${hasRun}, and no earlier run shows what is usual`,
+    message: `The ${isHook(job) ? "hook" : "Job"} ${hasRun}, and there is no earlier run to compare`,
     evidence: [
       `${nameOf("Job", job)}: startTime ${oneLine(startTime)}, active ${active}, ready ${ready}, succeeded ${succeeded}`,
     ],

@@ -35,7 +35,7 @@ export const sidecarNotExiting: Check<Job> = {
   id: "sidecar-not-exiting",
   title: "Sidecar keeps the Job running",
   description: "The main container has finished, but a sidecar keeps the pod running.",
-  detects: "One container of a pod has exited and does not restart, and another one still runs.",
+  detects: "One container of a pod has exited and does not restart, and another one is still running.",
   healthyCase:
     "The sidecar is native (an init container with `restartPolicy: Always`) and does not keep the pod running, or it exits within minutes. Or the first container in the pod's spec still runs, and its name has no word such as `proxy` or `agent`. That container is then probably the main container.",
   explanation:
@@ -43,7 +43,7 @@ export const sidecarNotExiting: Check<Job> = {
   remedy: [
     "Make the sidecar native: an init container with `restartPolicy: Always`.",
     "Or stop it when the work is done. Service meshes have an endpoint for that.",
-    "Neither delete the pod nor kill the sidecar: unless it exits with code 0, the pod fails and the Job repeats the work.",
+    "Don't delete the pod or kill the sidecar: unless it exits with code 0, the pod fails and the Job repeats the work.",
   ],
   thresholds: warningAfter(5 * 60_000),
   severity: "warning after 5m. `ContainerRunning` is info after 1h",
@@ -53,8 +53,8 @@ export const sidecarNotExiting: Check<Job> = {
     "https://github.com/istio/istio/issues/51883",
   ],
   reasons: {
-    SidecarRunning: "its main container has finished, but a sidecar still runs",
-    ContainerRunning: "one container has finished, and its first one still runs",
+    SidecarRunning: "its main container has finished, but a sidecar is still running",
+    ContainerRunning: "one container has finished, but its first one is still running",
     ContainerFailed: "a container has failed, but another one keeps its pod running",
   },
   kubectlReasons: ["NotReady"],
@@ -77,7 +77,7 @@ export const sidecarNotExiting: Check<Job> = {
     };
     const facts = {
       ...pickSince(first),
-      message: `Container ${ended}, but ${join(first.running)} still runs`,
+      message: `Container ${ended}, but ${join(first.running)} is still running`,
       evidence: firstLines(
         pods.map((one) => `${nameOf("Pod", one.pod)}: finished ${join(one.finished)}; running ${join(one.running)}`),
       ),
@@ -102,7 +102,7 @@ export const sidecarNotExiting: Check<Job> = {
         },
         readLog,
         {
-          text: `To end this run, let the sidecar exit with code 0, such as through its endpoint to quit. Any other code fails the pod${unitOf({ pod }) === "Job" ? ", and the Job repeats the work" : ""}.`,
+          text: `To end this run, let the sidecar exit with code 0, for example through its quit endpoint. Any other code fails the pod${unitOf({ pod }) === "Job" ? ", and the Job repeats the work" : ""}.`,
         },
       ],
       ...(explanation?.log && { log: explanation.log }),

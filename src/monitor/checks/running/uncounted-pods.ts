@@ -11,7 +11,7 @@ export const uncountedPods: Check<Job> = {
   detects: "`status.uncountedTerminatedPods` is not empty and does not change.",
   healthyCase: "In a large Job, the list is never empty, but it changes with every update of the status.",
   explanation:
-    "The Job controller first lists finished pods as uncounted, then removes their finalizers, and then adds them to the counters. If the list does not change, one of these updates fails each time, or the controller does not run. The Job cannot finish before its pods are counted.",
+    "The Job controller first lists finished pods as uncounted, then removes their finalizers, and then adds them to the counters. If the list does not change, one of these updates fails each time, or the controller is down. The Job cannot finish before its pods are counted.",
   remedy: [
     "Read the log of kube-controller-manager for this Job: it contains the error of each attempt.",
     "Check that no webhook or policy rejects updates of pods or of the Job's status.",

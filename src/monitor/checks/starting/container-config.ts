@@ -25,9 +25,9 @@ export const containerConfig: Check<Job> = {
     "The pod refers to a ConfigMap, Secret or key that does not exist, or the container runtime rejects the container's settings. The kubelet retries forever. A pod that never starts does not count toward `backoffLimit`, so a Job without a deadline never fails.",
   remedy: [
     "Read the message: it names what is missing.",
-    "Create it in the pod's namespace. The kubelet retries without help.",
+    "Create it in the pod's namespace. The kubelet retries on its own.",
     "With `runAsNonRoot`, set a numeric `runAsUser` other than 0.",
-    "If the reference is wrong, correct it where the Job comes from, and delete this Job: its template cannot change.",
+    "If the reference is wrong, fix it where the Job is defined, and delete this Job, because its template cannot change.",
   ],
   thresholds: warningAfter(5 * 60_000),
   sources: [

@@ -33,12 +33,12 @@ export const imagePull: Check<Job> = {
   description: "The kubelet cannot pull a container image.",
   detects:
     "A container waits with `ErrImagePull`, `ImagePullBackOff`, `ImageInspectError`, `InvalidImageName` or `ErrImageNeverPull`.",
-  healthyCase: "The first pull of a large image takes long. The container then waits with `ContainerCreating`.",
+  healthyCase: "The first pull of a large image is slow. The container then waits with `ContainerCreating`.",
   explanation:
-    "The image does not exist, the pod is not allowed to pull it, or the registry does not answer. The kubelet retries forever. A pod that never starts does not count toward `backoffLimit`, so a Job without a deadline never fails.",
+    "The image does not exist, the pod is not allowed to pull it, or the registry does not respond. The kubelet retries forever. A pod that never starts does not count toward `backoffLimit`, so a Job without a deadline never fails.",
   remedy: [
     "Read the pull error in the pod's events.",
-    "Correct the image or the pull secret where the Job comes from, such as its CronJob.",
+    "Correct the image or the pull secret where the Job is defined, such as in its CronJob.",
     "Delete the Job if its owner creates a new one: the template of an existing Job cannot change.",
   ],
   thresholds: warningAfter(10 * 60_000),

@@ -48,7 +48,7 @@ export const initContainer: Check<Job> = {
   remedy: [
     "Read the log of the init container.",
     "Check that what it waits for, such as a database or a migration, is available.",
-    "Set an `activeDeadlineSeconds` that ends such a Job.",
+    "Set an `activeDeadlineSeconds` so that the Job eventually fails.",
   ],
   thresholds: warningAfter(15 * 60_000),
   sources: ["https://github.com/y-scope/clp/issues/2043", "https://github.com/argoproj/argo-workflows/issues/14495"],
@@ -82,7 +82,7 @@ export const initContainer: Check<Job> = {
       ...pickSince(first),
       message: `${PROBLEMS[first.reason](oneLine(container))}${what && `: it ${what}`}`,
       ...(first.reason === "InitContainerRunning" && {
-        headline: `${unitOf({ pod: first.pod }) === "Job" ? "Job" : "Pod"} ${oneLine(job.metadata.name)} still waits for its init container`,
+        headline: `${unitOf({ pod: first.pod }) === "Job" ? "Job" : "Pod"} ${oneLine(job.metadata.name)} is still waiting for its init container`,
       }),
       pods: blocked.map(({ pod }) => pod),
       evidence: firstLines(blocked.map(({ line }) => line)),
@@ -111,7 +111,7 @@ const PROBLEMS = {
   InitContainerCrashLoop: (name: string): string => `Init container ${name} keeps crashing`,
   InitContainerRunning: (name: string): string => `Init container ${name} has not completed`,
   SidecarNotStarted: (name: string): string =>
-    `The main containers wait for sidecar ${name}, which does not count as started`,
+    `The main containers are waiting for sidecar ${name}, which does not count as started`,
 };
 
 interface BlockedPod extends Since {

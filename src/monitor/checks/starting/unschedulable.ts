@@ -28,8 +28,8 @@ export const unschedulable: Check<Job> = {
   explanation:
     "Every node lacks free CPU or memory, has a taint, or does not match the pod's selectors. The pod waits until a node fits. A pod that never starts does not count toward `backoffLimit`, so a Job without a deadline never fails.",
   remedy: [
-    "Read the scheduler's message: it counts the nodes by the reason why they do not fit. If the message does not name the taints, the finding adds the taints of the nodes.",
-    "Free or add nodes, or correct the requests, selectors or tolerations where the Job comes from.",
+    "Read the scheduler's message: it says how many nodes were ruled out for each reason. If the message does not name the taints, the finding adds the taints of the nodes.",
+    "Free or add nodes, or correct the requests, selectors or tolerations where the Job is defined.",
     "If the message names volumes, compare the pod's claims with the PersistentVolumes and their zones.",
     "If an autoscaler should have added a node, read its events and its status.",
   ],

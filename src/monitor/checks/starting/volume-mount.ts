@@ -42,7 +42,7 @@ export const volumeMount: Check<Job> = {
   remedy: [
     "Read the event: it names the volume and the error.",
     "If a claim is not bound, check its events, its storage class and whether the provisioner runs.",
-    "If a disk is attached to another node that is lost, add the taint `node.kubernetes.io/out-of-service` to that node.",
+    "If a disk is attached to another node that is lost, add the `node.kubernetes.io/out-of-service` taint to that node.",
   ],
   thresholds: warningAfter(15 * 60_000),
   sources: [
@@ -75,7 +75,7 @@ function unboundClaim(job: DeepReadonly<Job>, cluster: ClusterView): RawFinding 
   return {
     reason,
     ...pickSince(first),
-    message: `The pod waits for a volume claim: ${message}`,
+    message: `The pod is waiting for a volume claim: ${message}`,
     pods: waiting.map(({ pod }) => pod),
     evidence: [`${nameOf("Pod", first.pod)}: PodScheduled=False, ${message}`],
     next: withHookOrder(job, message, [

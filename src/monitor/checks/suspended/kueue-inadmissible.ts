@@ -26,13 +26,13 @@ export const kueueInadmissible: Check<Job> = {
   healthyCase:
     "Other Workloads use the quota of at least one flavor that fits. Or the Workload has no status because it is behind the head of a `StrictFIFO` queue. The Job is then listed as queued.",
   explanation:
-    "Kueue cannot admit the Job's Workload, and keeps it pending without a time limit. Free quota does not help: someone must change the queue, the Workload or the Job. A Workload that is missing or has no status means that Kueue does not run, receives no events, or ignores the Job.",
+    "Kueue cannot admit the Job's Workload, and keeps it pending without a time limit. Free quota does not help: someone must change the queue, the Workload or the Job. A Workload that is missing or has no status means that Kueue is down, isn't receiving events, or is ignoring the Job.",
   remedy: [
-    "Create the missing queue, or correct the label `kueue.x-k8s.io/queue-name`. The `Active` condition of an inactive queue says why it is inactive.",
+    "Create the missing queue, or correct the `kueue.x-k8s.io/queue-name` label. The `Active` condition of an inactive queue says why it is inactive.",
     "If no flavor fits, change the Job's requests, node selector or tolerations, or add the quota to the ClusterQueue.",
     "If the Workload is deactivated, fix the cause in its `Evicted` condition and set `spec.active` to true, or delete the Job.",
-    "If there is no Workload, check that Kueue runs and manages Jobs in this namespace.",
-    "If the Workload has no status, check that Kueue runs, and whether `waitForPodsReady` blocks all admissions.",
+    "If there is no Workload, check that Kueue is running and manages Jobs in this namespace.",
+    "If the Workload has no status, check that Kueue is running, and whether `waitForPodsReady` blocks all admissions.",
   ],
   thresholds: warningAfter(5 * 60_000),
   severity: "warning after 5m, or after 2m for `WorkloadMissing` and `WorkloadIgnored`",
@@ -43,7 +43,7 @@ export const kueueInadmissible: Check<Job> = {
   reasons: {
     QueueNotFound: "its queue does not exist",
     QueueInactive: "its queue is inactive",
-    ExceedsMaxQuota: "it requests more than its queue can ever give",
+    ExceedsMaxQuota: "it requests more than its queue can ever provide",
     NoMatchingFlavor: "no flavor of its queue fits it",
     Misconfigured: "its queue does not accept it",
     Deactivated: "its Workload is deactivated",
@@ -126,7 +126,7 @@ function queueObstacle(
   const isLocal = kind === "LocalQueue";
   return {
     reason: missing ? "QueueNotFound" : "QueueInactive",
-    ...(isLocal && queue === "" && { message: "Kueue cannot admit the Job: it names no LocalQueue that exists" }),
+    ...(isLocal && queue === "" && { message: "Kueue cannot admit the Job: it does not name an existing LocalQueue" }),
     cause: oneLine(isLocal ? `localqueue ${namespace}/${queue || "(none)"}` : `clusterqueue ${queue}`),
     step: queueStep(isLocal ? namespace : undefined, missing ? undefined : queue),
   };
@@ -137,7 +137,7 @@ function queueStep(namespace: string | undefined, name: string | undefined): Nex
   const kubectl = namespace === undefined ? "kubectl" : shell`kubectl -n ${namespace}`;
   const resource = namespace === undefined ? "clusterqueue" : "localqueue";
   if (name === undefined) return { text: "Check which queues exist.", command: `${kubectl} get ${resource}s` };
-  return { text: "Read why the queue is inactive.", command: `${kubectl} ${shell`describe ${resource} ${name}`}` };
+  return { text: "Find out why the queue is inactive.", command: `${kubectl} ${shell`describe ${resource} ${name}`}` };
 }
 
 type FlavorMisfit = "ExceedsMaxQuota" | "NoMatchingFlavor";

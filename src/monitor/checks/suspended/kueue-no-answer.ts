@@ -42,7 +42,7 @@ export function kueueNoAnswer(job: DeepReadonly<Job>, cluster: ClusterView, now:
   return {
     reason: "WorkloadIgnored",
     ...since,
-    message: "Kueue does not answer: it has not tried to admit the Job, although no other Workload is ahead of it",
+    message: "Kueue is not responding: it has not tried to admit the Job, although no other Workload is ahead of it",
     evidence: [`${nameOf("Workload", workload)}: status {}`, ...queues],
     next: [...kueueSteps, describeObject(WORKLOADS, workload, "Check the Workload.")],
     ...NO_ANSWER,
@@ -60,7 +60,7 @@ function missingWorkload(job: DeepReadonly<Job>, { sinceMs, sinceSource, queue }
     reason: "WorkloadMissing",
     sinceMs,
     sinceSource,
-    message: "Kueue does not answer: it has not created a Workload for the Job",
+    message: "Kueue is not responding: it has not created a Workload for the Job",
     evidence: [`${nameOf("Job", job)}: spec.suspend true, queue ${quoted(queue)}, no Workload`],
     next: [...kueueSteps, readEvents("Job", job)],
     ...NO_ANSWER,

@@ -33,7 +33,7 @@ export const kueueQuotaLeak: Check<KueueWorkload> = {
     "Kueue has missed the end of the Job, or a finalizer keeps the Workload. Other Jobs wait for the quota, although it is not used.",
   remedy: [
     "Delete the Workload. This releases its quota.",
-    "If the Workload remains, check its finalizers and whether kueue-controller-manager runs.",
+    "If the Workload remains, check its finalizers and whether kueue-controller-manager is running.",
   ],
   thresholds: warningAfter(15 * 60_000),
   sources: [

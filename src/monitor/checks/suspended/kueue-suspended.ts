@@ -20,7 +20,7 @@ export const kueueSuspended: Check<Job> = {
     "The Job's Workload has the condition `Admitted` but not `Finished`, and `spec.suspend` is true. Or a pod with such a Workload still has Kueue's admission gate.",
   healthyCase: "The Job was admitted seconds ago, or its Workload is still queued.",
   explanation:
-    "Kueue has reserved quota for the Job, but has not set `spec.suspend` to false. Kueue's Job controller does not run, fails, or is not allowed to update the Job. Meanwhile the quota is not used.",
+    "Kueue has reserved quota for the Job, but has not set `spec.suspend` to false. Kueue's Job controller is down, is failing, or is not allowed to update the Job. Meanwhile the quota is not used.",
   remedy: [
     "Read the log of kueue-controller-manager for this Job.",
     "Check that no webhook or policy rejects updates of the Job.",

@@ -27,7 +27,7 @@ const info: CheckInfo = {
     "A suspended Job or its owner, such as a JobSet, has a Kueue queue label or a Workload that is not admitted. Or all its unfinished pods have Kueue's admission gate. Or a condition of an owner names what it waits for.",
   healthyCase: "This is a healthy case: the object waits by design. It is listed as queued and never counted as stuck.",
   explanation:
-    "The object continues without help when its turn comes. If the wait is too long, check what the object waits for. Stalewatch reads Kueue's Workloads as `v1beta2`, or else as `v1beta1`.",
+    "The object continues on its own when its turn comes. If the wait is too long, check what the object waits for. Stalewatch reads Kueue's Workloads as `v1beta2`, or else as `v1beta1`.",
   remedy: [
     "Read the `QuotaReserved` condition of the Workload: it says why there is no quota yet.",
     "If the Job waits longer than usual, check what uses the quota of its ClusterQueue.",
@@ -35,7 +35,7 @@ const info: CheckInfo = {
   ],
   thresholds: infoAfter(0),
   sources: ["https://kueue.sigs.k8s.io/docs/concepts/workload/"],
-  reasons: { Queued: "it waits for quota", Waiting: "it waits for a lease or a dependency" },
+  reasons: { Queued: "it is waiting for quota", Waiting: "it is waiting for a lease or a dependency" },
 };
 
 export const queued: Check<Job> = {
@@ -49,7 +49,7 @@ export const queued: Check<Job> = {
     return {
       reason: "Queued",
       ...since,
-      message: `The Job waits ${held === "owner" ? "with its owner " : ""}in ${where} for ${workload ? missingAdmission(workload) : "admission"}`,
+      message: `The Job is waiting ${held === "owner" ? "with its owner " : ""}in ${where} for ${workload ? missingAdmission(workload) : "admission"}`,
       evidence: [
         workload ? workloadLine(workload) : `${nameOf("Job", job)}: ${state}, queue ${oneLine(queue ?? "not set")}`,
       ],
@@ -100,7 +100,7 @@ export function queuedOwner(rules: OwnerRules): Check<OwnerObject> {
       return {
         reason: "Waiting",
         ...since,
-        message: `The owner waits (${quoted(wait.reason)}), and checks again after ${quoted(wait.interval)}`,
+        message: `The owner is waiting (${quoted(wait.reason)}), and checks again after ${quoted(wait.interval)}`,
         evidence: [`${quoted(type)}=${quoted(status)} (${quoted(wait.reason)}): ${quoted(message)}`],
         next: [ownerEvents(owner, rules)],
         state: "queued",

@@ -19,7 +19,7 @@ export const suspended: Check<Job> = {
     "`spec.suspend` has been true for a day, and neither the Job nor its owner waits in Kueue. Or an event shows that Kueue has suspended the Job of an owner, and no queue or Workload is known.",
   healthyCase: "The Job waits in Kueue. It is then listed as queued.",
   explanation:
-    "A user or a program suspended the Job, or created it suspended, and has not resumed it. That may be intended, so the finding is only `info`. Kueue also suspends a Job if Kueue assumes that it manages the Job's owner. If that owner has no Workload, Kueue never resumes the Job.",
+    "A user or a tool suspended the Job, or created it suspended, and has not resumed it. That may be intended, so the finding is only `info`. Kueue also suspends a Job if Kueue assumes that it manages the Job's owner. If that owner has no Workload, Kueue never resumes the Job.",
   remedy: [
     "Ask the Job's owner whether it is still needed.",
     "Set `spec.suspend` to false to resume it, or delete it.",
@@ -31,7 +31,7 @@ export const suspended: Check<Job> = {
     "https://github.com/kubernetes/kube-state-metrics/issues/2511",
     "https://github.com/giantswarm/prometheus-rules",
   ],
-  reasons: { Suspended: "it is suspended", SuspendedByKueue: "Kueue has suspended it, and no queue will resume it" },
+  reasons: { Suspended: "it is suspended", SuspendedByKueue: "Kueue suspended it, and no queue will resume it" },
   kubectlReasons: ["JobSuspended"],
   evaluate(job, cluster, now) {
     const byKueue = suspendedByKueue(job, cluster, now);
@@ -74,7 +74,7 @@ function suspendedByKueue(job: DeepReadonly<Job>, cluster: ClusterView, now: num
     sinceMs,
     sinceSource,
     thresholds: warningAfter(10 * 60_000),
-    message: `Kueue has suspended the Job, and no queue or Workload of ${parent} is known that would resume it`,
+    message: `Kueue suspended the Job, and ${parent} has no known queue or Workload to resume it`,
     evidence: [`${nameOf("Job", job)}: spec.suspend true, no queue`, eventLine(event)],
     next: [
       {

@@ -35,10 +35,10 @@ export const admissionDenied: Check<Job> = {
     "The Job lacks some or all of its pods, and its `FailedCreate` events name a webhook, a policy or another admission rule.",
   healthyCase: "A webhook restarts, and the next attempt of the Job controller succeeds.",
   explanation:
-    "The API server rejects the Job's pods. A webhook that does not answer blocks every object that it must admit; a webhook or policy that rejects a pod affects only this Job. The Job controller retries forever, and rejected pods do not count toward `backoffLimit`. A rejection is reported until a pod is created. If the request fails instead, for example because a webhook times out, this check reports the failure for 15 minutes after its last event. After that, `no-pods` reports the Job.",
+    "The API server rejects the Job's pods. A webhook that does not respond blocks every object that it must admit; a webhook or policy that rejects a pod affects only this Job. The Job controller retries forever, and rejected pods do not count toward `backoffLimit`. A rejection is reported until a pod is created. If the request fails instead, for example because a webhook times out, this check reports the failure for 15 minutes after its last event. After that, `no-pods` reports the Job.",
   remedy: [
-    "If a webhook does not answer, check that its Service has endpoints and that its certificate is valid.",
-    "If the pod is rejected, read the event and correct the pod template where it comes from, such as the CronJob.",
+    "If a webhook does not respond, check that its Service has endpoints and that its certificate is valid.",
+    "If the pod is rejected, read the event and fix the pod template where it is defined, such as in the CronJob.",
     "Delete the Job if its owner creates a new one: the template of an existing Job cannot change.",
   ],
   thresholds: WEBHOOK_FAILED,
@@ -50,7 +50,7 @@ export const admissionDenied: Check<Job> = {
     "https://github.com/hjacobs/kube-job-cleaner/pull/9",
   ],
   reasons: {
-    WebhookFailed: "an admission webhook does not answer",
+    WebhookFailed: "an admission webhook does not respond",
     WebhookDenied: "an admission webhook rejects its pods",
     PolicyDenied: "an admission policy rejects its pods",
     PodSecurityDenied: "Pod Security rejects its pods",
@@ -90,7 +90,7 @@ function describeDenial({ by, name, words }: PodRejection, job: DeepReadonly<Job
   switch (by) {
     case "webhookFailed":
       if (words.includes("x509: ")) {
-        const problem = "the certificate of an admission webhook is not trusted";
+        const problem = "an admission webhook's certificate is not trusted";
         return {
           reason: "WebhookFailed",
           problem,
@@ -98,7 +98,7 @@ function describeDenial({ by, name, words }: PodRejection, job: DeepReadonly<Job
           cause,
         };
       }
-      return { reason: "WebhookFailed", message: `Webhook ${printed} does not answer`, cause };
+      return { reason: "WebhookFailed", message: `Webhook ${printed} does not respond`, cause };
     case "webhookDenied":
       return { reason: "WebhookDenied", message: `Webhook ${printed} rejects the pods`, cause, suspect: cause };
     case "policy":

@@ -6,7 +6,7 @@ import { latestOf, nameOf, printObject, quoted, readEvents, type Since, warningA
 export const indexesBlocked: Check<Job> = {
   id: "indexes-blocked",
   title: "Indexed Job makes no progress",
-  description: "An Indexed Job has failed indexes and creates no pods for the remaining ones.",
+  description: "An Indexed Job has failed indexes and isn't creating pods for the remaining ones.",
   detects: "Some indexes have failed, others remain, and no pod runs.",
   healthyCase: "Pods of other indexes still run. The Job completes or fails after the last one.",
   explanation:

@@ -8,9 +8,9 @@ export const jobIgnored: Check<Job> = {
   title: "Job has not started",
   description: "The Job controller has not started the Job: its status is empty.",
   detects: "The Job's status is empty, and it has no pods.",
-  healthyCase: "The Job is younger than a minute, is suspended, or has another controller in `spec.managedBy`.",
+  healthyCase: "The Job is less than a minute old, is suspended, or has another controller in `spec.managedBy`.",
   explanation:
-    "The Job controller sets `status.startTime` when it first reconciles a Job. If the status stays empty, kube-controller-manager does not run, has no leader, or has a long work queue.",
+    "The Job controller sets `status.startTime` when it first reconciles a Job. If the status stays empty, kube-controller-manager is down, has no leader, or has a long work queue.",
   remedy: [
     "Check that kube-controller-manager has a leader that renews its lease.",
     "Read its log for errors of the Job controller.",

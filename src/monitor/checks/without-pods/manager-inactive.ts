@@ -6,15 +6,15 @@ import { createdSince, hasEmptyStatus, isManagedElsewhere } from "../../objects/
 
 export const managerInactive: Check<Job> = {
   id: "manager-inactive",
-  title: "Job's controller does not respond",
+  title: "Job's controller is not responding",
   description: "`spec.managedBy` names a controller that never updates the Job's status.",
   detects: "`spec.managedBy` names another controller, the Job's status is empty, and it has no pods.",
   healthyCase: "The Job runs in another cluster, and its status changes. Or the Job is suspended and waits in Kueue.",
   explanation:
-    "`spec.managedBy` makes the built-in Job controller ignore the Job, without an event or a condition. The named controller does not run or is not installed, or the name has a typo.",
+    "`spec.managedBy` makes the built-in Job controller ignore the Job, without an event or a condition. The named controller is down or not installed, or the name has a typo.",
   remedy: [
     "Compare the value with the documentation of the controller.",
-    "Check that the controller is installed and runs.",
+    "Check that the controller is installed and running.",
     "If the value is wrong, delete the Job and create it again: the field is immutable.",
   ],
   thresholds: warningAfter(10 * 60_000),
@@ -35,7 +35,7 @@ export const managerInactive: Check<Job> = {
       evidence: [`${nameOf("Job", job)}: spec.managedBy ${manager}, status {}, 0 pods`],
       next: [
         printObject("job", job, "Check the name of the controller.", ".spec.managedBy"),
-        { text: "Check that the controller runs.", command: "kubectl get deployments -A" },
+        { text: "Check that the controller is running.", command: "kubectl get deployments -A" },
       ],
       cause: `manager ${manager}`,
     };

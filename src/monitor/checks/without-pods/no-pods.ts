@@ -36,7 +36,7 @@ const GRACE_MS = 10 * 60_000;
 export const noPods: Check<Job> = {
   id: "no-pods",
   title: "Job has no pods",
-  description: "The Job has started, but its controller creates no pods.",
+  description: "The Job has started, but its controller isn't creating pods.",
   detects: "The Job has started and needs pods, but has none, and no recent event shows an attempt to create one.",
   healthyCase:
     "The Job controller waits up to ten minutes after a failed pod. The age counts from the end of this backoff.",
@@ -69,7 +69,7 @@ export const noPods: Check<Job> = {
       ...since,
       message: attempts
         ? "The Job needs a pod, but no event shows an attempt to create one"
-        : "The Job needs a pod but has none, and its events are not known",
+        : "The Job needs a pod but has none, and its events are unknown",
       evidence: [
         `${nameOf("Job", job)}: startTime ${oneLine(startTime)}, active 0, succeeded ${succeeded} of ${job.spec.completions ?? "any"}, failed ${failed}, ${pods.length} finished pods`,
       ],

@@ -25,7 +25,7 @@ export const quotaExceeded: Check<Job> = {
   remedy: [
     "Compare the quota's limits with its current usage.",
     "Delete unused objects, or raise the quota.",
-    "If the quota requires requests or limits that the pod does not have, add them where the Job comes from.",
+    "If the quota requires requests or limits that the pod does not have, add them where the Job is defined.",
   ],
   thresholds: warningAfter(WARNING_MS),
   severity:

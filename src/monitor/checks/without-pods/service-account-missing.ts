@@ -21,7 +21,7 @@ export const serviceAccountMissing: Check<Job> = {
   explanation:
     "The API server rejects each pod. The Job controller retries forever, and rejected pods do not count toward `backoffLimit`.",
   remedy: [
-    "Create the ServiceAccount, or correct its name where the Job comes from.",
+    "Create the ServiceAccount, or correct its name where the Job is defined.",
     "If a chart or an operator should have created it, check why that failed.",
   ],
   thresholds: warningAfter(2 * 60_000),

@@ -27,19 +27,20 @@ function adviceFor(report: RefusalReport<RbacDenial>, process: ControllerProcess
   const { refusal, source } = report;
   // A report from RBAC needs no proof of the account: the role that would prove it is the one that is lost.
   const doubt = source === "roles" ? undefined : doubtAboutAccount(report, process);
-  if (doubt !== undefined) return { report, gives: "nothing", steps: [{ text: `Grant nothing yet: ${doubt}.` }] };
+  if (doubt !== undefined)
+    return { report, gives: "nothing", steps: [{ text: `Don't grant anything yet: ${doubt}.` }] };
   const { group, resource, namespace } = refusal;
   const verbs = source === "roles" ? WRITE_VERBS : neededVerbs(refusal);
   const rule = `{apiGroups: ${yamlList([group])}, resources: ${yamlList([resource])}, verbs: ${yamlList(verbs)}}`;
   const objection = dangerOf(refusal) ?? doubtAboutScope(report);
   if (objection !== undefined) {
-    const text = `Restore this rule only if the program's own manifests have it: ${rule}. Be careful: ${objection}.`;
+    const text = `Restore this rule only if the operator's own manifests have it: ${rule}. Be careful: ${objection}.`;
     return { report, gives: "rule", steps: [{ text }] };
   }
   const [home = "", name = ""] = refusal.account.split("/");
   const account = { metadata: { namespace: home, name, uid: "", resourceVersion: "" } };
   const steps = [
-    { text: `Add this rule to its role, where that comes from: ${rule}.` },
+    { text: `Add this rule to the manifest of its role: ${rule}.` },
     changes.grantPermission(account, { verbs, resource: kubectlNameOf(refusal), namespace }),
   ];
   return { report, gives: "command", steps };

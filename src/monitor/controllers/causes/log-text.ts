@@ -16,23 +16,23 @@ const TOKEN_STEP =
 const OBSTACLES: Readonly<Record<NonNullable<ClientError["obstacle"]>, ObstacleAdvice>> = {
   unauthorized: { why: ", because the API server does not accept its token", step: TOKEN_STEP },
   overloaded: {
-    why: ", because the API server answers with 429",
+    why: ", because the API server returns 429",
     step: "Check the load of the API server, and the FlowSchema and priority level of its ServiceAccount.",
   },
   "invalid-status": {
     why: ", because the API server rejects its status as invalid",
-    step: "Its CRD is probably older than the program: apply that of its release.",
+    step: "Its CRD is probably older than the operator: apply the CRD from the same release.",
   },
   invalid: {
     why: ", because the API server rejects an object as invalid",
-    step: "If the rejected field comes from the object that waits, correct that. Otherwise a CRD may be outdated.",
+    step: "If the rejected field comes from the waiting object, fix that object. Otherwise a CRD may be outdated.",
   },
   undecodable: {
     why: ", because it cannot decode one of them",
-    step: "Find the object with the value that the error names, and correct it. Until then, a restart does not help.",
+    step: "Find the object with the value that the error names, and correct it. Until then, a restart won't help.",
   },
   untrusted: {
-    why: ", because it does not trust the certificate of the API server",
+    why: ", because it does not trust the API server's certificate",
     step: "Check the CA that its client uses, and any proxy in between.",
   },
   unreachable: {
@@ -45,13 +45,13 @@ const OBSTACLES: Readonly<Record<NonNullable<ClientError["obstacle"]>, ObstacleA
   },
   unsynced: {
     why: ", so its cache does not fill",
-    step: "List the type that the error names with kubectl: a dead conversion webhook or very many objects make that fail or take long.",
+    step: "List the type that the error names with kubectl: a dead conversion webhook makes that fail, and a very large number of objects makes it slow.",
   },
 };
 
 const UNKNOWN: ObstacleAdvice = {
   why: "",
-  step: "If the API server does not answer, check the network policies of its namespace.",
+  step: "If the API server does not respond, check the network policies of its namespace.",
 };
 
 /** `steps` are to read the log and to restart. The restart is kept only for a rejected token, because a new pod gets a new one. */
@@ -60,7 +60,7 @@ function describeRequest(obstacle: ClientError["obstacle"], steps: CauseText["ne
     return { cause: "unauthorized", text: "the API server does not accept its token", next: steps };
   const next = steps.slice(0, 1);
   if (obstacle === "overloaded")
-    return { cause: "throttled", text: "the API server answers its requests with 429", next };
+    return { cause: "throttled", text: "the API server rejects its requests with 429", next };
   const { why } = obstacle ? OBSTACLES[obstacle] : UNKNOWN;
   if (obstacle === "invalid" || obstacle === "invalid-status")
     return { cause: "write-rejected", text: `it cannot write${why}`, next };
@@ -71,17 +71,21 @@ export function describeError(error: ClientError, workload: AppsWorkload, pods: 
   const { activity, obstacle, trust } = error;
   const read = (text: string): CauseText["next"][number] => logStep(workload, pods, text);
   if (activity === "panic") {
-    const step = "Read the panic, and the object that it names. Correct that object, or upgrade the program.";
+    const step = "Read the panic, and the object that it names. Fix that object, or upgrade the operator.";
     return { cause: "panic", text: "its log shows a panic", next: [read(step)] };
   }
   if (activity === "throttled") {
-    const raise = { text: "Raise the rate limit of its client. The flags usually have qps and burst in their names." };
+    const raise = { text: "Raise its client's rate limit. The flags usually have qps and burst in their names." };
     const text = "its log says that its requests are throttled";
-    return { cause: "throttled", text, next: [read("Read how long its requests wait, and for which limit."), raise] };
+    return {
+      cause: "throttled",
+      text,
+      next: [read("Check how long its requests wait, and which limit they hit."), raise],
+    };
   }
   if (activity === "reconcile") {
     const text = "it has seen the change, but its log says that the reconcile fails";
-    return { cause: "reconcile-errors", text, next: [read("Read the error of that reconcile.")] };
+    return { cause: "reconcile-errors", text, next: [read("Read that reconcile's error.")] };
   }
   if (activity === "other") return { text: "its log keeps repeating an error", next: [read("Read that error.")] };
   if (obstacle === "unauthorized" && trust === "claim") {
@@ -89,14 +93,14 @@ export function describeError(error: ClientError, workload: AppsWorkload, pods: 
     return {
       cause: "unauthorized",
       text,
-      next: [read(`Read who answers that. If it is the API server: ${TOKEN_STEP}`)],
+      next: [read(`Find out which one returns it. If it is the API server: ${TOKEN_STEP}`)],
     };
   }
   const { why, step } = obstacle ? OBSTACLES[obstacle] : UNKNOWN;
-  const when = trust === "final" ? "After the repair" : "If it does not recover after the repair";
+  const when = trust === "final" ? "After the fix" : "If it does not recover after the fix";
   // The kubelet restarts a program that has ended.
   const restart = pods.failure ? [] : [restartStep(workload, when)];
-  const next = [read(`Read why its requests fail. ${step}`), ...restart];
+  const next = [read(`Find out why its requests fail. ${step}`), ...restart];
   if (activity === "request") return describeRequest(obstacle, next);
   if (activity === "lease") return { cause: "lease-failed", text: `it cannot get or renew its Lease${why}`, next };
   const text = trust === "final" ? "it has stopped watching its objects" : "it cannot list or watch its objects";

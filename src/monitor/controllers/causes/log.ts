@@ -63,8 +63,8 @@ export function lastingRefusal(program: ProgramFacts, context: QueryContext): Ca
   if (!error) return undefined;
   const logged = runEvidence(error, { ...program, log, workload }, context);
   if (logged.alone) return { ...logged, about: "program", firstAt: undefined };
-  const text = "its log says that the API server keeps refusing a request, whose retries may block its workers";
-  const next = [logStep(workload, pods, "Read the refusal, and correct the object or the policy that it names.")];
+  const text = "its log says that the API server keeps rejecting a request, and the retries may block its workers";
+  const next = [logStep(workload, pods, "Read the error, and fix the object or the policy that it names.")];
   return { ...stateEvidence("repeated-error", { text, next }, context.now), line: { text: error.text, isCause: true } };
 }
 

@@ -44,9 +44,9 @@ export function longHungWorker(
 }
 
 function failingRequests({ metrics, workload, pods }: MeasuredProgram): CauseText | undefined {
-  const next = [logStep(workload, pods, "Read which requests fail.")];
+  const next = [logStep(workload, pods, "Find out which requests fail.")];
   const { forbidden, failed } = failedRequests(metrics);
-  const text = "the API server answers its requests with 403, so it may lack a permission";
+  const text = "the API server rejects its requests with 403, so it may lack a permission";
   if (forbidden >= MIN_FAILURES) return { cause: "forbidden", text, next };
   return failed >= MIN_FAILURES
     ? { cause: "api-errors", text: "its requests to the API server fail", next }
@@ -57,7 +57,7 @@ function deepQueue({ metrics }: MeasuredProgram, queue: string): CauseText | und
   const deep = highest(samplesForQueue(metrics.depth, queue));
   if (!deep || deep.value < DEEP_QUEUE) return undefined;
   const command = shell`stalewatch tune ${identifier(deep.labels["name"] ?? "")} --prometheus URL`;
-  const text = `its work queue ${queueName(deep)} ${isGrowing(deep, metrics) ? "grows" : "is deep"}`;
+  const text = `its work queue ${queueName(deep)} ${isGrowing(deep, metrics) ? "is growing" : "is deep"}`;
   return { cause: "deep-queue", text, next: [{ text: "Find out what limits its workers.", command }] };
 }
 
@@ -74,10 +74,10 @@ export function failingReconciles({ metrics, workload, pods }: MeasuredProgram, 
 }
 
 function hungWorker(sample: MetricSample, { workload, pods }: MeasuredProgram): CauseText {
-  const restart = restartStep(workload, "If no work of it takes that long");
+  const restart = restartStep(workload, "If its work never takes that long");
   return {
     cause: "hung-worker",
-    text: `a worker of its queue ${queueName(sample)} hangs`,
+    text: `a worker on its ${queueName(sample)} queue is stuck`,
     next: [saveLogStep(workload, pods), restart],
   };
 }
@@ -98,10 +98,10 @@ export function factsInMetrics(metrics: ProgramMetrics): readonly string[] {
     deepest &&
       (deepest.value < 1
         ? "Its work queues are empty"
-        : `Its deepest work queue is ${queueName(deepest)}, with ${deepest.value}${isGrowing(deepest, metrics) ? ", and grows" : ""}`),
+        : `Its deepest work queue is ${queueName(deepest)}, with ${deepest.value}${isGrowing(deepest, metrics) ? ", and is growing" : ""}`),
     metrics.reconciles.length > 0 && `${recently}, ${errors} of ${sumOf(metrics.reconciles)} reconciles failed`,
     metrics.requests.length > 0 &&
-      `${recently}, ${forbidden} of ${sumOf(metrics.requests)} requests were answered with 403, and ${failed} with 5xx or not at all`,
+      `${recently}, ${forbidden} of ${sumOf(metrics.requests)} requests got a 403, and ${failed} got a 5xx or no response`,
     missing.length > 0 &&
       `Not checked: Prometheus has no ${missing.join(", ")} with the labels namespace and pod of its pods`,
   ].filter((line) => typeof line === "string");

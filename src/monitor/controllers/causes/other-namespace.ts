@@ -34,7 +34,7 @@ function limitInLog(waits: readonly Wait[], program: ProgramFacts, now: number):
   const said = log.scope.find((line) => line.namespaces.some((name) => known.has(name)));
   if (!said) return [];
   const listed = namespacesText(said.namespaces.filter((name) => known.has(name)));
-  const text = `its log lists ${listed} as watched, but no namespace in which an object waits`;
+  const text = `its log lists ${listed} as watched, but none of the namespaces with waiting objects`;
   const next = [
     { text: "Find the setting with its namespaces. It may be in a ConfigMap.", command: describeCommand(workload) },
     { text: "If that setting lacks their namespace, add it, or move the objects." },
@@ -58,15 +58,15 @@ function limitInSettings(waits: readonly Wait[], program: ProgramFacts, now: num
   const where = namespacesText(namespaces);
   const read = { text: `Read ${setting} in its pod template.`, command: describeCommand(workload) };
   if (answeredAt > startedAt) {
-    const doubt = `${setting} may limit it to ${where}, if the answers right after its start came from an earlier pod`;
+    const doubt = `${setting} may limit it to ${where}, if the writes just after it started came from an earlier pod`;
     return [stateEvidence("possible-namespace", { text: doubt, next: [read] }, now)];
   }
   if (isAmbiguous && !namesSelection(setting)) {
-    const doubt = `${setting} may limit it to ${where}, and it has answered nothing elsewhere since its start`;
+    const doubt = `${setting} may limit it to ${where}, and it has reconciled nothing elsewhere since it started`;
     return [stateEvidence("possible-namespace", { text: doubt, next: [read] }, now)];
   }
   const cure = {
-    text: `Move the objects, or change ${setting} where the workload comes from. A restart does not help.`,
+    text: `Move the objects, or change ${setting} in the workload's manifest. A restart won't help.`,
   };
   const text = `it ${isAmbiguous ? "probably " : ""}watches only ${where}, because of ${setting}`;
   return [stateEvidence("other-namespace", { cause: "other-namespace", text, next: [read, cure] }, now)];

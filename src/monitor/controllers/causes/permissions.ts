@@ -52,9 +52,9 @@ export function dangerOf({ verb, resource, group }: RbacDenial): string | undefi
   // kubectl completes the start of a group.
   const isOfAccess = group !== "" && ACCESS_GROUPS.some((other) => other.startsWith(group));
   if (isOfAccess || ACCESS_TYPE.test(plural) || !(READS.has(verb) || WRITES.has(verb)))
-    return "this permission can lead to further ones";
+    return "this permission can be used to gain others";
   if (subresource !== undefined && !PLAIN_SUBRESOURCES.has(subresource))
-    return "a subresource such as exec, token or proxy can run programs or return credentials";
+    return "a subresource such as exec, token or proxy can run commands or return credentials";
   return group === "" ? dangerInCore(verb, plural) : undefined;
 }
 

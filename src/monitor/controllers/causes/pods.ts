@@ -67,7 +67,7 @@ export function podsOf(
 ): ProgramPods {
   const { workload } = process;
   const selector = workload?.object.workload?.selector;
-  if (!workload || !selector) return { problem: "their selector is not known" };
+  if (!workload || !selector) return { problem: "their selector is unknown" };
   const { items, problem = "none was found" } = details.pods(
     workload.object.metadata.namespace ?? "",
     selector,
@@ -102,7 +102,7 @@ export function evidenceInPods(
   if (!failure) return [];
   const evidence = stateEvidence(isOutOfMemory ? "out-of-memory" : "pod-down", failure, now);
   if (loopsSince === undefined) return [evidence];
-  return [{ ...evidence, alone: { reason: "CrashLoop", message: "Its pod crashes", since: loopsSince } }];
+  return [{ ...evidence, alone: { reason: "CrashLoop", message: "Its pod is crashing", since: loopsSince } }];
 }
 
 function newestPodFirst({ metadata: a }: DeepReadonly<Pod>, { metadata: b }: DeepReadonly<Pod>): number {
@@ -134,7 +134,7 @@ function crashedPod(pod: DeepReadonly<Pod>, place: PodContext, now: number): Pro
   const { log } = logOfRun(run, words);
   const text = `container ${quoted(run.container)} ${describeExit(run.exit, words)}`;
   const read = log
-    ? [logStep(place.workload, { log, isOnlyPod: place.isOnlyPod }, "Read the log of the run that has failed.")]
+    ? [logStep(place.workload, { log, isOnlyPod: place.isOnlyPod }, "Read the log from the last crash.")]
     : [];
   const events = readEvents("Pod", pod);
   const isOutOfMemory = run.exit.reason === "OOMKilled";
@@ -148,10 +148,10 @@ function stepsForMemory({ pod, container, exit }: RestartingContainer, workload:
   const mebibytes = Math.ceil((2 * parseQuantity(exit.memoryLimit ?? "")) / 2 ** 20);
   const events = readEvents("Pod", pod);
   if (!Number.isSafeInteger(mebibytes))
-    return [{ ...events, text: "Read its memory request, and raise it: its node has run out of memory." }];
+    return [{ ...events, text: "Check its memory request, and raise it: its node ran out of memory." }];
   const limit = `${Math.max(MIN_MEBIBYTES, mebibytes)}Mi`;
   return [
-    { ...events, text: "Read its memory limit, and how often it has restarted." },
+    { ...events, text: "Check its memory limit and its restart count." },
     changes.raiseMemoryLimit(workload.object, kubectlKind(workload), container, limit),
   ];
 }
@@ -241,5 +241,5 @@ export function logStep(workload: AppsWorkload, pods: ProgramPods, text: string)
 
 export function saveLogStep(workload: AppsWorkload, pods: ProgramPods): NextStep {
   const command = `${logCommand(workload, pods)} ${shell`> ${workload.object.metadata.name}.log`}`;
-  return { text: "Save its log, and read its end.", command };
+  return { text: "Save its log, and read the last lines.", command };
 }

@@ -32,11 +32,11 @@ function describeOther(refusal: Exclude<ApiRefusal, RbacDenial>): CauseText {
 const DENIALS = {
   finalizers: {
     text: "it may not set blockOwnerDeletion, which needs the permission to update the finalizers of the owner",
-    step: "Compare its role with the program's own manifests. Only if they allow update on TYPE/finalizers, restore that rule.",
+    step: "Compare its role with the operator's own manifests. Only if they allow update on TYPE/finalizers, restore that rule.",
   },
   escalation: {
     text: "it may not create a role or a binding with permissions that it lacks itself",
-    step: "Compare its role with the program's own manifests, and restore the rules that are missing. Do not grant escalate or bind.",
+    step: "Compare its role with the operator's own manifests, and restore the rules that are missing. Do not grant escalate or bind.",
   },
 };
 
@@ -51,7 +51,7 @@ export function explainMissingType(type: UnservedType, process: ControllerProces
 
 function withRestart(explanation: CauseText, process: ControllerProcess): CauseText {
   const { workload } = process;
-  const restart = workload ? [restartStep(workload, "If it has not tried again a few minutes after the repair")] : [];
+  const restart = workload ? [restartStep(workload, "If it has not retried a few minutes after the fix")] : [];
   return { ...explanation, next: [...explanation.next, ...restart] };
 }
 
@@ -73,7 +73,7 @@ function describePermission(
   const scope = namespace === undefined ? "--all-namespaces" : shell`-n ${namespace}`;
   const part = subresource === undefined ? "" : shell` --subresource=${subresource}`;
   const check = {
-    text: "Check that the permission is still missing: the answer should be no.",
+    text: "Confirm that the permission is still missing. This should print no.",
     command: `${shell`kubectl auth can-i ${verb} ${type} --as=system:serviceaccount:${home}:${name}`}${part} ${scope}`,
   };
   const others = reports.some(({ refusal }) => refusal.namespace !== namespace) ? " and elsewhere" : "";
@@ -88,12 +88,12 @@ function describePermission(
 const WEBHOOK_PROBLEMS = {
   certificate: ", because it does not trust its certificate",
   expired: ", because its certificate has expired",
-  unreachable: ", because nothing answers there",
+  unreachable: ", because it does not respond",
 };
 const WEBHOOK_REMEDIES = {
   certificate: "Its caBundle must be the CA of the Service's certificate: check what injects it, such as cert-manager.",
-  expired: "Renew the certificate of its Service, and check that the program behind it has loaded the new one.",
-  unreachable: "Repair the program behind it, or remove the webhook if that was uninstalled.",
+  expired: "Renew the certificate of its Service, and check that the webhook server has loaded the new one.",
+  unreachable: "Fix the webhook server, or remove the webhook if it was uninstalled.",
 };
 const WEBHOOK_COLUMNS = "KIND:.kind,NAME:.metadata.name,WEBHOOKS:.webhooks[*].name";
 
@@ -133,7 +133,7 @@ function describeType({ name, group }: UnservedType): CauseText {
         command: shell`kubectl api-resources --api-group=${identifier(group)}`,
       },
       {
-        text: "Install the CRD from the release that the program comes from. If the CRD was deleted, its objects are gone too.",
+        text: "Install the CRD from the operator's release. If the CRD was deleted, its objects are gone too.",
       },
     ],
   };

@@ -60,7 +60,7 @@ export function evidenceInObjects(
   return own.map(({ object, since, ...report }): CauseEvidence => {
     const others = own.some((other) => other.object !== object) ? " and others" : "";
     const message = `It cannot reconcile ${objectText(type.kind, object)}${others}`;
-    const next = [stepFor(type, object, "Read the whole error.", "describe")];
+    const next = [stepFor(type, object, "Read the full error.", "describe")];
     return {
       kind: "quoted-refusal",
       about: [keyOf(object.metadata)],

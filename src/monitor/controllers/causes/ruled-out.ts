@@ -23,15 +23,15 @@ export function ruledOutCauses(
   const covered = from === undefined ? "" : coveredText(from, program, now);
   const whyNotAll = from !== undefined && from > logStart(waiting, program) ? `only ${covered} was read` : undefined;
   const checks: readonly (readonly [ruledOut: string, source: string, whyNot: string | undefined])[] = [
-    ["a crash of its pod", "its pods", pods.problem],
-    ["a refusal in a condition or an Event", "Events", details.events(waiting.type).problem],
+    ["a pod crash", "its pods", pods.problem],
+    ["a rejected request in a condition or an Event", "Events", details.events(waiting.type).problem],
     [
       `a failing watch or request in ${covered}`,
       whyNotAll ? "the start of the wait" : "its log",
       log === undefined ? HOW_TO_READ : (whyLogIsUnread(program) ?? whyNotAll),
     ],
     [
-      "a hung worker, a deep queue and failing requests",
+      "a stuck worker, a deep queue and failing requests",
       "its metrics",
       metrics ? missingText(missingMetrics(metrics)) : whyNoMetrics,
     ],
@@ -51,7 +51,7 @@ export function coversRetries(waiting: OverdueWaits, program: ProgramFacts, now:
 /** Returns why the program's log is unusable. Undefined if it was read, or if logs are off. */
 export function whyLogIsUnread({ log }: ProgramFacts): string | undefined {
   if (typeof log === "string") return WHY_NO_LOG[log];
-  return log && log.coveredFrom === undefined ? "its lines have no times" : undefined;
+  return log && log.coveredFrom === undefined ? "its lines have no timestamps" : undefined;
 }
 
 function coveredFrom({ log }: ProgramFacts): number | undefined {

@@ -31,9 +31,9 @@ export function sharedFailures(program: ProgramFacts, context: QueryContext): re
     const isOld = Math.max(lastStatusAt, createdAt(newest.object)) < recentFrom;
     if (isOld && (program.process.state === "unknown" || !deciding)) return [];
     const explanation = {
-      text: "the cause may be in the program, in a service that it needs, or in the objects",
-      quote: `The ${failures.length} newest ${type.kind} objects fail alike. ${quoteFailure(type.kind, newest)}`,
-      next: [stepFor(type, newest.object, "Read the whole error.", "describe")],
+      text: "the cause may be in the operator, in a service that it needs, or in the objects",
+      quote: `The ${failures.length} newest ${type.kind} objects fail the same way. ${quoteFailure(type.kind, newest)}`,
+      next: [stepFor(type, newest.object, "Read the full error.", "describe")],
     };
     const message = `Its newest ${type.kind} objects all fail with the same message`;
     return {

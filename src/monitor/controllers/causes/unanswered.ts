@@ -101,8 +101,8 @@ function reactionTo(silent: SilentProgram, context: QueryContext): readonly Caus
   const hasEvent = eventsOfProgram(assessment.due, type, workload, context).some(follows);
   const isLogged = typeof log === "object" && due.some(({ object }) => log.mentioned.includes(object.metadata.name));
   if (!hasEvent && !isLogged) return [];
-  const text = `${hasEvent ? "an Event" : "its log"} shows that it has seen the change, so its reconcile hangs or fails`;
-  const restart = restartStep(workload, "If that reconcile has never ended");
+  const text = `${hasEvent ? "an Event" : "its log"} shows that it has seen the change, so its reconcile is stuck or failing`;
+  const restart = restartStep(workload, "If that reconcile never finished");
   return [stateEvidence("reaction", { text, next: [saveLogStep(workload, pods), restart] }, now)];
 }
 
@@ -119,7 +119,7 @@ function suspectWatch(silent: SilentProgram, context: QueryContext): readonly Ca
   const refusal = lastingRefusal(silent, context);
   if (refusal) return [refusal];
   const hasMetrics = (metrics?.longestSeconds.length ?? 0) > 0;
-  const text = `its watch of ${pluralOf(waiting.type)} has probably stopped${hasMetrics ? "" : ", or its workers hang"}`;
+  const text = `its watch on ${pluralOf(waiting.type)} has probably stopped${hasMetrics ? "" : ", or its workers are stuck"}`;
   const checks = ruledOutCauses(waiting, silent, context);
   const restart = restartStep(workload, "If the log shows no other cause");
   // A wait with several unanswered changes counts from the last answer, and its first change may be much younger.
@@ -127,7 +127,9 @@ function suspectWatch(silent: SilentProgram, context: QueryContext): readonly Ca
   const advice: Omit<CauseText, "text"> =
     isDated && coversRetries(waiting, silent, now)
       ? { cause: "frozen-watch", next: [saveLogStep(workload, pods), restart] }
-      : { next: [logStep(workload, pods, "Read its log before you restart it: an error there would be the cause.")] };
+      : {
+          next: [logStep(workload, pods, "Read its log before you restart it, in case an error explains the problem.")],
+        };
   const evidence = stateEvidence("frozen-watch", { text, ...advice, ...checks }, now);
   const errors = typeof log === "object" ? log.errors : [];
   const since = waiting.assessment.due[0]?.sinceMs ?? now;

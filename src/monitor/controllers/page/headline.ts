@@ -6,7 +6,7 @@ const CAUSES: Readonly<Record<ControllerCause, string>> = {
   "no-leader": "has no leader",
   "not-running": "is not running",
   "stale-cache": "has a stale cache",
-  "hung-worker": "has a reconcile that hangs",
+  "hung-worker": "has a stuck reconcile",
   "deep-queue": "cannot keep up with its queue",
   "empty-queue": "does not enqueue changes",
   "scaled-to-zero": "is scaled to zero",
@@ -32,7 +32,7 @@ type HeadlineRow = Pick<PageController, "name" | "program" | "finding" | "waitin
 export function controllerHeadline({ name, program, finding, waiting }: HeadlineRow): string {
   const isWholeProgram = name === program || isStopped({ finding }) || finding?.causedBy?.kind === "Lease";
   const subject = isWholeProgram ? program : `Controller ${name} of ${program}`;
-  if (finding?.check === "write-loop") return `${subject} has objects that are rewritten in a loop`;
+  if (finding?.check === "write-loop") return `${subject} has objects in a write loop`;
   if (finding?.reason === "CrashLoop" && finding.cause === "not-running") return `${subject} keeps crashing`;
   if (finding?.cause) return `${subject} ${CAUSES[finding.cause]}`;
   return `${subject} ${waiting > 0 ? "leaves objects waiting" : "needs attention"}`;

@@ -113,15 +113,15 @@ function renderControllers(page: ControllersPage, answer?: Answer): Content {
   const answering = foldable.filter(({ status }) => status === "ok");
   const ok = answer?.tone === "ok" && answering.length <= SHOWN_OK ? [] : answering;
   const others = joinStopped(all.filter((controller) => !idle.includes(controller) && !ok.includes(controller)));
-  const summary = `${pluralize(idle.length, "idle controller")}, with nothing to answer`;
+  const summary = `${pluralize(idle.length, "idle controller")}, with nothing to do`;
   const coverage = renderCoverage(page);
   return section(
     page,
-    { id: ID, title: "Controllers", note: "Whether they answer changes, worst first", empty: "None is known yet." },
+    { id: ID, title: "Controllers", note: "Whether they respond to changes, worst first", empty: "None found yet." },
     (all.length > 0 || coverage) && [
       others.length > 0 && controllerTable(page, others),
       ok.length > 0 &&
-        folded("ok-controllers", `${pluralize(ok.length, "controller")} known to answer`, controllerTable(page, ok)),
+        folded("ok-controllers", `${pluralize(ok.length, "controller")} known to respond`, controllerTable(page, ok)),
       idle.length > 0 && folded("idle-controllers", summary, controllerTable(page, idle)),
       coverage,
     ],

@@ -52,18 +52,19 @@ function describeWaits(
   const since = timeText(countedFrom(oldest), now);
   const which = `${objectText(kind, object)}${due.length > 1 ? " and others" : ""}`;
   const sentence = rule.describe(oldest, which, since);
-  const others = pattern === "forgotten" ? ", although it has answered others" : "";
+  const others = pattern === "forgotten" ? ", although it has reconciled others" : "";
   if (reason === "WorkOverdue" || oldest.unansweredChanges !== undefined) return `${sentence}${others}`;
   if (reason === "DeletionWaiting" && detail) return sentence;
-  if (pattern === "ignored") return `It has never touched ${which}, but has answered newer objects`;
-  if (pattern === "slow") return `It answers, but ${which} still wait${due.length > 1 ? "" : "s"} since ${since}`;
+  if (pattern === "ignored") return `It has never touched ${which}, but has reconciled newer objects`;
+  if (pattern === "slow")
+    return `It is working, but ${which} ${due.length > 1 ? "have" : "has"} been waiting since ${since}`;
   // The row of a requested type already says which objects it has.
   const isWholeSilence = pattern === "silent" && due.length > 1 && policy.isRequested;
   return isWholeSilence ? describeSilence(due, oldest, now) : `${sentence}${others}`;
 }
 
 function describeSilence(due: readonly Wait[], { reason, object, sinceMs }: Wait, now: number): string {
-  if (reason !== "RunOverdue") return `No answer since ${timeText(sinceMs, now)}`;
+  if (reason !== "RunOverdue") return `No response since ${timeText(sinceMs, now)}`;
   const lastMs = due.reduce((last, wait) => Math.max(last, wait.object.run?.lastAt ?? 0), 0);
   return `No ${object.run?.name} since ${timeText(lastMs || sinceMs, now)}`;
 }

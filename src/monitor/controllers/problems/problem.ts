@@ -17,7 +17,7 @@ export interface ControllerProblem extends Omit<ControllerFinding, "object" | "o
 export function controllerFinding(controller: string, program: string, problem: ControllerProblem): ControllerFinding {
   const { waiting, dependsOnOther: _, ...finding } = problem;
   const oldest = waiting?.assessment.due[0];
-  const read = oldest ? [stepFor(waiting.type, oldest.object, "Read the state of the oldest object.", "describe")] : [];
+  const read = oldest ? [stepFor(waiting.type, oldest.object, "Check the oldest waiting object.", "describe")] : [];
   const object = { kind: "Controller", namespace: "", name: controller };
   // A step for the program comes first only if the program is at fault.
   const next =

@@ -26,7 +26,7 @@ export function diagnose(process: ControllerProcess, inside: ProcessDiagnosis | 
     };
   if (state === "no-leader" || state === "not-running") {
     const namespace = (workload?.object ?? lease)?.metadata.namespace ?? "";
-    const check = { text: "Check that its pods run.", command: shell`kubectl -n ${namespace} get pods` };
+    const check = { text: "Check that its pods are running.", command: shell`kubectl -n ${namespace} get pods` };
     return { cause: state, remark: `: ${describeStop(process)}`, next: [check, ...steps] };
   }
   const remark = state === "leading" ? ", although its lease is renewed" : "";
@@ -41,7 +41,7 @@ export function describeStop({ lease, workload, link }: ControllerProcess): stri
 }
 
 function guessRemark(link: ControllerProcess["link"]): string {
-  return link?.isGuess ? " (the program is guessed from its name)" : "";
+  return link?.isGuess ? " (workload guessed from its name)" : "";
 }
 
 /** Describes the Lease and the workload, and how they were found. One line per fact. */
@@ -60,11 +60,11 @@ export function processFacts({ state, lease, workload, link }: ControllerProcess
   }
   if (link && link.reasons.length > 0) {
     const reasons = `it ${link.reasons.join(", and ")}`;
-    lines.push(link.isGuess ? `The program is a guess: ${reasons}` : `This is its program: ${reasons}`);
+    lines.push(link.isGuess ? `The workload is a guess: ${reasons}` : `This is its workload: ${reasons}`);
   } else if (link && link.candidates.length > 0)
-    lines.push(`Program not known: it may be ${candidateNames(link.candidates)}`);
+    lines.push(`Workload unknown: it may be ${candidateNames(link.candidates)}`);
   if (lines.length > 0) return lines.map(oneLine);
-  return [link ? "Program not known: no Lease or workload fits" : "No Lease or workload was found for it"];
+  return [link ? "Workload unknown: no Lease or workload matches" : "No Lease or workload was found for it"];
 }
 
 const SHOWN_CANDIDATES = 5;
@@ -88,9 +88,9 @@ function workloadSteps(workload: AppsWorkload): readonly NextStep[] {
   if (downSince !== undefined) {
     const describe = shell`kubectl -n ${namespace} describe ${type}/${name}`;
     return [
-      { text: "If a pod crashes, read the log of its last run.", command: `${log} --previous` },
+      { text: "If a pod is crashing, read the log from its last run.", command: `${log} --previous` },
       { text: "If there is no pod, find out why.", command: describe },
     ];
   }
-  return [{ text: "Read its log.", command: log }, restartStep(workload, "If it runs but does nothing")];
+  return [{ text: "Read its log.", command: log }, restartStep(workload, "If it is running but doing nothing")];
 }

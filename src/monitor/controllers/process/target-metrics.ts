@@ -22,7 +22,7 @@ export function causeInTarget(
     if (!queue && name !== program && cache?.name !== program) continue;
     if (cache?.state === "lagging" || cache?.state === "stalled") {
       const next = [{ text: "Read how to fix a stale cache.", command: "stalewatch explain StalewatchCacheStalled" }];
-      return { cause: "stale-cache", remark: `: its cache of ${resource} is ${cache.state}`, next };
+      return { cause: "stale-cache", remark: `: its ${resource} cache is ${cache.state}`, next };
     }
     if (queue) return causeOfQueue(queue, isThrottled);
   }
@@ -36,7 +36,7 @@ function causeOfQueue(
   if (longestRunningSeconds >= HUNG_SECONDS) {
     return {
       cause: "hung-worker",
-      remark: ": one of its workers hangs",
+      remark: ": one of its workers is stuck",
       next: [{ text: "Save its log, and restart it." }],
     };
   }
@@ -45,13 +45,13 @@ function causeOfQueue(
     const text = isThrottled
       ? "Raise the client's rate limit, because more workers would only wait. Find out by how much."
       : "Find out what limits its workers.";
-    const reason = isThrottled ? ", and its program waits for the client's rate limiter" : "";
+    const reason = isThrottled ? ", and it is waiting on the client's rate limiter" : "";
     return { cause: "deep-queue", remark: `: its work queue is deep${reason}`, next: [{ text, command }] };
   }
   if (depth > 0) return undefined;
   return {
     cause: "empty-queue",
-    remark: ": its work queue is empty, so it receives no events",
-    next: [{ text: "Restart it, which opens new watches." }],
+    remark: ": its work queue is empty, so it is not receiving events",
+    next: [{ text: "Restart it to open new watches." }],
   };
 }

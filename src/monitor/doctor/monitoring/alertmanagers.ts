@@ -106,7 +106,7 @@ async function usedBy(
   const certain = all.filter((_, index) => answers[index] === true);
   if (certain.length > 0) return certain;
   const possible = all.filter((_, index) => answers[index] === undefined);
-  if (possible.length === 0) return "their Alertmanager is not one of Prometheus Operator";
+  if (possible.length === 0) return "their Alertmanager is not managed by Prometheus Operator";
   if (possible.length === 1) return possible;
   const names = possible.map(({ metadata }) => keyOf(metadata)).join(", ");
   return `the Service that ${sender.reader.title} names cannot be read, and may select any of the Alertmanagers ${names}`;
@@ -147,7 +147,7 @@ function examineRoutes(config: Json, found: RoutingObjects, labels: LabelMap, ti
     const ways = results.map(({ what, receivers }) => `${what} to ${receivers.join(", ")}`);
     return [{ check: "receiver", ok: true, message: `${title} sends ${ways.join(", and ")}` }];
   }
-  const message = `${title} sends the ${lost.join(" and ")} of Stalewatch to no receiver`;
+  const message = `${title} does not route Stalewatch's ${lost.join(" and ")} to any receiver`;
   const broken = brokenRoute(found, title);
   return [broken ?? { check: "receiver", ok: false, message, remedy: remedyForReceiver(config, found) }];
 }
@@ -158,7 +158,8 @@ function brokenRoute(found: RoutingObjects, title: string): DoctorResult | undef
   if (!route) return undefined;
   const name = `AlertmanagerConfig ${keyOf(route.metadata)}`;
   const selector = found.alertmanager.spec?.alertmanagerConfigSelector;
-  if (!selector) return failure(`${title} selects no AlertmanagerConfig`, "set its alertmanagerConfigSelector");
+  if (!selector)
+    return failure(`${title} does not select any AlertmanagerConfig`, "set its alertmanagerConfigSelector");
   if (!matchesSelector(selector, route))
     return failure(
       `${title} does not select ${name}`,
@@ -223,7 +224,7 @@ function examineInhibitions(config: Json, labels: LabelMap, title: string): Doct
     return {
       check,
       ok: true,
-      message: `in ${title}, a critical alert about one controller hides no warning about another`,
+      message: `in ${title}, a critical alert about one controller does not hide warnings about another`,
     };
   const message = `in ${title}, a critical alert about one controller would hide the warnings about all others. To prevent that, replace its inhibit_rules. In kube-prometheus-stack, set these values:`;
   return { check, ok: true, message, values: stackInhibitionValues() };

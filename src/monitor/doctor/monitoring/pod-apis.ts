@@ -84,7 +84,7 @@ export class PodApis {
     const pods = await listAll(client, addressedPods, { namespace, labelSelector, signal }).catch(whyFailed);
     if (typeof pods === "string") return `its pods cannot be listed: ${pods}`;
     const [first, ...others] = pods.filter(({ status }) => status?.phase === "Running");
-    return first ? [first, ...others] : "none of its pods runs";
+    return first ? [first, ...others] : "none of its pods is running";
   }
 
   async #ask(
@@ -123,11 +123,11 @@ export class PodApis {
 }
 
 function describeNoAnswer(error: unknown): string {
-  return `its API does not answer: ${messageOf(error)}`;
+  return `its API does not respond: ${messageOf(error)}`;
 }
 
 /** Never quotes the body: the status of Alertmanager can contain the URL of a receiver. */
 function parseResponse(status: number, body: string): Json | string {
   const json = status === 200 ? parseJson(body) : undefined;
-  return isRecord(json) ? json : `its API answers with status ${status}, and no JSON`;
+  return isRecord(json) ? json : `its API returns status ${status} without JSON`;
 }

@@ -38,11 +38,11 @@ export async function examineScrape(
   const down = targets.find(({ health }) => health === "down");
   if (!down && targets.length > 0) return skipped(check, `${reader.title} has not scraped the sidecar yet`);
   if (!down) {
-    const remedy = `check that the pod of the sidecar and Prometheus Operator run, and that this Prometheus may list pods, services and endpoints in namespace ${metadata.namespace}; ${TAKES_A_WHILE}`;
+    const remedy = `check that the sidecar and Prometheus Operator are running, and that this Prometheus may list pods, services and endpoints in namespace ${metadata.namespace}; ${TAKES_A_WHILE}`;
     return { check, ok: false, message: `${reader.title} has no target from ${title}`, remedy };
   }
   const error = String(down["lastError"]);
-  const remedy = REMEDIES.find(([pattern]) => pattern.test(error))?.[1] ?? "check that the pod of the sidecar is ready";
+  const remedy = REMEDIES.find(([pattern]) => pattern.test(error))?.[1] ?? "check that the sidecar's pod is ready";
   return { check, ok: false, message: `${reader.title} cannot scrape the sidecar (${quoted(error)})`, remedy };
 }
 
@@ -71,9 +71,9 @@ export async function examineAlerting(reader: TitledReader, apis: PodApis): Prom
     return { diagnosis: { check, ok: true, message }, hosts: active.flatMap(({ url }) => hostOf(String(url)) ?? []) };
   }
   const remedy = reader.spec?.alerting?.alertmanagers?.length
-    ? `check that the Alertmanager in its spec.alerting runs; ${TAKES_A_WHILE}`
+    ? `check that the Alertmanager in its spec.alerting is running; ${TAKES_A_WHILE}`
     : "set its spec.alerting.alertmanagers (alertmanager.enabled in kube-prometheus-stack)";
-  const message = `${reader.title} sends its alerts to no Alertmanager`;
+  const message = `${reader.title} does not send its alerts to any Alertmanager`;
   return { diagnosis: { check, ok: false, message, remedy }, hosts: [] };
 }
 

@@ -12,14 +12,14 @@ export function admissionSteps(message: string, subject: PodOrJob): readonly Nex
     case "serviceAccount":
       return [
         {
-          text: `Create ServiceAccount ${quoted(name)}, or correct its name where the Job comes from.`,
+          text: `Create ServiceAccount ${quoted(name)}, or correct its name where the Job is defined.`,
           command: inNamespace(subject)`get serviceaccounts`,
         },
       ];
     case "webhookFailed":
       return [failedWebhookStep(message)];
     case "webhookDenied":
-      return [changeTemplate(subject, "Change what the webhook objects to"), WEBHOOKS];
+      return [changeTemplate(subject, "Change what the webhook rejects"), WEBHOOKS];
     case "policy":
       return [
         {
@@ -56,7 +56,7 @@ export function admissionSteps(message: string, subject: PodOrJob): readonly Nex
         ]
       );
     default:
-      return [{ text: "Check the health of the API server.", command: "kubectl get --raw '/readyz?verbose'" }];
+      return [{ text: "Check the API server's health.", command: "kubectl get --raw '/readyz?verbose'" }];
   }
 }
 
@@ -79,14 +79,14 @@ function changeContainers(subject: PodOrJob, change: string, words: string): Nex
     subject,
     `${change} of ${names.length > 1 ? "containers" : "container"} ${quoted(names.join(", "))}`,
   );
-  return { ...step, text: `${step.text} A container that is not there is added by a webhook.` };
+  return { ...step, text: `${step.text} If a container is not listed there, a webhook adds it.` };
 }
 
 const ADD_SCOPE =
   "Add a ResourceQuota with this scope, or remove from the pod template what needs it, such as priorityClassName.";
 
 function createClass(kind: string, name: string): readonly NextStep[] {
-  const text = `Create ${kind} ${quoted(name)}, or correct its name where the Job comes from.`;
+  const text = `Create ${kind} ${quoted(name)}, or correct its name where the Job is defined.`;
   return [{ text, command: shell`kubectl get ${`${kind.toLowerCase()}es`}` }];
 }
 

@@ -59,7 +59,7 @@ const RUNTIME_ERRORS: readonly MessageRule[] = [
     /nvidia-container|CDI devices/,
     (subject) => [podsOnNode(subject, "Check the device's driver and its plugin on the node.")],
   ],
-  [NODE_IS_BUSY, (subject) => [onNode(subject, "Check the load of the node, its kubelet and its container runtime.")]],
+  [NODE_IS_BUSY, (subject) => [onNode(subject, "Check the load on the node, its kubelet and its container runtime.")]],
 ];
 
 export const CONTAINERS: readonly MessageRule[] = [
@@ -126,7 +126,7 @@ export const SANDBOXES: readonly MessageRule[] = [
   ...RUNTIME_ERRORS,
   [
     /\bcni\b|network ?plugin|(?:set ?up|create pod) network|network is not ready/i,
-    (subject) => [podsOnNode(subject, "Check that the network plugin runs on the node, and read its log.")],
+    (subject) => [podsOnNode(subject, "Check that the network plugin is running on the node, and read its log.")],
   ],
 ];
 

@@ -42,7 +42,7 @@ const PROBLEMS: readonly (readonly [...MessageRule, why?: string, detail?: Findi
   [
     /does not exist or may require/i,
     (subject) => [
-      image(subject, "Check the name of the image. If it is right, the pod needs a valid pull secret."),
+      image(subject, "Check the image name. If it is right, the pod needs a valid pull secret."),
       pullSecret(subject),
     ],
     "the repository does not exist, or the pod is unauthorized",
@@ -51,7 +51,7 @@ const PROBLEMS: readonly (readonly [...MessageRule, why?: string, detail?: Findi
   [
     /unauthorized|403 Forbidden|authorization failed|authentication required|no basic auth|access (?:to .* is )?denied|denied: /i,
     (subject) => [pullSecret(subject)],
-    "the registry answers unauthorized",
+    "the registry returns unauthorized",
     "Unauthorized",
   ],
   [
@@ -71,19 +71,19 @@ const PROBLEMS: readonly (readonly [...MessageRule, why?: string, detail?: Findi
     (subject) => [
       onNode(
         subject,
-        "Wait for the next pull: the node's container runtime has lost a part of the image. If it fails too, check that runtime.",
+        "Wait for the next pull: the node's container runtime lost part of the image. If it fails too, check that runtime.",
       ),
     ],
   ],
   [
     /manifest unknown|name unknown|[:"] not found$|404 Not Found|code = NotFound/i,
     (subject) => [image(subject, `Push the image, or change its name or tag ${atOrigin(subject)}.`)],
-    "it is not found in the registry",
+    "it was not found in the registry",
     "NotFound",
   ],
   [
     /invalid reference format|couldn't parse image|InvalidImageName|short.name/i,
-    (subject) => [image(subject, `Correct the name of the image ${atOrigin(subject)}.`)],
+    (subject) => [image(subject, `Correct the image name ${atOrigin(subject)}.`)],
   ],
   [
     /pull policy of Never|ErrImageNeverPull/,

@@ -14,7 +14,7 @@ export function unitOf({ pod }: PodOrJob): "Job" | "pod" {
 
 /** Says where to change a pod's spec, which cannot be changed in place. */
 export function atOrigin(subject: PodOrJob): string {
-  return `where the ${unitOf(subject)} comes from`;
+  return `where the ${unitOf(subject)} is defined`;
 }
 
 /** A pattern for a message of Kubernetes, and the next steps for it. `names` are the groups of the pattern, and not safe to print. */

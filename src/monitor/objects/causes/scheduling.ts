@@ -64,7 +64,7 @@ const OBSTACLES: readonly MessageRule[] = [
     (subject) => [
       printSpec(
         subject,
-        "Add a node with the topology label where one lacks, or relax the constraint.",
+        "Add a node with the missing topology label, or relax the constraint.",
         "topologySpreadConstraints",
       ),
     ],
@@ -109,7 +109,7 @@ const OBSTACLES: readonly MessageRule[] = [
   [
     /Too many pods|Insufficient pods/,
     fixedStep(
-      "Add nodes, or raise maxPods: these run as many pods as they may.",
+      "Add nodes, or raise maxPods: these are at their pod limit.",
       "kubectl get nodes -o custom-columns=NAME:.metadata.name,PODS:.status.allocatable.pods",
     ),
   ],
@@ -127,7 +127,7 @@ const OBSTACLES: readonly MessageRule[] = [
   [
     /node\.cloudprovider\.kubernetes\.io\/uninitialized/,
     fixedStep(
-      "Check that the cloud controller manager runs: it has not initialized the nodes.",
+      "Check that the cloud controller manager is running: it has not initialized the nodes.",
       "kubectl -n kube-system get pods",
     ),
   ],
@@ -154,11 +154,11 @@ const OTHER_TAINT =
 const AUTOSCALERS: readonly MessageRule[] = [
   [
     /max node group size reached|max cluster \S+ limit|exceed limits for (?:nodepool|provisioner)/,
-    fixedStep("Raise the autoscaler's limit for the node group, or free nodes: it may add no more.", NODES),
+    fixedStep("Raise the autoscaler's limit for the node group, or free nodes: the group is at its maximum.", NODES),
   ],
   [
     /in backoff after failed scale-up|Node scale up .*failed/,
-    fixedStep("Check the quota and the capacity of the cloud: the autoscaler fails to add a node.", NODES),
+    fixedStep("Check your cloud quota and capacity: the autoscaler cannot add a node.", NODES),
   ],
   [
     /no instance type/,

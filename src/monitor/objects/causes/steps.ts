@@ -45,7 +45,7 @@ const IMAGE_EVENT = /^Failed to pull image|ErrImage|ImagePull|ImageName/;
 const IMAGE_REASON = /Image|^(?:InspectFailed|RegistryUnavailable|SignatureValidationFailed)$/;
 
 /** A message that no rule knows does not prove that the node is at fault. */
-const UNKNOWN = "Read the kubelet's whole message. It does not show whether the pod's spec or the node is at fault.";
+const UNKNOWN = "Read the kubelet's full message. It does not show whether the pod's spec or the node is at fault.";
 const REFUSED =
   "Check the node's free resources and labels: its kubelet refused the pod. Leave nodeName to the scheduler.";
 
@@ -70,7 +70,10 @@ const BY_REASON: readonly (readonly [RegExp, (message: string, subject: PodOrJob
     /^(?:(?:Create|Run)ContainerError|Failed)$/,
     (message, subject) => stepsByRules(CONTAINERS, message, subject) ?? [onNode(subject, UNKNOWN)],
   ],
-  [/^Killing$/, (_, subject) => [printSpec(subject, "Check what the init container waits for.", "initContainers")]],
+  [
+    /^Killing$/,
+    (_, subject) => [printSpec(subject, "Check what the init container is waiting for.", "initContainers")],
+  ],
   [
     /^UnexpectedAdmissionError$/,
     (_, subject) => [

@@ -47,7 +47,10 @@ export const CLAIMS: readonly MessageRule[] = [
   [
     /unbound (?:immediate )?PersistentVolumeClaims|binding volumes:|PVC is not bound/,
     (subject) =>
-      claimSteps(subject, "Check why the claim is not bound: its StorageClass must exist, and its provisioner run."),
+      claimSteps(
+        subject,
+        "Check why the claim is not bound: its StorageClass must exist, and its provisioner must be running.",
+      ),
   ],
 ];
 
@@ -115,7 +118,7 @@ export const VOLUMES: readonly MessageRule[] = [
         text: "Find the node that holds the volume, and stop the pod that uses it there.",
         command: "kubectl get volumeattachments",
       },
-      { text: "If that node is lost, add the taint node.kubernetes.io/out-of-service to it." },
+      { text: "If that node is lost, add the node.kubernetes.io/out-of-service taint to it." },
     ],
   ],
   [

@@ -188,7 +188,7 @@ function withoutPod({ job, condition, words, laterPods }: JobFailure): FailureTe
   }
   const { reason } = condition;
   if (reason !== "BackoffLimitExceeded") {
-    return { reason: "Failed", message: `The Job has failed with ${conditionText(condition)}`, next: [readJob(job)] };
+    return { reason: "Failed", message: `The Job failed with ${conditionText(condition)}`, next: [readJob(job)] };
   }
   if (words?.fate === "notStarted") {
     const message = `The Job reached its backoff limit, and its last pod could not start: ${words.message}`;
@@ -208,8 +208,7 @@ function withoutPod({ job, condition, words, laterPods }: JobFailure): FailureTe
     return { reason, message, next: [{ ...readJob(job, "get"), text: RUN_WITH_NEVER }] };
   }
   if (words?.fate === "deleted") {
-    const message =
-      "The pod was removed while it ran, and not by the Job controller: by a drain, an eviction or a user";
+    const message = "The pod was removed while running, by a drain, an eviction or a user, not by the Job controller";
     return { reason, message, next: [showEvents(job, words.about, retryDisrupted({ job }), "Killing")] };
   }
   const pods = pluralize(job.status.failed ?? 0, "failed pod");
@@ -253,7 +252,7 @@ export function describePodFailure(
   return failure && afterPodFailure(failure, { job, pod }, said);
 }
 
-const RAISE_MEMORY = "Raise the container's memory limit where the Job comes from.";
+const RAISE_MEMORY = "Raise the container's memory limit where the Job is defined.";
 
 function raiseDeadline(subject: PodOrJob): string {
   return `Find out why the work took so long, or raise activeDeadlineSeconds ${atOrigin(subject)}.`;
@@ -263,8 +262,8 @@ function raiseDeadline(subject: PodOrJob): string {
 const DISRUPTED = /^(?:Preempt|DeletionBy|Terminat|Shutdown|NodeShutdown|NodeLost)/;
 
 function retryDisrupted(subject: PodOrJob): string {
-  if (unitOf(subject) === "pod") return "Run the pod again on nodes that stay.";
-  return "Run the Job again, with a podFailurePolicy that ignores DisruptionTarget, or on nodes that stay.";
+  if (unitOf(subject) === "pod") return "Run the pod again on stable nodes.";
+  return "Run the Job again, with a podFailurePolicy that ignores DisruptionTarget, or on stable nodes.";
 }
 
 const RUN_WITH_NEVER =

@@ -59,19 +59,19 @@ const ENDS = {
     log: "Deleted",
   },
   "lost-by-kubelet": {
-    describe: ({ exitCode = 0 }) => `exited with code ${exitCode} (the kubelet has lost it)`,
+    describe: ({ exitCode = 0 }) => `exited with code ${exitCode} (the kubelet lost track of it)`,
     steps: stepsWithoutProcess,
     log: "Deleted",
   },
   "lost-by-runtime": {
-    describe: ({ exitCode }) => `was lost, as after a restart of its node (exit code ${exitCode})`,
+    describe: ({ exitCode }) => `was lost, for example in a node restart (exit code ${exitCode})`,
     steps: ({ pod }) => [checkRestartOfNode(pod), readEvents("Pod", pod)],
     log: "unfinished",
   },
   "out-of-memory": {
     describe: (exit) => `ran out of memory${limitClause(exit)} (exit code ${exit.exitCode ?? 0})`,
     steps: ({ pod }) => [
-      { ...readEvents("Pod", pod), text: `Read the container's memory limit, and raise it ${atOrigin({ pod })}.` },
+      { ...readEvents("Pod", pod), text: `Check the container's memory limit, and raise it ${atOrigin({ pod })}.` },
     ],
     log: "unfinished",
   },

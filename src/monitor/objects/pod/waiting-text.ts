@@ -67,7 +67,7 @@ function schedulerErrorText(pod: DeepReadonly<Pod>): StepText {
   const text = `If the message names an object or a field of the pod, correct that. Otherwise read the log of scheduler ${scheduler}.`;
   return {
     reason: "PodNotScheduled",
-    message: `Scheduler ${scheduler} has tried to place the pod, and has failed`,
+    message: `Scheduler ${scheduler} tried and failed to place the pod`,
     next: [describeObject("pod", pod, text)],
     suspect: schedulerCause(scheduler),
   };
@@ -78,7 +78,7 @@ function groupText(pod: DeepReadonly<Pod>): StepText {
   const text = "Check that this PodGroup exists, and that at least as many pods belong to it as its minCount.";
   return {
     reason: "PodGroupNotScheduled",
-    message: "The pod waits to be scheduled with its PodGroup, which may be missing or have too few pods",
+    message: "The pod is waiting to be scheduled with its PodGroup, which may be missing or have too few pods",
     next: [
       printObject("pod", pod, "Read the name of the pod's PodGroup.", ".spec.schedulingGroup"),
       { text, command: inNamespace({ pod })`get podgroups.scheduling.k8s.io -o yaml` },
@@ -92,7 +92,7 @@ function checkScheduler(scheduler: string): NextStep {
     scheduler === DEFAULT_SCHEDULER
       ? "kubectl -n kube-system get lease kube-scheduler -o yaml"
       : "kubectl get deployments -A";
-  return { text: `Check that scheduler ${scheduler} runs.`, command };
+  return { text: `Check that scheduler ${scheduler} is running.`, command };
 }
 
 function schedulerName({ spec }: DeepReadonly<Pod>): string {
@@ -152,10 +152,10 @@ function failureText(waiting: WaitingPod, said: KubeMessage, last: TimelineEntry
 }
 
 function pullText(pod: DeepReadonly<Pod>, image: string): StepText {
-  const text = "Check that the registry answers the node, and how large the image is.";
+  const text = "Check that the node can reach the registry, and how large the image is.";
   return {
     reason: "ImagePullNotFinished",
-    message: `The pull of image ${quoted(image)} has begun, and has not ended`,
+    message: `The pull of image ${quoted(image)} started, but has not finished`,
     next: [showEvents(pod, pod.metadata.name, text, "Pulling"), readEvents("Pod", pod)],
   };
 }
@@ -173,7 +173,7 @@ function hangingHookOf(pod: DeepReadonly<Pod>, { entries }: PodTimeline): StepTe
   const text = `Make the postStart hook return, or remove it ${atOrigin({ pod })}.`;
   return {
     reason: "PostStartHookNotFinished",
-    message: `Container ${quoted(hanging.name)} has started, but its postStart hook does not return`,
+    message: `Container ${quoted(hanging.name)} has started, but its postStart hook has not returned`,
     next: [printSpec({ pod }, text, "initContainers[*].lifecycle", "containers[*].lifecycle"), readEvents("Pod", pod)],
   };
 }
@@ -182,7 +182,7 @@ function unexplainedText(pod: DeepReadonly<Pod>, timeline: PodTimeline | undefin
   const why = timeline ? "no event says why" : "its events have not been read";
   return {
     reason: "SandboxNotReady",
-    message: `The pod's containers have not started, and the cause is not known: ${why}`,
+    message: `The pod's containers have not started, and the cause is unknown: ${why}`,
     next: [readEvents("Pod", pod), ...checkNode(pod, "Check that the node is ready.")],
     ...(timeline && suspectNode(pod)),
   };
@@ -202,7 +202,7 @@ const TEXTS: Readonly<Record<AwaitedStep, (pod: DeepReadonly<Pod>, container: st
     return {
       reason: "SchedulingGated",
       message: `The scheduling gate ${gates} has not been removed from the pod`,
-      next: [printObject("pod", pod, "Check that the controller that owns the gate runs.", ".spec.schedulingGates")],
+      next: [printObject("pod", pod, "Check that the gate's controller is running.", ".spec.schedulingGates")],
       cause: `scheduling gate ${gates}`,
     };
   },

@@ -7,7 +7,7 @@ export const changeWhileFailing: WaitRule = {
     "Its status shows a failure, its spec has changed since then, and the controller has not acknowledged the " +
     "change",
   healthyCase:
-    "The controller has answered newer changes or made later runs. It has then probably failed on this object " +
+    "The controller has handled newer changes or made later runs. In that case it probably failed on this object " +
     "with the same error again, and had nothing new to write",
   deadline: "after 1 hour",
   mayApply: ({ object }) => object.state === "failing" && object.deletedAt === undefined,
@@ -20,5 +20,5 @@ export const changeWhileFailing: WaitRule = {
     const isAlive = context.answeredUpTo > start.sinceMs || context.ranUpTo > start.sinceMs;
     return wait && { ...wait, detail: "failing", isHeld: true, isRemark: isAlive };
   },
-  describe: (_, objects, since) => `No answer to the change of the failing ${objects} since ${since}`,
+  describe: (_, objects, since) => `No response to a change to the failing ${objects} since ${since}`,
 };

@@ -32,7 +32,7 @@ export const unansweredDeletion: WaitRule = {
 export const blockedDeletion: WaitRule = {
   name: "blocked-deletion",
   evidence:
-    "It has a `deletionTimestamp`, and still exists although the controller has answered the deletion. Or the " +
+    "It has a `deletionTimestamp`, and still exists although the controller has handled the deletion. Or the " +
     "finalizer of another controller blocks the deletion",
   healthyCase: "The finalizer protects an object that is in use, as `kubernetes.io/pvc-protection` does",
   deadline: "after 1 hour",
@@ -53,6 +53,6 @@ function finalizerOf({ finalizer, obstacle }: Digest): string | undefined {
 }
 
 function describeDeletion({ detail }: Wait, objects: string, since: string): string {
-  if (!detail) return `No answer to the deletion of ${objects} since ${since}`;
+  if (!detail) return `No response to the deletion of ${objects} since ${since}`;
   return `The deletion of ${objects} has waited since ${since} for the ${detail}`;
 }

@@ -7,7 +7,7 @@ export const newObject: WaitRule = {
   name: "new-object",
   evidence: "It has no status, although other objects of its type have a status",
   healthyCase:
-    "The controller has answered newer objects, so it probably leaves this object to another instance of the " +
+    "The controller has reconciled newer objects, so it probably leaves this object to another instance of the " +
     "controller",
   deadline: "immediately if the type has a profile, and otherwise after the [grace period](#the-grace-period)",
   mayApply: ({ changes }) => changes.length > 0,
@@ -34,7 +34,7 @@ export const newObject: WaitRule = {
     const isRemark = (wait.isOvertaken && mayIgnore) || (isSeen(object) && !hasReconciled);
     return { ...wait, graceMs, isRemark };
   },
-  describe: (_, objects, since) => `No answer to the creation of ${objects} since ${since}`,
+  describe: (_, objects, since) => `No response to the creation of ${objects} since ${since}`,
 };
 
 /** Whether the controller still works through the objects that were created with this one, so it has not skipped it. */

@@ -25,7 +25,7 @@ export const overdueWork: WaitRule = {
     // Only a controller that is known to give up at its timeout would have said something by now.
     return wait && { ...wait, detail: work.name, isHeld: wait.isHeld || !context.type.profile.timeout };
   },
-  describe: ({ detail }, objects, since) => `No progress of ${objects} since ${since}, in ${detail}`,
+  describe: ({ detail }, objects, since) => `No progress on ${objects} since ${since}, in ${detail}`,
 };
 
 /** The deadline of the work on this object. */

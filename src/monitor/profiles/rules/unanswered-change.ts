@@ -28,8 +28,8 @@ export const unansweredChange: WaitRule = {
   },
   describe: ({ unansweredChanges }, objects, since) =>
     unansweredChanges === undefined
-      ? `No answer to the change of ${objects} since ${since}`
-      : `No answer to ${unansweredChanges} changes of ${objects}, counted from its last answer at ${since}`,
+      ? `No response to a change to ${objects} since ${since}`
+      : `No response to ${unansweredChanges} changes to ${objects}, counting from its last response at ${since}`,
 };
 
 /** Two generations may be only one change, if an operator fills in defaults. */

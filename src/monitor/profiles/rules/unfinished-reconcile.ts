@@ -22,5 +22,5 @@ export const unfinishedReconcile: WaitRule = {
     // The conditions show that the controller runs.
     return { ...wait, graceMs, detail: "status.observedGeneration", isHeld: true };
   },
-  describe: (_, objects, since) => `The reconcile of the change of ${objects} has not succeeded since ${since}`,
+  describe: (_, objects, since) => `The change to ${objects} has not been reconciled successfully since ${since}`,
 };

@@ -18,5 +18,5 @@ export const unhandledRequest: WaitRule = {
     const isByConvention = !profile.requested;
     return { ...wait, graceMs, isHeld: wait.isHeld || (isByConvention && !policy.trustsConventions) };
   },
-  describe: (_, objects, since) => `No answer to the request for ${objects} since ${since}`,
+  describe: (_, objects, since) => `No response to the request for ${objects} since ${since}`,
 };

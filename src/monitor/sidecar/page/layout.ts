@@ -33,8 +33,8 @@ const findingList: FindingList<SidecarPageState> = {
   notListed({ findings: { problems, omitted } }) {
     const isCut = problems.some(({ size, members }) => size > Math.max(1, members.length));
     return omitted > 0 || isCut
-      ? "It has ended, or does not fit on this page. Run stalewatch jobs to list all."
-      : "It has probably ended. Alerts end some minutes later.";
+      ? "It has resolved, or does not fit on this page. Run stalewatch jobs to list everything."
+      : "It has probably resolved. Alerts take a few more minutes to clear.";
   },
   title(state) {
     const { stuck } = withoutControllerLeases(state).findings.totals;
@@ -62,16 +62,16 @@ function allClear({
   const ofTargets = caches.filter(({ target, isServer }) => target !== "self" && !isServer);
   const healthy = ofTargets.filter(isHealthyCache).length;
   const following =
-    ofTargets.length > 0 ? `${healthy} of ${ofTargets.length} caches of targets follow the API server. ` : "";
+    ofTargets.length > 0 ? `${healthy} of ${ofTargets.length} target caches are keeping up with the API server. ` : "";
   const checked = `${pluralize(jobs, "Job")}, ${pluralize(pods, "pod")} and ${pluralize(cronjobs, "CronJob")}`;
-  const unlisted = young > 0 ? `Run stalewatch jobs --all to see ${pluralize(young, "young problem")}. ` : "";
+  const unlisted = young > 0 ? `Run stalewatch jobs --all to see ${pluralize(young, "pending problem")}. ` : "";
   const ok = listed.filter(({ status }) => status === "ok").length;
   const unknown = listed.filter(({ status }) => status === "unknown").length;
-  const answering = `${ok} of ${listed.length} controllers are known to answer${unknown > 0 ? `, and ${unknown} cannot be checked` : ""}`;
+  const answering = `${ok} of ${listed.length} controllers are known to respond${unknown > 0 ? `, and ${unknown} cannot be checked` : ""}`;
   const caveat = coverage.caveat === undefined ? "" : `${coverage.caveat}. `;
   return {
     headline: jobs + cronjobs === 0 ? "There are no Jobs" : "Nothing is stuck",
-    why: `${caveat}Stalewatch has checked ${checked}. ${unlisted}${following}${answering}. ${coverage.brief}.`,
+    why: `${caveat}Stalewatch checked ${checked}. ${unlisted}${following}${answering}. ${coverage.brief}.`,
   };
 }
 

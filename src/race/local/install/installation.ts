@@ -164,7 +164,8 @@ function workloadNotes(
     `the program replaces the container ${title}`,
     ...(containerArguments(container, program) ? [] : [ofShell]),
     ...clusterFlagsIn([...wordsAt(container, "command"), ...wordsAt(container, "args")]).map(
-      (name) => `leaving out --${name} of that container, which chooses a cluster. The program gets that of the trial`,
+      (name) =>
+        `leaving out --${name} of that container, which chooses a cluster. The program uses the trial's cluster`,
     ),
   ];
 }

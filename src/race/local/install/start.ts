@@ -41,7 +41,7 @@ export function startInstalled(
   const unshare = workload && findUnshare(variables);
   if (workload && !unshare)
     note(
-      "this system allows no mount namespace, so the program gets no service account, other paths for its volumes, and --leader-elect=false. A path that is built into it leads to your files",
+      "this system does not allow mount namespaces, so the program gets no service account, other paths for its volumes, and --leader-elect=false. A path that is built into it leads to your files",
     );
   return async (access, direct) => {
     const namespace = workload?.namespace ?? access.namespace;
@@ -80,7 +80,7 @@ async function ensureObject(object: Json, fallback: string, api: Api): Promise<b
   const metadata = { ...fieldsAt(object, "metadata"), namespace, resourceVersion: undefined };
   const answer = await api.send("POST", pathOf(type, namespace), { ...object, metadata });
   if (!isSuccess(answer) && answer.status !== 409) {
-    const message = `the API server has refused the ${type.kind} ${readName(object)}: ${statusMessage(answer)}`;
+    const message = `the API server rejected the ${type.kind} ${readName(object)}: ${statusMessage(answer)}`;
     throw badInstallation(message, "correct the file of --install");
   }
   return true;

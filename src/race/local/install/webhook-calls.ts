@@ -117,7 +117,10 @@ export class WebhookCalls {
     const finding = this.#findings.get(name) ?? this.#doubt(webhook, target, certificate);
     if (finding) this.#findings.set(name, finding);
     if (finding === "unserved") {
-      this.#leftOut.set(name, `the program has registered it, but does not answer on port ${target.port} (${problem})`);
+      this.#leftOut.set(
+        name,
+        `the program has registered it, but does not respond on port ${target.port} (${problem})`,
+      );
       return undefined;
     }
     if (finding === "foreign") {

@@ -62,7 +62,7 @@ function blockedError(first: RunRecord, second: RunRecord): InconclusiveError | 
   if (path) return lackError(path.request, second);
   const create = inBoth(blockedCreates);
   if (!create) return undefined;
-  const message = `the API server has refused each create of ${create.subject}: ${create.message}`;
+  const message = `the API server rejected each create of ${create.subject}: ${create.message}`;
   const remedy = create.isUnserved
     ? "pass the CustomResourceDefinition of that type with --crd"
     : "correct the sample. Only the webhooks of --install set defaults";
@@ -99,7 +99,7 @@ function chanceError(baseline: readonly RunRecord[]): InconclusiveError | undefi
 export function nothingToDelayError({ wanted, changed, unchanged, unwanted }: TypeSelection): InconclusiveError {
   if (changed.length > 0)
     return new InconclusiveError(
-      `the program writes no ${changed.join(" or ")}, so no answer can be late`,
+      `the program writes no ${changed.join(" or ")}, so no response can be late`,
       "try another kind of lateness",
       [],
     );

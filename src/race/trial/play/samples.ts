@@ -131,7 +131,7 @@ export class Samples {
     const answer = await this.#createOrChange(type, draft, key);
     if (type.kind === "Namespace" && answer.status === 409) return;
     if (!isSuccess(answer) || !isObject(answer.body)) {
-      const message = `the API server has refused the ${type.kind} in ${file}: ${statusMessage(answer)}`;
+      const message = `the API server rejected the ${type.kind} in ${file}: ${statusMessage(answer)}`;
       throw new StalewatchError(
         "RACE_SAMPLE",
         message,
@@ -139,7 +139,7 @@ export class Samples {
       );
     }
     for (const warning of answer.warnings.filter((text) => text.startsWith("unknown field ")))
-      this.#note?.(`the API server has dropped the ${warning} of the ${type.kind} in ${file}`);
+      this.#note?.(`the API server dropped the ${warning} of the ${type.kind} in ${file}`);
     if (this.#changed.has(key)) this.#changed.set(key, draft);
     else this.#applied.set(sampleKey(type, namespace, answer.body.metadata.name), appliedOf(type, draft, answer.body));
   }

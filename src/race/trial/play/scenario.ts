@@ -179,7 +179,10 @@ export class Scenario {
       .filter(({ deletedAt }) => deletedAt === undefined)
       .toSorted((a, b) => compareText(stableName(a), stableName(b)));
     if (!child)
-      return void this.notTried.push({ what: "deleting a child", reason: "the program keeps none that it watches" });
+      return void this.notTried.push({
+        what: "deleting a child",
+        reason: "the program does not keep any children that it watches",
+      });
     const remove = (name: string): Promise<void> =>
       this.#deleteOrNote({ type: child.type, path: pathOf(child.type, child.object.metadata.namespace, name) });
     const until = this.#finishedSteps;
@@ -208,7 +211,7 @@ export class Scenario {
   async #copy(original: AppliedObject, suffix: string, purpose: string): Promise<AppliedObject | undefined> {
     const copy = await this.#parts.samples.copy(original, suffix);
     if (!("refusal" in copy)) return copy;
-    this.notTried.push({ what: purpose, reason: `the API server has refused a copy of the sample: ${copy.refusal}` });
+    this.notTried.push({ what: purpose, reason: `the API server rejected a copy of the sample: ${copy.refusal}` });
     return undefined;
   }
 

@@ -18,7 +18,7 @@ import { type RunRecord, programWrites } from "../play/run-record.ts";
 import { SCENE_TITLES } from "../judge/attempts.ts";
 
 const SKIPPED_FOR_TIMER: NotTried = {
-  what: "other kinds of lateness, and further scenarios",
+  what: "other kinds of delay, and further scenarios",
   reason: "each run waits for a timer, and --resource TYPE tries them",
 };
 
@@ -135,7 +135,7 @@ function attemptsNotTried(
   stop: unknown,
 ): readonly NotTried[] {
   const title = SCENE_TITLES[scene.name];
-  const ended = `the trial has ended early: ${messageOf(stop)}`;
+  const ended = `the trial ended early: ${messageOf(stop)}`;
   if (error && !isMain)
     return [
       {

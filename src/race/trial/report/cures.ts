@@ -8,9 +8,9 @@ import type { Blame } from "./blame.ts";
 const LIVE_READ =
   "Before an action that cannot be repeated or undone, read the objects from the API server instead of the cache.";
 const LATE_ANSWER =
-  "Objects can change while the program waits for an answer. Note what you expect before you send the write, never let an answer replace a newer object, and try a write again after a conflict.";
+  "Objects can change while the controller waits for a response. Note what you expect before you send the write, never let a response replace a newer object, and retry a write after a conflict.";
 const MERGED_EVENTS =
-  "A reconcile may never see an object that was created and deleted. End an expectation in the event handler, also for a deletion, and let it expire.";
+  "A reconcile may never see an object that was created and deleted. Clear an expectation in the event handler, including on deletion, and let it expire.";
 const FIXED_NAME = "Give each child a fixed name, so that the API server refuses a second one.";
 
 interface GoCure {
@@ -29,7 +29,7 @@ const GO_CURES: readonly GoCure[] = [
   {
     library: "controller-runtime",
     since: 25,
-    text: "With controller-runtime 0.25, an experimental option lets reads wait for the program's own writes instead (docs/race.md has its limits). Add to ctrl.Options: Client: client.Options{Cache: &client.CacheOptions{EnableReadYourWritesConsistency: new(true)}}",
+    text: "With controller-runtime 0.25, an experimental option lets reads wait for the controller's own writes instead (docs/race.md has its limits). Add to ctrl.Options: Client: client.Options{Cache: &client.CacheOptions{EnableReadYourWritesConsistency: new(true)}}",
   },
   {
     library: "client-go",
@@ -47,7 +47,7 @@ const GO_CURES: readonly GoCure[] = [
 export const FRAMEWORK_CURES: readonly (readonly [agent: RegExp, cure: string])[] = [
   [
     /^stalewatch(?:\/|$)/,
-    "Turn the gate of the controller on, which is its default, and send each write through `write`: see docs/consistency.md.",
+    "Leave the controller's gate on, which is the default, and send each write through `write`: see docs/consistency.md.",
   ],
   [/^kopf\//, "With kopf, an index is a cache: it may lack what a handler has just written, even to a status."],
   [

@@ -33,7 +33,7 @@ export function byHarm(deviations: readonly Deviation[], run: RunRecord): readon
 export function describeHarm(deviation: Deviation, run: RunRecord): string {
   const { message } = differenceOf(deviation);
   if (deviation.fact.kind === "owner-first" && deviation.fact.write?.name.endsWith(BRIEF_SUFFIX))
-    return `${message}. The owner is a copy of the sample, which the trial has deleted just after its first child`;
+    return `${message}. The owner is a copy of the sample, which the trial deleted just after its first child`;
   const state = deviation.fact.kind === "status" ? subjectOf(deviation, run)?.state : undefined;
   if (!state) return message;
   const instead = state.status.length > 0 ? `, and has ${state.status.join(", ")}` : ", and has no phase or condition";

@@ -23,7 +23,7 @@ export function describeCause(blame: Blame, run: RunRecord): string {
   const action = `the program ${describeAction(write)}`;
   const overtaker = overtakersOf(write, run).at(-1);
   if (overtaker)
-    return `${action}, and before it got the answer, its watch had delivered that ${describeChange(overtaker, run)}`;
+    return `${action}, and before it got the response, its watch had delivered that ${describeChange(overtaker, run)}`;
   const [lacked] = mostTelling(blame, run);
   if (lacked) return `${action}, while its cache did not yet show that ${describeChange(lacked, run)}`;
   return lateEventOf(write, run) ? `${action}, and then its cache did not show that for a while` : action;
@@ -53,7 +53,7 @@ export function timelineOf(blame: Blame, run: RunRecord): readonly RaceMoment[] 
       text: `the watch delivered that ${describeChange(event, run)}`,
     })),
     ...(write.refusal ? silenceAfter(write, run) : []),
-    ...(overtakers.length > 0 ? [{ at: write.deliveredAt, text: "the program got the answer to its write" }] : []),
+    ...(overtakers.length > 0 ? [{ at: write.deliveredAt, text: "the program got the response to its write" }] : []),
   ];
   const startAt = Math.min(...moments.map(({ at }) => at));
   const sorted = moments.toSorted((a, b) => a.at - b.at);
@@ -92,7 +92,7 @@ function triggerOf(write: RunWrite, since: number, run: RunRecord): readonly Mom
   const others = between.filter((event) => writeBehind(event, run) !== write);
   const deletion = others.find((event) => event.uid === write.uid && writeBehind(event, run)?.verb === "deleted");
   const last = deletion ?? others.toSorted((a, b) => a.deliveredAt - b.deliveredAt).at(-1);
-  return last ? [{ at: last.deliveredAt, text: `an event set off a reconcile: ${describeChange(last, run)}` }] : [];
+  return last ? [{ at: last.deliveredAt, text: `an event triggered a reconcile: ${describeChange(last, run)}` }] : [];
 }
 
 function describeChange(event: RunEvent, run: RunRecord): string {

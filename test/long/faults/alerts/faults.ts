@@ -72,8 +72,8 @@ const missingImage: Fault = {
 const webhookDown: Fault = {
   name: "webhook down",
   notifies: "on-call StalewatchJobsBlocked",
-  text: /, among them shop\S+: Webhook policy.example.com does not answer: [^\n]+\nAffected Jobs and CronJobs: 5\. .*Next: stalewatch jobs$/,
-  shows: /Stuck: 5\n.*Critical \| .*Webhook policy.example.com does not answer/s,
+  text: /, among them shop\S+: Webhook policy.example.com does not respond: [^\n]+\nAffected Jobs and CronJobs: 5\. .*Next: stalewatch jobs$/,
+  shows: /Stuck: 5\n.*Critical \| .*Webhook policy.example.com does not respond/s,
   async inject(monitored) {
     const { cluster } = monitored;
     const webhook = {

@@ -168,7 +168,7 @@ const FAULTS: Readonly<Record<string, Patterns>> = {
       5,
       "Critical | Stuck",
       String.raw`shop(-eu)? | Job | mail-\d`,
-      "Webhook policy.example.com does not answer: TEXT | WORD",
+      "Webhook policy.example.com does not respond: TEXT | WORD",
     ),
   },
   "stale cache": { ...LATE_JOBS, ...staleCache("lagging", String.raw`[1-9] seconds?`) },

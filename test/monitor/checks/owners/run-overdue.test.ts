@@ -130,7 +130,7 @@ describe("queued for owners", () => {
         state: "queued",
         severity: "info",
         since: time(5),
-        message: `The owner waits (${reason}), and checks again after ${interval}`,
+        message: `The owner is waiting (${reason}), and checks again after ${interval}`,
       });
     }
   });

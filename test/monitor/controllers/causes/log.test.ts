@@ -297,7 +297,7 @@ describe("the description of an error", () => {
       "its log says Unauthorized, which may come from the API server or from another service",
       false,
     ],
-    [request("overloaded"), "throttled", "the API server answers its requests with 429", false],
+    [request("overloaded"), "throttled", "the API server rejects its requests with 429", false],
     [
       request("invalid"),
       "write-rejected",
@@ -323,8 +323,8 @@ describe("the description of an error", () => {
   });
 
   it.each([
-    [true, /^After the repair, restart it/],
-    [false, /^If it does not recover after the repair, restart it/],
+    [true, /^After the fix, restart it/],
+    [false, /^If it does not recover after the fix, restart it/],
   ])("says when to restart, if the client has given up: %s", (isLasting, text) => {
     expect(
       describeError(clientError({ trust: isLasting ? "final" : "attempt" }), workload(), {}).next[1]?.text,

@@ -38,13 +38,13 @@ describe("the evidence for waiting objects of the queue `widget`", () => {
     [
       "a worker that is busy for 60s",
       { longestSeconds: [queue(1), queue(60), queue(2)] },
-      "hung-worker: a worker of its queue widget hangs",
+      "hung-worker: a worker on its widget queue is stuck",
     ],
     ["a busy worker of another queue", { longestSeconds: [queue(0), queue(60, "gadget")] }],
     [
       "a busy worker, if no queue has that name",
       { longestSeconds: [queue(60, "gadget")] },
-      "hung-worker: a worker of its queue gadget hangs",
+      "hung-worker: a worker on its gadget queue is stuck",
     ],
     ["a depth of 9", { depth: [queue(9)] }],
     ["a depth of 10", { depth: [queue(10)] }, DEEP],
@@ -64,7 +64,7 @@ describe("the evidence for waiting objects of the queue `widget`", () => {
     [
       "three 403s",
       { requests: [requests(3, "403"), requests(9, "500")] },
-      "forbidden: the API server answers its requests with 403, so it may lack a permission",
+      "forbidden: the API server rejects its requests with 403, so it may lack a permission",
     ],
     ["three server errors", { requests: [requests(1, "500"), requests(1.9, "503")] }, FAILING],
     ["three requests without a response", { requests: [requests(3, "<error>")] }, FAILING],
@@ -117,7 +117,7 @@ describe("the summary of the metrics", () => {
       "A worker of queue widget has been busy for 1s",
       "Its deepest work queue is widget, with 1",
       "In the last 10 minutes, 2 of 7 reconciles failed",
-      "In the last 10 minutes, 1 of 7 requests were answered with 403, and 2 with 5xx or not at all",
+      "In the last 10 minutes, 1 of 7 requests got a 403, and 2 got a 5xx or no response",
     ]);
   });
 

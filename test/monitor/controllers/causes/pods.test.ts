@@ -78,8 +78,8 @@ const DESCRIBE = "kubectl -n ops describe pod pod-1";
 const READ_PREVIOUS = "kubectl -n ops logs deployment/widget-operator -c manager --previous --tail=100";
 
 it.each([
-  ["their selector is not known", { workload: undefined }, {}],
-  ["their selector is not known", { workload: workload({ workload: {} }) }, {}],
+  ["their selector is unknown", { workload: undefined }, {}],
+  ["their selector is unknown", { workload: workload({ workload: {} }) }, {}],
   ["none was found", {}, {}],
   ["the list was forbidden", {}, { problem: "the list was forbidden" }],
 ])("says why no pod is known: %s", (problem, process, details) => {
@@ -271,7 +271,7 @@ describe("the evidence in pods", () => {
   });
 
   it("raises a finding only for a crash loop", () => {
-    const alone = { reason: "CrashLoop", message: "Its pod crashes", since: ago("5m") };
+    const alone = { reason: "CrashLoop", message: "Its pod is crashing", since: ago("5m") };
     expect(evidenceInPods({ failure, loopsSince: ago("5m") }, NOW)[0]?.alone).toEqual(alone);
     expect(evidenceInPods({ failure }, NOW)[0]?.alone).toBeUndefined();
   });

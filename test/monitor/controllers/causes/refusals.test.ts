@@ -47,7 +47,7 @@ const refused = (key: string, age: string, refusal: object = denial()): Digest =
 describe("a refusal in a condition", () => {
   it("raises a finding about its object", () => {
     const object = refused("shop/a", "5m");
-    const next = [{ text: "Read the whole error.", command: "kubectl -n shop describe widgets.example.com a" }];
+    const next = [{ text: "Read the full error.", command: "kubectl -n shop describe widgets.example.com a" }];
     expect(evidenceOf([object])).toEqual([
       {
         kind: "quoted-refusal",

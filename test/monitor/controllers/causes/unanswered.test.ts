@@ -151,7 +151,7 @@ describe("a reaction to a change 10m ago", () => {
   ])("is shown by %s, or else the watch is suspected", (_, scene, source) => {
     const reaction = {
       kind: "reaction",
-      explanation: { text: `${source} shows that it has seen the change, so its reconcile hangs or fails` },
+      explanation: { text: `${source} shows that it has seen the change, so its reconcile is stuck or failing` },
     };
     expect(evidenceOf(scene)).toMatchObject([source ? reaction : { kind: "frozen-watch" }]);
   });
@@ -213,12 +213,12 @@ describe("a watch that is suspected", () => {
 
   it("lists all that was ruled out", () => {
     expect(suspicion({ log: logOf(), metrics: METRICS })).toMatchObject({
-      text: "its watch of widgets.example.com has probably stopped",
+      text: "its watch on widgets.example.com has probably stopped",
       ruledOut: [
-        "a crash of its pod",
-        "a refusal in a condition or an Event",
+        "a pod crash",
+        "a rejected request in a condition or an Event",
         "a failing watch or request in its whole log",
-        "a hung worker, a deep queue and failing requests",
+        "a stuck worker, a deep queue and failing requests",
       ],
       notChecked: [],
     });
@@ -228,7 +228,7 @@ describe("a watch that is suspected", () => {
     expect(
       suspicion({ pods: { problem: "none was found" }, context: { details: detailsOf({ problem: "forbidden" }) } }),
     ).toMatchObject({
-      text: "its watch of widgets.example.com has probably stopped, or its workers hang",
+      text: "its watch on widgets.example.com has probably stopped, or its workers are stuck",
       ruledOut: [],
       notChecked: [
         "its pods (none was found)",
@@ -243,7 +243,7 @@ describe("a watch that is suspected", () => {
     [{ metrics: undefined, context: { inspection: { metrics: "timeout" } } }, "its metrics (Prometheus was not read)"],
     [{ metrics: { ...METRICS, depth: [] } }, "its metrics (Prometheus has no workqueue_depth)"],
     [{ log: "NotInDump" }, "its log (the dump does not contain it)"],
-    [{ log: logOf([], { coveredFrom: undefined }) }, "its log (its lines have no times)"],
+    [{ log: logOf([], { coveredFrom: undefined }) }, "its log (its lines have no timestamps)"],
     [covered("9m57s"), "the start of the wait (only the last 9m of its log was read)"],
     [covered("59500ms"), "the start of the wait (only the last 59s of its log was read)"],
   ])("says what was not checked (%#)", (scene, expected) => {
@@ -304,7 +304,7 @@ describe("a setting that limits the namespaces", () => {
     [
       { ...LIKELY, setting: "NAMESPACE" },
       "possible-namespace",
-      "NAMESPACE may limit it to namespace ops, and it has answered nothing elsewhere since its start",
+      "NAMESPACE may limit it to namespace ops, and it has reconciled nothing elsewhere since it started",
     ],
   ])("%j is the evidence %s", (scope, kind, text) => {
     expect(found(scope)).toMatchObject([{ kind, explanation: { text } }]);

@@ -91,14 +91,14 @@ export const answerCases: readonly RuleCase[] = [
     alert: ALERT,
     series: {
       finding: finding({}),
-      message: message(ROW, "No answer since 00:03:00 UTC"),
+      message: message(ROW, "No response since 00:03:00 UTC"),
       waiting: series("stalewatch_controller_waiting_objects", { controller: "deployment" }, 2, 0),
     },
     minutes: [6, 40, 62],
     labels: { severity: "critical", program, program_id: program },
     summary: "kube-controller-manager is not reconciling",
     description:
-      "deployment: No answer since 00:03:00 UTC. This has lasted for 3m 0s or more. Next: stalewatch controllers kube-controller-manager",
+      "deployment: No response since 00:03:00 UTC. This has lasted for 3m 0s or more. Next: stalewatch controllers kube-controller-manager",
     silent: {
       "the severity is info": { finding: { labels: { severity: "info" } } },
       "the finding is an effect": { finding: { labels: { caused_by: "stale-lock" } } },

@@ -160,7 +160,7 @@ export const failing: readonly Fault[] = [
     script: WORKS,
     spec: NO_RETRY,
     after: async (namespace) => evict(namespace, await namespace.podIn("Running")),
-    answer: /^job-failed: The pod was (evicted|removed while it ran).* Next: .*podFailurePolicy/,
+    answer: /^job-failed: The pod was (evicted|removed while running).* Next: .*podFailurePolicy/,
     shows: /Killing/,
   },
   {
@@ -180,7 +180,7 @@ export const failing: readonly Fault[] = [
     name: "needed-index",
     script: `[ $JOB_COMPLETION_INDEX = 0 ] && { echo bad shard; exit 5; }; ${WORKS}`,
     spec: { completionMode: "Indexed", completions: 2, parallelism: 2, backoffLimitPerIndex: 0 },
-    answer: /^index-failed: Index 0 has failed for good: Container main exited with code 5\b/,
+    answer: /^index-failed: Index 0 has failed permanently: Container main exited with code 5\b/,
     shows: /bad shard/,
   },
   {
@@ -191,7 +191,7 @@ export const failing: readonly Fault[] = [
       await namespace.podIn("Running");
       await namespace.node.raw.patch(`${namespace.batch}/jobs/work`, { spec: { activeDeadlineSeconds: 1 } });
     },
-    answer: /^failure-not-recorded: The Job has failed with DeadlineExceeded.* still runs/,
+    answer: /^failure-not-recorded: The Job failed with DeadlineExceeded.* is still running/,
     shows: /^3600$/,
   },
   {

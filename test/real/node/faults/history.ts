@@ -110,7 +110,7 @@ export const withHistory: readonly Fault[] = [
   { name: "ok-leader-placed", spec: THREE_INDEXES, healthyWith: /("phase":"Succeeded".*){3}/ },
   {
     ...replaced("replaced-after-failures", FATAL),
-    answer: /^job-recreated: 5 earlier Jobs with this name have failed .* BackoffLimitExceeded Next: The earlier logs/,
+    answer: /^job-recreated: 5 earlier Jobs with this name failed .* BackoffLimitExceeded Next: The earlier logs/,
     shows: /step 1/,
   },
   { ...replaced("ok-replaced-after-successes", "true"), healthyWith: /"phase":"Running"/ },

@@ -38,7 +38,7 @@ export const notStarting: readonly Fault[] = [
   {
     name: "invalid-name",
     main: { image: `${REGISTRIES.working}/MyApp:v1` },
-    answer: /^image-pull: .*must be lowercase Next: Correct the name of the image/,
+    answer: /^image-pull: .*must be lowercase Next: Correct the image name/,
     shows: /MyApp/,
   },
   {
@@ -97,7 +97,7 @@ export const notStarting: readonly Fault[] = [
         metadata: { name: "data" },
         spec: { accessModes: ["ReadWriteOnce"], storageClassName: "fast", resources: { requests: { storage: "1Gi" } } },
       }),
-    answer: /^volume-mount: The pod waits for a volume claim.* Next: .*its StorageClass must exist/,
+    answer: /^volume-mount: The pod is waiting for a volume claim.* Next: .*its StorageClass must exist/,
     shows: /"fast" not found/,
   },
   {

@@ -123,14 +123,14 @@ export const slow: readonly Fault[] = [
   {
     name: "registry-hangs",
     main: { image: `${REGISTRIES.hanging}/app:v1` },
-    answer: /^no-progress: The pull of image .* has not ended Next: Check that the registry answers/,
+    answer: /^no-progress: The pull of image .* has not finished Next: Check that the node can reach the registry/,
     shows: /Pulling image/,
   },
   {
     name: "poststart-hangs",
     script: WORKS,
     main: { lifecycle: { postStart: { exec: { command: ["sleep", "7200"] } } } },
-    answer: /^no-progress: Container main has started, but its postStart hook does not return/,
+    answer: /^no-progress: Container main has started, but its postStart hook has not returned/,
     shows: /postStart.*7200/,
   },
   {

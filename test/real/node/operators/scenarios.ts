@@ -23,7 +23,7 @@ export const FROZEN_WATCHES: Scenario = {
   name: "frozen watches",
   faultOf: frozenWatches,
   cause: /^frozen-watch$/,
-  message: ({ types }) => new RegExp(`its watch of (?:${types.join("|")}) has probably stopped`),
+  message: ({ types }) => new RegExp(`its watch on (?:${types.join("|")}) has probably stopped`),
 };
 
 export const LOST_PERMISSION: Scenario = {

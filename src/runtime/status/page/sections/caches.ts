@@ -123,7 +123,7 @@ const STALE_STATES: Readonly<Record<string, StaleState>> = {
   rewind: {
     tone: "warning",
     verb: "is ahead of the API server",
-    why: "It contains changes that a restore of etcd has removed. Restart the process.",
+    why: "It contains changes that an etcd restore removed. Restart the process.",
     alert: "StalewatchCacheStalled",
   },
   lagging: {
