@@ -467,7 +467,7 @@ Since:         2026-01-02T10:42:07Z (0s ago)
 Types:         policies.example.com, widgets.example.com
 Objects:       20 total, 1 waiting, 0 failing, 0 paused
 Last answer:   2026-01-02T10:42:07Z (0s ago)
-Usually:       answers in 0.2s
+Usually:       responds in 0.2s
 
 Evidence:
   Lease shop/web is renewed

@@ -293,6 +293,6 @@ it.each([
   const spec = { completionMode: "Indexed", completions: 2, parallelism: 2 };
   const indexed = { ...job, spec, status: { ...job.status, succeeded: 1, completedIndexes } };
   const { out } = await stalewatch("jobs", "export-1", ...bundle([cronJob(), indexed, pod]));
-  expect(out).toContain("still runs");
+  expect(out).toContain("is still running");
   expect(out.includes("successPolicy")).toBe(isAdvised);
 });

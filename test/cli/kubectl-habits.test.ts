@@ -162,7 +162,7 @@ describe.each(["a cluster", "a file", "a sidecar"])("selecting Jobs and CronJobs
     expect(healthy).toMatchObject({
       code: 0,
       out: expect.stringMatching(
-        /Status: +running\n[^]*ago +Started\n[^]*\nJob import still runs .* shows no problem/,
+        /Status: +running\n[^]*ago +Started\n[^]*\nJob import is still running .* shows no problem/,
       ) as string,
     });
   });

@@ -38,7 +38,7 @@ describe("the summary and the table", () => {
       expect(summary).toContain(`${all.healthy} of ${total} Job`);
       expect(summary.startsWith("No stuck Jobs found")).toBe(!hasRows);
       expect(summary.includes(", but ")).toBe(hasRows && all.healthy === total);
-      expect(Number(/--all to see (\d+) young/.exec(summary)?.[1] ?? 0)).toBe(young);
+      expect(Number(/--all to see (\d+) pending/.exec(summary)?.[1] ?? 0)).toBe(young);
       // A line may break anywhere.
       const unbroken = page.replaceAll(/\s/g, "");
       for (const { message } of all.youngProblems ?? []) {

@@ -302,7 +302,7 @@ describe("findRaces", () => {
 
     it.each([
       [{ ...TASK, kind: "Other" }, /does not serve the Other of example.com\/v1 in sample 1/],
-      [{ apiVersion: "batch/v1", kind: "Job", metadata: { name: "a" } }, /refused the Job in sample 1/],
+      [{ apiVersion: "batch/v1", kind: "Job", metadata: { name: "a" } }, /rejected the Job in sample 1/],
     ])("if a sample is refused", async (sample, message) => {
       await expect(trial(fixedName, true, { samples: [sample] })).rejects.toMatchObject({
         code: "RACE_SAMPLE",

@@ -48,7 +48,7 @@ describe("a program", () => {
   });
 
   it("keeps the output of each start", async () => {
-    expect((await run(write, 10_000)).output).toEqual(["start 1", expect.stringContaining("again"), "start 2"]);
+    expect((await run(write, 10_000)).output).toEqual(["start 1", expect.stringContaining("restarted"), "start 2"]);
   });
 
   it("does not wait for its earlier Lease", async () => {

@@ -217,7 +217,7 @@ describe("the timeline", () => {
     ["no delivery until the unseen write", [event("b", 0, 1_000)], []],
     ["no event of the write itself", [eventOf(blamed, 1_500, { arrivedAt: 1_500 })], []],
   ])("takes as the trigger %s", (_, events, expected) => {
-    const triggers = lines([eventOf(first, 2_010), ...events]).filter((line) => line.includes("set off"));
+    const triggers = lines([eventOf(first, 2_010), ...events]).filter((line) => line.includes("triggered a reconcile"));
     expect(triggers.map((line) => line.split(" ").at(-1))).toEqual(expected);
   });
 });

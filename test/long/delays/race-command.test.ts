@@ -64,7 +64,7 @@ describeReal("stalewatch race", [...clusterTools, "kubectl"], () => {
     });
 
     test.for([
-      ["task.json", { ...TASK, metadata: { name: "A_" } }, /refused the Task in task.json: .*metadata.name/],
+      ["task.json", { ...TASK, metadata: { name: "A_" } }, /rejected the Task in task.json: .*metadata.name/],
       ["task.json", { ...TASK, kind: "Other" }, /does not serve the Other .* with --crd/],
       ["crd.json", { ...definitionOf("Task"), metadata: { name: "a" } }, /rejected the CustomResourceDefinition a: /],
     ] as const)("if a real API server refuses %s", async ([file, object, message], context) => {

@@ -243,7 +243,7 @@ describe("sidecar-not-exiting", () => {
     expect(findingAt({ job: job(), pods: [pod] }, 600)).toMatchObject({
       reason: "ContainerFailed",
       state: "stuck",
-      message: "Container main exited with code 2, but proxy still runs",
+      message: "Container main exited with code 2, but proxy is still running",
     });
     const restarted = { ...pod, spec: { ...pod.spec, restartPolicy: "OnFailure" } };
     expect(findingAt({ job: job(), pods: [restarted] }, 600)?.state).toBe("pending");

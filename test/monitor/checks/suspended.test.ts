@@ -62,7 +62,7 @@ describe("queued", () => {
     const waiting = { ...reserved, status: "False", reason: "Pending", message };
     const found = findingAt({ job: inQueue, workloads: [workloadOf({ conditions: [waiting] })] }, 3_600);
     expect(found).toMatchObject({ check: "queued", state: "queued", severity: "info" });
-    expect(found?.message).toBe(`The Job waits in LocalQueue nightly for quota: ${message}`);
+    expect(found?.message).toBe(`The Job is waiting in LocalQueue nightly for quota: ${message}`);
   });
 });
 
@@ -175,7 +175,7 @@ describe("a Workload without a status", () => {
   it("does not wait for quota, even if its queues are not known", () => {
     expect(findingAt({ job: inQueue, workloads: [untouched] }, DAY)).toMatchObject({
       state: "queued",
-      message: "The Job waits in LocalQueue nightly for its turn: Kueue has not tried to admit it yet",
+      message: "The Job is waiting in LocalQueue nightly for its turn: Kueue has not tried to admit it yet",
     });
   });
 
@@ -193,7 +193,7 @@ describe("the child of a JobSet", () => {
   it("is queued while its owner is", () => {
     expect(findingAt({ job: child, workloads: [pending(inUse("a"), "Pending", "set")] }, 300)).toMatchObject({
       state: "queued",
-      message: `The Job waits with its owner in LocalQueue nightly for quota: ${inUse("a")}`,
+      message: `The Job is waiting with its owner in LocalQueue nightly for quota: ${inUse("a")}`,
     });
     expect(findingAt({ job: child, workloads: [pending(inUse("a"), "Pending", "other")] }, 300)?.check).toBe(
       "suspended",

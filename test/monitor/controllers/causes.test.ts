@@ -370,7 +370,7 @@ describe("the metrics of a controller", () => {
       "frozen-watch",
       /stopped$/,
     ],
-    [{ depth: [sample(40)] }, "deep-queue", /its work queue widget grows$/],
+    [{ depth: [sample(40)] }, "deep-queue", /its work queue widget is growing$/],
     [{ requests: [sample(28, { code: "403" })] }, "forbidden", /with 403/],
     [{ requests: [sample(28, { code: "503" })] }, "api-errors", /requests to the API server fail$/],
   ])("with %j give the cause %s", async (metrics, cause, why) => {

@@ -39,7 +39,10 @@ describe("a Job", () => {
   });
 
   it.each([
-    [false, "The Job exceeded its deadline of 10m. Until then: Container main has finished, but proxy still runs"],
+    [
+      false,
+      "The Job exceeded its deadline of 10m. Until then: Container main has finished, but proxy is still running",
+    ],
     [true, "The Job exceeded its deadline of 10m"],
   ])("keeps its last finding as the cause of its deadline, unless that had ended (%s)", async (hasEnded, message) => {
     const { uid } = addJob(cluster, "late", { spec: { activeDeadlineSeconds: 600 }, status: running });

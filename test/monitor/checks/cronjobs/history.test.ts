@@ -40,7 +40,7 @@ describe("a failed run of a CronJob", () => {
   it.each([2, 7])("counts %i runs since the last success, although only its own Job exists", (runs) => {
     const { finding } = lastRunAt(after(runs), [failed], soon);
     expect(finding?.since).toBe(iso(LAST_MS - (runs - 1) * HOUR));
-    expect(finding?.message).toMatch(new RegExp(`^No success in ${runs} runs: The Job has failed`));
+    expect(finding?.message).toMatch(new RegExp(`^No success in ${runs} runs: The Job failed`));
   });
 
   it("is as old as the first failure if all Jobs exist", () => {

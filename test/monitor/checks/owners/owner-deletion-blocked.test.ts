@@ -60,7 +60,7 @@ describe("owner-deletion-blocked", () => {
 
   it("names a Job that still runs", () => {
     const found = findingAt(deleting, { jobs: [jobOf("network-apply", 1)] }, HOUR);
-    expect(found?.message).toBe("There is no destroy Job, and Job shop/network-apply still runs");
+    expect(found?.message).toBe("There is no destroy Job, and Job shop/network-apply is still running");
   });
 
   it.each([

@@ -51,7 +51,7 @@ describe("the evidence for waiting objects of the queue `widget`", () => {
     [
       "a depth that was lower",
       { depth: [queue(10)], earlierDepth: [queue(0, "gadget"), queue(9)] },
-      "deep-queue: its work queue widget grows",
+      "deep-queue: its work queue widget is growing",
     ],
     ["a depth that was the same", { depth: [queue(10)], earlierDepth: [queue(10)] }, DEEP],
     ["a depth that was lower in another queue", { depth: [queue(10)], earlierDepth: [queue(9, "gadget")] }, DEEP],
@@ -124,7 +124,7 @@ describe("the summary of the metrics", () => {
   it.each<[Metrics, string]>([
     [{ longestSeconds: [queue(0.9)] }, "No reconcile has run for a second"],
     [{ depth: [queue(0)] }, "Its work queues are empty"],
-    [{ earlierDepth: [queue(0)] }, "Its deepest work queue is widget, with 1, and grows"],
+    [{ earlierDepth: [queue(0)] }, "Its deepest work queue is widget, with 1, and is growing"],
   ])("with %j says: %s", (metrics, line) => {
     expect(factsInMetrics({ ...ALL, ...metrics })).toContain(line);
   });

@@ -89,7 +89,7 @@ export const failing: readonly Fault[] = [
     script: FATAL,
     others: [container("proxy", WORKS)],
     answer:
-      /^sidecar-not-exiting: Container main exited with code 1, but proxy still runs Next: .* logs work-\S+ -c main/,
+      /^sidecar-not-exiting: Container main exited with code 1, but proxy is still running Next: .* logs work-\S+ -c main/,
     shows: /FATAL/,
   },
   {
@@ -166,7 +166,8 @@ export const failing: readonly Fault[] = [
   {
     name: "classic-sidecar",
     others: [container("proxy", WORKS)],
-    answer: /^sidecar-not-exiting: Container main has finished, but proxy still runs Next: Make proxy a native sidecar/,
+    answer:
+      /^sidecar-not-exiting: Container main has finished, but proxy is still running Next: Make proxy a native sidecar/,
     shows: /main .*"terminated".*\nproxy .*"running"/,
   },
   {
