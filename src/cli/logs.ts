@@ -22,7 +22,7 @@ export interface LogSettings {
 export const logsFlags: Flags<LogSettings> = {
   logs: toggle(
     "--logs",
-    "read container logs. Show an excerpt that explains each problem, and the last 20 lines of up to " + "10 logs",
+    "read container logs. Show an excerpt that explains each problem, and the last 20 lines of up to 10 logs",
     {
       only: "flag",
       defaultHelp: "excerpts if a table is printed to a terminal, otherwise no logs",
