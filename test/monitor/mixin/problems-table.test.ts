@@ -143,7 +143,7 @@ describe.skipIf(promtoolMissing)("the Problems table", { timeout: 60_000 }, () =
       fromMinute(15, "stalewatch_controller_finding_info", { ...finding, message }, 1),
     );
     expect(rowsOf(TABLE, [...program(), ...series], { rules })).toEqual([
-      { Problem: "Not reconciling", Alert: "Firing", Program: "backups", Affects: "backup", Why: message, For: 900 },
+      { Problem: "Not responding", Alert: "Firing", Program: "backups", Affects: "backup", Why: message, For: 900 },
     ]);
   });
 

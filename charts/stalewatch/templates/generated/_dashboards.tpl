@@ -1152,7 +1152,7 @@ generated: {
                         "StalewatchWatchLagging": {"color":"orange","text":"Cache lagging"},
                         "StalewatchCacheLagging": {"color":"orange","text":"Cache lagging"},
                         "StalewatchWriteLoop": {"color":"orange","text":"Write loop"},
-                        "StalewatchControllerNotAnswering": {"color":"red","text":"Not reconciling"},
+                        "StalewatchControllerNotAnswering": {"color":"red","text":"Not responding"},
                         "StalewatchWatchFailing": {"color":"orange","text":"Watches failing"},
                         "StalewatchEventsLost": {"color":"orange","text":"Events lost"},
                         "StalewatchStaleSkips": {"color":"orange","text":"Skipping reconciles"},
@@ -1967,7 +1967,7 @@ generated: {
                 },
               },
             ],
-            "title": "Do the controllers react?",
+            "title": "Do the controllers respond?",
             "description": "Needs the sidecar. An idle controller has had no change to react to. The response time is the median of the last 3 hours, estimated from buckets. For details, run: stalewatch controllers",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
@@ -2140,7 +2140,7 @@ generated: {
             "id": 15,
           },
         ],
-        "title": "Do the controllers react, and on time?",
+        "title": "Do the controllers respond, and on time?",
         "gridPos": {"x":0,"y":42,"h":1,"w":24},
       },
       {

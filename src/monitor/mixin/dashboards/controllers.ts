@@ -80,7 +80,7 @@ export const controllersDashboard: DashboardSpec = {
       staleCaches,
       ...[waitForCache, versionsBehind, failures, latency].map((graph) => ({ ...graph, width: 12 })),
     ],
-    "Do the controllers react, and on time?": [
+    "Do the controllers respond, and on time?": [
       { ...needsSidecar(answers), width: 15, height: 9 },
       latenessOfRequeues,
       intervals,

@@ -25,7 +25,7 @@ const ALERTS: Readonly<Record<string, Wording>> = {
   WatchLagging: ["orange", "Cache lagging", adviceFor("late")],
   CacheLagging: ["orange", "Cache lagging", ASK_FOR_LAG],
   WriteLoop: ["orange", "Write loop", "Its own writes keep triggering reconciles. Its log names the object."],
-  ControllerNotAnswering: ["red", "Not reconciling", "For the reason, run: stalewatch controllers"],
+  ControllerNotAnswering: ["red", "Not responding", "For the reason, run: stalewatch controllers"],
   WatchFailing: ["orange", "Watches failing", "Its lists or watches keep failing. Check its permissions and its log."],
   EventsLost: ["orange", "Events lost", "A relist found changes that its watch had never delivered."],
   StaleSkips: ["orange", "Skipping reconciles", "It keeps waiting for its own writes to reach its cache."],

@@ -40,7 +40,7 @@ min by (cluster, program, controller, severity) ${fromSidecar(`${FINDING}{check=
       keepFiringFor: "22m",
       when: "a controller has no leader or no ready pod, or objects wait for it",
       why: "There is one alert for each program, with the highest severity of its controllers.",
-      summary: "{{ $labels.program }} is not reconciling",
+      summary: "{{ $labels.program }} is not responding",
       description: `${findingMessages("no-answer")}This has lasted for {{ $value | humanizeDuration }} or more.`,
       next: SHOW_PROGRAM,
       page: "show=controllers",

@@ -92,7 +92,7 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
       value("quiet", /^beat Beat p50 metronome$/, [5, 10], QUEUE_TIME),
       value("healthy", /^fleet DriftCheck p50$/, [0, 0.5], "its worker is idle"),
     ],
-    "Do the controllers react?": [value("late", /^job .*Response time$/, [2, 5], JOB_CONTROLLER)],
+    "Do the controllers respond?": [value("late", /^job .*Response time$/, [2, 5], JOB_CONTROLLER)],
     Problems: [
       value("frozen", /^Cache \w+ \w+ reports jobs /, [120, 720], "the watch is frozen, after 8 late minutes"),
       value("quiet", /^No leader \w+ \S*kube-scheduler /, [0, 170], "its Lease has expired after 15 s"),

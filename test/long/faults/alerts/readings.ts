@@ -45,7 +45,7 @@ const ROWS: Patterns = {
   CronJobs: `WORD | WORD( | [A-Z][a-z ]+)?${optional({ "Last result": "TEXT", Missed: "COUNT", "Succeeded ago": "TIME", "Next run in": "(TIME|due now)" })}`,
   Problems: "TEXT | (Firing|Pending|–)( | WORD){0,2} | TEXT | For: (TIME|–)",
   "All stale caches": "TEXT( | WORD){2,3} | Lag: (TIME|–)",
-  "Do the controllers react?": `WORD( | WORD | Waiting objects: COUNT | Longest wait: TIME)?${optional({ "Response time": "(TIME|none)" })}`,
+  "Do the controllers respond?": `WORD( | WORD | Waiting objects: COUNT | Longest wait: TIME)?${optional({ "Response time": "(TIME|none)" })}`,
   Intervals: `(WORD | )?WORD | WORD${optional({ Configured: "TIME", "Mean requested": "TIME", Fired: "RATE", Superseded: "RATE", "Runs are late by": "(TIME|none)" })}`,
   "Queues (sidecar)": `WORD${optional({ Queued: "COUNT", "Mean wait": "TIME", "Mean duration": "TIME", "Longest in progress": "TIME", Reconciles: "RATE", Errors: "RATE" })}`,
   Controllers: `WORD | WORD${optional({ Busy: "SHARE", Queued: "COUNT", Workers: "COUNT", Objects: "COUNT", "Work per resync": "TIME", Period: "(TIME|off)", Recommended: "TIME" })}`,
@@ -113,7 +113,7 @@ const HEALTHY: Patterns = {
   "Versions behind the head": among(String.raw`pods kube-controller-manager: [12]?\d`),
   "Requeues by interval": among("Tick orders shop-operator: RATE"),
   "Lateness of requeues": among("orders Tick p99 shop-operator: TIME"),
-  "Do the controllers react?": "(WORD | (ok|idle|pending|unknown) | Waiting objects: .*\n){7,8}",
+  "Do the controllers respond?": "(WORD | (ok|idle|pending|unknown) | Waiting objects: .*\n){7,8}",
   Intervals: among("cronjob | schedule | .*"),
   "Queues (sidecar)": "ROWS",
   "Work by cause": "ROWS",
@@ -138,7 +138,7 @@ const LATE_JOBS: Patterns = {
   [WORST]: "ROWS",
   [FINDINGS]: "(WORD | Stuck | (steady|data) | .*\n)*",
   CronJobs: among("steady | heartbeat | .*Missed: .*"),
-  "Do the controllers react?": among("job | WORD | Waiting objects: .*"),
+  "Do the controllers respond?": among("job | WORD | Waiting objects: .*"),
   Intervals: "ROWS",
 };
 
@@ -204,7 +204,7 @@ const FAULTS: Readonly<Record<string, Patterns>> = {
     Problems: among("Sidecar down | .*"),
     "Versions behind the head": "",
     // Only what covers the time range remains.
-    "Do the controllers react?": "(WORD | Response time: TEXT\n)*",
+    "Do the controllers respond?": "(WORD | Response time: TEXT\n)*",
     Intervals: "ROWS",
   },
 };

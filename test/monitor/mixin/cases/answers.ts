@@ -96,7 +96,7 @@ export const answerCases: readonly RuleCase[] = [
     },
     minutes: [6, 40, 62],
     labels: { severity: "critical", program, program_id: program },
-    summary: "kube-controller-manager is not reconciling",
+    summary: "kube-controller-manager is not responding",
     description:
       "deployment: No response since 00:03:00 UTC. This has lasted for 3m 0s or more. Next: stalewatch controllers kube-controller-manager",
     silent: {
