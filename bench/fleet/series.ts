@@ -60,6 +60,15 @@ function addHistogram(add: Add, name: string, labels: FleetLabels, rate: number,
   add(`${name}_sum`, labels, counter(rate * seconds));
 }
 
+function addOrigins(add: Add, controller: string, rate: number, seconds: number): void {
+  add("stalewatch_write_loop_objects", { controller }, 0);
+  for (const origin of ["spec", "own_write"]) {
+    const labels = { controller, origin, group: "example.com", resource: `${controller}s` };
+    add("stalewatch_change_reconciles_total", labels, counter(0.05 * rate));
+    add("stalewatch_change_seconds_total", labels, counter(0.05 * rate * seconds));
+  }
+}
+
 function addController(add: Add, controller: string, rate: number, isOverloaded: boolean): void {
   const own = { controller };
   const queue = { controller, name: controller };
@@ -89,12 +98,7 @@ function addController(add: Add, controller: string, rate: number, isOverloaded:
     add("stalewatch_work_seconds_total", { ...own, cause }, counter(share * rate * seconds));
     add("stalewatch_work_wait_seconds_total", { ...own, cause }, counter(share * rate * (isOverloaded ? 90 : 0.01)));
   }
-  add("stalewatch_write_loop_objects", own, 0);
-  for (const origin of ["spec", "own_write"]) {
-    const labels = { ...own, origin, group: "example.com", resource: `${controller}s` };
-    add("stalewatch_change_reconciles_total", labels, counter(0.05 * rate));
-    add("stalewatch_change_seconds_total", labels, counter(0.05 * rate * seconds));
-  }
+  addOrigins(add, controller, rate, seconds);
   for (const [index, interval] of INTERVALS.entries()) {
     for (const outcome of ["fired", "superseded"])
       add("requeues_total", { ...own, interval, outcome }, counter(rate / (5 + 10 * index)));

@@ -171,7 +171,9 @@ export class Reflector<T extends KubeObject> {
       case "listing":
         return this.#list(state).catch((thrown: unknown) => this.#retry(state, thrown));
       case "checking":
-        return this.#check(state).catch((thrown: unknown) => this.#retry(state, thrown));
+        return readVersion(this.#options, this.#attempt.signal)
+          .then((version) => transitions.afterCheck(state, version))
+          .catch((thrown: unknown) => this.#retry(state, thrown));
       case "watching":
         return this.#watch(state);
       default:
@@ -222,10 +224,6 @@ export class Reflector<T extends KubeObject> {
     this.#restarts.listed();
     this.#succeeded();
     return draft.commit(version, rewind);
-  }
-
-  async #check(state: Checking): Promise<State<T>> {
-    return transitions.afterCheck(state, await readVersion(this.#options, this.#attempt.signal));
   }
 
   #showsAbsence(thrown: unknown): boolean {

@@ -45,6 +45,10 @@ function columnsOf(table: Panel): Column[] {
   });
 }
 
+function readsRules({ expr }: { expr: string }): boolean {
+  return parseQuery(filledIn(expr)).selectors.some(({ metric }) => /:|^ALERTS/.test(metric));
+}
+
 describe.each(Object.entries(files))("%s", (_file, json) => {
   const dashboard = dashboardIn(json);
   const panels = panelsOf(dashboard);
@@ -79,8 +83,6 @@ describe.each(Object.entries(files))("%s", (_file, json) => {
   });
 
   it("needs the rules only for the table of problems", () => {
-    const readsRules = ({ expr }: { expr: string }): boolean =>
-      parseQuery(filledIn(expr)).selectors.some(({ metric }) => /:|^ALERTS/.test(metric));
     expect(titlesWhere(({ targets }) => targets.some(readsRules))).toEqual(
       titlesWhere(({ title }) => title === "Problems"),
     );

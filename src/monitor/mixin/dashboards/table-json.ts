@@ -72,6 +72,14 @@ function valueFields(queries: readonly PanelQuery[], name: string | undefined): 
   });
 }
 
+function formatOf({ label, unit }: ColumnSpec, panelUnit: PanelSpec["unit"]): object {
+  return {
+    // Without the unit "string", Grafana takes the name 1e3 for the number 1000.
+    unit: label ? "string" : (unit ?? panelUnit),
+    decimals: unit === "percentunit" ? 0 : undefined,
+  };
+}
+
 function propertiesOf(
   column: ColumnSpec,
   { unit, queries }: PanelSpec,
@@ -87,9 +95,7 @@ function propertiesOf(
     "custom.wrapText": label ? true : undefined,
     // A number without a unit may be only a rank, for which the cell shows words.
     "custom.align": verdicts && column.unit === "none" ? "left" : undefined,
-    // Without the unit "string", Grafana takes the name 1e3 for the number 1000.
-    unit: label ? "string" : (column.unit ?? unit),
-    decimals: column.unit === "percentunit" ? 0 : undefined,
+    ...formatOf(column, unit),
     mappings: mappingsOf(column, queries),
     thresholds: type === "auto" ? undefined : thresholds(redFrom === undefined ? [] : [[redFrom, "red"]]).build(),
     links: links.length > 0 ? links : undefined,

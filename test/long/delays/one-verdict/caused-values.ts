@@ -45,7 +45,6 @@ const QUEUE_TIME = "a beat is due after 5 s, and the eleven others take 11 s";
 const BEATS = "the metronome reconciles once per second";
 const DELAY = "the watch is 45 s late";
 const FREEZE = "the watch has delivered nothing that is younger than three minutes";
-const NOTHING = "nothing is wrong yet";
 
 const NO_METRONOME = "the sidecar has little to do, unlike the metronome";
 /** A requeue keeps the priority of the first list. */
