@@ -172,7 +172,7 @@ export class Reflector<T extends KubeObject> {
         return this.#list(state).catch((thrown: unknown) => this.#retry(state, thrown));
       case "checking":
         return readVersion(this.#options, this.#attempt.signal)
-          .then((version) => transitions.afterCheck(state, version))
+          .then((version) => transitions.afterCheck<T>(state, version))
           .catch((thrown: unknown) => this.#retry(state, thrown));
       case "watching":
         return this.#watch(state);
