@@ -16,14 +16,14 @@ const POLL_INTERVAL_MS = 10_000;
 /** The last list is older than this only if the next one is failing or slow. */
 const OVERDUE_MS = 2 * POLL_INTERVAL_MS;
 
-type Change = WatchEvent<KubeObject> & { readonly object: DeepReadonly<KubeObject> };
+type ListedChange = WatchEvent<KubeObject> & { readonly object: DeepReadonly<KubeObject> };
 
-interface Moment {
+interface ClockReading {
   readonly monotonic: number;
   readonly wall: number;
 }
 
-function momentOf(clock: Clock): Moment {
+function readingOf(clock: Clock): ClockReading {
   return { monotonic: clock.monotonic(), wall: clock.now() };
 }
 
@@ -37,7 +37,7 @@ export class CachePoller {
   readonly #client: ListerWatcher;
   readonly #clock: Clock;
   /** The cache contains every change from before this moment, once it has synced. */
-  #readAt: Moment;
+  #readAt: ClockReading;
   #lastChange: string | undefined;
 
   /** Call it before the informer runs. */
@@ -45,7 +45,7 @@ export class CachePoller {
     this.#informer = informer;
     this.#client = client;
     this.#clock = clock;
-    this.#readAt = momentOf(clock);
+    this.#readAt = readingOf(clock);
     informer.replaceWatch((options) => this.#watch(options));
   }
 
@@ -75,7 +75,7 @@ export class CachePoller {
     const { sendInitialEvents = false, onOpen, signal = new AbortController().signal } = options;
     let isInitial = sendInitialEvents;
     do {
-      const sentAt = momentOf(this.#clock);
+      const sentAt = readingOf(this.#clock);
       const { listed, resourceVersion } = await this.#list(signal);
       onOpen?.();
       const changes = isInitial ? listed : this.#changesIn(listed);
@@ -87,9 +87,9 @@ export class CachePoller {
   }
 
   /** Returns an addition for each object. A list without a resourceVersion is consistent, so it can't be older than its request. */
-  async #list(signal: AbortSignal): Promise<{ listed: readonly Change[]; resourceVersion: string }> {
+  async #list(signal: AbortSignal): Promise<{ listed: readonly ListedChange[]; resourceVersion: string }> {
     const { resource, scope } = this.#informer;
-    const listed: Change[] = [];
+    const listed: ListedChange[] = [];
     let resourceVersion = "";
     for await (const page of this.#client.list(resource, { ...scope, signal })) {
       resourceVersion = page.resourceVersion;
@@ -101,9 +101,9 @@ export class CachePoller {
   }
 
   /** The cache treats the addition of an object that it already has as an update. */
-  #changesIn(listed: readonly Change[]): readonly Change[] {
+  #changesIn(listed: readonly ListedChange[]): readonly ListedChange[] {
     const unlisted = new Map(this.#informer.lister.list().map((object) => [keyOf(object.metadata), object]));
-    const changes: Change[] = [];
+    const changes: ListedChange[] = [];
     let newest: string | undefined;
     for (const event of listed) {
       const { metadata } = event.object;
