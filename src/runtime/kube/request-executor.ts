@@ -85,7 +85,7 @@ export class RequestExecutor {
     try {
       for (let attempts = 1; ; attempts += 1) {
         try {
-          return await this.#read(await this.open(request), request, read);
+          return await this.#read(await this.#send(request), request, read);
         } catch (thrown) {
           const error = requestError(thrown, request.subject, request.signal);
           const delayMs = retryDelay(error, request, attempts);
@@ -103,8 +103,17 @@ export class RequestExecutor {
     }
   }
 
-  /** Sends a request once and returns its 2xx response with an unread body. Rejects like `run`. */
+  /** Starts a stream, and returns its 2xx response with an unread body. Retries only on a new connection. Rejects like `run`. */
   async open(request: ApiRequest): Promise<ExchangeResponse> {
+    try {
+      return await this.#send(request);
+    } catch (thrown) {
+      if (!mayHaveReusedDeadConnection(thrown, request)) throw thrown;
+      return this.#send(request);
+    }
+  }
+
+  async #send(request: ApiRequest): Promise<ExchangeResponse> {
     request.signal?.throwIfAborted();
     // Like client-go, does not throttle watches: they are few, and a cache is stale while its watch waits.
     if (request.pool !== "watches") await this.#waitForToken(request);
@@ -184,11 +193,15 @@ export class RequestExecutor {
   }
 }
 
+/** The API server or a NAT may drop an idle connection just before the client reuses it. Only a read is safe to send again. */
+function mayHaveReusedDeadConnection(error: unknown, { method }: ApiRequest): boolean {
+  return error instanceof ApiError && error.reason === "ConnectionLost" && method === "GET";
+}
+
 /** Returns the delay before the next attempt, or undefined if the request must not be retried. */
 function retryDelay(error: unknown, request: ApiRequest, attempts: number): number | undefined {
   if (!(error instanceof ApiError) || attempts >= MAX_ATTEMPTS || request.isFinal?.(error)) return undefined;
-  // The API server may close an idle connection just before the client reuses it.
-  if (error.reason === "ConnectionLost" && request.method === "GET" && attempts === 1) return 0;
+  if (attempts === 1 && mayHaveReusedDeadConnection(error, request)) return 0;
   // The API server sends 429 before it does anything. After a 5xx, it may have executed the request.
   const isSafe = error.status === 429 || (error.status >= 500 && request.isIdempotent);
   const { retryAfterMs = Number.POSITIVE_INFINITY } = error;

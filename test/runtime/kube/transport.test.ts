@@ -145,6 +145,20 @@ describe("a connection", () => {
     expect(server.requests).toHaveLength(3);
   });
 
+  it.each([
+    [1, "fulfilled"],
+    [2, "rejected"],
+  ])("requests a watch once more if it gets no response: %d lost", async (lost, status) => {
+    await using server = await LoopbackServer.start(({ socket }, response) => {
+      if (server.requests.length <= lost) socket.destroy();
+      else response.writeHead(200, { "content-type": "application/json" }).end();
+    });
+    const client = new KubeClient({ transport: (await clusterOf({ server: server.url })).transport });
+    const watch = Array.fromAsync(client.watch(jobs, { resourceVersion: "1", timeoutSeconds: 300 }));
+    expect(await Promise.allSettled([watch])).toMatchObject([{ status }]);
+    expect(server.requests).toHaveLength(2);
+  });
+
   it("fails a watch if it breaks during the response", async () => {
     await using server = await LoopbackServer.start((request_, response) => {
       response.writeHead(200, { "content-type": "application/json" });
