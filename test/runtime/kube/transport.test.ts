@@ -276,6 +276,37 @@ describe("a watch without events", () => {
     expect(await text(await watch.transport.exchange(request()))).toBe("ok");
   });
 
+  it.each([
+    ["no response", "rejected"],
+    ["its headers", "fulfilled"],
+  ])("keeps a read from the end of the interruption only if it was answered: %s", async (received, status) => {
+    let pings = 0;
+    const late = Promise.withResolvers<ServerResponse>();
+    await using server = await LoopbackServer.start(({ url }, response) => {
+      if (url === "/late") late.resolve(response);
+      else if (url !== "/livez") response.write("first");
+      else if (++pings > 1) response.end();
+    });
+    const clock = new VirtualClock();
+    const { transport } = await clusterOf({ server: server.url }, clock);
+    const reader = (await transport.exchange(request({ pool: "watches" }))).body[Symbol.asyncIterator]();
+    await reader.next();
+    const replaced = expect(reader.next()).rejects.toThrow("connection stopped responding");
+    await expect.poll(() => pings).toBe(1);
+    await clock.advance(5_000);
+    const read = transport.exchange(request({ path: "/late" }));
+    const outcome = Promise.allSettled([read.then(text)]);
+    const response = await late.promise;
+    if (received === "its headers") {
+      response.flushHeaders();
+      await read;
+    }
+    await clock.advance(2_000);
+    await replaced;
+    response.end("ok");
+    expect(await outcome).toMatchObject([{ status }]);
+  });
+
   it("also fails if its last data arrived while the unanswered ping was in progress", async () => {
     let pings = 0;
     await using server = await LoopbackServer.start(({ url }, response) => {

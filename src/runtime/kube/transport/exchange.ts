@@ -25,8 +25,8 @@ export class UndiciExchange implements Dispatcher.DispatchHandler {
   readonly request: Omit<ExchangeRequest, "pool">;
   readonly options: ExchangeOptions;
   readonly response: PromiseWithResolvers<ExchangeResponse> = Promise.withResolvers();
-  /** Monotonic time of the start or of the latest data. */
-  lastDataAt: number;
+  /** Monotonic time of the latest data, including headers. Sending proves nothing, because a reused connection may be dead. */
+  lastDataAt: number = Number.NEGATIVE_INFINITY;
   /** Set if the signal, `beforeSend` or `close` ended the request. Replaces the error of undici. */
   #cancellation: { readonly error: unknown } | undefined;
   #controller: Dispatcher.DispatchController | undefined;
@@ -36,7 +36,6 @@ export class UndiciExchange implements Dispatcher.DispatchHandler {
   constructor(request: Omit<ExchangeRequest, "pool">, options: ExchangeOptions) {
     this.request = request;
     this.options = options;
-    this.lastDataAt = options.clock.monotonic();
     request.signal?.addEventListener("abort", this.#abort, { once: true });
   }
 
@@ -56,6 +55,7 @@ export class UndiciExchange implements Dispatcher.DispatchHandler {
   }
 
   onResponseStart(controller: Dispatcher.DispatchController, status: number, headers: Headers): void {
+    this.lastDataAt = this.options.clock.monotonic();
     this.#idleTimer?.reset();
     if (status < 200) return;
     this.#body = new ResponseBody(controller, {
