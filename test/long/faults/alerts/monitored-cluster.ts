@@ -139,9 +139,10 @@ export class MonitoredCluster implements AsyncDisposable {
       for: { resource: resources.configMaps, scope: { namespace: "steady" } },
       concurrency: 4, // longer reconciles, so that the pauses of this busy process between them count little
       intervals: [Tick],
-      async reconcile({ object: { metadata }, write, requeue }) {
+      async reconcile({ object: { metadata, data }, write, requeue }) {
         await pause(160);
-        if (metadata.name === "job-0")
+        // Writing again as soon as its last write arrives would be a write loop.
+        if (metadata.name === "job-0" && Date.now() - Number(data?.["at"] ?? 0) > 4_000)
           await write.patch(resources.configMaps, metadata, {
             type: "merge",
             body: { data: { at: String(Date.now()) } },
