@@ -67,7 +67,7 @@ describeReal("stalewatch demo, in real time", ["prometheus", "prometheus-alertma
         });
       await followGuide(text);
     });
-    const scenes = output.split(/^(?=(?:An? |Look around)[^.\n]*$)/m).slice(1);
+    const scenes = output.split(/^(?=(?:An? |Look around)[^.:\n]*$)/m).slice(1);
     expect(scenes.map((scene) => scene.split("\n")[0])).toEqual([
       "A controller with a stale cache",
       "A stuck Job",
