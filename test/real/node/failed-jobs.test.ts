@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { Daemon, eventually, packedProduct, Sidecar, stalewatch } from "../harness/index.ts";
+import { Daemon, eventually, packedProduct, pause, Sidecar, stalewatch } from "../harness/index.ts";
 import { type RealNode, useNode } from "../harness/node/index.ts";
 import { endOf } from "../jobs.ts";
 import { deployedPermissions } from "../stuck-jobs/findings.ts";
@@ -13,6 +13,12 @@ const NO_RETRY = { backoffLimit: 0 };
 async function jobs({ name }: NodeNamespace, ...args: string[]): Promise<string> {
   const { stdout, stderr } = await stalewatch("jobs", "-n", name, ...args);
   return stdout + stderr;
+}
+
+/** A Job that is deleted within 20 s of its failure is still reported, because only a program is that quick. */
+async function cleanUpAsPerson(namespace: NodeNamespace): Promise<void> {
+  await pause(22_000);
+  await namespace.deleteJob("job");
 }
 
 describe("failed Jobs on a real node", { concurrent: true }, () => {
@@ -105,7 +111,7 @@ describe("failed Jobs on a real node", { concurrent: true }, () => {
     await eventually("the pod is gone", isGone, PATIENCE);
     await expectOutput(namespace, /job-failed +Container main exited with code 3: table orders is missing\n/);
     expect((await sidecar.metrics()) + sidecar.log).not.toContain("table orders");
-    await namespace.deleteJob("job");
+    await cleanUpAsPerson(namespace);
     await expectOutput(namespace, /^No (stuck )?Jobs/);
   });
 
@@ -115,7 +121,7 @@ describe("failed Jobs on a real node", { concurrent: true }, () => {
     await namespace.podIn("Running");
     await cluster.raw.patch(`${namespace.batch}/jobs/job`, { spec: { activeDeadlineSeconds: 2 } });
     await expectOutput(namespace, /job-failed +The Job exceeded its deadline of 2s\n/);
-    await namespace.deleteJob("job");
+    await cleanUpAsPerson(namespace);
     await expectOutput(namespace, /^No (stuck )?Jobs/);
   });
 
@@ -145,7 +151,7 @@ describe("failed Jobs on a real node", { concurrent: true }, () => {
     const described = await stalewatch(...args, "job/job", "--exit-code");
     expect(described.code).toBe(10);
     expect(described.stdout).toMatch(/^Status: +failed\nFailure: +BackoffLimitExceeded[^]* Finished\n[^]* Next:\n/m);
-    await namespace.deleteJob("job");
+    await cleanUpAsPerson(namespace);
     await sees(/Job\/job +cleared /);
     await watching.kill("SIGINT");
     expect(watching.exitCode).toBe(0);
