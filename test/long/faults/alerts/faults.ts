@@ -128,7 +128,7 @@ const lostLeader: Fault = {
 const shortSyncPeriod: Fault = {
   name: "short sync period",
   notifies: "platform StalewatchQueueNotDraining",
-  text: /^Controller orders of shop-operator cannot drain its queue\n.*Next: Find the limit /,
+  text: /^Controller orders of shop-operator cannot drain its queue\n.*Next: Run stalewatch tune, /,
   shows:
     /Controllers\n {4}shop-operator \| orders \| Busy: (9\d|1\d\d)% .*Period: 1 s \| Recommended: (\d\d s|[\d.]+ min)/,
   inject: (monitored) => monitored.startOrders("1s"),

@@ -17,7 +17,10 @@ export interface Panel {
     exemplar?: boolean;
   }[];
   transformations?: { id: string; options: { reduce?: { include: string[] } } }[];
-  fieldConfig?: { overrides?: { matcher: { options?: string }; properties: { id: string }[] }[] };
+  fieldConfig?: {
+    defaults?: { unit?: string };
+    overrides?: { matcher: { options?: string }; properties: { id: string }[] }[];
+  };
   options?: { reduceOptions?: object; sortBy?: { displayName: string; desc: boolean }[] };
 }
 

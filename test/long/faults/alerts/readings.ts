@@ -262,7 +262,10 @@ export async function misreadings(
       .filter((line) => line !== "");
     const text = lines.map((line) => `${line}\n`).join("");
     const [ofRow, whole] = [ROWS[title], expected[title]];
-    const untrue = rows.flat().find((cell) => !isTrue(cell));
+    const scale = panel.fieldConfig?.defaults?.unit === "suffix:min" ? 60 : 1;
+    const untrue = rows
+      .flat()
+      .find((cell) => !isTrue({ ...cell, value: scale === 1 ? cell.value : scale * Number(cell.value) }));
     const odd = lines.find((line) => !matches(line, ofRow ?? ""));
     if (ofRow === undefined || (type !== "timeseries" && !(title in HEALTHY))) problems.push(`${title} has no pattern`);
     else if (untrue) problems.push(`${title} shows ${String(untrue.value)} as ${untrue.text}`);
