@@ -65,13 +65,16 @@ const CAUSES =
 /** An alert for the whole cluster has no other word about where the Jobs are. */
 const EXAMPLE = "{{ if not $labels.namespace }}, among them {{ .object_namespace }}/{{ .owner_name }}{{ end }}";
 
-/** Aggregates by these labels and by the owner labels, which get their names only then, so that no key can clash with a label of the series. */
+/** Aggregates by these labels and by the owner labels, under the names that the sidecar exports. */
 function aggregated(operator: string, labels: string, selector: string, keys: readonly string[] = []): string {
-  const exported = keys.map(exportedLabelName);
-  const expr = promql`${operator} by (${[labels, ...exported].join(", ")}) (\n  ${selector}\n)`;
+  return promql`${operator} by (${[labels, ...keys.map(exportedLabelName)].join(", ")}) (\n  ${selector}\n)`;
+}
+
+/** The owner labels get their names in an alert's last step, so that no key can clash with a label of the series. */
+function withOwnerNames(expr: string, keys: readonly string[] = []): string {
   if (keys.length === 0) return expr;
   const renames = keys.map((key): Relabeling => [ownerLabelName(key), "$1", exportedLabelName(key), "(.+)"]);
-  return `max without (${exported.join(", ")}) (${relabel(expr, ...renames)})`;
+  return `max without (${keys.map(exportedLabelName).join(", ")}) (${relabel(expr, ...renames)})`;
 }
 
 /** Returns the recording rules that carry the labels of `--owner-labels`. */
@@ -130,7 +133,8 @@ function perWorkload(
 ): Omit<AlertRule, "when" | "why" | "description"> {
   const exprWith = (overrides: Overrides): string => {
     const labels = "cluster, namespace, owner_kind, owner_name, check, severity";
-    return `time() - ${aggregated("min", labels, selectorOf(name, overrides), overrides.ownerLabels)}`;
+    const since = aggregated("min", labels, selectorOf(name, overrides), overrides.ownerLabels);
+    return `time() - ${withOwnerNames(since, overrides.ownerLabels)}`;
   };
   return {
     name,
@@ -143,6 +147,12 @@ function perWorkload(
     page: `finding=${["namespace", "owner_kind", "owner_name", "check"].map((label) => `{{ $labels.${label} | urlquery }}`).join("/")}`,
   };
 }
+
+/** The selectors keep other causes away from the join, because VictoriaMetrics 1.79 gives them a wrong program. */
+const BLOCKED_BY_CAUSE: string = promql`max without (program) (
+  ${withProgramId(`${BLOCKED}{cause=~"${OF_PROGRAMS}"}`, "program", BLOCKED)}
+  or ${BLOCKED}{cause!~"${OF_PROGRAMS}"}
+)`;
 
 const BEGAN = "This began {{ $value | humanizeDuration }} ago.";
 const WITHOUT_LEADER =
@@ -193,11 +203,8 @@ group by (cluster, check, cause) (
     },
     {
       name: JOB_ALERTS.blocked,
-      // The selectors keep other causes away from the join, because VictoriaMetrics 1.79 gives them a wrong program.
-      expr: promql`max without (program) (
-  ${withProgramId(`${BLOCKED}{cause=~"${OF_PROGRAMS}"}`, "program", BLOCKED)}
-  or ${BLOCKED}{cause!~"${OF_PROGRAMS}"}
-)`,
+      expr: BLOCKED_BY_CAUSE,
+      exprWith: ({ ownerLabels }) => withOwnerNames(BLOCKED_BY_CAUSE, ownerLabels),
       for: "2m",
       keepFiringFor: "15m",
       when: "a quota, a webhook, a node, a scheduler or a stopped controller blocks Jobs",
