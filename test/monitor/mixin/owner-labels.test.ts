@@ -48,13 +48,14 @@ function lineOf({ labels, from, until, wasInterrupted }: FiredAlert): string {
   return `${alertname.replace("Stalewatch", "")} ${team} ${name} ${minutes}`;
 }
 
-it("changes only the alerts about single workloads, and the records that they read", () => {
+it("changes only the alerts about Jobs, and the records that they read", () => {
   const plain = new Set(ruleFile().groups.flatMap(({ rules }) => rules.map((rule) => JSON.stringify(rule))));
   const rules = ruleFile({ ownerLabels }).groups.flatMap((group) => group.rules);
   expect(rules.flatMap((rule) => (plain.has(JSON.stringify(rule)) ? [] : (rule.alert ?? [])))).toEqual([
     "StalewatchJobStuck",
     "StalewatchJobFailed",
     "StalewatchJobOwnerStuck",
+    "StalewatchJobsBlocked",
   ]);
   expect(ruleFile({ ownerLabels: [] })).toEqual(ruleFile());
 });
