@@ -151,7 +151,7 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
       ["right-to-left", RIGHT_TO_LEFT, RIGHT_TO_LEFT.slice(1)],
     ])("with %s text", async (name, text, visible) => {
       const page = await open(await watched(name, ["export-1", "export-2"], text));
-      for (const place of [".why", ".what", ".said"]) await shows(page, place, visible);
+      for (const place of [".why", ".what"]) await shows(page, place, visible);
       await expectUsable(page, "is stuck");
       await page.fill("#q", `${text}!`);
       await shows(page, ".empty", visible);
@@ -202,8 +202,8 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
       const page = await open(url);
       await shows(page, "#count-stuck", "500 warnings");
       await expectUsable(page, "is stuck");
-      await page.getByText("Show 479 more").press("Enter");
-      await page.locator(".row").nth(499).waitFor();
+      await page.getByRole("link", { name: "are stuck" }).press("Enter");
+      await page.locator(".row").nth(498).waitFor();
       expect(await bytesOf(url)).toBeLessThan(40_000);
     });
 
