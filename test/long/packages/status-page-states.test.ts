@@ -203,7 +203,7 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
       await shows(page, "#count-stuck", "500 warnings");
       await expectUsable(page, "is stuck");
       await page.getByRole("link", { name: "are stuck" }).press("Enter");
-      await page.locator(".row").nth(498).waitFor();
+      await page.locator(".row").nth(499).waitFor();
       expect(await bytesOf(url)).toBeLessThan(40_000);
     });
 
