@@ -93,6 +93,17 @@ describe.skipIf(promtoolMissing)("the Problems table", { timeout: 60_000 }, () =
     expect(firing[0]?.For).toBeGreaterThanOrEqual(60);
   });
 
+  it.each([
+    ["keeps failing", 100, ["Gone | – | kube-system/manager | –"]],
+    ["was removed", 5, []],
+  ])("shows a client-go operator after over an hour only if its scrape %s", (_, scrapedUntil, expected) => {
+    const dead = on({ namespace: "kube-system", job: "manager", instance: "m" }, [
+      ...until(5, [steady("workqueue_adds_total", { name: "job" }, 20)]),
+      ...until(scrapedUntil, [fromMinute(5, "up", {}, 0, 1)]),
+    ]);
+    expect(problems([...program(), ...dead], { rules, minute: 80 })).toEqual(expected);
+  });
+
   it("is empty for a healthy program, unless the rules aren't loaded", () => {
     expect(problems(program())).toEqual([]);
     expect(problems(program(), {})).toEqual(["Rules not loaded | – | –"]);

@@ -140,6 +140,9 @@ const GONE: readonly string[] = [
     unless on (${PROGRAM}) ${withExportedName(INFO)}`,
   `${missingFor(QUEUES, `${JOB}, program`, jobAsName)}
     unless on (${JOB}) (${QUEUES} or last_over_time(${INFO}[65m]) or last_over_time(${SIDECAR}[65m]))`,
+  // A scrape that still fails keeps the row after that hour, because no alert covers an operator with only client-go's metrics.
+  `${jobAsName(`(up{${PROCESS}} == 0 and on (${JOB}) last_over_time(${QUEUES}[1d] offset 1h)) + ${NO_AGE}`)}
+    unless on (${JOB}) (last_over_time(${QUEUES}[5m]) or last_over_time(${INFO}[25h]) or last_over_time(${SIDECAR}[25h]))`,
 ].map((gone) => remarks("gone", "gone", `${gone} unless on (${PROGRAM}) ${alerts("ControllerDown")}`));
 
 const WITHOUT_RULES = `group by (cluster) (${QUEUES} unless on (cluster) ${PROGRAMS} or ${SIDECAR} unless on (cluster) ${INSTALLED}{${CLUSTER}})`;
