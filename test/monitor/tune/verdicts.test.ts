@@ -71,6 +71,9 @@ it.each([
   expect(answer, textOf(answer)).toMatchObject({ state, remedy });
   expect(textOf(answer)).toMatch(text);
   expect(answer.workers === null).toBe(remedy !== "add-workers");
+  expect(answer.decision === "change-code").toBe(
+    ["skip-own-writes", "filter-watch", "use-priority-queue"].includes(remedy),
+  );
   expect(renderRecommendation(answer, true)).not.toMatch(/NaN|undefined|Infinity|null/);
   // The JSON has each warning of the text.
   const [, warnings = ""] =
