@@ -39,6 +39,8 @@ export class FreezingProxy implements AsyncDisposable {
   statusOfReads: number | undefined;
   /** Applies to new watches. */
   allowsBookmarks = true;
+  /** Applies to new requests. Kubernetes 1.37 compresses watches, which hides their events from `repeat`. */
+  allowsCompression = true;
   readonly #frozenConnections = new WeakSet<object>();
   readonly #server: Http2SecureServer;
   readonly #connect: () => ClientHttp2Session;
@@ -91,7 +93,8 @@ export class FreezingProxy implements AsyncDisposable {
     const upstream = this.#upstreamOf(incoming);
     if (upstream.closed || upstream.destroyed) return void outgoing.destroy();
     const path = this.allowsBookmarks ? incoming.url : incoming.url.replace("Bookmarks=true", "Bookmarks=false");
-    const headers = { ...passed(incoming.headers), ":method": incoming.method, ":path": path };
+    const encoding = this.allowsCompression ? {} : { "accept-encoding": "identity" };
+    const headers = { ...passed(incoming.headers), ...encoding, ":method": incoming.method, ":path": path };
     const request = upstream.request(headers, { endStream: false });
     incoming.pipe(request);
     request.on("error", () => outgoing.destroy());

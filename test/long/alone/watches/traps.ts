@@ -42,6 +42,9 @@ export const TRAPS: Readonly<Record<string, Fault>> = {
   "late-from-start": { delayMs: 100_000, cause: () => pause(30_000) },
   "slow-store": {
     behindProxy: true,
+    async prepare({ proxy }) {
+      proxy.allowsCompression = false;
+    },
     async cause(scene) {
       for (const watch of scene.proxy.watchesOf(/^/, "widgets")) watch.repeat('"name":"slow"', SLOW_EVENTS);
       await scene.each((program) => program.create("slow"));
