@@ -21,7 +21,7 @@ it.each([
   ["a generated name before that", ["created pods/a", "created services/a-*", "created secrets/a-*"], "secrets"],
   ["a type that remains before that", ["created pods/a-*", "created secrets/a", "remains secrets/a"], "secrets"],
   ["no type that is not watched", ["created nodes/a-*", "created secrets/a"], "secrets"],
-  ["no type that the program has not created", ["remains pods/a", "deleted secrets/a"], undefined],
+  ["no type that the controller has not created", ["remains pods/a", "deleted secrets/a"], undefined],
 ])("the main child is of %s", (_, texts, expected) => {
   const facts = texts.map((text) => writeOf(`program ${text}`)).map(({ verb, ...fact }) => ({ ...fact, kind: verb }));
   const watched = new Map(["configmaps", "jobs.batch", "pods", "secrets", "services"].map((type) => [type, true]));

@@ -307,7 +307,7 @@ describe("the runs without a delay", () => {
   });
 
   it.each([
-    ["a write of the program", [POD, status], [POD], true],
+    ["a write of the controller", [POD, status], [POD], true],
     ["a state that it has not written", [POD, status], [status], false],
     ["contents", [{ ...LABEL, write: POD.write }], [{ ...LABEL, write: POD.write }], false],
   ])("prove something only with a write, if they agree on %s", (_, first, second, expected) => {

@@ -50,18 +50,21 @@ describe("the command line", () => {
   const scenario = ["--scenario", "true"];
 
   it.each([
-    [scenario, "no program"],
-    [[...scenario, "manager"], "no program"],
-    [[...scenario, "stray", "--", "manager"], "a word before --"],
+    [scenario, "missing PROGRAM"],
+    [[...scenario, "manager"], "missing PROGRAM"],
+    [[...scenario, "stray", "--", "manager"], "an unexpected argument before --"],
     [["--", "manager"], "no scenario"],
     [[...scenario, "--delay", "0s", "--", "manager"], "above 0"],
     [[...scenario, "--install", "a.yaml", "--context", "kind", "--", "manager"], "--install would change the cluster"],
     [[...scenario, "--workload", "tasks", "--", "manager"], "add --install"],
-    [[...scenario, "--context", "", "--", "manager"], "not empty"],
-    [[...scenario, "--", "manager", "--kubeconfig", "mine"], "the program would use another kubeconfig"],
-    [[...scenario, "--", "manager", "-kubeconfig=mine"], "the program would use another kubeconfig"],
-    [[...scenario, "--", "env", "KUBECONFIG=mine", "manager"], "the program would use another kubeconfig"],
-    [["--scenario", "true;KUBECONFIG=mine kubectl", "--", "manager"], "the scenario would use another kubeconfig"],
+    [[...scenario, "--context", "", "--", "manager"], "non-empty"],
+    [[...scenario, "--", "manager", "--kubeconfig", "mine"], "the controller would not use the trial's kubeconfig"],
+    [[...scenario, "--", "manager", "-kubeconfig=mine"], "the controller would not use the trial's kubeconfig"],
+    [[...scenario, "--", "env", "KUBECONFIG=mine", "manager"], "the controller would not use the trial's kubeconfig"],
+    [
+      ["--scenario", "true;KUBECONFIG=mine kubectl", "--", "manager"],
+      "the scenario would not use the trial's kubeconfig",
+    ],
   ])("%j is wrong", async (args, message) => {
     expect(await race(args)).toEqual([2, expect.stringContaining(message)]);
   });
@@ -146,7 +149,7 @@ describe("files", () => {
     beforeEach(() => void write("task.yaml", stringify(TASK)));
 
     it.each([
-      ["workers: 2", "document 1 of DIR/old.yaml lacks kind or apiVersion"],
+      ["workers: 2", "document 1 of DIR/old.yaml has no kind or apiVersion"],
       ["image: {{ .image }}", "DIR/old.yaml is a template, not a manifest"],
       [stringify(patch), "a CustomResourceDefinition in DIR/old.yaml lacks its name, group, kind, plural or versions"],
     ])("are skipped with %j, unless it lists them", async (content, problem) => {
@@ -210,8 +213,8 @@ describe("files", () => {
     ["--apply", "a.yaml", "password: [hunter2", "a.yaml is neither YAML nor JSON"],
     ["--apply", "a.yaml", "spec: *missing", "a.yaml is neither YAML nor JSON"],
     ["--apply", "a.yaml", `${stringify(TASK)}status: &a [*a]`, "a.yaml is neither YAML nor JSON"],
-    ["--apply", "a.yaml", `${stringify(TASK)}---\nreplicas: 1`, "document 2 of a.yaml lacks kind"],
-    ["--apply", "a.yaml", "kind: List\nitems: [hunter2]", "document 1 of a.yaml lacks kind"],
+    ["--apply", "a.yaml", `${stringify(TASK)}---\nreplicas: 1`, "document 2 of a.yaml has no kind"],
+    ["--apply", "a.yaml", "kind: List\nitems: [hunter2]", "document 1 of a.yaml has no kind"],
     ["--apply", "kustomization.yaml", KUSTOMIZATION, "the output of kustomize build"],
     ["--crd", "a.yaml", stringify(TASK), "--crd a.yaml has no CustomResourceDefinition"],
     ["--crd", "a.yaml", stringify(patch), "in a.yaml lacks its name, group, kind, plural or versions"],
@@ -260,7 +263,7 @@ describe("KUBEBUILDER_ASSETS", () => {
     write("kube-apiserver", "#!/bin/sh\nexec tail -f /dev/null\n");
     expect(await raceWithAssets()).toEqual([
       1,
-      expect.stringContaining(`etcd has exited with code 2, and has logged: ${problem}`),
+      expect.stringContaining(`etcd exited with code 2, and logged: ${problem}`),
     ]);
     expect(readFileSync(join(folder, "etcd.starts"), "utf8")).toBe("started\n".repeat(count));
   });

@@ -72,12 +72,12 @@ describe("a pass", () => {
     expect(renderTrial(await trial(correct))).toBe(
       [
         "No race found in 3 runs. Delayed by 1s, one at a time: jobs.batch.",
-        "Without a delay, the program created 1 jobs.batch.",
-        "The samples got this far: tasks.example.com/a: no phase and no conditions",
+        "Without a delay, the controller created 1 jobs.batch.",
+        "State that the samples reached: tasks.example.com/a: no phase and no conditions",
         "Not tried:",
-        "- the lateness together, answers: another kind was chosen",
+        "- the delay kinds together, answers: another kind was chosen",
         "- delaying tasks.example.com: another type was chosen",
-        "- what follows a pause of over 15s: if the program continues after RequeueAfter or another timer, set --settle above its interval",
+        "- anything after a pause of over 15s: if the controller resumes after RequeueAfter or another timer, set --settle higher than that interval",
         "The trial covers only this scenario, and cannot see effects outside the cluster.\n",
       ].join("\n"),
     );
@@ -93,7 +93,7 @@ describe("a pass", () => {
 
   it("ends by saying that the program has created nothing, apart from its certificate", async () => {
     expect(renderTrial(await trial(onlyStatus, { resource: "tasks" }, createCertificate))).toMatch(
-      /\nThe program did not create anything.*\n$/,
+      /\nThe controller did not create anything.*\n$/,
     );
   });
 
@@ -106,7 +106,7 @@ describe("a pass", () => {
 
   it("names the touches that a scenario replaces", async () => {
     const { races, notTried } = await trial(RACES.duplicate, { scenario: async () => {} });
-    expect([races, notTried[0].what]).toEqual([[], expect.stringMatching(/^touching the samples/)]);
+    expect([races, notTried[0].what]).toEqual([[], expect.stringMatching(/^updating the samples/)]);
   });
 
   it("names a copy that the API server refuses", async () => {
@@ -114,8 +114,8 @@ describe("a pass", () => {
     const { notTried } = await trial(finalizerWithShortJob, { samples, try: ["together"] });
     const reason = expect.stringMatching(/rejected a copy of the sample: .*metadata.name/);
     expect(notTried.slice(0, 2)).toEqual([
-      { what: "deleting a Task while it gets its children", reason },
-      { what: "several objects of the kind Task", reason },
+      { what: "deleting a Task while its children are being created", reason },
+      { what: "several Task objects", reason },
     ]);
   });
 
@@ -152,7 +152,11 @@ function withShortNames(write) {
 
 describe("the surroundings", () => {
   it.each([
-    ["POST", "/api/v1/namespaces/missing/configmaps", /rejected each create of configmaps: .*"missing" not found/],
+    [
+      "POST",
+      "/api/v1/namespaces/missing/configmaps",
+      /rejected every attempt to create configmaps: .*"missing" not found/,
+    ],
     ["GET", "/logs", /needs GET \/logs, which the embedded API server lacks/],
   ])("that refuse %s %s end the trial", async (method, path, message) => {
     const reconcile = async (context, api) => {
@@ -250,7 +254,7 @@ describe("time", () => {
   ])("is saved by leaving out the further runs if the first create comes after %i ms: %s", async (ms, isLeftOut) => {
     const { alsoTried, notTried } = await trial(correctAfter(ms), { resource: undefined, try: undefined });
     expect(alsoTried.length === 0).toBe(isLeftOut);
-    expect(notTried.some(({ reason }) => reason.includes("waits for a timer"))).toBe(isLeftOut);
+    expect(notTried.some(({ reason }) => reason.includes("has to wait for a timer"))).toBe(isLeftOut);
   });
 
   it.each([

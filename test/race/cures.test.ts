@@ -7,7 +7,7 @@ const GO = [...CONTROLLER_RUNTIME, ...CLIENT_GO];
 
 function frameworksOf(agent: string, accept: string, goLibrary?): string[] {
   const cures = curesOfFramework({ "user-agent": agent, accept }, goLibrary);
-  return cures.flatMap((cure) => /(?<=^With )[^,]+|gate on/.exec(cure) ?? []);
+  return cures.flatMap((cure) => /(?<=^With )[^,]+|gate enabled/.exec(cure) ?? []);
 }
 
 it.each([
@@ -16,7 +16,7 @@ it.each([
   ["node/v0.0.0 (linux/amd64) kubernetes/$Format", GO],
   ["java-operator/1.2.0", []],
   ["stalewatch-operator", []],
-  ["stalewatch", ["gate on"]],
+  ["stalewatch", ["gate enabled"]],
   ["kopf/1.45.2", ["kopf"]],
   ["fabric8-kubernetes-client/7.3.1", ["the Java Operator SDK"]],
   ["kubernetes-client-javascript/2.0.1", []],

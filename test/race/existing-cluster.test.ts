@@ -34,14 +34,14 @@ afterEach(async () => {
 
 it.each([
   ["another controller", [FOREIGN], [`leaving the finalizer ${FOREIGN} of configmaps to its controller`]],
-  ["the program", undefined, []],
+  ["the controller", undefined, []],
 ])("removes only its own finalizers if the second one is from %s", async (writer, left, expectedNotes) => {
   const run = await existing.openRun([], new AbortController().signal);
   const program = new Api(run.transport, systemClock);
   const path = `/api/v1/namespaces/${run.namespace}/configmaps`;
   await program.require("POST", path, { metadata: { name: "a", finalizers: [OWN] } });
   const both = { metadata: { finalizers: [OWN, FOREIGN] } };
-  const object = await (writer === "the program" ? program : admin).require("PATCH", `${path}/a`, both);
+  const object = await (writer === "the controller" ? program : admin).require("PATCH", `${path}/a`, both);
   // An update repeats all finalizers.
   await program.require("PUT", `${path}/a`, { ...object, data: { a: "1" } });
   await run[Symbol.asyncDispose]();

@@ -117,7 +117,7 @@ describe("the states of an object", () => {
 });
 
 it.each([
-  ["the program", "program", "2", ["replaced data.key tasks"]],
+  ["the controller", "program", "2", ["replaced data.key tasks"]],
   ["the scenario", "scenario", "2", []],
   ["an unknown writer", "program", "3", []],
 ])("a random value is replaced only by the program, if %s overwrites it", (_, actor, version, titles) => {

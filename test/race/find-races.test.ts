@@ -115,7 +115,7 @@ describe("findRaces", () => {
       unchanged: [],
       unstable: [],
       unconfirmed: [],
-      alsoTried: expect.arrayContaining([expect.stringMatching(/^the answers to writes of jobs.batch/)]),
+      alsoTried: expect.arrayContaining([expect.stringMatching(/^responses to writes of jobs.batch/)]),
       runs: expect.toSatisfy((runs: number) => runs === 15 || runs === 16),
       exercised: expect.arrayContaining([expect.objectContaining({ resource: "jobs.batch" })]),
       samples: [expect.objectContaining({ name: "a", failed: false })],
@@ -144,7 +144,7 @@ describe("findRaces", () => {
   it("reports for an early finalizer that the trial deleted its own copy", async () => {
     const [race] = (await trial(RACES.finalizer, false, { resource: "jobs", try: ["late"] })).races;
     expect(race?.harm).toContain("a copy of the sample, which the trial deleted");
-    expect(race?.cause).toMatch(/^the program changed tasks.example.com\/a-brief \(metadata.finalizers\), while/);
+    expect(race?.cause).toMatch(/^the controller changed tasks.example.com\/a-brief \(metadata.finalizers\), while/);
     expect(race?.timeline.map(({ text }) => text)).toContain(
       "an event triggered a reconcile: the scenario deleted tasks.example.com/a-brief",
     );
@@ -154,9 +154,12 @@ describe("findRaces", () => {
     const { races } = await trial(RACES.duplicate, false, { resource: "jobs", delayMs: 3_000 });
     const [first] = /a-\w+$/.exec(races[0]?.timeline[0]?.text ?? "") ?? [];
     expect(races[0]?.timeline).toEqual([
-      { seconds: 0, text: `the program created jobs.batch/${first}` },
+      { seconds: 0, text: `the controller created jobs.batch/${first}` },
       { seconds: 0.2, text: "an event triggered a reconcile: the scenario touched tasks.example.com/a" },
-      { seconds: 0.2, text: expect.stringMatching(/^with that not yet delivered, the program created jobs.batch\/a-/) },
+      {
+        seconds: 0.2,
+        text: expect.stringMatching(/^before that was delivered, the controller created jobs.batch\/a-/),
+      },
       { seconds: 3, text: `the watch delivered jobs.batch/${first}` },
     ]);
     expect(races[0]?.cures.join("\n")).toMatch(/gate[^]*fixed name/);
@@ -254,7 +257,7 @@ describe("findRaces", () => {
 
   it("finds a crash that happens only with a delay", async () => {
     const result = await trial(fixedName, false, { program: crashing, scenario: createAndTouch, samples: [] });
-    expect(differencesOf(result)).toEqual(["jobs.batch: the program has failed (nil pointer)"]);
+    expect(differencesOf(result)).toEqual(["jobs.batch: the controller has failed (nil pointer)"]);
   });
 
   it("changes an object with a second sample, and removes the fields that it lacks", async () => {
@@ -270,7 +273,7 @@ describe("findRaces", () => {
 
   describe("proves nothing", () => {
     it.each<[string, Reconcile, Partial<FindRacesOptions>, RegExp]>([
-      ["writes nothing", idle, {}, /has written nothing/],
+      ["writes nothing", idle, {}, /did not write anything/],
       ["creates without end", prolific, {}, /limit of 500 created objects/],
       ["never settles", restless, {}, /never settles/],
       [
@@ -285,7 +288,7 @@ describe("findRaces", () => {
         "writes nothing whose answer could be late",
         fixedName,
         { resource: "tasks", try: ["answers"] },
-        /writes no tasks/,
+        /does not write any tasks/,
       ],
       [
         "has a scenario that fails",

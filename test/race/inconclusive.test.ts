@@ -5,7 +5,7 @@ import { created, FAILED_START, record, write } from "./recorded-runs.ts";
 
 const DELAYED = { plan: { purpose: "delayed" } };
 const ENDED = { kind: "ended", text: "exited with 1" };
-const USE_KUBECONFIG = "let it read the variable KUBECONFIG, or pass {kubeconfig} in an argument";
+const USE_KUBECONFIG = "make it read the KUBECONFIG variable, or pass {kubeconfig} in an argument";
 
 function errorAfter(last, more = {}) {
   return noProofError({ last: record(last), undelayed: [], hasConnected: true, ...more });
@@ -24,34 +24,30 @@ describe("a problem of the last run", () => {
       false,
       `exited with 1 before its first request: read its log. If it finds no cluster, ${USE_KUBECONFIG}`,
     ],
-    [
-      FAILED_START,
-      true,
-      "has sent no request in 30s, although it has in another run: read its log, and check the load",
-    ],
-    [FAILED_START, false, `has sent no request in 30s, so it seems to ignore KUBECONFIG: ${USE_KUBECONFIG}`],
-    [{ problem: { kind: "unwatched", limitMs: 5_000 } }, true, "watches nothing after 5s: read its log"],
-    [{ problem: { kind: "idle" } }, true, "has written nothing: read its log, and apply a sample that it acts on"],
+    [FAILED_START, true, "sent no requests in 30s, although it did in another run: read its log, and check the load"],
+    [FAILED_START, false, `sent no requests in 30s, so it seems to ignore KUBECONFIG: ${USE_KUBECONFIG}`],
+    [{ problem: { kind: "unwatched", limitMs: 5_000 } }, true, "is not watching anything after 5s: read its log"],
+    [{ problem: { kind: "idle" } }, true, "did not write anything: read its log, and apply a sample that it acts on"],
   ])("is described, with the log of the program: %#", (run, hasConnected, text) => {
     const error = errorAfter({ ...run, log: ["bye"] }, { hasConnected });
-    expect(error).toMatchObject({ code: "RACE_INCONCLUSIVE", message: `the program ${text}`, log: ["bye"] });
+    expect(error).toMatchObject({ code: "RACE_INCONCLUSIVE", message: `the controller ${text}`, log: ["bye"] });
   });
 
   it("has the log of the scenario if that has failed", () => {
     const error = errorAfter({ problem: { kind: "scenario", text: "exited with 2", log: ["oops"] }, log: ["bye"] });
     expect(error).toMatchObject({
-      message: "the scenario exited with 2: correct it, so that it exits with 0",
+      message: "the scenario exited with 2: fix it so that it exits with code 0",
       log: ["oops"],
     });
   });
 
   it.each([
-    ["the last object that the program has written", ["program", "program", "scenario"], "pods/1"],
+    ["the last object that the controller has written", ["program", "program", "scenario"], "pods/1"],
     ["no object of the scenario", ["scenario"], "objects"],
   ])("names %s if the writes never stop", (_, actors, subject) => {
     const writes = actors.map((actor, index) => write("changed", "pods", { actor, name: String(index) }));
     const { remedy } = errorAfter({ problem: { kind: "restless", limitMs: 5_000 }, writes });
-    expect(remedy).toBe(`find out why it keeps changing ${subject}. Times alone do not count`);
+    expect(remedy).toBe(`find out why it keeps changing ${subject}. Changes to timestamps alone do not count`);
   });
 
   it.each([
@@ -73,22 +69,22 @@ describe("a problem of the last run", () => {
   ])("of the kind %s names as the last refused request %s", (kind, expected) => {
     const refusals = [401, 403, 404].map((status) => ({ status, request: `GET /${status}`, message: "no" }));
     const { message } = errorAfter({ problem: { kind, text: "x", limitMs: 5_000 }, refusals });
-    expect(/Its last refused request was ([^:]+)/.exec(message)?.[1]).toBe(expected);
+    expect(/Its last rejected request was ([^:]+)/.exec(message)?.[1]).toBe(expected);
   });
 });
 
 const CREATE = { request: "POST /secrets", subject: "secrets", message: "no", isCreate: true, isForType: true };
 const messageOf = (...runs) => errorOfBaseline(runs)?.message;
-const blocked = (remedy) => `the API server rejected each create of secrets: no: ${remedy}`;
+const blocked = (remedy) => `the API server rejected every attempt to create secrets: no: ${remedy}`;
 const refusing = (...subjects) => ({ refusals: subjects.map((subject) => ({ ...CREATE, subject })) });
 
 describe("a create that is rejected in both runs", () => {
   const APPLY = { ...CREATE, request: "PATCH /secrets/a" };
   const UNSERVED = { ...CREATE, isUnserved: true };
-  const BLOCKED = blocked("correct the sample. Only the webhooks of --install set defaults");
+  const BLOCKED = blocked("fix the sample. Defaulting webhooks only run if they are in --install");
 
   it.each([
-    ["blocks the program", CREATE, [write("created", "pods")], BLOCKED],
+    ["blocks the controller", CREATE, [write("created", "pods")], BLOCKED],
     ["does not if another succeeds", CREATE, [write("deleted", "secrets"), write("created", "secrets")], undefined],
     ["does if only the scenario succeeds", CREATE, [write("created", "secrets", { actor: "scenario" })], BLOCKED],
     ["does if only a change succeeds", CREATE, [write("changed", "secrets")], BLOCKED],
@@ -98,7 +94,7 @@ describe("a create that is rejected in both runs", () => {
     ["does not if the proxy has rejected it", { ...CREATE, isOfProxy: true }, [], undefined],
     ["does not if it is for a Lease", { ...CREATE, subject: "leases.coordination.k8s.io" }, [], undefined],
     ["does not if it probes for a type", UNSERVED, [write("created", "pods")], undefined],
-    ["does if it is the only type", UNSERVED, [], blocked("pass the CustomResourceDefinition of that type with --crd")],
+    ["does if it is the only type", UNSERVED, [], blocked("pass that type's CustomResourceDefinition with --crd")],
   ])("%s", (_, refusal, writes, expected) => {
     const run = { refusals: [refusal], writes };
     expect(messageOf(run, run)).toBe(expected);
@@ -129,7 +125,9 @@ describe("a baseline that agrees on nothing", () => {
   it("proves nothing once it is complete", () => {
     expect(errorOfBaseline(runs, false)).toBeUndefined();
     expect(errorOfBaseline(runs, true)).toMatchObject({
-      message: expect.stringMatching(/^the runs without a delay agree on nothing/),
+      message: expect.stringMatching(
+        /^the controller's results have nothing in common across the runs without a delay/,
+      ),
       log: ["secrets"],
     });
   });
@@ -140,9 +138,12 @@ describe("a baseline that agrees on nothing", () => {
 });
 
 it.each([
-  [{ changed: ["a", "b"] }, "the program writes no a or b, so no response can be late: try another kind of lateness"],
-  [{ unchanged: ["b"] }, "the scenario changes no b, so there is nothing to delay: it watches a, b"],
-  [{}, "the program does not watch jobs, so there is nothing to delay: it watches a"],
+  [
+    { changed: ["a", "b"] },
+    "the controller does not write any a or b, so there are no responses to delay: choose another kind of delay with --try",
+  ],
+  [{ unchanged: ["b"] }, "the scenario does not change any b, so there is nothing to delay: it watches a, b"],
+  [{}, "the controller does not watch jobs, so there is nothing to delay: it watches a"],
 ])("a trial with the types %j says why it has nothing to delay", (types, message) => {
   const selection = { wanted: "jobs", changed: [], unchanged: [], unwanted: ["a"], ...types };
   expect(nothingToDelayError(selection).message).toBe(message);

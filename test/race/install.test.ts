@@ -120,7 +120,7 @@ describe("the workload", () => {
     const notes: string[] = [];
     const installPaths = [fileOf([deployment({ args: ["--master=https://a.example", "-v=2"] })])];
     await readInstallation({ installPaths }, ["manager"], (note) => notes.push(note));
-    expect(notes.slice(1)).toEqual([expect.stringMatching(/^leaving out --master of that container/)]);
+    expect(notes.slice(1)).toEqual([expect.stringMatching(/^leaving out --master from that container/)]);
   });
 
   it("must be named if none fits, and must exist", async () => {
@@ -245,7 +245,9 @@ describe("a workload that is not a Deployment", () => {
   it("is offered in a note if none is replaced", async () => {
     const notes: string[] = [];
     await readInstallation({ installPaths: [fileOf([database, task])] }, ["manager"], (note) => notes.push(note));
-    expect(notes).toEqual([expect.stringMatching(/replaces no container .* --workload with one of db\/db$/)]);
+    expect(notes).toEqual([
+      expect.stringMatching(/controller does not replace any container .* --workload with one of db\/db$/),
+    ]);
   });
 
   it("has a volume for each claim of a StatefulSet", async () => {
@@ -321,7 +323,7 @@ describe("webhooks", () => {
 
   it.each([
     ["is missing", [], true],
-    ["is there for the program to fill", [namespaced("Secret", "hook-cert")], false],
+    ["is there for the controller to fill", [namespaced("Secret", "hook-cert")], false],
   ])("get a certificate if their mounted Secret %s: %j, %s", async (_, secrets, isGenerated) => {
     const workload = mounting({ mountPath: "/certs" }, { secret: { secretName: "hook-cert" } });
     const { objects } = await read([workload, service(9443), webhookConfiguration(), ...secrets]);
@@ -377,7 +379,7 @@ describe("webhooks", () => {
 
   it.each([
     [30_000, /^the API server does not serve the Task/],
-    [Infinity, /^the program has not answered for 2m as the webhook a: /],
+    [Infinity, /^the controller did not respond for 2m as the webhook a: /],
   ])("that answer after %d ms hold back the samples", async (answersAt, message) => {
     const clock = new VirtualClock();
     const from = clock.monotonic();
@@ -447,7 +449,7 @@ describe("the objects", () => {
     [[keyRef("group"), LOGIN], `needs the key group of the Secret ${NAMESPACE}/login`],
     [[mounting({ mountPath: "/a" }, { secret: { secretName: "login" } })], `needs the Secret ${NAMESPACE}/login`],
     [[deployment({ envFrom: [{ configMapRef: { name: "settings" } }] })], `needs the ConfigMap ${NAMESPACE}/settings`],
-    [[mounting({ mountPath: "/a" }, items("../../b")), SETTINGS], "the path ../../b leaves the volume one"],
+    [[mounting({ mountPath: "/a" }, items("../../b")), SETTINGS], "the path ../../b points outside the volume one"],
     [[mounting({ mountPath: "/a".padEnd(300, "a") }, items("b")), SETTINGS], "cannot mount /aaa"],
     [[namespaced("ConfigMap", "no/name")], "the API server rejected the ConfigMap no/name: "],
   ])("end the trial if they are wrong, case %#", async (objects, message) => {

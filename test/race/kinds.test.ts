@@ -122,7 +122,7 @@ describe("a trial", () => {
         "together",
         "competition",
         "configmaps",
-        "after the deletion of a child and its successor, remaining configmaps/red-*: 1 instead of 2",
+        "after the deletion of a child and its replacement, remaining configmaps/red-*: 1 instead of 2",
       ],
     ],
     [
@@ -132,7 +132,7 @@ describe("a trial", () => {
         "answers",
         "competition",
         "configmaps",
-        "after the deletion of a child and its successor, remaining configmaps/red-*: 1 instead of 2",
+        "after the deletion of a child and its replacement, remaining configmaps/red-*: 1 instead of 2",
       ],
     ],
     [
@@ -150,7 +150,7 @@ describe("a trial", () => {
   it("has only the runs with late events if no other kind is chosen", async () => {
     const result = await trial(programOf(FAULTS.generation, false), { try: ["late"] });
     expect(result).toMatchObject({ races: [], runs: 4, alsoTried: [] });
-    expect(result.notTried).toEqual([{ what: "the lateness together, answers", reason: "another kind was chosen" }]);
+    expect(result.notTried).toEqual([{ what: "the delay kinds together, answers", reason: "another kind was chosen" }]);
   });
 
   it("prints no value of an object that is only extra", async () => {
@@ -160,33 +160,33 @@ describe("a trial", () => {
 
   it("never prints the value of a Secret", async () => {
     expect(summaryOf(await trial(programOf(seatInSecret, false, "secrets")))[0].at(-1)).toBe(
-      "after two copies, secrets/red-copy-seat has another value in data.seat",
+      "after two copies, secrets/red-copy-seat has a different value in data.seat",
     );
   });
 
   it("explains a late answer", async () => {
     const { races } = await trial(programOf(FAULTS.writeback, false), { samples: [], scenario: grow });
     expect(races[0].timeline.map(({ text }) => text)).toEqual([
-      "the program changed teams.example.com/red (status.observedGeneration)",
-      "the watch delivered that the program changed teams.example.com/red (status.observedGeneration)",
-      "the watch delivered that the scenario changed teams.example.com/red (spec.size)",
-      "the program got the response to its write",
+      "the controller changed teams.example.com/red (status.observedGeneration)",
+      "the watch reported that the controller changed teams.example.com/red (status.observedGeneration)",
+      "the watch reported that the scenario changed teams.example.com/red (spec.size)",
+      "the controller got the response to its write",
     ]);
   });
 
   it("blames no write of a later step for a state", async () => {
     const { races } = await trial(programOf(impatient, false), { resource: "configmaps", try: ["answers"] });
     expect(races[0].timeline.map(({ text }) => text)).toEqual([
-      "the program created configmaps/red",
-      "the watch delivered that the program created configmaps/red",
-      "the program got the response to its write",
+      "the controller created configmaps/red",
+      "the watch reported that the controller created configmaps/red",
+      "the controller got the response to its write",
     ]);
   });
 
   it("shows the object that has lost a marker in the timeline", async () => {
     const { races } = await trial(programOf(FAULTS.marker, false));
     expect(races[0].timeline).toEqual([
-      { seconds: 0, text: "the program created configmaps/red" },
+      { seconds: 0, text: "the controller created configmaps/red" },
       { seconds: 1, text: "the watch delivered configmaps/red" },
     ]);
   });
@@ -211,7 +211,7 @@ describe("a value that only a delay overwrites", () => {
   it.each([
     ["runtime", 'has "new" instead of "old" in data.runtime'],
     ["message", 'has "new" instead of "old" in data.message'],
-    ["password", "has another value in data.password"],
+    ["password", "has a different value in data.password"],
   ])("is a race in data.%s", async (key, text) => {
     const overwrite = ({ patch }, team) => patch(team.metadata.name, { data: { [key]: "new" } });
     const result = await trialOf(overwrite, () => ({ data: { [key]: "old" } }));
@@ -278,6 +278,6 @@ describe("a correct program", () => {
     });
     const { races, alsoTried, notTried } = await trial(programOf(define, true), { resource: "configmaps" });
     expect([races, alsoTried.length]).toEqual([[], 4]);
-    expect(notTried[0]).toEqual({ what: "raising the generation", reason: expect.stringMatching(reason) });
+    expect(notTried[0]).toEqual({ what: "incrementing the generation", reason: expect.stringMatching(reason) });
   });
 });

@@ -53,7 +53,7 @@ describe("a race after pauses", () => {
     const result = await trial(staged(pausesMs), false);
     expect(result.races.map(({ differences }) => differences[0].title)).toEqual(["created configmaps/red-*"]);
     expect(result.pauseSeconds).toBe(pauseSeconds);
-    expect(renderTrial(result).includes("continues after pauses")).toBe(pauseSeconds !== undefined);
+    expect(renderTrial(result).includes("controller resumes work after pauses")).toBe(pauseSeconds !== undefined);
   });
 
   it("is found next to a counter in the status", async () => {
@@ -87,6 +87,6 @@ describe("a correct program", () => {
   ])("gets no longer steps for a timer that never ends and %s", async (_, tick, isNamed) => {
     const { races, pauseSeconds, notTried } = await trial(staged([], tick), true);
     expect([races, pauseSeconds]).toEqual([[], undefined]);
-    expect(notTried.some(({ reason }) => reason.includes("a timer that never ends"))).toBe(isNamed);
+    expect(notTried.some(({ reason }) => reason.includes("a repeating timer"))).toBe(isNamed);
   });
 });

@@ -32,7 +32,7 @@ const RESULT = {
   lastingErrors: [VALUE],
   notTried: [{ what: TEXT, reason: VALUE }],
 };
-const unfinished = { reason: `the program has exited with ${VALUE}`, log: ["cannot start"] };
+const unfinished = { reason: `the controller has exited with ${VALUE}`, log: ["cannot start"] };
 
 async function print(result: object, flags: object = {}, env: Record<string, string> = {}) {
   const terminal = memoryTerminal(env);
@@ -82,7 +82,7 @@ describe("a value of a Secret that is in a name", () => {
 it("an unfinished trial says why, and does not advise to remove a pattern", async () => {
   const accept = [TITLE, "deleted *"];
   const { stderr } = await print({ unfinished }, { accept });
-  expect(stderr).toMatch(/^error: the trial is unfinished: the program has exited[^]*cannot start/m);
+  expect(stderr).toMatch(/^error: the trial is unfinished: the controller has exited[^]*cannot start/m);
   expect(stderr).not.toContain("matches no race");
   expect((await print({}, { accept })).stderr).toContain("matches no race");
 });

@@ -78,7 +78,9 @@ describe("variables", () => {
     expect(readdirSync(home)).toEqual([]);
     expect(statSync(folder).mode & 0o777).toBe(0o700);
     expect(accessNotes(variables, `${home}/no-token`)).toEqual([
-      expect.stringContaining(`these variables are withheld: ${Object.keys(withheld).toSorted().join(", ")}. `),
+      expect.stringContaining(
+        `these environment variables are not passed on: ${Object.keys(withheld).toSorted().join(", ")}. `,
+      ),
     ]);
   });
 
@@ -118,7 +120,7 @@ describe("the log", () => {
     const log = await logAtEnd(program);
     expect(log).toHaveLength(20);
     expect(log.slice(-3)).toEqual(["100", "got ***", expect.stringMatching(/^password=(?!hunter2)/)]);
-    expect(program.end).toEqual({ isSuccess: false, text: "has exited with code 3" });
+    expect(program.end).toEqual({ isSuccess: false, text: "exited with code 3" });
   });
 
   it("starts with the panic of Go", async () => {

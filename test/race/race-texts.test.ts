@@ -24,7 +24,7 @@ describe("a difference", () => {
     [READY, 0, 1, "status Ready=True pods/a", "after a.yaml, pods/a has Ready=True"],
     [READY, 1, 0, "status Ready=True pods/a", "after a.yaml, pods/a lacks Ready=True"],
     [READY, 2, 1, "status Ready=True pods/a", "after a.yaml, pods/a with Ready=True: 1 instead of 2"],
-    [{ ...endless("ended"), kind: "crashed" }, 0, 1, "crashed", "the program exited with 2"],
+    [{ ...endless("ended"), kind: "crashed" }, 0, 1, "crashed", "the controller exited with 2"],
     [endless("scenario"), 0, 1, "endless", "the scenario exited with 2"],
     [endless("prolific"), 0, 1, "endless", "was stopped at the limit of 500 created objects"],
     [endless("restless"), 0, 1, "endless", "never settled"],
@@ -37,16 +37,16 @@ describe("a difference", () => {
     ["is quoted", "pods", "x".repeat(60), `"${"x".repeat(60)}" instead of "old"`],
     ["is not shown if it is long", "pods", "x".repeat(61), 'a text of 61 characters instead of "old"'],
     ["may be missing", "pods", undefined, 'nothing instead of "old"'],
-    ["is not shown for a Secret", "secrets", "x", "another value"],
+    ["is not shown for a Secret", "secrets", "x", "a different value"],
   ])("has a value that %s", (_, resource, value, text) => {
     const fact = { kind: "value", resource, name: "a", field: "data.a", value };
     expect(differenceOf({ fact, usual: { value: "old" } }).message).toBe(`${resource}/a has ${text} in data.a`);
   });
 
   it.each([
-    ["the name of its field", { field: "data.password" }, {}, "another value"],
-    ["its origin", { isSecret: true }, {}, "another value"],
-    ["the origin of the usual one", {}, { isSecret: true }, "another value"],
+    ["the name of its field", { field: "data.password" }, {}, "a different value"],
+    ["its origin", { isSecret: true }, {}, "a different value"],
+    ["the origin of the usual one", {}, { isSecret: true }, "a different value"],
     ["nothing", {}, {}, '"new" instead of "old"'],
   ])("has a value that is hidden for %s", (_, own, usual, text) => {
     const fact = { kind: "value", resource: "pods", name: "a", field: "data.a", value: "new", ...own };
@@ -76,7 +76,7 @@ describe("a difference", () => {
 
 it.each([
   [undefined, "samples", "without a delay"],
-  [DELAY, "ending-pods", "pods delayed by 1s, with pods that end"],
+  [DELAY, "ending-pods", "pods delayed by 1s, with pods that exit"],
 ])("the delay %j in the scene %s is described as %j", (delay, scene, text) => {
   expect(describeAttempt(delay, scene)).toBe(text);
 });
@@ -93,7 +93,7 @@ describe("a race", () => {
   });
 
   it("has a timeline only if a write is to blame", () => {
-    expect(raceOf([created("pods")]).timeline).toEqual([{ seconds: 0, text: "the program created pods/a" }]);
+    expect(raceOf([created("pods")]).timeline).toEqual([{ seconds: 0, text: "the controller created pods/a" }]);
     expect(raceOf([state("remains")]).timeline).toEqual([]);
   });
 
@@ -127,7 +127,7 @@ describe("the evidence", () => {
 
 describe("the advice", () => {
   const TOPICS = {
-    framework: "Leave the controller's gate",
+    framework: "Keep the controller's consistency gate",
     name: "Give each child",
     merged: "A reconcile may",
     live: "Before an",

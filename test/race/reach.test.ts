@@ -102,9 +102,9 @@ it.each([
   ["its sample is only unfinished", { times: [] }, false],
   ["another sample is well", { samples: [SAMPLE, { ...SAMPLE, name: "blue" }] }, false],
   ["it has no sample", { samples: [] }, false],
-  ["the program has added a finalizer", { writes: [APPLY, { ...STATUS, fields: ["metadata.finalizers"] }] }, false],
-  ["the program has changed another status", { writes: [APPLY, { ...STATUS, uid: "other" }] }, false],
-  ["the program has created a child", { writes: [APPLY, write("created", "pods", { sentAt: 200 })] }, false],
+  ["the controller has added a finalizer", { writes: [APPLY, { ...STATUS, fields: ["metadata.finalizers"] }] }, false],
+  ["the controller has changed another status", { writes: [APPLY, { ...STATUS, uid: "other" }] }, false],
+  ["the controller has created a child", { writes: [APPLY, write("created", "pods", { sentAt: 200 })] }, false],
 ])("a trial in which %s (%j) proves nothing: %s", (_, more, provesNothing) => {
   expect(describeReach([run(more), run(more)]).provesNothing).toBe(provesNothing);
 });
@@ -135,17 +135,17 @@ const failing =
 
 it.each([
   [false, "proves nothing"],
-  [true, "covers only what the program does until then"],
+  [true, "covers only what the controller does up to that point"],
 ])("the last line says that a sample has failed, with a child: %s", async (hasChild, worth) => {
   const program = programOf(failing(hasChild), true);
   const text = renderTrial(await findRaces({ program, types: [TEAMS], samples: [RED], try: ["late"] }));
-  expect(text).toContain("The samples got this far: teams.example.com/red: phase=Failed (no glaze)\n");
+  expect(text).toContain("State that the samples reached: teams.example.com/red: phase=Failed (no glaze)\n");
   expect(text.split("\n").at(-2)).toContain(`teams.example.com/red has failed, so the trial ${worth}.`);
 });
 
 describe("the advice on the namespace", () => {
   it.each([
-    ["refers to that of the program", "default", { poolRef: { namespace: "ops" } }, [""], true],
+    ["refers to that of the controller", "default", { poolRef: { namespace: "ops" } }, [""], true],
     ["refers to another", "default", { poolRef: { namespace: "ops-2" } }, [""], false],
     ["only has its name in another field", "default", { app: "ops" }, [""], false],
     ["has a namespace", "mine", { poolRef: { namespace: "ops" } }, [""], false],

@@ -33,7 +33,7 @@ function startManager({ transport, namespace }, clock) {
 }
 
 it.each([
-  ["always", Infinity, [{ what: "deleting tasks.example.com", reason: "it was refused: in use" }]],
+  ["always", Infinity, [{ what: "deleting tasks.example.com", reason: "it was rejected: in use" }]],
   ["only at first", 1, []],
 ])("a trial continues if a webhook refuses the deletion of a sample %s", async (_, times, expected) => {
   const clock = new VirtualClock();

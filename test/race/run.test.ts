@@ -169,7 +169,7 @@ describe("a run", () => {
 });
 
 describe("the step of the last sample", () => {
-  const TIMER = ["nothing is created yet, so waiting up to 1m5s for a timer"];
+  const TIMER = ["nothing has been created yet, so waiting up to 1m5s for a timer"];
 
   it.each([
     ["a create that follows a change", { 1_100: change, 2_100: create }, 4_600, 2_500, false, []],
@@ -215,7 +215,7 @@ describe("a state that differs", () => {
 
   it.each([
     [5_000, []],
-    [10_000, ["a state differs, so waiting up to 10s for a retry"]],
+    [10_000, ["the state differs, so waiting up to 10s for a retry"]],
   ])("is given %i ms only once if that does not correct it", async (waitedMs, waits) => {
     const run = await play({ 1_100: create }, awaitingSecret(waitedMs));
     expect(run).toMatchObject({ waitedMs, stepEnds: [4_400 + waitedMs, 6_600 + waitedMs], waits });

@@ -91,7 +91,7 @@ describe("the steps", () => {
     [{ files: ["a.yaml", "b.yaml"] }, ["a.yaml", "b.yaml, then work", "the deletion"]],
     [{ objects: ["Namespace/a"] }, ["a.yaml, then work"]],
     [{ script: SUCCESS }, ["a.yaml", "the scenario, then work", "the deletion"]],
-    [{ scene: COMPETITION }, ["a.yaml, then work", "the deletion of a child and its successor", "two copies"]],
+    [{ scene: COMPETITION }, ["a.yaml, then work", "the deletion of a child and its replacement", "two copies"]],
   ])("with %j are %j", async (options, steps) => {
     expect(await play(options)).toMatchObject({ steps, problem: undefined });
   });
@@ -106,7 +106,7 @@ describe("a script", () => {
 
   it.each([
     [{ isSuccess: false, text: "has exited with 1" }, "has exited with 1", "5000 stop"],
-    [undefined, "has not ended after 10m", "6000 stop"],
+    [undefined, "did not finish within 10m", "6000 stop"],
   ])("with the end %j ends the run", async (end, text, stop) => {
     const { problem, log } = await play({ script: { end } });
     expect([problem, log.at(-1)]).toEqual([{ kind: "scenario", text, log: ["last line"] }, stop]);
@@ -166,7 +166,7 @@ describe("the generation of each custom sample", () => {
 
   it("is listed as not tried if the field is dropped", async () => {
     const { notTried } = await play({ scene: RAISING, writes: { 100: "created pods/p" }, refusals: { "raise a": 1 } });
-    expect(notTried).toMatchObject([{ what: "raising the generation of a Task" }]);
+    expect(notTried).toMatchObject([{ what: "incrementing the generation of a Task" }]);
   });
 });
 
@@ -183,7 +183,7 @@ describe("the deletion", () => {
 
   it.each([
     [1, []],
-    [2, [{ what: "deleting secrets", reason: "it was refused: in use" }]],
+    [2, [{ what: "deleting secrets", reason: "it was rejected: in use" }]],
   ])("that is refused %i times is repeated once, after the others", async (times, notTried) => {
     expect(await play({ objects: ["Task/a", "Secret/b"], refusals: { "delete b": times } })).toMatchObject({
       log: ["5000 delete b", "5000 delete a", "6000 delete b"],
@@ -211,7 +211,7 @@ describe("a copy of a sample with a finalizer", () => {
   it("is listed as not tried if it is refused", async () => {
     const { only, notTried } = await play({ guarded: ["a"], refusals: { "copy a-brief": 1 } });
     const reason = "the API server rejected a copy of the sample: taken";
-    expect(notTried).toEqual([{ what: "deleting a Task while it gets its children", reason }]);
+    expect(notTried).toEqual([{ what: "deleting a Task while its children are being created", reason }]);
     expect(only("delete")).toEqual(["7000 delete a"]);
   });
 });
@@ -222,7 +222,7 @@ describe("the competition", () => {
     ["no child that is gone", { 100: "created pods/q", 200: "created pods/p", 300: "deleted pods/p" }, "q"],
     ["no child of another type", { 100: "created pods/q", 200: "created secrets/p" }, "q"],
     ["no sample", { 100: "created pods/q", 200: "created pods/p scenario" }, "q"],
-    ["no object that the program has only changed", { 100: "created pods/q", 200: "changed pods/p" }, "q"],
+    ["no object that the controller has only changed", { 100: "created pods/q", 200: "changed pods/p" }, "q"],
   ])("deletes %s", async (_, writes, name) => {
     const { only, notTried } = await compete(writes);
     expect([only("delete"), notTried]).toEqual([[`5000 delete ${name}`], []]);
@@ -253,6 +253,6 @@ describe("the competition", () => {
 
   it("lists what it cannot try without a child and without a custom sample", async () => {
     const { notTried } = await compete({}, { objects: ["Secret/a"] });
-    expect(notTried.map(({ what }) => what)).toEqual(["deleting a child", "copies that compete"]);
+    expect(notTried.map(({ what }) => what)).toEqual(["deleting a child", "competing copies"]);
   });
 });

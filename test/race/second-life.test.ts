@@ -58,7 +58,7 @@ describe("a note in the status", () => {
     const { races } = await trial(memo, false, { resource: "teams" });
     expect(races).toMatchObject([{ scenario: "second-life", harm: "created configmaps/red-*: 3 instead of 2" }]);
     expect(races[0].cause).toMatch(
-      /^the program created configmaps\/red-\w+, while its cache did not yet show that the program changed teams.example.com\/red \(status.started\)$/,
+      /^the controller created configmaps\/red-\w+, while its cache did not yet show that the controller changed teams.example.com\/red \(status.started\)$/,
     );
   });
 
@@ -71,9 +71,9 @@ it("a cache that starts on demand is a race, whose report fits one screen and be
   const result = await trial(lazy, false, { resource: "configmaps" });
   const lines = (renderRaces(result.races, 1_000, { color: false }) + renderTrial(result)).split("\n");
   expect(lines.slice(0, 3)).toEqual([
-    "Race with configmaps delayed by 1s, with an early touch and a second life:",
-    '  after the second life of the samples, teams.example.com/red has phase=Failed: "red was deleted"',
-    "  Cause: the program changed teams.example.com/red (status.phase, status.message), while its cache did not yet show that the program created configmaps/red",
+    "Race with configmaps delayed by 1s, with an early update and recreated samples:",
+    '  after the recreation of the samples, teams.example.com/red has phase=Failed: "red was deleted"',
+    "  Cause: the controller changed teams.example.com/red (status.phase, status.message), while its cache did not yet show that the controller created configmaps/red",
   ]);
   expect(lines.length).toBeLessThan(40);
 });
@@ -82,7 +82,7 @@ it("a status that still quotes a refused duplicate is a race, although the sampl
   const { races } = await trial(quoting, false, { resource: "configmaps", try: ["late"] });
   expect(races[0].differences.map(({ title }) => title)).toEqual(["status refused-duplicate teams.example.com/red"]);
   expect(races[0].timeline.map(({ text }) => text)).toContain(
-    "the program tried to create configmaps/red, which already existed",
+    "the controller tried to create configmaps/red, which already existed",
   );
 });
 

@@ -24,7 +24,7 @@ export const failure = (at, test = "one child", more = {}) => ({
   durationMs: 200,
   ...more,
 });
-export const failing = (...results) => ({ results, end: { isSuccess: false, text: "has exited with code 1" } });
+export const failing = (...results) => ({ results, end: { isSuccess: false, text: "exited with code 1" } });
 export const FAILS = failing(failure(1_800));
 
 /** Each entry of `script` changes one run, in their order. A pod is created at 1000, and so delivered at 1300 if it is late. */

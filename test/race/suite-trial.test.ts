@@ -37,7 +37,7 @@ describe("a failed test", () => {
 
   it.each([
     ["with a current cache in two runs", [{}, FAILS, FAILS], 4, undefined],
-    ["just after an event", [{}, failing(failure(1_599))], 2, "events were still late"],
+    ["just after an event", [{}, failing(failure(1_599))], 2, "events were still delayed when the test failed"],
     [
       "while an event of another type arrives",
       [{}, withEvents(event(1_700, 0, { resource: "jobs" }))],
@@ -51,7 +51,7 @@ describe("a failed test", () => {
       undefined,
     ],
     ["before a further event", [{}, withEvents(event(1_801, 300)), FAILS], 4, undefined],
-    ["before any event was late", [{}, failing(failure(900))], 2, "no event had been late"],
+    ["before any event was late", [{}, failing(failure(900))], 2, "no event was delayed"],
     ["at an unknown time", [{}, failing(failure(undefined))], 2, "is unknown"],
     ["in only one run", [{}, FAILS], 3, "only one run"],
     ["that times out in the repetition", [{}, FAILS, failing(failure(1_400))], 3, "only one run"],
@@ -150,12 +150,12 @@ it("explains the first failure, and lists the later ones", async () => {
       .slice(0, 10),
   ).toEqual([
     "A test fails with pods delayed by 300ms:",
-    "  /src/a_test.go:3 (one child) fails, although the cache had been current for 1s:",
+    "  /src/a_test.go:3 (one child) fails, although the cache had been up to date for 1s:",
     "    4 is not 1",
     "  The last late event, delivered 1s before that: pods/a was created",
     "  Either a race left a wrong result, or the controller retries later than the test waits. To find out, let the test wait longer.",
     "  If the test reads from the manager's cached client, the fault may be in the test.",
-    "  Later failures, which may follow from it:",
+    "  Later failures, which it may have caused:",
     "    /src/a_test.go:3 (later)",
     "  Repeat it: again",
     "  To accept it until it is fixed: --accept 'failed one child' --accept 'failed later'",
@@ -168,7 +168,7 @@ describe("the runs", () => {
   it("are one for each type with events, and their time is printed after the first", async () => {
     expect((await play([TWO_TYPES])).progress).toEqual([
       "run 1: without a delay",
-      "5 tests passed. Delaying 2 types will take about 20s, plus two to four runs for a suspect. A run is stopped after 3m30s",
+      "5 tests passed. Delaying 2 types will take about 20s, plus two to four runs per suspected race. A run is stopped after 3m30s",
       "run 2: jobs.batch delayed by 300ms",
       "run 3: pods delayed by 300ms",
     ]);
@@ -181,9 +181,9 @@ describe("the runs", () => {
 
   it.each([
     [{ end: undefined, durationMs: 210_000 }, "was stopped after 3m30s", 1],
-    [failing(), "the run has exited with code 1, but has named no failed test", 1],
-    [{ ...FAILS, events: [] }, "no event was late", 1],
-    [{ events: [] }, "no event was late", 0],
+    [failing(), "the run exited with code 1, but did not report a failed test", 1],
+    [{ ...FAILS, events: [] }, "no event was delayed", 1],
+    [{ events: [] }, "no event was delayed", 0],
   ])("have not tried a type whose run is %j", async (run, reason, code) => {
     const { result, plans } = await play([TWO_TYPES, {}, run]);
     expect(result.delayed).toEqual(["jobs.batch"]);
@@ -218,11 +218,11 @@ describe("the runs", () => {
 });
 
 it.each([
-  ["cannot be run", { ...failing(), specs: [], servers: 0 }, /^the command has exited with code 1 without a delay/],
-  ["fails in each test", { ...FAILS, specs: [] }, /^the command has exited/],
-  ["has a package that does not compile", { ...FAILS, hasBuildFailure: true }, /^the command has exited/],
+  ["cannot be run", { ...failing(), specs: [], servers: 0 }, /^the command exited with code 1 without a delay/],
+  ["fails in each test", { ...FAILS, specs: [] }, /^the command exited/],
+  ["has a package that does not compile", { ...FAILS, hasBuildFailure: true }, /^the command exited/],
   ["starts no server", { servers: 0, events: [] }, /^no test started.*--install/],
-  ["watches nothing", { events: [] }, /^no test watched a change.*--install/],
+  ["watches nothing", { events: [] }, /^no test watched any changes.*--install/],
 ])("a command that %s proves nothing", async (_, run, text) => {
   expect((await play([run])).result).toMatchObject({
     code: "RACE_INCONCLUSIVE",

@@ -42,7 +42,7 @@ it.each([
   ["a namesake that fails anyway", failing(BROKEN), failing(BROKEN, failure(1_800, "A")), 10, /^$/],
   ["a failure without a time", {}, saying(message(undefined)), 1, /A has failed.*-json/],
   ["a failure without a message", {}, saying(), 1, /fail with a message/],
-  ["a failure before any late event", {}, saying(message(900)), 1, /no event had been late/],
+  ["a failure before any late event", {}, saying(message(900)), 1, /no event was delayed/],
   ["a timeout and a new message", {}, LOGGED_TIMEOUT, 1, /some of the messages/],
   ["a timeout and a usual message", LOGS, LOGGED_TIMEOUT, 0, /^$/],
   ["a message before any late event", {}, saying(message(900), message(3_000)), 10, /^$/],
@@ -50,7 +50,7 @@ it.each([
   ["another server that is late", {}, beside(event(1_700, 300, { server: server() })), 1, /--procs=1/],
   ["a late server that has ended", {}, beside(event(1_700, 300, { server: server("/src", 1_750) })), 10, /^$/],
   ["a late server of another package", {}, beside(event(1_700, 300, { server: server("/b") })), 10, /^$/],
-  ["a package without a server", {}, failing(failure(1_800, "A", { folder: "/b" })), 1, /no event had been late/],
+  ["a package without a server", {}, failing(failure(1_800, "A", { folder: "/b" })), 1, /no event was delayed/],
 ])("a delayed run with %s", async (_, baseline, delayed, code, error) => {
   const { result } = await play([baseline, delayed, delayed, baseline]);
   expect(await report(result)).toMatchObject({ code, stderr: expect.stringMatching(error) });
@@ -97,7 +97,9 @@ it.each([
   [25, 2],
 ])("controller-runtime 0.%i gets the live read, and %i cures for own writes", async (minorVersion, length) => {
   const { result } = await play([{ goLibrary: { name: "controller-runtime", minorVersion } }, FAILS, FAILS]);
-  const ownWrites = Array.from({ length }, () => expect.stringMatching(/^Only if the controller/));
+  const ownWrites = Array.from({ length }, () =>
+    expect.stringMatching(/^If the late object was written by the controller/),
+  );
   expect(result.races[0].cures).toEqual([expect.stringContaining("from the API server"), ...ownWrites]);
 });
 

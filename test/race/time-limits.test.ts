@@ -13,7 +13,7 @@ it.each([
 
 it.each([
   [{ text: "exited with 1" }, "exited with 1"],
-  [undefined, "has not ended after 10m"],
+  [undefined, "did not finish within 10m"],
 ])("a scenario with the end %j has failed because it %s", (end, text) => {
   expect(scenarioFailed({ end, log: () => ["bye"] })).toEqual({ kind: "scenario", text, log: ["bye"] });
 });

@@ -84,7 +84,7 @@ it.each([
 });
 
 it.each([
-  [66_001, ["the program sent its last write, and then none for over 1m5s"]],
+  [66_001, ["the controller sent its last write, and then did not write again for over 1m5s"]],
   [66_000, []],
 ])("a step that ends at %i, with the last write at 1000, has after a refusal the moments %j", (endAt, texts) => {
   const run = record({ writes: [change("a", 1_000), change("a", 70_000)], stepEnds: [endAt, 80_000] });
@@ -174,9 +174,9 @@ describe("the timeline", () => {
 
   it("has the unseen write of the program, the trigger, the blamed write and the delivery", () => {
     expect(lines([event("other", 900, 1_900), eventOf(first, 2_010), event("b", 1_200.4, 1_200.4)])).toEqual([
-      "0 the program created pods/a",
+      "0 the controller created pods/a",
       "0.2 an event triggered a reconcile: the cluster changed pods/b",
-      "0.5 with that not yet delivered, the program created pods/z",
+      "0.5 before that was delivered, the controller created pods/z",
       "1.01 the watch delivered pods/a",
     ]);
   });
@@ -187,14 +187,14 @@ describe("the timeline", () => {
       "0 the scenario created pods/a",
       "0.5 the cluster changed pods/b",
       "0.5 the cluster changed pods/c",
-      "0.5 with those not yet delivered, the program created pods/z",
+      "0.5 before those were delivered, the controller created pods/z",
       "1 the watch delivered pods/a",
     ]);
   });
 
   it("has the first late event of the blamed write itself if nothing was unseen", () => {
     expect(lines([eventOf(blamed, 2_500), eventOf(blamed, 2_600)])).toEqual([
-      "0 the program created pods/z",
+      "0 the controller created pods/z",
       "1 the watch delivered pods/z",
     ]);
   });
@@ -202,11 +202,11 @@ describe("the timeline", () => {
   it("has at most three events that overtake a late answer, and then the answer", () => {
     const events = [1_900, 1_700, 1_800, 2_000].map((at) => event("z", at, at));
     expect(lines(events, [{ ...blamed, deliveredAt: 2_500 }])).toEqual([
-      "0 the program created pods/z",
-      "0.2 the watch delivered that the cluster changed pods/z",
-      "0.3 the watch delivered that the cluster changed pods/z",
-      "0.4 the watch delivered that the cluster changed pods/z",
-      "1 the program got the response to its write",
+      "0 the controller created pods/z",
+      "0.2 the watch reported that the cluster changed pods/z",
+      "0.3 the watch reported that the cluster changed pods/z",
+      "0.4 the watch reported that the cluster changed pods/z",
+      "1 the controller got the response to its write",
     ]);
   });
 

@@ -257,7 +257,7 @@ describe("the mirror", () => {
 
   it.each([
     [403, "watch pods has failed: status 403"],
-    [200, "watch pods has failed: it has sent an error"],
+    [200, "watch pods has failed: it sent an error"],
   ])("fails if a watch has the status %i and sends an error", async (watchStatus, message) => {
     const { mirror, follow, send } = mirrorOf({ watchStatus });
     await follow();

@@ -38,8 +38,8 @@ function play(options = {}, each = {}, special = {}) {
 }
 
 const notTriedIn = ({ notTried }) => notTried.map(({ what, reason }) => `${what}: ${reason}`);
-const LIFE = "an early touch and a second life";
-const SHORT = "that keeps the trial short, and --resource TYPE tries it";
+const LIFE = "an early update and recreated samples";
+const SHORT = "skipped to keep the trial short; use --resource TYPE to try it";
 const FIRST = ["samples baseline", "samples late pods"];
 const OTHERS = ["samples together pods", "samples answers pods"];
 const LAST = ["second-life baseline", "second-life late pods"];
@@ -116,7 +116,7 @@ describe("the runs of a trial", () => {
     const baseline = ["a", "b", "c"].map((type) => ({ facts: [created(type)] }));
     const { labels, result } = play({}, {}, { "samples baseline": baseline });
     expect(labels).toEqual(times(3, "samples baseline"));
-    expect(result).toThrow("the runs without a delay agree on nothing");
+    expect(result).toThrow("the controller's results have nothing in common across the runs without a delay");
   });
 
   it("delay no type that only a later run watches", () => {
@@ -147,7 +147,7 @@ describe("the runs of a trial", () => {
     expect(result().races).toMatchObject([{ delayed: "pods", scenario: "competition" }]);
     expect(notTriedIn(result())).toEqual([
       `${LIFE}, while delaying tasks: ${SHORT}`,
-      "further runs for pods: its race would show in each",
+      "more runs for pods: its race would show up in all of them",
     ]);
   });
 
@@ -163,15 +163,15 @@ describe("the runs of a trial", () => {
 
 describe("a further scene that fails", () => {
   const STALLED = { writes: [POD.write, write("deleted", "pods", { actor: "scenario" })] };
-  const CRASHED = "with that, the program exited with 1 in a run without a delay";
+  const CRASHED = "with that, the controller exited with 1 in a run without a delay";
 
   it.each([
     ["crashes", CRASH, CRASHED],
-    ["stalls", STALLED, "with that, the program has done nothing more, so it may not be able to read the added field"],
+    ["stalls", STALLED, "with that, the controller did nothing further, so it may not be able to read the added field"],
   ])("is played without raising the generation if the program %s", (_, run, reason) => {
     const { order, result } = play({}, {}, { "raising baseline": [run] });
     expect(order).toEqual([...FIRST, "raising baseline", ...scene("competition"), ...LAST]);
-    expect(notTriedIn(result())).toEqual([`raising the generation: ${reason}`]);
+    expect(notTriedIn(result())).toEqual([`incrementing the generation: ${reason}`]);
   });
 
   it("is not one that stalls only in its second run", () => {
@@ -183,7 +183,7 @@ describe("a further scene that fails", () => {
     const { order, result } = play({}, {}, { "raising baseline": [own, CRASH], "competition baseline": CRASH });
     expect(order).toEqual([...FIRST, "raising baseline", "competition baseline", ...OTHERS, ...LAST]);
     expect(notTriedIn(result())).toEqual([
-      `raising the generation: ${CRASHED}`,
+      `incrementing the generation: ${CRASHED}`,
       `copies and a deleted child: ${CRASHED}`,
     ]);
   });
@@ -194,13 +194,13 @@ describe("a further scene that fails", () => {
       "competition baseline": CRASH,
       "samples together pods": DUPLICATE,
     };
-    expect(notTriedIn(play({}, {}, special).result())).toContain(`raising the generation: ${CRASHED}`);
+    expect(notTriedIn(play({}, {}, special).result())).toContain(`incrementing the generation: ${CRASHED}`);
   });
 
   it("ends the trial if the program no longer starts", () => {
     const { labels, result } = play({}, {}, { "raising baseline": FAILED_START });
     expect(labels.slice(3)).toEqual(times(3, "raising baseline"));
-    expect(result).toThrow(/has sent no request in 30s, although it has in another run/);
+    expect(result).toThrow(/sent no requests in 30s, although it did in another run/);
   });
 });
 
@@ -225,7 +225,7 @@ describe("the result", () => {
       races: [],
       delaySeconds: 2,
       delayed: ["pods"],
-      alsoTried: ["pods held for 2s and delivered together", "the answers to writes of pods delayed by 2s"],
+      alsoTried: ["pods held for 2s and delivered together", "responses to writes of pods delayed by 2s"],
       unchanged: ["tasks"],
       unstable: [],
       unconfirmed: [],
@@ -234,7 +234,7 @@ describe("the result", () => {
       samples: [],
       lastingErrors: [],
       provesNothing: false,
-      notTried: [{ what: "delaying tasks", reason: "they are watched, but had no event" }],
+      notTried: [{ what: "delaying tasks", reason: "they are watched, but had no events" }],
     });
   });
 
@@ -245,7 +245,7 @@ describe("the result", () => {
   });
 
   it("is an error if nothing was delayed", () => {
-    expect(play({ resource: "jobs" }).result).toThrow("the program does not watch jobs");
+    expect(play({ resource: "jobs" }).result).toThrow("the controller does not watch jobs");
   });
 
   it("has a difference that did not repeat as unconfirmed", () => {
@@ -285,12 +285,14 @@ describe("the result", () => {
     [
       "what the user has not chosen",
       [{ ...LATE, resource: "pods" }, BOTH_TYPES, { "samples late pods": DUPLICATE }],
-      ["the lateness together, answers: another kind was chosen", "delaying tasks: another type was chosen"],
+      ["the delay kinds together, answers: another kind was chosen", "delaying tasks: another type was chosen"],
     ],
     [
       "what it skips for a timer",
       [{}, { hasWaitedForTimer: true }],
-      ["other kinds of delay, and further scenarios: each run waits for a timer, and --resource TYPE tries them"],
+      [
+        "other kinds of delay, and additional scenarios: each run has to wait for a timer; use --resource TYPE to try them",
+      ],
     ],
     ["once what the runs could not play", [{}, { notTried: [{ what: "x", reason: "y" }] }], ["x: y"]],
     [
@@ -299,12 +301,12 @@ describe("the result", () => {
         {},
         { facts: [POD, { kind: "owner-first", resource: "tasks", children: [{ resource: "pods", isOwned: true }] }] },
       ],
-      ["looking for an early finalizer in pods of tasks: they outlive their owner without a delay too"],
+      ["checking for early finalizer removal with pods of tasks: they outlive their owner even without a delay"],
     ],
     [
       "a skipped field only if it differs",
       [{}, { facts: [POD, SAME] }, { "samples late pods": { facts: [POD, SAME, { ...SAME, field: "status.b" }] } }],
-      ["comparing pods status.b: they differ, but look like times, versions, messages or counts of attempts"],
+      ["comparing pods status.b: they differ, but look like timestamps, versions, messages or attempt counts"],
     ],
     [
       "what differs without a delay",
@@ -314,8 +316,8 @@ describe("the result", () => {
         { "raising baseline": [{ facts: [POD, state("remains"), state("value", { field: "spec.a", value: "x" })] }] },
       ],
       [
-        "comparing remaining pods/a: runs without a delay differ in that, which can be a race too",
-        "comparing pods spec.a: runs without a delay have different values there",
+        "comparing remaining pods/a: this varies even between runs without a delay, which may also be a race",
+        "comparing pods spec.a: the values vary even between runs without a delay",
       ],
     ],
   ])("names %s", (_, trial, expected) => {
@@ -323,16 +325,16 @@ describe("the result", () => {
   });
 
   it.each([
-    ["a 403", { status: 403 }, "secrets", ["what follows a request for secrets: it was refused: no"]],
+    ["a 403", { status: 403 }, "secrets", ["anything after a request for secrets: it was rejected: no"]],
     ["no 403 that only one run has", { status: 403 }, "roles", []],
     ["no missing object", {}, "secrets", []],
     ["no missing type", { isUnserved: true, isForType: true }, "secrets", []],
-    ["a missing path", { isUnserved: true }, "secrets", ["what follows a request for secrets: it was refused: no"]],
+    ["a missing path", { isUnserved: true }, "secrets", ["anything after a request for secrets: it was rejected: no"]],
     [
       "a create",
       { isCreate: true, isOfProxy: true },
       "secrets",
-      ["what follows a create of secrets: it was refused: no"],
+      ["anything after an attempt to create secrets: it was rejected: no"],
     ],
   ])("names as a request that may hide work %s", (_, more, second, expected) => {
     const refusals = (subject) => [

@@ -69,10 +69,10 @@ it("describes each run, announces a race once, and gives each note once", async 
   const { progress, runs, races, notes } = await play(duplicates, { before: failsFirst });
   expect(progress).toEqual([
     "run 1: without a delay",
-    "run 2: without a delay, again, because the program did not start",
+    "run 2: without a delay, again, because the controller did not start",
     "run 3: without a delay, again",
     "run 4: secrets delayed by 100ms (then about 1 more run)",
-    "run 5: secrets delayed by 100ms, to repeat a difference (then about 1 more run)",
+    "run 5: secrets delayed by 100ms, to reproduce a difference (then about 1 more run)",
     "run 6: without a delay, for longer than the delayed runs (then about 1 more run)",
     "run 7: configmaps delayed by 100ms",
   ]);
@@ -83,7 +83,7 @@ it("describes each run, announces a race once, and gives each note once", async 
 
 it("waits for a first create only until one run has had none", async () => {
   const { progress } = await play((api) => api.send("PATCH", `${CORE}/configmaps/a`, { data: { a: "b" } }));
-  expect(progress.filter((text) => text.includes("nothing is created yet"))).toEqual([
+  expect(progress.filter((text) => text.includes("nothing has been created yet"))).toEqual([
     expect.stringMatching(/^run 1:/),
   ]);
 });
@@ -94,7 +94,7 @@ it("waits for a first create in each run if it comes on a timer", async () => {
     await sleep(clock, 3_000);
     await createSecret(api);
   });
-  expect(progress.filter((text) => text.includes("nothing is created yet"))).toHaveLength(runs.length);
+  expect(progress.filter((text) => text.includes("nothing has been created yet"))).toHaveLength(runs.length);
 });
 
 it("waits for the correction of a state only in a delayed run", async () => {
@@ -159,7 +159,7 @@ describe("a failure after a race", () => {
   });
 
   it("marks the result as unfinished if the program no longer starts", async () => {
-    const end = { isSuccess: false, text: "has exited with code 1" };
+    const end = { isSuccess: false, text: "exited with code 1" };
     const { outcome } = await play(duplicates, { before: (number) => (number < 6 ? undefined : end) });
     expect(outcome.unfinished.reason).toContain(end.text);
   });

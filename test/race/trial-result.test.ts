@@ -163,7 +163,7 @@ describe("a failure after a race", () => {
 
   it("proves nothing without a race, and does not suspect KUBECONFIG", () => {
     const { result } = play({ without: [{ watched }], delayed: [USUAL, NO_START] });
-    expect(result).toThrow(/sent no request in 30s, although it has in another run/);
+    expect(result).toThrow(/sent no requests in 30s, although it did in another run/);
   });
 
   it("keeps the race if the cluster fails too", () => {
@@ -199,8 +199,12 @@ describe("a refusal in the runs without a delay", () => {
   const onlyChanges = { writes: [write("changed", "tasks")] };
 
   it.each([
-    ["of each create of a type", { refusals: [create] }, /rejected each create of services: no port/],
-    ["of the only type that it creates", { refusals: [optional], ...onlyChanges }, /each create of services.*--crd/],
+    ["of each create of a type", { refusals: [create] }, /rejected every attempt to create services: no port/],
+    [
+      "of the only type that it creates",
+      { refusals: [optional], ...onlyChanges },
+      /every attempt to create services.*--crd/,
+    ],
     [
       "of a path, again and again",
       { refusals: [{ ...path, count: 3 }], isEmbedded: true },
@@ -216,29 +220,29 @@ describe("a refusal in the runs without a delay", () => {
     [
       "of a create that also succeeds",
       { refusals: [{ ...create, subject: "pods" }] },
-      ["what follows a create of pods"],
+      ["anything after an attempt to create pods"],
     ],
-    ["of a create of an optional type", { refusals: [optional] }, ["what follows a create of services"]],
+    ["of a create of an optional type", { refusals: [optional] }, ["anything after an attempt to create services"]],
     [
       "by the proxy",
       { refusals: [{ ...create, status: 403, isOfProxy: true }] },
-      ["what follows a create of services"],
+      ["anything after an attempt to create services"],
     ],
-    ["of a probe for a path", { refusals: [path], isEmbedded: true }, ["what follows a request for /logs"]],
-    ["of a path by a real API server", { refusals: [{ ...path, count: 3 }] }, ["what follows a request for /logs"]],
+    ["of a probe for a path", { refusals: [path], isEmbedded: true }, ["anything after a request for /logs"]],
+    ["of a path by a real API server", { refusals: [{ ...path, count: 3 }] }, ["anything after a request for /logs"]],
     ["of a probe for a type", { refusals: [{ ...path, count: 3, isForType: true }], isEmbedded: true }, []],
   ])("%s lets the trial continue", (_, run, notTried) => {
     expect(
       play({ without: [run] })
         .result()
         .notTried.map(({ what }) => what),
-    ).toEqual([...notTried, "the lateness together, answers"]);
+    ).toEqual([...notTried, "the delay kinds together, answers"]);
   });
 
   it("is named if the program does not start", () => {
     const { order, result } = play({ without: [{ ...NO_START, refusals: [create] }] });
     expect(order).toBe("bb");
-    expect(result).toThrow(/Its last refused request was POST \/services \(no port\)/);
+    expect(result).toThrow(/Its last rejected request was POST \/services \(no port\)/);
   });
 });
 

@@ -71,7 +71,7 @@ describe("a handshake", () => {
     const problem = async (host: string, ca?: string) => (await shakeHands(port, host, ca)).problem;
     expect(await problem(HOST, PAIR.cert)).toBeUndefined();
     expect(await problem(HOST)).toBe("it has no caBundle");
-    expect(await problem(HOST, OTHER_PAIR.cert)).toContain("does not fit the caBundle");
+    expect(await problem(HOST, OTHER_PAIR.cert)).toContain("does not match the caBundle");
     expect(await problem("other.a.svc", PAIR.cert)).toContain("altnames");
   });
 
@@ -95,7 +95,7 @@ describe("a webhook that does not answer", () => {
     expect(await second.silentAfter(0)).toBeUndefined();
     expect(second.cluster.configuration).toMatchObject({ webhooks: [] });
     expect(second.calls.notTried).toEqual([
-      { what: "calling the webhook tasks.example.com", reason: expect.stringContaining("that of tasks/hook") },
+      { what: "calling the webhook tasks.example.com", reason: expect.stringContaining("belong to tasks/hook") },
     ]);
   });
 
@@ -109,7 +109,7 @@ describe("a webhook that does not answer", () => {
     const port = await serve(PAIR);
     expect(await (await trialOf(port, deployment()))().silentAfter(15_000)).toBeUndefined();
     const wrong = await trialOf(port, deployment(), { caBundle: OTHER_PAIR.cert });
-    expect(await wrong().silentAfter(15_000)).toContain("does not fit the caBundle");
+    expect(await wrong().silentAfter(15_000)).toContain("does not match the caBundle");
   });
 
   it("is only named after 15 seconds if the program has registered it", async () => {
@@ -118,7 +118,7 @@ describe("a webhook that does not answer", () => {
     expect(await silentAfter(1_000)).toBeUndefined();
     expect([cluster.configuration.webhooks, calls.notTried]).toMatchObject([
       [{ name: "tasks.example.com" }],
-      [{ reason: expect.stringContaining("has registered it") }],
+      [{ reason: expect.stringContaining("registered it") }],
     ]);
   });
 });
@@ -131,7 +131,7 @@ describe("a call of the API server", () => {
     expect(routes).toEqual([
       local,
       local,
-      "its Service does not lead to the program",
+      "its Service does not route to the controller",
       { host: "a.example", port: 443 },
     ]);
     expect(calls.notTried).toMatchObject([{ what: "calling the webhook at other.a.svc:443" }]);

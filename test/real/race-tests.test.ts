@@ -93,7 +93,7 @@ describeReal("stalewatch race --tests", ["etcd", "kube-apiserver"], () => {
   test("exits with 1 for a suite that watches nothing", OPTIONS, async ({ expect }) => {
     await using project = new RaceProject();
     expect(await race(project, "TestUnwatched")).toBe(1);
-    expect(project.stderr).toMatch(/no test watched a change.*--install/);
+    expect(project.stderr).toMatch(/no test watched any changes.*--install/);
   });
 
   test.for([

@@ -60,7 +60,7 @@ export function testGate(name: keyof typeof CASES, server: "real" | "embedded"):
     );
     expect(project.stderr.includes("using the embedded API server")).toBe(!isReal);
     // A real API server keeps the field that raises the generation only if the trial has added it to the type.
-    expect(project.stdout).not.toContain("raising the generation");
+    expect(project.stdout).not.toContain("incrementing the generation");
     expect(project.stderr.includes("delivered together, with copies and a deleted child")).toBe(isReal);
     expect(project.remains()).toEqual([]);
   });
@@ -83,7 +83,9 @@ export function testPassedOver(): void {
     const flags = ["--install", "install.json", ...TASK_FILES, "--resource", "jobs", "--try", "late"];
     expect(await project.race([...flags, "--", ...controller("duplicate", true)]), project.stderr).toBe(1);
     expect(project.stdout).toMatch(/^The trial is unfinished, with no race so far/);
-    expect(project.stderr).toMatch(/^error: .*replaced no container.*--workload with one of tasks\/manager/m);
+    expect(project.stderr).toMatch(
+      /^error: .*controller did not replace any container.*--workload with one of tasks\/manager/m,
+    );
   });
 }
 

@@ -86,7 +86,10 @@ function programOf(
   { allArguments, afterDashes = [] }: Context,
 ): readonly string[] {
   if (!afterDashes[0] || allArguments.length > afterDashes.length) {
-    throw new UsageError("no program, or a word before --", "put the controller and its arguments after --");
+    throw new UsageError(
+      "missing PROGRAM, or an unexpected argument before --",
+      "put the controller and its arguments after --",
+    );
   }
   if (tests) return afterDashes;
   if (samplePaths.length === 0 && scenario === undefined)
@@ -94,8 +97,8 @@ function programOf(
   if (installPaths.length > 0 && context !== undefined)
     throw new UsageError("--install would change the cluster of --context for all its users", "use --crd there");
   if (installPaths.length === 0 && workload !== undefined)
-    throw new UsageError("--workload names a Deployment of --install", "add --install");
-  requireKubeconfigOfTrial("program", afterDashes.join(" "));
+    throw new UsageError("--workload names a Deployment in the --install manifests", "add --install");
+  requireKubeconfigOfTrial("controller", afterDashes.join(" "));
   requireKubeconfigOfTrial("scenario", scenario ?? "");
   return afterDashes;
 }
@@ -106,5 +109,5 @@ const OTHER_KUBECONFIG =
 function requireKubeconfigOfTrial(who: string, commandLine: string): void {
   if (!OTHER_KUBECONFIG.test(commandLine)) return;
   const remedy = `pass ${KUBECONFIG_PLACEHOLDER} instead of the path`;
-  throw new UsageError(`the ${who} would use another kubeconfig than that of the trial`, remedy);
+  throw new UsageError(`the ${who} would not use the trial's kubeconfig`, remedy);
 }

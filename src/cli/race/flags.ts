@@ -41,7 +41,7 @@ export const raceFlags: Flags<RaceSettings> = {
     {
       ...ONLY_FLAG,
       defaultHelp:
-        "the only container of a Deployment, or else the container whose name, image or command is like PROGRAM",
+        "the only container of a Deployment, or else the container whose name, image or command resembles PROGRAM",
     },
   ),
   typePaths: repeatable("--crd PATH", "file or folder with the CustomResourceDefinitions to install"),

@@ -16,7 +16,7 @@ export function placeOf({ context, installPaths }: RaceSettings, terminal: Termi
   if (binaries) return { kind: "control-plane", binaries };
   const downloaded =
     installPaths.length > 0 &&
-    downloadedPlace("the embedded API server would skip the roles and webhooks of --install", terminal);
+    downloadedPlace("the embedded API server would skip the roles and webhooks in --install", terminal);
   if (downloaded) return downloaded;
   const how = "export KUBEBUILDER_ASSETS=$(setup-envtest use -p path)";
   note(

@@ -78,7 +78,7 @@ export async function printResult(result: RaceResult, place: TrialPlace, started
 
 export function noteUnmatched(patterns: readonly string[], titles: readonly string[], terminal: Terminal): void {
   for (const pattern of unmatchedPatterns(titles, patterns))
-    note(terminal, `--accept ${shellQuoted(pattern)} matches no race of this trial: remove it if that race is fixed`);
+    note(terminal, `--accept ${shellQuoted(pattern)} matches no race in this trial: remove it if that race is fixed`);
 }
 
 /** Prints an error that has a log or needs masking, and returns the exit code. Throws any other. */

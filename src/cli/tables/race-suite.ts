@@ -37,17 +37,17 @@ function renderSuiteRace(race: ReportedSuiteRace, terminal: Pick<Terminal, "colo
   const flags = failures.map((failure) => `--accept ${shellQuoted(titleOf(failure))}`);
   const delay = formatDuration(race.delaySeconds * 1_000);
   const explanation = [
-    `${describeTest(first)} fails, although the cache had been current for ${inSeconds(currentSeconds)}:`,
+    `${describeTest(first)} fails, although the cache had been up to date for ${inSeconds(currentSeconds)}:`,
     ...(first?.message ?? "").split("\n").map((line) => `  ${quoted(line)}`),
     `The last late event, delivered ${inSeconds(lastLateEvent.secondsBefore)} before that: ${lastLateEvent.text}`,
-    ...(race.alsoDelayed.length > 0 ? [`The same happens with late events of ${race.alsoDelayed.join(", ")}.`] : []),
+    ...(race.alsoDelayed.length > 0 ? [`The same happens with late events for ${race.alsoDelayed.join(", ")}.`] : []),
     "Either a race left a wrong result, or the controller retries later than the test waits. To find out, let the test wait longer.",
     "If the test reads from the manager's cached client, the fault may be in the test.",
   ];
   return [
     `${styled(terminal, ["bold", "red"], "A test fails")} with ${oneLine(race.delayed)} delayed by ${delay}:\n`,
     indented(explanation, "  "),
-    section("Later failures, which may follow from it", firstOf(later.map(describeTest), MAX_LATER_FAILURES)),
+    section("Later failures, which it may have caused", firstOf(later.map(describeTest), MAX_LATER_FAILURES)),
     indented([`Repeat it: ${race.command}`, `To accept it until it is fixed: ${flags.join(" ")}`], "  "),
     "\n",
   ].join("");

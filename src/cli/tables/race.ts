@@ -24,7 +24,7 @@ const MAX_WHAT_LENGTH = 120;
 const MAX_HARM_LENGTH = 400;
 const MAX_QUOTE_LENGTH = 200;
 /** No request shows that a program waits for a timer, so a result without a race names this gap until the user has chosen a time. */
-const AFTER_PAUSE = `what follows a pause of over ${formatDuration(LISTEN_MS)}: if the program continues after RequeueAfter or another timer, set --settle above its interval`;
+const AFTER_PAUSE = `anything after a pause of over ${formatDuration(LISTEN_MS)}: if the controller resumes after RequeueAfter or another timer, set --settle higher than that interval`;
 
 /** A race with what only the command knows. */
 export interface ReportedRace extends Race {
@@ -98,14 +98,16 @@ export function renderTrial(
   if (isPass && settleMs === undefined) gaps.push(AFTER_PAUSE);
   const deeds = deedsOf(exercised);
   const withStatusFirst = samples.toSorted((a, b) => Math.sign(b.status.length) - Math.sign(a.status.length));
-  const further = ` Also tried: ${pluralize(alsoTried.length, "delay")} of other kinds or in further scenarios.`;
+  const further = ` Also tried: ${pluralize(alsoTried.length, "delay")} of other kinds or in additional scenarios.`;
   const lines = [
     describeFound(result) + (alsoTried.length > 0 ? further : ""),
     ...(pauseSeconds === undefined
       ? []
-      : [`The program continues after pauses, so a step ended after ${pauseSeconds}s without work.`]),
-    ...(deeds.length > 0 ? [`Without a delay, the program ${deeds.slice(0, isPass ? undefined : 1).join("; ")}.`] : []),
-    ...listed("The samples got this far", withStatusFirst.map(describeSample), most),
+      : [`The controller resumes work after pauses, so each step ended after ${pauseSeconds}s of inactivity.`]),
+    ...(deeds.length > 0
+      ? [`Without a delay, the controller ${deeds.slice(0, isPass ? undefined : 1).join("; ")}.`]
+      : []),
+    ...listed("State that the samples reached", withStatusFirst.map(describeSample), most),
     ...listed("Errors that persist in every run without a delay", lastingErrors, most),
     ...listed("Seen, but not confirmed", unconfirmed, most),
     ...listed("Not tried", gaps, most),
@@ -133,17 +135,17 @@ export function describeFound(
 function lastLineOf({ samples, exercised, provesNothing, advice }: RaceResult): string {
   const stuck = samples.filter(({ failed, hasLastingError }) => failed || hasLastingError);
   const [first] = stuck;
-  const help = advice === undefined ? "Read the program's log with --artifacts DIR." : `It seems that ${advice}.`;
+  const help = advice === undefined ? "Read the controller's log with --artifacts DIR." : `It seems that ${advice}.`;
   if (first) {
     const others = stuck.length > 1 ? `, like ${pluralize(stuck.length - 1, "other sample")}` : "";
-    const problem = `${first.resource}/${first.name} ${first.failed ? "has failed" : "has a lasting error"}${others}`;
-    const worth = provesNothing ? "proves nothing" : "covers only what the program does until then";
+    const problem = `${first.resource}/${first.name} ${first.failed ? "has failed" : "has a persistent error"}${others}`;
+    const worth = provesNothing ? "proves nothing" : "covers only what the controller does up to that point";
     return `Even without a delay, ${problem}, so the trial ${worth}. ${help}`;
   }
   if (exercised.some(({ created }) => created > 0))
     return "The trial covers only this scenario, and cannot see effects outside the cluster.";
   const hint = advice === undefined ? "If it should create objects, read its log with --artifacts DIR." : help;
-  return `The program did not create anything, so the trial proves little. ${hint}`;
+  return `The controller did not create anything, so the trial proves little. ${hint}`;
 }
 
 function describeSample({ resource, name, status, message }: SampleState): string {

@@ -152,7 +152,7 @@ export class Confinement implements Transport {
     return refusal(
       403,
       "Forbidden",
-      `${PROXY_NAME} keeps this run to namespace ${this.#namespace} and to the objects that it has created`,
+      `${PROXY_NAME} restricts this run to namespace ${this.#namespace} and to the objects that the run created`,
     );
   }
 }

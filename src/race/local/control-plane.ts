@@ -142,8 +142,8 @@ async function whenReady(api: Api, servers: Readonly<Record<string, Subprocess>>
       const log = server.log();
       const line = log.find((each) => each.includes(PORT_TAKEN)) ?? log.at(-1);
       const state = server.end?.text ?? "is not ready";
-      const message = `${name} ${state}${line === undefined ? "" : `, and has logged: ${oneLine(line)}`}`;
-      throw new StalewatchError("RACE_CLUSTER", message, "check the programs in KUBEBUILDER_ASSETS");
+      const message = `${name} ${state}${line === undefined ? "" : `, and logged: ${oneLine(line)}`}`;
+      throw new StalewatchError("RACE_CLUSTER", message, "check the binaries in KUBEBUILDER_ASSETS");
     }
     await sleep(systemClock, POLL_MS, signal);
   }

@@ -18,7 +18,7 @@ export async function installTypes(api: Api, definitions: readonly Json[]): Prom
       const answer = await api.send("POST", DEFINITIONS, withGenerationField(definition));
       if (!isSuccess(answer)) {
         const message = `the API server rejected the CustomResourceDefinition ${name}: ${statusMessage(answer)}`;
-        throw new StalewatchError("RACE_SAMPLE", message, "correct its file");
+        throw new StalewatchError("RACE_SAMPLE", message, "fix its manifest");
       }
       await api.whenServed(embeddedTypeOf(definition));
     }),

@@ -34,6 +34,6 @@ export async function restoreSnapshot(url: string, snapshot: EtcdSnapshot): Prom
 async function call(url: string, verb: string, body: Json): Promise<Json> {
   const request = { method: "POST", body: JSON.stringify(body), signal: AbortSignal.timeout(REQUEST_MS) };
   const response = await fetch(`${url}/v3/kv/${verb}`, request);
-  if (!response.ok) throw new Error(`etcd has answered ${verb} with ${response.status}`);
+  if (!response.ok) throw new Error(`etcd responded to ${verb} with ${response.status}`);
   return jsonIn(await response.text());
 }

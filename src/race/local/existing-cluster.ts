@@ -58,7 +58,7 @@ export class ExistingCluster implements AsyncDisposable {
     try {
       const kept = await installTypes(new Api(transport, systemClock, signal), types);
       if (kept.length > 0)
-        this.#noteOnce(`using the cluster's own definition of ${kept.join(", ")}, not that of --crd`);
+        this.#noteOnce(`using the cluster's own definition of ${kept.join(", ")}, not the one from --crd`);
     } catch (error) {
       await remove();
       throw error;
@@ -75,7 +75,8 @@ export class ExistingCluster implements AsyncDisposable {
     const { body } = await this.#api.send("GET", pathOf(NAMESPACES));
     for (const { metadata } of recordsIn(body["items"]).filter(isObject)) {
       if (!metadata.name.startsWith(NAMESPACE_PREFIX) || metadata.deletionTimestamp !== undefined) continue;
-      const remedy = "If that was killed, delete the namespace and the CustomResourceDefinitions that it has installed";
+      const remedy =
+        "If that trial was killed, delete the namespace and the CustomResourceDefinitions that it installed";
       this.#note(`namespace ${metadata.name} belongs to another trial. ${remedy}`);
     }
   }
@@ -90,7 +91,7 @@ export class ExistingCluster implements AsyncDisposable {
     await confinement.close();
     for (const type of confinement.uncertain)
       this.#noteOnce(
-        `a write to ${type} got no response, so an object of the run may remain: check the newest of them`,
+        `a write to ${type} got no response, so the run may have left an object behind: check the newest objects of that type`,
       );
     for (const type of confinement.written.values())
       await this.#attempt(typeName(type), () => this.#release(type, namespace.name, confinement));

@@ -80,7 +80,7 @@ export async function runLocalTrial(options: LocalTrialOptions): Promise<RaceRes
 function withPassedOver(result: RaceResult, installation: Installation | undefined): RaceResult {
   const advice = workloadAdvice(installation?.passedOver ?? []);
   if (advice === undefined || result.unfinished) return result;
-  const problem = "the program replaced no container, although one in --install may be the controller";
+  const problem = "the controller did not replace any container, although one in --install may belong to it";
   const reason = `${problem}: ${advice}, or leave those workloads out of --install if none is the controller`;
   return { ...result, unfinished: { reason, log: [] } };
 }

@@ -38,7 +38,7 @@ export async function readTrialFiles(
   }
   for (const path of samplePaths) {
     const files = await readPath(path, note);
-    if (files.length === 0) throw badFile(`--apply ${path} has no objects`, "pass the manifest of a sample");
+    if (files.length === 0) throw badFile(`--apply ${path} has no objects`, "pass a manifest with a sample object");
     applied.push(...files);
   }
   // Without an object of its type, a definition is itself the sample, for a program that watches definitions.
@@ -115,12 +115,12 @@ async function objectsIn(file: string): Promise<readonly Json[]> {
     return (isList(document) ? itemsOfList(document) : [document]).map((object) => {
       if (isRecord(object) && typeof object["kind"] === "string" && typeof object["apiVersion"] === "string")
         return object;
-      throw badFile(`document ${index + 1} of ${file} lacks kind or apiVersion`, "pass only manifests");
+      throw badFile(`document ${index + 1} of ${file} has no kind or apiVersion`, "pass only manifests");
     });
   });
   if (objects.filter(isType).every(isComplete)) return objects.map(withRoundedSchema);
   const message = `a ${KIND_OF_TYPES} in ${file} lacks its name, group, kind, plural or versions`;
-  throw badFile(message, "pass whole definitions of apiextensions.k8s.io/v1, not patches");
+  throw badFile(message, "pass complete apiextensions.k8s.io/v1 definitions, not patches");
 }
 
 /** An exact large integer cannot be cloned. A definition needs none, because the limits of a schema are floats. */

@@ -78,7 +78,7 @@ async function respond(incoming: IncomingMessage, gone: AbortSignal, options: Pr
   if (incoming.headers.upgrade && isForWatch)
     return { status: 200, headers: { "content-type": "application/json" }, body: bodyOf(Buffer.alloc(0)) };
   if (!method || incoming.headers.upgrade) {
-    const message = `${PROXY_NAME} does not pass on this request`;
+    const message = `${PROXY_NAME} does not forward this request`;
     if (method) options.onRefusal?.({ method, path }, message);
     return refusal(405, "MethodNotAllowed", message);
   }

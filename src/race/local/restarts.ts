@@ -61,7 +61,7 @@ export class RestartingProgram implements StartedProgram {
   output(): readonly OutputLine[] {
     return this.#processes.flatMap((child, index) => {
       const lines = child.output();
-      const notice = { at: lines.at(-1)?.at ?? 0, text: "(the program exited, and is being restarted)" };
+      const notice = { at: lines.at(-1)?.at ?? 0, text: "(the controller exited, and is being restarted)" };
       return index < this.#processes.length - 1 ? [...lines, notice] : lines;
     });
   }

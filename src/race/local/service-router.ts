@@ -15,7 +15,7 @@ export interface Address {
 /** Returns where a call goes, or why nothing on this machine serves it. */
 export type ServiceRoute = (called: Address) => Address | string;
 
-export const NO_ROUTE = "its Service does not lead to the program";
+export const NO_ROUTE = "its Service does not route to the controller";
 
 /**
  * Does the work of kube-proxy for the API server, which has it as its HTTPS_PROXY. So a webhook reaches the program

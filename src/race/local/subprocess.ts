@@ -42,7 +42,7 @@ export class Subprocess implements StartedProgram {
     this.#closed = new Promise((resolve) => this.#child?.once("close", () => resolve()));
     this.#child.once("error", (error) => this.#noteFailure(error));
     this.#child.once("exit", (code, signal) => {
-      const end = { isSuccess: code === 0, text: signal ? `was killed by ${signal}` : `has exited with code ${code}` };
+      const end = { isSuccess: code === 0, text: signal ? `was killed by ${signal}` : `exited with code ${code}` };
       void endsWithin(this.#closed, LAST_OUTPUT_MS, systemClock).then(() => this.#noteEnd(end));
     });
     // Processes end before their folders are removed.

@@ -22,32 +22,32 @@ export interface TypeEvidence {
 }
 
 const SHORTEN = "pass a shorter --delay";
-const READ_LOG = "look for the cause in the output of the tests, which --artifacts saves, and run the trial again";
+const READ_LOG = "look for the cause in the test output, which --artifacts saves, and run the trial again";
 const RUN_ALL = `keep a failure from ending or skipping other tests (fail-fast, a panic, an Ordered container), or ${SHORTEN}`;
 
 /** Why a failure that is not confirmed does not count, and what would settle it. */
 const EXCUSES: Readonly<Record<FailureVerdict, Pick<Gap, "reason" | "remedy">>> = {
   current: {
-    reason: "the cache was current at a failure in only one run",
+    reason: "the cache was up to date at the time of the failure in only one run",
     remedy: "run the trial with only that test",
   },
   busy: {
-    reason: "the cache was current except for objects that kept changing",
-    remedy: "pause those changes during the test, or let the test wait until they end",
+    reason: "the cache was up to date except for objects that kept changing",
+    remedy: "pause those changes during the test, or make the test wait until they stop",
   },
-  late: { reason: "events were still late at the failure, so a timeout may be too short", remedy: SHORTEN },
-  undelayed: { reason: "no event had been late before the failure", remedy: READ_LOG },
+  late: { reason: "events were still delayed when the test failed, so a timeout may be too short", remedy: SHORTEN },
+  undelayed: { reason: "no event was delayed before the failure", remedy: READ_LOG },
   untimed: {
     reason: "the time of the failure is unknown",
     remedy:
-      "let the test fail with a message, and use go test -json, a test binary with -test.v, or Ginkgo without -vv",
+      "make the test fail with a message, and use go test -json, a test binary with -test.v, or Ginkgo without -vv",
   },
   "several-messages": {
-    reason: "the cache was current at only some of the messages that may be the failure",
+    reason: "the cache was up to date at only some of the messages that may be the failure",
     remedy: `assert with testify or Gomega, whose failures differ from t.Log, or ${SHORTEN}`,
   },
   "several-servers": {
-    reason: "events were still late on only some of the API servers that the test may have used",
+    reason: "events were still delayed on only some of the API servers that the test may have used",
     remedy: "run the tests one at a time, with ginkgo --procs=1 or go test -p=1 -parallel=1",
   },
 };
@@ -67,7 +67,7 @@ export function firstGap(evidence: TypeEvidence, undelayed: readonly SuiteRun[])
   const missing = missingTests(runs, undelayed) ?? missingSpecs(runs, undelayed);
   if (!runs.some(({ events }) => events.some(isLateEvent))) {
     const isBroken = failures.length > 0 || missing !== undefined;
-    return { reason: "no event was late", remedy: READ_LOG, isBroken, log };
+    return { reason: "no event was delayed", remedy: READ_LOG, isBroken, log };
   }
   if (missing === undefined) return openFailure(evidence);
   return { reason: missing, remedy: RUN_ALL, isBroken: true, log };
@@ -81,7 +81,7 @@ function earlyEndOf(run: SuiteRun): Gap | undefined {
     return { reason, remedy: SHORTEN, isBroken: true, log };
   }
   if (end.isSuccess || failuresIn(run).length > 0) return undefined;
-  return { reason: `the run ${end.text}, but has named no failed test`, remedy: READ_LOG, isBroken: true, log };
+  return { reason: `the run ${end.text}, but did not report a failed test`, remedy: READ_LOG, isBroken: true, log };
 }
 
 function missingTests(runs: readonly SuiteRun[], undelayed: readonly SuiteRun[]): string | undefined {
@@ -100,14 +100,15 @@ function missingTests(runs: readonly SuiteRun[], undelayed: readonly SuiteRun[])
   });
   const [first] = missing;
   const others = missing.length > 1 ? ` and ${pluralize(missing.length - 1, "other test")}` : "";
-  return first && `${fullName(first)}${others} did not run to the end`;
+  return first && `${fullName(first)}${others} did not run to completion`;
 }
 
 function missingSpecs(runs: readonly SuiteRun[], [baseline]: readonly SuiteRun[]): string | undefined {
   if (!baseline) return undefined;
   for (const { package: name } of baseline.specs) {
     const missing = specsRun(baseline, name) - Math.max(...runs.map((run) => specsRun(run, name)));
-    if (missing > 0) return `${fullName({ test: pluralize(missing, "spec"), package: name })} did not run to the end`;
+    if (missing > 0)
+      return `${fullName({ test: pluralize(missing, "spec"), package: name })} did not run to completion`;
   }
   return undefined;
 }

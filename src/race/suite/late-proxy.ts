@@ -98,7 +98,7 @@ export class LateProxy implements AsyncDisposable {
       await once(proxy.#server.listen(port, host), "listening");
       return proxy;
     } catch (error) {
-      const message = `cannot replace the API server of the tests on port ${port}: ${messageOf(error)}`;
+      const message = `cannot replace the tests' API server on port ${port}: ${messageOf(error)}`;
       throw new StalewatchError("RACE_CLUSTER", message, "let envtest choose its port and its certificates");
     }
   }

@@ -23,11 +23,11 @@ const MAX_DELAYED_RUNS = 4;
 const SHORTER_DIVISOR = 3;
 
 const USE_SAMPLES =
-  "try the program itself: stalewatch race --install install.yaml --apply config/samples -- ./bin/manager";
+  "try the controller itself: stalewatch race --install install.yaml --apply config/samples -- ./bin/manager";
 const LIVE_READ =
   "Before the controller gives up on an object, or acts in a way that cannot be undone, read the object from the API server instead of the cache.";
 /** The tests and the controller are one process and one user, so the proxy cannot tell their writes apart. */
-const IF_OWN_WRITE = "Only if the controller, and not the test, wrote the late object:";
+const IF_OWN_WRITE = "If the late object was written by the controller rather than the test:";
 
 export interface SuiteSetup {
   /** Runs the command once. Rejects if the trial is interrupted. */
@@ -74,9 +74,9 @@ export async function runSuiteTrial(setup: SuiteSetup): Promise<SuiteResult> {
     const delay: Delay = { lateness: "late", resource: type, ms: delayMs };
     const ofType: TypeRuns = { type, delayMs, runs: [await play(delay, limitMs)] };
     while (needsRepetition(ofType, runs))
-      ofType.runs.push(await play(delay, limitMs, ", to repeat a failure", objectsOnTime(ofType, runs)));
+      ofType.runs.push(await play(delay, limitMs, ", to reproduce a failure", objectsOnTime(ofType, runs)));
     if (runs.undelayed.length === 1 && repeatedIn(ofType, runs).length > 0)
-      runs.undelayed.push(await play(undefined, limitMs, ", in case the test also fails by itself"));
+      runs.undelayed.push(await play(undefined, limitMs, ", in case the test also fails without a delay"));
     runs.delayed.push(ofType);
     return ofType;
   };
@@ -117,10 +117,10 @@ function typesToDelay(run: SuiteRun, wanted: string | undefined): readonly strin
     throw new InconclusiveError("no test started envtest's API server, so nothing was tried", USE_SAMPLES, log);
   const types = typesWithEvents(run);
   if (types.length === 0)
-    throw new InconclusiveError("no test watched a change, so nothing can be late", USE_SAMPLES, []);
+    throw new InconclusiveError("no test watched any changes, so there is nothing to delay", USE_SAMPLES, []);
   const selected = types.filter((type) => isTypeNamed(type, wanted));
   if (selected.length > 0) return selected;
-  throw new InconclusiveError(`no test watched a change of ${wanted}`, `choose one of ${types.join(", ")}`, []);
+  throw new InconclusiveError(`no test watched a change to ${wanted}`, `choose one of ${types.join(", ")}`, []);
 }
 
 function passedIn({ results, specs }: SuiteRun): number {
@@ -132,7 +132,7 @@ function passedIn({ results, specs }: SuiteRun): number {
 function describeOutlook(run: SuiteRun, types: number, limitMs: number): string {
   const failed = failuresIn(run).length;
   const tests = `${pluralize(passedIn(run), "test")} passed${failed > 0 ? `, and ${failed} failed` : ""}`;
-  const time = `about ${formatDuration(wholeSeconds(types * run.serverMs))}, plus two to four runs for a suspect`;
+  const time = `about ${formatDuration(wholeSeconds(types * run.serverMs))}, plus two to four runs per suspected race`;
   return `${tests}. Delaying ${pluralize(types, "type")} will take ${time}. A run is stopped after ${formatDuration(wholeSeconds(limitMs))}`;
 }
 

@@ -34,11 +34,11 @@ export const PERTURBATIONS: Readonly<Record<AppliedDelay["lateness"], Perturbati
     },
   },
   answers: {
-    describe: (resource, duration) => `the answers to writes of ${resource} delayed by ${duration}`,
+    describe: (resource, duration) => `responses to writes of ${resource} delayed by ${duration}`,
     delaysAnswers: true,
   },
   slow: {
-    describe: (_, duration) => `all events and answers delayed by ${duration}`,
+    describe: (_, duration) => `all events and responses delayed by ${duration}`,
     scheduleEvents: (ms) => (now) => now + ms,
     delaysAnswers: true,
   },

@@ -100,12 +100,12 @@ function describeRun(plan: RunPlan, earlier: readonly RunRecord[]): string {
   const { scene, purpose, suspects, isSlow, leastDurations } = plan;
   const last = earlier.at(-1);
   const attempt = describeAttempt(appliedDelayOf(plan), scene.name);
-  if (last && isFailedStart(last)) return `${attempt}, again, because the program did not start`;
+  if (last && isFailedStart(last)) return `${attempt}, again, because the controller did not start`;
   if (last && hasResumed(last)) return `${attempt}, again, ${describePauses(pauseToOutlast(earlier))}`;
   if (purpose === "control")
     return `${attempt}, ${leastDurations ? "for longer than the delayed runs" : "to rule out chance"}`;
-  if (isSlow) return `${attempt}, to rule out mere slowness`;
-  if (suspects) return `${attempt}, to repeat a difference`;
+  if (isSlow) return `${attempt}, to rule out simple slowness`;
+  if (suspects) return `${attempt}, to reproduce a difference`;
   return purpose === "baseline" && last?.plan.scene.name === scene.name ? `${attempt}, again` : attempt;
 }
 
@@ -115,8 +115,8 @@ function describeRunsLeft(earlier: readonly RunRecord[], setup: TrialSetup): str
 }
 
 function describePauses(pauseMs: number | undefined): string {
-  if (pauseMs === undefined) return "without listening, because the program's timer never ends";
-  return `with steps that wait for ${formatDuration(pauseMs)}, because the program continues after pauses`;
+  if (pauseMs === undefined) return "without waiting for it to resume, because the controller's timer repeats forever";
+  return `with steps that wait for ${formatDuration(pauseMs)}, because the controller resumes after pauses`;
 }
 
 function oncePerMessage(note: TrialSetup["note"]): (message: string) => void {

@@ -28,7 +28,7 @@ function reportsOf(project: RaceProject): { namespace: string }[] {
 describeReal("stalewatch race", [...clusterTools, "kubectl"], () => {
   describe.concurrent("exits with 1", () => {
     test.for([
-      ["does not exist", ["--", "./manager"], /the program cannot be run \(.*ENOENT\)/],
+      ["does not exist", ["--", "./manager"], /the controller cannot be run \(.*ENOENT\)/],
       [
         "does not start",
         script("echo no such flag >&2; exit 2"),
@@ -36,7 +36,7 @@ describeReal("stalewatch race", [...clusterTools, "kubectl"], () => {
       ],
       ["exits with 0", script("true"), /code 0 before its first request/],
       ["ignores KUBECONFIG", script("echo waiting; sleep 600"), /seems to ignore KUBECONFIG[^]*log:\n +waiting/],
-      ["writes nothing", script(`${KUBECTL} get --raw '/apis/example.com/v1/tasks?watch=1'`), /has written nothing/],
+      ["writes nothing", script(`${KUBECTL} get --raw '/apis/example.com/v1/tasks?watch=1'`), /did not write anything/],
       [
         "needs a type that the embedded API server lacks",
         script(`${KUBECTL} get --raw /apis/networking.k8s.io/v1/ingresses`),
@@ -88,7 +88,7 @@ describeReal("stalewatch race", [...clusterTools, "kubectl"], () => {
       const program = [...script(`${stubborn}; exec "$0" "$@"`), ...controller("duplicate", true)];
       const ended = project.race([...TASK_FILES, "--scenario", `${stubborn}; wait`, ...program]);
       const pids = (): number[] => project.read("pids").trim().split("\n").map(Number);
-      await eventually("the program and the scenario run", () => pids().filter(isRunning).length === 4, PATIENCE);
+      await eventually("the controller and the scenario run", () => pids().filter(isRunning).length === 4, PATIENCE);
       for (const signal of signals) {
         project.signal(signal);
         await eventually("it stops", () => project.stderr.includes("note: stopping"), { ...PATIENCE, everyMs: 1 });
@@ -148,7 +148,7 @@ describeReal("stalewatch race", [...clusterTools, "kubectl"], () => {
     expect(seen + project.stdout + project.stderr).not.toMatch(new RegExp(`hunter2|[:=]${port}\\b|\\.kube|\\bmine\\b`));
 
     expect(await project.race([...TASK_FILES, ...script("false")], variables)).toBe(1);
-    expect(project.stderr).toMatch(/variables are withheld: GITHUB_TOKEN, KUBERNETES_MASTER, /);
+    expect(project.stderr).toMatch(/variables are not passed on: GITHUB_TOKEN, KUBERNETES_MASTER, /);
     expect(connections).toBe(0);
 
     expect(await project.race([...TASK_FILES, "--context", "mine", ...CORRECT], variables)).toBe(1);
@@ -219,10 +219,12 @@ describeReal("stalewatch race", [...clusterTools, "kubectl"], () => {
     test("leaves the cluster as it was after Ctrl-C, twice, which has also ended the reader of its output", async () => {
       await using project = new RaceProject();
       const ended = greedy(project, "example.com/hold", "--scenario", "sleep 600");
-      expect(await eventually("the program has written", () => reportsOf(project), PATIENCE)).toMatchObject([REPORT]);
+      expect(await eventually("the controller has written", () => reportsOf(project), PATIENCE)).toMatchObject([
+        REPORT,
+      ]);
       project.closeOutput();
       project.signal("SIGINT");
-      await eventually("the program is stopped", () => project.remains().length === 0, PATIENCE);
+      await eventually("the controller is stopped", () => project.remains().length === 0, PATIENCE);
       project.signal("SIGINT");
       expect(await ended).toBe(130);
       expect(await contents()).toEqual(before);
@@ -231,7 +233,7 @@ describeReal("stalewatch race", [...clusterTools, "kubectl"], () => {
     test("names what it cannot remove", async () => {
       await using project = new RaceProject();
       const ended = greedy(project, "example.kubernetes.io/hold", "--scenario", "sleep 600");
-      await eventually("the program has written", () => reportsOf(project), PATIENCE);
+      await eventually("the controller has written", () => reportsOf(project), PATIENCE);
       project.signal("SIGTERM");
       expect(await ended).toBe(143);
       expect(project.stderr.match(/could not remove .*/g)).toEqual([

@@ -22,7 +22,7 @@ export async function shakeHands(port: number, host: string, ca: string | undefi
     const wrongName = checkServerIdentity(host, socket.getPeerCertificate())?.message;
     const certificate = socket.getPeerX509Certificate()?.toString();
     if (ca === undefined) return { certificate, problem: "it has no caBundle" };
-    const distrust = `its certificate does not fit the caBundle: ${String(socket.authorizationError)}`;
+    const distrust = `its certificate does not match the caBundle: ${String(socket.authorizationError)}`;
     return { certificate, problem: socket.authorized ? undefined : (wrongName ?? distrust) };
   } catch (error) {
     return { problem: messageOf(error) };

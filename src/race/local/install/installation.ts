@@ -91,9 +91,9 @@ export async function readInstallation(
     passedOver: workload ? [] : candidatesAmong(containers, written),
     certificate,
     notTried: [
-      ...notTriedIfAny("calling the webhook", foreign, "no Service leads from there to the program"),
+      ...notTriedIfAny("calling the webhook", foreign, "no Service routes it to the controller"),
       ...notTriedIfAny("serving the APIService", services.map(readName), "the trial has no aggregated APIs"),
-      ...notTriedIfAny("running the init container", initContainers, "only the program runs"),
+      ...notTriedIfAny("running the init container", initContainers, "only the controller runs"),
       ...notTriedIfAny("creating the Helm hook", [...new Set(hooks.map(readName))], "helm install does not create it"),
       ...notTriedIfAny("generating the keystore of", withKeystores(written).map(readName), "the trial writes only PEM"),
     ],
@@ -144,7 +144,7 @@ function placedWorkload(
   if (!workload || namespaceOf(workload.owner, "") !== "") return workload;
   const namespace = referencedNamespace(objects, workload) ?? workload.namespace;
   if (namespace === workload.namespace) return workload;
-  note(`the objects of --install that have no namespace go into ${namespace}, because others refer to them there`);
+  note(`objects in --install that have no namespace go into ${namespace}, because other objects refer to them there`);
   return chooseWorkload(objects, hints, namespace);
 }
 
@@ -154,18 +154,18 @@ function workloadNotes(
   program: readonly string[],
 ): readonly string[] {
   if (!workload) {
-    const advice = workloadAdvice(all) ?? "add the manifest of its pod";
+    const advice = workloadAdvice(all) ?? "add its pod's manifest";
     const loss = "so it gets no arguments, variables, files or webhooks from there";
-    return [`the program replaces no container of --install, ${loss}. For those, ${advice}`];
+    return [`the controller does not replace any container in --install, ${loss}. To get those, ${advice}`];
   }
   const { title, container } = workload;
-  const ofShell = "that container runs a shell, so the program gets only the arguments of the command line";
+  const ofShell = "that container runs a shell, so the controller gets only the arguments from the command line";
   return [
-    `the program replaces the container ${title}`,
+    `the controller replaces the container ${title}`,
     ...(containerArguments(container, program) ? [] : [ofShell]),
     ...clusterFlagsIn([...wordsAt(container, "command"), ...wordsAt(container, "args")]).map(
       (name) =>
-        `leaving out --${name} of that container, which chooses a cluster. The program uses the trial's cluster`,
+        `leaving out --${name} from that container, because it selects a cluster. The controller uses the trial's cluster`,
     ),
   ];
 }

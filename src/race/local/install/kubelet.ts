@@ -92,7 +92,7 @@ export class Kubelet {
     const subPath = textAt(mount, "subPath") || expand(textAt(mount, "subPathExpr"), variables);
     return entries.flatMap(([path, content, mode]) => {
       if (path.split("/").includes(".."))
-        throw badInstallation(`the path ${path} leaves the volume ${textAt(mount, "name")}`, "correct it");
+        throw badInstallation(`the path ${path} points outside the volume ${textAt(mount, "name")}`, "correct it");
       const inMount = posix.relative(`/${subPath}`, `/${path}`);
       const file = { content, mode: this.#withGroup(mode ?? defaultMode) };
       return inMount.startsWith("..") ? [] : [[posix.join("/", textAt(mount, "mountPath"), inMount), file] as const];
@@ -161,7 +161,7 @@ export class Kubelet {
     const missing = (what: string): FileEntries => {
       if (reference["optional"] === true) return [];
       const message = `the container ${this.#workload.title} needs ${what} ${kind} ${this.#workload.namespace}/${name}`;
-      throw badInstallation(message, "add it to a file of --install");
+      throw badInstallation(message, "add it to the --install manifests");
     };
     // The program reaches the cluster through the proxy, so it must trust the proxy.
     const isAuthority = kind === "ConfigMap" && name === CLUSTER_AUTHORITY;

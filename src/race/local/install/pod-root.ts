@@ -53,7 +53,7 @@ export class PodRoot {
       fs.mkdirSync(this.locate(dirname(path)), { recursive: true });
       fs.renameSync(draft, join(this.locate(dirname(path)), basename(path)));
     } catch (error) {
-      throw badInstallation(`cannot mount ${path}: ${fileProblem(error)}`, "correct the volumes of the container");
+      throw badInstallation(`cannot mount ${path}: ${fileProblem(error)}`, "fix the container's volumes");
     }
   }
 

@@ -41,7 +41,7 @@ export function startInstalled(
   const unshare = workload && findUnshare(variables);
   if (workload && !unshare)
     note(
-      "this system does not allow mount namespaces, so the program gets no service account, other paths for its volumes, and --leader-elect=false. A path that is built into it leads to your files",
+      "this system does not allow mount namespaces, so the controller runs without a service account, with different paths for its volumes, and with --leader-elect=false. Any hard-coded path refers to your own files",
     );
   return async (access, direct) => {
     const namespace = workload?.namespace ?? access.namespace;
@@ -62,7 +62,7 @@ export function startInstalled(
       ...installation.notTried,
       ...calls.notTried,
       ...notTriedIfAny("calling the webhook", callsWebhooks ? [] : webhookNames, "that needs a real API server"),
-      ...notTriedIfAny("installing", [...unserved].toSorted(), "the API server lacks such a type"),
+      ...notTriedIfAny("installing", [...unserved].toSorted(), "the API server does not serve that type"),
     ];
     Object.assign(started, { namespace });
     const withWebhooks = callsWebhooks ? Object.assign(started, { silentWebhook: () => calls.firstSilent() }) : started;
@@ -81,7 +81,7 @@ async function ensureObject(object: Json, fallback: string, api: Api): Promise<b
   const answer = await api.send("POST", pathOf(type, namespace), { ...object, metadata });
   if (!isSuccess(answer) && answer.status !== 409) {
     const message = `the API server rejected the ${type.kind} ${readName(object)}: ${statusMessage(answer)}`;
-    throw badInstallation(message, "correct the file of --install");
+    throw badInstallation(message, "fix the manifest in --install");
   }
   return true;
 }

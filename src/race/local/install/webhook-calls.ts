@@ -67,7 +67,7 @@ export class WebhookCalls {
       ...[...byReason].flatMap(([reason, entries]) =>
         notTriedIfAny("calling the webhook", [...new Map(entries).keys()], reason),
       ),
-      ...notTriedIfAny("calling the webhook at", [...this.#unrouted], "no Service leads from there to the program"),
+      ...notTriedIfAny("calling the webhook at", [...this.#unrouted], "no Service routes it to the controller"),
     ];
   }
 
@@ -117,15 +117,12 @@ export class WebhookCalls {
     const finding = this.#findings.get(name) ?? this.#doubt(webhook, target, certificate);
     if (finding) this.#findings.set(name, finding);
     if (finding === "unserved") {
-      this.#leftOut.set(
-        name,
-        `the program has registered it, but does not respond on port ${target.port} (${problem})`,
-      );
+      this.#leftOut.set(name, `the controller registered it, but does not respond on port ${target.port} (${problem})`);
       return undefined;
     }
     if (finding === "foreign") {
       const others = this.#otherContainers(target).join(" or ");
-      this.#leftOut.set(name, `the program does not listen on port ${target.port}, which may be that of ${others}`);
+      this.#leftOut.set(name, `the controller does not listen on port ${target.port}, which may belong to ${others}`);
       changes.set(name, undefined);
     }
     if (finding === "untrusted" && certificate) changes.set(name, trusting(webhook, certificate));

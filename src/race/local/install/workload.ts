@@ -64,7 +64,8 @@ export function chooseWorkload(
   ];
   const [chosen] = rankings.find(({ length }) => length === 1) ?? [];
   if (chosen || (!hasDeployment && wanted === undefined)) return chosen;
-  const problem = named.length === 0 ? `has no workload ${wanted}` : "has several containers that the program may be";
+  const problem =
+    named.length === 0 ? `has no workload ${wanted}` : "has several containers that could be the controller";
   throw badInstallation(`the installation ${problem}`, workloadAdvice(all) ?? "remove --workload");
 }
 

@@ -150,6 +150,6 @@ export function fieldsAt(object: Json, field: string): Json {
 }
 
 export function requestFailed(request: string, problem: string): StalewatchError {
-  const remedy = "check the cluster of the trial, and the load of this machine";
+  const remedy = "check the trial's cluster, and the load on this machine";
   return new StalewatchError("RACE_CLUSTER", `${request} has failed: ${problem}`, remedy);
 }

@@ -100,7 +100,7 @@ export class Mirror {
       const reader = new EventReader();
       for await (const chunk of response.body) {
         for (const { type: change, object } of reader.read(chunk)) {
-          if (!isObject(object)) throw requestFailed(`watch ${typeName(type)}`, "it has sent an error");
+          if (!isObject(object)) throw requestFailed(`watch ${typeName(type)}`, "it sent an error");
           version = object.metadata.resourceVersion;
           this.#note(type, object, change === "DELETED");
         }

@@ -14,9 +14,9 @@ export const MAX_FURTHER_ATTEMPTS = 6;
 
 export const SCENE_TITLES: Readonly<Record<SceneName, string>> = {
   samples: "",
-  "ending-pods": "pods that end",
+  "ending-pods": "pods that exit",
   competition: "copies and a deleted child",
-  "second-life": "an early touch and a second life",
+  "second-life": "an early update and recreated samples",
 };
 
 export function isSameScene(first: Scene, second: Scene): boolean {

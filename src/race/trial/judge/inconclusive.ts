@@ -32,7 +32,7 @@ interface SceneSoFar {
 }
 
 const GET_ASSETS = "use a real API server: export KUBEBUILDER_ASSETS=$(setup-envtest use -p path)";
-const USE_KUBECONFIG = "let it read the variable KUBECONFIG, or pass {kubeconfig} in an argument";
+const USE_KUBECONFIG = "make it read the KUBECONFIG variable, or pass {kubeconfig} in an argument";
 /** A program that asks this often for a missing path is not just probing for it. */
 const RETRIES = 3;
 
@@ -51,7 +51,7 @@ export function noProofError(trial: SceneSoFar): InconclusiveError | undefined {
 }
 
 function lackError(what: string, { log }: RunRecord): InconclusiveError {
-  return new MissingFeatureError(`the program needs ${what}, which the embedded API server lacks`, GET_ASSETS, log);
+  return new MissingFeatureError(`the controller needs ${what}, which the embedded API server lacks`, GET_ASSETS, log);
 }
 
 /** Returns an error if the same missing path or rejected create has blocked the program in both runs, so that its work was not tried. */
@@ -62,10 +62,10 @@ function blockedError(first: RunRecord, second: RunRecord): InconclusiveError | 
   if (path) return lackError(path.request, second);
   const create = inBoth(blockedCreates);
   if (!create) return undefined;
-  const message = `the API server rejected each create of ${create.subject}: ${create.message}`;
+  const message = `the API server rejected every attempt to create ${create.subject}: ${create.message}`;
   const remedy = create.isUnserved
-    ? "pass the CustomResourceDefinition of that type with --crd"
-    : "correct the sample. Only the webhooks of --install set defaults";
+    ? "pass that type's CustomResourceDefinition with --crd"
+    : "fix the sample. Defaulting webhooks only run if they are in --install";
   return new InconclusiveError(message, remedy, second.log);
 }
 
@@ -90,34 +90,40 @@ function blockedCreates(run: RunRecord): readonly FailedRequest[] {
 
 function chanceError(baseline: readonly RunRecord[]): InconclusiveError | undefined {
   if (new Baseline(baseline).provesSomething) return undefined;
-  const remedy = "use a scenario whose result does not depend on chance or on time";
+  const remedy = "use a scenario whose result does not depend on chance or timing";
   const log = baseline.at(-1)?.log ?? [];
-  return new InconclusiveError("the runs without a delay agree on nothing that the program has done", remedy, log);
+  return new InconclusiveError(
+    "the controller's results have nothing in common across the runs without a delay",
+    remedy,
+    log,
+  );
 }
 
 /** Returns the error for a trial that has found no type to delay. */
 export function nothingToDelayError({ wanted, changed, unchanged, unwanted }: TypeSelection): InconclusiveError {
   if (changed.length > 0)
     return new InconclusiveError(
-      `the program writes no ${changed.join(" or ")}, so no response can be late`,
-      "try another kind of lateness",
+      `the controller does not write any ${changed.join(" or ")}, so there are no responses to delay`,
+      "choose another kind of delay with --try",
       [],
     );
   const message =
-    unchanged.length > 0 ? `the scenario changes no ${unchanged.join(" or ")}` : `the program does not watch ${wanted}`;
+    unchanged.length > 0
+      ? `the scenario does not change any ${unchanged.join(" or ")}`
+      : `the controller does not watch ${wanted}`;
   const watched = [...unchanged, ...unwanted].toSorted().join(", ");
   return new InconclusiveError(`${message}, so there is nothing to delay`, `it watches ${watched}`, []);
 }
 
 function problemError(problem: RunProblem, run: RunRecord, hasConnected: boolean): InconclusiveError {
   if (problem.kind === "scenario")
-    return new InconclusiveError(`the scenario ${problem.text}`, "correct it, so that it exits with 0", problem.log);
+    return new InconclusiveError(`the scenario ${problem.text}`, "fix it so that it exits with code 0", problem.log);
   const [message, remedy] = describeProblem(problem, run, hasConnected);
   // A program that watches has got past a missing object, such as its first Lease.
   const refusal = run.refusals.findLast(({ status }) => problem.kind !== "webhook" || status !== 404);
   const mayExplain = refusal && problem.kind !== "prolific" && problem.kind !== "restless";
-  const refused = mayExplain ? `. Its last refused request was ${refusal.request} (${refusal.message})` : "";
-  return new InconclusiveError(`the program ${message}${refused}`, remedy, run.log);
+  const refused = mayExplain ? `. Its last rejected request was ${refusal.request} (${refusal.message})` : "";
+  return new InconclusiveError(`the controller ${message}${refused}`, remedy, run.log);
 }
 
 function describeProblem(
@@ -131,19 +137,19 @@ function describeProblem(
       if (hasConnected) return [`${problem.text} before its first watch`, "read its log"];
       return [`${problem.text} before its first request`, `read its log. If it finds no cluster, ${USE_KUBECONFIG}`];
     case "silent": {
-      const message = `has sent no request in ${formatDuration(problem.limitMs)}`;
-      if (hasConnected) return [`${message}, although it has in another run`, "read its log, and check the load"];
+      const message = `sent no requests in ${formatDuration(problem.limitMs)}`;
+      if (hasConnected) return [`${message}, although it did in another run`, "read its log, and check the load"];
       return [`${message}, so it seems to ignore KUBECONFIG`, USE_KUBECONFIG];
     }
     case "unwatched":
-      return [`watches nothing after ${formatDuration(problem.limitMs)}`, "read its log"];
+      return [`is not watching anything after ${formatDuration(problem.limitMs)}`, "read its log"];
     case "webhook":
       return [
-        `has not answered for ${formatDuration(problem.limitMs)} as ${problem.text}`,
+        `did not respond for ${formatDuration(problem.limitMs)} as ${problem.text}`,
         "read its log. If you have turned its webhooks off, remove them from the installation",
       ];
     case "idle":
-      return ["has written nothing", run.namespaceAdvice ?? "read its log, and apply a sample that it acts on"];
+      return ["did not write anything", run.namespaceAdvice ?? "read its log, and apply a sample that it acts on"];
     case "prolific":
       return [
         `was stopped at the limit of ${MAX_CREATES} created objects, in a run without a delay`,
@@ -152,8 +158,8 @@ function describeProblem(
     default: {
       const last = run.writes.findLast(({ actor }) => actor === "program");
       return [
-        `never settles: it still writes after more than ${formatDuration(problem.limitMs)}, in a run without a delay`,
-        `find out why it keeps changing ${last ? `${last.resource}/${last.name}` : "objects"}. Times alone do not count`,
+        `never settles: it is still writing after more than ${formatDuration(problem.limitMs)}, in a run without a delay`,
+        `find out why it keeps changing ${last ? `${last.resource}/${last.name}` : "objects"}. Changes to timestamps alone do not count`,
       ];
     }
   }

@@ -169,7 +169,7 @@ function assessCompetitions(
 ): readonly SceneStatus[] {
   const raising = assessBaseline({ name: "competition", child, raisesGeneration: true }, runs, rules);
   const stalled = new InconclusiveError(
-    "the program has done nothing more, so it may not be able to read the added field",
+    "the controller did nothing further, so it may not be able to read the added field",
     "",
     [],
   );

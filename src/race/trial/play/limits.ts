@@ -49,6 +49,6 @@ export class RunProblemError extends Error {
 }
 
 export function scenarioFailed(scenario: StartedProgram): RunProblem {
-  const text = scenario.end?.text ?? `has not ended after ${formatDuration(SCENARIO_MS)}`;
+  const text = scenario.end?.text ?? `did not finish within ${formatDuration(SCENARIO_MS)}`;
   return { kind: "scenario", text, log: scenario.log() };
 }

@@ -248,7 +248,7 @@ class TrialRun implements Disposable {
   async #listen(): Promise<number> {
     if (!this.#conditions.listens) return 0;
     const from = this.#pace.now();
-    this.#conditions.onWait(`listening for ${formatDuration(LISTEN_MS)}, in case the program continues after a pause`);
+    this.#conditions.onWait(`listening for ${formatDuration(LISTEN_MS)}, in case the controller resumes after a pause`);
     this.#pauses = await this.#pace.outlastPauses(LISTEN_MS, RESUMING_MS, () => this.#scenario.renewTouches());
     return this.#pace.now() - from;
   }
@@ -264,7 +264,7 @@ class TrialRun implements Disposable {
     if (!hasTried()) await pace.settle();
     if (!hasTried()) {
       this.#conditions.onWait(
-        `nothing is created yet, so waiting up to ${formatDuration(LAST_PATIENCE_MS)} for a timer`,
+        `nothing has been created yet, so waiting up to ${formatDuration(LAST_PATIENCE_MS)} for a timer`,
       );
       if (this.#namespaceAdvice !== undefined) this.#setup.note?.(this.#namespaceAdvice);
       const from = pace.now();
@@ -289,7 +289,7 @@ class TrialRun implements Disposable {
       const from = pace.now();
       this.#recorder.isDelayLifted = true;
       if (limitMs > Math.max(FIRST_PATIENCE_MS, this.#waitedInVainMs))
-        this.#conditions.onWait(`a state differs, so waiting up to ${formatDuration(limitMs)} for a retry`);
+        this.#conditions.onWait(`the state differs, so waiting up to ${formatDuration(limitMs)} for a retry`);
       const isOver = (): boolean => patienceMs() <= Math.max(pace.now() - from, this.#waitedInVainMs);
       await pace.until(isOver, LAST_PATIENCE_MS, 5 * POLL_MS);
       this.#waitedMs = Math.max(this.#waitedMs, pace.now() - from);

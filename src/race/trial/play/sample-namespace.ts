@@ -24,9 +24,9 @@ export function namespaceAdvice(
     const watched = [...(scope.watched.get(typeName(type)) ?? [])];
     const [other] = watched;
     if (other !== undefined && !watched.includes("") && !watched.includes(fallback))
-      return advise(`the program watches ${typeName(type)} only in the namespace ${watched.join(", ")}`, other);
+      return advise(`the controller watches ${typeName(type)} only in the namespace ${watched.join(", ")}`, other);
     if (scope.namespace !== undefined && scope.namespace !== fallback && refersTo(draft, scope.namespace))
-      return advise(`a ${type.kind} refers to the namespace of the program, ${scope.namespace}`, scope.namespace);
+      return advise(`a ${type.kind} refers to the controller's namespace, ${scope.namespace}`, scope.namespace);
   }
   return undefined;
 }

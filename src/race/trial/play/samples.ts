@@ -104,7 +104,7 @@ export class Samples {
   /** Creates an object that was removed, as it was last applied. Returns why that has failed, if it has. */
   async createAgain({ type, draft }: AppliedObject): Promise<string | undefined> {
     const again = await this.#create(type, draft);
-    if ("refusal" in again) return `it was refused: ${again.refusal}`;
+    if ("refusal" in again) return `it was rejected: ${again.refusal}`;
     for (const [key, applied] of this.#applied) if (applied.draft === draft) this.#applied.set(key, again);
     return undefined;
   }
@@ -135,7 +135,7 @@ export class Samples {
       throw new StalewatchError(
         "RACE_SAMPLE",
         message,
-        "correct the sample. Only the webhooks of --install set defaults",
+        "fix the sample. Defaulting webhooks only run if they are in --install",
       );
     }
     for (const warning of answer.warnings.filter((text) => text.startsWith("unknown field ")))

@@ -65,14 +65,14 @@ export class Scenario {
       this.#mayRaiseGeneration = false;
     }
     if (scene.name === "competition") {
-      await this.#step("the deletion of a child and its successor", () => this.#deleteChild());
+      await this.#step("the deletion of a child and its replacement", () => this.#deleteChild());
       return await this.#step("two copies", () => this.#addCopies());
     }
     if (startScenario) await this.#step("the scenario", () => this.#runScript(startScenario), true);
     else if (scene.name !== "second-life") await this.#deleteCopiesEarly();
     const deleted = samples.applied.filter(({ type }) => type.kind !== "Namespace").toReversed();
     if (deleted.length > 0) await this.#step("the deletion", () => this.#delete(deleted));
-    if (scene.name === "second-life") await this.#step("the second life of the samples", () => this.#createAgain());
+    if (scene.name === "second-life") await this.#step("the recreation of the samples", () => this.#createAgain());
   }
 
   /** Each step gets its touches, and so does the work after each pause. */
@@ -126,7 +126,7 @@ export class Scenario {
   async #deleteOrNote(object: Deletable): Promise<void> {
     const refusal = await this.#parts.samples.delete(object);
     if (refusal)
-      this.notTried.push({ what: `deleting ${typeName(object.type)}`, reason: `it was refused: ${refusal}` });
+      this.notTried.push({ what: `deleting ${typeName(object.type)}`, reason: `it was rejected: ${refusal}` });
   }
 
   #hadFinalizer({ uid }: AppliedObject): boolean {
@@ -136,7 +136,7 @@ export class Scenario {
   async #runScript(start: NonNullable<TrialSetup["startScenario"]>): Promise<void> {
     const { recorder, namespace, pace } = this.#parts;
     this.notTried.push({
-      what: "touching the samples while events are late, and deleting a copy early",
+      what: "updating the samples while events are delayed, and deleting a copy early",
       reason: "the scenario replaces both, so also run a trial without it",
     });
     await using script = await start({ transport: recorder.transportFor("scenario"), namespace });
@@ -153,7 +153,7 @@ export class Scenario {
       const copying = this.#copy(
         original as AppliedObject,
         BRIEF_SUFFIX,
-        `deleting a ${kind} while it gets its children`,
+        `deleting a ${kind} while its children are being created`,
       );
       let deletion: Promise<void> | undefined;
       const remove = (): Promise<void> => (deletion ??= copying.then((copy) => copy && this.#deleteOrNote(copy)));
@@ -181,7 +181,7 @@ export class Scenario {
     if (!child)
       return void this.notTried.push({
         what: "deleting a child",
-        reason: "the program does not keep any children that it watches",
+        reason: "the controller does not keep any children that it watches",
       });
     const remove = (name: string): Promise<void> =>
       this.#deleteOrNote({ type: child.type, path: pathOf(child.type, child.object.metadata.namespace, name) });
@@ -199,10 +199,11 @@ export class Scenario {
   /** Creates two copies of a sample of each custom kind, so close together that a stale cache lacks what the first has taken. */
   async #addCopies(): Promise<void> {
     const kinds = Map.groupBy(this.#parts.samples.custom, ({ type }) => type.kind);
-    if (kinds.size === 0) this.notTried.push({ what: "copies that compete", reason: "no sample is of a custom type" });
+    if (kinds.size === 0)
+      this.notTried.push({ what: "competing copies", reason: "none of the samples is a custom resource" });
     for (const suffix of COPY_SUFFIXES) {
       for (const [kind, [original]] of kinds)
-        await this.#copy(original as AppliedObject, suffix, `several objects of the kind ${kind}`);
+        await this.#copy(original as AppliedObject, suffix, `several ${kind} objects`);
       await this.#awaitHealthyCache();
     }
   }
@@ -237,8 +238,8 @@ export class Scenario {
     const { samples } = this.#parts;
     for (const applied of samples.custom) {
       if (await samples.raiseGeneration(applied)) continue;
-      const what = `raising the generation of a ${applied.type.kind}`;
-      this.notTried.push({ what, reason: "its definition or a webhook does not allow a further field" });
+      const what = `incrementing the generation of a ${applied.type.kind}`;
+      this.notTried.push({ what, reason: "its CRD or a webhook does not allow an extra field" });
     }
   }
 

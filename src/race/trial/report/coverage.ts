@@ -18,8 +18,8 @@ import { type RunRecord, programWrites } from "../play/run-record.ts";
 import { SCENE_TITLES } from "../judge/attempts.ts";
 
 const SKIPPED_FOR_TIMER: NotTried = {
-  what: "other kinds of delay, and further scenarios",
-  reason: "each run waits for a timer, and --resource TYPE tries them",
+  what: "other kinds of delay, and additional scenarios",
+  reason: "each run has to wait for a timer; use --resource TYPE to try them",
 };
 
 /** Returns how many objects of each type the program has created, changed and deleted: the highest count of any baseline run. */
@@ -62,28 +62,28 @@ export function listNotTried(
     ...notTriedIfAny(
       "comparing the status of",
       [...main.baseline.retriedTypes],
-      "it changes with each retry of a lasting error",
+      "it changes with each retry of a persistent error",
     ),
     ...played.flatMap((scene) => stepsNotTried(baselineRuns(scene))),
     ...notTriedIfAny(
       "comparing",
       unstableTitles(played, races),
-      "runs without a delay differ in that, which can be a race too",
+      "this varies even between runs without a delay, which may also be a race",
     ),
-    ...notTriedIfAny("comparing", [...randomFields], "runs without a delay have different values there"),
-    ...notTriedIfAny("further runs for", racy, "its race would show in each"),
-    ...notTriedIfAny("the lateness", unchosen, "another kind was chosen"),
-    ...notTriedIfAny("delaying", unchanged, "they are watched, but had no event"),
+    ...notTriedIfAny("comparing", [...randomFields], "the values vary even between runs without a delay"),
+    ...notTriedIfAny("more runs for", racy, "its race would show up in all of them"),
+    ...notTriedIfAny("the delay kinds", unchosen, "another kind was chosen"),
+    ...notTriedIfAny("delaying", unchanged, "they are watched, but had no events"),
     ...notTriedIfAny("delaying", main.types.unwanted, "another type was chosen"),
     ...notTriedIfAny(
-      "looking for an early finalizer in",
+      "checking for early finalizer removal with",
       [...new Set(played.flatMap(({ baseline }) => [...baseline.leftChildren]))],
-      "they outlive their owner without a delay too",
+      "they outlive their owner even without a delay",
     ),
     ...notTriedIfAny(
       "comparing",
       [...new Set(played.flatMap(skippedFields))],
-      "they differ, but look like times, versions, messages or counts of attempts",
+      "they differ, but look like timestamps, versions, messages or attempt counts",
     ),
   ];
   return [...new Map(all.map((entry) => [entry.what, entry])).values()];
@@ -103,9 +103,9 @@ function skippedFields({ undelayed, evaluations }: SceneStatus): readonly string
 }
 
 export function endlessTimerIn(runs: readonly RunRecord[]): readonly NotTried[] {
-  const reason = `it still worked after ${formatDuration(RESUMING_MS)}, as on a timer that never ends. --settle sets a longer quiet time`;
+  const reason = `it was still active after ${formatDuration(RESUMING_MS)}, as if on a repeating timer. Use --settle to set a longer quiet period`;
   const isEndless = runs.some(({ pauses }) => pauses?.haveEnded === false);
-  return isEndless ? [{ what: "what the program does after its pauses", reason }] : [];
+  return isEndless ? [{ what: "what the controller does after its pauses", reason }] : [];
 }
 
 export function notTriedIfAny(action: string, subjects: readonly string[], reason: string): readonly NotTried[] {
@@ -118,8 +118,8 @@ function stepsNotTried(baseline: readonly RunRecord[]): readonly NotTried[] {
     baseline.every(({ refusals }) => refusals.some((other) => other.subject === subject));
   const refused = (baseline[0]?.refusals ?? []).filter((refusal) => mayHideWork(refusal) && isInEach(refusal));
   const afterRefusals = refused.map(({ subject, isCreate, message }) => ({
-    what: `what follows ${isCreate ? "a create of" : "a request for"} ${subject}`,
-    reason: `it was refused: ${message}`,
+    what: `anything after ${isCreate ? "an attempt to create" : "a request for"} ${subject}`,
+    reason: `it was rejected: ${message}`,
   }));
   return [...baseline.flatMap(({ notTried }) => notTried), ...afterRefusals];
 }
@@ -139,7 +139,7 @@ function attemptsNotTried(
   if (error && !isMain)
     return [
       {
-        what: scene.name === "competition" && scene.raisesGeneration ? "raising the generation" : title,
+        what: scene.name === "competition" && scene.raisesGeneration ? "incrementing the generation" : title,
         reason: `with that, ${messageWithoutRemedy(error)}`,
       },
     ];
@@ -151,7 +151,7 @@ function attemptsNotTried(
     ...notTriedIfAny(
       action,
       [...new Set(leftOut.map(([, type]) => type))],
-      "that keeps the trial short, and --resource TYPE tries it",
+      "skipped to keep the trial short; use --resource TYPE to try it",
     ),
   ];
 }

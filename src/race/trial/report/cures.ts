@@ -8,10 +8,10 @@ import type { Blame } from "./blame.ts";
 const LIVE_READ =
   "Before an action that cannot be repeated or undone, read the objects from the API server instead of the cache.";
 const LATE_ANSWER =
-  "Objects can change while the controller waits for a response. Note what you expect before you send the write, never let a response replace a newer object, and retry a write after a conflict.";
+  "Objects can change while the controller waits for a response. Record what you expect before you send the write, never let a response replace a newer object, and retry a write after a conflict.";
 const MERGED_EVENTS =
   "A reconcile may never see an object that was created and deleted. Clear an expectation in the event handler, including on deletion, and let it expire.";
-const FIXED_NAME = "Give each child a fixed name, so that the API server refuses a second one.";
+const FIXED_NAME = "Give each child a fixed name, so that the API server rejects a duplicate.";
 
 interface GoCure {
   readonly library: GoLibrary["name"];
@@ -24,17 +24,17 @@ const GO_CURES: readonly GoCure[] = [
   {
     library: "controller-runtime",
     since: 20,
-    text: 'With controller-runtime 0.20 or later, let the package go/stalewatch skip a reconcile until the cache has its writes (docs/go.md). Create the manager with stalewatch.NewManager("NAME", config, options), add gate := stalewatch.NewGate("CONTROLLER", r), and end the builder with .WithOptions(gate.Options(mgr)).Complete(gate)',
+    text: 'With controller-runtime 0.20 or later, use the go/stalewatch package to skip a reconcile until the cache has its writes (docs/go.md). Create the manager with stalewatch.NewManager("NAME", config, options), add gate := stalewatch.NewGate("CONTROLLER", r), and end the builder with .WithOptions(gate.Options(mgr)).Complete(gate)',
   },
   {
     library: "controller-runtime",
     since: 25,
-    text: "With controller-runtime 0.25, an experimental option lets reads wait for the controller's own writes instead (docs/race.md has its limits). Add to ctrl.Options: Client: client.Options{Cache: &client.CacheOptions{EnableReadYourWritesConsistency: new(true)}}",
+    text: "With controller-runtime 0.25, an experimental option lets reads wait for the controller's own writes instead (see docs/race.md for its limits). Add to ctrl.Options: Client: client.Options{Cache: &client.CacheOptions{EnableReadYourWritesConsistency: new(true)}}",
   },
   {
     library: "client-go",
     since: 0,
-    text: "With client-go alone, keep expectations, as the ReplicaSet controller does: note each create and delete before you send it, and skip the key until its event has arrived.",
+    text: "With client-go alone, keep expectations, as the ReplicaSet controller does: record each create and delete before you send it, and skip the key until its event has arrived.",
   },
   {
     library: "client-go",
@@ -47,9 +47,12 @@ const GO_CURES: readonly GoCure[] = [
 export const FRAMEWORK_CURES: readonly (readonly [agent: RegExp, cure: string])[] = [
   [
     /^stalewatch(?:\/|$)/,
-    "Leave the controller's gate on, which is the default, and send each write through `write`: see docs/consistency.md.",
+    "Keep the controller's consistency gate enabled (the default), and send every write through `write`: see docs/consistency.md.",
   ],
-  [/^kopf\//, "With kopf, an index is a cache: it may lack what a handler has just written, even to a status."],
+  [
+    /^kopf\//,
+    "With kopf, an index is a cache: it may not yet contain what a handler has just written, even to a status.",
+  ],
   [
     /^fabric8-kubernetes-client\//,
     "With the Java Operator SDK, write through context.resourceOperations(), which since 5.3 puts the result into the cache. Before that, manage the children as dependent resources.",

@@ -21,7 +21,7 @@ const DESCRIPTIONS: Readonly<Record<FactKind, (deviation: Deviation, object: str
   key: ({ fact, expected, actual }, object) => `${object} ${actual > expected ? "has" : "lacks"} the ${fact.field}`,
   status(deviation, object) {
     const { fact, expected, actual } = deviation;
-    if (fact.status === DUPLICATE_QUOTE) return `the status of ${object} still quotes a refused duplicate`;
+    if (fact.status === DUPLICATE_QUOTE) return `the status of ${object} still reports a rejected duplicate`;
     if (Math.max(expected, actual) > 1) return `${object} with ${fact.status}: ${countText(deviation)}`;
     return `${object} ${actual > expected ? "has" : "lacks"} ${fact.status}`;
   },
@@ -29,7 +29,7 @@ const DESCRIPTIONS: Readonly<Record<FactKind, (deviation: Deviation, object: str
   endless: ({ fact }) => describeEnd(fact.problem),
   value({ fact, usual }, object) {
     if (mayBeCredential(fact) || (usual && mayBeCredential(usual)))
-      return `${object} has another value in ${fact.field}`;
+      return `${object} has a different value in ${fact.field}`;
     return `${object} has ${quoted(fact.value)} instead of ${quoted(usual?.value)} in ${fact.field}`;
   },
 };
@@ -72,7 +72,7 @@ function quoted(value: string | undefined): string {
 }
 
 function describeEnd(problem: RunProblem | undefined): string {
-  if (problem?.kind === "ended") return `the program ${problem.text}`;
+  if (problem?.kind === "ended") return `the controller ${problem.text}`;
   if (problem?.kind === "scenario") return `the scenario ${problem.text}`;
   return problem?.kind === "prolific" ? `was stopped at the limit of ${MAX_CREATES} created objects` : "never settled";
 }

@@ -20,13 +20,13 @@ const MAX_UNSEEN = 3;
 /** Names the blamed write, and the change that the cache lacked. */
 export function describeCause(blame: Blame, run: RunRecord): string {
   const { write } = blame;
-  const action = `the program ${describeAction(write)}`;
+  const action = `the controller ${describeAction(write)}`;
   const overtaker = overtakersOf(write, run).at(-1);
   if (overtaker)
-    return `${action}, and before it got the response, its watch had delivered that ${describeChange(overtaker, run)}`;
+    return `${action}, and before it got the response, its watch had already reported that ${describeChange(overtaker, run)}`;
   const [lacked] = mostTelling(blame, run);
   if (lacked) return `${action}, while its cache did not yet show that ${describeChange(lacked, run)}`;
-  return lateEventOf(write, run) ? `${action}, and then its cache did not show that for a while` : action;
+  return lateEventOf(write, run) ? `${action}, and its cache did not reflect that for a while` : action;
 }
 
 export function timelineOf(blame: Blame, run: RunRecord): readonly RaceMoment[] {
@@ -36,7 +36,7 @@ export function timelineOf(blame: Blame, run: RunRecord): readonly RaceMoment[] 
     const cause = writeBehind(event, run);
     return { at: Math.min(cause?.sentAt ?? event.arrivedAt, write.sentAt), text: describeChange(event, run) };
   });
-  const lacking = unseen.length > 0 ? `with ${unseen.length > 1 ? "those" : "that"} not yet delivered, ` : "";
+  const lacking = unseen.length > 0 ? `before ${unseen.length > 1 ? "those were" : "that was"} delivered, ` : "";
   const late = unseen[0] ?? lateEventOf(write, run);
   const overtakers = overtakersOf(write, run).slice(0, MAX_UNSEEN);
   const refused = refusalBefore(blame, run);
@@ -44,16 +44,16 @@ export function timelineOf(blame: Blame, run: RunRecord): readonly RaceMoment[] 
   const moments: Moment[] = [
     ...before,
     ...triggerOf(write, before[0]?.at ?? write.sentAt, run),
-    ...(refused ? [{ at: refused.sentAt, text: `the program ${describeAction(refused)}` }] : []),
-    ...(logged ? [{ at: logged.at, text: `the program logged: ${logged.text}` }] : []),
-    { at: write.sentAt, text: `${lacking}the program ${describeAction(write)}` },
+    ...(refused ? [{ at: refused.sentAt, text: `the controller ${describeAction(refused)}` }] : []),
+    ...(logged ? [{ at: logged.at, text: `the controller logged: ${logged.text}` }] : []),
+    { at: write.sentAt, text: `${lacking}the controller ${describeAction(write)}` },
     ...(late ? [{ at: late.deliveredAt, text: `the watch delivered ${late.resource}/${late.name}` }] : []),
     ...overtakers.map((event) => ({
       at: event.deliveredAt,
-      text: `the watch delivered that ${describeChange(event, run)}`,
+      text: `the watch reported that ${describeChange(event, run)}`,
     })),
     ...(write.refusal ? silenceAfter(write, run) : []),
-    ...(overtakers.length > 0 ? [{ at: write.deliveredAt, text: "the program got the response to its write" }] : []),
+    ...(overtakers.length > 0 ? [{ at: write.deliveredAt, text: "the controller got the response to its write" }] : []),
   ];
   const startAt = Math.min(...moments.map(({ at }) => at));
   const sorted = moments.toSorted((a, b) => a.at - b.at);
@@ -82,7 +82,7 @@ function silenceAfter(write: RunWrite, { writes, conflicts, stepEnds }: RunRecor
   const endAt = stepEnds.find((at) => at > write.sentAt) ?? write.sentAt;
   const sent = [...writes, ...conflicts].filter(({ actor, sentAt }) => actor === "program" && sentAt < endAt);
   const lastAt = Math.max(write.sentAt, ...sent.map(({ sentAt }) => sentAt));
-  const text = `the program sent its last write, and then none for over ${formatDuration(LAST_PATIENCE_MS)}`;
+  const text = `the controller sent its last write, and then did not write again for over ${formatDuration(LAST_PATIENCE_MS)}`;
   return endAt - lastAt > LAST_PATIENCE_MS ? [{ at: lastAt, text }] : [];
 }
 
@@ -97,7 +97,8 @@ function triggerOf(write: RunWrite, since: number, run: RunRecord): readonly Mom
 
 function describeChange(event: RunEvent, run: RunRecord): string {
   const cause = writeBehind(event, run);
-  return cause ? `the ${cause.actor} ${describeAction(cause)}` : `the cluster ${describeAction(event)}`;
+  if (!cause) return `the cluster ${describeAction(event)}`;
+  return `the ${cause.actor === "program" ? "controller" : cause.actor} ${describeAction(cause)}`;
 }
 
 function describeAction(write: Pick<RunWrite, "verb" | "resource" | "name" | "fields" | "refusal">): string {
