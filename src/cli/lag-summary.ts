@@ -60,7 +60,7 @@ export function notesAbout({ answer: { caches }, isManager }: Measurement): read
   const reasons = caches.flatMap(({ state, message }) => (state === "following" && message) || []);
   return [
     ...(unmeasurable.length > 0
-      ? [`secrets in ${processesOf(unmeasurable, isManager)} have no lag: ${NEVER_READS_SECRETS}`]
+      ? [`the lag of secrets in ${processesOf(unmeasurable, isManager)} is not measured: ${NEVER_READS_SECRETS}`]
       : []),
     ...new Set(reasons),
   ];
@@ -78,7 +78,7 @@ export function summaryOf(measurement: Measurement): string {
     });
   const missing = targets
     ?.filter(({ name, up }) => !up || caches.every(({ target }) => target !== name))
-    .map(({ name }) => name) ?? ["the targets of the sidecar"];
+    .map(({ name }) => name) ?? ["the sidecar's targets"];
   const covered = caches.filter(({ target }) => !missing.includes(target));
   const sentences = [
     `${headlineOf(outcomeOf(measurement), caches)}${counts.length > 0 ? `: ${counts.join(", ")}` : ""}.`,

@@ -108,4 +108,4 @@ export function noteMissingLogs(findings: readonly Finding[], isRequested: boole
 }
 
 export const NO_LOGS_IN_FILES =
-  "the files have no container logs: a support bundle, a must-gather or kubectl cluster-info dump does";
+  "the files have no container logs: use a support bundle, a must-gather or kubectl cluster-info dump";

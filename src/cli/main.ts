@@ -33,7 +33,7 @@ const COMMANDS_BY_TASK: Readonly<Record<string, readonly CommandEntry[]>> = {
     },
     {
       name: "tune",
-      summary: "Find why a controller is busy, and which setting to change",
+      summary: "Find out why a controller is busy, and which setting to change",
       load: () => import("./commands/tune.ts"),
     },
   ],
@@ -86,7 +86,7 @@ const COMMANDS_BY_TASK: Readonly<Record<string, readonly CommandEntry[]>> = {
     { name: "version", summary: "Print version information", load: () => import("./commands/version.ts") },
     {
       name: "completion",
-      summary: "Print a script for shell completion",
+      summary: "Print a shell completion script",
       load: () => import("./commands/completion.ts"),
     },
   ],
@@ -158,7 +158,7 @@ function programOf(terminal: Terminal): Parser {
     for (const { name, summary } of entries) strict(program.command(name), terminal).description(summary);
   }
   // This command joins the last group.
-  return program.helpCommand("help [COMMAND]", "Show the help of a command");
+  return program.helpCommand("help [COMMAND]", "Show help for a command");
 }
 
 /** The argument may be the end of a value such as `Bearer TOKEN`, so no message must quote it. */

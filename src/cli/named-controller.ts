@@ -65,8 +65,8 @@ export function requireController(answer: ShownAnswer, name: string, namespaces:
   const similar = [inOtherGroup, names, typesOf(answer)]
     .map((some) => didYouMean(name, [...new Set(some)]))
     .find(Boolean);
-  const remedy = similar ?? gap?.message ?? "stalewatch controllers -o wide lists all";
-  const doubt = gap ? ", but it may be in what was not read" : "";
+  const remedy = similar ?? gap?.message ?? "stalewatch controllers -o wide lists them all";
+  const doubt = gap ? ", but it may be among the objects that were not read" : "";
   throw new StalewatchError("CONTROLLER_NOT_FOUND", problem + doubt, oneLine(remedy));
 }
 

@@ -87,7 +87,7 @@ function onlyInEvents(
   const hasSucceeded = lastEvents.some(({ reason }) => reason === "Completed");
   const remedy = hasSucceeded
     ? "it succeeded, so there is nothing to do"
-    : "a log is deleted with its pod; to keep the next one of a Job, run the sidecar with --keep-logs";
+    : "logs are deleted with their pods; to keep a Job's log next time, run the sidecar with --keep-logs";
   return new StalewatchError("JOB_NOT_FOUND", oneLine(problem), remedy);
 }
 
@@ -96,7 +96,7 @@ function podNotFound({ pods, unread }: JobsAnswer, name: string, namespaces: rea
   return new StalewatchError(
     "JOB_NOT_FOUND",
     `Pod ${oneLine(name)} has no finding of its own`,
-    "for its timeline, use the cluster or a dump: a sidecar, a recording and --watch follow only Jobs",
+    "to see its timeline, read from the cluster or a dump: the sidecar, recordings and --watch only track Jobs",
   );
 }
 
@@ -109,7 +109,12 @@ export function notFound(
   const problem = `${kind} ${oneLine(name)} not found${inNamespaces(namespaces)}`;
   const type = kind === "CronJob" ? "cronjobs.batch" : "jobs.batch";
   const gap = unread.find((part) => mayHideFindings([part]) && ["files", type].includes(part.what));
-  if (gap) return new StalewatchError("JOB_NOT_FOUND", `${problem}, but it may be in what was not read`, gap.message);
-  const remedy = namespaces.length > 0 ? "check the name, or use -A" : "check the name; a namespace needs -n";
+  if (gap)
+    return new StalewatchError(
+      "JOB_NOT_FOUND",
+      `${problem}, but it may be among the objects that were not read`,
+      gap.message,
+    );
+  const remedy = namespaces.length > 0 ? "check the name, or use -A" : "check the name; to select a namespace, use -n";
   return new StalewatchError("JOB_NOT_FOUND", problem, remedy);
 }

@@ -17,7 +17,7 @@ export async function withLogsOfUser(
 ): Promise<ShownAnswer> {
   if (!wantsLogs(settings, terminal)) return { ...answer, controllers: answer.controllers.map(withoutLog) };
   if (!settings.logs || !answer.controllers.some(lacksLog)) return showingLogs(answer, false, terminal);
-  note(terminal, "the sidecar has not read all logs: reading them from the current context of your kubeconfig");
+  note(terminal, "the sidecar has not read all logs: fetching them with your current kubeconfig context");
   try {
     const { controllers: own } = await askCluster();
     const controllers = answer.controllers.map((row) => (lacksLog(row) ? joined(row, own) : row));

@@ -65,7 +65,7 @@ it.each(["http", "https", "socks5"] as const)("names a proxy with %s that reject
   });
   expect(code).toBe(1);
   expect(printed).toContain(`proxy ${network.url(kind)} did not connect to 127.0.0.1:`);
-  expect(printed).toContain("check the user and the password in the URL of the proxy");
+  expect(printed).toContain("check the username and password in the proxy URL");
   expect(printed).not.toContain("s3cret");
 });
 

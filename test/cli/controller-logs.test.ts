@@ -62,7 +62,7 @@ describe("stalewatch controllers --logs", () => {
     expect([rowOf(without.out, "refused")?.finding?.cause, without.err]).toEqual([null, ""]);
     const { out, err } = await run("controllers", sidecar, "--logs", "-o=json");
     expect(rowOf(out, "refused")?.finding?.cause).toBe("forbidden");
-    expect(err).toContain("reading them from the current context");
+    expect(err).toContain("fetching them with your current kubeconfig context");
   });
 
   it("keeps the answer of a sidecar if the user has no cluster", async () => {

@@ -45,7 +45,9 @@ describe("stalewatch controllers of a cluster", () => {
     deployments({});
     const { code, out, err } = await live(argv);
     expect({ code, err }).toEqual({ code: 10, err: "" });
-    expect(out).toMatch(/^deployment +critical +2 +\d+m\S* +No response since .*, although its lease is renewed$/m);
+    expect(out).toMatch(
+      /^deployment +critical +2 +\d+m\S* +No response since .*, although its lease is still being renewed$/m,
+    );
     expect(out).toMatch(/^ {2}Deployment shop\/a +NeverReconciled +\d+m\S*-10m\S* +metadata\.creationTimestamp$/m);
   });
 
@@ -144,7 +146,7 @@ describe("stalewatch controllers of a cluster", () => {
   it.each([
     ["group: example.com, resource: widgets, acknowledges: state.seen", '"state.seen" is not a path'],
     ["resource: secrets", "Stalewatch never reads Secrets"],
-    ['resource: "*"', "and thus Secrets"],
+    ['resource: "*"', "including Secrets"],
     ["group: example.com, resource: widgets, schedule: {every: 5 moons, last: status.at}", '"5 moons" is not a'],
   ])("rejects the profile %s", async (profile, problem) => {
     const { code, out, err } = await withProfile(profile);
@@ -372,7 +374,7 @@ web (web-operator):
 
   it("says which types it has checked, without another exit code", async () => {
     const { sidecar } = await sidecarWith({ ...mixed, controllers: [calm] });
-    const covered = "5 types checked, 1 forbidden, 1 of Kubernetes left out, 1 unreadable, 1 without a convention";
+    const covered = "5 types checked, 1 forbidden, 1 built-in and left out, 1 unreadable, 1 without a convention";
     const { code, out } = await controllers([sidecar, "--exit-code"]);
     expect([code, out.split("\n").at(-2)]).toEqual([
       0,
@@ -387,7 +389,7 @@ web (web-operator):
 1 type forbidden (stalewatch doctor prints the rules to add):
   example.org   restores
 
-1 type of Kubernetes left out (nothing is needed: the role omits them, and other types show whether the control plane works):
+1 type built-in and left out (no action needed: the role omits them, and other types show whether the control plane works):
   core   services
 
 1 type unreadable:
@@ -557,7 +559,7 @@ Next:
     ["web-operater", 1, "no controller, operator or type web-operater found: did you mean web-operator?"],
     ["widgets.example.org", 1, "did you mean widgets.example.com?"],
     ["ample.com", 1, "did you mean policies.example.com or widgets.example.com?"],
-    ["xyz", 1, "stalewatch controllers -o wide lists all"],
+    ["xyz", 1, "stalewatch controllers -o wide lists them all"],
     ["dump.yaml", 2, "use -f dump.yaml"],
     ["", 2, "the name is empty"],
   ])("rejects the name %j", async (name, code, problem) => {

@@ -88,8 +88,8 @@ describe("stalewatch explain", () => {
     ["image-pul", "did you mean image-pull?"],
     ["ImagePullBakOff", "did you mean ImagePullBackOff?"],
     ["cachel", "did you mean StalewatchCacheLagging?"],
-    ["stalewatch", "run stalewatch explain to list all"],
-    ["something else", "run stalewatch explain to list all"],
+    ["stalewatch", "run stalewatch explain to list them all"],
+    ["something else", "run stalewatch explain to list them all"],
   ])("suggests a similar name for %s", async (name, remedy) => {
     const err = `error: unknown check, reason or alert ${name}: ${remedy}\n`;
     expect(await explain(name)).toEqual({ code: 2, out: "", err });

@@ -161,7 +161,7 @@ describe("stalewatch jobs --sidecar", () => {
     [
       "is too old to apply the namespace",
       {},
-      "note: the sidecar counts the Jobs of all its namespaces: upgrade it, or omit --sidecar\n",
+      "note: the sidecar counts Jobs across all of its namespaces: upgrade it, or omit --sidecar\n",
     ],
   ])("says what the counts of -n cover if the sidecar %s", async (_, more, err) => {
     const url = await serve((_request, response) => response.end(JSON.stringify({ ...answer, ...more })));
@@ -187,7 +187,7 @@ describe("stalewatch jobs --sidecar", () => {
 
   it("fails if the server does not answer in time", async () => {
     const failed = await jobs("--sidecar", await serve(() => {}), "--request-timeout", "50ms");
-    expect(failed.err).toMatch(/^error: cannot query \S+: no answer within 0\.05s: check the address .*\)\n$/);
+    expect(failed.err).toMatch(/^error: cannot query \S+: no response within 0\.05s: check the address .*\)\n$/);
   });
 
   it.each([

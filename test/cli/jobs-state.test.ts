@@ -168,7 +168,7 @@ describe("runs that are stuck", () => {
     const files = bundle([cronJob(), ...withoutImage("export-1"), ...withoutImage("export-2", image)]);
     const { out } = await stalewatch("jobs", "export", ...files);
     expect(out.match(/Check: /g)).toHaveLength(causes);
-    expect(out.includes("The same for 1 other Job: export-2")).toBe(causes === 1);
+    expect(out.includes("The same applies to 1 other Job: export-2")).toBe(causes === 1);
   });
 
   it.each([
@@ -202,7 +202,7 @@ describe("runs that are stuck", () => {
 
 describe("an init container that has run for long", () => {
   it.each([
-    ["goes on", linesOf((n) => `2026-01-09T10:29:${n}Z ${tableLine(n)}`), "info", "but its log continues", false],
+    ["goes on", linesOf((n) => `2026-01-09T10:29:${n}Z ${tableLine(n)}`), "info", "but it is still logging", false],
     [
       "has stopped",
       linesOf((n) => `2026-01-09T10:09:${n}Z ${tableLine(n)}`),

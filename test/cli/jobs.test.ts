@@ -229,7 +229,7 @@ describe("stalewatch jobs -f", () => {
 
   it.each([
     [["--at", "2026-11-30T05:05:00"], 'invalid --at "2026-11-30T05:05:00": use a time with a time zone'],
-    [["--at", "2026-06-31T11:00:00Z"], 'invalid --at "2026-06-31T11:00:00Z": use a date and a time that exist'],
+    [["--at", "2026-06-31T11:00:00Z"], 'invalid --at "2026-06-31T11:00:00Z": use a valid date and time'],
     [["--at", "yesterday"], 'invalid --at "yesterday": use a time with a time zone'],
     [["--sidecar", "http://127.0.0.1:1"], "--sidecar cannot be used with --filename"],
     [["--thresholds", "/no/such"], "cannot read --thresholds /no/such: ENOENT: no such file or directory\n"],
@@ -266,7 +266,7 @@ describe("--thresholds", () => {
     ["# first\n\n- {check: image-pul, warning: 5m}", "line 3: unknown check image-pul: did you mean image-pull?"],
     ["- {check: S99, warning: 5m}", "line 1: unknown check S99: run stalewatch explain to list all checks"],
     ["- {check: image-pull, warnings: 5m}", "line 1: unknown key warnings: did you mean warning?"],
-    ["- {check: image-pull}", "line 1 sets no age"],
+    ["- {check: image-pull}", "line 1 does not set an age"],
     ["- {warning: 5m}", "line 1: check is required"],
     ["- {check: image-pull, labels: 'a b', warning: 5m}", 'line 1: invalid label selector "a b"'],
     ["- {check: [image-pull], warning: 5m}", "line 1: invalid check: use a single value"],

@@ -241,7 +241,7 @@ describe("kubectl's habits", () => {
     expect((await run(`jobs -l team=b --exit-code ${inFile(damaged)}`)).code).toBe(1);
     expect((await run(`jobs -n other --exit-code ${inFile(damaged)}`)).code).toBe(1);
     expect((await run(`jobs lost ${inFile(damaged)}`)).err).toContain(
-      "error: Job lost not found, but it may be in what was not read",
+      "error: Job lost not found, but it may be among the objects that were not read",
     );
     cluster.forbid({ verb: "list", resource: "pods" });
     const { code, out } = await run(`jobs import --exit-code ${await inCluster()}`);

@@ -116,7 +116,7 @@ kcm      kube-controller-manager   pods               fresh     0-3.5s      0
     expect(await lag(caches, [], "--exit-code")).toEqual({
       code: 0,
       out: "No stale caches found: 2 fresh, 3 following. Covers kcm and Stalewatch itself.\n",
-      err: `note: secrets in kcm and other have no lag: Stalewatch never reads Secrets\nnote: ${message}\n`,
+      err: `note: the lag of secrets in kcm and other is not measured: Stalewatch never reads Secrets\nnote: ${message}\n`,
     });
     expect((await lag(caches, [], "--all")).out).not.toContain(message);
     expect(JSON.parse((await lag(caches, [], "-o", "json")).out)).toMatchObject({ caches });
@@ -332,7 +332,7 @@ describe("stalewatch lag --sidecar --exit-code", () => {
 
   it("exits with 1 if the sidecar does not list its targets", async () => {
     const server = await sidecarWith({ at: AT, caches: [cache({})], delays: [] }, { status: 403, body: "denied" });
-    const err = expect.stringMatching(/^warning: cannot list the targets of the sidecar: .*403/);
+    const err = expect.stringMatching(/^warning: cannot list the sidecar's targets: .*403/);
     expect(await run(["--sidecar", server, "--exit-code"])).toMatchObject({ code: 1, err });
     expect(await run(["--sidecar", server])).toMatchObject({ code: 0, err });
   });
@@ -354,7 +354,9 @@ describe("stalewatch lag --sidecar --exit-code", () => {
     }
     const result = await run([`--sidecar=${sidecar.urls.status}`, "--exit-code"]);
     expect(result.code).toBe(code);
-    expect(/^orders .* configmaps +unknown .* it lacks changes of the last [34]m/m.test(result.out)).toBe(code === 1);
+    expect(/^orders .* configmaps +unknown .* it is missing changes from the last [34]m/m.test(result.out)).toBe(
+      code === 1,
+    );
   });
 
   it("counts a lagging API server as stale, but not as a controller with versions", async () => {
@@ -420,7 +422,7 @@ describe("stalewatch lag", () => {
       .toMatchObject({
         out: expect.stringContaining("Lag in seconds is missing for other controllers"),
         err: expect.stringMatching(
-          /target old has no lag in seconds: .* since 1\.37.*\n.*has no cache versions: check that it scrapes/,
+          /target old has no lag in seconds: .* in 1\.37 and later.*\n.*has no cache versions: check that it scrapes/,
         ),
       });
   });
@@ -433,7 +435,7 @@ describe("stalewatch lag", () => {
     const argv = [`--kubeconfig=${kubeconfig}`, `--target=kcm=${old.url.href}`, "--exit-code"];
     await vi.waitFor(async () => {
       const { code, out, err } = await run(argv, { interactive: true, until: /: 4 of 4 caches known/ });
-      expect(err).toMatch(/target kcm has no lag in seconds: .* since 1\.37/);
+      expect(err).toMatch(/target kcm has no lag in seconds: .* in 1\.37 and later/);
       expect(out).toMatch(/^Cannot determine whether caches are stale: .* Not measured: kcm\.$/m);
       expect(out).not.toContain("no --target");
       expect(code).toBe(1);

@@ -180,7 +180,7 @@ describe("an outage of the API server without a sidecar", () => {
     expect(await run(command, kubeconfigOf(cluster), "--request-timeout=50ms")).toEqual({
       code: 1,
       out: "",
-      err: expect.stringContaining(`error: the API server ${cluster.url} has not answered in time: `),
+      err: expect.stringContaining(`error: the API server ${cluster.url} did not respond in time: `),
     });
   });
 });

@@ -27,7 +27,7 @@ const denial =
   (_, response) =>
     response.writeHead(status, headers).end(text);
 /** What tune says about a complete answer without series. */
-const NO_DATA = "Let Prometheus scrape";
+const NO_DATA = "Have Prometheus scrape";
 
 /** Returns the discovery that `run`, `lag` and `doctor` use. */
 async function discoveryOf(options: Record<string, unknown>): Promise<() => Promise<unknown>> {
@@ -135,8 +135,8 @@ describe("a proxy in the environment", () => {
 
 describe("a partial answer", () => {
   it.each([
-    [{ warnings: ["store eu-1: connection refused"] }, "partial answer (store eu-1: connection refused)"],
-    [{ isPartial: true }, "partial answer (isPartial)"],
+    [{ warnings: ["store eu-1: connection refused"] }, "partial result (store eu-1: connection refused)"],
+    [{ isPartial: true }, "partial result (isPartial)"],
   ])("with %j is an error that shows it", async (more, message) => {
     await using server = await LoopbackServer.start(answer(more));
     // These flags alone would give a recommendation.

@@ -85,12 +85,8 @@ kcm      kube-controller-manager   jobs.batch   lagging   2m-3m   1        the l
   });
 
   it.each([
-    [
-      "objects in YAML",
-      "apiVersion: v1\n",
-      /cannot read .* line 1: .*: use stalewatch jobs -f for files with objects\n$/,
-    ],
-    ["objects in JSON", jsonList([job]), /cannot read .* line 1: .*: use stalewatch jobs -f for files with objects\n$/],
+    ["objects in YAML", "apiVersion: v1\n", /cannot read .* line 1: .*: use stalewatch jobs -f to read a dump\n$/],
+    ["objects in JSON", jsonList([job]), /cannot read .* line 1: .*: use stalewatch jobs -f to read a dump\n$/],
     [
       "a newer format version",
       JSON.stringify({ at: CREATED, type: "LISTED", formatVersion: 3, object: LIST }),
@@ -116,7 +112,7 @@ kcm      kube-controller-manager   jobs.batch   lagging   2m-3m   1        the l
       /^error: cannot read \/no\/such: ENOENT: no such file or directory: check its path/m,
     );
     expect(await main(["replay", folderOf({ "a.json": jsonList([job]) })], { terminal })).toBe(1);
-    expect(terminal.stderr()).toMatch(/ contains no recording: use stalewatch jobs -f for files with objects\n$/);
+    expect(terminal.stderr()).toMatch(/ contains no recording: use stalewatch jobs -f to read a dump\n$/);
     expect(terminal.stdout()).toBe("");
   });
 });

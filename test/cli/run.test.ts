@@ -233,7 +233,7 @@ describe("stalewatch doctor", () => {
     const { code, out } = await doctor();
     expect(code).toBe(0);
     const [checks = "", summary] = out.split("\n\n");
-    expect(summary).toBe("No check failed. Whether alerts arrive is unknown.\n");
+    expect(summary).toBe("No check failed. Cannot determine whether alerts arrive.\n");
     const lines = checks.split("\n");
     expect(lines.map((line) => line.slice(0, 17).trimEnd())).toEqual([
       "ok    tracing",

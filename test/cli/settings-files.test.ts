@@ -106,15 +106,15 @@ describe("a name in a settings file", () => {
   });
 
   it.each([
-    [...changed("thresholds", "5m", "5m\n  namespace: shop-*"), 'line 2: no namespace can have the name "shop-*"'],
-    [...changed("thresholds", "5m", "5m\n  namespace: []"), 'line 2: no namespace can have the name ""'],
-    [...changed("config", "shop", "'*'"), 'namespace in FILE: no namespace can have the name "*"'],
+    [...changed("thresholds", "5m", "5m\n  namespace: shop-*"), 'line 2: "shop-*" is not a valid namespace name'],
+    [...changed("thresholds", "5m", "5m\n  namespace: []"), 'line 2: "" is not a valid namespace name'],
+    [...changed("config", "shop", "'*'"), 'namespace in FILE: "*" is not a valid namespace name'],
     [...changed("owners", "Run", "run"), 'line 2: kind "run" probably matches nothing'],
     [...changed("owners", "runs", "runs.example.com"), 'line 2: resource "runs.example.com"'],
     [...changed("owners", "v1", "example.com/v1"), 'line 2: version "example.com/v1"'],
     [...changed("owners", "example.com", "'*.com'"), 'line 2: group "*.com"'],
     [...changed("owners", "group: example.com", "phase: status.a"), "line 2 matches no custom resource"],
-    [...changed("owners", "runs", "runs\n  namespaced: no"), "line 2: namespaced counts as true"],
+    [...changed("owners", "runs", "runs\n  namespaced: no"), "line 2: namespaced is treated as true"],
     [...changed("controllers", "'*'", "runs,jobs"), 'line 2: resource "runs,jobs"'],
     [...changed("controllers", "'*'", "run*"), 'line 2: resource "run*"'],
   ])("of --%s %j is named in a warning", async (flag, text, warning) => {

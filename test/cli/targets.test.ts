@@ -111,10 +111,10 @@ describe("an invalid target is an error without secrets", () => {
     ].map((path): [string[], string] => [[`--target=a=${path}`], "use /metrics, or a path below /apis"]),
     [["--target=a=https:pods/app=a:1"], "invalid target a: use a URL such as"],
     [["--target=a=service/shop/a/../../secrets/b:1"], "invalid target a: use a URL such as"],
-    [["--target=a=pods/shop/app=a:1", "--target-token-file=/t"], "only to verified pods"],
+    [["--target=a=pods/shop/app=a:1", "--target-token-file=/t"], "only sent to verified pods"],
     [
       ["--target=a=https:service/shop/a:1", "--target-token-file=/t", "--target-insecure-skip-tls-verify"],
-      "only to verified pods",
+      "only sent to verified pods",
     ],
     [["--target-interval", "0"], 'invalid --target-interval "0": use a duration above 0'],
   ])("%j", async (argv, words) => {

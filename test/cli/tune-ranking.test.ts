@@ -69,12 +69,12 @@ it.each([
 it("describes a controller that is no longer scraped from its history", async () => {
   const { text } = await tune("gone");
   expect(text).toMatch(/The last scrape was 25m ago[^]*busy 50% of the time/);
-  expect(text).not.toContain("Let Prometheus scrape");
+  expect(text).not.toContain("Have Prometheus scrape");
 });
 
 it.each([
   ['--prometheus-selector=job="other"', 1, /nothing matches[^]*--prometheus-selector/],
-  ["--objects=5", 2, /name the one that --objects describes/],
+  ["--objects=5", 2, /name the controller that --objects applies to/],
   ["--sync-period=10h", 0, /orders \(shop\): --sync-period is 10h, but the history shows a resync every\s+2m/],
 ])("with %s exits with %i and prints %s", async (flag, code, text) => {
   expect(await tune(flag)).toEqual({ code, text: expect.stringMatching(text) });

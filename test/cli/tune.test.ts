@@ -132,8 +132,8 @@ describe("stalewatch tune with flags", () => {
     [`app_reconciliation_queue ${overloaded}`, 0, /--status-processors=3/],
     [`app_reconciliation_queue ${overloaded} --repair-within=1h`, 0, /ARGOCD_RECONCILIATION_TIMEOUT=3m/],
     [`job ${overloaded}`, 0, /--min-resync-period=5m/],
-    [`${overloaded} --sync-period=0`, 0, /^--sync-period: off -> 10h[^]*forever/],
-    [`${overloaded} --objects=0`, 1, /every period works/],
+    [`${overloaded} --sync-period=0`, 0, /^--sync-period: off -> 10h[^]*never picked up/],
+    [`${overloaded} --objects=0`, 1, /any period works/],
     [`${overloaded} --errors=0.21`, 1, /Fix the errors first/],
     [`${overloaded} --reconcile-time=120`, 2, /add a unit, such as 120ms/],
     [`${overloaded} --repair-within=1h --call-budget=1`, 1, /A larger --call-budget/],
@@ -154,7 +154,7 @@ const vector =
 
 describe("stalewatch tune --prometheus", () => {
   it.each<[string, RequestListener, RegExp]>([
-    ["has no data", vector(), /workqueue_adds_total\. Let Prometheus scrape/],
+    ["has no data", vector(), /workqueue_adds_total\. Have Prometheus scrape/],
     ["needs a token", (_, response) => response.writeHead(401).end(), /set --prometheus-token-file/],
     ["answers with HTML", (_, response) => response.end("<html>"), /a web page .* address of Prometheus itself/],
     ["has a similar name", vector({ name: "order" }), /unknown controller orders: did you mean order\?/],
@@ -302,7 +302,7 @@ describe("the page of a controller and stalewatch tune --sidecar", () => {
   it("both point to a cache that is 45 s late, and recommend no period", async () => {
     const { code, text, page } = await adviceFor(45_000);
     expect(text).toMatch(/^Limit: cache {4}\(more workers do not help\)\n {2}- \d\d% of the reconciles are skipped/);
-    expect(page).toContain("It waits for the cache of jobs.batch.");
+    expect(page).toContain("It is waiting for the cache of jobs.batch.");
     expect([code, rangeIn(text), rangeIn(page)]).toEqual([0, undefined, undefined]);
   });
 });

@@ -28,7 +28,7 @@ const profilesOf = (fields: object) => run(["controllers", "--controllers"], [{ 
 describe("a type in a settings file", () => {
   it.each([
     [{ group: "exmaple.com" }, "DataRun.exmaple.com matches no type in the dump: did you mean DataRun.example.com?"],
-    [{ kind: "Datarun" }, "Datarun.example.com controls no Job: did you mean DataRun.example.com?"],
+    [{ kind: "Datarun" }, "Datarun.example.com does not control any Jobs: did you mean DataRun.example.com?"],
     [{ kind: "Backup" }, "Backup.example.com matches no type in the dump: check its group and kind"],
   ])("of --owners with %j is named, and changes no exit code", async (fields, message) => {
     const { code, err } = await ownersOf(fields);
@@ -59,7 +59,7 @@ it("says that a silence is on the pods instead of the Job", async () => {
     [],
     [job, { ...pod, metadata: { ...pod.metadata, annotations } }],
   );
-  expect(out + err).toContain("image-pull is silenced only on a pod: annotate the Job or its owner");
+  expect(out + err).toContain("image-pull is silenced on the pod only: annotate the Job or its owner");
 });
 
 it("splits flags at no-break spaces", async () => {

@@ -451,7 +451,7 @@ describe("stalewatch wait", () => {
   });
 
   it.each([
-    ["-n other", manifest, "wait reads one namespace, but got other and shop"],
+    ["-n other", manifest, "wait supports only one namespace, but got other and shop"],
     ["", manifest.replace("name: a", "generateName: a-"), "for generateName, use kubectl create"],
     ["", "configmap/x created", "no Job in standard input"],
     ["", "PASSWORD=hunter2", "error: line 1 of standard input does not name a Job"],
@@ -492,7 +492,7 @@ describe("stalewatch wait", () => {
     async (jobs) => {
       const { code, err } = await run(`-f ${mixedManifest(jobs)} --timeout 0`);
       expect(code).toBe(2);
-      expect(err).toContain("shop and default, because the manifest of the Job c names none");
+      expect(err).toContain("shop and default, because the manifest for Job c does not specify one");
     },
   );
 
@@ -559,7 +559,7 @@ describe("stalewatch wait", () => {
     ["cronjob/a", "is not the name of a Job"],
     ["job/Migrate", "is not the name of a Job"],
     ["a -l b=c", "--selector cannot be used with a name"],
-    ["a -n x,y", "wait reads one namespace"],
+    ["a -n x,y", "wait supports only one namespace"],
     ["a --timeout soon", "invalid --timeout"],
   ])("rejects %j", async (line, message) => {
     expect(await run(line)).toEqual({ code: 2, out: "", err: expect.stringContaining(message) as string });

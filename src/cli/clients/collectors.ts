@@ -22,7 +22,7 @@ export async function examineCollectors(address: string, signal?: AbortSignal): 
     .map(({ name, failedScrapes, problem }) => ({
       check: "collectors",
       ok: false,
-      message: `the collector ${name} of the sidecar has failed in the last ${failedScrapes} scrapes: ${problem}`,
+      message: `the sidecar's ${name} collector failed in the last ${failedScrapes} scrapes: ${problem}`,
       remedy: "restart the sidecar, and report this line",
     }));
 }

@@ -25,10 +25,13 @@ export function loginOf(address: string, settings: PrometheusSettings): Login {
     "the user in --prometheus": hasUser,
     "--prometheus-header Authorization": prometheusHeaders.some(([name]) => name === "authorization"),
   }).flatMap(([way, isSet]) => (isSet ? way : []));
-  if (ways.length > 1) throw new UsageError(`cannot combine ${ways.join(" and ")}`, "keep one of them");
+  if (ways.length > 1) throw new UsageError(`cannot combine ${ways.join(" and ")}`, "use only one of them");
   const username = hasUser ? unescape(url.username) : prometheusUsername;
   if (prometheusPasswordFile !== undefined && (username === undefined || url.password !== "")) {
-    throw new UsageError("--prometheus-password-file needs a user without a password", "set --prometheus-username");
+    throw new UsageError(
+      "--prometheus-password-file requires a username, and no password in the URL",
+      "set --prometheus-username",
+    );
   }
   if ((settings.prometheusCertFile === undefined) !== (settings.prometheusKeyFile === undefined)) {
     throw new UsageError("incomplete client certificate", "set both --prometheus-cert-file and --prometheus-key-file");

@@ -61,7 +61,7 @@ function problemOf(error: unknown): string {
 function networkRemedy(error: unknown, { protocol }: URL): string {
   if (error instanceof TransportFailure) return "check HTTPS_PROXY, HTTP_PROXY and NO_PROXY";
   const kind = networkErrorsOf(error)[0]?.kind;
-  if (kind === "untrusted") return "set --prometheus-ca-file to the CA of the server";
+  if (kind === "untrusted") return "set --prometheus-ca-file to the server's CA certificate";
   if (kind === "not_tls") return "start --prometheus with http://";
   if (kind === "client_certificate" || kind === "key_mismatch") return `check ${SET_CERTIFICATE}`;
   if (kind !== "lost") return "check --prometheus";
@@ -75,22 +75,21 @@ function resultOf(answer: Answer, quote: (text: string) => string): readonly Pro
   const { url, status, text, isTooLarge } = answer;
   const failure = (what: string, remedy: string): Error =>
     new StalewatchError("PROMETHEUS_RESPONSE", `${url.origin} ${what}`, remedy);
-  if (isTooLarge)
-    throw failure(`answers with more than ${MAX_RESPONSE_BYTES >> 20} MiB`, "narrow --prometheus-selector");
+  if (isTooLarge) throw failure(`returned more than ${MAX_RESPONSE_BYTES >> 20} MiB`, "narrow --prometheus-selector");
   const parsed = parseJson(text);
   const body = isRecord(parsed) ? parsed : {};
   const { data, error, errorType } = body;
   if (isRecord(data) && Array.isArray(data["result"])) {
     const gaps = gapsOf(body);
     if (gaps.length === 0) return data["result"].filter(isRecord).map(seriesOf);
-    const remedy = "repair what is missing, or set --prometheus to the server that scrapes the controller";
-    throw failure(`gives only a partial answer (${quote(gaps.join("; "))})`, remedy);
+    const remedy = "restore the missing data, or set --prometheus to the server that scrapes the controller";
+    throw failure(`returned only a partial result (${quote(gaps.join("; "))})`, remedy);
   }
   const remedy = accessRemedy(answer);
   if (remedy !== undefined) throw failure(`denies access (status ${status})`, remedy);
   if (typeof error === "string") {
     throw failure(
-      `rejects a query: ${quote(error)}`,
+      `rejected a query: ${quote(error)}`,
       errorType === "bad_data"
         ? `check --prometheus-selector, such as 'job="orders"'`
         : "check its load; with tune, try a shorter --history",
@@ -117,14 +116,14 @@ function accessRemedy({ url, status, headers, text }: Answer): string | undefine
   if (status < 400) return undefined;
   if (/no org id|no tenant id/i.test(text)) return "set --prometheus-header X-Scope-OrgID=TENANT";
   if (/No required SSL certificate|SSL certificate error/.test(text)) return `check ${SET_CERTIFICATE}`;
-  if (status === 407) return "check the user and the password in HTTP_PROXY";
+  if (status === 407) return "check the username and password in HTTP_PROXY";
   if (status !== 401 && status !== 403) return undefined;
   if (/^basic\b/i.test(String(headers["www-authenticate"])))
     return "check --prometheus-username and --prometheus-password-file";
   if (headers["x-amzn-errortype"] !== undefined || url.hostname.endsWith(".amazonaws.com")) {
     return "set --prometheus to a proxy that signs requests with SigV4 (docs/sync-period.md)";
   }
-  return "set --prometheus-token-file to a token that may query it, or use --prometheus-username or --prometheus-header";
+  return "set --prometheus-token-file to a token that is allowed to query it, or use --prometheus-username or --prometheus-header";
 }
 
 function labelsOf(labels: unknown): PromSeries["labels"] {

@@ -32,8 +32,8 @@ export async function querySidecar<T>(
     throw invalidResponse(url, `no ${list} in the response`);
   } catch (error) {
     if (error instanceof StalewatchError || signal?.aborted) throw error;
-    const why = timeout.aborted ? `no answer within ${requestTimeoutMs / 1_000}s` : messageOf(error);
-    const remedy = "check the address (--status-bind-address of the sidecar)";
+    const why = timeout.aborted ? `no response within ${requestTimeoutMs / 1_000}s` : messageOf(error);
+    const remedy = "check the address (the sidecar's --status-bind-address)";
     throw new StalewatchError("SIDECAR_UNREACHABLE", `cannot query ${url.origin}: ${why}`, remedy);
   }
 }

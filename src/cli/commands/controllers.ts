@@ -49,7 +49,7 @@ export const command: Command<ControllersSettings> = {
     ...watchFlags,
     exitCode: toggle(
       "--exit-code",
-      "exit with 10 if the status of a controller is warning or critical. Otherwise exit with 1 if the result " +
+      "exit with 10 if a controller's status is warning or critical. Otherwise exit with 1 if the result " +
         "is incomplete, for example because a resource type could not be read",
     ),
     ...logsFlags,
@@ -79,7 +79,7 @@ export const command: Command<ControllersSettings> = {
     const name = argument === undefined ? undefined : controllerNameOf(argument);
     const { profiles, thresholds, cronTimeZone, selector } = settings;
     if (selector !== undefined && settings.sidecar !== undefined) {
-      throw new UsageError("--selector cannot be used with --sidecar", "a sidecar does not keep these labels");
+      throw new UsageError("--selector cannot be used with --sidecar", "the sidecar does not store these labels");
     }
     if (selector !== undefined)
       note(terminal, "--selector leaves out the Job and CronJob controllers: use stalewatch jobs");

@@ -65,7 +65,7 @@ function explain(typed: string): Explanation {
   if (alert !== undefined) return explainAlert(alert);
   if (isTyped(TEST_ALERT.name)) return explainTestAlert();
   const names = [...new Set([...allChecks.flatMap((other) => [other.id, ...reasonsOf(other)]), ...alerts])];
-  throw unknownName("unknown check, reason or alert", typed, names, "run stalewatch explain to list all");
+  throw unknownName("unknown check, reason or alert", typed, names, "run stalewatch explain to list them all");
 }
 
 function reasonsOf({ reasons, kubectlReasons = [] }: CheckInfo): readonly string[] {

@@ -201,7 +201,7 @@ async function askSidecarOnce(settings: Request, { terminal, signal }: Context):
   const { selector: applied, ...selected } = answer;
   if (applied !== undefined) return selected;
   if (answer.namespaces?.every((name) => namespaces.includes(name)) !== true) {
-    note(terminal, "the sidecar counts the Jobs of all its namespaces: upgrade it, or omit --sidecar");
+    note(terminal, "the sidecar counts Jobs across all of its namespaces: upgrade it, or omit --sidecar");
   }
   const findings = answer.findings.filter(({ object }) => namespaces.includes(object.namespace));
   const youngProblems = (answer.youngProblems ?? []).filter(({ object }) => namespaces.includes(object.namespace));

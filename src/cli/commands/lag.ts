@@ -65,7 +65,7 @@ export const command: Command<LagSettings> = {
     ...outputFlags,
     exitCode: toggle(
       "--exit-code",
-      "exit with 10 if a cache is lagging or stalled, or if a cache of a target has never synced. Otherwise " +
+      "exit with 10 if a cache is lagging or stalled, or if a target's cache has never synced. Otherwise " +
         "exit with 1 if the state of a target's cache is unknown, if a target cannot be measured, or if the API " +
         "server could not be read. A target is a process that --target or --prometheus selects",
     ),
@@ -107,7 +107,7 @@ async function askSidecar(settings: SidecarSettings, { terminal, signal }: Conte
     // A controller that is built with the library has caches, but no targets.
     if (error instanceof NotServedError)
       return { answer, targets: [], isManager: answer.caches.every(({ target }) => target === "self") };
-    warn(terminal, `cannot list the targets of the sidecar: ${messageOf(error)}`);
+    warn(terminal, `cannot list the sidecar's targets: ${messageOf(error)}`);
     return { answer, targets: undefined };
   }
 }
@@ -127,7 +127,8 @@ function describeTarget(
   else if (lacksVersions(target)) warn(terminal, `target ${name} has no lag in seconds: ${WHO_EXPORTS_VERSIONS}`);
   else if (leader === false && !leaderOf(target, targets))
     warn(terminal, `target ${name} is a standby, and its leader is not measured: add a target for each replica`);
-  else if (caches === 0) note(terminal, `target ${name} is a standby, which may start its caches only as the leader`);
+  else if (caches === 0)
+    note(terminal, `target ${name} is a standby, and may not start its caches until it becomes the leader`);
   else if (message) warn(terminal, `target ${name}: ${[message, remedy].filter(Boolean).join(": ")}`);
 }
 
@@ -198,7 +199,7 @@ async function measure(settings: MonitorSettings, { terminal, signal }: Context)
       warn(terminal, `cannot cache ${type}: ${problem}`);
     const caches = sources.caches();
     if (!outage && watchedMs < CONFIRMED_AFTER_MS && caches.some(awaitsBound)) {
-      warn(terminal, "some caches have no upper bound on their lag yet: if they are idle, --for 90s finds one");
+      warn(terminal, "some caches have no upper bound on their lag yet: if they are idle, use --for 90s to get one");
     }
     const answer = {
       at: new Date(env.clock.now()).toISOString(),

@@ -42,7 +42,7 @@ export const command: Command<ReplaySettings> = {
       const [problem] = dump.unread.list();
       if (problem) throw new StalewatchError("BAD_RECORDING", problem.message);
       const message = `${dumpName(path)} contains no recording`;
-      throw new StalewatchError("BAD_RECORDING", message, "use stalewatch jobs -f for files with objects");
+      throw new StalewatchError("BAD_RECORDING", message, "use stalewatch jobs -f to read a dump");
     }
     const { name, failure, startedAt } = recording;
     const answer = withUnread(recording.answer, dump.unread.list());

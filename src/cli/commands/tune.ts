@@ -121,7 +121,7 @@ function sharedInputs(settings: TuneSettings): Inputs {
   if (own)
     throw new UsageError(
       "missing controller",
-      `name the one that --${nameOf(own[1])} describes, or omit the flag to rank all`,
+      `name the controller that --${nameOf(own[1])} applies to, or omit the flag to rank all controllers`,
     );
   return given;
 }
@@ -211,7 +211,7 @@ const MAX_NAMES = 20;
 
 function unknownController(typed: string | undefined, all: readonly string[]): UsageError {
   const names = all.map(oneLine);
-  const choice = `use one of ${names.slice(0, MAX_NAMES).join(", ")}${names.length > MAX_NAMES ? "; --explain lists all" : ""}`;
+  const choice = `use one of ${names.slice(0, MAX_NAMES).join(", ")}${names.length > MAX_NAMES ? "; --explain lists them all" : ""}`;
   return typed === undefined
     ? new UsageError("missing controller", choice)
     : unknownName("unknown controller", typed, names, choice);

@@ -78,7 +78,7 @@ const flags: Flags<WaitSettings> = {
 
 function parseCondition(value: string): string {
   if (/^condition=complete(?:=true)?$/i.test(value)) return value;
-  throw new Error("use condition=complete, which also ends at a failure, or use kubectl wait");
+  throw new Error("use condition=complete, which also stops waiting when a Job fails, or use kubectl wait");
 }
 
 export const command: Command<WaitSettings> = {
@@ -100,7 +100,7 @@ export const command: Command<WaitSettings> = {
   async run(settings, context) {
     const { allArguments, afterDashes = [], terminal } = context;
     const commandLine = startsWithJob(afterDashes) ? [] : afterDashes;
-    if (commandLine[0] === "") throw new UsageError("the command after -- is empty", "name a program");
+    if (commandLine[0] === "") throw new UsageError("the command after -- is empty", "add the command to run");
     const words = allArguments.slice(0, allArguments.length - commandLine.length);
     const selection = await selectionOf(words, settings, { terminal, hasCommand: commandLine.length > 0 });
     return commandLine.length > 0
@@ -150,7 +150,7 @@ async function runAround(
     runForJobs({ ...scoped, names: [...new Set([...scoped.names, ...commandLine])] }, settings, context);
   const wait: RunWait = async (request, waitContext) => {
     if (mayBeOneJob && (await findJob(first, request, waitContext))) {
-      note(terminal, `waiting for the Job ${first}: to run a program with that name, give its path`);
+      note(terminal, `waiting for the Job ${first}: to run a program with that name, use its path`);
       return await asJobs();
     }
     try {
@@ -179,7 +179,7 @@ function abortOnSignals(controller: AbortController): void {
 }
 
 function interrupted({ reason }: AbortSignal, context: Context): number {
-  note(context.terminal, "interrupted: this does not stop any Job");
+  note(context.terminal, "interrupted: no Job was stopped");
   return endBy(signalBehind(reason) ?? "SIGINT", context);
 }
 

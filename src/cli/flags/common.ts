@@ -47,7 +47,7 @@ export const cronFlags: Flags<CronSettings> = {
     "--cron-time-zone ZONE",
     "time zone of kube-controller-manager, which applies to CronJobs without spec.timeZone",
     { parse: parseTimeZone },
-    { group: "Checks", defaultHelp: "a guess for each CronJob, from the times of its runs" },
+    { group: "Checks", defaultHelp: "a guess for each CronJob, based on when it has run" },
   ),
 };
 

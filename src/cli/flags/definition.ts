@@ -120,7 +120,7 @@ export function toggle(usage: string, help: string, options: FlagOptions<boolean
 export const boolean: ValueType<boolean> = { parse: (value) => oneOf("true", "false").parse(value) === "true" };
 
 export const text: ValueType<string> = {
-  parse: (value) => (value === "" ? fail("use a value that is not empty") : value),
+  parse: (value) => (value === "" ? fail("use a non-empty value") : value),
 };
 
 /** Milliseconds. */
@@ -178,7 +178,7 @@ export function oneOf<const V extends readonly string[]>(...values: V): ValueTyp
 export const time: ValueType<number> = {
   parse(value) {
     const parsed = parseTime(value);
-    if (parsed === "impossible") return fail("use a date and a time that exist");
+    if (parsed === "impossible") return fail("use a valid date and time");
     return parsed && !parsed.lacks ? parsed.ms : fail("use a time with a time zone, such as 2026-01-02T03:04:05Z");
   },
   format: (ms) => new Date(ms).toISOString(),

@@ -15,7 +15,7 @@ export const fileFlags: Flags<FileSettings> = {
     text,
     { split: splitPaths },
   ),
-  at: flag("--at TIME", "evaluate the files of --filename as of this time, such as 2026-01-02T03:04:05Z", time, {
+  at: flag("--at TIME", "evaluate the --filename files as of this time, such as 2026-01-02T03:04:05Z", time, {
     defaultHelp: "the time at which the objects were saved",
   }),
 };

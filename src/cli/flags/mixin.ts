@@ -33,7 +33,7 @@ const selector: ValueType<string> = {
 };
 
 function parseLabelName(name: string): string {
-  if (name.startsWith("__")) throw new Error("use a label name without __ at its start, which Prometheus reserves");
+  if (name.startsWith("__")) throw new Error("use a label name that does not start with __, which Prometheus reserves");
   if (/^[a-z_]\w*$/i.test(name)) return name;
   throw new Error("use a label name with letters, digits and underscores");
 }
@@ -41,7 +41,7 @@ function parseLabelName(name: string): string {
 /** A label that queries group by. */
 const labelName: ValueType<string> = {
   parse(name) {
-    if (/^(?:inf|nan|without)$/i.test(name)) throw new Error("use a label name that is not a keyword of PromQL");
+    if (/^(?:inf|nan|without)$/i.test(name)) throw new Error("use a label name that is not a PromQL keyword");
     return parseLabelName(name);
   },
 };
@@ -50,7 +50,7 @@ const labelName: ValueType<string> = {
 const address: ValueType<string> = {
   parse(value) {
     if (/^https?:\/\/[^\s@?#{}\p{Cs}]+$/u.test(value) && URL.canParse(value)) return value.replace(/\/+$/, "");
-    throw new Error("use an http or https address without a user or a query");
+    throw new Error("use an http or https address without a username or a query string");
   },
 };
 
@@ -82,14 +82,14 @@ function perAlert<T>(
         "unknown alert",
         name,
         names,
-        "run stalewatch explain to list all; for a check, use --thresholds of the sidecar",
+        "run stalewatch explain to list them all; for a check, use the sidecar's --thresholds",
       );
     },
   };
 }
 
 function parseThreshold(value: string, { name, threshold }: AlertRule, context?: ParseContext): number {
-  if (!threshold) throw new Error(`${name} has no threshold; use --for, or --thresholds of the sidecar`);
+  if (!threshold) throw new Error(`${name} has no threshold; use --for, or the sidecar's --thresholds`);
   if (threshold.unit === "seconds") return duration.parse(value) / 1_000;
   return number(0, threshold.unit === "share" ? 1 : 1_000_000).parse(value, context);
 }

@@ -8,8 +8,8 @@ import type { Entry } from "./yaml.ts";
 const NAMES = [
   ["group", /^[-.a-z\d]*$/, "the part of apiVersion before the slash, such as example.com"],
   ["version", /^[a-z][-a-z\d]*$/, "the part of apiVersion after the slash, such as v1"],
-  ["kind", /^[A-Z][-A-Za-z\d]*$/, "the spelling in the objects, such as Run"],
-  ["resource", /^[a-z][-a-z\d]*$/, "one plural in lower case, without the group, such as runs"],
+  ["kind", /^[A-Z][-A-Za-z\d]*$/, "the kind as it is spelled in the objects, such as Run"],
+  ["resource", /^[a-z][-a-z\d]*$/, "a single lowercase plural name, without the API group, such as runs"],
 ] as const;
 
 /** Warns about each name that differs from those of resource types. With `hasPatterns`, the group may be a pattern, and the resource may be `*`. */
@@ -51,7 +51,7 @@ export function warnAboutNamespaces(
   { where, warn }: Pick<ParseContext, "where" | "warn">,
 ): void {
   for (const name of names.filter((each) => !/^[a-z\d](?:[-a-z\d]{0,61}[a-z\d])?$/.test(each))) {
-    warn(`${where}: no namespace can have the name "${name}": use whole names in lower case, such as shop,batch`);
+    warn(`${where}: "${name}" is not a valid namespace name: use full, lowercase names, such as shop,batch`);
   }
 }
 

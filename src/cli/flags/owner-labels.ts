@@ -17,11 +17,11 @@ function parseKeys(given: readonly string[]): readonly string[] {
   const keys = [...new Set(given)];
   if (keys.length > MAX_LABELS) throw new Error(`use at most ${MAX_LABELS} labels`);
   for (const key of keys) {
-    if (!KEY.test(key)) throw new Error("use the keys of Kubernetes labels, such as team,app.kubernetes.io/name");
+    if (!KEY.test(key)) throw new Error("use Kubernetes label keys, such as team,app.kubernetes.io/name");
     const name = ownerLabelName(key);
     const remedy = "use another key, such as one with a prefix like example.com/";
     if (TAKEN.test(name)) throw new Error(`alerts already have the label ${name}; ${remedy}`);
-    if (/^(?:inf|nan|without)$/i.test(name)) throw new Error(`${name} is a keyword of PromQL; ${remedy}`);
+    if (/^(?:inf|nan|without)$/i.test(name)) throw new Error(`${name} is a PromQL keyword; ${remedy}`);
     const first = keys.find((other) => ownerLabelName(other) === name);
     if (first !== key) throw new Error(`${first} and ${key} both become the label ${name}; use one of them`);
   }
@@ -49,6 +49,7 @@ export function refuseLabelCollisions(settings: RuleSettings): void {
   ]);
   for (const name of ownerLabels.map(ownerLabelName)) {
     const other = flagOf.get(name);
-    if (other) throw new UsageError(`--owner-labels and ${other} both use the label ${name}`, "remove it from one");
+    if (other)
+      throw new UsageError(`--owner-labels and ${other} both use the label ${name}`, "remove it from one of them");
   }
 }

@@ -59,7 +59,7 @@ function readRules(path: string, { flag, warn }: ParseContext): readonly OwnerRu
     if (entry.get("group") === undefined)
       warn(`${entry.where} matches no custom resource: add its group, such as example.com`);
     if (!["true", "false"].includes(entry.text("namespaced") ?? "true")) {
-      warn(`${entry.where}: namespaced counts as true: use true or false`);
+      warn(`${entry.where}: namespaced is treated as true: use true or false`);
     }
     const rules = rulesOf(entry);
     warnAboutFields(entry, warn, { phase: parsePath, activeJob: parsePath, finalizers: checkPattern });

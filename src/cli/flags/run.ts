@@ -171,8 +171,8 @@ export const runFlags: Flags<RunSettings> = {
   terminationMessages: terminationMessagesFlag,
   keepLogs: toggle(
     "--keep-logs",
-    "keep the last log lines of failed containers in memory. Everyone who may open the status page can read " +
-      "these lines. Needs the permission to get pods/log",
+    "keep the last log lines of failed containers in memory. Anyone who can open the status page can read " +
+      "these lines. Requires permission to get pods/log",
   ),
   alertLogLine: toggle(
     "--alert-log-line",
@@ -182,7 +182,7 @@ export const runFlags: Flags<RunSettings> = {
   controllerLogs: toggle(
     "--controller-logs",
     "read the logs of the controllers' pods, and show the line that explains why a controller has a problem. " +
-      "Everyone who may open the status page can read that line. Needs the permission to get pods/log",
+      "Anyone who can open the status page can read that line. Requires permission to get pods/log",
   ),
   controllerLogsNamespaces: namespacesFlag(
     "with --controller-logs, read logs only in these namespaces",
@@ -196,7 +196,7 @@ export const runFlags: Flags<RunSettings> = {
   }),
   metricsSecure: toggle(
     "--metrics-secure",
-    "serve /metrics with HTTPS, and require the token of a user who may get the nonResourceURL /metrics. " +
+    "serve /metrics with HTTPS, and require a token for a user who is allowed to get the nonResourceURL /metrics. " +
       "--metrics-secure=false serves plain HTTP to everyone",
     { group: "Endpoints", defaultHelp: "false on loopback addresses, otherwise true" },
   ),
@@ -214,8 +214,8 @@ export const runFlags: Flags<RunSettings> = {
   ),
   statusBindAddress: flag(
     "--status-bind-address ADDRESS",
-    "address for the status page and /api/v1; 0 disables them. On an address other than loopback, they always " +
-      "require HTTPS and the token of a user who may get the nonResourceURL /metrics",
+    "address for the status page and /api/v1; 0 disables them. On a non-loopback address, they always " +
+      "require HTTPS and a token for a user who is allowed to get the nonResourceURL /metrics",
     text,
     { group: "Endpoints", default: "127.0.0.1:8083" },
   ),

@@ -39,7 +39,7 @@ interface Conflicting {
 /** Throws a `UsageError` for a setting that `--watch` would have to ignore. */
 export function checkWatch({ files, at, sidecar, exitCode, logs }: Conflicting): void {
   if (files.length > 0) throw conflict("--filename", "stalewatch replay shows the changes in a recording");
-  if (sidecar !== undefined) throw conflict("--sidecar", "watch the cluster, or open the status page of the sidecar");
+  if (sidecar !== undefined) throw conflict("--sidecar", "watch the cluster, or open the sidecar's status page");
   if (exitCode) throw conflict("--exit-code", "it runs until you interrupt it");
   if (logs) throw conflict("--logs", "use stalewatch jobs NAME --logs");
   if (at !== undefined) throw new UsageError("--at requires --filename");

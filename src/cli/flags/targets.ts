@@ -47,8 +47,8 @@ export const targetFlags: Flags<TargetSettings> = inGroup("Targets", {
     "--target NAME=URL",
     "also measure the caches of another process, called a target, by scraping its metrics, as in " +
       "orders=http://127.0.0.1:8080. Instead of a URL, you can give a path on the API server, " +
-      "service/NAMESPACE/SERVICE:PORT or pods/NAMESPACE/LABEL=VALUE:PORT. Write NAME:all=URL if no cache of the " +
-      "process is limited by a namespace or a selector (docs/targets.md)",
+      "service/NAMESPACE/SERVICE:PORT or pods/NAMESPACE/LABEL=VALUE:PORT. Write NAME:all=URL if none of the " +
+      "process's caches is limited by a namespace or a selector (docs/targets.md)",
     {
       parse: parseTarget,
       format: ({ name }) => name,
@@ -58,8 +58,8 @@ export const targetFlags: Flags<TargetSettings> = inGroup("Targets", {
     default: defaults.targetIntervalMs,
   }),
   targetTokenFile: flag("--target-token-file FILE", "file with a bearer token for every --target", text),
-  targetCaFile: flag("--target-ca-file FILE", "CA certificates to verify every --target", text, {
-    defaultHelp: "the CAs of Node.js",
+  targetCaFile: flag("--target-ca-file FILE", "CA certificates for verifying every --target", text, {
+    defaultHelp: "the CAs that Node.js trusts",
   }),
   targetCertFile: flag("--target-cert-file FILE", "client certificate for every --target", text),
   targetKeyFile: flag("--target-key-file FILE", "key for --target-cert-file", text),
@@ -184,7 +184,7 @@ function checked(spec: TargetSpec): TargetSpec {
   if (tokenFile === undefined) return spec;
   // Any pod can have a label. Only its certificate proves that it is the controller.
   if (typeof host === "object" && (url.protocol === "http:" || insecureSkipTlsVerify)) {
-    invalid(name, "a token is sent only to verified pods: use https: with --target-ca-file, or a client certificate");
+    invalid(name, "tokens are only sent to verified pods: use https: with --target-ca-file, or a client certificate");
   }
   requireTls(name, url, "token");
   return spec;

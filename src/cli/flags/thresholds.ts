@@ -53,7 +53,7 @@ function ruleOf(entry: Entry, onDeprecated: OnDeprecated): ThresholdRule {
     const age = entry.parse(key, parseAge);
     return age === undefined ? [] : [[property, age]];
   });
-  if (ages.length === 0) throw new UsageError(`${entry.where} sets no age`, "add one, such as warning: 5m");
+  if (ages.length === 0) throw new UsageError(`${entry.where} does not set an age`, "add one, such as warning: 5m");
   return {
     check: checkOf(entry, onDeprecated),
     ...omitUndefined({ name: entry.parse("name", parseName), labels }),
@@ -77,7 +77,7 @@ function checkOf(entry: Entry, onDeprecated: OnDeprecated): string {
 
 function parseName(text: string): string {
   if (/^[^\s/,*]+$/.test(text)) return text;
-  throw new Error("use one name without its kind or namespace, such as nightly-export");
+  throw new Error("use a single name, without a kind or namespace, such as nightly-export");
 }
 
 function parseAge(text: string): number {

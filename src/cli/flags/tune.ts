@@ -62,14 +62,10 @@ export const inputFlags: Flags<Partial<Values>> = {
       "distributes them over the period, as Stalewatch's TypeScript library does",
     oneOf("batch", "spread"),
   ),
-  priorityQueue: toggle(
-    "--priority-queue",
-    "the controller's work queue puts changed objects before the objects of a resync",
-    {
-      only: "flag",
-      defaultHelp: "true, as in controller-runtime 0.23 and later",
-    },
-  ),
+  priorityQueue: toggle("--priority-queue", "the controller's work queue puts changed objects ahead of resynced ones", {
+    only: "flag",
+    defaultHelp: "true, as in controller-runtime 0.23 and later",
+  }),
   callsPerReconcile: input("--calls NUMBER", "API calls per reconcile", amount(0, 1e6)),
   callBudgetPerSecond: input(
     "--call-budget RATE",

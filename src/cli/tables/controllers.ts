@@ -205,7 +205,7 @@ function coverageOf({ controllers, checked, unchecked = [], unread }: ShownAnswe
   const types = new Set(controllers.flatMap(({ resources }) => resources));
   for (const { what } of unread) types.delete(what);
   const { summary, brief, lists } = typeCoverage({ checked: [...types].toSorted(), unchecked });
-  return { summary: `${summary}: upgrade the sidecar to check those without a profile`, brief, lists };
+  return { summary: `${summary}: upgrade the sidecar to check controllers without a profile`, brief, lists };
 }
 
 function renderTypes({ title, meaning, entries }: TypeCoverage["lists"][number]): string {

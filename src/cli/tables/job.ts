@@ -91,7 +91,7 @@ function neededExcerpt(log: Finding["log"]): readonly string[] {
 }
 
 const LOST_LEADER =
-  'Index 0 has succeeded. If the other indexes only work for it, they wait forever. Only then, give the next Job a successPolicy with succeededIndexes "0": it stops them, finished or not.';
+  'Index 0 has succeeded. If the other indexes are just its workers, they will wait forever. In that case only, give the next Job a successPolicy with succeededIndexes "0", which stops them whether or not they have finished.';
 
 /** A status cannot show whether a running container makes progress. */
 export function stillRuns({ name, namespace, log, noLog, timeline, hasLostLeader }: JobView, at: string): string {
@@ -106,7 +106,7 @@ function verdictOf(job: JobView | undefined, mayLackFindings: boolean, at: strin
   if (job?.state === "unknown" || mayLackFindings) return "Cannot determine whether the Job has a problem.";
   if (!job) return "No problem found.";
   if (job.state === "failed")
-    return "The Job has failed, but has no finding, because only the last finished run of its owner gets one.";
+    return "The Job has failed, but has no finding, because only its owner's last finished run is reported.";
   if (job.failures !== undefined || job.pods?.failed)
     return "It has no finding now, but pods or containers failed earlier.";
   if (job.state === "running" && job.log?.isUnfinished) return stillRuns(job, at);

@@ -86,7 +86,7 @@ export function renderOwned(
     [
       renderRuns(jobs, Date.parse(answer.at)),
       ...(details.length > 0 ? details : [`${verdict}\n`]),
-      ...(omitted > 0 ? [`And ${pluralize(omitted, "more finding")}: --no-headers lists all.\n`] : []),
+      ...(omitted > 0 ? [`And ${pluralize(omitted, "more finding")}: --no-headers lists them all.\n`] : []),
     ].join("\n") + jobs.map(renderOwnLog).join("")
   );
 }
@@ -105,7 +105,7 @@ function renderCause(findings: readonly Finding[], terminal: Pick<Terminal, "col
   if (others.length === 0) return renderFinding(first, terminal);
   const names = others.slice(0, MAX_NAMES).map(({ object }) => object.name);
   const rest = others.length > names.length ? ` and ${others.length - names.length} more` : "";
-  const same = `The same for ${pluralize(others.length, `other ${first.object.kind}`)}: ${names.join(", ")}${rest}`;
+  const same = `The same applies to ${pluralize(others.length, `other ${first.object.kind}`)}: ${names.join(", ")}${rest}`;
   return `${renderFinding(first, terminal)}\n${oneLine(same)}\n`;
 }
 

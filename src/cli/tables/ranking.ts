@@ -83,10 +83,11 @@ function describeRest(rest: readonly RankedController[], leftOut: number): strin
   const sentences = [
     least &&
       `${pluralize(rest.length, "controller")} ${rest.length === 1 ? "keeps" : "keep"} up, with a headroom of ${rest.length > 1 && least.headroom < 1 ? "at least " : ""}${headroomOf(least).replace("≥", "")}.`,
-    waiting > 0 && `The sync period is a separate question, and can't be rated yet for ${waiting}.`,
-    estimated > 0 && `For ${estimated}, the period is fine by an estimate: no resync has been measured.`,
+    waiting > 0 && `The sync period is a separate question, and can't be evaluated yet for ${waiting} of them.`,
+    estimated > 0 &&
+      `For ${estimated} of them, the period looks fine, but that is an estimate: no resync has been measured.`,
     leftOut > 0 &&
-      `${pluralize(leftOut, "queue")} of Kubernetes' libraries or of Stalewatch ${leftOut === 1 ? "is" : "are"} left out.`,
+      `${pluralize(leftOut, "queue")} internal to Kubernetes libraries or Stalewatch ${leftOut === 1 ? "is" : "are"} left out.`,
   ].filter(Boolean);
   return sentences.length > 0 ? wrapped(sentences.join(" ")) : "";
 }
@@ -122,8 +123,8 @@ function largestOf({
 const REMEDIES: Readonly<Partial<Record<Limit, string>>> = {
   errors: "fix the errors",
   "api-server": "check the API server",
-  cpu: "more CPU, or less work",
-  external: "less work: more workers have not helped",
+  cpu: "add CPU, or reduce the work",
+  external: "reduce the work: more workers have not helped",
   cache: "find the stale cache: stalewatch lag",
   "own-writes": "skip unchanged writes",
   events: "filter that watch",
@@ -143,10 +144,11 @@ function adviceOf(answer: RankedController): string {
   if (load.endedSecondsAgo !== null) return `not scraped for ${roundedDuration(load.endedSecondsAgo)}`;
   const remedy = remedyOf(answer);
   if (remedy) return remedy;
-  if (load.hangingWorkers > 0) return `${pluralize(load.hangingWorkers, "hanging worker")}: set a timeout`;
+  if (load.hangingWorkers > 0) return `${pluralize(load.hangingWorkers, "stuck worker")}: set a timeout`;
   if (answer.askAgainSeconds !== null && answer.remedy === null)
     return `ask again in ${roundedDuration(answer.askAgainSeconds)}`;
-  if (load.isBacklogged && load.busyWorkers < 0.5 * (load.workers ?? 1)) return "keys wait: check for hanging workers";
+  if (load.isBacklogged && load.busyWorkers < 0.5 * (load.workers ?? 1))
+    return "keys are waiting: check for stuck workers";
   const step = answer.decision === "not-enough-data" ? nextStep(answer, load) : settingOf(answer, load);
   return answer.isEstimate ? `${step} (estimate)` : step;
 }
@@ -165,7 +167,7 @@ function settingOf(answer: RankedController, { parts }: Load): string {
   if (recommendedSeconds === null || !periods) {
     const limited = answer.periodDecidedBy === undefined ? "" : `; ${answer.periodDecidedBy} decides the period`;
     if (workers !== before) return `workers: ${before} -> ${workers}${alternativeOf(answer)}${limited}`;
-    return answer.limit === "workers" ? "less work: no more workers can be set" : "raise the rate limit";
+    return answer.limit === "workers" ? "reduce the work: workers are at their maximum" : "raise the rate limit";
   }
   if (today === null) return `any period from ${roundedDuration(periods.fromSeconds)}`;
   const decider = answer.periodDecidedBy === undefined ? "" : `, for ${answer.periodDecidedBy}`;

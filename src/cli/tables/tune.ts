@@ -26,7 +26,7 @@ export function renderRecommendation(answer: Recommendation, showsDetails = fals
     // Any of these would make more workers useless.
     (showsDetails || answer.limit === "workers") && bulleted("Not ruled out", answer.notRuledOut),
     bulleted("Note", answer.notes),
-    lacksRemedy ? bulleted("To find the fix, this is missing", answer.missing) : wrapped(describePeriod(answer)),
+    lacksRemedy ? bulleted("To find a fix, tune still needs", answer.missing) : wrapped(describePeriod(answer)),
     showsDetails ? renderDetails(answer) : wrapped("Add --details to see the reasoning and the inputs."),
   ]
     .filter(Boolean)
@@ -39,18 +39,18 @@ function describePeriod(answer: Recommendation): string {
   const periods = shownPeriods(answer);
   if (!periods || recommendedSeconds === null) {
     if (answer.intervals.some(({ cause }) => cause === "resyncs") && answer.decision === "lengthen-interval")
-      return "That period is the shortest that helps. The best one can be rated once the controller keeps up.";
-    if (limit !== null) return "The sync period can be rated once this is fixed.";
+      return "That is the shortest period that helps. The best period can be determined once the controller keeps up.";
+    if (limit !== null) return "The sync period can be evaluated once this is fixed.";
     const when =
       waitSeconds === null
-        ? "can't be rated from these metrics yet"
-        : `can be rated in ${roundedDuration(waitSeconds)}`;
+        ? "can't be evaluated from these metrics yet"
+        : `can be evaluated in ${roundedDuration(waitSeconds)}`;
     return `Whether the sync period is right is a separate question. It ${when}.`;
   }
-  const range = `${answer.isEstimate ? "By an estimate, any" : "Any"} period from ${periods.range} would do.`;
-  if (today === null) return `Today's sync period isn't known. ${range}`;
+  const range = `${answer.isEstimate ? "Based on an estimate, any" : "Any"} period from ${periods.range} would do.`;
+  if (today === null) return `The current sync period isn't known. ${range}`;
   if (answer.decision === "keep") return `The sync period of ${exactDuration(today)} is fine. ${range}`;
-  const why = recommendedSeconds > today && today > 0 ? "cost more than they need to" : "are too rare";
+  const why = recommendedSeconds > today && today > 0 ? "cost more than they need to" : "are too infrequent";
   const shared = "periodDecidedBy" in answer ? `${String(answer.periodDecidedBy)} shares the period` : `resyncs ${why}`;
   const change = `sync period from ${today === 0 ? "off" : exactDuration(today)} to ${exactDuration(recommendedSeconds)}`;
   return `${limit === null ? `Separately, ${shared}, so change` : "Change"} the ${change}. ${range}`;
@@ -62,7 +62,7 @@ export function renderDetails(answer: Recommendation): string {
   const wait = describeWait(answer);
   const alone = (text: string): string => (verdict === null ? text : "");
   const lacking =
-    verdict === null ? renderMissing(missing) : bulleted("To rate the sync period, this is missing", missing);
+    verdict === null ? renderMissing(missing) : bulleted("To evaluate the sync period, tune still needs", missing);
   return [
     reasons.length > 0 ? `${headline(answer)}\n${bullets(reasons)}` : lacking,
     alone(bulleted("Check first", answer.checkFirst)),
@@ -80,7 +80,7 @@ export function renderDetails(answer: Recommendation): string {
 }
 
 export function renderMissing(missing: readonly string[]): string {
-  return `No recommendation. This is missing:\n${bullets(missing)}`;
+  return `No recommendation. To make one, tune needs:\n${bullets(missing)}`;
 }
 
 function renderLoad({ load, workerTime }: Recommendation, wait: string): string {
@@ -105,9 +105,11 @@ function capacityHeadline({ decision, limit, workers, inputs, shortestSafeSecond
   if (decision !== "add-workers" && limit) return `Limit: ${LIMITS[limit]}    (more workers do not help)`;
   const before = inputs.workers?.value;
   const why =
-    shortestSafeSeconds === null && load?.isBacklogged ? "the queue does not drain" : "no sync period alone helps";
+    shortestSafeSeconds === null && load?.isBacklogged
+      ? "the queue does not drain"
+      : "changing the sync period alone won't help";
   if (workers !== before) return `Workers: ${before} -> ${workers}    (${why})`;
-  return `${limit === "workers" ? `Workers: ${before}, and no more can be set` : "Raise the client's rate limit"}    (${why})`;
+  return `${limit === "workers" ? `Workers: ${before}, which is the maximum` : "Raise the client's rate limit"}    (${why})`;
 }
 
 function intervalHeadline(answer: Recommendation): string {

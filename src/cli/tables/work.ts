@@ -19,7 +19,7 @@ function describeMeanWait({ changeWaitSeconds, queueWaitSeconds, work }: Recomme
   if (queueWaitSeconds === null) return "";
   const isCounted = work.some(({ busyWorkers }) => busyWorkers !== null);
   const changes = isCounted
-    ? "The wait of a changed object was not measured."
+    ? "The wait time for changed objects was not measured."
     : "That includes resyncs and requeues, so a change may wait less.";
   return `A key waits ${waitText(queueWaitSeconds)} for a worker, on average. ${changes}`;
 }

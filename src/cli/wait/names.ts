@@ -112,13 +112,13 @@ function isJob({ kind, apiVersion }: Json): boolean {
 
 export async function jobsInFile(path: string): Promise<readonly NamedJob[]> {
   const text = await readText(path, MAX_BYTES).catch((thrown: unknown) => {
-    throw new UsageError(`cannot read ${oneLine(path)}: ${fileProblem(thrown)}`, "pass the manifest of the Job");
+    throw new UsageError(`cannot read ${oneLine(path)}: ${fileProblem(thrown)}`, "pass the Job's manifest");
   });
   return jobsInText(text, oneLine(path));
 }
 
 export async function jobsInInput(stdin: AsyncIterable<Uint8Array>): Promise<readonly NamedJob[]> {
   const bytes = await readBody(stdin, MAX_BYTES);
-  if (bytes.length >= MAX_BYTES) throw new UsageError("standard input has more than 64 MiB", "pass only the Jobs");
+  if (bytes.length >= MAX_BYTES) throw new UsageError("standard input is larger than 64 MiB", "pass only the Jobs");
   return jobsInText(decodeText(bytes), "standard input");
 }

@@ -27,8 +27,8 @@ export async function selectedNamespace(
   const refusal = (name: string): UsageError => {
     const both = oneLine(`${namespace} and ${defaultNamespace}`);
     return new UsageError(
-      `wait reads one namespace, but got ${both}, because the manifest of the Job ${name} names none`,
-      "pass the same -n as to kubectl, or wait for each Job separately",
+      `wait supports only one namespace, but got ${both}, because the manifest for Job ${name} does not specify one`,
+      "pass the same -n that you passed to kubectl, or wait for each Job separately",
     );
   };
   for (const name of withoutNamespace) if (!(await exists(name, namespace))) throw refusal(name);

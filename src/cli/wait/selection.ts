@@ -43,7 +43,7 @@ export async function selectionOf(
   const [namespace, other] = new Set([...namespaces, ...jobs.flatMap((job) => job.namespace ?? [])]);
   if (other !== undefined) {
     throw new UsageError(
-      `wait reads one namespace, but got ${oneLine(`${namespace} and ${other}`)}`,
+      `wait supports only one namespace, but got ${oneLine(`${namespace} and ${other}`)}`,
       "select one with -n",
     );
   }

@@ -38,7 +38,8 @@ import { lastWorkerIncrease } from "./worker-increase.ts";
 
 const ADDS = "workqueue_adds_total";
 const WORK = "workqueue_work_duration_seconds";
-const STILL_LISTING = "A reconcile of each object: the controller is still in its first list. Try again after it.";
+const STILL_LISTING =
+  "One reconcile of every object. The controller is still working through its first list, so try again when it has finished.";
 /** Another replica takes over within this time. */
 const FAILOVER_SECONDS = 300;
 
@@ -57,7 +58,7 @@ export function measureHistory(
   const idleSeconds = endOf(scrapes) - endOf(scrapes.filter(({ adds }) => adds > 0));
   if (Number.isFinite(idleSeconds) && idleSeconds > FAILOVER_SECONDS) {
     return lacking(
-      `A replica with work: the last one was scraped ${roundedDuration(idleSeconds)} ago, and the others have never added a key. If there are objects, check that a leader runs, and that its target is up.`,
+      `An active replica. The last one was scraped ${roundedDuration(idleSeconds)} ago, and the others have never added a key. If there are objects, check that a leader is running, and that its target is up.`,
     );
   }
   const all = instances.flatMap(splitIntoLives);
@@ -133,7 +134,7 @@ function recentWorkerChange(all: History["processes"]): readonly string[] {
   if (processes.length === all.length || scrapesLeft <= 0) return [];
   const when = interval > 0 ? `in ${roundedDuration(scrapesLeft * interval)}` : "later";
   return [
-    `The number of workers has changed, and only the load since then counts. To see whether they suffice, ask again ${when}.`,
+    `The number of workers has changed, and only the load since then counts. To see whether that is enough, ask again ${when}.`,
   ];
 }
 
@@ -169,7 +170,7 @@ function measureInputs(
   const working = history.lives.flat().filter((step) => step.reconciles > 0);
   if (new Set(working.map(({ atSeconds }) => atSeconds)).size < 0.8 * working.length) {
     return lacking(
-      `One controller: several processes work under this name. Select one with --prometheus-selector 'instance="ADDRESS"'.`,
+      `A single controller. Several processes use this name. Select one with --prometheus-selector 'instance="ADDRESS"'.`,
     );
   }
   const measured = measureResyncs(history, known, leastScrapes);
@@ -187,7 +188,7 @@ function droppedResyncs({ lives }: History, expected: Partial<Values>): Measurem
   const resyncs = Math.floor(total(steps, "seconds") / syncPeriodSeconds / PERIODS_UNTIL_RESYNC);
   if (adds >= (resyncs * objects) / 2) return undefined;
   return lacking(
-    `Resyncs. Each would add ${objects} keys, but only ${adds} came in ${roundedDuration(total(steps, "seconds"))}. A predicate such as GenerationChangedPredicate drops them, so the period has no effect on this controller. If it must find lost events, let it return RequeueAfter.`,
+    `Resyncs. Each one should add ${objects} keys, but only ${adds} were added in ${roundedDuration(total(steps, "seconds"))}. A predicate such as GenerationChangedPredicate drops them, so the period has no effect on this controller. If it needs to recover from lost events, have it return RequeueAfter.`,
   );
 }
 
@@ -199,7 +200,7 @@ function measureResyncs(history: History, known: Partial<Values>, leastScrapes: 
   const reconciles = total(steps, "reconciles");
   if (restartsBeforeResync(processes, known)) {
     return lacking(
-      "A resync: no process was observed for a whole period. Each restart reconciles all objects, so the period may not matter. To check a shorter one, use --objects and --reconcile-time without --prometheus.",
+      "At least one resync. No process has been observed for a full sync period. Each restart reconciles all objects, so the period may not matter. To check a shorter one, use --objects and --reconcile-time without --prometheus.",
     );
   }
   // Requeues show the objects and their reconciles, as a resync does.
@@ -391,13 +392,13 @@ function whyNoObjects(steps: readonly QueueStep[], periodSeconds: number | undef
   if (perPeriod > 1) {
     return `The number of objects. ${ADDS} jumps ${perPeriod} times per period. If you changed the period, set --history to the time since then. Otherwise set --objects, counted once for each watched type that enqueues them, and --requeue-after if reconciles requeue.`;
   }
-  if (periodSeconds === 0) return "The number of objects, which only a resync shows. Set --objects.";
+  if (periodSeconds === 0) return "The number of objects, which can only be measured during a resync. Set --objects.";
   if (isAlwaysDeep(steps)) {
-    return `The number of objects. The queue is always full, so resyncs do not show in ${ADDS}. Set --objects, --sync-period and, if reconciles requeue, --requeue-after.`;
+    return `The number of objects. The queue is always full, so resyncs are not visible in ${ADDS}. Set --objects, --sync-period and, if reconciles requeue, --requeue-after.`;
   }
   if (periodSeconds === undefined && perPeriod === 1)
-    return `The period. The bursts in ${ADDS} can be resyncs or requeues. Set --sync-period, --objects and --requeue-after.`;
+    return `The sync period. The bursts in ${ADDS} could be either resyncs or requeues. Set --sync-period, --objects and --requeue-after.`;
   if (periodSeconds === undefined)
-    return `Regular resyncs: ${roundedDuration(total(steps, "seconds"))} of ${ADDS} show none. They show four periods after a start, which is 40h at the default of controller-runtime, or after two if you set --sync-period. For an answer now, set --objects.`;
-  return `Resyncs in ${ADDS}. The first one comes two periods after the start. A predicate such as GenerationChangedPredicate may drop them; then the period has no effect. If there are few objects, or less than three scrapes per period, set --objects.`;
+    return `Regular resyncs. There are none in ${roundedDuration(total(steps, "seconds"))} of ${ADDS}. It takes four periods after startup to detect them (40h with controller-runtime's default), or two if you set --sync-period. For an answer now, set --objects.`;
+  return `Resyncs in ${ADDS}. The first one comes two periods after startup. A predicate such as GenerationChangedPredicate may drop them, in which case the period has no effect. If there are few objects, or fewer than three scrapes per period, set --objects.`;
 }

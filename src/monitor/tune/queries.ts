@@ -71,7 +71,7 @@ export async function controllerNames(wanted: string, options: QueryOptions): Pr
 export function missingQueues({ selector, historySeconds }: QueryOptions): string {
   const within = `in the last ${roundedDuration(historySeconds)}`;
   return selector === ""
-    ? `workqueue_adds_total. Let Prometheus scrape /metrics of a controller with a work queue: it has seen none ${within}.`
+    ? `workqueue_adds_total. Have Prometheus scrape the /metrics endpoint of a controller with a work queue. It hasn't seen one ${within}.`
     : `workqueue_adds_total{${oneLine(selector)}}: nothing matches ${within}. Check --prometheus-selector.`;
 }
 
@@ -100,13 +100,15 @@ export async function measureWithPrometheus(
     const choices = [...new Set(latest.map(({ labels }) => matchersOf(names, labels)))].slice(0, 5);
     const quoted = choices.map((identity) => `'${oneLine(identity)}'`).join(" or ");
     return {
-      ...refusal(`One controller: ${identities.size} have this name. Set --prometheus-selector to ${quoted}.`),
+      ...refusal(
+        `A single controller. There are ${identities.size} with this name. Set --prometheus-selector to ${quoted}.`,
+      ),
       selectors: choices.map((identity) => [identity, options.selector].filter(Boolean).join(",")),
     };
   }
   const interval = await scrapeInterval(latest[0], (at) => query(timestamps, at));
   if (interval === undefined)
-    return refusal("A second scrape of workqueue_adds_total in a row. Try again after the next one.");
+    return refusal("Two consecutive scrapes of workqueue_adds_total. Try again after the next scrape.");
 
   return await measureTarget({ controller, latest, interval, endedSecondsAgo: ended?.agoSeconds }, given, options);
 }
@@ -145,7 +147,9 @@ async function measureTarget(
     ({ samples }) => new Set(samples.slice(-MIN_SCRAPES).map(([, count]) => count)).size > 1,
   );
   if (!hasWorked && (await gauge(ofProcess("leader_election_master_status"))) === 0)
-    return refusal("The leader: only a standby is scraped. Check that a leader runs, and that its target is up.");
+    return refusal(
+      "Metrics from the leader. Only a standby is being scraped. Check that a leader is running, and that its target is up.",
+    );
   const absent = absentMetric(series);
   if (absent)
     return refusal(
@@ -240,19 +244,21 @@ function notesOn(endedSecondsAgo: number | undefined, exported: Inputs, given: I
     const actual = exported[name]?.value;
     const flagged = given[name]?.value;
     if (actual === undefined || flagged === undefined || actual === flagged) return [];
-    return `${flag} is ${format(flagged)}, but the controller exports ${format(actual)}. The advice follows the flag.`;
+    return `${flag} is ${format(flagged)}, but the controller exports ${format(actual)}. The advice is based on the flag.`;
   });
   if (endedSecondsAgo === undefined) return notes;
-  const ended = `The last scrape was ${roundedDuration(endedSecondsAgo)} ago, and this describes the time before it.`;
+  const ended = `The last scrape was ${roundedDuration(endedSecondsAgo)} ago, so this result only covers the time up to then.`;
   return [`${ended} ${CHECK_TARGET}`, ...notes];
 }
 
 async function whyNoScrapes(controller: string, options: QueryOptions): Promise<string> {
   const isKnown = (await findQueues(options)).some(({ name }) => name === controller);
-  return isKnown ? `Scrapes: Prometheus had only a few, and they have ended. ${CHECK_TARGET}` : missingQueues(options);
+  return isKnown
+    ? `More scrapes. Prometheus has only a few, and they have stopped. ${CHECK_TARGET}`
+    : missingQueues(options);
 }
 
-const CHECK_TARGET = "Check that the controller runs, and that its target is up.";
+const CHECK_TARGET = "Check that the controller is running, and that its target is up.";
 
 /** Finds the last scrape of a controller that is not scraped now. Searches the recent past closely, and the rest more coarsely. */
 async function lastScrape(

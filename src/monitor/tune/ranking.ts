@@ -45,7 +45,7 @@ export async function rankControllers(given: Inputs, options: QueryOptions): Pro
     .map(({ name }) => name)
     .toSorted();
   if (queues.length === 0) {
-    const only = `A controller: the only queues are internal ones, such as ${leftOut[0]}. Let Prometheus scrape /metrics of yours.`;
+    const only = `A controller's metrics. The only queues found are internal ones, such as ${leftOut[0]}. Have Prometheus scrape your controller's /metrics endpoint.`;
     return { controllers: [], leftOut, missing: [found.length > 0 ? only : missingQueues(options)] };
   }
   const members = await measureAll(queues, given, options);

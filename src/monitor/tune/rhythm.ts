@@ -126,17 +126,17 @@ export function contradictions(
   const notes: string[] = [];
   if (seen !== undefined && isUnclear) {
     notes.push(
-      `Keys come in waves every ${roundedDuration(seen)}, and the metrics do not show whether those are resyncs or requeues. Set --sync-period or --requeue-after.`,
+      `Keys arrive in bursts every ${roundedDuration(seen)}, and the metrics do not show whether those are resyncs or requeues. Set --sync-period or --requeue-after.`,
     );
   } else if (seen !== undefined && period !== undefined && !isCloseTo(seen, period, interval)) {
     const isDoubled = seen > period && seen <= 2 * period;
     notes.push(
-      `--sync-period is ${roundedDuration(period)}, but the history shows a resync every ${roundedDuration(seen)}. The advice follows the flag.${isDoubled ? " For kube-controller-manager, up to twice its flag is normal." : ""}`,
+      `--sync-period is ${roundedDuration(period)}, but the history shows a resync every ${roundedDuration(seen)}. The advice is based on the flag.${isDoubled ? " For kube-controller-manager, up to twice the value of its flag is normal." : ""}`,
     );
   }
   if (requeues && requeue !== undefined && !isCloseTo(requeues.seconds, requeue, interval)) {
     notes.push(
-      `--requeue-after is ${roundedDuration(requeue)}, but the history shows requeues after ${roundedDuration(requeues.seconds)}. The advice follows the flag.`,
+      `--requeue-after is ${roundedDuration(requeue)}, but the history shows requeues after ${roundedDuration(requeues.seconds)}. The advice is based on the flag.`,
     );
   }
   if (requeues && !requeues.ofAll)

@@ -39,7 +39,7 @@ export function cacheObstacle(waits: RecentWaits): Obstacle | undefined {
   const find =
     caches.length === 0
       ? "Find the stale cache with stalewatch lag"
-      : `It waits for the ${caches.length === 1 ? "cache" : "caches"} of ${caches.join(", ")}. See the lag with stalewatch lag`;
+      : `It is waiting for the ${caches.length === 1 ? "cache" : "caches"} of ${caches.join(", ")}. See the lag with stalewatch lag`;
   return {
     limit: "cache",
     evidence,
@@ -50,14 +50,14 @@ export function cacheObstacle(waits: RecentWaits): Obstacle | undefined {
 function waitingReads({ readShare = 0, workSeconds, reconciles }: RecentWaits): string | undefined {
   const seconds = (readShare * workSeconds) / reconciles;
   if (readShare < WAITING_SHARE || !Number.isFinite(seconds) || seconds < SLOW_WAIT_SECONDS) return undefined;
-  return `Workers wait for their own writes to reach the cache ${percent(readShare)} of their time, ${roundedDuration(seconds)} per reconcile.`;
+  return `Workers spend ${percent(readShare)} of their time waiting for their own writes to reach the cache, ${roundedDuration(seconds)} per reconcile.`;
 }
 
 function skippedReconciles({ skips = 0, skipWaitSeconds, reconciles }: RecentWaits): string | undefined {
   // A reconcile that waits for two caches counts twice.
   const share = Math.min(1, skips / reconciles);
   if (skips < MIN_SKIPS || share < WAITING_SHARE) return undefined;
-  const evidence = `${percent(share)} of the reconciles are skipped, because a cache lacks the controller's own writes.`;
+  const evidence = `${percent(share)} of the reconciles are skipped, because the controller's own writes have not reached a cache yet.`;
   if (skipWaitSeconds === undefined) return evidence;
   return skipWaitSeconds < SLOW_WAIT_SECONDS
     ? undefined

@@ -83,12 +83,12 @@ export function missingHistory(
 ): Pick<Measurement, "missing" | "waitSeconds"> {
   if (seconds < 2 * periodSeconds) {
     const waitSeconds = 2 * periodSeconds - seconds;
-    const text = `Two sync periods of history (${roundedDuration(2 * periodSeconds)}); there is ${roundedDuration(seconds)}.`;
+    const text = `Two sync periods of history (${roundedDuration(2 * periodSeconds)}). Only ${roundedDuration(seconds)} is available.`;
     return { missing: [`${text} Try again in ${roundedDuration(waitSeconds)}.`], waitSeconds };
   }
   if (reconciles >= MIN_RECONCILES) return { missing: [] };
   const text = `${MIN_RECONCILES} reconciles; there are ${reconciles}.`;
-  if (reconciles === 0) return { missing: [`${text} Try again when the controller has had work.`] };
+  if (reconciles === 0) return { missing: [`${text} Try again after the controller has done some work.`] };
   const waitSeconds = (seconds * (MIN_RECONCILES - reconciles)) / reconciles;
   return { missing: [`${text} At this rate, try again in ${roundedDuration(waitSeconds)}.`], waitSeconds };
 }

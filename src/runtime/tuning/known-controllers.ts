@@ -48,10 +48,10 @@ const CLIENT_GO: Settings = {
 
 const LIBRARY: Settings = {
   generationFilter: "predicate: generationChanged",
-  period: (duration) => `syncPeriod: "${duration}"  // option of the Manager`,
+  period: (duration) => `syncPeriod: "${duration}"  // Manager option`,
   requeue: (duration, which) => `duration: "${duration}"  // at least, for ${which}, or in the flag that sets it`,
-  workers: (count) => `concurrency: ${count}  // option of the Controller`,
-  qps: (rate) => `// The Manager has no rate limit. Raise that of your own client to ${rate}.`,
+  workers: (count) => `concurrency: ${count}  // Controller option`,
+  qps: (rate) => `// The Manager has no rate limit. Raise your own client's limit to ${rate}.`,
 };
 
 /** The queues of kube-controller-manager that follow its `--min-resync-period`, with their names in its flags. */
@@ -96,7 +96,7 @@ function controllerManager(queue: string, name: string, kubernetesMinor: number 
       : CLIENT_GO.period,
     workers: (count) => `--concurrent-${name}-syncs=${count}  # kube-controller-manager`,
     // The flags take 32 bits, but the program starts all workers immediately, and each needs memory.
-    mostWorkers: { count: 1_000, reason: "The advice for kube-controller-manager ends at 1000 workers." },
+    mostWorkers: { count: 1_000, reason: "For kube-controller-manager, the advice is capped at 1000 workers." },
     qps: (rate, burst) =>
       `${kubeApiFlags(asFlag(rate), burst && asFlag(burst))}  # each controller of kube-controller-manager${share}`,
     ...(clientFactors && { clientFactors }),
@@ -121,7 +121,7 @@ function restrictionsOf(queue: string, kubernetesMinor: number | undefined): Par
 }
 
 const EXTERNAL_SECRETS: Omit<Settings, "period"> = {
-  requeue: (duration) => `refreshInterval: ${duration}  # at least, in each object of external-secrets`,
+  requeue: (duration) => `refreshInterval: ${duration}  # at least, in each external-secrets object`,
   workers: (count) => `--concurrent=${count}  # external-secrets`,
   qps: (rate, burst) => `--client-qps=${rate}${burst ? ` --client-burst=${burst}` : ""}  # external-secrets`,
   defaults: { externalDrift: true, syncPeriodSeconds: 36_000, kubeApiQps: 50, kubeApiBurst: 100 },
@@ -186,7 +186,7 @@ const KNOWN: readonly (readonly [RegExp, (name: string) => Settings])[] = [
   [
     /^targetGroupBinding$/,
     () => ({
-      period: (duration) => `syncPeriod: ${duration}  # Helm value of AWS Load Balancer Controller`,
+      period: (duration) => `syncPeriod: ${duration}  # AWS Load Balancer Controller Helm value`,
       workers: (count) => `--targetgroupbinding-max-concurrent-reconciles=${count}`,
       qps: () => "# AWS Load Balancer Controller has no limit on calls to the API server.",
       defaults: { externalDrift: true },
@@ -254,11 +254,11 @@ export function limitReasons(values: Values): readonly string[] {
   const { workersLimitRate, workers, requeueAfterSeconds, kubeApiQps, callsPerReconcile } = values;
   const polls =
     requeueAfterSeconds === undefined
-      ? "Polls use them too: pass their interval as --requeue-after."
+      ? "Polls count toward that limit too: pass their interval as --requeue-after."
       : `That is ${pluralize(Math.floor(workers * requeueAfterSeconds), "object")} in each ${roundedDuration(requeueAfterSeconds)}, without any margin.`;
   return [
     workersLimitRate === true &&
-      `--max-reconcile-rate allows ${pluralize(workers, "reconcile")} per second, shared by all kinds of the process. ${polls}`,
+      `--max-reconcile-rate allows ${pluralize(workers, "reconcile")} per second, shared by all kinds in the process. ${polls}`,
     kubeApiQps !== undefined &&
       callsPerReconcile === undefined &&
       `By default, its client makes at most ${kubeApiQps} calls per second. This advice assumes that reconciles only read the cache. If they write, set --calls.`,

@@ -156,7 +156,7 @@ function rejected({ process: { rejectionsPerSecond = 0, requestsPerSecond = 0 } 
     limit: "api-server",
     evidence: `The API server rejects ${percent(share)} of the calls with 429.`,
     remedy:
-      "Find its priority level in apiserver_flowcontrol_rejected_requests_total, and give that more shares. More workers or a higher rate limit would add rejections.",
+      "Find its priority level in apiserver_flowcontrol_rejected_requests_total, and give that level more shares. More workers or a higher rate limit would only cause more rejections.",
   };
 }
 
@@ -182,8 +182,8 @@ function throttled(pressure: Pressure, kubeApiQps: number | undefined, qpsFactor
     evidence:
       share === null
         ? `The process makes ${reached} calls per second, which is probably its client's rate limit.`
-        : `Workers wait for the client's rate limiter ${percent(share)} of their time${calls === undefined ? "" : `, at ${amount(calls)} calls per second`}.`,
-    remedy: `Allow ${qps} calls per second, if the API server has room for them. More workers would only wait too.`,
+        : `Workers spend ${percent(share)} of their time waiting for the client's rate limiter${calls === undefined ? "" : `, at ${amount(calls)} calls per second`}.`,
+    remedy: `Allow ${qps} calls per second, if the API server has room for them. More workers would just wait too.`,
     qps,
   };
 }
@@ -200,7 +200,8 @@ function starved({ process: { usedCores = 0, cores = Infinity, throttledShare = 
   return {
     limit: "cpu",
     evidence: `The process uses ${amount(usedCores)} of the ${pluralize(cores, "core")} that it can use.`,
-    remedy: "Make reconciles cheaper or rarer, or give a Go program more cores. More workers would share the same CPU.",
+    remedy:
+      "Make reconciles cheaper or less frequent, or give a Go program more cores. More workers would share the same CPU.",
   };
 }
 
@@ -211,7 +212,7 @@ function slow(pressure: Pressure): Obstacle | undefined {
   if (share < 0.5 || !Number.isFinite(seconds) || seconds < SLOW_CALL_SECONDS) return undefined;
   return {
     limit: "api-server",
-    evidence: `Workers wait for the API server ${percent(share)} of their time, and a call takes ${roundedDuration(seconds)}.`,
+    evidence: `Workers spend ${percent(share)} of their time waiting for the API server, and a call takes ${roundedDuration(seconds)}.`,
     remedy:
       "Check its admission webhooks, etcd and priority levels, or make fewer calls. More workers would add to its load.",
   };
@@ -227,7 +228,7 @@ function conflicting({
     limit: "errors",
     evidence: `${percent(conflictsPerSecond / requestsPerSecond)} of the calls end in a conflict (409).`,
     remedy:
-      "Look for a stale cache or a second writer, and patch instead of updating. More workers would add conflicts.",
+      "Look for a stale cache or a second writer, and patch instead of updating. More workers would cause more conflicts.",
   };
 }
 
@@ -243,7 +244,7 @@ export function notRuledOut(pressure: Pressure): readonly string[] {
       inLimiter === undefined &&
       `The client's rate limiter: rest_client_rate_limiter_duration_seconds is missing.${calls === undefined ? "" : ` If its QPS is about ${amount(calls)}, more workers would only wait.`}`,
     isShared &&
-      "The client's rate limiter: calls wait for it, but they may be those of other controllers in the process.",
+      "The client's rate limiter: calls are waiting for it, but they may come from other controllers in the process.",
     makesCalls && inRequests === undefined && "A slow API server: rest_client_request_duration_seconds is missing.",
     calls === undefined && "Rejections and conflicts: rest_client_requests_total is missing.",
     ...doubtsAboutCpu(pressure.process),

@@ -12,7 +12,7 @@ export const syncPeriod: Definition = gauge(
 );
 export const recommendedPeriod: Definition = gauge(
   "stalewatch_sync_period_recommended_seconds",
-  "Recommended sync period. Absent without enough data, and if no period helps.",
+  "Recommended sync period. Absent without enough data, or if no period would help.",
 );
 export const resyncDrain: Definition = gauge(
   "stalewatch_sync_period_drain_seconds",
@@ -24,7 +24,7 @@ export const resyncObjects: Definition = gauge(
 );
 export const resyncReconcileSeconds: Definition = gauge(
   "stalewatch_sync_period_reconcile_seconds",
-  "Mean duration of reconciles that only a resync triggered. Absent before the first one.",
+  "Mean duration of reconciles triggered only by a resync. Absent before the first one.",
 );
 
 export const tuningMetrics: readonly MetricDefinition[] = [

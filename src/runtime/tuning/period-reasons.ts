@@ -19,7 +19,7 @@ export function periodReasons(situation: Situation, period: RatedPeriod, plan: P
     ...(range ? [loadReason(situation, period), benefitReason(values, seconds)] : capacityReasons(period, plan)),
     range !== undefined &&
       mayShorten &&
-      "Keep today's period unless it is below the range. Set --sync-period to have it checked.",
+      "Keep the current period unless it is below the range. Set --sync-period to have it checked.",
     ...limitReasons(values),
     // At the default period, the program has no such line yet.
     ...(isEstimate && range && seconds === today
@@ -36,7 +36,8 @@ function capacityReasons(period: RatedPeriod, { sizing, qps }: Plan): readonly s
     needed > values.workers && `${needed} workers`,
     qps && `a client rate limit of ${qps} calls per second`,
   ];
-  const alternative = requeue && qps ? ` Or requeue less often: after more than ${roundedDuration(requeue)}.` : "";
+  const alternative =
+    requeue && qps ? ` Or requeue less often, with an interval of more than ${roundedDuration(requeue)}.` : "";
   const isCapped = sizing?.bound === "setting" || sizing?.bound === "objects";
   const enough = `With ${remedies.filter(Boolean).join(" and ")}, ${exactDuration(seconds)} is safe.${alternative}`;
   return [
@@ -67,23 +68,23 @@ function shortageReason(values: Values): string {
 function noPeriodReason({ values, safe, longest }: RatedPeriod): string {
   if (safe === Infinity) {
     const work = values.requeueAfterSeconds === undefined ? "Changes" : "Requeues and changes";
-    return `${work} alone need ${percent(baseLoad(values))} of what the controller can do. Up to 70% is safe.`;
+    return `${work} alone use ${percent(baseLoad(values))} of the controller's capacity. Up to 70% is safe.`;
   }
   const start = `The period would have to be at least ${roundedDuration(safe)}`;
   return mustNotLengthen(values)
-    ? `${start}, but drift in the external system would then last longer. If it may, set --repair-within.`
-    : `${start}, but above ${roundedDuration(longest)} missed changes wait too long.`;
+    ? `${start}, but drift in the external system would then last longer. If that is acceptable, set --repair-within.`
+    : `${start}, but with a period above ${roundedDuration(longest)}, missed changes would take too long to repair.`;
 }
 
 function drainReason({ values, today, behavior }: RatedPeriod, measured: number | undefined): string {
   const { drainSeconds, drains } = behavior;
-  if (drainSeconds === Infinity) return "The queue never becomes empty, even without resyncs.";
+  if (drainSeconds === Infinity) return "The queue never drains, even without resyncs.";
   const seen =
     measured === undefined ? "" : `; measured: ${measured === Infinity ? "it never ends" : roundedDuration(measured)}`;
-  const takes = `A resync takes ${roundedDuration(drainSeconds)}${values.resync === "spread" ? " of work" : ""} by the model${seen}.`;
+  const takes = `A resync takes ${roundedDuration(drainSeconds)}${values.resync === "spread" ? " of work" : ""} according to the model${seen}.`;
   if (today === undefined) return takes;
   if (drains) return `${takes} That is ${percent(drainSeconds / today)} of today's period.`;
-  return `${takes} At ${exactDuration(today)}, the next one ${drainSeconds >= today ? "begins" : "can begin"} before it has ended.`;
+  return `${takes} At ${exactDuration(today)}, the next one ${drainSeconds >= today ? "begins" : "can begin"} before it has finished.`;
 }
 
 function loadReason(situation: Situation, { values, seconds: period, today }: RatedPeriod): string {
@@ -99,7 +100,7 @@ function loadReason(situation: Situation, { values, seconds: period, today }: Ra
       ? "The client's rate limit sets the pace, so more workers do not help."
       : blocksChanges && most > values.workers && "More workers shorten that.",
     values.callBudgetPerSecond !== undefined &&
-      `The call budget needs at least ${roundedDuration(budgetSeconds(values))}.`,
+      `The call budget requires a period of at least ${roundedDuration(budgetSeconds(values))}.`,
   ]
     .filter(Boolean)
     .join(" ");
@@ -121,15 +122,15 @@ function benefitReason(values: Values, period: number): string {
       requeueAfterSeconds,
       Math.ceil(Math.max(1, byBudget, shortestSafeRequeueSeconds(values))),
     );
-    return `Requeues find a change whose event was lost within ${roundedDuration(requeueAfterSeconds)}, so resyncs hardly matter. With rare resyncs, the shortest safe requeue interval is ${roundedDuration(shortest)}.`;
+    return `If an event is lost, a requeue picks up the change within ${roundedDuration(requeueAfterSeconds)}, so resyncs hardly matter. With infrequent resyncs, the shortest safe requeue interval is ${roundedDuration(shortest)}.`;
   }
   const before = today && today !== period ? ` instead of ${roundedDuration(today / 2)}` : "";
   const found =
     recoveredTriggers === undefined
       ? ""
       : ` Resyncs found ${pluralize(recoveredTriggers, "such change")} in ${roundedDuration(historySeconds)}.`;
-  const off = today === 0 ? " Today it waits forever, because resyncs are off." : "";
-  return `A change whose event was lost is found after ${roundedDuration(period / 2)} on average${before}.${off || found}`;
+  const off = today === 0 ? " Currently it is never picked up, because resyncs are off." : "";
+  return `If an event is lost, the change is picked up after ${roundedDuration(period / 2)} on average${before}.${off || found}`;
 }
 
 /** What could change the rating of the period, and is not known. */
@@ -142,7 +143,7 @@ export function periodGaps({ inputs, measurement }: Situation): readonly string[
     measurement.isEstimate === true &&
       "The number of objects that a real resync enqueues (--objects). Each type in Owns or Watches enqueues the objects once more, and a predicate such as GenerationChangedPredicate drops resyncs.",
     inputs.objects?.source === ROUND_OF_REQUEUES &&
-      "The number of objects (--objects). One counts twice here if its reconcile writes to it, and so causes another.",
+      "The number of objects (--objects). An object is counted twice here if its reconcile writes to it, which triggers another reconcile.",
     !inputs.recoveredTriggers && "How often events are lost (--recovered-triggers).",
     !inputs.kubeApiQps && inputs.resync?.value === "batch" && "Whether the client has a rate limit (--kube-api-qps).",
   ].filter((gap) => gap !== false);

@@ -95,13 +95,13 @@ export function isTooShort({ today, seconds, range, safe, behavior }: RatedPerio
 export function missingForPeriod(values: Partial<Values>): readonly string[] {
   const { objects, reconcileSeconds, errorShare = 0, externalDrift, repairWithinSeconds, syncPeriodSeconds } = values;
   if (objects === 0)
-    return ["Objects. Without any, every period works. To plan ahead, set --objects to the number that you expect."];
+    return ["Some objects. With none, any period works. To plan ahead, set --objects to the number that you expect."];
   const missing = [
     objects === undefined && "The number of objects. Set --objects, or measure it with --prometheus.",
     reconcileSeconds === undefined &&
       "The duration of a reconcile. Set --reconcile-time, or measure it with --prometheus.",
     errorShare > MAX_ERROR_SHARE &&
-      `Normal reconciles: ${percent(errorShare)} fail overall. Fix the errors first. If they are fixed, set --history to the time since then.`,
+      `Reconciles that run normally. Overall, ${percent(errorShare)} fail. Fix the errors first. If they are already fixed, set --history to the time since then.`,
     externalDrift === true &&
       !repairWithinSeconds &&
       !syncPeriodSeconds &&
@@ -118,7 +118,7 @@ function conflictsIn(values: Values): readonly string[] {
     return [`Faster reconciles. One takes ${roundedDuration(values.reconcileSeconds)}, but ${limit}.`];
   const budget = budgetSeconds(values);
   return budget > longest
-    ? [`A larger --call-budget. This one needs a period of ${roundedDuration(budget)}, but ${limit}.`]
+    ? [`A larger --call-budget. The current one requires a period of ${roundedDuration(budget)}, but ${limit}.`]
     : [];
 }
 

@@ -35,7 +35,7 @@ export function withProcessPeriod(member: Situation, process: readonly Situation
     plan.remedy === "lengthen-interval"
       ? describePlan(member, amongIntervals(plan, shared.seconds))
       : describePlan(following, planOf(following));
-  const reason = `The controllers of this process share one period, and ${shared.reason} Alone, this one would ${own === today ? "keep" : "get"} ${exactDuration(own)}.`;
+  const reason = `The controllers of this process share one period, and ${shared.reason} On its own, this one would ${own === today ? "keep" : "get"} ${exactDuration(own)}.`;
   return {
     ...answer,
     reasons: [reason, ...answer.reasons],
@@ -88,7 +88,7 @@ function sharedPeriod(sharing: readonly Situation[], today: number): SharedPerio
 
 function whyLimited({ inputs }: Situation): string {
   return inputs.externalDrift?.value && !inputs.repairWithinSeconds
-    ? "because its resyncs find drift in an external system. If that may last longer, set --repair-within"
+    ? "because its resyncs find drift in an external system. If it is acceptable for drift to last longer, set --repair-within"
     : "so that its missed changes are repaired in time";
 }
 

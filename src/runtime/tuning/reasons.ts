@@ -26,7 +26,7 @@ export function reasonsOf(situation: Situation, plan: Plan): readonly string[] {
   if (intervals) return [forecastOf(situation, intervals), ...backlog, limitEvidence(situation, plan)];
   if (limit === "external" || limit === "call-budget") {
     const within = situation.values.repairWithinSeconds === undefined ? "" : " within --repair-within";
-    const none = `No setting is known to help: no interval${within} removes enough work. Raise that limit, or make fewer calls.`;
+    const none = `No known setting would help: no interval${within} removes enough work. Raise that limit, or make fewer calls.`;
     return [...backlog, limitEvidence(situation, plan), ruleForUnknownInterval(situation) || none];
   }
   return limit === null || !measurement.pressure
@@ -45,7 +45,8 @@ function backlogOf(pressure: Pressure | undefined): readonly string[] {
 function needReasons(situation: Situation, { sizing }: Plan): readonly string[] {
   if (!sizing) return [];
   const { basis, busyWorkers, needed } = sizing;
-  if (basis === "hidden") return [`A full queue hides how much work arrives, so ${needed} workers are an estimate.`];
+  if (basis === "hidden")
+    return [`A full queue hides how much work arrives, so ${needed} workers is only an estimate.`];
   if (basis === "slow") return [`With ${needed} workers, one is usually free while the slow reconciles run.`];
   const periodic = basis === "counted" ? demandOf(situation, situation.values.syncPeriodSeconds)?.periodic : undefined;
   return [
@@ -66,17 +67,18 @@ function workerReasons(situation: Situation, { sizing, intervals, limit }: Plan)
   const bounds = {
     objects: `An object gets only one worker at a time, so more than ${sizing.workers} would stay idle.`,
     setting: settings.mostWorkers?.reason ?? "",
-    step: `Begin with ${sizing.workers}, because nothing shows yet that more workers help.`,
+    step: `Start with ${sizing.workers}, because there is no evidence yet that more workers help.`,
   };
   const bound = sizing.bound !== undefined && bounds[sizing.bound];
   if (limit !== "workers") return bound ? [bound] : [];
   const grows = sizing.workers > workers;
   return [
     bound,
-    grows && "The price of workers: more calls at once, to the API server and to each system that reconciles use.",
+    grows &&
+      "The trade-off is that more workers make more concurrent calls to the API server and to any other system that reconciles use.",
     grows &&
       measurement.pressure?.isOverloaded === true &&
-      "Afterwards, the queue should drain. Run this command again a few minutes after the restart: it reports if the workers have not helped.",
+      "Afterwards, the queue should drain. Run this command again a few minutes after the restart: it will tell you if the extra workers haven't helped.",
     intervals ? `Or reconcile less often. ${forecastOf(situation, intervals)}` : ruleForUnknownInterval(situation),
   ].filter((text) => text !== false);
 }
@@ -88,9 +90,9 @@ function forecastOf({ measurement, values }: Situation, plan: IntervalPlan): str
   const calls = values.callBudgetPerSecond === undefined ? "" : `, and make ${amount(callsPerSecond)} calls per second`;
   const longest = Math.max(...changes.map(({ seconds }) => seconds));
   const doubt = changes.some(({ today }) => today.isDerived)
-    ? " This assumes that requeues with one interval cause the load. If yours is already longer, keep it. Set --requeue-after to today's value to check it."
+    ? " This assumes that requeues with one interval cause the load. If yours is already longer, keep it. Set --requeue-after to the current value to check it."
     : "";
-  return `${pluralize(workers, "worker")} would then be busy ${busy} of the time${calls}. The price: a change that triggers no event is found after up to ${roundedDuration(longest)}.${doubt}`;
+  return `${pluralize(workers, "worker")} would then be busy ${busy} of the time${calls}. The trade-off is that a change that triggers no event can go unnoticed for up to ${roundedDuration(longest)}.${doubt}`;
 }
 
 function limitEvidence(situation: Situation, plan: Plan): string {
@@ -106,7 +108,7 @@ function limitEvidence(situation: Situation, plan: Plan): string {
 }
 
 function describeThroughput({ busyWorkers, reconcilesPerSecond }: Throughput): string {
-  return `${pluralize(Math.round(busyWorkers), "worker")} finished ${amount(reconcilesPerSecond)} reconciles per second, of ${roundedDuration(busyWorkers / reconcilesPerSecond)} each`;
+  return `${pluralize(Math.round(busyWorkers), "worker")} finished ${amount(reconcilesPerSecond)} reconciles per second, at ${roundedDuration(busyWorkers / reconcilesPerSecond)} each`;
 }
 
 /** Today, an object has its turn once per interval and wait. The workers are safe if that takes half as long again. */
@@ -114,5 +116,5 @@ function ruleForUnknownInterval(situation: Situation): string | false {
   const { pressure } = situation.measurement;
   if (!pressure?.isOverloaded || pressure.requeueShare < 0.5 || demandOf(situation, undefined)) return false;
   const turnSeconds = (pressure.depth + pressure.busyWorkers) / pressure.reconcilesPerSecond;
-  return `Most reconciles return RequeueAfter. If that causes the load, lengthen it: add ${roundedDuration(turnSeconds)}, and multiply by 1.5. The price: what only a requeue finds is found that much later. Set --requeue-after to today's value for a forecast.`;
+  return `Most reconciles return RequeueAfter. If that causes the load, lengthen it: add ${roundedDuration(turnSeconds)}, and multiply by 1.5. The trade-off is that changes that only a requeue detects are noticed that much later. Set --requeue-after to the current value for a forecast.`;
 }

@@ -150,12 +150,12 @@ function settingsFor(situation: Situation, plan: Plan, intervals: readonly Inter
 function filtersFor({ settings, measurement }: Situation, { remedy, waste }: Plan): readonly string[] {
   const type = waste?.name ?? "its objects";
   if (remedy === "filter-watch")
-    return [`// Add a predicate to the watch of ${type} that passes only changes to what the controller reads.`];
+    return [`// Add a predicate to the watch of ${type} that only passes changes to fields that the controller reads.`];
   // On a core type, which has no generation, the filter drops nothing or everything. It would also stop a controller that takes steps.
   const filter = measurement.loopingObjects && type.includes(".") ? settings.generationFilter : undefined;
   return [
     `// Write ${type} only when something other than a timestamp has changed.`,
-    ...(filter ? [`${filter}  // or this on the watch of ${type}, if only the status changes`] : []),
+    ...(filter ? [`${filter}  // or use this on the watch of ${type}, if only the status changes`] : []),
   ];
 }
 
@@ -183,7 +183,10 @@ function missingOf(
   if (decision !== "not-enough-data") return { missing: [], waitSeconds: null };
   if (obstacle) return { missing: [`Normal reconciles. ${obstacle.evidence}`], waitSeconds: null };
   if (remedy === "raise-limit") return { missing: reasons.slice(-1), waitSeconds: null };
-  const lacking = missing.length > 0 ? missing : ["Normal reconciles. The controller is starting, or many fail."];
+  const lacking =
+    missing.length > 0
+      ? missing
+      : ["Reconciles that run normally. The controller is still starting, or many reconciles are failing."];
   return { missing: lacking, waitSeconds: rounded(measurement.waitSeconds) };
 }
 
@@ -226,7 +229,7 @@ function notesOn(situation: Situation): readonly string[] {
     isPlanned &&
       pressure.requeueShare >= 0.5 &&
       !demandOf(situation, period.seconds) &&
-      "Most reconciles requeue. Set --requeue-after, or the forecast takes them for changes, which do not grow with the objects.",
+      "Most reconciles requeue. Set --requeue-after, or the forecast will treat them as changes, which do not grow with the number of objects.",
     hangs && `A worker has been stuck in one reconcile for ${roundedDuration(slowestSeconds)}.`,
   ].filter((note) => note !== false);
 }

@@ -41,7 +41,7 @@ function describeState({ controller, measurement: { load, pressure } }: Situatio
       ? `${controller} is starting: ${backlog} while it works through its first list.`
       : `${controller} has no backlog so far, but it's too early for a verdict.`,
     "catching-up": `${controller} has a backlog: ${backlog}, and ${trend}.`,
-    busy: `${controller} has had little time to spare in the last ${observed}${busy}.`,
+    busy: `${controller} has had little spare capacity in the last ${observed}${busy}.`,
     "keeps-up": `${controller} has kept up for ${observed}${busy}.`,
     idle: `${controller} has had nothing to do for ${observed}.`,
   }[state];
@@ -75,7 +75,7 @@ export function describeRemedy(situation: Situation, plan: Plan): readonly strin
       return ["Changes wait behind that list at every start. A priority queue lets them go first."];
     case "set-timeout":
       return [
-        `A reconcile has been stuck for ${roundedDuration(measurement.slowestSeconds ?? 0)}. Restart the controller, and give its calls a timeout. Either library logs the object.`,
+        `A reconcile has been stuck for ${roundedDuration(measurement.slowestSeconds ?? 0)}. Restart the controller, and give its calls a timeout. Both Stalewatch libraries log which object it is.`,
       ];
     case "fix-errors":
       return ["Many reconciles fail. Fix the errors in its log."];
@@ -102,7 +102,7 @@ function describeWorkers(situation: Situation, plan: Plan): string {
   const go = hiddenCause(situation, plan) ? "If the work turns out to be real, go" : "Go";
   if (sizing && sizing.workers > workers)
     return `${go} from ${workers} to ${sizing.workers} workers${intervals ? ", or reconcile less often" : ""}.`;
-  const bound = sizing?.bound === "setting" ? settings.mostWorkers?.reason : "Each object already has a worker.";
+  const bound = sizing?.bound === "setting" ? settings.mostWorkers?.reason : "There is already one worker per object.";
   return `${bound} It needs less work or faster reconciles.`;
 }
 
@@ -116,7 +116,7 @@ function describeCause({ ledger, workers }: Situation, entry: LedgerEntry | unde
     requeues: `Requeues for the ${entry.name} interval`,
     retries: "Retries",
     resyncs: "Resyncs",
-    "first list": "The objects of its first list",
+    "first list": "Objects from its first list",
   }[cause];
   return `${subject} take ${percent(Math.min(1, entry.busyWorkers / workers))} of its workers' time, at ${roundedDuration(entry.busyWorkers / entry.reconcilesPerSecond)} each.`;
 }
@@ -147,7 +147,7 @@ function risksOfPeriod({ inputs }: Situation, { remedy, periodSeconds = 0 }: Pla
       inputs.externalDrift?.source === "assumed" &&
       "If resyncs find drift in an external system, don't lengthen the period yet: set --repair-within or --external-drift.",
     inputs.syncPeriodSeconds?.source === "workqueue_adds_total" &&
-      "Today's period is inferred, and other regular bursts look like resyncs. If yours is longer than the advice, keep it, and set --sync-period.",
+      "The current period is inferred, and other regular bursts can look like resyncs. If yours is longer than the advice, keep it, and set --sync-period.",
   ];
 }
 
@@ -171,7 +171,7 @@ function needlessWork({ largest, ledger }: Situation): string | false {
   const { intervalSeconds, reconcilesPerSecond, name } = largest;
   const rate = `${amount(reconcilesPerSecond)} reconciles per second`;
   if (intervalSeconds !== null && intervalSeconds < RESTFUL_SECONDS)
-    return `The ${name} interval requeues every ${roundedDuration(intervalSeconds)}, which makes ${rate}. If it retries a failure or waits for something, back off instead.`;
+    return `The ${name} interval requeues every ${roundedDuration(intervalSeconds)}, which adds up to ${rate}. If it retries a failure or waits for something, back off instead.`;
   const isMost = reconcilesPerSecond > 0.8 * sumOf(ledger.entries, (entry) => entry.reconcilesPerSecond);
   return (
     isMost &&

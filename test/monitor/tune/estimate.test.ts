@@ -65,7 +65,7 @@ describe("before the first resync of a controller with go/stalewatch", () => {
     expect(textOf(answer)).toMatch(
       /^--sync-period: keep 10h \(estimate: 10m to 24h; .*an estimate from 2000 objects and 40ms .* SyncPeriod: ptr\.To\(10 \* time\.Hour\) .*Owns or Watches/,
     );
-    expect(rankingOf(answer)).toContain("For 1, the period is fine by an estimate");
+    expect(rankingOf(answer)).toContain("For 1 of them, the period looks fine, but that is an estimate");
   });
 
   it("does not ask about polling, which the history would show", async () => {
@@ -93,7 +93,9 @@ describe("before the first resync of a controller with go/stalewatch", () => {
   });
 
   it("waits until a new process has reconciled each object", async () => {
-    expect((await tune(restarted(500))).missing).toEqual([expect.stringContaining("still in its first list")]);
+    expect((await tune(restarted(500))).missing).toEqual([
+      expect.stringContaining("still working through its first list"),
+    ]);
     expect((await tune(restarted(1_000))).isEstimate).toBe(true);
   });
 

@@ -80,8 +80,8 @@ describe("the history of a controller", () => {
     ["Two sync periods", [life(0, 14_400)], 7_300],
     ["GenerationChangedPredicate", [life(0, 14_400, [])], 600],
     ["jumps 2 times per period", [life(0, 14_400, [0, 240])], 600],
-    ["a whole period", Array.from({ length: 20 }, (_, at) => life(at * 480, 480)), 600],
-    ["several processes", [life(0, 14_400), life(0, 14_400)], 600],
+    ["a full sync period", Array.from({ length: 20 }, (_, at) => life(at * 480, 480)), 600],
+    ["Several processes", [life(0, 14_400), life(0, 14_400)], 600],
   ])("is not enough, and names %s", (expected, instances, syncPeriodSeconds) => {
     expect(measureHistory(instances, { syncPeriodSeconds, workers: 1 }).missing).toEqual([
       expect.stringContaining(expected),

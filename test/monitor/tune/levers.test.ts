@@ -188,7 +188,7 @@ it("takes no wave of requeues for the number of objects", async () => {
   const answer = await after({ workers: 20, hasPackage: false, minutes: 90 }).tune();
   expect(answer.inputs.objects).toBeUndefined();
   expect(renderRecommendation(answer)).toContain("has kept up");
-  expect(answer.missing.join()).toContain("can be resyncs or requeues");
+  expect(answer.missing.join()).toContain("could be either resyncs or requeues");
 });
 
 it("takes slow objects that get their turn more often for no limit elsewhere", async () => {

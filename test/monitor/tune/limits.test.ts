@@ -244,9 +244,9 @@ describe("an overloaded controller", () => {
       promql.startsWith("kubernetes_build_info") ? Promise.resolve(builds) : others(promql, at);
     const ranking = await rankControllers({}, { query, selector: "", historySeconds: 3_600 });
     expect(ranking.controllers).toMatchObject([{ limit: "workers", apply }]);
-    expect(renderRanking(ranking)).toContain(apply ? "workers: 2 -> 9" : "no more workers can be set");
+    expect(renderRanking(ranking)).toContain(apply ? "workers: 2 -> 9" : "workers are at their maximum");
     expect(ranking.controllers.map(renderDetails).join("")).toMatch(
-      apply ? /^Workers: 2 -> 9/ : /^Workers: 2, and no more can be set[^]*upgrade to\s+1\.32/,
+      apply ? /^Workers: 2 -> 9/ : /^Workers: 2, which is the maximum[^]*upgrade to\s+1\.32/,
     );
   });
 
@@ -348,7 +348,7 @@ it("does not take a standby for an idle controller", async () => {
   const idle = { workqueue_adds_total: 0, workqueue_depth: 0, workqueue_work_duration_seconds_count: 0, [WORK]: 0 };
   expect(await tune({ ...idle, leader_election_master_status: 0 })).toMatchObject({
     load: null,
-    missing: [expect.stringContaining("only a standby")],
+    missing: [expect.stringContaining("Only a standby")],
   });
   expect((await tune({ ...idle, leader_election_master_status: 1 })).load?.headroom).toBe(1);
 });

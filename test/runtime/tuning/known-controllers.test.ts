@@ -87,7 +87,13 @@ test.each([
   ["endpoint_slice", { workers: 50, syncPeriodSeconds: 3_600 }, 50, null, "accepts at most 50 workers"],
   ["endpoint_slice", { workers: 50, changesPerSecond: 100 }, 50, null, "no period is safe"],
   ["endpoint", {}, 70, "--concurrent-endpoint-syncs=70  # kube-controller-manager", "4m is safe"],
-  ["job", { objects: 1e9 }, 1_000, "--concurrent-job-syncs=1000  # kube-controller-manager", "ends at 1000"],
+  [
+    "job",
+    { objects: 1e9 },
+    1_000,
+    "--concurrent-job-syncs=1000  # kube-controller-manager",
+    "the advice is capped at 1000",
+  ],
 ])("%s with %j gets %d workers", (controller, values, workers, apply, reason) => {
   const answer = advice(controller, { ...SLOW, ...values });
   expect(answer).toMatchObject({ decision: "add-workers", limit: "workers", workers, apply });

@@ -8,7 +8,7 @@ import { EmbeddedCluster } from "../../../src/testing/index.ts";
 const Poll = defineInterval({ name: "Poll", type: "schedule", duration: "1s" });
 
 it.each([
-  [1, "rate-limiter", /your own client to 100/],
+  [1, "rate-limiter", /your own client's limit to 100/],
   [0, "workers", /^concurrency: /],
 ])("the live advice for a client with a limit of %i calls per second names the %s", async (qps, limit, apply) => {
   await using cluster = await EmbeddedCluster.start();

@@ -182,7 +182,7 @@ class CommandWait {
     return new StalewatchError(
       "JOB_NOT_FOUND",
       `${child.name} reported the Job ${name}, but wait did not see it in namespace ${this.#request.namespace}, so its result is unknown`,
-      "if the manifest names another namespace, pass that with -n",
+      "if the manifest uses a different namespace, pass it with -n",
     );
   }
 

@@ -35,7 +35,7 @@ export function stepsAfterFailure({ helm, namespace, jobs, connection }: HelmFai
   const ofHelm = { kubeconfig, "kube-context": context, "kube-apiserver": server };
   const deletions = jobs.flatMap((state) => {
     if (!state.job || !blocksNextUpgrade(state.job, state)) return [];
-    return changes.deleteJob(state.job, `Helm cannot replace Job ${state.name}. If the chart still has that name`);
+    return changes.deleteJob(state.job, `Helm cannot replace Job ${state.name}. If the chart still uses that name`);
   });
   const badEvents = jobs.flatMap(({ job, outcome }) => (job && outcome !== "succeeded" ? eventsOf(job) : []));
   const ofRelease = badEvents.length > 0 ? releaseSteps(helm, namespace, badEvents) : [];
@@ -69,7 +69,7 @@ function releaseSteps(helm: HelmCall, namespace: string, badEvents: readonly str
   if (name === undefined) return [];
   const release = { name, namespace };
   const look = (state: string): NextStep => ({
-    text: `See whether the release is still ${state}. If so, Helm refuses every upgrade.`,
+    text: `Check whether the release is still ${state}. If so, Helm refuses every upgrade.`,
     command: shell`helm -n ${namespace} history ${name}`,
   });
   if (subcommand === "rollback") return [look("pending-rollback"), changes.rollBackWithoutHooks(release, revision)];
