@@ -31,15 +31,15 @@ var (
 		"Total writes whose wait has reached its limit, by whether the cache must receive them.",
 		"controller", "group", "resource", "write")
 	unattributedWrites = counter("stalewatch_unattributed_writes_total",
-		"Total writes to a cached type that belong to no running reconcile, so that no reconcile waits for them.",
+		"Total writes to a cached type that do not belong to a running reconcile, so no reconcile waits for them.",
 		byType...)
 	reconciles = counter("stalewatch_reconciles_total",
 		"Total reconciles by result: whether they changed an object, were skipped or failed.", "controller", "result")
 	conflicts = counter("stalewatch_reconcile_conflicts_total",
 		"Total reconciles that failed with a conflict and are retried, "+
 			"unless the object had already failed 5 times in a row.", "controller")
-	programInfo = gauge("stalewatch_program_info", "Name of the program in alerts and dashboards, always 1.", "program")
-	packageInfo = gauge("stalewatch_go_package_info", "Version of the package go/stalewatch, always 1.", "version")
+	programInfo = gauge("stalewatch_program_info", "Always 1. Carries the program's name for alerts and dashboards.", "program")
+	packageInfo = gauge("stalewatch_go_package_info", "Always 1. Carries the version of the go/stalewatch package.", "version")
 	syncPeriod  = prometheus.NewDesc("stalewatch_sync_period_seconds",
 		"Configured sync period. 0 if resyncs are off.", []string{"controller"}, nil)
 
@@ -54,40 +54,40 @@ var (
 		0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60, 300)
 
 	workReconciles = counter("stalewatch_work_reconciles_total",
-		"Total reconciles that have ended, each under one cause.", byCause...)
+		"Total finished reconciles, each attributed to one cause.", byCause...)
 	workSeconds = counter("stalewatch_work_seconds_total",
-		"Total time that reconciles have spent in a worker, by cause.", byCause...)
+		"Total worker time spent on reconciles, by cause.", byCause...)
 	workWaitSeconds = counter("stalewatch_work_wait_seconds_total",
-		"Total time from when a cause made a key due until its reconcile started.", byCause...)
+		"Total time from when a key became due until its reconcile started, by cause.", byCause...)
 	changeReconciles = counter("stalewatch_change_reconciles_total",
-		"Total reconciles that a watch event triggered, by its resource type and by whether the controller's own "+
+		"Total reconciles triggered by a watch event, by resource type and by whether the controller's own "+
 			"write caused it.", byOrigin...)
 	changeSeconds = counter("stalewatch_change_seconds_total",
-		"Total time that the reconciles of stalewatch_change_reconciles_total have spent in a worker.", byOrigin...)
+		"Total worker time spent on the reconciles counted in stalewatch_change_reconciles_total.", byOrigin...)
 	writeLoopObjects = gauge("stalewatch_write_loop_objects",
 		"Number of objects that keep being reconciled only because of the controller's own writes.", "controller")
 
 	longestWait = prometheus.NewDesc("stalewatch_longest_stale_sync_wait_seconds",
-		"Longest time for which a key is now waiting until the cache contains the controller's writes. 0 if none waits.",
+		"Longest current wait of any key for the controller's writes to reach the cache. 0 if no key is waiting.",
 		byType, nil)
 	missingSeconds = prometheus.NewDesc("stalewatch_cache_missing_write_seconds",
-		"Time for which the cache has lacked a write of its own process, which is a lower bound of its lag.",
+		"How long the cache has been missing one of this process's writes, which is a lower bound on its lag.",
 		byCache, nil)
 	lateSeconds = prometheus.NewDesc("stalewatch_cache_late_write_seconds",
-		"Last delay above 30 s of a write on its way to the cache, while the cache counts as lagging. Otherwise 0.",
+		"Time that the last write delayed by over 30 s took to reach the cache, while the cache counts as lagging. Otherwise 0.",
 		byCache, nil)
 	cacheState = prometheus.NewDesc("stalewatch_own_cache_state",
 		"1 for the state of the program's cache, 0 for all other states.",
 		[]string{"name", "group", "version", "resource", "state"}, nil)
 	staleInfo = prometheus.NewDesc("stalewatch_own_cache_stale_info",
-		"State and reason of a cache that is not ok, always 1.",
+		"Always 1. Carries the state and reason of a cache that is not ok.",
 		[]string{"name", "group", "version", "resource", "state", "reason"}, nil)
 	verifiedAt = prometheus.NewDesc("stalewatch_cache_verified_timestamp_seconds",
-		"Unix time at which an audit last found the cache equal to the API server. Absent before that.", byCache, nil)
+		"Unix time at which an audit last found that the cache matched the API server. Absent before that.", byCache, nil)
 	cacheVersion = prometheus.NewDesc("store_resource_version",
 		"Last 15 digits of the cache's resourceVersion.", byCache, nil)
 	scopeInfo = prometheus.NewDesc("stalewatch_cache_scope_info",
-		"Namespace and selectors of the cache, always 1. An empty label means all.",
+		"Always 1. Carries the cache's namespace and selectors. An empty label means all.",
 		[]string{"name", "group", "version", "resource", "cache_namespace", "label_selector", "field_selector"}, nil)
 )
 

@@ -19,7 +19,7 @@ var (
 		"Mean duration of the last reconcile of each object that the controller expects from a resync.",
 		[]string{"controller"}, nil)
 	recommendedSeconds = prometheus.NewDesc("stalewatch_sync_period_recommended_seconds",
-		"Recommended sync period. Absent without enough data, and if no period helps.", []string{"controller"}, nil)
+		"Recommended sync period. Absent without enough data, or if no period would help.", []string{"controller"}, nil)
 
 	resyncCollector = collector{
 		[]*prometheus.Desc{estimatedObjects, estimatedSeconds, recommendedSeconds}, collectResyncs,

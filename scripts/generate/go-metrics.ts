@@ -42,7 +42,7 @@ export const GO_ONLY: readonly MetricDefinition[] = [
   {
     name: "stalewatch_go_package_info",
     type: "gauge",
-    help: "Version of the package go/stalewatch, always 1.",
+    help: "Always 1. Carries the version of the go/stalewatch package.",
     labels: { version: "open" },
     stability: "ALPHA",
   },

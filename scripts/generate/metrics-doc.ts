@@ -58,7 +58,7 @@ const QUESTIONS: readonly Question[] = [
   },
   { heading: "Do the CronJobs run?", pattern: /^stalewatch_cronjob_/ },
   {
-    heading: "Do the controllers answer, and how fast?",
+    heading: "Do the controllers respond, and how fast?",
     pattern: /^stalewatch_(controller|job|observed_generation)_/,
   },
   {

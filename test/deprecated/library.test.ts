@@ -328,7 +328,7 @@ describe("PriorityQueue", () => {
 
   test("rejects `limiter`", () => {
     const options = { name: "a", limiter: { when: () => 1 } };
-    expect(() => new PriorityQueue(options)).toThrow(errorWith("BAD_ARGUMENTS", "removed option limiter"));
+    expect(() => new PriorityQueue(options)).toThrow(errorWith("BAD_ARGUMENTS", "limiter option, which was removed"));
   });
 });
 

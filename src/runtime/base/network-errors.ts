@@ -25,7 +25,7 @@ const NETWORK_ERRORS = [
   ["^(EPIPE|UND_ERR_SOCKET)$", "lost", "connection was closed"],
   ["^UND_ERR_(DESTROYED|CLOSED)$", "lost", "client is closed"],
   ["^UND_ERR_HEADERS_TIMEOUT$", "timeout", "no response in time"],
-  ["^UND_ERR_BODY_TIMEOUT$", "timeout", "response stopped before its end"],
+  ["^UND_ERR_BODY_TIMEOUT$", "timeout", "response was cut short"],
   ["^DEPTH_ZERO_SELF_SIGNED_CERT$", "untrusted", "certificate is self-signed and not trusted"],
   ["^(SELF_SIGNED_|UNABLE_TO_VERIFY_LEAF_|UNABLE_TO_GET_ISSUER_)", "untrusted", "certificate is from an untrusted CA"],
   ["^CERT_SIGNATURE_FAILURE$", "untrusted", "certificate is not signed by the trusted CA"],

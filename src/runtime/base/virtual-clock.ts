@@ -87,7 +87,7 @@ export class VirtualClock implements Clock {
     for (let next = this.#timers.peek(); next && next.order <= target; next = this.#timers.peek()) {
       rounds = next.order > this.#monotonicMs ? 0 : rounds + 1;
       if (rounds > MAX_ROUNDS) {
-        throw new StalewatchError("TIMER_LOOP", "endless loop of timers without delay", "find the code that sets them");
+        throw new StalewatchError("TIMER_LOOP", "endless loop of zero-delay timers", "find the code that sets them");
       }
       this.#monotonicMs = Math.max(this.#monotonicMs, next.order);
       this.#fireDue();

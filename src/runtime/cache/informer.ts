@@ -153,7 +153,7 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
   addHandler(handler: InformerHandler<T>): HandlerRegistration {
     if (this.#reflector.state === "stopped") {
       const what = `cannot add a handler to the informer of ${resourceName(this.resource)} (${this.name}), which has stopped`;
-      throw new StalewatchError("INFORMER_STOPPED", what, "add it before, or create a new informer");
+      throw new StalewatchError("INFORMER_STOPPED", what, "add it before the informer stops, or create a new informer");
     }
     const registration = this.#handlers.register(handler);
     queueMicrotask(() => this.#deltas.push([{ type: "HANDLER", registration }]));

@@ -99,7 +99,7 @@ const informerStoreResourceVersion: MetricDefinition<CacheLabel> = {
 const cacheScopeInfo: MetricDefinition<CacheLabel | "cache_namespace" | "label_selector" | "field_selector"> = {
   name: "stalewatch_cache_scope_info",
   type: "gauge",
-  help: "Namespace and selectors of the cache, always 1. An empty label means all. Absent if the scope is unknown.",
+  help: "Always 1. Carries the cache's namespace and selectors. An empty label means all. Absent if the scope is unknown.",
   labels: { ...cache, cache_namespace: "open", label_selector: "open", field_selector: "open" },
   stability: "ALPHA",
 };
@@ -124,7 +124,7 @@ export const informerProcessingLatencySeconds: MetricDefinition<CacheLabel> = {
 const watchRestartsTotal: MetricDefinition<ResourceLabel | "reason" | "purpose"> = {
   name: "stalewatch_watch_restarts_total",
   type: "counter",
-  help: "Total watch restarts by reason, for watches of caches and of the latest resourceVersion (head).",
+  help: "Total watch restarts by reason, for both cache watches and watches that track the latest resourceVersion (head).",
   labels: { ...resourceLabels, reason: [...new Set([...RESTARTS, ...HEAD_RESTARTS])], purpose: PURPOSES },
   stability: "BETA",
 };
@@ -164,7 +164,7 @@ const relistDifferencesTotal: MetricDefinition<ResourceLabel | "change"> = {
 const handlerErrorsTotal: MetricDefinition<ResourceLabel> = {
   name: "stalewatch_event_handler_errors_total",
   type: "counter",
-  help: "Total exceptions thrown by event handlers of a cache.",
+  help: "Total exceptions thrown by a cache's event handlers.",
   labels: resourceLabels,
   stability: "ALPHA",
 };

@@ -53,7 +53,7 @@ export const ADVICE: Readonly<Record<StaleReason, Advice>> = {
     cause: "it cannot decode an object",
     step: "Find the error in its log, and fix that object.",
     details:
-      "In Go, one object that doesn't fit its type fails every list. A proxy that changes responses has the same effect.",
+      "In Go, one object that doesn't match its Go type fails every list. A proxy that changes responses has the same effect.",
   },
   conversion: {
     cause: "objects cannot be converted",
@@ -100,7 +100,7 @@ export const ADVICE: Readonly<Record<StaleReason, Advice>> = {
     isLagging: true,
   },
   listing: {
-    cause: "the first list does not end",
+    cause: "its first list does not finish",
     step: "Check the number of objects, its CPU and the API server.",
     details: "A namespace or a selector makes the cache smaller.",
   },

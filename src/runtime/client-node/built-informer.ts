@@ -135,7 +135,7 @@ export class BuiltInformer<T extends ListedObject> {
     if (!this.#running)
       throw new StalewatchError(
         "BAD_ARGUMENTS",
-        `cannot list ${this.#resource.resource} before their controller runs`,
+        `cannot list ${this.#resource.resource} before their controller is running`,
         "call its run() first",
       );
     const { stop, connection } = this.#running;

@@ -219,13 +219,13 @@ function requireOptions<T extends ListedObject, N extends string>(
   if (options.registry !== undefined && typeof options.registry?.registerMetric !== "function")
     throw badController(
       `controller ${name} has an invalid registry`,
-      "pass registry: register of prom-client, or omit it",
+      "pass prom-client's register as registry, or omit it",
     );
 }
 
 function twoInformers(name: string, { resource }: Resource): StalewatchError {
   return badController(
-    `controller ${name} has two informers of ${resource}`,
+    `controller ${name} has two informers for ${resource}`,
     "use one for all namespaces, or one controller per namespace",
   );
 }

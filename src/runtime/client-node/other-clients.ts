@@ -40,7 +40,7 @@ export async function recordWrite<R>(write: OtherWrite, send: () => PromiseLike<
     const stored = storedIn(result, foreign);
     if (stored || foreign.verb === "delete") return stored;
     // The gate treats this like a lost response.
-    throw new Error("the client has not returned the stored object");
+    throw new Error("the client did not return the stored object");
   };
   await recorder.record(answer).catch(() => {}); // the caller gets the client's own error
   return once();

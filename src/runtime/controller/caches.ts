@@ -92,7 +92,7 @@ export class ControllerCaches {
     if (cached) return cached;
     throw new StalewatchError(
       "NOT_CACHED",
-      `controller ${this.#controller} has no cache of ${resourceName(resource)}`,
+      `controller ${this.#controller} has no cache for ${resourceName(resource)}`,
       "add it to owns or watches, or use a live read",
     );
   }

@@ -81,7 +81,7 @@ function requireCondition(update: unknown): void {
   if (hasNames && (status === "True" || status === "False" || status === "Unknown")) return;
   throw new StalewatchError(
     "BAD_ARGUMENTS",
-    "invalid arguments of setConditions",
+    "invalid arguments to setConditions",
     'call setConditions(context, { type: "Ready", status: "True", reason: "Done" })',
   );
 }

@@ -184,7 +184,7 @@ export class ControllerGroup {
   /** Adds a controller to a running group. Requires `independent`. Throws `BAD_MANAGER` or `BAD_INTERVAL`. */
   add(controller: ManagedController): void {
     if (this.#options.independent !== true) {
-      throw badManager("cannot add a controller later", "set the option independent");
+      throw badManager("cannot add a controller later", "set the independent option");
     }
     this.#requireNotStopping("a controller");
     this.#addController(controller);
@@ -200,7 +200,7 @@ export class ControllerGroup {
 
   #requireNotStopping(what: string): void {
     if (this.#state === "draining" || this.#state === "stopped") {
-      throw badManager(`cannot add ${what} to a Manager that stops`, "create a new one");
+      throw badManager(`cannot add ${what} to a Manager that is stopping`, "create a new one");
     }
   }
 
@@ -364,7 +364,7 @@ function notSynced(informers: InformerSet, timeoutMs: number): StalewatchError {
   return new StalewatchError(
     "CACHE_SYNC_TIMEOUT",
     `caches did not sync within ${formatDuration(timeoutMs)}: ${causes.join(", ")}`,
-    "allow list and watch of these types in the role, install missing CustomResourceDefinitions, or raise cacheSyncTimeoutMs of a Manager if the lists are slow",
+    "grant list and watch on these types in the role, install any missing CustomResourceDefinitions, or raise the Manager's cacheSyncTimeoutMs if the lists are slow",
   );
 }
 

@@ -49,5 +49,9 @@ export function withAskedAt<D extends DelayedAdd>(delayed: D): D {
 export function rejectLimiter(options: { readonly name: string; readonly limiter?: unknown }): void {
   if (options.limiter === undefined) return;
   const remedy = "pass rateLimiter: { next: (failures, now) => delayMs }";
-  throw new StalewatchError("BAD_ARGUMENTS", `queue ${options.name} has the removed option limiter`, remedy);
+  throw new StalewatchError(
+    "BAD_ARGUMENTS",
+    `queue ${options.name} uses the limiter option, which was removed`,
+    remedy,
+  );
 }

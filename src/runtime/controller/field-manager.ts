@@ -13,7 +13,7 @@ export function requireFieldManager(name: unknown): void {
   if (name === undefined || isFieldManager(name)) return;
   throw new StalewatchError(
     "BAD_MANAGER",
-    `the option fieldManager of Manager is invalid: ${JSON.stringify(name)}`,
+    `the Manager's fieldManager option is invalid: ${JSON.stringify(name)}`,
     `pass 1 to ${MAX_BYTES} printable characters, such as the name of your Deployment`,
   );
 }

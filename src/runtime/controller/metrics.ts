@@ -26,7 +26,7 @@ export const staleSyncWait: MetricDefinition<"controller" | "group" | "resource"
 export const unattributedWrites: MetricDefinition<"controller" | "group" | "resource"> = {
   name: "stalewatch_unattributed_writes_total",
   type: "counter",
-  help: "Total writes through client-node that belong to no running reconcile, so that later reconciles may not wait for them.",
+  help: "Total writes through client-node that do not belong to a running reconcile, so later reconciles may not wait for them.",
   labels: cacheLabels,
   stability: "ALPHA",
 };
@@ -34,7 +34,7 @@ export const unattributedWrites: MetricDefinition<"controller" | "group" | "reso
 export const staleSyncLongestWait: MetricDefinition<"controller" | "group" | "resource"> = {
   name: "stalewatch_longest_stale_sync_wait_seconds",
   type: "gauge",
-  help: "Longest time for which a key is now waiting until the cache contains the controller's writes. 0 if none waits.",
+  help: "Longest current wait of any key for the controller's writes to reach the cache. 0 if no key is waiting.",
   labels: cacheLabels,
   stability: "ALPHA",
 };
@@ -45,7 +45,7 @@ const writtenCacheLabels = { name: "open", group: "open", version: "open", resou
 export const cacheMissingWrite: MetricDefinition<WrittenCacheLabel> = {
   name: "stalewatch_cache_missing_write_seconds",
   type: "gauge",
-  help: "Time for which the cache has lacked a write of its own process, which is a lower bound of its lag. Absent before the first write.",
+  help: "How long the cache has been missing one of this process's writes, which is a lower bound on its lag. Absent before the first write.",
   labels: writtenCacheLabels,
   stability: "ALPHA",
 };
@@ -53,7 +53,7 @@ export const cacheMissingWrite: MetricDefinition<WrittenCacheLabel> = {
 export const cacheLateWrite: MetricDefinition<WrittenCacheLabel> = {
   name: "stalewatch_cache_late_write_seconds",
   type: "gauge",
-  help: "Last delay above 30 s of a write on its way to the cache, while the cache counts as lagging or stalled. Otherwise 0. Absent before the first write.",
+  help: "Time that the last write delayed by over 30 s took to reach the cache, while the cache counts as lagging or stalled. Otherwise 0. Absent before the first write.",
   labels: writtenCacheLabels,
   stability: "ALPHA",
 };
@@ -72,7 +72,7 @@ export const ownCacheState: MetricDefinition<WrittenCacheLabel | "state"> = {
 export const ownCacheStaleInfo: MetricDefinition<WrittenCacheLabel | "state" | "reason"> = {
   name: "stalewatch_own_cache_stale_info",
   type: "gauge",
-  help: "State and reason of a cache that is not ok, always 1. Absent while the cache is ok.",
+  help: "Always 1. Carries the state and reason of a cache that is not ok. Absent while the cache is ok.",
   labels: { ...writtenCacheLabels, state: OWN_CACHE_STATES.filter((state) => state !== "ok"), reason: STALE_REASONS },
   stability: "ALPHA",
 };
@@ -80,7 +80,7 @@ export const ownCacheStaleInfo: MetricDefinition<WrittenCacheLabel | "state" | "
 export const cacheVerifiedTimestamp: MetricDefinition<WrittenCacheLabel> = {
   name: "stalewatch_cache_verified_timestamp_seconds",
   type: "gauge",
-  help: "Unix time at which an audit last found the cache equal to the API server. Absent before that.",
+  help: "Unix time at which an audit last found that the cache matched the API server. Absent before that.",
   labels: writtenCacheLabels,
   stability: "ALPHA",
 };
@@ -175,7 +175,7 @@ export const triggerTypes: readonly TriggerType[] = [
 export const reconcileTriggers: MetricDefinition<"controller" | "trigger"> = {
   name: "stalewatch_reconcile_triggers_total",
   type: "counter",
-  help: "Total triggers of reconciles by type. A reconcile with several triggers counts once per type.",
+  help: "Total reconcile triggers by type. A reconcile with several triggers counts once per type.",
   labels: { ...controllerLabel, trigger: triggerTypes },
   stability: "BETA",
 };

@@ -42,7 +42,7 @@ const METHODS: Readonly<Record<MethodName, Method>> = {
 export function requireArguments(method: MethodName, resource: unknown, ...args: readonly unknown[]): void {
   const { call, accepts } = METHODS[method];
   if (isRecord(resource) && typeof resource["resource"] === "string" && accepts(...args)) return;
-  throw new StalewatchError("BAD_ARGUMENTS", `invalid arguments of ${method}`, `call ${call}`);
+  throw new StalewatchError("BAD_ARGUMENTS", `invalid arguments to ${method}`, `call ${call}`);
 }
 
 const SCOPE = { namespace: true, labelSelector: true, fieldSelector: true } as const;
@@ -97,7 +97,7 @@ export function requireSelection(
   if (resource.subresource) {
     throw new StalewatchError(
       "BAD_ARGUMENTS",
-      `${owner} is not possible for the subresource ${resource.subresource.name}`,
+      `${owner} is not supported for the subresource ${resource.subresource.name}`,
       "use the resource type itself",
     );
   }

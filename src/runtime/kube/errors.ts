@@ -188,7 +188,7 @@ export function statusError(
 
 /** Mistakes in a request for which the status suggests the wrong remedy, or a vague one. The API server answers most with 500. */
 const MISTAKES: readonly (readonly [start: string, remedy: string])[] = [
-  ["failed to create typed patch object", "correct the fields that the message names"],
+  ["failed to create typed patch object", "fix the fields listed in the message"],
   ["resourceVersion should not be set", "remove metadata.resourceVersion from the object"],
   ["strconv.ParseUint: ", "use a metadata.resourceVersion that the API server has returned"],
   ["the namespace of the provided object", "remove metadata.namespace, or set it to the namespace of the request"],
@@ -197,7 +197,7 @@ const MISTAKES: readonly (readonly [start: string, remedy: string])[] = [
 
 function remedyInText(text: string, code: number, subject: Subject): string | undefined {
   if (code === 403) return admissionRemedy(subject.verb, text);
-  if (code >= 500 && FAILED_WEBHOOK.test(text)) return "repair that webhook";
+  if (code >= 500 && FAILED_WEBHOOK.test(text)) return "fix that webhook";
   const mistake = MISTAKES.find(([start]) => text.startsWith(start));
   if (mistake) return mistake[1];
   return writesSecret(subject) ? base64Remedy(text) : undefined;
@@ -242,15 +242,15 @@ const CHECK_SERVER = "check the logs of the API server and of etcd";
 
 /** The remedies that are the same for each request. */
 const REMEDIES: Readonly<Record<string, string>> = {
-  AlreadyExists: "patch the object that exists, or use generateName",
+  AlreadyExists: "patch the existing object, or use generateName",
   BadRequest: "correct the request",
-  Invalid: "correct the fields that the message names",
+  Invalid: "fix the fields listed in the message",
   MethodNotAllowed: "use a verb that this resource supports",
-  NotAcceptable: "check that the address is that of an API server",
+  NotAcceptable: "check that the address points to an API server",
   UnsupportedMediaType: "for a custom resource, use a merge patch or a JSON patch",
   RequestEntityTooLarge: "split the object",
   TooManyRequests: "send fewer requests, or raise the priority level of this user",
-  Timeout: "check the load of the API server",
+  Timeout: "check the load on the API server",
   ResourceVersionTooLarge: "try again, because this replica of the API server is behind",
   InternalError: CHECK_SERVER,
   ServiceUnavailable: CHECK_SERVER,

@@ -141,8 +141,8 @@ function requireOneCluster({ cluster, kubeconfig }: ManagerOptions): void {
     throw new StalewatchError("BAD_MANAGER", "Manager has both cluster and kubeconfig", "remove one of them");
   }
   if (cluster && !cluster.transport) {
-    const remedy = "pass the result of await loadCluster(), or pass a path or a KubeConfig as the option kubeconfig";
-    throw new StalewatchError("BAD_MANAGER", "the option cluster of Manager is not a Cluster", remedy);
+    const remedy = "pass the result of await loadCluster(), or pass a path or a KubeConfig as the kubeconfig option";
+    throw new StalewatchError("BAD_MANAGER", "the Manager's cluster option is not a Cluster", remedy);
   }
 }
 

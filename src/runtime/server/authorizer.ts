@@ -79,7 +79,7 @@ export const reviewLimits = { qps: 50, burst: 50 };
 const UNAUTHENTICATED: Rejection = {
   status: 401,
   code: "UNAUTHORIZED",
-  message: "send a valid token of this cluster: Authorization: Bearer TOKEN",
+  message: "send a valid token for this cluster: Authorization: Bearer TOKEN",
 };
 
 /** Decides whether the user of a bearer token may read metrics. The API server reviews each token, and decisions are kept for a while. */
@@ -141,8 +141,10 @@ export class Authorizer {
     } catch (error) {
       this.#logFailure(error);
       // Anyone can read this answer, so it has no details.
-      const why = isForbidden(error) ? "this process may not review tokens" : "the API server cannot review the token";
-      return unavailable(`${why}: see the log of this process`);
+      const why = isForbidden(error)
+        ? "this process is not allowed to review tokens"
+        : "the API server cannot review the token";
+      return unavailable(`${why}: see this process's log`);
     }
   }
 
@@ -158,7 +160,7 @@ export class Authorizer {
     const { status: access } = await this.#reviewer.create(subjectAccessReviews, { metadata: {}, spec }, { signal });
     if (access?.allowed) return undefined;
     const rule = `{nonResourceURLs: ["${PERMISSION.path}"], verbs: ["${PERMISSION.verb}"]}`;
-    const message = `${oneLine(username)} may not ${PERMISSION.verb} ${PERMISSION.path}: bind it to a ClusterRole with ${rule}`;
+    const message = `${oneLine(username)} is not allowed to ${PERMISSION.verb} ${PERMISSION.path}: bind it to a ClusterRole with ${rule}`;
     return { status: 403, code: "FORBIDDEN", message };
   }
 
@@ -171,7 +173,7 @@ export class Authorizer {
 }
 
 function timeoutError(): Error {
-  return new Error(`no answer within ${REVIEW_TIMEOUT_MS / 1_000}s`);
+  return new Error(`no response within ${REVIEW_TIMEOUT_MS / 1_000}s`);
 }
 
 function unavailable(message: string): Rejection {

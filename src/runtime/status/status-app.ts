@@ -67,7 +67,7 @@ export function statusApp(sources: StatusSources, env: AppEnv): RequestListener 
         response,
         403,
         "CROSS_SITE",
-        "another site has sent this request: open the address in the browser itself",
+        "this request came from another site: open the address directly in your browser",
       );
     });
     addPage(app, pages, sources, env);

@@ -52,7 +52,7 @@ export class ApplicationMeter extends RegistryMeter {
     super({ clock, log, maxSeries: DEFAULT_MAX_SERIES });
     this.#registry = registry;
     this.#conflicts = new Burst(clock, (metrics) => {
-      const remedy = "remove or rename your own metrics of these names";
+      const remedy = "remove or rename your own metrics with these names";
       log.warn("Skipping metrics that the registry has already", { metrics, remedy });
     });
     // The dashboards find clusters and processes by it.

@@ -16,7 +16,7 @@ export const buildInfo: MetricDefinition<"version" | "node_version"> = {
 export const programInfo: MetricDefinition<"program"> = {
   name: "stalewatch_program_info",
   type: "gauge",
-  help: "Name of the program in alerts and dashboards, always 1. The sidecar has no such series.",
+  help: "Always 1. Carries the program's name for alerts and dashboards. The sidecar has no such series.",
   labels: { program: "open" },
   stability: "ALPHA",
 };
@@ -40,7 +40,7 @@ export const collectorSuccess: MetricDefinition<"collector"> = {
 export const collectorDuration: MetricDefinition<"collector"> = {
   name: "stalewatch_scrape_collector_duration_seconds",
   type: "gauge",
-  help: "Time that the collector has needed for this scrape.",
+  help: "Time that the collector took for this scrape.",
   labels: { collector: "open" },
   stability: "ALPHA",
 };

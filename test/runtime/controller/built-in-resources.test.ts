@@ -165,6 +165,6 @@ describe("a token", () => {
 
   test("cannot be listed", async () => {
     await using rig = await Rig.make();
-    expect(() => rig.client.list(token)).toThrow("not possible for the subresource token");
+    expect(() => rig.client.list(token)).toThrow("not supported for the subresource token");
   });
 });

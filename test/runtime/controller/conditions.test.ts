@@ -97,7 +97,7 @@ test.each([{ ...READY, status: true }, { ...READY, reason: "" }, [READY]].map((b
   async ({ bad }) => {
     await using rig = await Rig.make();
     const { conditions } = await start(rig, (context) => setConditions(context, bad as never));
-    expect(rig.status.lastError?.message).toContain("invalid arguments of setConditions");
+    expect(rig.status.lastError?.message).toContain("invalid arguments to setConditions");
     expect(conditions()).toBeUndefined();
   },
 );

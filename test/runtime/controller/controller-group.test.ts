@@ -98,12 +98,12 @@ describe("a group of controllers", () => {
     rig.stop.abort();
     await rig.settle();
     await rig.ended;
-    expect(() => rig.manager.add(idle("third"))).toThrow(/cannot add a controller to a Manager that stops/);
+    expect(() => rig.manager.add(idle("third"))).toThrow(/cannot add a controller to a Manager that is stopping/);
   });
 
   test("rejects another controller if it is not independent, or if its name is taken", () => {
     expect(() => new ControllerGroup({ controllers: [idle("runner")] }).add(idle("other"))).toThrow(
-      /set the option independent/,
+      /set the independent option/,
     );
     const manager = new ControllerGroup({ controllers: [idle("runner")], independent: true });
     manager.add(idle("other"));
@@ -199,7 +199,7 @@ describe("a group of controllers", () => {
     await rig.settle(1);
     await expect(rig.ended).rejects.toThrow(/^caches did not sync within 2m: jobs.v1.batch \(.*forbidden/);
     await expect(rig.ended).rejects.toMatchObject({
-      remedy: expect.stringContaining("allow list and watch") as string,
+      remedy: expect.stringContaining("grant list and watch") as string,
     });
     expect(rig.cluster.openWatches()).toBe(0);
   });

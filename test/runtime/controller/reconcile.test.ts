@@ -269,7 +269,7 @@ describe("a failed reconcile", () => {
     [
       "reads a resource type that is not cached",
       ({ cached }) => void cached(configMaps),
-      /has no cache of configmaps.v1/,
+      /has no cache for configmaps.v1/,
     ],
     [
       "creates a cluster-scoped object with an owner",

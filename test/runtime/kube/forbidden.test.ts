@@ -15,7 +15,7 @@ test.each([
   [forbidden("unable to create new content in namespace shop because it is being terminated"), "being deleted"],
   [
     forbidden("cannot set blockOwnerDeletion if an ownerReference refers to a resource you can't set finalizers on"),
-    "subresource finalizers",
+    "finalizers subresource",
   ],
   [forbidden('user "a" (groups=[]) is attempting to grant RBAC permissions not currently held'), "grant only"],
   [forbidden("no PriorityClass with name high was found"), "admission control"],

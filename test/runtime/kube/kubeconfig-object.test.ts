@@ -161,7 +161,7 @@ describe("no error quotes the credentials", () => {
     "context of loadCluster": (context) => loadCluster({ kubeconfig: path, context }),
     "a misspelled option of loadCluster": (kubeConfig) => loadCluster({ kubeConfig } as object),
     "the argument of Manager": (value) => new Manager(value),
-    "cluster of Manager": (cluster) => run({ cluster }),
+    "cluster option": (cluster) => run({ cluster }),
     "a misspelled option of Manager": (kubeConfig) => run({ kubeConfig }),
     "kubeconfig of a Manager that has a cluster": async (kubeconfig) =>
       run({ kubeconfig, cluster: await loadCluster({ kubeconfig: path }) }),

@@ -184,7 +184,7 @@ describe("a connection", () => {
     const { body } = await transport.exchange(request({ path: "/silent-body", idleTimeoutMs: 3_000 }));
     const reader = body[Symbol.asyncIterator]();
     await reader.next();
-    await expect(reader.next()).rejects.toThrow(/response stopped before its end/);
+    await expect(reader.next()).rejects.toThrow(/response was cut short/);
   });
 
   it.each([

@@ -69,5 +69,5 @@ test("a raw apply patch changes and removes the fields that 0.2.0 has applied", 
 test.each(["", "a\nb", "x".repeat(129), 1])("the field manager %j is refused", (fieldManager) => {
   const controllers = [new Controller("maps", { for: configMaps, reconcile: async () => {} })];
   const options = { controllers, fieldManager } as ManagerOptions;
-  expect(() => new Manager(options)).toThrow("the option fieldManager of Manager is invalid");
+  expect(() => new Manager(options)).toThrow("the Manager's fieldManager option is invalid");
 });

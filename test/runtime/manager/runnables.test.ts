@@ -55,7 +55,7 @@ describe("a runnable", () => {
     expect(manager.status().state).toBe("running");
     expect(await stop()).toBeUndefined();
     expect(events).toEqual(["synced true", "start early", "start late", "end early", "end late"]);
-    expect(() => manager.add(task("last"))).toThrow("cannot add last to a Manager that stops");
+    expect(() => manager.add(task("last"))).toThrow("cannot add last to a Manager that is stopping");
   });
 
   test("runs only on the leader, unless it is for every replica", async () => {

@@ -116,7 +116,7 @@ describe("a request to a secured listener", () => {
     expect(await get(metrics, header)).toEqual({
       status: 401,
       challenge: "Bearer",
-      text: '{"error":{"code":"UNAUTHORIZED","message":"send a valid token of this cluster: Authorization: Bearer TOKEN"}}',
+      text: '{"error":{"code":"UNAUTHORIZED","message":"send a valid token for this cluster: Authorization: Bearer TOKEN"}}',
     });
   });
 
@@ -128,7 +128,7 @@ describe("a request to a secured listener", () => {
       error: {
         code: "FORBIDDEN",
         message:
-          'jane may not get /metrics: bind it to a ClusterRole with {nonResourceURLs: ["/metrics"], verbs: ["get"]}',
+          'jane is not allowed to get /metrics: bind it to a ClusterRole with {nonResourceURLs: ["/metrics"], verbs: ["get"]}',
       },
     });
   });
@@ -211,7 +211,7 @@ describe("reviews", () => {
     cluster.forbid({ verb: "create", resource: "tokenreviews" });
     const { status, text } = await get(metrics, "Bearer valid");
     expect(status).toBe(503);
-    expect(text).toContain("this process may not review tokens: see the log of this process");
+    expect(text).toContain("this process is not allowed to review tokens: see this process's log");
     await get(metrics, "Bearer of-jane");
     const errors = (): unknown[] => env.lines.filter(({ message }) => message.startsWith("Cannot review"));
     expect(errors()).toEqual([

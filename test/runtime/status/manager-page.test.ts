@@ -80,7 +80,7 @@ describe("the page of a Manager", () => {
     expect(sectionOf(page, "answer")).toMatch(/^All clear .* 1 controller .* 2 synced caches\. .* its own writes/);
     const [job] = cluster.objects.list(resources.jobs);
     expect(sectionOf(page, "caches")).toContain(`jobs.batch synced 1 ${job?.metadata.resourceVersion}`);
-    expect(sectionOf(page, "skips")).toContain("None since the start.");
+    expect(sectionOf(page, "skips")).toContain("None since startup.");
   });
 
   it("counts the requeues of each interval", async () => {

@@ -66,7 +66,7 @@ it("keeps the finding of a controller while the collector fails, and calls no ot
 
 it.each([
   [1, []],
-  [2, [{ ok: false, message: "the collector queues of the sidecar has failed in the last 2 scrapes: broken" }]],
+  [2, [{ ok: false, message: "the sidecar's queues collector failed in the last 2 scrapes: broken" }]],
 ])("after %i failed scrapes, doctor reports %j", async (count, results) => {
   const { meter, scrape } = setUp();
   meter.onCollect(fail, "queues");

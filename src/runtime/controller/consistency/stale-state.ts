@@ -83,11 +83,11 @@ export function stateOfWrites(
   budgetMs: number,
 ): StaleState | undefined {
   if (missingMs > budgetMs) {
-    const lacks = `it has lacked a write of its own program for ${wholeSeconds(missingMs)}`;
+    const lacks = `it has been missing one of this program's writes for ${wholeSeconds(missingMs)}`;
     if (Math.min(missingMs, unchangedMs) < STALLED_AFTER_MS) return { state: "lagging", message: lacks };
     return { state: "stalled", message: `${lacks}, and has received nothing for ${wholeSeconds(unchangedMs)}` };
   }
-  return lateMs > budgetMs ? heldState("a write of its own program", lateMs) : undefined;
+  return lateMs > budgetMs ? heldState("one of this program's writes", lateMs) : undefined;
 }
 
 /** Explains a state that holds although the lag is within the budget at the moment. */

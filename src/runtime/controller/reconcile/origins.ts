@@ -16,11 +16,11 @@ function originMetric(name: string, help: string): OriginMetric {
 
 const changeReconciles: OriginMetric = originMetric(
   "stalewatch_change_reconciles_total",
-  "Total reconciles that a watch event triggered, by its resource type and by whether the controller's own write caused it.",
+  "Total reconciles triggered by a watch event, by resource type and by whether the controller's own write caused it.",
 );
 const changeSeconds: OriginMetric = originMetric(
   "stalewatch_change_seconds_total",
-  "Total time that the reconciles of stalewatch_change_reconciles_total have spent in a worker.",
+  "Total worker time spent on the reconciles counted in stalewatch_change_reconciles_total.",
 );
 
 export const originMetrics: readonly MetricDefinition[] = [changeReconciles, changeSeconds];

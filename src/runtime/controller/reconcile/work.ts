@@ -13,15 +13,15 @@ function workMetric(name: string, help: string): WorkMetric {
 
 const workReconciles: WorkMetric = workMetric(
   "stalewatch_work_reconciles_total",
-  "Total reconciles that have ended, each under one cause.",
+  "Total finished reconciles, each attributed to one cause.",
 );
 const workSeconds: WorkMetric = workMetric(
   "stalewatch_work_seconds_total",
-  "Total time that reconciles have spent in a worker, by cause.",
+  "Total worker time spent on reconciles, by cause.",
 );
 const workWaitSeconds: WorkMetric = workMetric(
   "stalewatch_work_wait_seconds_total",
-  "Total time from when a cause made a key due until its reconcile started.",
+  "Total time from when a key became due until its reconcile started, by cause.",
 );
 
 export const workMetrics: readonly MetricDefinition[] = [

@@ -56,7 +56,7 @@ export class OidcProvider {
   }
 
   async #renew(limitMs: number): Promise<void> {
-    const timeoutError = (): Error => this.#failure(`did not answer within ${limitMs / 1_000}s`, "check the network");
+    const timeoutError = (): Error => this.#failure(`did not respond within ${limitMs / 1_000}s`, "check the network");
     const limit = { clock: this.#env.clock, ms: limitMs, timeoutError };
     try {
       const tokens = await withTimeout(limit, (signal) => this.#refresh(signal));
@@ -110,7 +110,7 @@ export class OidcProvider {
     const metadata = await this.#discover(issuer, signal);
     const endpoint = metadata.json["token_endpoint"];
     if (metadata.status !== 200 || typeof endpoint !== "string") {
-      throw this.#failure(`names no token endpoint (status ${metadata.status})`, "check idp-issuer-url");
+      throw this.#failure(`does not list a token endpoint (status ${metadata.status})`, "check idp-issuer-url");
     }
     const grant = { grant_type: "refresh_token", refresh_token: refreshToken };
     const login = Buffer.from(`${encodeURIComponent(id)}:${encodeURIComponent(secret ?? "")}`).toString("base64");
@@ -130,7 +130,7 @@ export class OidcProvider {
         typeof error === "string" && /^(?:in|un)[a-z]+(?:_[a-z]+)+$/.test(error) ? error : `status ${status}`;
       throw this.#failure(`rejected the refresh token (${code})`);
     }
-    if (typeof idToken !== "string") throw this.#failure("sent no ID token", "log in again with the scope openid");
+    if (typeof idToken !== "string") throw this.#failure("sent no ID token", "log in again with the openid scope");
     const isRotated = typeof refreshToken === "string" && refreshToken !== "";
     return { "id-token": idToken, "refresh-token": isRotated ? refreshToken : oldRefreshToken };
   }

@@ -60,7 +60,7 @@ export class Credentials {
       .catch((thrown: unknown) => {
         this.#current = undefined; // tries again for the next request
         if (thrown instanceof TransportFailure) throw thrown;
-        const remedy = "check the user in the kubeconfig, and the files and commands that it names";
+        const remedy = "check the user in the kubeconfig, and the files and commands that it refers to";
         throw new TransportFailure("CredentialsUnavailable", `no credentials: ${problemOf(thrown)}`, remedy);
       })
       .finally(() => (this.#isReading = false));

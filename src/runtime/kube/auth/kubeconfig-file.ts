@@ -29,8 +29,9 @@ export async function readKubeconfig(file: string): Promise<string> {
     return await readText(file, MAX_BYTES);
   } catch (thrown) {
     if (looksLikeContent(file)) {
-      const message = "cannot read the kubeconfig, whose path looks like the content of a file";
-      const remedy = "pass the path of the file. In a program, you can also pass a KubeConfig after its loadFromString";
+      const message = "cannot read the kubeconfig, whose path looks like file contents";
+      const remedy =
+        "pass the path of the file. In a program, you can also pass a KubeConfig after calling its loadFromString";
       throw new StalewatchError("KUBECONFIG_UNREADABLE", message, remedy);
     }
     const message = `cannot read kubeconfig ${file}: ${fileProblem(thrown)}`;

@@ -21,14 +21,14 @@ export function looksLikeContent(text: string): boolean {
 export function requireClusterOptions(options: LoadClusterOptions): void {
   const { kubeconfig, context, ...others }: Record<string, unknown> = { ...options };
   if (typeof options !== "object" || [options, ...Object.values(others)].some(isKubeConfig)) {
-    throw badArguments("invalid arguments of loadCluster", "call loadCluster({ kubeconfig })");
+    throw badArguments("invalid arguments to loadCluster", "call loadCluster({ kubeconfig })");
   }
   if (kubeconfig && typeof kubeconfig !== "string" && !isKubeConfig(kubeconfig)) {
-    const remedy = "pass the path of the file, or a KubeConfig of @kubernetes/client-node";
-    throw badArguments("the option kubeconfig is neither a path nor a KubeConfig", remedy);
+    const remedy = "pass the path of the file, or a KubeConfig from @kubernetes/client-node";
+    throw badArguments("the kubeconfig option is neither a path nor a KubeConfig", remedy);
   }
   if (context && typeof context === "object") {
-    throw badArguments("the option context is not a name", "pass a KubeConfig as the option kubeconfig");
+    throw badArguments("the context option is not a name", "pass a KubeConfig as the kubeconfig option");
   }
 }
 

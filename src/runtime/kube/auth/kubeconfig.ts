@@ -77,7 +77,7 @@ function required<E extends { name?: string | undefined }>(
 ): E {
   const entry = entries.find((each) => each.name === name);
   if (entry) return entry;
-  const quoted = looksLikeContent(name) ? "with this name, which looks like the content of a file" : `"${name}"`;
+  const quoted = looksLikeContent(name) ? "with this name, which looks like file contents" : `"${name}"`;
   const code = kind === "context" ? "KUBECONFIG_UNKNOWN_CONTEXT" : "KUBECONFIG_INVALID";
   throw new StalewatchError(
     code,
@@ -151,6 +151,9 @@ function requireSupported(user: UserEntry): void {
     throw invalid(problem, "use a credential plugin (exec)");
   }
   if (!impersonateUser && (impersonateUid || impersonateGroups?.length || Object.keys(impersonateExtra ?? {}).length)) {
-    throw invalid("impersonates groups, a UID or extra fields, but no user", "set --as, or as in the kubeconfig");
+    throw invalid(
+      "impersonates groups, a UID or extra fields, but no user",
+      "set --as, or the as field in the kubeconfig",
+    );
   }
 }

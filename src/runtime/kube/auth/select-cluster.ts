@@ -22,7 +22,7 @@ export async function selectCluster(
   const files = kubeconfig ? [kubeconfig] : defaultFiles(options, serviceAccount);
   if (files === "in-cluster") {
     const warning = "Ignoring the context, because there is no kubeconfig";
-    if (context) resolveEnv(options.env).log.warn(warning, { using: "the service account of the pod" });
+    if (context) resolveEnv(options.env).log.warn(warning, { using: "the pod's service account" });
     return withOverrides(podCluster(serviceAccount), overrides);
   }
   const { loadKubeconfig } = await import("./kubeconfig-file.ts");
@@ -53,7 +53,7 @@ function defaultFiles(
   // An address needs no file, and never gets the token of the pod.
   if (overrides.server || (listed.length > 0 && existing.length > 0)) return existing;
   if (looksLikeContent(variable)) {
-    const message = "KUBECONFIG names no file, and looks like the content of one";
+    const message = "KUBECONFIG looks like file contents rather than a path";
     throw new StalewatchError(
       "KUBECONFIG_NOT_FOUND",
       message,

@@ -10,7 +10,7 @@ import { secureOptions, type TlsOptions } from "./trust.ts";
 
 const DEFAULT_PORTS: Readonly<Record<string, number>> = { "http:": 80, "https:": 443 };
 const SOCKS_PORT = 1_080;
-const LOGIN_REMEDY = "check the user and the password in the URL of the proxy";
+const LOGIN_REMEDY = "check the username and password in the proxy URL";
 
 /**
  * Opens connections through an HTTP, HTTPS or SOCKS5 proxy. Errors name the proxy, without its password.
@@ -65,7 +65,7 @@ export class ProxyRoute {
     const headers = { host: path, connection: "keep-alive", ...this.headers };
     const asking = request({ method: "CONNECT", path, headers, createConnection: () => socket }).end();
     const [{ statusCode }] = (await once(asking, "connect")) as [IncomingMessage];
-    if (statusCode !== 200) throw this.#failure(`it answered with status ${statusCode}`, server, statusCode);
+    if (statusCode !== 200) throw this.#failure(`it responded with status ${statusCode}`, server, statusCode);
   }
 
   async #askSocks(socket: Socket, server: URL): Promise<void> {

@@ -80,7 +80,7 @@ export function answerOf(layout: Layout, state: PageState): Answer {
   return {
     tone: "warning",
     headline: "The state of the cluster is unknown",
-    why: "This process knows no problem, but it is not up to date.",
+    why: "This process is not aware of any problems, but its data is out of date.",
     next: { text: "Check the connection and the permissions.", command: "stalewatch doctor" },
   };
 }
@@ -90,7 +90,7 @@ export const MAY_BE_OUTDATED = "New problems may be missing here, and fixed ones
 /** Comes before all other problems, because a user needs the API server to confirm and fix them. */
 export function outageAnswer({ server, since, until, error }: NonNullable<PageState["outage"]>): Answer {
   if (until !== null) {
-    const why = `${server} answers again, and the caches are catching up. ${MAY_BE_OUTDATED}`;
+    const why = `${server} is responding again, and the caches are catching up. ${MAY_BE_OUTDATED}`;
     return { tone: "warning", headline: "The API server was unavailable", why };
   }
   return {

@@ -50,7 +50,7 @@ function counters({ sections }: Layout, { state, view }: Page): Html {
     return html`<li><a id="count-${id}" class="${count === 0 && "zero"}" href="${linkTo(view, { show: view.show === id ? "" : id, finding: "" })}" aria-current="${String(view.show === id)}">
       <b class="${count > 0 && tone}">${count < 1_000 ? count : `${Math.floor(count / 1_000)}k`}</b> <span class="name">${name}</span> <small>${note}</small></a></li>`;
   });
-  return html`<nav class="counters" id="counters" aria-label="Counters, each shows its own list"><ul>${items}</ul>
+  return html`<nav class="counters" id="counters" aria-label="Counters, each linking to its own list"><ul>${items}</ul>
     ${view.show && html`<p class="all"><a href="${linkTo(view, { show: "" })}">Show everything</a> <kbd>Esc</kbd></p>`}</nav>`;
 }
 
@@ -89,7 +89,7 @@ function bannerOf(layout: Layout, page: Page): readonly [Content, Content] | und
   if (isOld) {
     return [
       html`This page is <span aria-live="off">${age(state.at, now)}</span> old`,
-      html`<p>The last update arrived at ${clockText(state.at, now)} UTC. If you use kubectl port-forward, it has probably ended. After a login has expired, reload the page.</p>
+      html`<p>The last update arrived at ${clockText(state.at, now)} UTC. If you use kubectl port-forward, it has probably ended. If your login has expired, reload the page.</p>
         ${command(layout.reconnect)}`,
     ];
   }
@@ -106,7 +106,7 @@ function bannerOf(layout: Layout, page: Page): readonly [Content, Content] | und
     ];
   const { findings } = layout;
   if (!view.finding || !findings || findings.opened(page) !== undefined) return undefined;
-  return ["The finding of this link is not listed", html`<p>${findings.notListed(state)}</p>`];
+  return ["The linked finding is not listed", html`<p>${findings.notListed(state)}</p>`];
 }
 
 export function renderTitle(layout: Layout, { state, isOld }: Page): string {

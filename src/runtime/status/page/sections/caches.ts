@@ -111,7 +111,7 @@ const STALE_STATES: Readonly<Record<string, StaleState>> = {
   stalled: {
     tone: "critical",
     verb: "has stalled",
-    why: "It receives no changes, so its watch is dead. A restart of the process fixes that.",
+    why: "It isn't receiving changes, so its watch is dead. Restart the process to fix it.",
     alert: "StalewatchCacheStalled",
   },
   never_synced: {
@@ -192,7 +192,7 @@ function renderCaches(page: Page): Content {
     others.length > 0 &&
       folded("other-caches", `${pluralize(others.length, "cache")} with an unknown lag`, cacheList(others)),
   ];
-  const note = "How long each cache has missed a change";
+  const note = "How long each cache has been missing a change";
   return section(
     page,
     { id: "caches", title: "Caches", note, empty: "No cache has started yet." },

@@ -16,7 +16,7 @@ function renderIntervals(page: Page<ManagerState>): Content {
     .toSorted((a, b) => b.requeues.requested - a.requeues.requested);
   const used = all.filter(({ requeues }) => requeues.requested > 0);
   const unused = all.filter(({ requeues }) => requeues.requested === 0);
-  const note = "Since the start. An event that comes first supersedes a requeue";
+  const note = "Since startup. An earlier event supersedes a requeue";
   return section(
     page,
     { id: "intervals", title: "Requeues by interval", note, empty: "No controller is running." },

@@ -26,7 +26,7 @@ function answerFor(cache: StaleCache, state: ManagerState): Answer {
   const wait = reason === "late" || reason === "silent" ? longWaitText(resource, lower ?? 0, state) : undefined;
   const evidence = wait ?? message;
   const why = wait
-    ? "The controller skips the reconcile of an object until the cache contains its last write for that object."
+    ? "The controller skips reconciling an object until the cache contains its last write for that object."
     : `Controllers of this process ${reason === "late" ? "see changes late" : "miss changes"}.`;
   return {
     tone,
@@ -69,7 +69,12 @@ function renderCaches(page: Page): Content {
   const shown = isFolded ? rows : [...rows, ...healthyRows];
   return section(
     page,
-    { id: "caches", title: "Caches", note: "The version that each has reached", empty: "No cache has started yet." },
+    {
+      id: "caches",
+      title: "Caches",
+      note: "The version that each cache has reached",
+      empty: "No cache has started yet.",
+    },
     caches.length > 0 && [
       shown.length > 0 && table(shown),
       isFolded && folded("synced-caches", pluralize(healthy.length, "synced cache"), table(healthyRows)),

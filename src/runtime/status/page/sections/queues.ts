@@ -41,7 +41,7 @@ function renderQueues(page: Page): Content {
 }
 
 function lateText({ interval, key, lateSeconds }: LateRequeuesView): string {
-  return `${interval} of ${key} was due ${spacedDuration(lateSeconds)} ago, and still waits for a worker.`;
+  return `${interval} of ${key} was due ${spacedDuration(lateSeconds)} ago, and is still waiting for a worker.`;
 }
 
 function queueTable({ state }: Page, queues: readonly PageQueue[]): Html {

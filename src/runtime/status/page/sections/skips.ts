@@ -12,7 +12,7 @@ export const skipsSection: Section<ManagerState> = {
   counters({ ownControllers }) {
     const skipped = ownControllers.reduce((sum, controller) => sum + controller.skipped, 0);
     const reconciles = ownControllers.reduce((sum, controller) => sum + controller.reconciles, 0);
-    return [["skips", "Skipped reconciles", skipped, "calm", `of ${reconciles} since the start`]];
+    return [["skips", "Skipped reconciles", skipped, "calm", `of ${reconciles} since startup`]];
   },
 };
 
@@ -33,7 +33,7 @@ function renderSkips(page: Page<ManagerState>): Content {
   const note = "A reconcile waits until the caches contain its own last writes";
   return section(
     page,
-    { id: "skips", title: "Skipped reconciles", note, empty: `None since the start. ${unchecked}` },
+    { id: "skips", title: "Skipped reconciles", note, empty: `None since startup. ${unchecked}` },
     rows.length > 0 &&
       html`<table class="table"><thead><tr><th scope="col">Cache</th><th scope="col" class="num">Skipped</th><th scope="col" class="num">Of all reconciles</th>
         <th scope="col" class="num">Longest wait now</th></tr></thead><tbody>${rows}</tbody></table>
