@@ -1,5 +1,5 @@
 # Generated from src/monitor/mixin: npm run generate. Changes made here are lost.
-# For Alertmanager 0.25 or newer. The receivers send nothing until you add your integrations. Replace the routes of the teams.
+# For Alertmanager 0.25 or newer. The receivers send nothing until you add your integrations. Replace the team routes with your own.
 # The last 4 inhibitions replace the defaults of kube-prometheus-stack, which would hide alerts about other causes.
 route:
   receiver: platform

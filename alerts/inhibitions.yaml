@@ -1,7 +1,7 @@
 # Generated from src/monitor/mixin: npm run generate. Changes made here are lost.
 # Add these to the inhibit_rules of Alertmanager 0.25 or newer, so that a cause hides its symptoms. alertmanager.yaml includes them.
-# All alerts about one program have the same program_id, which contains its namespace. If your clusters are told apart by another
-# label than cluster, replace that name.
+# All alerts about one program have the same program_id, which contains its namespace. If you tell your clusters apart by a label
+# other than cluster, replace that name.
 inhibit_rules:
   - source_matchers:
       - alertname="StalewatchDown"

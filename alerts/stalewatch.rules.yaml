@@ -204,9 +204,9 @@ groups:
             namespace=%q, owner_kind=%q, owner_name=%q, check=%q}` (or $labels.cluster "") (or $labels.namespace "")
             $labels.owner_kind $labels.owner_name $labels.check | query }}{{ with sortByLabel "owner_name" . | first
             }}{{ with .Labels }}{{ or .state "is stuck" }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{
-            end }}{{ with .first_message }}. It began with: {{ . }}{{ end }}{{ end }} (as of {{ .Value |
-            humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}is stuck: {{ $labels.check }}{{ range query
-            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
+            end }}{{ with .first_message }}. First cause: {{ . }}{{ end }}{{ end }} (as of {{ .Value | humanizeTimestamp
+            | printf "%.16s" }} UTC){{ end }}{{ else }}is stuck: {{ $labels.check }}{{ range query "vector(time())" }}
+            (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
           description: >-
             This began {{ $value | humanizeDuration }} ago. Next: {{ range printf `topk(1,
             stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
@@ -216,7 +216,7 @@ groups:
             stalewatch -- stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }} --sidecar {{
             .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}{{ end }}
       # Fires if the last run of a CronJob or another Job has failed, or keeps failing. There is one alert for
-      # each workload, so retries, the next failed run and the deletion of a run raise no new one.
+      # each workload, so retries, the next failed run and the deletion of a run don't raise a new alert.
       - alert: StalewatchJobFailed
         expr: |-
           time() - min by (cluster, namespace, owner_kind, owner_name, check, severity) (
@@ -233,7 +233,7 @@ groups:
             namespace=%q, owner_kind=%q, owner_name=%q, check=%q}` (or $labels.cluster "") (or $labels.namespace "")
             $labels.owner_kind $labels.owner_name $labels.check | query }}{{ with sortByLabel "owner_name" . | first
             }}{{ with .Labels }}{{ or .state "has failed" }}: {{ .message }}{{ with .log_line }}. Its log says: {{ .
-            }}{{ end }}{{ with .first_message }}. It began with: {{ . }}{{ end }}{{ end }} (as of {{ .Value |
+            }}{{ end }}{{ with .first_message }}. First cause: {{ . }}{{ end }}{{ end }} (as of {{ .Value |
             humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}has failed: {{ $labels.check }}{{ range query
             "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
           description: >-
@@ -245,8 +245,8 @@ groups:
             stalewatch -- stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }} --logs --sidecar {{
             .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }} --logs{{
             end }}
-      # Fires if a CronJob or another owner of Jobs is overdue or blocked. A cause that several owners share is
-      # left to StalewatchJobsBlocked.
+      # Fires if a CronJob or another owner of Jobs is overdue or blocked. StalewatchJobsBlocked covers causes
+      # that several owners share.
       - alert: StalewatchJobOwnerStuck
         expr: |-
           time() - min by (cluster, namespace, owner_kind, owner_name, check, severity) (
@@ -263,9 +263,9 @@ groups:
             namespace=%q, owner_kind=%q, owner_name=%q, check=%q}` (or $labels.cluster "") (or $labels.namespace "")
             $labels.owner_kind $labels.owner_name $labels.check | query }}{{ with sortByLabel "owner_name" . | first
             }}{{ with .Labels }}{{ or .state "is stuck" }}: {{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{
-            end }}{{ with .first_message }}. It began with: {{ . }}{{ end }}{{ end }} (as of {{ .Value |
-            humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}is stuck: {{ $labels.check }}{{ range query
-            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
+            end }}{{ with .first_message }}. First cause: {{ . }}{{ end }}{{ end }} (as of {{ .Value | humanizeTimestamp
+            | printf "%.16s" }} UTC){{ end }}{{ else }}is stuck: {{ $labels.check }}{{ range query "vector(time())" }}
+            (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
           description: >-
             This began {{ $value | humanizeDuration }} ago. Its Jobs aren't starting or finishing. Next: {{ range printf
             `topk(1, stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
@@ -320,8 +320,8 @@ groups:
             ),
             "namespace", "$1", "namespace", "(.*)"
           ))
-      # Fires if no replica of a controller renews its lease. It also fires for a lease that expired before the
-      # installation, because nothing works without a leader.
+      # Fires if no replica of a controller renews its lease. It also fires for a lease that expired before
+      # Stalewatch was installed, because nothing works without a leader.
       - alert: StalewatchLeaderMissing
         expr: |-
           (time() - min by (cluster, namespace, owner_name, severity) (lease:stalewatch_internal_expired_since:min))
@@ -346,8 +346,8 @@ groups:
             resource, name) (stalewatch_stuck_since_timestamp_seconds{cluster=%q, caused_by="stale-lock"}))` (or
             $labels.cluster "") | query }} Jobs and CronJobs that are waiting for a leader: {{ .Value }}.{{ end }}{{ end
             }} Next: kubectl -n {{ $labels.namespace }} get pods
-      # Fires if Jobs were stuck or had failed before Stalewatch was installed. They share one warning, so that an
-      # installation causes no flood of alerts.
+      # Fires if Jobs were stuck or had failed before Stalewatch was installed. They share one warning, so that
+      # installing Stalewatch doesn't cause a flood of alerts.
       - alert: StalewatchOldFindings
         expr: |-
           count by (cluster) (owner:stalewatch_internal_old:group)
@@ -409,8 +409,8 @@ groups:
               "problem", "lags", "", "")
             or label_replace(resource:apiserver_failed_checks:group, "problem", "differs from etcd", "", "")
           )
-      # Fires if the watch cache of the API server lags, or differs from etcd. That cache feeds all others, so
-      # there is one alert for the cluster, whose value is the lag, or 1 if that is not known.
+      # Fires if the API server's watch cache lags, or differs from etcd. That cache feeds all others, so there is
+      # one alert for the cluster, whose value is the lag, or 1 if that is not known.
       - alert: StalewatchApiServerStale
         expr: |-
           max by (cluster) (
@@ -433,8 +433,8 @@ groups:
             {{ if gt $value 1.0 }}Changes arrive at least {{ $value | humanizeDuration }} late. {{ end }}All controllers
             that watch these objects are affected, and restarting them does not help. Next: stalewatch explain
             StalewatchApiServerStale
-      # Fires if the sidecar gets no answers from the API server, or only server errors. One replica of the
-      # sidecar that gets answers is enough to keep it silent.
+      # Fires if the sidecar gets no responses from the API server, or only server errors. It doesn't fire as long
+      # as at least one sidecar replica gets responses.
       - alert: StalewatchApiServerUnreachable
         expr: |-
           min by (cluster) (last_over_time(stalewatch_api_server_unreachable_seconds[5m])) > 0
@@ -500,8 +500,8 @@ groups:
             or last_over_time(stalewatch_cache_state{name!="watch-cache", state="lagging"}[150s])
               unless on (cluster, job, instance) stalewatch_check_threshold_seconds
           )
-      # Fires if the lag of a cache exceeds `--lag-budget`, all the time or again and again. Once a lag has
-      # returned twice, pauses of up to 5 minutes no longer restart the wait.
+      # Fires if the lag of a cache exceeds `--lag-budget`, continuously or repeatedly. Once the lag has recurred
+      # twice, pauses of up to 5 minutes no longer restart the wait.
       - alert: StalewatchCacheLagging
         expr: |-
           max by (cluster, target) (floor(max_over_time(stalewatch_cache_lag_lower_bound_seconds[5m])))
@@ -590,8 +590,8 @@ groups:
             It {{ if lt $value 0.0 }}predates an etcd restore{{ else if $value }}has missed all changes for at least {{
             $value | humanizeDuration }}{{ else }}has stopped moving{{ end }}. Controllers act on old objects, usually
             until a restart. Next: stalewatch explain StalewatchCacheStalled
-      # Fires if a cache cannot complete its first list. It leaves the sidecar's own caches to
-      # StalewatchWatchFailing.
+      # Fires if a cache cannot complete its first list. StalewatchWatchFailing covers the sidecar's own caches
+      # instead.
       - alert: StalewatchCacheNeverSynced
         expr: |-
           group by (cluster, target) ((
@@ -628,8 +628,8 @@ groups:
             or last_over_time(stalewatch_controller_finding_since_timestamp_seconds{check="no-answer", caused_by="", severity!="info"}[150s])
               unless on (cluster, job, instance) stalewatch_check_threshold_seconds
           )
-      # Fires if a controller has no leader or no ready pod, or objects wait for it. There is one alert for each
-      # program, with the highest severity of its controllers.
+      # Fires if a controller has no leader or no ready pod, or objects are waiting for it. There is one alert for
+      # each program, with the highest severity of its controllers.
       - alert: StalewatchControllerNotAnswering
         expr: |-
           (time() - min by (cluster, program, severity) (
@@ -726,7 +726,7 @@ groups:
             ) unless on (cluster, namespace, job, program)
               label_replace(group by (cluster, namespace, job) (stalewatch_program_info), "program", "$1", "job", "(.*)")
           )
-      # Fires if each replica of a program is down, in a crash loop, or not the leader. The value is the best
+      # Fires if every replica of a program is down, in a crash loop, or not the leader. The value is the best
       # score of its replicas, or 0 if Prometheus has not reached any for 150 s.
       - alert: StalewatchControllerDown
         expr: |-
@@ -748,7 +748,7 @@ groups:
           description: >-
             {{ if eq $value 2.0 }}No replica stays up. To see why, run kubectl logs --previous.{{ else if eq $value 1.0
             }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus can't scrape any of its
-            replicas.{{ end }} Changes to its objects have no effect until one works again. Next: kubectl get pods {{
+            replicas.{{ end }} Changes to its objects have no effect until a replica recovers. Next: kubectl get pods {{
             with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}
   - name: stalewatch.controllers
     rules:
@@ -809,8 +809,8 @@ groups:
             $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} has stopped working{{ range query
             "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
-            {{ $value }} objects are waiting, and no reconcile finishes. The controller ignores all changes. Next: Save
-            its log, and restart the process.
+            {{ $value }} objects are waiting, and no reconciles are finishing. The controller isn't acting on any
+            changes. Next: Save its log, and restart the process.
       # Fires if one reconcile has run for longer than the threshold. With the defaults, that is 25 minutes after
       # it began.
       - alert: StalewatchWorkerHung
@@ -906,9 +906,9 @@ groups:
           )
             * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
       # Fires if more than five reconciles have failed in 15 minutes and their share exceeds the threshold, or
-      # reconciles fail and none succeeds. The share leaves out conflicts that a retry resolves, or all conflicts
-      # of the process if the program doesn't count those. A failing object is retried as rarely as every 1000 s,
-      # so the second condition looks 4 minutes further back.
+      # reconciles fail and none succeeds. The share excludes conflicts that a retry resolves, or all conflicts of
+      # the process if the program doesn't count those. A failing object is retried as rarely as every 1000 s, so
+      # the second condition looks 4 minutes further back.
       - alert: StalewatchReconcileErrors
         expr: |-
           (sum by (cluster, namespace, job, program, controller) (clamp_min(
@@ -941,8 +941,8 @@ groups:
   - name: stalewatch.write-loops
     rules:
       # Fires if a controller keeps reconciling an object only because of its own writes, or the sidecar sees an
-      # object being rewritten every second or more often. A loop often affects many objects, so there is one
-      # alert for each controller, or from the sidecar for each program.
+      # object being rewritten at least once a second. A loop often affects many objects, so there is one alert
+      # for each controller, or from the sidecar for each program.
       - alert: StalewatchWriteLoop
         expr: |-
           max by (cluster, namespace, job, program, controller) (
@@ -968,9 +968,9 @@ groups:
             (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="write-loop"})` (or
             $labels.cluster "") (or $labels.program "") | query }}{{ range $i, $_ := sortByLabel "controller" . }}{{ if
             lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.controller }}: {{ .Labels.message }}{{ else if eq $i 8 }} and
-            more{{ end }}{{ end }}. {{ end }}This began {{ $value | humanizeDuration }} ago.{{ end }} Each write loads
-            etcd and its watchers. Next: {{ with $labels.controller }}Search its log for "write loop".{{ else }}{{ range
-            printf `topk(1, stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
+            more{{ end }}{{ end }}. {{ end }}This began {{ $value | humanizeDuration }} ago.{{ end }} Each write adds
+            load on etcd and on every watcher. Next: {{ with $labels.controller }}Search its log for "write loop".{{
+            else }}{{ range printf `topk(1, stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
             stalewatch_controller_finding_since_timestamp_seconds{cluster=%q, program=%q})` (or $labels.cluster "") (or
             $labels.cluster "") (or $labels.program "") | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec
             deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch controllers{{ if match
@@ -993,10 +993,10 @@ groups:
               * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
           ))
       # Fires if a program reports a cache as stalled or never synced, or has waited for its own write for longer
-      # than the threshold. A lost scrape is bridged only for a stall of 3 minutes, and one sample counts for just
-      # 57 s, so that a brief stall doesn't page. Three watches that fall silent within 15 minutes count too. If
-      # the library gives no reason, or one that often ends by itself, only the last two branches apply, which
-      # need the state to have lasted for minutes.
+      # than the threshold. A missed scrape is only bridged once a stall has lasted 3 minutes, and one sample
+      # counts for just 57 s, so that a brief stall doesn't page. Three watches that fall silent within 15 minutes
+      # count too. If the library gives no reason, or one that often ends by itself, only the last two branches
+      # apply, which need the state to have lasted for minutes.
       - alert: StalewatchWatchStalled
         expr: |-
           max by (cluster, namespace, job, program) (
@@ -1042,26 +1042,26 @@ groups:
             {{ $reason := "" }}{{ $type := "" }}{{ range printf
             `program:stalewatch_internal_named_cache:rank{cluster=%q, namespace=%q, program=%q}` (or $labels.cluster "")
             (or $labels.namespace "") (or $labels.program "") | query }}{{ $reason = or .Labels.reason "" }}{{ $type =
-            .Labels.resource }}{{ end }}{{ if gt $value 1.0 }}A write of the controller has not reached its cache for {{
-            $value | humanizeDuration }}. The controller waits for it, or acts on old objects.{{ else }}The controller
-            sees changes minutes late, or never.{{ end }} Next: {{ if eq $reason "forbidden" }}It lacks a permission.
-            Grant list and watch to its ServiceAccount.{{ else if eq $reason "unauthorized" }}It has no valid token.
-            Check that its ServiceAccount exists, then replace the pod.{{ else if eq $reason "not_served" }}The type is
-            not served. Install the CRD, or serve this version again.{{ else if eq $reason "undecodable" }}It cannot
-            decode an object. Find the error in its log, and fix that object.{{ else if eq $reason "conversion"
-            }}Objects cannot be converted. Fix the type's conversion webhook.{{ else if eq $reason "throttled" }}Its
-            requests get status 429. Raise the limit of its priority level, or of the proxy.{{ else if eq $reason
-            "server_error" }}Its requests fail. Find the error in its log, and check the API server.{{ else if eq
-            $reason "unreachable" }}Its requests get no response. Check the API server, DNS and NetworkPolicies.{{ else
-            if eq $reason "silent" }}Its watches deliver nothing. Restart it, unless the API server's own cache is
-            stuck. To tell, run kubectl get {{ $type }} -A --watch and change an object. If kubectl misses the change
-            too, restart the API server instead.{{ else if eq $reason "rewound" }}The cache predates an etcd restore.
-            Restart the process.{{ else if eq $reason "stopped" }}Its informer has stopped. Save its log, and restart
-            the process.{{ else if eq $reason "listing" }}The first list does not end. Check the number of objects, its
-            CPU and the API server.{{ else }}Read its log. If lists or watches fail, fix that error. Otherwise restart
-            the process.{{ end }}
-      # Fires if a program reports a cache as lagging, all the time or again and again. The condition ends as soon
-      # as the cache is ok, unless it has already recovered and lagged again within 20 minutes.
+            .Labels.resource }}{{ end }}{{ if gt $value 1.0 }}One of the controller's writes has not reached its cache
+            for {{ $value | humanizeDuration }}. The controller is waiting for it, or acting on old objects.{{ else
+            }}The controller sees changes minutes late, or never.{{ end }} Next: {{ if eq $reason "forbidden" }}It lacks
+            a permission. Grant list and watch to its ServiceAccount.{{ else if eq $reason "unauthorized" }}It has no
+            valid token. Check that its ServiceAccount exists, then replace the pod.{{ else if eq $reason "not_served"
+            }}The type is not served. Install the CRD, or serve this version again.{{ else if eq $reason "undecodable"
+            }}It cannot decode an object. Find the error in its log, and fix that object.{{ else if eq $reason
+            "conversion" }}Objects cannot be converted. Fix the type's conversion webhook.{{ else if eq $reason
+            "throttled" }}Its requests get status 429. Raise the limit of its priority level, or of the proxy.{{ else if
+            eq $reason "server_error" }}Its requests fail. Find the error in its log, and check the API server.{{ else
+            if eq $reason "unreachable" }}Its requests get no response. Check the API server, DNS and NetworkPolicies.{{
+            else if eq $reason "silent" }}Its watches deliver nothing. Restart it, unless the API server's own cache is
+            stuck. To find out, run kubectl get {{ $type }} -A --watch and change an object. If kubectl misses the
+            change too, restart the API server instead.{{ else if eq $reason "rewound" }}The cache predates an etcd
+            restore. Restart the process.{{ else if eq $reason "stopped" }}Its informer has stopped. Save its log, and
+            restart the process.{{ else if eq $reason "listing" }}Its first list does not finish. Check the number of
+            objects, its CPU and the API server.{{ else }}Read its log. If lists or watches fail, fix that error.
+            Otherwise restart the process.{{ end }}
+      # Fires if a program reports a cache as lagging, continuously or repeatedly. The condition ends as soon as
+      # the cache is ok, unless it has already recovered and lagged again within 20 minutes.
       - alert: StalewatchWatchLagging
         expr: |-
           group by (cluster, namespace, job, program) (
@@ -1089,10 +1089,10 @@ groups:
             and more{{ end }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp |
             printf "%.16s" }} UTC){{ end }}
           description: >-
-            The controller waits for changes, or acts on old objects. Its log has the reason. Next: Check its CPU, its
-            network and the API server.
-      # Fires if more lists or watches of a cache fail in 10 minutes than the threshold. It waits for longer than
-      # that range, so that one restart of the API server raises no alert.
+            The controller is waiting for changes, or acting on old objects. Its log has the reason. Next: Check its
+            CPU, its network and the API server.
+      # Fires if the number of a cache's failed lists or watches in 10 minutes exceeds the threshold. It waits for
+      # longer than that range, so that a single API server restart doesn't raise an alert.
       - alert: StalewatchWatchFailing
         expr: |-
           max by (cluster, namespace, job, program) (
@@ -1113,10 +1113,10 @@ groups:
             end }} cannot list or watch its resources{{ range query "vector(time())" }} (as of {{ .Value |
             humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
-            {{ $value | printf "%.0f" }} requests of one cache have failed in 10 minutes. The cache is stale or empty.
+            {{ $value | printf "%.0f" }} requests for one cache have failed in 10 minutes. The cache is stale or empty.
             Next: Find the error in its log. If it is Forbidden, grant list and watch to its ServiceAccount.
-      # Fires if a recent relist found changes that a healthy-looking watch had missed. Only a relist for
-      # verification counts, because any other follows a known gap.
+      # Fires if a recent relist found changes that a healthy-looking watch had missed. Only verification relists
+      # count, because every other relist follows a known gap.
       - alert: StalewatchEventsLost
         expr: |-
           sum by (cluster, namespace, job, program) (
@@ -1178,10 +1178,10 @@ groups:
               unless on (cluster, job, instance) last_over_time(stalewatch_cache_late_write_seconds{name!~"client-node-.*"}[5m])
               unless on (cluster, job, instance) last_over_time(stalewatch_cache_scope_info{name!~"client-node-.*"}[5m]))
           )
-      # Fires if reconciles are skipped for a cache that gets the program's writes over 30 s late or, if nothing
-      # measures the cache, their share exceeds the threshold. A healthy controller also skips whenever an event
-      # overtakes its own write, so the share doesn't count for a controller that uses a library, or whose caches
-      # the sidecar's rules record as fresh.
+      # Fires if reconciles are skipped because the program's writes reach a cache more than 30 s late or, if
+      # nothing measures the cache, their share exceeds the threshold. A healthy controller also skips whenever an
+      # event arrives ahead of its own write, so the share is ignored for a controller that uses a library, or
+      # whose caches the sidecar's rules record as fresh.
       - alert: StalewatchStaleSkips
         expr: |-
           round(max by (cluster, namespace, job, program, controller) (
@@ -1260,7 +1260,7 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}Reads of {{ $labels.program }}{{ with $labels.namespace }} in
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}Reads by {{ $labels.program }}{{ with $labels.namespace }} in
             {{ . }}{{ end }} keep waiting for a stale cache{{ range query "vector(time())" }} (as of {{ .Value |
             humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
@@ -1268,7 +1268,7 @@ groups:
             writes. Its work is delayed. Next: Check its CPU, its network and the API server.
   - name: stalewatch.self
     rules:
-      # Fires if no metrics of a cluster's sidecar have arrived for 3 minutes. It does not read `up`, because a
+      # Fires if no metrics have arrived from a cluster's sidecar for 3 minutes. It does not read `up`, because a
       # cluster that writes to a remote Prometheus may send nothing at all.
       - alert: StalewatchDown
         expr: |-
@@ -1286,7 +1286,7 @@ groups:
           description: >-
             You won't get alerts about stuck Jobs or stale caches until Prometheus receives its metrics again. Next:
             kubectl get pods -A -l app.kubernetes.io/name=stalewatch
-      # Fires if the sidecar cannot scrape a target. If the sidecar itself ends, the last value bridges the time
+      # Fires if the sidecar cannot scrape a target. If the sidecar itself stops, the last value bridges the time
       # until StalewatchDown fires.
       - alert: StalewatchTargetDown
         expr: |-
@@ -1303,8 +1303,8 @@ groups:
             {{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch cannot scrape {{ $labels.target }}{{ range query
             "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
-            You won't get alerts about stale caches of this target until the scrape works again. Next: stalewatch
-            explain StalewatchTargetDown
+            You won't get alerts about this target's stale caches until the scrape works again. Next: stalewatch explain
+            StalewatchTargetDown
       # Fires if there are more findings or CronJobs than `--max-series`. It waits for less than the range,
       # because the counter increases only once for a dropped finding.
       - alert: StalewatchSeriesDropped
@@ -1323,8 +1323,8 @@ groups:
             Next: stalewatch jobs
   - name: stalewatch.collectors
     rules:
-      # Fires if a collector of the sidecar or of the TypeScript library keeps failing. The gauges of that
-      # collector keep their last values, so nothing else shows it.
+      # Fires if a collector in the sidecar or the TypeScript library keeps failing. The gauges of that collector
+      # keep their last values, so nothing else shows it.
       - alert: StalewatchCollectorFailing
         expr: |-
           min by (cluster) (last_over_time(stalewatch_scrape_collector_success[3m])) == 0
@@ -1337,8 +1337,8 @@ groups:
             {{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch is exporting old values{{ range query
             "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
-            A collector fails at each scrape, so some alerts can neither start nor resolve. Next: Search the process log
-            for Collector failed.
+            A collector is failing on every scrape, so some alerts can neither start nor resolve. Next: Search the
+            process log for Collector failed.
   - name: stalewatch.unused-by-alerts.controllers
     rules:
       # The controllers and leases of each process but the sidecar.

@@ -158,10 +158,10 @@ async function watchLoops(
 ): Promise<void> {
   const startedAt = clock.now();
   if (followed.lastWriteAt < startedAt - RECENT_WRITE_MS - PRECISION_MS) return;
-  onWait?.(`an object was written just now: watching ${LOOP_WINDOW_MS / 1_000}s for write loops`);
+  onWait?.(`an object was just written: watching ${LOOP_WINDOW_MS / 1_000}s for write loops`);
   // The window of an object starts with its next write.
   await sleep(clock, LOOP_WINDOW_MS + PRECISION_MS, signal);
   const isPending = (): boolean => followed.hasPendingLoop(clock.now(), startedAt + MAX_WATCH_MS);
-  if (isPending()) onWait?.("an object is rewritten in a loop: watching until it stops or reaches its threshold");
+  if (isPending()) onWait?.("an object is being rewritten in a loop: watching until it stops or reaches its threshold");
   while (isPending()) await sleep(clock, LOOP_POLL_MS, signal);
 }

@@ -34,18 +34,26 @@ export async function readDumpOrRecording(options: ReadFilesOptions): Promise<Du
   signal?.throwIfAborted();
   const named = found.find(({ isNamed }) => isNamed);
   if (named && paths.length > 1) {
-    throw new StalewatchError("BAD_RECORDING", `${named.name} is a recording`, "pass it without other files");
+    throw new StalewatchError("BAD_RECORDING", `${named.name} is a recording`, "pass it on its own");
   }
   const [[first, second], [replay]] = [found, replays];
   if (!first || !replay || (dump.hasObjects && !expectsRecording)) {
     for (const { name } of found) {
-      dump.noteUnread(name, undefined, "is a recording, which is skipped next to a dump: pass it without other files");
+      dump.noteUnread(
+        name,
+        undefined,
+        "is a recording, which is skipped when combined with a dump: pass it on its own",
+      );
     }
     return { dump };
   }
   if (second) {
     const message = `${paths.map(dumpName).join(", ")} has several recordings, such as ${first.name} and ${second.name}`;
-    throw new StalewatchError("BAD_RECORDING", message, "pass one of them, after unpacking an archive");
+    throw new StalewatchError(
+      "BAD_RECORDING",
+      message,
+      "pass only one of them; if they are in an archive, unpack it first",
+    );
   }
   const replayed = await replay;
   if (at !== undefined && at < replayed.startedAt) {

@@ -14,7 +14,7 @@ export const noAnswer: CheckInfo = {
     "`status.observedGeneration`, of the finalizers, of the time of the last run, or of a similar field. A " +
     "profile can name these fields for a resource type. Without a profile, Stalewatch relies on common field " +
     "names. Other writes don't count, because they may come from a timer. (3) The controller's log, pod or " +
-    "RBAC role shows that the controller cannot work. (4) Its three or more newest objects " +
+    "RBAC role shows that the controller cannot work. (4) Three or more of its newest objects " +
     "fail with the same message. Before a sidecar reports a waiting object, it reads the " +
     "object again, in case its own watch has missed the response.",
   healthyCase:
@@ -40,7 +40,7 @@ export const noAnswer: CheckInfo = {
     ChangeNotAcknowledged: "a spec change has not been acknowledged",
     NeverReconciled: "a new object was never reconciled",
     DeletionWaiting: "a deletion is waiting for the controller's finalizer",
-    RunOverdue: "a run is overdue by the object's own interval",
+    RunOverdue: "a run is overdue according to the object's own interval",
     RequestNotHandled: "a requested reconcile or operation has not begun",
     WorkOverdue: "work has been in progress for too long",
     StatusOutdated: "the status of an object contradicts its workload",
@@ -49,7 +49,7 @@ export const noAnswer: CheckInfo = {
     RequestRefused: "the API server is rejecting the controller's requests",
     ObjectsFail: "all objects, or all new ones, fail with the same message",
     CrashLoop: "the controller's container keeps crashing",
-    ErrorInLog: "the controller's log repeats that it cannot watch, cannot lead, panics or is throttled",
+    ErrorInLog: "the controller's log keeps reporting failed watches, failed leader election, panics or throttling",
     WorkerHangs: "one reconcile has run for over an hour",
     TypeNotServed: "the API server serves none of the controller's types",
   },
@@ -63,12 +63,12 @@ export const writeLoop: CheckInfo = {
   id: "write-loop",
   title: "Object is rewritten in a loop",
   description:
-    "An object is written every second or more often, by one controller or by several that undo each other's changes.",
-  detects: "At least 9 updates of one object in each period of 10 seconds. `metadata.managedFields` names the writers.",
+    "An object is written at least once a second, by one controller or by several that undo each other's changes.",
+  detects: "At least 9 updates of one object in every 10-second window. `metadata.managedFields` names the writers.",
   healthyCase:
     "A timer, a refresh or a retry writes every few seconds, or a rollout changes the pod counts in the status.",
   explanation:
-    "A controller writes something new in each reconcile, such as a timestamp, and that write triggers its next reconcile. Or two controllers want different values in one field. Each write costs etcd a revision and every watcher an event.",
+    "A controller writes something new in each reconcile, such as a timestamp, and that write triggers its next reconcile. Or two controllers want different values in one field. Each write creates an etcd revision and sends an event to every watcher.",
   remedy: [
     "Watch the object, and find the field that changes.",
     "If there is one field manager, make its controller write only when something has changed, or ignore updates that do not change the generation.",

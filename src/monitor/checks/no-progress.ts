@@ -61,7 +61,7 @@ export const noProgress: Check<Job> = {
   detects:
     "The Job is not finished or suspended, and it or one of its pods has waited too long for the next step: pod created, scheduled, sandbox and volumes ready, image pulled, init containers done, started, finished, counted.",
   healthyCase:
-    "The main containers run, or `spec.parallelism` is 0. An image pull, and a node that an autoscaler has announced (`TriggeredScaleUp`, `Nominated`), count as progress for 45 minutes.",
+    "The main containers are running, or `spec.parallelism` is 0. An image pull, and a node that an autoscaler has announced (`TriggeredScaleUp`, `Nominated`), count as progress for 45 minutes.",
   explanation:
     "Kubernetes has no time limit for the steps from the creation of a pod to the end of its Job, and a pod that " +
     "never starts does not count toward `backoffLimit`. The finding names the step, the component that must take " +
@@ -78,27 +78,27 @@ export const noProgress: Check<Job> = {
   ],
   thresholds: warningAfter(POD_STEP_MS),
   severity:
-    "warning after 15m for a step of a pod. After 45m if the pod may be pulling an image and Stalewatch does not " +
-    "know the pod or its events. After 30m for a step of the Job controller. After 1h for a scheduling gate, or " +
+    "warning after 15m for a pod step. After 45m if the pod may be pulling an image and Stalewatch does not " +
+    "know the pod or its events. After 30m for a Job controller step. After 1h for a scheduling gate, or " +
     "for a controller in `spec.managedBy`",
   sources: [
     "https://kubernetes.io/docs/concepts/workloads/pods/pod-lifecycle/",
     "https://kubernetes.io/docs/concepts/scheduling-eviction/pod-scheduling-readiness/",
   ],
   reasons: {
-    PodNotCreated: "it gets no pod",
-    SchedulingGated: "a scheduling gate holds its pod",
+    PodNotCreated: "no pod has been created for it",
+    SchedulingGated: "a scheduling gate is holding its pod",
     PodNotScheduled: "its scheduler has not placed its pod",
     PodGroupNotScheduled: "its pod is waiting for its PodGroup",
-    PodNotReported: "the kubelet does not report on its pod",
+    PodNotReported: "the kubelet isn't reporting its pod's status",
     SandboxNotReady: "its pod does not start",
     ImagePullNotFinished: "its image pull has not finished",
     PostStartHookNotFinished: "its container's postStart hook has not returned",
-    InitNotDone: "its pod does not get past an init container",
+    InitNotDone: "its pod is stuck on an init container",
     ContainerNotStarted: "its container does not start",
-    PodNotFinished: "its containers have ended, but its pod does not finish",
+    PodNotFinished: "its containers have exited, but its pod has not finished",
     PodsNotKnown: "its pods are not ready, and could not be read",
-    JobNotFinished: "its pods have finished, but it does not",
+    JobNotFinished: "its pods have finished, but it has not",
     StatusNotUpdated: "the controller in spec.managedBy reports no progress",
   },
   kubectlReasons: [
@@ -227,7 +227,8 @@ function lastProgress(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Pod>[]
 function unreadPods(job: DeepReadonly<Job>): Omit<RawFinding, keyof Since | "evidence"> {
   return {
     reason: "PodsNotKnown",
-    message: "Not all pods are ready, and the reason is unknown: they could not be read by the Job's manual selector",
+    message:
+      "Not all pods are ready, and the reason is unknown: they could not be listed with the Job's manual selector",
     next: [listPods(job, "Check the pods.")],
     thresholds: warningAfter(SLOW_WORK_MS),
   };

@@ -85,7 +85,7 @@ import { unschedulable } from "./starting/unschedulable.ts";
 import { volumeMount } from "./starting/volume-mount.ts";
 
 const abnormalPods: Pick<CheckStage<Job>, "stage" | "applies"> = {
-  stage: "has pods that do not run normally",
+  stage: "has pods that are not running normally",
   applies: (job, cluster) => !cluster.podsOf(job.metadata.uid).every(isRunningNormally),
 };
 

@@ -58,7 +58,7 @@ export function silenceOfJob(job: DeepReadonly<Job>, checkId: string, cluster: C
   const mistakes = new Set([...own.mistakes, ...inherited.mistakes]);
   const pods = inherited.untilMs === undefined ? cluster.podsOf(job.metadata.uid) : [];
   if (pods.some((pod) => silenceOf(pod, checkId, now).untilMs !== undefined))
-    mistakes.add(`${SILENCE_MISTAKE}${checkId} is silenced only on a pod: annotate the Job or its owner`);
+    mistakes.add(`${SILENCE_MISTAKE}${checkId} is silenced on the pod only: annotate the Job or its owner`);
   return { ...inherited, mistakes: [...mistakes] };
 }
 

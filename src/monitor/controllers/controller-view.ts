@@ -121,7 +121,7 @@ function withEarlyError(calm: StatusAndWhy, why: string | undefined): StatusAndW
 
 function guessedTypes({ guessed = [], process }: ControllerRow): readonly string[] {
   const isShown = guessed.length > 0 && !process.link?.isGuess;
-  return isShown ? [`Only its name suggests that it also reconciles ${guessed.join(", ")}`] : [];
+  return isShown ? [`Judging by its name alone, it also reconciles ${guessed.join(", ")}`] : [];
 }
 
 function missingRoles({ byType, process }: ControllerRow, { links }: ViewContext): readonly string[] {
@@ -216,7 +216,7 @@ function withDeadline(
     ofStop,
   );
   if (calm.status === "unknown" || !Number.isFinite(at) || at < now) return calm;
-  const why = `${calm.why || "Objects are waiting, which is normal so far"}. That becomes a finding at ${timeText(at, now)}`;
+  const why = `${calm.why || "Objects are waiting, which is normal so far"}. This will become a finding at ${timeText(at, now)}`;
   return { ...calm, why, findingAt: rfc3339(at) };
 }
 

@@ -123,7 +123,7 @@ function beforeFinding(
   return {
     pending: early && `Not yet a finding, but ${explainCause(early, [], process).text}`,
     line: early?.line ?? known?.line,
-    facts: known && known !== early ? [oneLine(`Known so far: ${explainCause(known, [], process).text}`)] : [],
+    facts: known && known !== early ? [oneLine(`What is known so far: ${explainCause(known, [], process).text}`)] : [],
   };
 }
 

@@ -8,7 +8,7 @@ const buckets = [0.5, 1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1_800, 3_600];
 export const observedGenerationDelaySeconds: MetricDefinition<"group" | "version" | "resource"> = {
   name: "stalewatch_observed_generation_delay_seconds",
   type: "histogram",
-  help: "Time from a change of an object's spec until its controller updated status.observedGeneration (upper bound).",
+  help: "Time from a change to an object's spec until its controller updated status.observedGeneration (upper bound).",
   labels: { group: "open", version: "open", resource: "open" },
   buckets,
   stability: "ALPHA",
@@ -30,7 +30,7 @@ export const jobCompletionDelaySeconds: MetricDefinition<never> = jobDelayHistog
 
 export const cronJobScheduleDelaySeconds: MetricDefinition<never> = jobDelayHistogram(
   "stalewatch_cronjob_schedule_delay_seconds",
-  "Time from when a run of a CronJob was due until its Job was created (upper bound).",
+  "Time from when a CronJob run was due until its Job was created (upper bound).",
 );
 
 export const controllerStatus: MetricDefinition<"controller" | "program" | "status"> = {
@@ -44,7 +44,7 @@ export const controllerStatus: MetricDefinition<"controller" | "program" | "stat
 export const waitingObjects: MetricDefinition<"controller"> = {
   name: "stalewatch_controller_waiting_objects",
   type: "gauge",
-  help: "Number of objects that wait for the controller's answer.",
+  help: "Number of objects waiting for the controller to reconcile them.",
   labels: { controller: "open" },
   stability: "ALPHA",
 };
@@ -52,7 +52,7 @@ export const waitingObjects: MetricDefinition<"controller"> = {
 export const oldestWait: MetricDefinition<"controller"> = {
   name: "stalewatch_controller_waiting_since_timestamp_seconds",
   type: "gauge",
-  help: "Unix time since which the oldest unanswered object has waited for the controller. The wait may have begun earlier. Absent if no object waits.",
+  help: "Unix time at which the oldest unreconciled object started waiting for the controller. The wait may have begun earlier. Absent if no object is waiting.",
   labels: { controller: "open" },
   stability: "ALPHA",
 };
@@ -83,7 +83,7 @@ export const findingInfo: MetricDefinition<"controller" | "program" | "check" | 
 export const responseSeconds: MetricDefinition<"controller"> = {
   name: "stalewatch_controller_response_seconds",
   type: "histogram",
-  help: "Time from a change, creation or deletion of an object until its controller answered (upper bound).",
+  help: "Time from a change, creation or deletion of an object until its controller reconciled it (upper bound).",
   labels: { controller: "open" },
   buckets: buckets.slice(2),
   stability: "ALPHA",
@@ -92,7 +92,7 @@ export const responseSeconds: MetricDefinition<"controller"> = {
 export const runLatenessSeconds: MetricDefinition<"controller" | "interval"> = {
   name: "stalewatch_controller_run_lateness_seconds",
   type: "histogram",
-  help: "Time from when a run of an object was due by its own interval until it happened (upper bound).",
+  help: "Time from when an object's periodic run was due until it happened (upper bound).",
   labels: { controller: "open", interval: "open" },
   buckets: buckets.slice(2),
   stability: "ALPHA",

@@ -50,7 +50,7 @@ function unfinishedOwners(
   if (owners.length === 0) return undefined;
   const names = owners.slice(0, SHOWN_OWNERS).map((object) => objectText(kind, object));
   const more = owners.length > SHOWN_OWNERS ? ` and ${owners.length - SHOWN_OWNERS} more` : "";
-  return `The pods of ${names.join(", ")}${more} have finished, but no status says so. It may have missed that`;
+  return `The pods of ${names.join(", ")}${more} have finished, but no status reflects that. The controller may have missed the events`;
 }
 
 function haveEndedUnseen(pods: readonly DeepReadonly<Pod>[], { statusWrite }: Digest, now: number): boolean {

@@ -33,8 +33,8 @@ interface ReasonWording {
 const REASONS: Readonly<Record<Unchecked["reason"] | "forbidden-built-in", ReasonWording>> = {
   forbidden: { words: "forbidden", meaning: "stalewatch doctor prints the rules to add" },
   "forbidden-built-in": {
-    words: "of Kubernetes left out",
-    meaning: "nothing is needed: the role omits them, and other types show whether the control plane works",
+    words: "built-in and left out",
+    meaning: "no action needed: the role omits them, and other types show whether the control plane works",
   },
   unreadable: { words: "unreadable" },
   "too-many-objects": { words: "with too many objects" },
@@ -88,7 +88,9 @@ function caveatOf(checked: readonly string[], forbidden: readonly Unchecked[]): 
   const missing = forbidden.length;
   const all = missing + checked.filter(isCustom).length;
   if (missing <= all / 2) return {};
-  return { caveat: `Operators are not checked: ${missing} of ${pluralize(all, "custom type")} may not be read` };
+  return {
+    caveat: `Operators are not checked: ${missing} of ${pluralize(all, "custom type")} cannot be read with these permissions`,
+  };
 }
 
 function isCustom(type: string): boolean {

@@ -26,7 +26,7 @@ export const lastDuration: MetricDefinition<CronJobLabels> = {
 export const missedRuns: MetricDefinition<CronJobLabels> = {
   name: "stalewatch_cronjob_missed_runs",
   type: "gauge",
-  help: "Number of runs that were due since a CronJob's last run and have not started, at most 100.",
+  help: "Number of runs that have come due since a CronJob's last run and have not started, capped at 100.",
   labels: { namespace: "open", name: "open" },
   stability: "BETA",
   perObject: true,
@@ -44,7 +44,7 @@ export const runsTotal: MetricDefinition<CronJobLabels | "result"> = {
 export const stateInfo: MetricDefinition<CronJobLabels | "state"> = {
   name: "stalewatch_cronjob_state_info",
   type: "gauge",
-  help: "Always 1. The label state is the current state of the CronJob, as stalewatch cronjobs shows it.",
+  help: "Always 1. The state label is the CronJob's current state, as shown by stalewatch cronjobs.",
   labels: { namespace: "open", name: "open", state: cronJobStates },
   stability: "ALPHA",
   perObject: true,
@@ -53,7 +53,7 @@ export const stateInfo: MetricDefinition<CronJobLabels | "state"> = {
 export const failedInARow: MetricDefinition<CronJobLabels> = {
   name: "stalewatch_cronjob_consecutive_failed_runs",
   type: "gauge",
-  help: "Number of runs of a CronJob that have failed in a row. Runs whose Job was deleted are counted from the schedule. 0 if the last finished run has succeeded, and absent if its result is not known.",
+  help: "Number of consecutive failed runs of a CronJob. Runs whose Job was deleted are counted from the schedule. 0 if the last finished run succeeded, and absent if its result is not known.",
   labels: { namespace: "open", name: "open" },
   stability: "ALPHA",
   perObject: true,

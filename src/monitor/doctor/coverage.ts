@@ -59,7 +59,9 @@ export async function examineCoverage(
     if (denied.size === 0) return { message: `can list and watch ${all}` };
     const advice = adviceFor([...denied], namespaces);
     const isOptional = [...denied].every(({ group }) => isOfKubernetes(group));
-    const optional = isOptional ? " Nothing is needed, because other types show whether the control plane works." : "";
+    const optional = isOptional
+      ? " No action is needed, because other types show whether the control plane works."
+      : "";
     const message = `cannot list or watch ${denied.size} of ${all}.${optional} To check their controllers too, ${advice} to your Helm values:`;
     return { message, values: helmValues([...denied]) };
   } catch (error) {
@@ -83,7 +85,7 @@ async function deniedIn(
 ): Promise<readonly NamedType[]> {
   const spec = { namespace: namespace ?? NO_NAMESPACE };
   const { status } = await client.create(rulesReviews, { metadata: {}, spec }, { signal });
-  if (!isRecord(status)) throw new Error("the review of the rules has no status");
+  if (!isRecord(status)) throw new Error("the permission review has no status");
   const rules = recordsIn(status["resourceRules"]);
   const denied = types.filter((type) => !VERBS.every((verb) => rules.some((rule) => allows(rule, verb, type))));
   const [first] = denied;

@@ -144,7 +144,7 @@ async function* examineTypes(
     ...logPermissions(options),
   ];
   for (const needed of lookups) yield await access(needed);
-  const reviews = reviewTypes.flatMap((type) => permissionsFor(type, [], "to check the tokens of scrapes", ["create"]));
+  const reviews = reviewTypes.flatMap((type) => permissionsFor(type, [], "to verify scrape tokens", ["create"]));
   if (options.reviewsTokens) for (const needed of reviews) yield await access(needed);
   for (const type of watchResources) {
     const found = findServed(served, type);
@@ -206,7 +206,7 @@ function examineClock(aheadMs: number | undefined): DoctorResult {
     return { check, ok: true, message: `within ${Math.ceil((skewMs + 500) / 1_000)}s of the API server` };
   }
   const message = `${Math.round(skewMs / 1_000)}s ${aheadMs > 0 ? "behind" : "ahead of"} the API server`;
-  return { check, ok: false, message, remedy: "synchronize this machine's clock: Job ages are wrong" };
+  return { check, ok: false, message, remedy: "synchronize this machine's clock, or Job ages will be wrong" };
 }
 
 /** Returns how far the API server's clock is ahead, give or take half a second. */
@@ -299,7 +299,7 @@ async function examineTarget(target: Target, { clock, signal }: DoctorOptions): 
       return {
         check,
         ok: true,
-        message: `skipped ${name}: it is a standby, which may start its caches only as the leader`,
+        message: `skipped ${name}: it is a standby, and may not start its caches until it becomes the leader`,
       };
     }
     if (caches.length === 0) {

@@ -11,7 +11,7 @@ export function examineVersion(gitVersion: string): { ok: boolean; message: stri
   const message = `Kubernetes ${oneLine(gitVersion)}`;
   const minor = minorOf(gitVersion);
   if (minor < MIN_MINOR) {
-    const remedy = `upgrade to 1.${TESTED.oldest} or later: versions before 1.${MIN_MINOR} do not label the pods of Jobs`;
+    const remedy = `upgrade to 1.${TESTED.oldest} or later: versions before 1.${MIN_MINOR} do not label Job pods`;
     return { ok: false, message, remedy };
   }
   if (Number.isNaN(minor)) {

@@ -22,5 +22,5 @@ function describeDelivery(diagnoses: readonly DoctorResult[]): string {
   const links = diagnoses.filter(({ check }) => DELIVERY_CHECKS.has(check));
   if (links.some(isFailedCheck)) return "Alerts may not arrive.";
   const isConfirmed = links.every(({ ok }) => ok) && links.some(({ check }) => check === "receiver");
-  return isConfirmed ? "Alerts are routed to a receiver." : "Whether alerts arrive is unknown.";
+  return isConfirmed ? "Alerts are routed to a receiver." : "Cannot determine whether alerts arrive.";
 }

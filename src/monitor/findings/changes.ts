@@ -30,7 +30,7 @@ export function resumeJob(job: ChangeTarget): NextStep {
 
 export function protectPods(job: ChangeTarget, annotation: string): NextStep {
   return {
-    text: "Protect the running pods from the autoscaler, and add the annotation where the Job is defined. Their nodes then stay, and cost money.",
+    text: "Protect the running pods from the autoscaler, and add the annotation where the Job is defined. Their nodes will then keep running, which costs money.",
     command: kubectl(job)`annotate pods -l job-name=${job.metadata.name} ${identifier(annotation)}`,
   };
 }
@@ -43,13 +43,14 @@ export function forceDeletion(pod: ChangeTarget): NextStep {
 }
 
 export function removeFinalizers(pod: ChangeTarget): NextStep {
-  const text = "Remove the finalizers, but only if there are no others, because their cleanup would be skipped.";
+  const text =
+    "Remove the finalizers, but only if no other finalizers are listed, because their cleanup would be skipped.";
   return patch("pod", pod, { metadata: { finalizers: null } }, text);
 }
 
 export function deleteLeader(lease: ChangeTarget, pod: string): NextStep {
   return {
-    text: "If it hangs, delete its pod, so that another one can lead. That interrupts its work, and you lose its log.",
+    text: "If it hangs, delete its pod, so that another pod can become the leader. That interrupts its work, and you lose its log.",
     command: kubectl(lease)`delete pod ${pod}`,
   };
 }
@@ -98,7 +99,7 @@ export function touchCronJob(cronJob: ChangeTarget): NextStep {
 
 export function setSucceedWithin(cronJob: ChangeTarget, annotation: string): NextStep {
   return {
-    text: "Set the longest time without a success. If it is shorter than the schedule's interval, it causes false alerts.",
+    text: "Set how long the CronJob may go without a successful run. If it is shorter than the schedule's interval, it causes false alerts.",
     command: kubectl(cronJob)`annotate cronjob ${cronJob.metadata.name} --overwrite ${identifier(annotation)}=26h`,
   };
 }
@@ -110,7 +111,7 @@ export function activateWorkload(workload: ChangeTarget): NextStep {
 
 export function deleteWorkload(workload: ChangeTarget): NextStep {
   return {
-    text: "Delete it to release its quota. If pods of the Job still run, their resources no longer count.",
+    text: "Delete it to release its quota. If any of the Job's pods are still running, their resources will no longer count toward the quota.",
     command: kubectl(workload)`delete ${WORKLOADS} ${workload.metadata.name}`,
   };
 }
@@ -147,14 +148,14 @@ export function rollBackWithoutHooks({ name, namespace }: HelmReleaseRef, revisi
 
 export function uninstallWithoutHooks({ name, namespace }: HelmReleaseRef): NextStep {
   return {
-    text: "If so, finish without hooks. That deletes the objects of the release, and skips what the hooks should do, such as a backup. To keep the release instead, roll back to its last revision with --no-hooks.",
+    text: "If so, finish without hooks. That deletes the objects of the release, and skips the hooks' work, such as a backup. To keep the release instead, roll back to its last revision with --no-hooks.",
     command: shell`helm -n ${namespace} uninstall ${name} --no-hooks`,
   };
 }
 
 export function raiseMemoryLimit(workload: ChangeTarget, type: string, container: string, limit: string): NextStep {
   return {
-    text: "Raise its memory limit, and do the same in the workload's manifest. That replaces its pods, which may then take more of their node.",
+    text: "Raise its memory limit, and do the same in the workload's manifest. That replaces its pods, which may then use more of their node's memory.",
     command: kubectl(
       workload,
     )`set resources ${type}/${workload.metadata.name} -c ${container} --limits=memory=${identifier(limit)}`,
@@ -179,7 +180,7 @@ export function grantPermission(account: ChangeTarget, { verbs, resource, namesp
   const createRole = `${create} ${shell`${kind} ${role} --resource=${identifier(resource)}`} ${flags}`;
   const bind = `${create} ${shell`${kind}binding ${role} --${kind}=${role} --serviceaccount=${home}:${name}`}`;
   return {
-    text: "Until then, this grants it. Do that only if the operator should have it: everyone who controls its pods gets it too.",
+    text: "In the meantime, this command grants the permission. Run it only if the operator should have it, because anyone who controls its pods gets it too.",
     command: `${createRole} && ${bind}`,
   };
 }

@@ -237,7 +237,7 @@ export function explainByServer(finding: Finding, server: FindingCore | undefine
   if (!server || !isSilence || Date.parse(finding.since ?? "") < Date.parse(server.since ?? "")) return finding;
   const { kind, name } = finding.object;
   const { message, next } = server;
-  const headline = `${kind} ${name} waits for the API server`;
+  const headline = `${kind} ${name} is waiting for the API server`;
   return { ...finding, headline, message, cause: "the API server", causedBy: referenceTo(server), next };
 }
 

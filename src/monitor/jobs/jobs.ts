@@ -97,7 +97,7 @@ export class Jobs {
     return ownerRules.flatMap(({ resource }) => {
       const meant = inOtherCase(typeKey(resource), owners);
       if (meant === undefined) return [];
-      const message = oneLine(`the owner ${typeKey(resource)} controls no Job: did you mean ${meant}?`);
+      const message = oneLine(`the owner ${typeKey(resource)} does not control any Jobs: did you mean ${meant}?`);
       return { what: "owners", namespace: null, required: false, message };
     });
   }

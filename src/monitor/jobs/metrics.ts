@@ -20,7 +20,7 @@ const objectLabels = {
 export const stuckSince: MetricDefinition<FindingLabel | "reason" | "severity" | "caused_by"> = {
   name: "stalewatch_stuck_since_timestamp_seconds",
   type: "gauge",
-  help: "Unix time at which the object became stuck. Present only while it is stuck. If it was stuck when Stalewatch started and the API does not show since when, this is the second before that start.",
+  help: "Unix time at which the object became stuck. Present only while it is stuck. If it was stuck when Stalewatch started and the API does not show for how long, this is one second before Stalewatch started.",
   labels: {
     check: ids,
     reason: reasons,
@@ -59,7 +59,7 @@ export const findingInfo: MetricDefinition<FindingLabel | "message"> = {
 export const findingUndated: MetricDefinition<FindingLabel> = {
   name: "stalewatch_finding_undated_info",
   type: "gauge",
-  help: "Always 1. Marks a pending finding that existed when Stalewatch started, and whose age the API does not show. Its alert continues if it fired before that start.",
+  help: "Always 1. Marks a pending finding that existed when Stalewatch started, and whose age the API does not show. If its alert was firing before then, it keeps firing.",
   labels: { check: ids, ...objectLabels },
   stability: "ALPHA",
   perObject: true,
@@ -79,7 +79,7 @@ export function findingLabelsWith(names: readonly string[]): MetricDefinition {
   return {
     name: "stalewatch_finding_labels_info",
     type: "gauge",
-    help: "Always 1. Carries the Kubernetes labels that --owner-labels names. Each value comes from the object, or else from its owner, or else from its namespace. Present for findings that raise an alert, and only with that flag.",
+    help: "Always 1. Carries the Kubernetes labels listed in --owner-labels. Each value comes from the object, or else from its owner, or else from its namespace. Present for findings that raise an alert, and only with that flag.",
     labels: {
       check: ids,
       namespace: "open",
@@ -106,7 +106,7 @@ export function alertSinceWith(names: readonly string[]): MetricDefinition {
   return {
     name: "stalewatch_finding_alert_since_timestamp_seconds",
     type: "gauge",
-    help: "Unix time at which the trouble behind an alert began. Present until a run of the workload succeeds or the problem ends. If covered_by is set, that alert reports the same trouble. alert_namespace is empty for an alert about the whole cluster. Also has the labels of --owner-labels.",
+    help: "Unix time at which the problem behind an alert began. Present until a run of the workload succeeds or the problem ends. If covered_by is set, that alert reports the same problem. alert_namespace is empty for an alert about the whole cluster. Also has the labels listed in --owner-labels.",
     labels: {
       ...alertLabels,
       severity: ["warning", "critical"],
@@ -122,7 +122,7 @@ export function alertSinceWith(names: readonly string[]): MetricDefinition {
 export const installed: MetricDefinition<never> = {
   name: "stalewatch_installed_timestamp_seconds",
   type: "gauge",
-  help: "Unix time at which the sidecar first started, according to its state directory. Without one, the start of this process.",
+  help: "Unix time at which the sidecar first started, according to its state directory. Without a state directory, the time at which this process started.",
   labels: {},
   stability: "ALPHA",
 };
@@ -130,7 +130,7 @@ export const installed: MetricDefinition<never> = {
 export const alertInfo: MetricDefinition = {
   name: "stalewatch_finding_alert_info",
   type: "gauge",
-  help: "Always 1. Carries the texts of an alert: the latest cause, the first one if that was different, and with --alert-log-line a line of the container's log.",
+  help: "Always 1. Carries the text for an alert: the latest cause, the first one if that was different, and with --alert-log-line a line of the container's log.",
   labels: { ...alertLabels, state: "open", message: "open", first_message: "open", log_line: "open" },
   stability: "ALPHA",
   perObject: true,
@@ -147,7 +147,7 @@ export const stuckObjects: MetricDefinition<"check" | "reason" | "namespace"> = 
 export const silencedObjects: MetricDefinition<"check" | "namespace"> = {
   name: "stalewatch_silenced_objects",
   type: "gauge",
-  help: "Number of stuck or failed objects that an annotation silences. No other metric counts them.",
+  help: "Number of stuck or failed objects that are silenced by an annotation. No other metric counts them.",
   labels: { check: ids, namespace: "open" },
   stability: "BETA",
 };
@@ -191,7 +191,7 @@ export const checkStart: MetricDefinition<never> = {
 export const lookupsTotal: MetricDefinition<"group" | "resource" | "result"> = {
   name: "stalewatch_lookups_total",
   type: "counter",
-  help: "Total uncached reads that checks needed, by result.",
+  help: "Total uncached reads made by checks, by result.",
   labels: { group: "open", resource: "open", result: ["success", "forbidden", "not_served", "error"] },
   stability: "BETA",
 };

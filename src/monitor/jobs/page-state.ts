@@ -71,7 +71,7 @@ function alertsAbout(root: Finding, ofWorkload: readonly WorkloadAlert[]): reado
 function withStartOf(alerts: readonly WorkloadAlert[], root: Finding): Finding {
   const sinceMs = Math.min(...alerts.flatMap(({ finding, sinceMs: ms }) => (finding && isAboutRun(finding) ? ms : [])));
   if (!(sinceMs < Date.parse(root.since ?? ""))) return root;
-  return { ...root, since: rfc3339(sinceMs), sinceSource: "the first sign of this workload's trouble" };
+  return { ...root, since: rfc3339(sinceMs), sinceSource: "the first sign of this workload's problem" };
 }
 
 function worstAndNewestFirst(a: ProblemGroup, b: ProblemGroup): number {

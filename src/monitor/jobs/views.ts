@@ -147,7 +147,7 @@ function failureLinesOf(pod: DeepReadonly<Pod>): readonly string[] {
   const failure = pod.status.phase === "Failed" ? failureOf(pod) : undefined;
   const restarts = [...initContainerStatuses, ...containerStatuses].flatMap(({ name, restartCount = 0, lastState }) => {
     const last = lastState?.terminated;
-    const why = last ? `, last because it ${describeExit(exitOf(pod, name, last))}` : "";
+    const why = last ? `, most recently because it ${describeExit(exitOf(pod, name, last))}` : "";
     return restartCount > 0
       ? `Container ${quoted(name)} has restarted ${restartCount === 1 ? "once" : `${restartCount} times`}${why}`
       : [];

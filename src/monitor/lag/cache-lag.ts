@@ -132,7 +132,9 @@ export class CacheLag {
     if (trust === "decreased")
       return unknown("the resourceVersion decreased: etcd may have been restored from a backup");
     if (trust === "impossible") {
-      return unknown(`resourceVersion ${version} is newer than the API server's: does the target use another cluster?`);
+      return unknown(
+        `resourceVersion ${version} is newer than the API server's: is the target connected to a different cluster?`,
+      );
     }
     if (!view) return unknown(NO_RESPONSE);
     if (trust === "rewound") return { ...common, state: "rewind" };

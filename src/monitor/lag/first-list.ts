@@ -27,7 +27,7 @@ export function unsyncedStatus(
   if (problem === undefined && !hasTimedOut) {
     return { state: "unknown", unsyncedMs, message: `the first list has taken ${duration} so far` };
   }
-  const reason = problem ?? "check its process's log and permissions";
+  const reason = problem ?? "check the process's log and permissions";
   return { state: "never_synced", unsyncedMs, message: `no first list for at least ${duration}: ${reason}` };
 }
 

@@ -9,7 +9,7 @@ import {
 
 /** The message for a cluster in which bookmarks do not confirm reads. It names no type, so that commands print it once. */
 export const UNCONFIRMED: string =
-  "lag has no upper bound while a type does not change, because watches do not follow consistent reads: that needs Kubernetes 1.31 or newer, " +
+  "lag has no upper bound while a type is idle, because watches do not advance after consistent reads: that requires Kubernetes 1.31 or newer, " +
   "and no HTTP proxy between Stalewatch and several API servers. Findings are not affected";
 
 /**

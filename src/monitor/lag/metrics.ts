@@ -35,7 +35,7 @@ const upperBound = cacheGauge(
 );
 const unsynced = cacheGauge(
   "stalewatch_cache_unsynced_seconds",
-  "Time since the cache was first observed without its first list. Absent once it has synced.",
+  "Time since the cache was first seen waiting for its first list. Absent once it has synced.",
 );
 
 const cacheState: MetricDefinition<LagLabelName | "state"> = {

@@ -41,7 +41,7 @@ function doubtAbout(lag: UnprovenLag): string | undefined {
   if (unselected && unselected.lacksMs > toleratedMs) {
     const mayBeDead = unselected.stillMs >= MISSED_BOOKMARKS_MS;
     const doubt = mayBeDead ? "its watch is dead or selectors exclude them" : "selectors may exclude them";
-    const changes = `it lacks changes of the last ${formatDuration(unselected.lacksMs)}`;
+    const changes = `it is missing changes from the last ${formatDuration(unselected.lacksMs)}`;
     return `${changes}, and ${doubt}: export its scope (docs/targets.md#scope), or use --target NAME:all=URL if it caches all objects`;
   }
   if (!head.table.keepsReads) return "no upper bound, because --probe-interval is 0";
@@ -76,5 +76,5 @@ function problemOfProbes({ head, lagBudgetMs, at }: UnprovenLag): string | undef
     return "set --probe-interval at least 3s below --lag-budget";
   if ((liveness?.overdueMs ?? 0) > END_GRACE_MS) return "Stalewatch's own watch is late";
   const pauseMs = probeIntervalMs === undefined ? LONGEST_PAUSE_MS : lagBudgetMs;
-  return at - table.lastReadAt > pauseMs ? "the API server serves consistent reads too slowly" : undefined;
+  return at - table.lastReadAt > pauseMs ? "the API server is serving consistent reads too slowly" : undefined;
 }

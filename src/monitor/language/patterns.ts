@@ -19,10 +19,10 @@ export function matcherOf(pattern: string): (text: string) => boolean {
 
 /** Warns if a pattern for names of objects or finalizers looks like a regular expression or a list. */
 export function checkPattern(pattern: string, onDoubt: OnDoubt): void {
-  if (/[^\w./*-]|(?:^|[/-])\.\*/.test(pattern)) onDoubt("use one name, in which only * is special");
+  if (/[^\w./*-]|(?:^|[/-])\.\*/.test(pattern)) onDoubt("use a single name; * is the only supported wildcard");
 }
 
 /** Warns if a name that is compared literally, such as the type of a condition, contains separators or quotes. */
 export function checkName(name: string, onDoubt: OnDoubt): void {
-  if (/[,|"'“”‘’]/.test(name)) onDoubt("use one name for each item of the list, such as [One, Two]");
+  if (/[,|"'“”‘’]/.test(name)) onDoubt("use one name per list item, such as [One, Two]");
 }

@@ -82,7 +82,7 @@ async function addProgress(finding: Finding, now: number, options: LogReadOption
   if (Number.isNaN(silentMs))
     return { ...finding, message: `${message}, but may be working: its log does not repeat itself` };
   if (silentMs > RECENT_MS) return { ...finding, message: `${message}, and its log has had no new line for over 5m` };
-  return { ...finding, severity: "info", message: `${message}, but its log continues` };
+  return { ...finding, severity: "info", message: `${message}, but it is still logging` };
 }
 
 /** Returns the kubelet's time of the last line, or NaN if that is unknown. */

@@ -26,7 +26,7 @@ function matcherProblem(name: string, operator: string, literal: string): string
   if (!operator.endsWith("~")) return undefined;
   const pattern = Buffer.concat(value);
   const isValid = isUtf8(pattern) && isRe2(pattern.toString()) && isRe2(`^(?:${pattern.toString()})$`);
-  return isValid ? undefined : `the regular expression for ${name} is not in the syntax of RE2`;
+  return isValid ? undefined : `the regular expression for ${name} is not valid RE2 syntax`;
 }
 
 function isRe2(pattern: string): boolean {

@@ -90,7 +90,7 @@ export function checkProfile(profile: Profile): void {
   const type = { group, version, kind, resource, namespaced: true };
   if (isSecret(type)) throw new StalewatchError("BAD_PROFILE", "the type is Secret", NEVER_READS_SECRETS);
   if (resource === "*" && matcherOf(group)("")) {
-    throw new StalewatchError("BAD_PROFILE", "the profile matches all core types, and thus Secrets", "name a group");
+    throw new StalewatchError("BAD_PROFILE", "the profile matches all core types, including Secrets", "name a group");
   }
   parseFieldSelector(fieldSelector);
   profiledType(type, profile);

@@ -149,7 +149,7 @@ export class OwnerDiscovery {
       return "it is cluster-scoped, and its Jobs may be in namespaces that are not watched";
     }
     if (this.#options.isCacheNameTaken?.(found)) {
-      return "its cache would have the same name as that of --watch-resource: name the type in a file for --owners";
+      return "its cache would have the same name as a --watch-resource cache: name the type in a file for --owners";
     }
     const { group, resource } = found;
     const verbs = await deniedVerbs(client, { group, resource, verbs: ["list", "watch"], namespace }, signal);

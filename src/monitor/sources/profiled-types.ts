@@ -115,7 +115,7 @@ function withoutProfile(
 function whySkipped(type: DiscoveredResource, namespaces: readonly string[]): Unchecked | undefined {
   const skipped = (message: string): Unchecked => ({ type: pluralOf(type), reason: "skipped", message });
   if (isSecret(type)) return skipped(NEVER_READS_SECRETS);
-  if (!isWatchable(type)) return skipped("it cannot be watched, so no controller follows it");
+  if (!isWatchable(type)) return skipped("it cannot be watched, so no controller can react to it");
   return whyNotInNamespaces(type, namespaces);
 }
 
@@ -156,8 +156,8 @@ function notServed({ group, version, resource }: Profile, served: readonly Disco
 function tooMany(excess: TypesToCheck["types"]): readonly ProfileProblem[] {
   const [first] = excess;
   if (!first) return [];
-  const message = `${MAX_TYPES + excess.length} types have a profile, but only ${MAX_TYPES} are watched, and not ${pluralOf(first.type)} or later ones`;
-  return [{ what: "profiles", message, remedy: "name fewer in --controllers" }];
+  const message = `${MAX_TYPES + excess.length} types have a profile, but only ${MAX_TYPES} are watched, which leaves out ${pluralOf(first.type)} and those after it`;
+  return [{ what: "profiles", message, remedy: "list fewer types in --controllers" }];
 }
 
 export function noLongerServed(type: string): string {

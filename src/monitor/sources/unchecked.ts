@@ -46,7 +46,7 @@ export function sortedByType(...lists: readonly (readonly Unchecked[])[]): reado
 /** The types that are never checked by the conventions, with the reason. Their objects are many or large. */
 const SKIPPED: Readonly<Record<string, string>> = {
   nodes: "kubelets write the status of nodes",
-  "customresourcedefinitions.apiextensions.k8s.io": "the API server writes the status of definitions",
+  "customresourcedefinitions.apiextensions.k8s.io": "the API server writes the status of CRDs",
   "workloads.kueue.x-k8s.io": "stalewatch jobs checks them",
 };
 

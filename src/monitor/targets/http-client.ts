@@ -30,7 +30,7 @@ export async function readCredentials(
     [tokenFile, caFile, certFile, keyFile].map(async (path) => (path === undefined ? path : (await read(path)).trim())),
   );
   if (token === undefined || /^[!-~]+$/.test(token)) return omitUndefined({ token, ca, cert, key });
-  throw errorOf(`${oneLine(tokenFile ?? "")} does not contain a token`, "write only the token to it");
+  throw errorOf(`${oneLine(tokenFile ?? "")} does not contain a token`, "put only the token in the file");
 }
 
 interface ConnectOptions {

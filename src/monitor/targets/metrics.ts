@@ -20,7 +20,7 @@ export const targetMeasured: MetricDefinition<"target"> = {
 export const targetProgramInfo: MetricDefinition<"target" | "program"> = {
   name: "stalewatch_target_program_info",
   type: "gauge",
-  help: "Name that the target exports in stalewatch_program_info, always 1. Absent if it exports none.",
+  help: "Always 1. Carries the name that the target exports in stalewatch_program_info. Absent if it exports none.",
   labels: { target: "open", program: "open" },
   stability: "ALPHA",
 };
@@ -36,7 +36,7 @@ export const targetScrapeFailuresTotal: MetricDefinition<"target" | "reason"> = 
 export const targetRestartsTotal: MetricDefinition<"target"> = {
   name: "stalewatch_target_restarts_total",
   type: "counter",
-  help: "Total changes of the process behind the target's address: restarts or another replica.",
+  help: "Total times that the process behind the target's address changed, because of a restart or a switch to another replica.",
   labels: { target: "open" },
   stability: "ALPHA",
 };

@@ -83,7 +83,7 @@ async function findProcesses(
     const clusters = [...new Set(processes.flatMap((labels) => labels[label] ?? []))].toSorted();
     if (clusters.length < 2) continue;
     const remedy = `set --prometheus-selector to this cluster, such as '${label}="${oneLine(clusters[0] ?? "")}"'`;
-    throw new ScrapeError("selection", `${address} has samples of ${clusters.length} clusters`, remedy);
+    throw new ScrapeError("selection", `${address} has samples from ${clusters.length} clusters`, remedy);
   }
   if (new Set(processes.map(targetName)).size < processes.length) {
     const what = `${address} has several processes with the same job and instance`;
@@ -125,7 +125,7 @@ async function lastScrape(
   const [durations] = await prometheus.query(`scrape_duration_seconds{${matchers}}[${MAX_AGE}]`);
   const last = durations?.samples.at(-1);
   if (!last) {
-    const what = `Prometheus has no scrape_duration_seconds of it within ${MAX_AGE}`;
+    const what = `Prometheus has no scrape_duration_seconds for it within ${MAX_AGE}`;
     return new ScrapeError("unreachable", what, "keep this metric, and scrape at least once a minute");
   }
   const [at, duration] = last;
@@ -134,7 +134,11 @@ async function lastScrape(
     values.map(([, value]) => sampleOf(labels, target, value)),
   );
   if (samples.length === 0) {
-    return new ScrapeError("unreachable", "its last scrape by Prometheus failed", "check /targets of Prometheus");
+    return new ScrapeError(
+      "unreachable",
+      "its last scrape by Prometheus failed",
+      "check the /targets page in Prometheus",
+    );
   }
   const timing = timesOf ? { times: timesOf(at, duration) } : { timeProblem: OTHER_CLOCK };
   return { samples, types: new Map(), duplicates: 0, malformed: 0, ...timing };

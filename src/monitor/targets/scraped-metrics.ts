@@ -89,7 +89,7 @@ export interface TargetMetrics {
 }
 
 export const WHO_EXPORTS_VERSIONS =
-  "kube-controller-manager exports cache versions since 1.37, and other Go controllers can add them: with controller-runtime, use go/stalewatch or copy examples/cacheversions.go (docs/targets.md#go-controllers)";
+  "kube-controller-manager exports cache versions in 1.37 and later, and other Go controllers can add them: with controller-runtime, use go/stalewatch or copy examples/cacheversions.go (docs/targets.md#go-controllers)";
 
 export const MAX_SCRAPE_MS = 10_000;
 
@@ -206,7 +206,7 @@ export function parseTargetMetrics(scrape: ScrapeResult): TargetMetrics {
       notes,
     ),
     readWaits: readWaitsOf(scrape.samples),
-    skips: limit(MAX_OTHERS, "counters of stale sync skips", skipsOf(named((name) => SKIPS.test(name)))),
+    skips: limit(MAX_OTHERS, "stale sync skip counters", skipsOf(named((name) => SKIPS.test(name)))),
     queues: limit(MAX_OTHERS, "work queues", queuesOf(scrape.samples)),
     reconciles: limit(MAX_OTHERS, "controllers", reconcilesOf(scrape.samples)),
     rateLimiterSeconds: named((name) => name === RATE_LIMITER).reduce(

@@ -44,7 +44,7 @@ export class StaleSyncSkipsCounter {
   }
 
   get notes(): readonly string[] {
-    return this.#isFull ? [`ignored all but the first ${MAX_SERIES} counters of stale sync skips`] : [];
+    return this.#isFull ? [`ignored all but the first ${MAX_SERIES} stale sync skip counters`] : [];
   }
 
   add({ skips, caches }: TargetMetrics, process: string): void {

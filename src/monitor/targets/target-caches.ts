@@ -91,7 +91,7 @@ export class TargetCaches {
   notes(common?: FixedCacheState): readonly string[] {
     const notes = [...this.#scopes.notes];
     if (this.#duplicates > 0)
-      notes.push(`ignored ${pluralize(this.#duplicates, "cache")} with another plural of the same type`);
+      notes.push(`ignored ${pluralize(this.#duplicates, "cache")} with a different plural for the same type`);
     const unsynced = this.status(common).filter(({ lag }) => lag.state === "never_synced");
     if (unsynced.length > 0) {
       const names = unsynced.slice(0, MAX_NAMES).map(resourceName).join(", ");

@@ -68,7 +68,7 @@ describeReal("targets in Prometheus and in the cluster", [...clusterTools, "prom
 
   test("rejects several clusters, and explains a selector that selects nothing", async () => {
     const url = `--prometheus=${prometheus.url}`;
-    expect(await run("doctor", url)).toMatch(/has samples of 2 clusters[^]*'cluster="here"'/);
+    expect(await run("doctor", url)).toMatch(/has samples from 2 clusters[^]*'cluster="here"'/);
     expect(await run("doctor", url, '--prometheus-selector={job="typo"}')).toMatch(
       /has no cache versions for \{job="typo"\}[^]*check --prometheus-selector/,
     );

@@ -177,7 +177,7 @@ test.for<[link: string, line: RegExp, cause: () => Promise<unknown>, repair: () 
   ],
   [
     "the namespace matcher",
-    /^FAIL +route .* only the alerts about namespace monitoring: set its alertmanagerConfigMatcherStrategy/m,
+    /^FAIL +route .* only the alerts for namespace monitoring: set its alertmanagerConfigMatcherStrategy/m,
     () => patch("alertmanager", strategy("OnNamespace")).then(() => reload("alertmanager-stack-0")),
     () =>
       patch("alertmanager", strategy("OnNamespaceExceptForAlertmanagerNamespace")).then(() =>

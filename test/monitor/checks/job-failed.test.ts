@@ -51,7 +51,7 @@ describe("a failed Job without pods", () => {
       "a rejected pod",
       late,
       [{ ...rejected, involvedObject: { ...rejected.involvedObject, kind: "Job" } }],
-      "The Job exceeded its deadline while its pod was rejected: exceeded quota: cpu",
+      "The Job exceeded its deadline while its pod was being rejected: exceeded quota: cpu",
     ],
   ])("and with %s", (_, object, events, message) => {
     expect(findingAt({ job: object, events }, 700)?.message).toBe(message);

@@ -54,7 +54,7 @@ describe("a healthy life of a Job", () => {
       "Scheduler default-scheduler has not placed the pod",
       "scheduler default-scheduler",
     ],
-    ["pod scheduled", "PodNotReported", "The kubelet of node worker-1 does not report on the pod", "worker-1"],
+    ["pod scheduled", "PodNotReported", "The kubelet on node worker-1 isn't reporting the pod's status", "worker-1"],
     [
       "pod accepted",
       "SandboxNotReady",
@@ -64,20 +64,20 @@ describe("a healthy life of a Job", () => {
     [
       "sandbox ready",
       "InitNotDone",
-      "The kubelet of node worker-1 does not get past init container prepare",
+      "The kubelet on node worker-1 has not moved past init container prepare",
       "worker-1",
     ],
     [
       "init container runs",
       "SidecarNotStarted",
-      "The main containers are waiting for sidecar prepare, which does not count as started",
+      "The main containers are waiting for sidecar prepare, which is not considered started yet",
       undefined,
     ],
     ["pulling", "ImagePullNotFinished", "The pull of image export:v9 started, but has not finished", undefined],
     [
       "container ended",
       "PodNotFinished",
-      "The kubelet of node worker-1 has not stopped sidecar prepare, although the main containers have ended",
+      "The kubelet on node worker-1 has not stopped sidecar prepare, although the main containers have exited",
       "worker-1",
     ],
   ])("frozen at %s names the step and who owes it, and never becomes critical", (name, reason, message, cause) => {

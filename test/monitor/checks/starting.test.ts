@@ -48,7 +48,7 @@ describe("image-pull", () => {
       "the repository does not exist, or the pod is unauthorized",
     ],
     ["429 Too Many Requests - Server message: toomanyrequests", "pulls are rate limited"],
-    ["no match for platform in manifest: not found", "it is not built for the platform of the node"],
+    ["no match for platform in manifest: not found", "it was not built for the node's platform"],
     [`${"failed to pull: ".repeat(40)}certificate has expired`, "certificate has expired"],
   ])("gives the same reason during a pull and in backoff: %s", (error, why) => {
     const backOff = `Back-off pulling image "${IMAGE}"`;

@@ -230,7 +230,7 @@ describe("a pod behind Kueue's admission gate", () => {
     expect(findingAt({ job: started, pods, workloads: [never] }, DAY)?.reason).toBe("QueueNotFound");
     const admitted = { ...never, status: { conditions: [condition("Admitted", 1)] } };
     expect(findingAt({ job: started, pods, workloads: [admitted] }, DAY)?.message).toBe(
-      "Kueue admitted the Job, but has not removed the gate of its pod",
+      "Kueue admitted the Job, but has not removed its pod's scheduling gate",
     );
   });
 

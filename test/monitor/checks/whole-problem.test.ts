@@ -133,7 +133,7 @@ it.each([
 
 describe("an object that does not exist", () => {
   it.each([
-    ["gadgets.example.com", /^If the pod names gadgets.example.com fast, create it/],
+    ["gadgets.example.com", /^If the pod refers to gadgets.example.com fast, create it/],
     ["volumeattachments.storage.k8s.io", /^Read the kubelet's full message/],
     ["nodes", /^Read the kubelet's full message/],
   ])("of the type %s", (type, text) => {

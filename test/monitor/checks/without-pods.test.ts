@@ -189,7 +189,7 @@ describe("a Job whose pods are rejected", () => {
       "PodsNotCreated",
       "warning",
       undefined,
-      "The Job has no pods, and no event shows an attempt since one failed: Timeout: request did not complete",
+      "The Job has no pods, and no event shows a retry since the last attempt failed: Timeout: request did not complete",
     ]);
   });
 
@@ -201,7 +201,7 @@ describe("a Job whose pods are rejected", () => {
     ],
     [
       "exceeded quota: q, requested: cpu=9, used: cpu=0, limited: cpu=8",
-      "each needs more than its limit of cpu=8",
+      "each pod needs more than the quota's limit of cpu=8",
       "describe resourcequota q",
     ],
     [

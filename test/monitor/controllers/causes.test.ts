@@ -414,7 +414,7 @@ describe("a row that waits", () => {
     expect(row).toMatchObject({
       finding: null,
       findingAt: "2026-03-10T12:04:01Z",
-      why: expect.stringMatching(/becomes a finding at 12:04:01 UTC$/),
+      why: expect.stringMatching(/will become a finding at 12:04:01 UTC$/),
     });
   });
 });

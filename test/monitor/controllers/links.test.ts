@@ -67,7 +67,7 @@ describe("roles", () => {
   it("win against a name that spells the kind, and are shown", async () => {
     const row = await rowOf([alpha, deployment("widget-operator"), ...grant("alpha", STATUS)]);
     expect(row).toMatchObject({ name: "alpha", workload: { name: "alpha", isGuess: false } });
-    expect(row.evidence).toContain(`This is its workload: it may write the status of ${WIDGETS}`);
+    expect(row.evidence).toContain(`This is its workload: it is allowed to write the status of ${WIDGETS}`);
   });
 
   it("are said to be missing in a dump without them", async () => {
@@ -172,5 +172,5 @@ it("a guess stays a guess in the row of a program that is known", async () => {
   const gadget = maker("example.org/v1", "Gadget", { status: { observedGeneration: 1 } });
   const roles = grant("widget-operator", "gadgets/status", "example.org");
   const { evidence } = await rowOf([deployment("widget-operator"), gadget("a"), ...roles]);
-  expect(evidence).toContain(`Only its name suggests that it also reconciles ${WIDGETS}`);
+  expect(evidence).toContain(`Judging by its name alone, it also reconciles ${WIDGETS}`);
 });

@@ -98,7 +98,7 @@ it.each([
 it.each([
   ["has no binding", [], "alpha", LOST],
   [
-    "may update the finalizers",
+    "is allowed to update the finalizers",
     [...OWN, ...grant("alpha", "widgets/finalizers,gadgets/status").map(renamed)],
     "alpha",
     LOST,

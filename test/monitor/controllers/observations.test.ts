@@ -31,7 +31,7 @@ describe("an owner whose pods have ended", () => {
 
   it("is named", async () => {
     expect(await observed(finished, owner(), podOfRun("10m"))).toEqual([
-      "The pods of Widget shop/run have finished, but no status says so. It may have missed that",
+      "The pods of Widget shop/run have finished, but no status reflects that. The controller may have missed the events",
     ]);
   });
 

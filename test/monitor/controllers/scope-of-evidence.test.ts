@@ -88,12 +88,12 @@ describe("a setting with namespaces", () => {
 });
 
 it.each([
-  ["a", ["Known so far: it has seen the change, but its log says that the reconcile fails"]],
+  ["a", ["What is known so far: it has seen the change, but its log says that the reconcile fails"]],
   ["c", []],
 ])("before the threshold, an error about %s adds %j", async (name, known) => {
   const items = [widget("a", changed("1m")), widget("c"), ...operator(), pod()];
   const row = await inspected(items, { log: logOf(["50s", failure(name, "no such size")]) });
-  expect([row.status, ...row.evidence.filter((one) => one.startsWith("Known"))]).toEqual(["pending", ...known]);
+  expect([row.status, ...row.evidence.filter((one) => one.startsWith("What is known"))]).toEqual(["pending", ...known]);
 });
 
 describe("new objects that all fail", () => {
@@ -128,8 +128,8 @@ describe("new objects that all fail", () => {
 
 it.each([
   [4, "30s", "warning", /^No response to 3 changes to Widget shop\/a, counting from its last response at 11:40:00 UTC/],
-  [3, "30s", "pending", /becomes a finding/],
-  [4, "15s", "pending", /becomes a finding/],
+  [3, "30s", "pending", /This will become a finding/],
+  [4, "15s", "pending", /This will become a finding/],
 ])("generation %i, changed %s ago and 20m after the last answer, is %s", async (generation, since, status, why) => {
   const row = await inspected([widget("a", { generation, changed: since, written: "20m" }), ...operator(), pod()]);
   expect(row).toMatchObject({ status, why: expect.stringMatching(why) });

@@ -49,13 +49,13 @@ it("a sidecar keeps a program linked whose binding is deleted, and sees that wit
     const { controllers } = await sidecar.json<ControllersAnswer>("/api/v1/controllers");
     return controllers.find(({ name }) => name === "alpha")?.evidence.find((line) => line.startsWith("This is its"));
   };
-  const allowed = "This is its workload: it may write the status of widgets.example.com";
+  const allowed = "This is its workload: it is allowed to write the status of widgets.example.com";
 
   expect(await linkAfter(MINUTE)).toBe(allowed);
   cluster.objects.delete(bindings, "alpha");
   expect(await linkAfter(3 * MINUTE)).toBe(allowed);
   cluster.objects.patch(widgets, "shop/a", { spec: { size: 2 } });
-  expect(await linkAfter(2 * MINUTE)).toBe(allowed.replace("may", "was allowed to"));
+  expect(await linkAfter(2 * MINUTE)).toBe(allowed.replace("is allowed", "was allowed"));
   bind();
   expect(await linkAfter(2 * MINUTE)).toBe(allowed);
 });

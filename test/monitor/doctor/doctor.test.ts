@@ -335,13 +335,13 @@ describe("stalewatch doctor", () => {
       {
         check: "target",
         ok: true,
-        message: "skipped waiting: it is a standby, which may start its caches only as the leader",
+        message: "skipped waiting: it is a standby, and may not start its caches until it becomes the leader",
       },
       {
         check: "target",
         ok: false,
         message: "old does not export its cache versions",
-        remedy: expect.stringMatching(/since 1\.37.*examples\/cacheversions\.go/) as string,
+        remedy: expect.stringMatching(/in 1\.37 and later.*examples\/cacheversions\.go/) as string,
       },
       { check: "target", ok: false, message: "locked: https://locked.test answers 401", remedy: "give a token" },
     ]);

@@ -208,7 +208,7 @@ describe("the way of an alert", () => {
     [{}, "No check failed. Alerts are routed to a receiver."],
     [
       { pending: "prometheus" },
-      "No check failed, 2 could not run (scrape, alerting). Whether alerts arrive is unknown.",
+      "No check failed, 2 could not run (scrape, alerting). Cannot determine whether alerts arrive.",
     ],
     [{ targets: [] }, "1 check failed (scrape). Alerts may not arrive."],
     [
@@ -239,7 +239,7 @@ describe("Prometheus", () => {
     const message = `${PROMETHEUS} has no target from PodMonitor monitoring/stalewatch`;
     const targets = [{ scrapePool: "podMonitor/monitoring/stalewatch/0", health: "up" }];
     expect(await problems({ monitor: "podMonitor" })).toEqual([
-      failure("scrape", message, "may list pods, services and endpoints in namespace monitoring"),
+      failure("scrape", message, "is allowed to list pods, services and endpoints in namespace monitoring"),
     ]);
     expect(await problems({ monitor: "podMonitor", targets })).toEqual([]);
   });
@@ -299,7 +299,7 @@ describe("Prometheus", () => {
 describe("Alertmanager", () => {
   const onlyItsNamespace = failure(
     "route",
-    `${ALERTMANAGER} gives ${ROUTE} only the alerts about namespace monitoring`,
+    `${ALERTMANAGER} sends ${ROUTE} only the alerts for namespace monitoring`,
     "alertmanagerConfigMatcherStrategy.type to OnNamespaceExceptForAlertmanagerNamespace",
   );
   const loses = (what: string, remedy: string): DoctorResult =>

@@ -207,7 +207,7 @@ describe("a cache after a restore", () => {
 
 describe("a version that the API server has not reached", () => {
   it.each([
-    { isRelistable: false, state: "unknown", message: expect.stringContaining("another cluster") },
+    { isRelistable: false, state: "unknown", message: expect.stringContaining("a different cluster") },
     { isRelistable: true, state: "rewind" },
   ])("leads to the state $state after a later read, if the cache is relistable: $isRelistable", (expected) => {
     const { isRelistable, ...status } = expected;

@@ -145,7 +145,7 @@ describe("a sidecar with --controller-logs", () => {
     log = 403;
     await waited();
     expect(await row()).toMatchObject({ status: "warning", noLog: "Forbidden" });
-    expect((await sidecar.get("status", "/")).body).toContain("needs permission to get pods/log");
+    expect((await sidecar.get("status", "/")).body).toContain("requires permission to get pods/log");
     expect(transport.paths).toHaveLength(2);
   });
 

@@ -164,7 +164,7 @@ describe("a sidecar with --keep-logs", () => {
 
   it.each([
     [404, "it was deleted before Stalewatch could save it"],
-    [403, "reading it needs permission to get pods/log"],
+    [403, "reading it requires permission to get pods/log"],
   ])("names status %d", async (status, why) => {
     answer = status;
     await failed();

@@ -70,7 +70,7 @@ describe.skipIf(promtoolMissing)('the table "Stuck or failed"', () => {
       ["export-199", 200, 5],
       ["migrate", undefined, undefined],
     ]);
-    expect(rowsOf(panelNamed("jobs", "All that is stuck or failed"), series)).toHaveLength(201);
+    expect(rowsOf(panelNamed("jobs", "Everything that is stuck or failed"), series)).toHaveLength(201);
   });
 
   it.each([
@@ -127,7 +127,7 @@ describe.skipIf(promtoolMissing)("the dashboard Jobs", () => {
       steady("finished_jobs_total", { instance, namespace: "shop", result: "succeeded" }, 3),
       steady("finished_jobs_total", { instance, namespace: "shop", result: "failed" }, 1),
     ]);
-    const targets = ["Unfinished Jobs", "Succeeded in 1 hour", "Jobs that run and finish"].flatMap((title) => {
+    const targets = ["Unfinished Jobs", "Succeeded in 1 hour", "Running and finished Jobs"].flatMap((title) => {
       return panelNamed("jobs", title).targets.map(({ expr }) => filledIn(expr));
     });
     expect(queryResults(targets, series, 70)).toEqual([[4], [180], [3], [1], [4]]);

@@ -408,7 +408,7 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
     expect(renderedAlerts(ruleFile(), series, { StalewatchJobFailed: 7 })).toMatchObject([
       {
         summary:
-          "CronJob shop/report has failed: exited with code 1. Its log says: FATAL: no table. It began with: cannot pull",
+          "CronJob shop/report has failed: exited with code 1. Its log says: FATAL: no table. First cause: cannot pull",
       },
     ]);
   });

@@ -129,7 +129,7 @@ describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
 
   it("draws each controller against its own period", () => {
     const series = [...queue("hasty", 100), ...resyncs("hasty", 20), ...queue("calm", 0), ...resyncs("calm", 500)];
-    expect(graph("Share of its own period", series)).toEqual([[0.05, 1.25], [0.5]]);
+    expect(graph("Share of the sync period", series)).toEqual([[0.05, 1.25], [0.5]]);
   });
 
   it("keeps the line of a queue that has drained", () => {
@@ -155,10 +155,10 @@ describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
     const expected = {
       "Queued objects": [[270]],
       "Busy workers": [[5]],
-      "Time of the workers": [[5], [4.8], [4.5], [0.1]],
+      "Worker time": [[5], [4.8], [4.5], [0.1]],
       "Failed requests": [[180]],
       "Errors and retries": [[60], []],
-      "Triggers of reconciles": [[600], [], []],
+      "Reconcile triggers": [[600], [], []],
     };
     expect(Object.fromEntries(Object.keys(expected).map((title) => [title, graph(title, series)]))).toEqual(expected);
   });
@@ -171,6 +171,6 @@ describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
       ...steady({ check: "job-failed" }, { stalewatch_check_threshold_seconds: 0 }),
     ];
     expect(rowsOf(table, series)).toEqual([]);
-    expect(graph("Time of the workers", series).flat()).toEqual([]);
+    expect(graph("Worker time", series).flat()).toEqual([]);
   });
 });

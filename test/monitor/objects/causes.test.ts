@@ -20,9 +20,9 @@ const CASES: Readonly<Record<string, readonly (readonly [string, string])[]>> = 
     ["container has runAsNonRoot and image will run as root", "runAsUser other than 0"],
     ['failed to prepare subPath for volumeMount "data" of container "main"', "mountPath or subPath"],
     ["services have not yet been read at least once, cannot construct envvars", "Check the load on the node"],
-    ["grpc: error while marshaling: string field contains invalid UTF-8", "a variable must be text"],
+    ["grpc: error while marshaling: string field contains invalid UTF-8", "an environment variable must be text"],
     ["failed to sync secret cache: timed out waiting for the condition", "Check the load on the node"],
-    ["something new", "Correct what the message names"],
+    ["something new", "Fix the problem that the message describes"],
   ],
   CreateContainerError: [
     ["failed to generate spec: no command specified", "set a command"],
@@ -50,7 +50,7 @@ const CASES: Readonly<Record<string, readonly (readonly [string, string])[]>> = 
     [`${SETUP} failed to mount secrets store objects for pod shop/a, err: no such secret`, "exist in the store"],
     [`${SETUP} hostPath type check failed: /mnt/a is not a directory`, "Create /mnt/a on the node"],
     [`${SETUP} mount.nfs: access denied by server`, "file server exports"],
-    [`${SETUP} rpc error: code = Internal desc = something new`, "CSI driver of volume data"],
+    [`${SETUP} rpc error: code = Internal desc = something new`, "CSI driver's log for volume data"],
     ["Unable to attach or mount volumes: unmounted volumes=[data], timed out", "source of volume data"],
   ],
   FailedAttachVolume: [
@@ -75,9 +75,9 @@ const CASES: Readonly<Record<string, readonly (readonly [string, string])[]>> = 
     [nodes(CONTROL_PLANE), "Tolerate taint node-role.kubernetes.io/control-plane"],
     [nodes("1 node(s) had untolerated taint(s), 2 node(s) didn't match Pod's required features"), "has the features"],
     [nodes("1 node(s) didn't satisfy existing pods anti-affinity rules"), "Find the pod whose anti-affinity"],
-    [nodes("3 node(s) had untolerated taint(s)"), "Read the taints of the nodes"],
+    [nodes("3 node(s) had untolerated taint(s)"), "Check the nodes' taints"],
     [nodes(`1 node(s) were unschedulable, ${SELECTOR}`), "Uncordon"],
-    [nodes("1 node(s) had untolerated taint {node.kubernetes.io/disk-pressure: }"), "under disk pressure"],
+    [nodes("1 node(s) had untolerated taint {node.kubernetes.io/disk-pressure: }"), "Relieve the disk pressure"],
     [nodes("3 node(s) didn't match PersistentVolume's node affinity"), "zones"],
     [nodes("3 node(s) didn't match pod anti-affinity rules"), "relax the affinity"],
     [nodes("3 node(s) didn't have free ports for the requested pod ports"), "hostPort"],
@@ -103,7 +103,7 @@ const CASES: Readonly<Record<string, readonly (readonly [string, string])[]>> = 
       "Restore the webhook's Service",
     ],
   ],
-  OutOfcpu: [["Node didn't have enough resource: cpu", "its kubelet refused the pod"]],
+  OutOfcpu: [["Node didn't have enough resource: cpu", "its kubelet rejected the pod"]],
 };
 
 describe("the first step", () => {

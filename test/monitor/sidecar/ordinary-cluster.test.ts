@@ -135,7 +135,7 @@ describe("a quiet, healthy cluster", () => {
   });
 
   it.each([
-    ["an old API server", /needs Kubernetes 1\.31 or newer/],
+    ["an old API server", /requires Kubernetes 1\.31 or newer/],
     ["a TCP load balancer", /^$/],
   ] as const)("reports what prevents an upper bound behind %s", async (route, message) => {
     await using sidecar = await start(ROUTES[route]());

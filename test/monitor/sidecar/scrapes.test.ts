@@ -324,7 +324,7 @@ describe("the metrics of a target", () => {
     expect(await metrics(sidecar, SKIPS)).toHaveLength(500);
     const { notes, staleSyncSkips } = await about(sidecar);
     expect(staleSyncSkips).toHaveLength(500);
-    expect(notes).toEqual(["ignored all but the first 500 counters of stale sync skips"]);
+    expect(notes).toEqual(["ignored all but the first 500 stale sync skip counters"]);
   });
 
   it("can spell a plural in two ways, which are one cache", async () => {
@@ -337,7 +337,7 @@ describe("the metrics of a target", () => {
     const { caches } = await sidecar.json<CachesAnswer>("/api/v1/caches");
     const found = caches.filter(({ group }) => group === "policy.example");
     expect(found.map(({ resource, state }) => [resource, state])).toEqual([["policies", "fresh"]]);
-    expect((await about(sidecar)).notes).toEqual(["ignored 1 cache with another plural of the same type"]);
+    expect((await about(sidecar)).notes).toEqual(["ignored 1 cache with a different plural for the same type"]);
   });
 
   it("cannot inject lines into our own metrics", async () => {

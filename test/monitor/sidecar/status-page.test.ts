@@ -231,7 +231,9 @@ describe("the controllers on the status page", () => {
     for (const path of ["/?show=controllers", "/?show=controllers&q=default/cart"]) {
       const list = await pageOf(sidecar, path);
       expect(headlineOf(list)).toBe("Controllers");
-      expect(list).toMatch(/Deployment default\/cart: its change has waited for .*>5\smin<.* \(seen by Stalewatch\)/);
+      expect(list).toMatch(
+        /Deployment default\/cart: its change has been waiting for .*>5\smin<.* \(seen by Stalewatch\)/,
+      );
       expect(list).toContain('data-copy="kubectl -n default describe deployments.apps cart"');
       expect(list).not.toContain('<details class="also" id="controller-deployment"');
     }

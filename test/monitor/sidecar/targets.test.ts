@@ -103,7 +103,7 @@ describe("a target's cache", () => {
       ["jobs", "unknown"],
     ]);
     expect(found.map(({ message }) => message)).toEqual([
-      expect.stringContaining("another cluster"),
+      expect.stringContaining("a different cluster"),
       "Stalewatch never reads Secrets",
       expect.stringContaining('resources: ["configmaps"], verbs: ["list", "watch"]'),
       "the API server does not serve widgets.v1",
@@ -179,7 +179,7 @@ describe("a target's cache", () => {
     ["-1", "is not a number"],
     ["12.5", "is not a number"],
     ["99999999999999999", "is not a number"],
-    ["900000000000000", "another cluster"],
+    ["900000000000000", "a different cluster"],
   ])("is unknown if its version is %s", async (value, why) => {
     await using sidecar = await start();
     jobsStore({ value });
@@ -197,7 +197,7 @@ describe("a target's cache", () => {
       state: "never_synced",
       unsyncedSeconds: 120,
       lagLowerBoundSeconds: null,
-      message: "no first list for at least 2m: check its process's log and permissions",
+      message: "no first list for at least 2m: check the process's log and permissions",
     });
     expect((await about(sidecar)).notes).toEqual(["1 cache has never synced: jobs.v1.batch"]);
     jobs.value = cluster.currentVersion();

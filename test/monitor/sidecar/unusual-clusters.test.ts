@@ -66,7 +66,7 @@ describe("the version of the API server", () => {
       check: "version",
       ok: false,
       message: "Kubernetes v1.26.3",
-      remedy: "upgrade to 1.29 or later: versions before 1.27 do not label the pods of Jobs",
+      remedy: "upgrade to 1.29 or later: versions before 1.27 do not label Job pods",
     });
   });
 

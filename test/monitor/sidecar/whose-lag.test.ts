@@ -196,7 +196,7 @@ const delayWatches = (): void => cluster.faults.delay(resources.pods, 100_000);
 describe("an unknown lag", () => {
   it.each([
     ["consistent reads fail: list pods.v1: injected failure", failProbes, 15_000],
-    ["the API server serves consistent reads too slowly", slowProbes, 15_000],
+    ["the API server is serving consistent reads too slowly", slowProbes, 15_000],
     ["Stalewatch's own watch is late", delayWatches, 15_000],
     ["set --probe-interval at least 3s below --lag-budget", () => {}, 120_000],
   ])("has the reason: %s", async (reason, fault, probeIntervalMs) => {

@@ -96,7 +96,7 @@ describe("the Jobs in a recording", () => {
 
   it("give no all-clear if it ends within a list", async () => {
     const { code, err } = await jobs("-f", fileOf(textOf([...healthy, listed(0, [cronJob])]).slice(0, -20)));
-    expect([code, err]).toEqual([1, expect.stringContaining("ends within a list")]);
+    expect([code, err]).toEqual([1, expect.stringContaining("ends in the middle of a list")]);
   });
 
   it("make the answer for a dump next to it incomplete", async () => {

@@ -71,9 +71,9 @@ describe("a file with the output of several commands", () => {
   it.each([
     ["is a table", "NAME     STATUS\nexport   Running\n"],
     ["is not an object", "This is what I get\n"],
-    ["is an error of kubectl", "Error from server (Forbidden): cronjobs.batch is forbidden: User\n"],
-    ["is an error of the API server", linesOf([status])],
-    ["is an error of the API server", linesOf([{ type: "ERROR", object: status }])],
+    ["is a kubectl error", "Error from server (Forbidden): cronjobs.batch is forbidden: User\n"],
+    ["is an API server error", linesOf([status])],
+    ["is an API server error", linesOf([{ type: "ERROR", object: status }])],
   ])("says that line 2 %s, and loses nothing else (%#)", async (problem, text) => {
     for (const rest of [yamlList(objects), jsonList(objects), stringify(job) + stringify(pod)]) {
       const dump = await dumpOf(`$ kubectl get all\n${text}${rest}`);
@@ -166,7 +166,7 @@ describe("an object beyond a limit", () => {
   it("ends JSON with a text that would exhaust the memory", async () => {
     const dump = await dumpOf(around(jsonList, `"${"\\n".repeat(2_200_000)}"`));
     expect(jobNames(dump)).toEqual(["a"]);
-    expect(problemsOf(dump)).toEqual([expect.stringContaining("is skipped from here on: it has a text")]);
+    expect(problemsOf(dump)).toEqual([expect.stringContaining("is skipped from here on: it contains a string")]);
   });
 
   it.each([

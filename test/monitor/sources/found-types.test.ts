@@ -232,14 +232,16 @@ describe.each([
     cluster.forbid({ resource: "widgets", namespace: "kube-public" });
     const seen = await once(["default", "kube-public"]);
     expect(stateOf(seen)).toEqual({ widgets: "forbidden", gadgets: 2 });
-    expect(messageOf(seen)).toBe("it may not be listed in namespace kube-public: grant list and watch to check it");
+    expect(messageOf(seen)).toBe(
+      "Stalewatch is not allowed to list it in namespace kube-public: grant list and watch to check it",
+    );
   });
 
   it("continue if the conversion webhook of one is down", async () => {
     cluster.faults.failRequests({ match: widgets, status: 500, message: "conversion webhook failed" });
     const seen = await once();
     expect(stateOf(seen)).toEqual({ widgets: "unreadable", gadgets: 2 });
-    expect(messageOf(seen)).toBe("its list fails: conversion webhook failed (500 InternalError): repair that webhook");
+    expect(messageOf(seen)).toBe("its list fails: conversion webhook failed (500 InternalError): fix that webhook");
   });
 
   it("continue if one does not respond", async () => {

@@ -83,7 +83,7 @@ it.each([
 
 it.each([
   [503, "ServiceUnavailable", undefined, ["example.com/Widget"]],
-  [403, "Forbidden", "clusterrolebindings may not be listed", []],
+  [403, "Forbidden", "listing clusterrolebindings is forbidden", []],
 ])("after a list that fails with %i %s, the problem is: %s", async (code, reason, problem, types) => {
   reader.setTypes([WIDGET], SERVED);
   await refreshAfter(0);

@@ -117,7 +117,7 @@ describe("a dump", () => {
     expect(dump.notes().map(({ file, message }) => `${basename(file)}: ${message}`)).toEqual([
       expect.stringMatching(/^cut\.yaml\.gz: cannot be read completely \(unexpected end of file\)/),
       expect.stringMatching(/^damaged\.yaml\.gz: cannot be read completely /),
-      "broken.json: is truncated: it ends within an object or list",
+      "broken.json: is truncated: it ends in the middle of an object or list",
       expect.stringMatching(/^broken\.yaml: is not valid YAML: /),
     ]);
   });
@@ -143,7 +143,9 @@ describe("a problem affects no other object:", () => {
     const text = jsonList(two);
     const dump = await dumpOf(text.slice(0, text.indexOf('"uid-of-b"')));
     expect(jobNames(dump)).toEqual(["a"]);
-    expect(messages(dump)).toEqual([expect.stringMatching(/^\d+: is truncated: it ends within an object or list$/)]);
+    expect(messages(dump)).toEqual([
+      expect.stringMatching(/^\d+: is truncated: it ends in the middle of an object or list$/),
+    ]);
   });
 
   it("truncated YAML, even if the last object is valid", async () => {
@@ -151,7 +153,7 @@ describe("a problem affects no other object:", () => {
     const dump = await dumpOf(text.slice(0, text.lastIndexOf("  status:")));
     expect(jobNames(dump)).toEqual(["a"]);
     expect(messages(dump)).toEqual([
-      expect.stringMatching(/^\d+: is truncated: it ends within a List, whose last object is skipped$/),
+      expect.stringMatching(/^\d+: is truncated: it ends in the middle of a List, whose last object is skipped$/),
     ]);
   });
 
@@ -253,7 +255,7 @@ describe("a problem affects no other object:", () => {
     ["uid-of-a", []],
     [
       "of-another-cluster",
-      [{ required: true, message: expect.stringContaining("Job shop/a: is a duplicate with another UID") }],
+      [{ required: true, message: expect.stringContaining("Job shop/a: is a duplicate with a different UID") }],
     ],
   ])("a second object of one name with the UID %s", async (uid, unread) => {
     const dump = await dumpOf(jsonList([...two, wireJob("a", { metadata: { ...two[0]?.metadata, uid } })]));

@@ -89,7 +89,7 @@ describe("an archive", () => {
     ],
   ])("in the format %s loses only a path outside its root", async (_, archive) => {
     const { out, err } = await jobs(fileOf(await archive()));
-    expect(err).toMatch(/^warning: \S+evil.yaml: is skipped, because its path leaves the archive: .*\n$/);
+    expect(err).toMatch(/^warning: \S+evil.yaml: is skipped, because its path points outside the archive: .*\n$/);
     expect(out).toContain("1 of 2 Jobs healthy");
   });
 
@@ -241,7 +241,9 @@ it.each([
 });
 
 it("warns if kubectl cluster-info dump ends within a log", async () => {
-  expect((await jobs(fileOf(jsonList([job, pod]) + LOG.slice(0, 60)))).err).toContain("is truncated within the log");
+  expect((await jobs(fileOf(jsonList([job, pod]) + LOG.slice(0, 60)))).err).toContain(
+    "is truncated in the middle of a container log",
+  );
 });
 
 it("skips only the part of a file in another encoding", async () => {

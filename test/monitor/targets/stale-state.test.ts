@@ -279,7 +279,7 @@ describe("the state of a cache in a Manager and in the sidecar", () => {
         resource: "configmaps",
         state: "lagging",
         lagLowerBoundSeconds: expect.closeTo(36, 0),
-        message: expect.stringMatching(/^it has lacked a write of its own program for 3[56]s$/),
+        message: expect.stringMatching(/^it has been missing one of this program's writes for 3[56]s$/),
       },
     ]);
     expect(await (await get("/")).text()).toContain("is stale");

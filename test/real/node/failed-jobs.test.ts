@@ -96,7 +96,7 @@ describe("failed Jobs on a real node", { concurrent: true }, () => {
       "--logs",
       "--request-timeout=2m",
     );
-    expect(direct).toContain("needs permission to get pods/log");
+    expect(direct).toContain("requires permission to get pods/log");
     expect(await jobs(namespace, `--kubeconfig=${cluster.kubeconfig()}`, "--logs", "--request-timeout=2m")).toContain(
       "the disk is full",
     );

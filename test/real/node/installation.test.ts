@@ -169,7 +169,7 @@ describe("the chart in a restricted namespace", { timeout: 300_000 }, () => {
     await expect.poll(rowOfBackups, { timeout: NO_ANSWER_MS + PATIENCE.timeoutMs, interval: 5_000 }).toMatchObject({
       name: "backup-controller",
       workload: { kind: "Deployment", namespace: "backup-controller", name: "backup-controller", isGuess: false },
-      evidence: expect.arrayContaining([expect.stringContaining("This is its workload: it may write")]),
+      evidence: expect.arrayContaining([expect.stringContaining("This is its workload: it is allowed to write")]),
       finding: { message: expect.stringContaining("Deployment backup-controller/backup-controller has no ready pod") },
     });
   });

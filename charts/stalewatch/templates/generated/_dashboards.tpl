@@ -50,7 +50,7 @@ generated: {
     "annotations": {"list":[]},
     "title": "Stalewatch / Jobs and CronJobs",
     "uid": "stalewatch-jobs",
-    "description": "Which Jobs are stuck or have failed, and do the CronJobs run?",
+    "description": "Which Jobs are stuck or have failed, and are the CronJobs running?",
     "tags": ["stalewatch","kubernetes"],
     "refresh": "1m",
     "time": {"from":"now-1h","to":"now"},
@@ -687,7 +687,7 @@ generated: {
         },
         "gridPos": {"h":6,"w":7,"x":17,"y":11},
         "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
-        "title": "Jobs that run and finish",
+        "title": "Running and finished Jobs",
         "description": "If unfinished Jobs pile up while none finish, they're stuck or waiting for capacity.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
@@ -731,7 +731,7 @@ generated: {
               "sortBy": [{"displayName":"Severity","desc":false},{"displayName":"State","desc":true},{"displayName":"For","desc":true}],
             },
             "fieldConfig": {
-              "defaults": {"custom":{"align":"auto","inspect":false},"noValue":"Nothing to list. \"Stuck or failed\" says whether that is healthy","min":0},
+              "defaults": {"custom":{"align":"auto","inspect":false},"noValue":"Nothing to list. See \"Stuck or failed\" for whether all is well","min":0},
               "overrides": [
                 {
                   "matcher": {"id":"byName","options":"Cluster"},
@@ -845,7 +845,7 @@ generated: {
                 },
               },
             ],
-            "title": "All that is stuck or failed",
+            "title": "Everything that is stuck or failed",
             "description": "Every root cause, even if many share a reason. For the next steps and the logs, run: stalewatch jobs -n NAMESPACE --logs",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
@@ -929,7 +929,7 @@ generated: {
             "gridPos": {"h":9,"w":8,"x":8,"y":42},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Delay of scheduled runs",
-            "description": "Time from when a run was due until its Job was created, in all namespaces. A few seconds are normal.",
+            "description": "Time from when a run was due until its Job was created, in all namespaces. A few seconds is normal.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -1079,7 +1079,7 @@ generated: {
     },
     "title": "Stalewatch / Controllers",
     "uid": "stalewatch-controllers",
-    "description": "Which controllers have a problem, which caches are stale, and do the queues drain?",
+    "description": "Which controllers have a problem, which caches are stale, and are the queues draining?",
     "tags": ["stalewatch","kubernetes"],
     "refresh": "1m",
     "time": {"from":"now-1h","to":"now"},
@@ -1228,10 +1228,10 @@ generated: {
                       "options": {
                         "StalewatchApiServerUnreachable": {"color":"text","text":"The sidecar gets no response from it, or only server errors."},
                         "StalewatchApiServerStale": {"color":"text","text":"Its watch cache lags, or differs from etcd."},
-                        "StalewatchLeaderMissing": {"color":"text","text":"No replica holds its Lease, so none of its controllers runs. Check its pods."},
+                        "StalewatchLeaderMissing": {"color":"text","text":"No replica holds its Lease, so none of its controllers is running. Check its pods."},
                         "StalewatchControllerDown": {"color":"text","text":"Every replica is down, keeps crashing or isn't the leader. Check its pods."},
                         "StalewatchDown": {"color":"text","text":"It has stopped sending metrics, so its findings are missing here."},
-                        "StalewatchWatchStalled": {"color":"text","text":"One of its caches has no working watch, or has recovered in the last half hour."},
+                        "StalewatchWatchStalled": {"color":"text","text":"One of its caches has no working watch, or recovered within the last half hour."},
                         "StalewatchCacheStalled": {"color":"text","text":"To find the cache, run: stalewatch lag"},
                         "StalewatchCacheNeverSynced": {"color":"text","text":"To find the cache, run: stalewatch lag"},
                         "StalewatchWatchLagging": {"color":"text","text":"Changes reach it late. Check its CPU, its network and the API server."},
@@ -1242,14 +1242,14 @@ generated: {
                         "StalewatchEventsLost": {"color":"text","text":"A relist found changes that its watch had never delivered."},
                         "StalewatchStaleSkips": {"color":"text","text":"It keeps waiting for its own writes to reach its cache."},
                         "StalewatchStaleReads": {"color":"text","text":"Its reads keep waiting for its own writes to reach its cache."},
-                        "StalewatchControllerStopped": {"color":"text","text":"Objects are waiting, but no reconcile finishes. Read its log."},
+                        "StalewatchControllerStopped": {"color":"text","text":"Objects are waiting, but no reconciles are finishing. Read its log."},
                         "StalewatchWorkerHung": {"color":"text","text":"One reconcile hasn't returned. Save its log, then restart the process."},
                         "StalewatchReconcileErrors": {"color":"text","text":"Many of its reconciles return an error. Read its log."},
                         "StalewatchQueueNotDraining": {"color":"text","text":"Objects keep waiting for a worker. The Sync period dashboard shows why."},
                         "StalewatchTargetDown": {"color":"text","text":"The sidecar can't scrape it. For the reason, run: stalewatch lag"},
                         "StalewatchCollectorFailing": {"color":"text","text":"A Stalewatch collector keeps failing, so problems may be missing here."},
                         "gone": {"color":"text","text":"Its metrics have stopped. If you didn't remove it, check its pods."},
-                        "no rules": {"color":"text","text":"This table needs the alert rules of its own release. Load the output of: stalewatch rules"},
+                        "no rules": {"color":"text","text":"This table needs the alert rules from the same release. Load the output of: stalewatch rules"},
                         "no metrics": {"color":"text","text":"Prometheus has no metrics from a controller or the sidecar. Check the data source and the filters."},
                         "unmeasured": {"color":"text","text":"The sidecar can't tell the state of its caches. For the reason, run: stalewatch lag"},
                         "unobserved": {"color":"text","text":"It doesn't export the state of its caches. To measure them, add the sidecar."},
@@ -1269,7 +1269,7 @@ generated: {
                         "reason rewound": {"color":"text","text":"rewound: The cache predates an etcd restore. Restart the process."},
                         "reason stopped": {"color":"text","text":"stopped: Its informer has stopped. Save its log, and restart the process."},
                         "reason late": {"color":"text","text":"late: Changes reach it late. Check its CPU, its network and the API server."},
-                        "reason listing": {"color":"text","text":"listing: The first list does not end. Check the number of objects, its CPU and the API server."},
+                        "reason listing": {"color":"text","text":"listing: Its first list does not finish. Check the number of objects, its CPU and the API server."},
                         "reason backlog": {"color":"text","text":"backlog: Its store is behind its watch. Check its CPU, and look for a slow Transform or index function."},
                         "reason blocked_handler": {"color":"text","text":"blocked_handler: An event handler is blocked. Find it in a goroutine dump."},
                       },
@@ -1371,7 +1371,7 @@ generated: {
           },
         ],
         "title": "Problems",
-        "description": "The pending and firing alerts about controllers and caches, with causes above their effects, and programs that disappeared in the last hour. A program gets one row for its stale caches, and the collapsed row below lists them all. Only the cluster filters the sidecar's rows.",
+        "description": "The pending and firing alerts about controllers and caches, with causes above their symptoms, and programs that disappeared in the last hour. A program gets one row for its stale caches, and the collapsed row below lists them all. The sidecar's rows are only filtered by cluster.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -1513,7 +1513,7 @@ generated: {
         "type": "timeseries",
         "options": {"legend":{"displayMode":"table","placement":"bottom","showLegend":true,"calcs":["lastNotNull"],"sortBy":"Last *","sortDesc":true},"tooltip":{"mode":"multi","sort":"desc"}},
         "fieldConfig": {
-          "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:min","noValue":"Needs the sidecar, or a write by a controller with Stalewatch","min":0},
+          "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:min","noValue":"Needs the sidecar, or a write by a controller that uses Stalewatch","min":0},
           "overrides": [
             {"matcher":{"id":"byValue","options":{"reducer":"max","op":"lte","value":0.02}},"properties":[{"id":"custom.hideFrom","value":{"legend":true,"tooltip":false,"viz":false}}]},
             {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
@@ -1552,7 +1552,7 @@ generated: {
         "gridPos": {"h":9,"w":6,"x":5,"y":8},
         "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
         "title": "Progress of cache versions",
-        "description": "How fast each cache's resourceVersion grows: stale caches, and then the ten that are slowest now. A cache that stays at 0 while its objects change has lost its watch. The sidecar adds a line at 0 for each cache that it finds stalled.",
+        "description": "How fast each cache's resourceVersion grows. Shows stale caches, plus the ten that are currently slowest. A cache that stays at 0 while its objects change has lost its watch. The sidecar adds a line at 0 for each cache that it finds stalled.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -1592,7 +1592,7 @@ generated: {
         "gridPos": {"h":9,"w":6,"x":11,"y":8},
         "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
         "title": "Skipped reconciles",
-        "description": "Reconciles that waited for a cache to receive the controller's own writes: stale caches, and then the ten with the most skips. A few are normal after a burst of writes, but a high, steady rate isn't. The sidecar adds the controllers that Prometheus doesn't scrape. If exemplars are stored, dots link to traces.",
+        "description": "Reconciles that waited for a cache to receive the controller's own writes. Shows stale caches, plus the ten caches with the most skips. A few are normal after a burst of writes, but a high, steady rate isn't. The sidecar adds the controllers that Prometheus doesn't scrape. If exemplars are stored, dots link to traces.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -1754,7 +1754,7 @@ generated: {
               },
             ],
             "title": "All stale caches",
-            "description": "The lag is a lower bound, and the highest of the last 5 minutes. The sidecar's rows have no namespace.",
+            "description": "The lag is a lower bound, and shows the maximum over the last 5 minutes. The sidecar's rows have no namespace.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -1776,13 +1776,13 @@ generated: {
             "type": "timeseries",
             "options": {"legend":{"displayMode":"table","placement":"bottom","showLegend":true,"calcs":["lastNotNull"],"sortBy":"Last *","sortDesc":true},"tooltip":{"mode":"multi","sort":"desc"}},
             "fieldConfig": {
-              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No controller exports its waits","min":0},
+              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No controller exports wait times","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
             "gridPos": {"h":9,"w":12,"x":0,"y":24},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Wait for a stale cache",
-            "description": "Time from the first skipped reconcile of an object until the cache contains the controller's writes: p99 of the waits that have ended, and the longest running one. With controller-runtime's read-your-writes, reads wait instead: slow reads are those that took over 10 s. The sidecar adds an upper bound of the lag of each program.",
+            "description": "Time from the first skipped reconcile of an object until the cache contains the controller's writes: p99 of the waits that have ended, and the longest wait in progress. With controller-runtime's read-your-writes, reads wait instead: slow reads are those that took over 10 s. The sidecar adds an upper bound on each program's lag.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -1867,7 +1867,7 @@ generated: {
             "gridPos": {"h":9,"w":12,"x":0,"y":33},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Failed watches and requests",
-            "description": "After a failed watch or list, the cache is stale until a retry succeeds. Lost events are changes that a relist found and the watch had not delivered. A frozen watch had missed changes, which its renewal delivered. After a timeout, a Go controller stops waiting for its write. A number is the status code of requests other than 404, and <error> means no response.",
+            "description": "After a failed watch or list, the cache is stale until a retry succeeds. Lost events are changes that a relist found and the watch had not delivered. A frozen watch is one that missed changes, which arrived once it was renewed. A timeout means that a Go controller gave up waiting for its write. Numbers are HTTP status codes, excluding 404, and <error> means no response.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -1891,13 +1891,13 @@ generated: {
             "type": "timeseries",
             "options": {"legend":{"displayMode":"table","placement":"bottom","showLegend":true,"calcs":["lastNotNull"],"sortBy":"Last *","sortDesc":true},"tooltip":{"mode":"multi","sort":"desc"}},
             "fieldConfig": {
-              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No program exports the duration of its requests","min":0},
+              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No program exports request durations","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
             "gridPos": {"h":9,"w":12,"x":12,"y":33},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
-            "title": "Latency of requests and the event loop",
-            "description": "Requests include waits for the client's rate limiter and retries, but no watches. If the event loop of Node.js is over 50 ms late, the process needs more CPU.",
+            "title": "Request and event loop latency",
+            "description": "Request latency includes retries and time spent in the client's rate limiter, but not watches. If the Node.js event loop lags by more than 50 ms, the process needs more CPU.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -1975,7 +1975,7 @@ generated: {
                 },
               },
             ],
-            "title": "Do the controllers respond?",
+            "title": "Are the controllers responding?",
             "description": "Needs the sidecar. An idle controller has had no change to react to. The response time is the median of the last 3 hours, estimated from buckets. For details, run: stalewatch controllers",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
@@ -2009,7 +2009,7 @@ generated: {
             },
             "gridPos": {"h":9,"w":9,"x":15,"y":43},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
-            "title": "Lateness of requeues",
+            "title": "Requeue lateness",
             "description": "Time from when a requeue was due until its reconcile started. If exemplars are stored, dots link to traces of the reconciles that requested the requeues.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
@@ -2035,7 +2035,7 @@ generated: {
             "type": "table",
             "options": {"frameIndex":0,"showHeader":true,"showTypeIcons":false,"footer":{"show":false,"reducer":[],"countRows":false},"cellHeight":"sm","sortBy":[{"displayName":"Fired","desc":true}]},
             "fieldConfig": {
-              "defaults": {"custom":{"align":"auto","inspect":false},"noValue":"Needs a controller with Stalewatch that requeues, or the sidecar and a periodic run","min":0},
+              "defaults": {"custom":{"align":"auto","inspect":false},"noValue":"Needs a controller that uses Stalewatch and requeues, or the sidecar and a controller with periodic runs","min":0},
               "overrides": [
                 {
                   "matcher": {"id":"byName","options":"Cluster"},
@@ -2111,7 +2111,7 @@ generated: {
               },
             ],
             "title": "Intervals",
-            "description": "If most requeues are superseded by an earlier event, the interval can be longer. For controllers that export no requeues, the sidecar measures how late their periodic runs are: the median of the last 3 hours, estimated from buckets.",
+            "description": "If most requeues are superseded by an earlier event, the interval can be longer. For controllers that don't export requeue metrics, the sidecar measures how late their periodic runs are: the median of the last 3 hours, estimated from buckets.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -2148,7 +2148,7 @@ generated: {
             "id": 15,
           },
         ],
-        "title": "Do the controllers respond, and on time?",
+        "title": "Are the controllers responding on time?",
         "gridPos": {"x":0,"y":42,"h":1,"w":24},
       },
       {
@@ -2166,7 +2166,7 @@ generated: {
             "gridPos": {"h":9,"w":12,"x":0,"y":61},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Queued objects",
-            "description": "The maximum in each step, excluding standbys. Resyncs include the first list, and wait until no change is queued.",
+            "description": "The maximum in each step, excluding standbys. Resyncs include the first list, and are processed only when no changes are queued.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -2206,7 +2206,7 @@ generated: {
             "type": "timeseries",
             "options": {"legend":{"displayMode":"table","placement":"bottom","showLegend":true,"calcs":["lastNotNull"],"sortBy":"Last *","sortDesc":true},"tooltip":{"mode":"multi","sort":"desc"}},
             "fieldConfig": {
-              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:/min","noValue":"Needs controller-runtime or the library","min":0},
+              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:/min","noValue":"Needs controller-runtime or the Stalewatch library","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
             "gridPos": {"h":9,"w":12,"x":0,"y":70},
@@ -2234,7 +2234,7 @@ generated: {
             },
             "gridPos": {"h":9,"w":12,"x":12,"y":70},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
-            "title": "Duration of reconciles",
+            "title": "Reconcile duration",
             "description": "If the longest running reconcile keeps growing, it's stuck. If exemplars are stored, dots link to traces (TypeScript library only).",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
@@ -2264,7 +2264,7 @@ generated: {
             "id": 20,
           },
         ],
-        "title": "Do the queues drain?",
+        "title": "Are the queues draining?",
         "gridPos": {"x":0,"y":60,"h":1,"w":24},
       },
       {
@@ -2375,7 +2375,7 @@ generated: {
             "id": 22,
           },
         ],
-        "title": "Does the sidecar keep up?",
+        "title": "Is the sidecar keeping up?",
         "gridPos": {"x":0,"y":79,"h":1,"w":24},
       },
     ],
@@ -2598,7 +2598,7 @@ generated: {
           },
         ],
         "title": "Controllers",
-        "description": "The busiest first. Busy is the share of time that the workers spend in reconciles. If a program doesn't export their number, it's the share of one worker, and can exceed 100%. Only Stalewatch's libraries export a period and recommend one. Before you change a setting, run: stalewatch tune CONTROLLER --prometheus URL. It checks the CPU and the API server too, and prints the line to paste.",
+        "description": "Busiest first. Busy is the share of time that the workers spend in reconciles. If a program doesn't export its worker count, it's relative to one worker, and can exceed 100%. Only Stalewatch's libraries export a period and recommend one. Before you change a setting, run: stalewatch tune CONTROLLER --prometheus URL. It checks the CPU and the API server too, and prints the line to paste.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -2650,7 +2650,7 @@ generated: {
         "type": "table",
         "options": {"frameIndex":0,"showHeader":true,"showTypeIcons":false,"footer":{"show":false,"reducer":[],"countRows":false},"cellHeight":"sm","sortBy":[{"displayName":"Busy","desc":true}]},
         "fieldConfig": {
-          "defaults": {"custom":{"align":"auto","inspect":false},"noValue":"No reconcile has ended in 5 minutes, or no work queue is scraped","min":0},
+          "defaults": {"custom":{"align":"auto","inspect":false},"noValue":"No reconcile has finished in the last 5 minutes, or no work queue is scraped","min":0},
           "overrides": [
             {
               "matcher": {"id":"byName","options":"Cluster"},
@@ -2702,7 +2702,7 @@ generated: {
           },
         ],
         "title": "Work by cause",
-        "description": "Five-minute averages. Busy is the share of worker time spent on each cause, and Late by is the wait for a worker. Own writes are included in the change row. Operators without a Stalewatch library have one row for all causes, and rows for how their reconciles ended.",
+        "description": "Five-minute averages. Busy is the share of worker time spent on each cause, and Late by is the wait for a worker. Own writes are included in the change row. Operators without a Stalewatch library have one row for all causes, plus a row for each reconcile result.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -2760,7 +2760,7 @@ generated: {
         "gridPos": {"h":10,"w":8,"x":16,"y":7},
         "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
         "title": "Wait for a worker",
-        "description": "The average time that an object waits for a worker, in the ten slowest queues. With a priority queue, changes wait less than this, and resyncs more. The table has the wait of each cause.",
+        "description": "The average time that an object waits for a worker, in the ten slowest queues. With a priority queue, changes wait less than this, and resyncs wait longer. The table shows the wait for each cause.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -2793,8 +2793,8 @@ generated: {
             },
             "gridPos": {"h":9,"w":8,"x":0,"y":18},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
-            "title": "Share of its own period",
-            "description": "The time that a controller needs for one resync, and for what is queued now, divided by its period. From 100%, the next resync begins before the queue is empty. In Go, the resync is an estimate, which doesn't apply if a predicate drops resyncs.",
+            "title": "Share of the sync period",
+            "description": "The time that a controller needs for one resync, and for its current backlog, divided by its sync period. At 100% or more, the next resync begins before the queue is empty. In Go, the resync is an estimate, which doesn't apply if a predicate drops resyncs.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -2861,7 +2861,7 @@ generated: {
             "id": 7,
           },
         ],
-        "title": "Does the queue drain?",
+        "title": "Is the queue draining?",
         "gridPos": {"x":0,"y":17,"h":1,"w":24},
       },
       {
@@ -2878,8 +2878,8 @@ generated: {
             },
             "gridPos": {"h":9,"w":8,"x":0,"y":28},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
-            "title": "Time of the workers",
-            "description": "For all controllers of a program, where 100% is one worker. API requests include the rate limiter. If the rate limiter takes most of the reconcile time, raise the client's rate limit, because more workers would only wait. If only the requests do, the API server is slow. controller-runtime exports neither by default, so a missing line rules nothing out.",
+            "title": "Worker time",
+            "description": "For all controllers of a program, where 100% is one worker. API requests include the rate limiter. If the rate limiter takes most of the reconcile time, raise the client's rate limit, because more workers would only wait. If the requests are slow without it, the API server is slow. controller-runtime exports neither by default, so a missing line rules nothing out.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -2923,7 +2923,7 @@ generated: {
             "gridPos": {"h":9,"w":8,"x":8,"y":28},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Failed requests",
-            "description": "With 429, the API server throttles the program, and more workers make it worse. 409 is a conflict, or an object that exists already. <error> means no response.",
+            "description": "429 means that the API server is throttling the program, and more workers would make it worse. 409 is a conflict, or an object that already exists. <error> means no response.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -2984,8 +2984,8 @@ generated: {
             },
             "gridPos": {"h":9,"w":24,"x":0,"y":38},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
-            "title": "Triggers of reconciles",
-            "description": "Regular peaks are resyncs. If they are most of the work, a longer period saves it. Stalewatch's library also tells the triggers apart, and counts the resyncs that recovered a lost event. If there are none, a longer period costs you nothing.",
+            "title": "Reconcile triggers",
+            "description": "Regular peaks are resyncs. If they are most of the work, a longer period reduces the load. Stalewatch's library also breaks reconciles down by trigger, and counts the resyncs that recovered a lost event. If there are none, a longer period costs you nothing.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {

@@ -8,7 +8,8 @@ export const cronJobSuspended: Check<CronJob> = {
   title: "CronJob is suspended",
   description: "A CronJob that used to run is suspended.",
   detects: "`spec.suspend` is true, and the last scheduled run was due at least an hour ago.",
-  healthyCase: "The CronJob has never had a scheduled run. It is a template for runs that users or tools start.",
+  healthyCase:
+    "The CronJob has never had a scheduled run. It only serves as a template for runs that users or tools start.",
   explanation:
     "A user or a tool suspended the CronJob and has not resumed it. The API doesn't record when that happened, so the age of the finding counts from the last scheduled run. The suspension may be intended: the finding has the severity `info`, so it raises no alert and does not change the exit code.",
   remedy: [

@@ -26,7 +26,7 @@ export const noSuccess: Check<CronJob> = {
   detects:
     "Runs have started since the last success, and their Jobs no longer exist. One deleted run is enough if `failedJobsHistoryLimit` is 0 or the Jobs have a TTL above 0. Otherwise the check needs two deleted runs.",
   healthyCase:
-    "The last run has succeeded, the CronJob is suspended, its first run after a suspension is active, or a user or `Replace` has deleted a single run.",
+    "The last run succeeded, the CronJob is suspended, its first run after a suspension is active, or only one run was deleted, by a user or by `Replace`.",
   explanation:
     "The history limit or a TTL deletes failed Jobs, and `concurrencyPolicy: Replace` deletes a run that is still active when the next one is due. No failed Job remains, but `status.lastSuccessfulTime` falls behind `status.lastScheduleTime`. The finding ends when a run succeeds.",
   remedy: [

@@ -55,17 +55,17 @@ const info: CheckInfo = {
     "The CronJob is suspended or was just resumed. Or its schedule or time zone changed after the run would have " +
     "been due. Or a run missed its `startingDeadlineSeconds`, but " +
     "`concurrencyPolicy: Forbid` blocked that run or the next run is due within an hour. Or the run may not be " +
-    "due yet in the controller's time zone. Or a condition of the owner names what the owner waits for.",
+    "due yet in the controller's time zone. Or one of the owner's conditions says what it is waiting for.",
   explanation:
     "If the schedule or the time zone is invalid, the controller reports the error with a single event and never " +
     "retries. Otherwise the controller is down, has a long work queue, or is not allowed to create the Job. " +
     "The controller never starts a run that has missed its `startingDeadlineSeconds`. If neither `spec.timeZone` " +
     "nor `--cron-time-zone` is set, Stalewatch infers the controller's time zone from the times of the last runs. " +
-    "It assumes UTC if those times match the schedule in UTC. Otherwise it takes, of all matching zones, the zone " +
-    "in which the next run is due last. If several zones match, the finding is pending until the run is overdue " +
+    "It assumes UTC if those times match the schedule in UTC. Otherwise it picks the matching zone " +
+    "in which the next run is due latest. If several zones match, the finding is pending until the run is overdue " +
     "in all of them, for at most a day. If the schedule may have changed while Stalewatch wasn't watching, the " +
     "finding is pending until the first run after that change is overdue. `managedFields` show when that was, " +
-    "but if the last run fits the schedule, they excuse a missed run for at most a day. " +
+    "but if the last run fits the schedule, Stalewatch tolerates a missed run for at most a day. " +
     "Without them, Stalewatch assumes a change only if the last run doesn't fit the schedule, and at most a day " +
     "after the missed run.",
   remedy: [
@@ -216,7 +216,7 @@ function skipped(cronJob: DeepReadonly<CronJob>, due: string): OverdueText {
   const deadline = seconds === 0 ? "0s" : formatDuration(seconds * 1_000);
   return {
     reason: "RunSkipped",
-    message: `${due} missed its starting deadline of ${deadline}, and will not be made up`,
+    message: `${due} missed its starting deadline of ${deadline}, and will not be run later`,
     next: [
       printObject(
         "cronjob",

@@ -37,7 +37,7 @@ export const staleActiveJobs: Check<CronJob> = {
   healthyCase:
     "A Job started, finished or was deleted seconds ago. A Job that a user has created from the CronJob is not expected in the list.",
   explanation:
-    "The CronJob's status is wrong. It lists a finished run as active, or misses a run that has started. With `concurrencyPolicy: Forbid`, the CronJob then stops starting runs. The CronJob controller corrects the list whenever it reconciles. If the list stays wrong, the controller is down or cannot update the status.",
+    "The CronJob's status is wrong. It lists a finished run as active, or omits a run that has started. With `concurrencyPolicy: Forbid`, the CronJob then stops starting runs. The CronJob controller corrects the list whenever it reconciles. If the list stays wrong, the controller is down or cannot update the status.",
   remedy: [
     "Check that kube-controller-manager has a leader, and read its log for this CronJob.",
     "Change the CronJob, for example by adding an annotation. The controller then corrects the list.",

@@ -27,12 +27,12 @@ const { succeedWithin } = annotationNames;
 export const successOverdue: Check<CronJob> = {
   id: "success-overdue",
   title: "CronJob has not succeeded in time",
-  description: "A CronJob has had no success for longer than its annotation or a threshold allows.",
+  description: "A CronJob has gone without a successful run for longer than its annotation or a threshold allows.",
   detects: `The CronJob's last success (or its creation, if no run has succeeded) is older than its annotation \`${succeedWithin}\` allows. The check also applies while the CronJob is suspended.`,
   healthyCase:
     "Neither the annotation nor a threshold is set. A threshold does not apply to a suspended CronJob that has never had a scheduled run.",
   explanation:
-    "The CronJob's work isn't getting done, whatever the reason: its runs fail, hang or do not start, or it is suspended. The finding ends when a run succeeds. An annotation that is not a positive duration is reported too, because it protects nothing.",
+    "The CronJob's work isn't getting done, whatever the reason: its runs fail, hang or do not start, or it is suspended. The finding ends when a run succeeds. An annotation that is not a positive duration is reported too, because it has no effect.",
   remedy: [
     "Resume the CronJob if it is suspended. Otherwise, check its last Job.",
     "To do the work now, use `kubectl create job NAME --from=cronjob/CRONJOB`.",
@@ -70,7 +70,7 @@ export const successOverdue: Check<CronJob> = {
       ],
       next: spec.suspend
         ? [{ ...events, text: "Check why the CronJob is suspended." }, changes.resumeCronJob(cronJob)]
-        : [{ ...events, text: "Check what happened to the last runs, and whether the schedule fits the limit." }],
+        : [{ ...events, text: "Check what happened to the last runs, and whether the schedule can meet that limit." }],
     };
   },
 };

@@ -58,7 +58,7 @@ export const tooManyJobs: Check<CronJob> = {
       message:
         jobs === waiting
           ? `${jobs.length} Jobs have no ready pod`
-          : `${jobs.length} finished Jobs exist, but the history limits are ${successful} successful and ${failed} failed ones`,
+          : `${jobs.length} finished Jobs exist, but the history limits are ${successful} successful and ${failed} failed`,
       evidence: firstLines(jobs.map(({ job }) => nameOf("Job", job))),
       next: [describeObject("job", first.job, "Check one of the Jobs."), changes.suspendCronJob(cronJob)],
     };

@@ -66,10 +66,10 @@ export function endingCheck(
     thresholds: criticalAfter(GRACE_MS),
     severity: "critical after 5m, but only a warning if a pod that has not terminated delays the condition",
     reasons: {
-      PodsTerminating: `it has ${result}, but a pod does not terminate`,
+      PodsTerminating: `it has ${result}, but a pod won't terminate`,
       ...(result === "failed" && { PodsEnding: "it has failed, but a pod is still within its grace period" }),
       UncountedPods: `it has ${result}, but its finished pods are not counted`,
-      ConditionNotUpdated: `it has ${result}, but never gets the condition ${terminal}`,
+      ConditionNotUpdated: `it has ${result}, but never gets the ${terminal} condition`,
     },
     startsAt: (job, cluster, now) => nextNodeCheck(cluster.podsOf(job.metadata.uid), now),
     evaluate(job, cluster, now) {
@@ -112,7 +112,7 @@ function withUnreadPods(
 ): Pick<RawFinding, "reason" | "message" | "next" | "thresholds"> {
   return {
     reason: "PodsEnding",
-    message: `The Job failed with ${conditionText(failure)}. Its status counts terminating pods, which were not read`,
+    message: `The Job failed with ${conditionText(failure)}. Its status lists terminating pods, but they were not read`,
     next: [listPods(job, "Check which pods remain.")],
     thresholds: warningAfter(GRACE_MS),
   };
@@ -159,5 +159,5 @@ function inGrace(
 function unrecorded(uncounted: number, terminal: EndConditions["terminal"]): Pick<RawFinding, "reason" | "message"> {
   return uncounted > 0
     ? { reason: "UncountedPods", message: `The Job controller has not counted ${pluralize(uncounted, "finished pod")}` }
-    : { reason: "ConditionNotUpdated", message: `The Job controller has not added the condition ${terminal}` };
+    : { reason: "ConditionNotUpdated", message: `The Job controller has not added the ${terminal} condition` };
 }

@@ -70,7 +70,7 @@ export const jobFailed: Check<Job> = {
     DeadlineExceeded: "it did not finish before its deadline",
     Evicted: "its pod was evicted",
     PodFailed: "Kubernetes stopped or rejected its pod",
-    BackoffLimitExceeded: "its pods failed too often",
+    BackoffLimitExceeded: "its pods failed too many times",
     Failed: "its controller stopped it",
   },
   kubectlReasons: ["PodFailurePolicy", "FailedIndexes", "StartError"],

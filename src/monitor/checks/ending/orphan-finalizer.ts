@@ -13,7 +13,7 @@ export const orphanFinalizer: Check<Job> = {
   detects: "The Job has a `deletionTimestamp` and the `orphan` finalizer.",
   healthyCase: "The Job was deleted seconds ago, and the garbage collector is removing its owner references.",
   explanation:
-    "The Job was deleted, but its pods are to be kept. Only the garbage collector removes this finalizer. The garbage collector is down, has a long work queue, or does not know the resource type, so deleted Jobs accumulate.",
+    "The Job was deleted with the option to keep its pods. Only the garbage collector removes this finalizer. The garbage collector is down, has a long work queue, or does not know the resource type, so deleted Jobs accumulate.",
   remedy: [
     "Check that kube-controller-manager has a leader, and that its garbage collector has synced. Its log names the types that it cannot list.",
     "Remove the finalizer by hand after the pods are deleted or have no owner reference to the Job.",

@@ -18,11 +18,11 @@ const info: CheckInfo = {
   title: "Pod does not terminate",
   description: "A pod is still running after its grace period, or its node is lost.",
   detects:
-    "The pod's `deletionTimestamp` is in the past and its containers run. Or the node controller has marked or evicted the pod, and the pod's node is not ready. For a lost node, the age of the finding counts from the node's last heartbeat. If another check already had a warning for the Job before the node was lost, Stalewatch keeps reporting that finding.",
+    "The pod's `deletionTimestamp` is in the past and its containers are still running. Or the node controller has marked or evicted the pod, and the pod's node is not ready. For a lost node, the age of the finding counts from the node's last heartbeat. If another check already had a warning for the Job before the node was lost, Stalewatch keeps reporting that finding.",
   healthyCase:
     "The pod is within its grace period, which may last hours. `deletionTimestamp` is the end of that period, not the time of the deletion.",
   explanation:
-    "The kubelet has not reported that the pod terminated. Either the node is lost, so its containers may or may not run, or a process, a mount or the container runtime hangs. The Job waits for the pod, or runs a replacement at the same time.",
+    "The kubelet has not reported that the pod terminated. Either the node is lost, so its containers may or may not be running, or a process, a mount or the container runtime is stuck. The Job waits for the pod, or runs a replacement at the same time.",
   remedy: [
     "Check that the node is ready and its kubelet is running.",
     "If the node is lost for good, delete the Node object or add the `node.kubernetes.io/out-of-service` taint. Its pods are then removed.",

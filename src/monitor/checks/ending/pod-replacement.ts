@@ -12,7 +12,7 @@ export const podReplacement: Check<Job> = {
     "The Job replaces pods only after they have terminated, has no active pod, and its terminating pod is past its grace period.",
   healthyCase: "The old pod is within its grace period.",
   explanation:
-    "With `podReplacementPolicy: Failed` or a `podFailurePolicy`, the Job creates a new pod only after the old one has terminated. The old pod's grace period is over, but the pod remains, so nothing runs.",
+    "With `podReplacementPolicy: Failed` or a `podFailurePolicy`, the Job creates a new pod only after the old one has terminated. The old pod's grace period is over, but the pod still exists, so nothing is running.",
   remedy: [
     "Find out why the old pod does not terminate. Check its node first.",
     "If the node is lost for good, delete the Node object or add the `node.kubernetes.io/out-of-service` taint.",
@@ -25,7 +25,7 @@ export const podReplacement: Check<Job> = {
     "https://github.com/kubernetes-sigs/jobset/issues/576",
   ],
   reasons: {
-    GracePeriodExceeded: "it cannot replace a pod that does not terminate",
+    GracePeriodExceeded: "it cannot replace a pod that won't terminate",
     NodeLost: "it cannot replace a pod whose node is lost",
   },
   kubectlReasons: ["Terminating", "Unknown"],

@@ -29,10 +29,10 @@ const info: CheckInfo = {
   detects: "A finished or deleted pod has the finalizer, and its Job has finished or no longer exists.",
   healthyCase: "The Job finished seconds ago, and the Job controller is removing the finalizers.",
   explanation:
-    "Only the Job controller removes this finalizer, and it no longer watches the pod. The pod cannot be deleted: it keeps its name, counts toward the quota `count/pods`, and blocks the deletion of its namespace.",
+    "Only the Job controller removes this finalizer, and it no longer watches the pod. The pod cannot be deleted: it keeps its name, counts toward the `count/pods` quota, and blocks the deletion of its namespace.",
   remedy: [
-    "Check that kube-controller-manager has a leader, and that no webhook or policy rejects its updates of pods.",
-    "Remove the finalizer by hand. It has no purpose after the Job has finished.",
+    "Check that kube-controller-manager has a leader, and that no webhook or policy rejects its pod updates.",
+    "Remove the finalizer by hand. It serves no purpose once the Job has finished.",
   ],
   isAboutCleanup: true,
   thresholds: warningAfter(5 * 60_000),

@@ -21,9 +21,9 @@ const info: CheckInfo = {
   healthyCase:
     "The grace period ended less than a day ago, or the node is lost. `pod-not-terminating` reports both cases.",
   explanation:
-    "A process of the pod hangs in the kernel (state D), usually on a network file system that does not respond. It ignores all signals. It ends only when you fix what it's waiting for or restart the node.",
+    "A process in the pod is stuck in the kernel (state D), usually on a network file system that does not respond. It ignores all signals. It ends only when you fix what it's waiting for or restart the node.",
   remedy: [
-    "On the node, look for processes of the pod in state D, and for the mount or device that they wait for.",
+    "On the node, look for the pod's processes in state D, and for the mount or device that they are waiting on.",
     "Fix the mount, or force-unmount it.",
     "If that does not help, drain and restart the node.",
   ],
@@ -57,7 +57,7 @@ function checkPods(pods: readonly LingeringPod[], cluster: ClusterView, now: num
   if (!node || node.problem) return undefined;
   return {
     reason: "UnkillableProcess",
-    message: `${nameOf("Pod", first.pod)} does not terminate, although node ${node.name} is ready`,
+    message: `${nameOf("Pod", first.pod)} won't terminate, although node ${node.name} is ready`,
     evidence: firstLines(pods.map(lingeringLine)),
     ...lingeringFacts(first, node),
   };

@@ -36,7 +36,7 @@ export function jobNotCreated(rules: OwnerRules): Check<OwnerObject> {
     healthyCase: "The Job exists now.",
     explanation:
       "No Job exists, so nothing else shows the problem. The controller retries, but the API server rejects the same Job each time.",
-    remedy: ["Read the event: it names the field or the rule.", "Correct the Job's template in the owner."],
+    remedy: ["Read the event, which names the offending field or rule.", "Correct the Job's template in the owner."],
     thresholds: warningAfter(WARNING_MS),
     sources: ["https://kubernetes.io/docs/concepts/workloads/controllers/job/#writing-a-job-spec"],
     reasons: { JobRejected: "the API server rejects its Job" },
@@ -60,7 +60,7 @@ export function jobNotCreated(rules: OwnerRules): Check<OwnerObject> {
         untilMs: createdMs(owner) + MAX_EVENTS_AGE_MS,
         message: `Job ${quoted(job)} cannot be created: ${gistOf(latest.message?.replace(/^.* is (?:invalid|forbidden): /, ""))}`,
         evidence: [`${nameOf(kind, owner)}: ${eventLine(latest)}`],
-        next: [showEvents(owner, name, `Correct what the event names in ${quoted(kind)} ${quoted(name)}.`)],
+        next: [showEvents(owner, name, `Fix the problem that the event describes in ${quoted(kind)} ${quoted(name)}.`)],
       };
     },
   };

@@ -27,8 +27,8 @@ export function ownerDeletionBlocked(rules: OwnerRules): Check<OwnerObject> {
     explanation:
       "The owner's controller removes its finalizer after a cleanup Job (the destroy Job) has deleted what the owner represents, such as cloud resources. That Job will not succeed without help, so the owner and everything that waits for its deletion remain.",
     remedy: [
-      "Read the log of the failed Job, and correct what it needs: credentials, the state or its image.",
-      "In a terminating namespace nothing can be created. Destroy the resources by hand.",
+      "Read the log of the failed Job, and fix the cause, such as its credentials, the state or its image.",
+      "Nothing can be created in a terminating namespace. Destroy the resources by hand.",
       "Remove the finalizer only after all resources are destroyed.",
     ],
     thresholds: warningAfter(15 * 60_000),

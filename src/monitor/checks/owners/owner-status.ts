@@ -28,9 +28,9 @@ export function ownerStatus(rules: OwnerRules): Check<OwnerObject> {
     detects:
       "The newest Job has failed, but the owner reports success or progress. Or that Job has completed, but the owner reports progress or a failure. Or the owner waits for a finished Job, or its conditions contradict each other.",
     healthyCase:
-      "The owner's `observedGeneration` is out of date, a newer Job runs, or the owner's status changed after its Job had finished.",
+      "The owner's `observedGeneration` is out of date, a newer Job is running, or the owner's status changed after its Job had finished.",
     explanation:
-      "The owner's controller has missed the end of the Job, stopped between two updates, or ignores failed Jobs. Everything that waits for the owner waits for a status that will not change.",
+      "The owner's controller has missed the end of the Job, stopped between two updates, or ignores failed Jobs. Anything that depends on the owner is waiting for a status that will never change.",
     remedy: [
       "Read the log of the owner's controller.",
       "Change the owner, for example by adding an annotation, so that its controller reconciles it.",

@@ -41,11 +41,11 @@ const info: CheckInfo = {
   title: "Lock holder is no longer running",
   description: "A lock belongs to a Job or pod that is no longer running, or a leader no longer renews its lease.",
   detects:
-    "The holder of a lock has finished, does not exist or started after the lock was acquired. Or a leader's lease has expired although the leader's pod runs.",
+    "The holder of a lock has finished, does not exist or started after the lock was acquired. Or a leader's lease has expired although the leader's pod is running.",
   healthyCase:
-    "The holder runs or is terminating, or will be created within a minute. Released leases, node leases and the leases of removed components are not checked.",
+    "The holder is running or terminating, or will be created within a minute. Released leases, node leases and the leases of removed components are not checked.",
   explanation:
-    "The holder stopped without releasing its lock, so everything that needs the lock waits or fails. Or a component has stopped renewing its lease, and no other replica has taken over. The component then runs, but does nothing.",
+    "The holder stopped without releasing its lock, so everything that needs the lock waits or fails. Or a component has stopped renewing its lease, and no other replica has taken over. The component is then still running, but does nothing.",
   remedy: [
     "Check that the holder is no longer running: its Job, its pods and the user that the lock names.",
     "Let the controller that owns the lease clear it. Many do so after the lease has expired.",
@@ -141,7 +141,7 @@ function expiredLeader(lease: DeepReadonly<Lease>, cluster: ClusterView, now: nu
     reason: "LeaseNotRenewed",
     ...expiry,
     thresholds: LEADER_THRESHOLDS,
-    headline: `${pod === undefined ? name : `The controller with the Lease ${quoted(name)}`} has no leader`,
+    headline: `${pod === undefined ? name : `The controller that uses Lease ${quoted(name)}`} has no leader`,
     message: `The lease expired at ${rfc3339(expiry.sinceMs)}, and there is no new leader${leader && ` after ${leader}`}`,
     evidence: [leaseLine(lease)],
     next: [...(pod === undefined ? controlPlaneSteps(lease) : holderSteps(lease, pod)), readLease(lease)],
@@ -153,7 +153,7 @@ function controlPlaneSteps(lease: DeepReadonly<Lease>): readonly NextStep[] {
   const { name } = lease.metadata;
   return [
     {
-      text: `Check that ${name} runs. On a managed cluster, tell the provider.`,
+      text: `Check that ${name} is running. On a managed cluster, contact your provider.`,
       command: kubectl(lease)`get pods -l component=${name} -o wide`,
     },
     { text: `Read the log of ${name}.`, command: kubectl(lease)`logs -l component=${name} --tail=100` },

@@ -82,7 +82,7 @@ export const crashLoop: Check<Job> = {
   reasons: {
     CrashLoop: "its container keeps crashing",
     PodsFailing: "its pods keep failing",
-    FailuresIgnored: "its pods keep failing, and its podFailurePolicy ignores that",
+    FailuresIgnored: "its pods keep failing, and its podFailurePolicy ignores the failures",
     Retrying: "it failed and is being retried",
   },
   kubectlReasons: ["CrashLoopBackOff", "BackOff", "Error", "OOMKilled", "RunContainerError", "StartError", "Evicted"],

@@ -20,7 +20,7 @@ export const deadlineIgnored: Check<Job> = {
   detects: "`startTime` plus `activeDeadlineSeconds` is in the past, but the Job is neither failed nor failing.",
   healthyCase: "The Job is suspended, or its pods are within their grace period.",
   explanation:
-    "The Job controller enforces the deadline with a timer in memory. If it has lost the timer or is down, the Job continues.",
+    "The Job controller enforces the deadline with an in-memory timer. If it has lost the timer or is down, the Job continues.",
   remedy: [
     "Check that kube-controller-manager has a leader that renews its lease.",
     "Change the Job, for example by adding an annotation. The Job controller then checks the deadline.",

@@ -21,7 +21,7 @@ export function warnOfRestarts(
   const counted = crashing.filter(({ pod }) => pod.spec.restartPolicy === "OnFailure");
   const reason = "CrashLoop";
   if (isNearLimit(job, countFailures(counted))) {
-    const end = `at ${job.spec.backoffLimit} restarts, the Job fails and its pod is deleted`;
+    const end = `after ${job.spec.backoffLimit} restarts, the Job will fail and its pod will be deleted`;
     return warning(job, reason, `${message}; ${end}`);
   }
   const outOfMemory = countFailures(counted.filter(({ exit }) => exit.reason === "OOMKilled"));

@@ -24,8 +24,8 @@ export const evictionLoop: Check<Job> = {
   title: "Pods keep being evicted",
   description: "The pods of a Job are evicted repeatedly, and its `podFailurePolicy` lets it start over each time.",
   detects:
-    "The Job has a `podFailurePolicy`, and events show repeated evictions within an hour: three of one index, or three times as many as the Job has parallel pods.",
-  healthyCase: "A pod was evicted once or twice, and its replacement runs.",
+    "The Job has a `podFailurePolicy`, and events show repeated evictions within an hour: three for one index, or three times as many as the Job has parallel pods.",
+  healthyCase: "A pod was evicted once or twice, and its replacement is running.",
   explanation:
     "An ignored eviction does not count toward `backoffLimit`, so the Job does not fail, and its status does not show the eviction. Work without checkpoints never finishes if it takes longer than the time between two evictions.",
   remedy: [
@@ -48,7 +48,7 @@ export const evictionLoop: Check<Job> = {
       sinceMs: lastMs(oldest),
       sinceSource: `event ${quoted(oldest.reason)}`,
       untilMs: lastMs(oldest) + WINDOW_MS,
-      message: `${index ? `The pod of index ${index} was` : "Pods were"} evicted ${evictions.length} times within an hour, and the work restarts each time: ${gistOf(latest.message)}`,
+      message: `${index ? `The pod for index ${index} was` : "Pods were"} evicted ${evictions.length} times within an hour, and the work restarts each time: ${gistOf(latest.message)}`,
       sharedText: gistOf(latest.message),
       evidence: firstLines(evictions.map((event) => `Pod ${quoted(event.involvedObject?.name)}: ${eventLine(event)}`)),
       next: [

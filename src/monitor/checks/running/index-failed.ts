@@ -15,15 +15,15 @@ import type { Check } from "../definition.ts";
 export const indexFailed: Check<Job> = {
   id: "index-failed",
   title: "Indexed Job cannot succeed",
-  description: "An index that the Job needs has failed permanently, while other pods still run.",
+  description: "An index that the Job needs has failed permanently, while other pods are still running.",
   detects:
     "`status.failedIndexes` is not empty, other pods are active, and no rule of the Job's `successPolicy` can still be met.",
   healthyCase: "The index has retries left, or the `successPolicy` does not need it.",
   explanation:
     "An index that has reached `backoffLimitPerIndex` is never tried again. The Job fails only after all other indexes have ended. If their pods wait for the failed index, the Job runs forever.",
   remedy: [
-    "Read the log of a pod of the failed index.",
-    "If the other indexes are of no use without it, delete the Job, and set `maxFailedIndexes: 0` where it is defined.",
+    "Read the log of one of the failed index's pods.",
+    "If the other indexes are useless without it, delete the Job, and set `maxFailedIndexes: 0` where it is defined.",
   ],
   thresholds: warningAfter(5 * 60_000),
   sources: ["https://kubernetes.io/docs/concepts/workloads/controllers/job/#backoff-limit-per-index"],

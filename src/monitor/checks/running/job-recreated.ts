@@ -26,7 +26,7 @@ export const jobRecreated: Check<Job> = {
   description: "Something deletes the Job before it succeeds, and creates another one with the same name.",
   detects:
     "The Job is less than ten minutes old, and events show at least 5 earlier Jobs with the same name since a Job with that name last completed.",
-  healthyCase: "The name is used again after each success.",
+  healthyCase: "The name is reused after each successful run.",
   explanation:
     "Each Job looks new and healthy, but the work never finishes. Its creator may have a timeout that is too short, disagree with a webhook or another controller about the Job's spec, or replace each Job that fails.",
   remedy: [
@@ -85,7 +85,7 @@ function whyFailed(
   if (crash) return { ...crash, message: `${message}. In this one, ${crash.what}` };
   const [pod] = pods;
   const text =
-    "The earlier logs were deleted with their pods. Read this attempt's log, and add --follow to see it fail.";
+    "The earlier logs were deleted with their pods. Read this attempt's log, and add --follow to watch it fail.";
   const follow = pod ? [{ text, command: kubectl(pod)`logs ${pod.metadata.name} --all-containers --tail=50` }] : [];
   return { message, next: [...follow, KEEP_NEXT_LOG] };
 }

@@ -44,7 +44,7 @@ export const longRunning: Check<Job> = {
   id: "long-running",
   title: "Job runs longer than usual",
   description:
-    "The Job is taking much longer than earlier runs of the same work, or has run for many hours with no earlier run to compare.",
+    "The Job is taking much longer than earlier runs of the same work, or has run for many hours with no earlier run to compare it with.",
   detects:
     "The Job has a ready pod and no `activeDeadlineSeconds`. It has run for at least 15 minutes, and three times " +
     "as long as the usual duration. The usual duration is the 95th percentile of earlier successful runs. For " +
@@ -53,8 +53,8 @@ export const longRunning: Check<Job> = {
     "are Jobs of the same owner. For a Job without an owner, they are Jobs in its namespace whose names differ only " +
     "in a generated suffix, and whose labels differ only in versions. If that suffix only looks random, and does " +
     "not come from `generateName` or Helm, the Jobs must also have the same images. Without a successful " +
-    "run, the limit is 12 hours, or one hour for a hook of Helm or Argo CD. It begins again with each pod that " +
-    "succeeds, and a threshold replaces it. That finding changes `--exit-code` only for a hook, or if it is critical.",
+    "run, the limit is 12 hours, or one hour for a Helm or Argo CD hook. The clock restarts whenever a pod " +
+    "succeeds, and a threshold that you set overrides the limit. That finding changes `--exit-code` only for a hook, or if it is critical.",
   healthyCase: "This run has more work than usual, or the Job is meant to run that long.",
   explanation:
     "The pods show no problem, but have been running unusually long. The process is either stuck or has a lot of work.",
@@ -157,7 +157,7 @@ function firstRunFinding(
     thresholds: warningAfter(limitOf(job)),
     isNormalWhileYoung: true,
     headline: `Job ${oneLine(job.metadata.name)} ${hasRun}`,
-    message: `The ${isHook(job) ? "hook" : "Job"} ${hasRun}, and there is no earlier run to compare`,
+    message: `The ${isHook(job) ? "hook" : "Job"} ${hasRun}, and there is no earlier run to compare it with`,
     evidence: [
       `${nameOf("Job", job)}: startTime ${oneLine(startTime)}, active ${active}, ready ${ready}, succeeded ${succeeded}`,
     ],

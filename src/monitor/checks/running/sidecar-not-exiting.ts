@@ -37,7 +37,7 @@ export const sidecarNotExiting: Check<Job> = {
   description: "The main container has finished, but a sidecar keeps the pod running.",
   detects: "One container of a pod has exited and does not restart, and another one is still running.",
   healthyCase:
-    "The sidecar is native (an init container with `restartPolicy: Always`) and does not keep the pod running, or it exits within minutes. Or the first container in the pod's spec still runs, and its name has no word such as `proxy` or `agent`. That container is then probably the main container.",
+    "The sidecar is native (an init container with `restartPolicy: Always`) and does not keep the pod running, or it exits within minutes. Or the first container in the pod's spec is still running, and its name doesn't contain a word such as `proxy` or `agent`. That container is then probably the main container.",
   explanation:
     "A pod succeeds or fails only after all its containers have exited. The work has ended, but a proxy or an agent in the same pod runs forever, and so does the Job.",
   remedy: [
@@ -54,7 +54,7 @@ export const sidecarNotExiting: Check<Job> = {
   ],
   reasons: {
     SidecarRunning: "its main container has finished, but a sidecar is still running",
-    ContainerRunning: "one container has finished, but its first one is still running",
+    ContainerRunning: "one container has finished, but the pod's first container is still running",
     ContainerFailed: "a container has failed, but another one keeps its pod running",
   },
   kubectlReasons: ["NotReady"],

@@ -18,7 +18,7 @@ export const tooManyPods: Check<Job> = {
   explanation:
     "The Job controller loses track of its pods before it has counted them. It replaces each one with a new pod, until the cluster's own limits stop it.",
   remedy: [
-    "Suspend the Job immediately. That stops new pods.",
+    "Suspend the Job immediately, so that it stops creating pods.",
     "Check whether something deletes or relabels its pods, or whether a node rejects them.",
     "Delete the Job, and then its pods in batches.",
   ],

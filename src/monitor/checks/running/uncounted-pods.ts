@@ -14,7 +14,7 @@ export const uncountedPods: Check<Job> = {
     "The Job controller first lists finished pods as uncounted, then removes their finalizers, and then adds them to the counters. If the list does not change, one of these updates fails each time, or the controller is down. The Job cannot finish before its pods are counted.",
   remedy: [
     "Read the log of kube-controller-manager for this Job: it contains the error of each attempt.",
-    "Check that no webhook or policy rejects updates of pods or of the Job's status.",
+    "Check that no webhook or policy rejects updates to pods or to the Job's status.",
   ],
   thresholds: criticalAfter(2 * 60_000),
   sources: [

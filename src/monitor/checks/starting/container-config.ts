@@ -19,7 +19,7 @@ export const containerConfig: Check<Job> = {
   id: "container-config",
   title: "Container cannot be created",
   description: "The kubelet cannot create a container, for example because a ConfigMap is missing.",
-  detects: "A container waits with `CreateContainerConfigError` or `CreateContainerError`.",
+  detects: "A container is waiting with `CreateContainerConfigError` or `CreateContainerError`.",
   healthyCase: "A ConfigMap or Secret is created seconds after the pod.",
   explanation:
     "The pod refers to a ConfigMap, Secret or key that does not exist, or the container runtime rejects the container's settings. The kubelet retries forever. A pod that never starts does not count toward `backoffLimit`, so a Job without a deadline never fails.",

@@ -32,7 +32,7 @@ export const imagePull: Check<Job> = {
   title: "Image cannot be pulled",
   description: "The kubelet cannot pull a container image.",
   detects:
-    "A container waits with `ErrImagePull`, `ImagePullBackOff`, `ImageInspectError`, `InvalidImageName` or `ErrImageNeverPull`.",
+    "A container is waiting with `ErrImagePull`, `ImagePullBackOff`, `ImageInspectError`, `InvalidImageName` or `ErrImageNeverPull`.",
   healthyCase: "The first pull of a large image is slow. The container then waits with `ContainerCreating`.",
   explanation:
     "The image does not exist, the pod is not allowed to pull it, or the registry does not respond. The kubelet retries forever. A pod that never starts does not count toward `backoffLimit`, so a Job without a deadline never fails.",

@@ -41,13 +41,13 @@ export const initContainer: Check<Job> = {
   title: "Init container does not complete",
   description: "An init container does not complete, so the main containers never start.",
   detects:
-    "An init container runs or crashes, and has not exited with 0. Or a native sidecar has not started, and so the main containers wait.",
+    "An init container is still running or keeps crashing, and has not exited with 0. Or the main containers are waiting for a native sidecar that has not started.",
   healthyCase: "The container is a native sidecar (an init container with `restartPolicy: Always`) that has started.",
   explanation:
     "Main containers start only after all init containers have exited with 0. An init container that waits for a service blocks the pod without failing. With `restartPolicy: OnFailure`, its crashes count toward `backoffLimit`, but a high limit lets the Job continue for hours. With `Never`, a crash fails the pod.",
   remedy: [
     "Read the log of the init container.",
-    "Check that what it waits for, such as a database or a migration, is available.",
+    "Check that whatever it is waiting for, such as a database or a migration, is available.",
     "Set an `activeDeadlineSeconds` so that the Job eventually fails.",
   ],
   thresholds: warningAfter(15 * 60_000),
@@ -111,7 +111,7 @@ const PROBLEMS = {
   InitContainerCrashLoop: (name: string): string => `Init container ${name} keeps crashing`,
   InitContainerRunning: (name: string): string => `Init container ${name} has not completed`,
   SidecarNotStarted: (name: string): string =>
-    `The main containers are waiting for sidecar ${name}, which does not count as started`,
+    `The main containers are waiting for sidecar ${name}, which is not considered started yet`,
 };
 
 interface BlockedPod extends Since {

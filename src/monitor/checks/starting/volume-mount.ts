@@ -34,14 +34,14 @@ export const volumeMount: Check<Job> = {
   title: "Volume cannot be mounted",
   description: "A volume cannot be bound, attached or mounted.",
   detects:
-    "No container of the pod has started and it has `FailedMount` or `FailedAttachVolume` events, or the scheduler waits for a volume claim.",
+    "No container of the pod has started and it has `FailedMount` or `FailedAttachVolume` events, or the scheduler is waiting for a volume claim.",
   healthyCase:
-    "A volume is detached from a lost node, which takes six to ten minutes, or a claim waits for its first consumer.",
+    "A volume is being detached from a lost node, which takes six to ten minutes, or a claim is waiting for its first consumer.",
   explanation:
     "The claim is not bound, the disk is still attached to another node, or a ConfigMap, Secret or NFS export is missing. A pod that never starts does not count toward `backoffLimit`.",
   remedy: [
     "Read the event: it names the volume and the error.",
-    "If a claim is not bound, check its events, its storage class and whether the provisioner runs.",
+    "If a claim is not bound, check its events, its storage class and whether the provisioner is running.",
     "If a disk is attached to another node that is lost, add the `node.kubernetes.io/out-of-service` taint to that node.",
   ],
   thresholds: warningAfter(15 * 60_000),

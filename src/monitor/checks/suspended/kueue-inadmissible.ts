@@ -20,7 +20,7 @@ import { kueueNoAnswer, kueueNoAnswerAt } from "./kueue-no-answer.ts";
 export const kueueInadmissible: Check<Job> = {
   id: "kueue-inadmissible",
   title: "Kueue cannot admit the Job",
-  description: "The Job waits in Kueue, but its turn never comes.",
+  description: "The Job is waiting in Kueue, but its turn will never come.",
   detects:
     "The Workload is deactivated. Or its `QuotaReserved` condition names a missing queue, an inactive queue, or a request that no flavor can ever meet. Or a suspended Job has a queue label but no Workload. Or the Workload has no status, and `status.pendingWorkloads` of its LocalQueue and ClusterQueue shows that no other Workload is waiting. The Workload may belong to the Job, its owner or its gated pod.",
   healthyCase:
@@ -44,7 +44,7 @@ export const kueueInadmissible: Check<Job> = {
     QueueNotFound: "its queue does not exist",
     QueueInactive: "its queue is inactive",
     ExceedsMaxQuota: "it requests more than its queue can ever provide",
-    NoMatchingFlavor: "no flavor of its queue fits it",
+    NoMatchingFlavor: "none of its queue's flavors fits it",
     Misconfigured: "its queue does not accept it",
     Deactivated: "its Workload is deactivated",
     WorkloadMissing: "Kueue has not created a Workload for it",

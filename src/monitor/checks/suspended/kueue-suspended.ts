@@ -23,7 +23,7 @@ export const kueueSuspended: Check<Job> = {
     "Kueue has reserved quota for the Job, but has not set `spec.suspend` to false. Kueue's Job controller is down, is failing, or is not allowed to update the Job. Meanwhile the quota is not used.",
   remedy: [
     "Read the log of kueue-controller-manager for this Job.",
-    "Check that no webhook or policy rejects updates of the Job.",
+    "Check that no webhook or policy rejects updates to the Job.",
     "Evict the Workload (set `spec.active` to false, then to true), so that Kueue admits it again.",
   ],
   thresholds: warningAfter(5 * 60_000),
@@ -44,7 +44,7 @@ export const kueueSuspended: Check<Job> = {
     return {
       reason: "AdmittedNotStarted",
       ...since,
-      message: `Kueue admitted the Job${clusterQueue && ` to ClusterQueue ${clusterQueue}`}, but has not ${held === "pod" ? "removed the gate of its pod" : "resumed it"}`,
+      message: `Kueue admitted the Job${clusterQueue && ` to ClusterQueue ${clusterQueue}`}, but has not ${held === "pod" ? "removed its pod's scheduling gate" : "resumed it"}`,
       evidence: [
         `${nameOf("Workload", workload)}: Admitted=True`,
         `${nameOf("Job", job)}: ${held === "pod" ? `a pod has the gate ${ADMISSION_GATE}` : "spec.suspend true"}`,

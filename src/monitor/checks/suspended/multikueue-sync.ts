@@ -51,7 +51,7 @@ export const multikueueSync: Check<Job> = {
         `${nameOf("Workload", workload)}: ${(workload.status.conditions ?? []).map(({ type, status }) => `${quoted(type)}=${quoted(status)}`).join(", ")}`,
       ],
       next: [
-        describeObject(WORKLOADS, workload, "Read the messages of the Workload."),
+        describeObject(WORKLOADS, workload, "Read the Workload's messages."),
         printObject("job", job, "Compare the Job with its copy in the worker cluster."),
       ],
     };

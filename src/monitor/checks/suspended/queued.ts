@@ -22,16 +22,17 @@ import { infoAfter, kubectl, nameOf, quoted, WORKLOADS } from "../../findings/in
 const info: CheckInfo = {
   id: "queued",
   title: "Job is queued",
-  description: "The Job or its owner waits for quota, a lease or a dependency.",
+  description: "The Job or its owner is waiting for quota, a lease or a dependency.",
   detects:
-    "A suspended Job or its owner, such as a JobSet, has a Kueue queue label or a Workload that is not admitted. Or all its unfinished pods have Kueue's admission gate. Or a condition of an owner names what it waits for.",
-  healthyCase: "This is a healthy case: the object waits by design. It is listed as queued and never counted as stuck.",
+    "A suspended Job or its owner, such as a JobSet, has a Kueue queue label or a Workload that is not admitted. Or all its unfinished pods have Kueue's admission gate. Or one of an owner's conditions says what it is waiting for.",
+  healthyCase:
+    "This is a healthy case: the object is supposed to wait. It is listed as queued and never counted as stuck.",
   explanation:
-    "The object continues on its own when its turn comes. If the wait is too long, check what the object waits for. Stalewatch reads Kueue's Workloads as `v1beta2`, or else as `v1beta1`.",
+    "The object continues on its own when its turn comes. If the wait is too long, check what the object is waiting for. Stalewatch reads Kueue's Workloads as `v1beta2`, or else as `v1beta1`.",
   remedy: [
     "Read the `QuotaReserved` condition of the Workload: it says why there is no quota yet.",
-    "If the Job waits longer than usual, check what uses the quota of its ClusterQueue.",
-    "For an owner, read the condition that names what it waits for.",
+    "If the Job waits longer than usual, check what is using its ClusterQueue's quota.",
+    "For an owner, read the condition that says what it is waiting for.",
   ],
   thresholds: infoAfter(0),
   sources: ["https://kueue.sigs.k8s.io/docs/concepts/workload/"],

@@ -33,7 +33,7 @@ export const admissionDenied: Check<Job> = {
   description: "A webhook, admission policy, Pod Security level or LimitRange rejects the Job's pods.",
   detects:
     "The Job lacks some or all of its pods, and its `FailedCreate` events name a webhook, a policy or another admission rule.",
-  healthyCase: "A webhook restarts, and the next attempt of the Job controller succeeds.",
+  healthyCase: "A webhook restarts, and the Job controller's next attempt succeeds.",
   explanation:
     "The API server rejects the Job's pods. A webhook that does not respond blocks every object that it must admit; a webhook or policy that rejects a pod affects only this Job. The Job controller retries forever, and rejected pods do not count toward `backoffLimit`. A rejection is reported until a pod is created. If the request fails instead, for example because a webhook times out, this check reports the failure for 15 minutes after its last event. After that, `no-pods` reports the Job.",
   remedy: [
@@ -117,8 +117,8 @@ function describeDenial({ by, name, words }: PodRejection, job: DeepReadonly<Job
       return {
         reason: "LimitRangeDenied",
         message: name
-          ? `The pods violate a limit per ${printed} in namespace ${where}`
-          : `The pods request more than their limit, probably the default of a LimitRange in namespace ${where}`,
+          ? `The pods violate a per-${printed} limit in namespace ${where}`
+          : `The pods request more than their limit, which is probably a LimitRange default in namespace ${where}`,
       };
     case "forbidden":
       return { reason: "AdmissionDenied", message: "The API server rejects the pods" };

@@ -7,8 +7,8 @@ export const indexesBlocked: Check<Job> = {
   id: "indexes-blocked",
   title: "Indexed Job makes no progress",
   description: "An Indexed Job has failed indexes and isn't creating pods for the remaining ones.",
-  detects: "Some indexes have failed, others remain, and no pod runs.",
-  healthyCase: "Pods of other indexes still run. The Job completes or fails after the last one.",
+  detects: "Some indexes have failed, others remain, and no pod is running.",
+  healthyCase: "Pods for other indexes are still running. The Job completes or fails after the last one.",
   explanation:
     "Some indexes have reached `backoffLimitPerIndex`. The Job controller neither creates pods for the remaining indexes nor ends the Job. The cause is a conflict between `maxFailedIndexes`, `completions` and `parallelism`, or a status that the controller cannot update.",
   remedy: [
@@ -34,7 +34,7 @@ export const indexesBlocked: Check<Job> = {
     return {
       reason: failed > maxFailedIndexes ? "MaxFailedIndexesExceeded" : "IndexesNotStarted",
       ...stoppedSince(job, cluster, now),
-      message: `No pod runs, although ${remaining} of ${completions} indexes remain and ${failed} have failed`,
+      message: `No pod is running, although ${remaining} of ${completions} indexes remain and ${failed} have failed`,
       evidence: [
         `${nameOf("Job", job)}: completedIndexes "${quoted(completedIndexes)}", failedIndexes "${quoted(failedIndexes)}"`,
         limitsLine(job),

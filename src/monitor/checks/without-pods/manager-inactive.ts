@@ -9,7 +9,7 @@ export const managerInactive: Check<Job> = {
   title: "Job's controller is not responding",
   description: "`spec.managedBy` names a controller that never updates the Job's status.",
   detects: "`spec.managedBy` names another controller, the Job's status is empty, and it has no pods.",
-  healthyCase: "The Job runs in another cluster, and its status changes. Or the Job is suspended and waits in Kueue.",
+  healthyCase: "The Job runs in another cluster, and its status changes. Or the Job is suspended and waiting in Kueue.",
   explanation:
     "`spec.managedBy` makes the built-in Job controller ignore the Job, without an event or a condition. The named controller is down or not installed, or the name has a typo.",
   remedy: [

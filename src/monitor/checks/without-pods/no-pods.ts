@@ -41,7 +41,7 @@ export const noPods: Check<Job> = {
   healthyCase:
     "The Job controller waits up to ten minutes after a failed pod. The age counts from the end of this backoff.",
   explanation:
-    "The Job controller may wait for a pod that it believes it has created, hang in a reconcile, or not run at all.",
+    "The Job controller may be waiting for a pod that it believes it has created, be stuck in a reconcile, or not be running at all.",
   remedy: [
     "Check that kube-controller-manager has a leader that renews its lease, and read its log for this Job.",
     "Change the Job, for example by adding an annotation. The Job controller then reconciles it.",
@@ -85,7 +85,7 @@ function afterRejection(job: DeepReadonly<Job>, rejection: PodRejection): RawFin
   return {
     reason: "PodsNotCreated",
     ...rejection.last,
-    message: `The Job has no pods, and no event shows an attempt since one failed: ${quoted(rejection.words || rejection.text)}`,
+    message: `The Job has no pods, and no event shows a retry since the last attempt failed: ${quoted(rejection.words || rejection.text)}`,
     evidence: [rejectionLine(rejection)],
     next: [...stepsForCause({ reason: "FailedCreate", message: rejection.text }, { job }), ...controllerSteps],
     thresholds: warningAfter(GRACE_MS),

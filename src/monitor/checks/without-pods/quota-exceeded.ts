@@ -29,7 +29,7 @@ export const quotaExceeded: Check<Job> = {
   ],
   thresholds: warningAfter(WARNING_MS),
   severity:
-    "warning after 5m. While some pods of the Job run, the finding is only info, unless the Job is Indexed and runs all its pods concurrently",
+    "warning after 5m. While some of the Job's pods are running, the finding is only info, unless the Job is Indexed and runs all its pods concurrently",
   sources: [
     "https://github.com/kubernetes/kubernetes/issues/90124",
     "https://github.com/kubernetes/kubernetes/issues/45213",
@@ -68,7 +68,9 @@ const USAGE = /used: (\S+), limited: (\S+)/;
 function shortage(words: string): string {
   const limited = USAGE.exec(words)?.[2];
   if (limited === undefined) return words;
-  return isUnused(words) ? `each needs more than its limit of ${limited}` : `it is full, with a limit of ${limited}`;
+  return isUnused(words)
+    ? `each pod needs more than the quota's limit of ${limited}`
+    : `it is full, with a limit of ${limited}`;
 }
 
 function isUnused(words: string): boolean {

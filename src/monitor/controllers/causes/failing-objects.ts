@@ -25,7 +25,7 @@ function findingAbout({ waits }: ControllerObjects, named: readonly string[]): S
   const confirmed = failing.filter(({ metadata }) => named.includes(keyOf(metadata)));
   const oldest = confirmed.at(-1);
   if (!oldest || confirmed.length < MIN_OBJECTS) return undefined;
-  const message = `Each new ${waits.type.kind} fails, although earlier ones succeeded`;
+  const message = `Every new ${waits.type.kind} fails, although earlier ones succeeded`;
   return { reason: "RequestRefused", message, since: createdAt(oldest) };
 }
 

@@ -34,13 +34,13 @@ function adviceFor(report: RefusalReport<RbacDenial>, process: ControllerProcess
   const rule = `{apiGroups: ${yamlList([group])}, resources: ${yamlList([resource])}, verbs: ${yamlList(verbs)}}`;
   const objection = dangerOf(refusal) ?? doubtAboutScope(report);
   if (objection !== undefined) {
-    const text = `Restore this rule only if the operator's own manifests have it: ${rule}. Be careful: ${objection}.`;
+    const text = `Restore this rule only if the operator's own manifests include it: ${rule}. Be careful: ${objection}.`;
     return { report, gives: "rule", steps: [{ text }] };
   }
   const [home = "", name = ""] = refusal.account.split("/");
   const account = { metadata: { namespace: home, name, uid: "", resourceVersion: "" } };
   const steps = [
-    { text: `Add this rule to the manifest of its role: ${rule}.` },
+    { text: `Add this rule to its role's manifest: ${rule}.` },
     changes.grantPermission(account, { verbs, resource: kubectlNameOf(refusal), namespace }),
   ];
   return { report, gives: "command", steps };
@@ -62,8 +62,8 @@ function doubtAboutAccount(
   const staysAtOrigin = namespace !== undefined && namespace === origin;
   if (staysAtOrigin && (source === "log" || proof === "namespace")) return undefined;
   return proof === "namespace"
-    ? `only a RoleBinding links ServiceAccount ${account} to this controller, and the admin of any namespace can create one. If the account is right, ${HOW_TO_PROVE}`
-    : `only a name links ServiceAccount ${account} to this controller, and anyone can choose a name. If the account is right, let Stalewatch read the roles, or ${HOW_TO_PROVE}`;
+    ? `only a RoleBinding links ServiceAccount ${account} to this controller, and the admin of any namespace can create one. If it is the right account, ${HOW_TO_PROVE}`
+    : `only a name links ServiceAccount ${account} to this controller, and anyone can choose a name. If it is the right account, let Stalewatch read the roles, or ${HOW_TO_PROVE}`;
 }
 
 function doubtAboutScope({ refusal, source, namespace, isOfClient }: RefusalReport<RbacDenial>): string | undefined {

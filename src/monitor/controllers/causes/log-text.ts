@@ -17,7 +17,7 @@ const OBSTACLES: Readonly<Record<NonNullable<ClientError["obstacle"]>, ObstacleA
   unauthorized: { why: ", because the API server does not accept its token", step: TOKEN_STEP },
   overloaded: {
     why: ", because the API server returns 429",
-    step: "Check the load of the API server, and the FlowSchema and priority level of its ServiceAccount.",
+    step: "Check the load on the API server, and the FlowSchema and priority level of its ServiceAccount.",
   },
   "invalid-status": {
     why: ", because the API server rejects its status as invalid",
@@ -29,7 +29,7 @@ const OBSTACLES: Readonly<Record<NonNullable<ClientError["obstacle"]>, ObstacleA
   },
   undecodable: {
     why: ", because it cannot decode one of them",
-    step: "Find the object with the value that the error names, and correct it. Until then, a restart won't help.",
+    step: "Find the object with the value in the error, and correct it. Until then, a restart won't help.",
   },
   untrusted: {
     why: ", because it does not trust the API server's certificate",
@@ -41,11 +41,11 @@ const OBSTACLES: Readonly<Record<NonNullable<ClientError["obstacle"]>, ObstacleA
   },
   "not-found": {
     why: ", because the API server does not serve their type",
-    step: "Install the CRD of the type that the error names.",
+    step: "Install the CRD for the type in the error.",
   },
   unsynced: {
-    why: ", so its cache does not fill",
-    step: "List the type that the error names with kubectl: a dead conversion webhook makes that fail, and a very large number of objects makes it slow.",
+    why: ", so its cache never syncs",
+    step: "Use kubectl to list the type in the error: a broken conversion webhook makes that fail, and a very large number of objects makes it slow.",
   },
 };
 
@@ -93,7 +93,7 @@ export function describeError(error: ClientError, workload: AppsWorkload, pods: 
     return {
       cause: "unauthorized",
       text,
-      next: [read(`Find out which one returns it. If it is the API server: ${TOKEN_STEP}`)],
+      next: [read(`Find out which one it comes from. If it is the API server: ${TOKEN_STEP}`)],
     };
   }
   const { why, step } = obstacle ? OBSTACLES[obstacle] : UNKNOWN;

@@ -93,17 +93,17 @@ export function factsInMetrics(metrics: ProgramMetrics): readonly string[] {
   return [
     longest &&
       (longest.value < 1
-        ? "No reconcile has run for a second"
-        : `A worker of queue ${queueName(longest)} has been busy for ${Math.round(longest.value)}s`),
+        ? "No reconcile has been running for a second or more"
+        : `A worker on queue ${queueName(longest)} has been busy for ${Math.round(longest.value)}s`),
     deepest &&
       (deepest.value < 1
         ? "Its work queues are empty"
-        : `Its deepest work queue is ${queueName(deepest)}, with ${deepest.value}${isGrowing(deepest, metrics) ? ", and is growing" : ""}`),
+        : `Its deepest work queue is ${queueName(deepest)}, with a depth of ${deepest.value}${isGrowing(deepest, metrics) ? ", and is growing" : ""}`),
     metrics.reconciles.length > 0 && `${recently}, ${errors} of ${sumOf(metrics.reconciles)} reconciles failed`,
     metrics.requests.length > 0 &&
       `${recently}, ${forbidden} of ${sumOf(metrics.requests)} requests got a 403, and ${failed} got a 5xx or no response`,
     missing.length > 0 &&
-      `Not checked: Prometheus has no ${missing.join(", ")} with the labels namespace and pod of its pods`,
+      `Not checked: Prometheus has no ${missing.join(", ")} with namespace and pod labels that match its pods`,
   ].filter((line) => typeof line === "string");
 }
 

@@ -36,8 +36,11 @@ function limitInLog(waits: readonly Wait[], program: ProgramFacts, now: number):
   const listed = namespacesText(said.namespaces.filter((name) => known.has(name)));
   const text = `its log lists ${listed} as watched, but none of the namespaces with waiting objects`;
   const next = [
-    { text: "Find the setting with its namespaces. It may be in a ConfigMap.", command: describeCommand(workload) },
-    { text: "If that setting lacks their namespace, add it, or move the objects." },
+    {
+      text: "Find the setting that lists the namespaces it watches. It may be in a ConfigMap.",
+      command: describeCommand(workload),
+    },
+    { text: "If the waiting objects' namespace is missing from that setting, add it, or move the objects." },
   ];
   const evidence = stateEvidence("other-namespace", { cause: "other-namespace", text, next }, now);
   return [{ ...evidence, line: { text: said.text, isCause: true } }];

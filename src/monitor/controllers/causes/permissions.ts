@@ -52,7 +52,7 @@ export function dangerOf({ verb, resource, group }: RbacDenial): string | undefi
   // kubectl completes the start of a group.
   const isOfAccess = group !== "" && ACCESS_GROUPS.some((other) => other.startsWith(group));
   if (isOfAccess || ACCESS_TYPE.test(plural) || !(READS.has(verb) || WRITES.has(verb)))
-    return "this permission can be used to gain others";
+    return "this permission can be used to escalate privileges";
   if (subresource !== undefined && !PLAIN_SUBRESOURCES.has(subresource))
     return "a subresource such as exec, token or proxy can run commands or return credentials";
   return group === "" ? dangerInCore(verb, plural) : undefined;
@@ -60,8 +60,8 @@ export function dangerOf({ verb, resource, group }: RbacDenial): string | undefi
 
 function dangerInCore(verb: string, plural: string): string | undefined {
   if (CORE_TYPES.has(plural)) return undefined;
-  if (!CORE_TYPES_TO_READ.has(plural)) return "kubectl may read this name as that of another type";
-  return READS.has(verb) ? undefined : "this permission can lift the limits of a namespace or a node";
+  if (!CORE_TYPES_TO_READ.has(plural)) return "kubectl may resolve this name to a different type";
+  return READS.has(verb) ? undefined : "this permission can remove the restrictions on a namespace or a node";
 }
 
 /** Returns the resource as kubectl spells it, such as `widgets.example.com/status`. */

@@ -31,11 +31,11 @@ function describeOther(refusal: Exclude<ApiRefusal, RbacDenial>): CauseText {
 
 const DENIALS = {
   finalizers: {
-    text: "it may not set blockOwnerDeletion, which needs the permission to update the finalizers of the owner",
-    step: "Compare its role with the operator's own manifests. Only if they allow update on TYPE/finalizers, restore that rule.",
+    text: "it is not allowed to set blockOwnerDeletion, which requires permission to update the owner's finalizers",
+    step: "Compare its role with the operator's own manifests. Restore the rule for update on TYPE/finalizers only if they include it.",
   },
   escalation: {
-    text: "it may not create a role or a binding with permissions that it lacks itself",
+    text: "it is not allowed to create a role or a binding that grants permissions it doesn't have",
     step: "Compare its role with the operator's own manifests, and restore the rules that are missing. Do not grant escalate or bind.",
   },
 };
@@ -91,7 +91,8 @@ const WEBHOOK_PROBLEMS = {
   unreachable: ", because it does not respond",
 };
 const WEBHOOK_REMEDIES = {
-  certificate: "Its caBundle must be the CA of the Service's certificate: check what injects it, such as cert-manager.",
+  certificate:
+    "Its caBundle must contain the CA that signed the Service's certificate: check what injects it, such as cert-manager.",
   expired: "Renew the certificate of its Service, and check that the webhook server has loaded the new one.",
   unreachable: "Fix the webhook server, or remove the webhook if it was uninstalled.",
 };
@@ -103,11 +104,11 @@ export function describeWebhook({ webhook, service, problem }: FailedWebhook): C
   const isConversion = webhook.startsWith("conversion.");
   const find: NextStep = isConversion
     ? {
-        text: `Read the conversion webhook in the CRDs of its group. ${remedy}`,
+        text: `Look up the conversion webhook in that API group's CRDs. ${remedy}`,
         command: `kubectl get crds -o custom-columns='NAME:.metadata.name,SERVICE:.spec.conversion.webhook.clientConfig.service.name'`,
       }
     : {
-        text: `Find the configuration that has the webhook. ${remedy}`,
+        text: `Find the configuration that defines the webhook. ${remedy}`,
         command: `kubectl get mutatingwebhookconfigurations,validatingwebhookconfigurations -o custom-columns='${WEBHOOK_COLUMNS}'`,
       };
   const endpoints = {

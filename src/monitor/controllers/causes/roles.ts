@@ -34,7 +34,7 @@ function lostSubresource({ waits }: ControllerObjects, { links, now }: QueryCont
   const name = pluralOf(waits.type);
   const text = `it writes to the status subresource, which the CRD of ${name} no longer has`;
   const next = [
-    { text: "Check that the subresources are missing.", command: shell`kubectl get crd ${name} -o yaml` },
+    { text: "Confirm that the subresources are missing.", command: shell`kubectl get crd ${name} -o yaml` },
     { text: "Apply the CRD from the operator's release." },
   ];
   return [stateEvidence("lost-subresource", { cause: "type-not-served", text, next }, now)];

@@ -77,7 +77,7 @@ function reportedErrors(silent: SilentProgram, context: QueryContext): readonly 
   const [oldest] = failures.values();
   const isAll = assessment.due.length < MANY && assessment.due.every(({ object }) => failures.has(object));
   if (!oldest || !isAll || type.policy.hasProfile) return [];
-  const text = "it has written a Warning Event instead";
+  const text = "it recorded a Warning Event instead";
   const quote = quoteFailure(type.kind, oldest);
   return [stateEvidence("reported-error", { text, quote, next: [], isRemark: true }, context.now)];
 }

@@ -156,11 +156,11 @@ function controllerTable(page: ControllersPage, controllers: readonly PageContro
 }
 
 const REASONS: Readonly<Record<PageWaitingObject["reason"], string>> = {
-  ChangeNotAcknowledged: "its change has waited",
-  NeverReconciled: "its creation has waited",
-  DeletionWaiting: "its deletion has waited",
+  ChangeNotAcknowledged: "its change has been waiting",
+  NeverReconciled: "its creation has been waiting",
+  DeletionWaiting: "its deletion has been waiting",
   RunOverdue: "its run has been overdue",
-  RequestNotHandled: "its request has waited",
+  RequestNotHandled: "its request has been waiting",
   WorkOverdue: "it has made no progress",
   StatusOutdated: "its status has been outdated",
 };
@@ -198,5 +198,5 @@ function objectLabel({ kind, namespace, name }: Pick<PageWaitingObject, "kind" |
 function sinceSourceText({ sinceSource }: PageWaitingObject): string {
   if (sinceSource === "watch") return "seen by Stalewatch";
   const isLowerBound = sinceSource === "first seen" || sinceSource === "observed";
-  return isLowerBound ? "at least: since Stalewatch first saw it" : `from ${sinceSource}`;
+  return isLowerBound ? "at least this long, counting from when Stalewatch first saw it" : `from ${sinceSource}`;
 }

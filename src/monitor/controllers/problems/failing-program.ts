@@ -85,7 +85,7 @@ export function lostTypeProblem(
   );
   const until = silencedUntil(objectsOf(process), noAnswer.id, context.now);
   const problem = buildProblem(
-    { ...explanation, text: `the API server does not serve ${lostType}, whose status it may write` },
+    { ...explanation, text: `the API server does not serve ${lostType}, whose status it is allowed to write` },
     "It has nothing to reconcile",
     { severity: confirming ? "warning" : "info", since: confirming?.alone?.since, silencedUntil: until },
   );

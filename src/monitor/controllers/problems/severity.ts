@@ -93,7 +93,7 @@ function rateByObjects(given: WaitsOfType, { remark }: ProcessDiagnosis, context
   if (presence === "none" && !matters) return { ...notInstalled(objects), limit: "info" };
   if (isAboutObjects) return { ...ABOUT_OBJECTS, limit: "warning" };
   if (presence === "certain") return { limit: mayBeCritical(given, context) ? "critical" : "warning" };
-  return { limit: "warning", remark: remark || ", and no lease or Deployment shows whether it should run" };
+  return { limit: "warning", remark: remark || ", and no lease or Deployment shows whether it should be running" };
 }
 
 /** Whether the controller is installed. */

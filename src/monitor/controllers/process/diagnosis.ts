@@ -29,7 +29,7 @@ export function diagnose(process: ControllerProcess, inside: ProcessDiagnosis | 
     const check = { text: "Check that its pods are running.", command: shell`kubectl -n ${namespace} get pods` };
     return { cause: state, remark: `: ${describeStop(process)}`, next: [check, ...steps] };
   }
-  const remark = state === "leading" ? ", although its lease is renewed" : "";
+  const remark = state === "leading" ? ", although its lease is still being renewed" : "";
   return { cause: null, remark, ...inside, next: [...(inside?.next ?? []), ...steps] };
 }
 
@@ -55,7 +55,7 @@ export function processFacts({ state, lease, workload, link }: ControllerProcess
   }
   if (workload) {
     const { replicas = 1, downSince } = workload.object;
-    const down = downSince === undefined ? "" : `, and has had none ready since ${rfc3339(downSince)}`;
+    const down = downSince === undefined ? "" : `, and none has been ready since ${rfc3339(downSince)}`;
     lines.push(`${nameOfWorkload(workload)} wants ${pluralize(replicas, "pod")}${down}`);
   }
   if (link && link.reasons.length > 0) {

@@ -53,7 +53,7 @@ interface WorkloadRule {
 }
 
 function mayWrite(what: string): Pick<WorkloadRule, "reason" | "reasonIfRevoked"> {
-  return { reason: `may write ${what}`, reasonIfRevoked: `was allowed to write ${what}` };
+  return { reason: `is allowed to write ${what}`, reasonIfRevoked: `was allowed to write ${what}` };
 }
 
 export function findWorkload(clues: ControllerClues, sources: LinkSources): WorkloadLink {
@@ -130,7 +130,7 @@ function rulesFor(clues: ControllerClues, sources: LinkSources): readonly Worklo
     byNames(ofManager, hasPart(manager), workloads),
   ];
   if (isOfKubernetes(type.group)) return byManager;
-  const byProfile = byNames("is named after the controller of their profile", namedAfter(controller), workloads);
+  const byProfile = byNames("is named after the controller in their profile", namedAfter(controller), workloads);
   return [
     {
       // Another program may have a more exact role that it never uses.
@@ -157,7 +157,7 @@ function rulesFor(clues: ControllerClues, sources: LinkSources): readonly Worklo
       workloads: (left) => (left.length > 0 ? [] : withAccounts(byGroup)),
     },
     {
-      reason: `may update the finalizers of ${pluralOf(type)}`,
+      reason: `is allowed to update the finalizers of ${pluralOf(type)}`,
       isRole: true,
       workloads(left) {
         const isOpen = left.length + byName.length + byGroup.length === 0 && distinctWords(manager).length === 0;
@@ -167,7 +167,7 @@ function rulesFor(clues: ControllerClues, sources: LinkSources): readonly Worklo
       },
     },
     {
-      reason: `holds a Lease of ${type.group}`,
+      reason: `holds a Lease named after ${type.group}`,
       isLease: (name) => name === type.group || domainOfLease(name) === type.group,
     },
     ...byManager,
@@ -176,11 +176,11 @@ function rulesFor(clues: ControllerClues, sources: LinkSources): readonly Worklo
       workloads: () => reporters().flatMap((name) => workloads.fitting(namedAfter(name))),
     },
     ...releases.map((release) => ({
-      reason: `is in the ${release}, like their definition`,
+      reason: `is in the ${release}, like their CRD`,
       workloads: () => workloads.inRelease(release),
     })),
     {
-      reason: "holds the only Lease among the workloads of its ServiceAccount",
+      reason: "is the only workload with its ServiceAccount that holds a Lease",
       workloads: (left) =>
         shareAccount(left) ? left.filter((one) => elections.some(({ workload }) => workload === one)) : [],
     },
@@ -220,7 +220,7 @@ function guessesFor(
   const inNamespace = (test: NameTest): readonly AppsWorkload[] => workloads.fitting(test, "namespace");
   const byKind = byNames(`is named after the kind ${kind}`, ofKind, workloads);
   const byKindOfNamespace = {
-    reason: `is in a namespace that is named after the kind ${kind}`,
+    reason: `is in a namespace named after the kind ${kind}`,
     workloads: () => inNamespace(ofKind),
   };
   if (isSharedDomain(domain)) return [byKind, byKindOfNamespace];
@@ -235,12 +235,12 @@ function guessesFor(
   return [
     byKind,
     {
-      reason: `holds a Lease of ${domain}`,
+      reason: `holds a Lease named after ${domain}`,
       isLease: (name) => isBelow(group, domainOfLease(name)) && isBelow(domainOfLease(name), domain),
     },
     byNames(`is named after the group ${group}`, ofGroup, workloads),
     byKindOfNamespace,
-    { reason: `is in a namespace that is named after the group ${group}`, workloads: () => inNamespace(ofOperator) },
+    { reason: `is in a namespace named after the group ${group}`, workloads: () => inNamespace(ofOperator) },
   ];
 }
 

@@ -153,7 +153,7 @@ export class Processes {
           : stateOfWorkload(workload, NEVER_SEEN);
         const isClusterWide = type.clusterWide.includes(accountOf(workload) ?? "");
         const reasons = [
-          `may write ${type.lacksSubresource ? "" : "the status of "}each ${key.slice(key.indexOf("/") + 1)}`,
+          `is allowed to write ${type.lacksSubresource ? "" : "the status of "}each ${key.slice(key.indexOf("/") + 1)}`,
         ];
         const link = { workloads: [workload], reasons, isGuess: false, isByRole: true, candidates: [] };
         return {

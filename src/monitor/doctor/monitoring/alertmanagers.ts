@@ -192,8 +192,8 @@ function wrongNamespace(
     );
   if (strategy === STRATEGY || strategy === "None") return undefined;
   return failure(
-    `${title} gives ${name} only the alerts about namespace ${metadata.namespace}`,
-    `set its alertmanagerConfigMatcherStrategy.type to ${STRATEGY} (below alertmanager.alertmanagerSpec in kube-prometheus-stack); ${OLDER_OPERATOR}`,
+    `${title} sends ${name} only the alerts for namespace ${metadata.namespace}`,
+    `set its alertmanagerConfigMatcherStrategy.type to ${STRATEGY} (under alertmanager.alertmanagerSpec in kube-prometheus-stack); ${OLDER_OPERATOR}`,
   );
 }
 

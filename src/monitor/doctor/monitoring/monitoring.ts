@@ -35,7 +35,7 @@ export async function* examineMonitoring(
   const { reader } = rules;
   const scrapers = objects.scrape.flatMap((monitor) => monitor.reader?.title ?? []);
   if (scrapers.length > 0 && !scrapers.includes(reader.title))
-    yield skipped("rules", `cannot check whether ${reader.title} has the samples that ${scrapers[0]} scrapes`);
+    yield skipped("rules", `cannot check whether ${reader.title} receives the samples that ${scrapers[0]} scrapes`);
   const { diagnosis, hosts } = await examineAlerting(reader, apis);
   yield diagnosis;
   if (isFailedCheck(diagnosis)) return;

@@ -43,7 +43,7 @@ function examineMonitor(monitor: SelectedObject, rules: readonly SelectedObject[
   const unadapted = rules.find((each) => !readsExported(each));
   if (unadapted) return { message: `${message}, but ${unadapted.title} does not read ${EXPORTED}`, remedy: SETTING };
   if (rules.length > 0) return { message: `${message}, and the rules read ${EXPORTED}` };
-  return { message: `${message}, so check that your rules were made with --namespace-label=${EXPORTED}` };
+  return { message: `${message}, so check that your rules were generated with --namespace-label=${EXPORTED}` };
 }
 
 function isEnforced({ reader, resource, object: { metadata } }: SelectedObject): boolean {

@@ -5,13 +5,13 @@ import type { SelectedObject, TitledReader } from "../../sidecar/index.ts";
 import { type DoctorResult, skipped } from "../diagnosis.ts";
 import type { PodApis } from "./pod-apis.ts";
 
-export const TAKES_A_WHILE = "a change can take three minutes to arrive";
+export const TAKES_A_WHILE = "a change can take three minutes to take effect";
 
 const REMEDIES: readonly (readonly [error: RegExp, remedy: string])[] = [
-  [/status 40[13]/, "set prometheus.namespace and prometheus.serviceAccount in the chart to those of this Prometheus"],
+  [/status 40[13]/, "set prometheus.namespace and prometheus.serviceAccount in the chart to match this Prometheus"],
   [
     /deadline|timeout/,
-    "set prometheus.namespace in the chart to that of this Prometheus, because the NetworkPolicy blocks others",
+    "set prometheus.namespace in the chart to this Prometheus's namespace, because the NetworkPolicy blocks all others",
   ],
   [/x509|tls/, "correct monitoring.tlsConfig in the chart"],
 ];
@@ -38,7 +38,7 @@ export async function examineScrape(
   const down = targets.find(({ health }) => health === "down");
   if (!down && targets.length > 0) return skipped(check, `${reader.title} has not scraped the sidecar yet`);
   if (!down) {
-    const remedy = `check that the sidecar and Prometheus Operator are running, and that this Prometheus may list pods, services and endpoints in namespace ${metadata.namespace}; ${TAKES_A_WHILE}`;
+    const remedy = `check that the sidecar and Prometheus Operator are running, and that this Prometheus is allowed to list pods, services and endpoints in namespace ${metadata.namespace}; ${TAKES_A_WHILE}`;
     return { check, ok: false, message: `${reader.title} has no target from ${title}`, remedy };
   }
   const error = String(down["lastError"]);
@@ -51,7 +51,7 @@ function whyIncomplete(answers: readonly (Json | string)[], { spec }: TitledRead
   const failure = answers.find((answer) => typeof answer === "string");
   if (failure !== undefined) return failure;
   const shards = spec?.shards ?? 1;
-  return answers.length < shards ? `a pod runs in only ${answers.length} of its ${shards} shards` : undefined;
+  return answers.length < shards ? `only ${answers.length} of its ${shards} shards have a running pod` : undefined;
 }
 
 interface Alerting {

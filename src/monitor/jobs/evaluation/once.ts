@@ -79,7 +79,7 @@ export async function evaluateList(
     done.abort();
     await running;
   }
-  lookups.giveUp("no time is left: increase --request-timeout, or select fewer objects with --namespace");
+  lookups.giveUp("ran out of time: increase --request-timeout, or select fewer objects with --namespace");
   lookups.addUnread(source.unread());
   source.addNotes(lookups.notes());
   return evaluation;

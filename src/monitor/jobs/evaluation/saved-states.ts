@@ -92,7 +92,7 @@ export class SavedStates {
     const unsaved =
       this.#problem === undefined
         ? []
-        : [`cannot save to ${this.#path}, so a restart forgets ages and deleted Jobs: ${this.#problem}`];
+        : [`cannot save to ${this.#path}, so ages and deleted Jobs will be lost on restart: ${this.#problem}`];
     return [...this.#unread, ...unsaved];
   }
 
@@ -139,7 +139,7 @@ export class SavedStates {
       // The first start. If the folder is missing, `#save` logs it.
       if (error instanceof Error && "code" in error && error.code === "ENOENT") return nothing;
       this.#log.warn("Ignoring saved ages", { file: path, error: fileProblem(error) });
-      this.#unread.push(`cannot read ${path}, which stays as it is until you delete it: ${fileProblem(error)}`);
+      this.#unread.push(`cannot read ${path}, which is left untouched until you delete it: ${fileProblem(error)}`);
       return undefined;
     }
   }

@@ -123,10 +123,10 @@ export function stuckList(page: Page): Content {
 }
 
 export function queuedList(page: Page): Content {
-  const note = "These objects wait by design and start by themselves";
+  const note = "These objects are supposed to wait, and will start on their own";
   return section(
     page,
-    { id: "queued", title: "Queued", note, empty: "Nothing waits in a queue." },
+    { id: "queued", title: "Queued", note, empty: "Nothing is waiting in a queue." },
     rows(page, problemsIn(page, "queued")),
   );
 }

@@ -38,7 +38,7 @@ export const stuckSection: Section<PageState & JobsState> = {
     ];
   },
   notes: ({ findings: { omitted }, jobs }) => [
-    ...(omitted > 0 ? [`This page omits ${pluralize(omitted, "cause")}. Run stalewatch jobs to list all.`] : []),
+    ...(omitted > 0 ? [`This page omits ${pluralize(omitted, "cause")}. Run stalewatch jobs to list them all.`] : []),
     ...jobs.notes,
   ],
 };

@@ -15,7 +15,8 @@ export interface AlertmanagerFile {
   readonly receivers: readonly { readonly name: string }[];
 }
 
-const RECEIVERS_NOTE = "The receivers send nothing until you add your integrations. Replace the routes of the teams.";
+const RECEIVERS_NOTE =
+  "The receivers send nothing until you add your integrations. Replace the team routes with your own.";
 
 /** What to do before the output works, as lines of a comment. */
 export const alertmanagerNotes: Readonly<Record<"file" | "inhibitions" | "operator", readonly string[]>> = {
@@ -25,8 +26,8 @@ export const alertmanagerNotes: Readonly<Record<"file" | "inhibitions" | "operat
   ],
   inhibitions: [
     "Add these to the inhibit_rules of Alertmanager 0.25 or newer, so that a cause hides its symptoms. alertmanager.yaml includes them.",
-    "All alerts about one program have the same program_id, which contains its namespace. If your clusters are told apart by another",
-    "label than cluster, replace that name.",
+    "All alerts about one program have the same program_id, which contains its namespace. If you tell your clusters apart by a label",
+    "other than cluster, replace that name.",
   ],
   operator: [
     RECEIVERS_NOTE,

@@ -18,7 +18,7 @@ const jobStarts = recentMedian("stalewatch_job_start_delay_seconds", "cluster");
 /** A table of the controllers: how many objects wait for each one's reaction, since when, and how fast it usually reacts. */
 export const answers: PanelSpec = {
   type: "table",
-  title: "Do the controllers respond?",
+  title: "Are the controllers responding?",
   description:
     "An idle controller has had no change to react to. The response time is the median of the last 3 hours, estimated from buckets. For details, run: stalewatch controllers",
   unit: "s",

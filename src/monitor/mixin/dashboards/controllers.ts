@@ -35,7 +35,7 @@ const failures: PanelSpec = {
   type: "graph",
   title: "Failed watches and requests",
   description:
-    "After a failed watch or list, the cache is stale until a retry succeeds. Lost events are changes that a relist found and the watch had not delivered. A frozen watch had missed changes, which its renewal delivered. After a timeout, a Go controller stops waiting for its write. A number is the status code of requests other than 404, and <error> means no response.",
+    "After a failed watch or list, the cache is stale until a retry succeeds. Lost events are changes that a relist found and the watch had not delivered. A frozen watch is one that missed changes, which arrived once it was renewed. A timeout means that a Go controller gave up waiting for its write. Numbers are HTTP status codes, excluding 404, and <error> means no response.",
   unit: PER_MINUTE,
   height: 9,
   quietUpTo: 0,
@@ -55,18 +55,18 @@ const LATENCIES = labeled("line", {
 
 const latency: PanelSpec = {
   type: "graph",
-  title: "Latency of requests and the event loop",
+  title: "Request and event loop latency",
   description:
-    "Requests include waits for the client's rate limiter and retries, but no watches. If the event loop of Node.js is over 50 ms late, the process needs more CPU.",
+    "Request latency includes retries and time spent in the client's rate limiter, but not watches. If the Node.js event loop lags by more than 50 ms, the process needs more CPU.",
   unit: "s",
-  noValue: "No program exports the duration of its requests",
+  noValue: "No program exports request durations",
   queries: [{ expr: highestOf(LATENCIES, "line", CLIENTS) }],
 };
 
 export const controllersDashboard: DashboardSpec = {
   name: "controllers",
   title: "Controllers",
-  question: "Which controllers have a problem, which caches are stale, and do the queues drain?",
+  question: "Which controllers have a problem, which caches are stale, and are the queues draining?",
   variables: controllerVariables,
   firstScreen: [
     problems,
@@ -80,12 +80,12 @@ export const controllersDashboard: DashboardSpec = {
       staleCaches,
       ...[waitForCache, versionsBehind, failures, latency].map((graph) => ({ ...graph, width: 12 })),
     ],
-    "Do the controllers respond, and on time?": [
+    "Are the controllers responding on time?": [
       { ...needsSidecar(answers), width: 15, height: 9 },
       latenessOfRequeues,
       intervals,
     ],
-    "Do the queues drain?": queuePanels,
-    "Does the sidecar keep up?": [needsSidecar(sidecarQueues)],
+    "Are the queues draining?": queuePanels,
+    "Is the sidecar keeping up?": [needsSidecar(sidecarQueues)],
   },
 };

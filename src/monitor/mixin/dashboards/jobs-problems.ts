@@ -144,11 +144,11 @@ export const worstProblems: PanelSpec = {
 
 export const allProblems: PanelSpec = {
   type: "table",
-  title: "All that is stuck or failed",
+  title: "Everything that is stuck or failed",
   description: `Every root cause, even if many share a reason. ${NEXT_STEPS}`,
   unit: "dtdurations",
   height: 14,
-  noValue: 'Nothing to list. "Stuck or failed" says whether that is healthy',
+  noValue: 'Nothing to list. See "Stuck or failed" for whether all is well',
   queries: agesOfEachState((all) => all),
   columns: [...columns, { heading: "Check", label: "check", width: 115 }],
   sortBy,

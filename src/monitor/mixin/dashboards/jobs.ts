@@ -114,7 +114,7 @@ function delays(histogram: string): Pick<PanelSpec, "type" | "unit" | "queries">
 export const jobsDashboard: DashboardSpec = {
   name: "jobs",
   title: "Jobs and CronJobs",
-  question: "Which Jobs are stuck or have failed, and do the CronJobs run?",
+  question: "Which Jobs are stuck or have failed, and are the CronJobs running?",
   variables: [
     {
       name: "namespace",
@@ -166,7 +166,7 @@ export const jobsDashboard: DashboardSpec = {
     cronJobs,
     {
       type: "graph",
-      title: "Jobs that run and finish",
+      title: "Running and finished Jobs",
       description: "If unfinished Jobs pile up while none finish, they're stuck or waiting for capacity.",
       unit: "short",
       width: 7,
@@ -210,7 +210,7 @@ export const jobsDashboard: DashboardSpec = {
       {
         title: "Delay of scheduled runs",
         description:
-          "Time from when a run was due until its Job was created, in all namespaces. A few seconds are normal.",
+          "Time from when a run was due until its Job was created, in all namespaces. A few seconds is normal.",
         noValue: "No sidecar has seen a run start",
         ...delays("stalewatch_cronjob_schedule_delay_seconds"),
       },

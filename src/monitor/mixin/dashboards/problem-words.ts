@@ -12,13 +12,17 @@ const ASK_FOR_LAG = "To find the cache, run: stalewatch lag";
 const ALERTS: Readonly<Record<string, Wording>> = {
   ApiServerUnreachable: ["red", "API server down", "The sidecar gets no response from it, or only server errors."],
   ApiServerStale: ["red", "API server stale", "Its watch cache lags, or differs from etcd."],
-  LeaderMissing: ["red", "No leader", "No replica holds its Lease, so none of its controllers runs. Check its pods."],
+  LeaderMissing: [
+    "red",
+    "No leader",
+    "No replica holds its Lease, so none of its controllers is running. Check its pods.",
+  ],
   ControllerDown: ["red", "Program down", "Every replica is down, keeps crashing or isn't the leader. Check its pods."],
   Down: ["red", "Sidecar down", "It has stopped sending metrics, so its findings are missing here."],
   WatchStalled: [
     "red",
     "Cache stalled",
-    "One of its caches has no working watch, or has recovered in the last half hour.",
+    "One of its caches has no working watch, or recovered within the last half hour.",
   ],
   CacheStalled: ["red", "Cache stalled", ASK_FOR_LAG],
   CacheNeverSynced: ["red", "Cache not synced", ASK_FOR_LAG],
@@ -30,7 +34,7 @@ const ALERTS: Readonly<Record<string, Wording>> = {
   EventsLost: ["orange", "Events lost", "A relist found changes that its watch had never delivered."],
   StaleSkips: ["orange", "Skipping reconciles", "It keeps waiting for its own writes to reach its cache."],
   StaleReads: ["orange", "Slow reads", "Its reads keep waiting for its own writes to reach its cache."],
-  ControllerStopped: ["red", "Stopped", "Objects are waiting, but no reconcile finishes. Read its log."],
+  ControllerStopped: ["red", "Stopped", "Objects are waiting, but no reconciles are finishing. Read its log."],
   WorkerHung: ["orange", "Reconcile stuck", "One reconcile hasn't returned. Save its log, then restart the process."],
   ReconcileErrors: ["orange", "Reconciles failing", "Many of its reconciles return an error. Read its log."],
   QueueNotDraining: [
@@ -48,7 +52,7 @@ const REMARKS: Readonly<Record<string, Wording>> = {
   "no rules": [
     "orange",
     "Rules not loaded",
-    "This table needs the alert rules of its own release. Load the output of: stalewatch rules",
+    "This table needs the alert rules from the same release. Load the output of: stalewatch rules",
   ],
   "no metrics": [
     "blue",

@@ -160,7 +160,7 @@ export const problems: PanelSpec = {
   type: "table",
   title: "Problems",
   description:
-    "The pending and firing alerts about controllers and caches, with causes above their effects, and programs that disappeared in the last hour. A program gets one row for its stale caches, and the collapsed row below lists them all. Only the cluster filters the sidecar's rows.",
+    "The pending and firing alerts about controllers and caches, with causes above their symptoms, and programs that disappeared in the last hour. A program gets one row for its stale caches, and the collapsed row below lists them all. The sidecar's rows are only filtered by cluster.",
   unit: "dtdurations",
   hasTallRows: true,
   noValue: "No problem found: no alert about a controller or a cache is pending or firing",

@@ -38,7 +38,7 @@ export const queuePanels: readonly PanelSpec[] = [
     type: "graph",
     title: "Queued objects",
     description:
-      "The maximum in each step, excluding standbys. Resyncs include the first list, and wait until no change is queued.",
+      "The maximum in each step, excluding standbys. Resyncs include the first list, and are processed only when no changes are queued.",
     unit: "short",
     width: 12,
     noValue: "No program exports workqueue_depth",
@@ -61,12 +61,12 @@ export const queuePanels: readonly PanelSpec[] = [
       "Errors are retried with backoff. Skipped reconciles count as requeue_after, and in Go as success or requeue.",
     unit: PER_MINUTE,
     width: 12,
-    noValue: "Needs controller-runtime or the library",
+    noValue: "Needs controller-runtime or the Stalewatch library",
     queries: [{ expr: perMinute(rateOf("controller_runtime_reconcile_total", CONTROLLER), "controller, result") }],
   },
   {
     ...durations,
-    title: "Duration of reconciles",
+    title: "Reconcile duration",
     description:
       "If the longest running reconcile keeps growing, it's stuck. If exemplars are stored, dots link to traces (TypeScript library only).",
     width: 12,

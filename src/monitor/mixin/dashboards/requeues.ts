@@ -26,7 +26,7 @@ export const requeues: PanelSpec = {
 };
 
 export const latenessOfRequeues: PanelSpec = {
-  title: "Lateness of requeues",
+  title: "Requeue lateness",
   description:
     "Time from when a requeue was due until its reconcile started. If exemplars are stored, dots link to traces of the reconciles that requested the requeues.",
   width: 9,
@@ -51,9 +51,9 @@ export const intervals: PanelSpec = {
   type: "table",
   title: "Intervals",
   description:
-    "If most requeues are superseded by an earlier event, the interval can be longer. For controllers that export no requeues, the sidecar measures how late their periodic runs are: the median of the last 3 hours, estimated from buckets.",
+    "If most requeues are superseded by an earlier event, the interval can be longer. For controllers that don't export requeue metrics, the sidecar measures how late their periodic runs are: the median of the last 3 hours, estimated from buckets.",
   unit: "s",
-  noValue: "Needs a controller with Stalewatch that requeues, or the sidecar and a periodic run",
+  noValue: "Needs a controller that uses Stalewatch and requeues, or the sidecar and a controller with periodic runs",
   queries: [
     { name: "Fired", expr: withOutcome("fired") },
     { name: "Superseded", expr: withOutcome("superseded") },

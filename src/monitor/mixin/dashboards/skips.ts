@@ -39,7 +39,7 @@ export const skippedReconciles: PanelSpec = {
   type: "graph",
   title: "Skipped reconciles",
   description:
-    "Reconciles that waited for a cache to receive the controller's own writes: stale caches, and then the ten with the most skips. A few are normal after a burst of writes, but a high, steady rate isn't. The sidecar adds the controllers that Prometheus doesn't scrape. If exemplars are stored, dots link to traces.",
+    "Reconciles that waited for a cache to receive the controller's own writes. Shows stale caches, plus the ten caches with the most skips. A few are normal after a burst of writes, but a high, steady rate isn't. The sidecar adds the controllers that Prometheus doesn't scrape. If exemplars are stored, dots link to traces.",
   unit: PER_MINUTE,
   softMax: 30,
   quietUpTo: 0,

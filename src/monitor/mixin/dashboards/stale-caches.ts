@@ -56,7 +56,8 @@ function withLag(states: string, lags: string): string {
 export const staleCaches: PanelSpec = {
   type: "table",
   title: "All stale caches",
-  description: "The lag is a lower bound, and the highest of the last 5 minutes. The sidecar's rows have no namespace.",
+  description:
+    "The lag is a lower bound, and shows the maximum over the last 5 minutes. The sidecar's rows have no namespace.",
   unit: "dtdurations",
   height: 6,
   noValue: "No cache is reported as stale",
@@ -106,7 +107,7 @@ export const lag: PanelSpec = {
   softMax: 1,
   quietUpTo: 0.02,
   showsAlerts: true,
-  noValue: "Needs the sidecar, or a write by a controller with Stalewatch",
+  noValue: "Needs the sidecar, or a write by a controller that uses Stalewatch",
   queries: [
     { ...OWN_LAGS, expr: `${OWN_LAGS.expr} / 60` },
     { name: "measured", expr: `max by (cluster, target) (${withSidecarNamed(MEASURED_LAGS)}) / 60`, isBounded: true },
@@ -141,7 +142,7 @@ export const cacheVersions: PanelSpec = {
   type: "graph",
   title: "Progress of cache versions",
   description:
-    "How fast each cache's resourceVersion grows: stale caches, and then the ten that are slowest now. A cache that stays at 0 while its objects change has lost its watch. The sidecar adds a line at 0 for each cache that it finds stalled.",
+    "How fast each cache's resourceVersion grows. Shows stale caches, plus the ten that are currently slowest. A cache that stays at 0 while its objects change has lost its watch. The sidecar adds a line at 0 for each cache that it finds stalled.",
   unit: PER_MINUTE,
   legendOrder: "lowest",
   noValue: "Needs a program that exports store_resource_version",
@@ -195,9 +196,9 @@ export const waitForCache: PanelSpec = {
   type: "graph",
   title: "Wait for a stale cache",
   description:
-    "Time from the first skipped reconcile of an object until the cache contains the controller's writes: p99 of the waits that have ended, and the longest running one. With controller-runtime's read-your-writes, reads wait instead: slow reads are those that took over 10 s. The sidecar adds an upper bound of the lag of each program.",
+    "Time from the first skipped reconcile of an object until the cache contains the controller's writes: p99 of the waits that have ended, and the longest wait in progress. With controller-runtime's read-your-writes, reads wait instead: slow reads are those that took over 10 s. The sidecar adds an upper bound on each program's lag.",
   unit: "s",
-  noValue: "No controller exports its waits",
+  noValue: "No controller exports wait times",
   queries: [
     {
       name: "p99",

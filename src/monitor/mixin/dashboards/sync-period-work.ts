@@ -65,11 +65,11 @@ export const workByCause: PanelSpec = {
   type: "table",
   title: "Work by cause",
   description:
-    "Five-minute averages. Busy is the share of worker time spent on each cause, and Late by is the wait for a worker. Own writes are included in the change row. Operators without a Stalewatch library have one row for all causes, and rows for how their reconciles ended.",
+    "Five-minute averages. Busy is the share of worker time spent on each cause, and Late by is the wait for a worker. Own writes are included in the change row. Operators without a Stalewatch library have one row for all causes, plus a row for each reconcile result.",
   unit: "s",
   width: 16,
   height: 10,
-  noValue: "No reconcile has ended in 5 minutes, or no work queue is scraped",
+  noValue: "No reconcile has finished in the last 5 minutes, or no work queue is scraped",
   queries: [
     ...WORK_TIMES.map((work) => ({ name: "Busy", expr: perCause(shareOfWorkers(work)) })),
     ...RECONCILE_RATES.map((rates) => ({ name: "Reconciles", expr: `60 * ${perCause(rates)}` })),
@@ -93,7 +93,7 @@ export const waitForWorker: PanelSpec = {
   type: "graph",
   title: "Wait for a worker",
   description:
-    "The average time that an object waits for a worker, in the ten slowest queues. With a priority queue, changes wait less than this, and resyncs more. The table has the wait of each cause.",
+    "The average time that an object waits for a worker, in the ten slowest queues. With a priority queue, changes wait less than this, and resyncs wait longer. The table shows the wait for each cause.",
   unit: "s",
   height: 10,
   noValue: "Nothing was reconciled, or no work queue is scraped",

@@ -74,7 +74,7 @@ const controllers: PanelSpec = {
   type: "table",
   title: "Controllers",
   description:
-    "The busiest first. Busy is the share of time that the workers spend in reconciles. If a program doesn't export their number, it's the share of one worker, and can exceed 100%. Only Stalewatch's libraries export a period and recommend one. Before you change a setting, run: stalewatch tune CONTROLLER --prometheus URL. It checks the CPU and the API server too, and prints the line to paste.",
+    "Busiest first. Busy is the share of time that the workers spend in reconciles. If a program doesn't export its worker count, it's relative to one worker, and can exceed 100%. Only Stalewatch's libraries export a period and recommend one. Before you change a setting, run: stalewatch tune CONTROLLER --prometheus URL. It checks the CPU and the API server too, and prints the line to paste.",
   unit: "s",
   height: 7,
   noValue: NO_QUEUES,
@@ -140,12 +140,12 @@ export const syncPeriodDashboard: DashboardSpec = {
   variables: controllerVariables,
   firstScreen: [controllers, { ...workByCause, queries: workByCause.queries.map(withNamespace) }, waitForWorker],
   rows: {
-    "Does the queue drain?": [
+    "Is the queue draining?": [
       {
         type: "graph",
-        title: "Share of its own period",
+        title: "Share of the sync period",
         description:
-          "The time that a controller needs for one resync, and for what is queued now, divided by its period. From 100%, the next resync begins before the queue is empty. In Go, the resync is an estimate, which doesn't apply if a predicate drops resyncs.",
+          "The time that a controller needs for one resync, and for its current backlog, divided by its sync period. At 100% or more, the next resync begins before the queue is empty. In Go, the resync is an estimate, which doesn't apply if a predicate drops resyncs.",
         unit: "percentunit",
         redFrom: 1,
         noValue: "No resync is known yet. Only Stalewatch's libraries measure it",
@@ -175,9 +175,9 @@ export const syncPeriodDashboard: DashboardSpec = {
     "What limits the workers?": [
       {
         type: "graph",
-        title: "Time of the workers",
+        title: "Worker time",
         description:
-          "For all controllers of a program, where 100% is one worker. API requests include the rate limiter. If the rate limiter takes most of the reconcile time, raise the client's rate limit, because more workers would only wait. If only the requests do, the API server is slow. controller-runtime exports neither by default, so a missing line rules nothing out.",
+          "For all controllers of a program, where 100% is one worker. API requests include the rate limiter. If the rate limiter takes most of the reconcile time, raise the client's rate limit, because more workers would only wait. If the requests are slow without it, the API server is slow. controller-runtime exports neither by default, so a missing line rules nothing out.",
         unit: "percentunit",
         noValue: NO_QUEUES,
         queries: Object.entries(TIME_SPENT).map(([name, series]) => ({
@@ -189,7 +189,7 @@ export const syncPeriodDashboard: DashboardSpec = {
         type: "graph",
         title: "Failed requests",
         description:
-          "With 429, the API server throttles the program, and more workers make it worse. 409 is a conflict, or an object that exists already. <error> means no response.",
+          "429 means that the API server is throttling the program, and more workers would make it worse. 409 is a conflict, or an object that already exists. <error> means no response.",
         unit: PER_MINUTE,
         noValue: "No request has failed, or nothing counts them",
         queries: [{ expr: mostFrequent(FAILED_REQUESTS, "code") }],
@@ -213,9 +213,9 @@ export const syncPeriodDashboard: DashboardSpec = {
     "Do resyncs find anything?": [
       {
         type: "graph",
-        title: "Triggers of reconciles",
+        title: "Reconcile triggers",
         description:
-          "Regular peaks are resyncs. If they are most of the work, a longer period saves it. Stalewatch's library also tells the triggers apart, and counts the resyncs that recovered a lost event. If there are none, a longer period costs you nothing.",
+          "Regular peaks are resyncs. If they are most of the work, a longer period reduces the load. Stalewatch's library also breaks reconciles down by trigger, and counts the resyncs that recovered a lost event. If there are none, a longer period costs you nothing.",
         unit: PER_MINUTE,
         width: 24,
         noValue: "Nothing was enqueued, or no work queue is scraped",

@@ -38,7 +38,7 @@ min by (cluster, program, controller, severity) ${fromSidecar(`${FINDING}{check=
       // A warning that becomes critical within this time sends nothing.
       for: "1m",
       keepFiringFor: "22m",
-      when: "a controller has no leader or no ready pod, or objects wait for it",
+      when: "a controller has no leader or no ready pod, or objects are waiting for it",
       why: "There is one alert for each program, with the highest severity of its controllers.",
       summary: "{{ $labels.program }} is not responding",
       description: `${findingMessages("no-answer")}This has lasted for {{ $value | humanizeDuration }} or more.`,

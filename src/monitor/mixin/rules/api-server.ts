@@ -53,7 +53,7 @@ group by (cluster, resource, problem) (
       // Fires before the alerts that it inhibits.
       for: "2m",
       keepFiringFor: "30m",
-      when: "the watch cache of the API server lags, or differs from etcd",
+      when: "the API server's watch cache lags, or differs from etcd",
       why: "That cache feeds all others, so there is one alert for the cluster, whose value is the lag, or 1 if that is not known.",
       summary: `The API server has a stale cache${listTemplate(`max_over_time(${STALE}{cluster=%q}[2m])`, "resource", { before: " of ", item: '{{ .Labels.resource }}{{ if ne .Labels.problem "lags" }} ({{ .Labels.problem }}){{ end }}' })}`,
       description:
@@ -66,8 +66,8 @@ group by (cluster, resource, problem) (
       expr: `min by (cluster) (${last("stalewatch_api_server_unreachable_seconds")}) > 0`,
       for: "5m",
       keepFiringFor: "30m",
-      when: "the sidecar gets no answers from the API server, or only server errors",
-      why: "One replica of the sidecar that gets answers is enough to keep it silent.",
+      when: "the sidecar gets no responses from the API server, or only server errors",
+      why: "It doesn't fire as long as at least one sidecar replica gets responses.",
       summary: "Stalewatch cannot reach the API server",
       description:
         "Requests have failed for {{ $value | humanizeDuration }}. If the API server is down, controllers can't work and Jobs can't start. You won't get alerts about Jobs or controllers until it responds.",

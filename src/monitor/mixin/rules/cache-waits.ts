@@ -91,8 +91,8 @@ group by (${INSTANCE}, resource) (
   threshold: { value: 0.55, unit: "share" },
   for: "6m",
   keepFiringFor: "15m",
-  when: `reconciles are skipped for a cache that gets the program's writes over ${BUDGET_SECONDS} s late or, if nothing measures the cache, their share exceeds the threshold`,
-  why: "A healthy controller also skips whenever an event overtakes its own write, so the share doesn't count for a controller that uses a library, or whose caches the sidecar's rules record as fresh.",
+  when: `reconciles are skipped because the program's writes reach a cache more than ${BUDGET_SECONDS} s late or, if nothing measures the cache, their share exceeds the threshold`,
+  why: "A healthy controller also skips whenever an event arrives ahead of its own write, so the share is ignored for a controller that uses a library, or whose caches the sidecar's rules record as fresh.",
   summary: `${PROGRAM_NAME} keeps waiting for its stale cache${ofResource(`topk(1, sum by (resource) (${ofAlerted(`increase(${SKIPS}{controller=%q}[15m])`)}))`)}`,
   description:
     "Its own writes reach the cache late. Controller {{ $labels.controller }} skips {{ if $value }}{{ $value | humanizePercentage }}{{ else }}some{{ end }} of its reconciles to wait for them, so its work is delayed.",
@@ -139,7 +139,7 @@ ${orNative(
   keepFiringFor: "5m",
   when: "controller-runtime's reads wait longer for their cache than the threshold, on average",
   why: "The second branch finds waits that come and go, and needs 10 more minutes so that one slow moment doesn't count.",
-  summary: `Reads of ${PROGRAM_NAME} keep waiting for a stale cache`,
+  summary: `Reads by ${PROGRAM_NAME} keep waiting for a stale cache`,
   description:
     "A read waits {{ $value | humanizeDuration }} on average until the cache contains the program's latest writes. Its work is delayed.",
   next: ADVICE.late.step,

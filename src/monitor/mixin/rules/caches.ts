@@ -69,8 +69,8 @@ and on (cluster, target) (
       // Longer than a dead watch needs to raise StalewatchCacheStalled. The notification still arrives within 10 minutes.
       for: "6m",
       keepFiringFor: "20m",
-      when: "the lag of a cache exceeds `--lag-budget`, all the time or again and again",
-      why: "Once a lag has returned twice, pauses of up to 5 minutes no longer restart the wait.",
+      when: "the lag of a cache exceeds `--lag-budget`, continuously or repeatedly",
+      why: "Once the lag has recurred twice, pauses of up to 5 minutes no longer restart the wait.",
       summary: `${TARGET} has a stale cache${ofCaches("lagging|stalled", "5m")}`,
       description:
         "Changes arrive at least {{ $value | humanizeDuration }} late. Its controllers act on old objects, and may create a Job twice.",
@@ -115,7 +115,7 @@ group by (cluster, target, resource) (
       for: "5m",
       keepFiringFor: "25m",
       when: "a cache cannot complete its first list",
-      why: "It leaves the sidecar's own caches to StalewatchWatchFailing.",
+      why: "StalewatchWatchFailing covers the sidecar's own caches instead.",
       summary: `{{ $labels.target }} has never synced its cache${ofCaches("never_synced", "2m")}`,
       description: "Controllers that need the cache do nothing, often without an error.",
       next: "stalewatch doctor",

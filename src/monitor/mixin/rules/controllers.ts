@@ -46,7 +46,8 @@ and on (${CONTROLLER}) ${PROGRESS} == 0`,
   when: "objects are waiting, and no reconcile has finished for 10 minutes",
   why: "With the default wait, that is 20 minutes after the last reconcile.",
   summary: `${NAME} has stopped working`,
-  description: "{{ $value }} objects are waiting, and no reconcile finishes. The controller ignores all changes.",
+  description:
+    "{{ $value }} objects are waiting, and no reconciles are finishing. The controller isn't acting on any changes.",
   next: "Save its log, and restart the process.",
 };
 
@@ -139,7 +140,7 @@ unless on (${CONTROLLER})
   for: "20m",
   keepFiringFor: "5m",
   when: "more than five reconciles have failed in 15 minutes and their share exceeds the threshold, or reconciles fail and none succeeds",
-  why: "The share leaves out conflicts that a retry resolves, or all conflicts of the process if the program doesn't count those. A failing object is retried as rarely as every 1000 s, so the second condition looks 4 minutes further back.",
+  why: "The share excludes conflicts that a retry resolves, or all conflicts of the process if the program doesn't count those. A failing object is retried as rarely as every 1000 s, so the second condition looks 4 minutes further back.",
   summary: `${NAME} keeps failing`,
   description:
     "{{ $value | humanizePercentage }} of its reconciles fail. Changes to the affected objects have no effect until a retry succeeds.",

@@ -61,7 +61,7 @@ function withTexts(matchers: string, text: string, otherwise: string = ""): stri
 }
 
 const CAUSES =
-  "{{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with .first_message }}. It began with: {{ . }}{{ end }}";
+  "{{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with .first_message }}. First cause: {{ . }}{{ end }}";
 /** An alert for the whole cluster has no other word about where the Jobs are. */
 const EXAMPLE = "{{ if not $labels.namespace }}, among them {{ .object_namespace }}/{{ .owner_name }}{{ end }}";
 
@@ -192,13 +192,13 @@ group by (cluster, check, cause) (
     {
       ...perWorkload(JOB_ALERTS.failed, "has failed", `${LIST_JOBS} --logs`),
       when: "the last run of a CronJob or another Job has failed, or keeps failing",
-      why: "There is one alert for each workload, so retries, the next failed run and the deletion of a run raise no new one.",
+      why: "There is one alert for each workload, so retries, the next failed run and the deletion of a run don't raise a new alert.",
       description: `${BEGAN} The sidecar remembers deleted Jobs.`,
     },
     {
       ...perWorkload(JOB_ALERTS.ownerStuck, "is stuck"),
       when: "a CronJob or another owner of Jobs is overdue or blocked",
-      why: "A cause that several owners share is left to StalewatchJobsBlocked.",
+      why: "StalewatchJobsBlocked covers causes that several owners share.",
       description: `${BEGAN} Its Jobs aren't starting or finishing.`,
     },
     {
@@ -232,7 +232,7 @@ min by (cluster, namespace, owner_name, severity) (label_replace(
       for: "2m",
       keepFiringFor: "22m",
       when: "no replica of a controller renews its lease",
-      why: "It also fires for a lease that expired before the installation, because nothing works without a leader.",
+      why: "It also fires for a lease that expired before Stalewatch was installed, because nothing works without a leader.",
       summary: "{{ $labels.namespace }}/{{ $labels.owner_name }} has no leader",
       description: `Its lease expired {{ $value | humanizeDuration }} ago. Its controllers do nothing until a replica acquires it.{{ if eq $labels.owner_name "kube-controller-manager" }}{{ range ${lookUp(WITHOUT_LEADER)} }} Jobs and CronJobs that are waiting for a leader: {{ .Value }}.{{ end }}{{ end }}`,
       next: "kubectl -n {{ $labels.namespace }} get pods",
@@ -244,7 +244,7 @@ min by (cluster, namespace, owner_name, severity) (label_replace(
       expr: `count by (cluster) (${OLD})`,
       for: "5m",
       when: "Jobs were stuck or had failed before Stalewatch was installed",
-      why: "They share one warning, so that an installation causes no flood of alerts.",
+      why: "They share one warning, so that installing Stalewatch doesn't cause a flood of alerts.",
       summary: `Jobs and CronJobs with problems from before Stalewatch was installed: {{ $value }}${listTemplate(
         `${OLD}{cluster=%q}`,
         "owner_name",

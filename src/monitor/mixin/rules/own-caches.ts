@@ -64,7 +64,7 @@ const CACHE_OF_ALERT: string = lookUp(`${NAMED_CACHE}{${ALERTED}}`);
 const SET_VARIABLES: string = `{{ $reason := "" }}{{ $type := "" }}{{ range ${CACHE_OF_ALERT} }}{{ $reason = or .Labels.reason "" }}{{ $type = .Labels.resource }}{{ end }}`;
 
 const HOW_TO_TELL =
-  " To tell, run kubectl get {{ $type }} -A --watch and change an object. If kubectl misses the change too, restart the API server instead.";
+  " To find out, run kubectl get {{ $type }} -A --watch and change an object. If kubectl misses the change too, restart the API server instead.";
 
 const STEPS: readonly string[] = STALLED_REASONS.map(
   (reason) => `if eq $reason "${reason}" }}${adviceFor(reason)}${reason === "silent" ? HOW_TO_TELL : ""}`,
@@ -98,9 +98,9 @@ topk by (${PROGRAM}) (1, ${perProgram(
   for: "1m",
   keepFiringFor: "27m",
   when: "a program reports a cache as stalled or never synced, or has waited for its own write for longer than the threshold",
-  why: "A lost scrape is bridged only for a stall of 3 minutes, and one sample counts for just 57 s, so that a brief stall doesn't page. Three watches that fall silent within 15 minutes count too. If the library gives no reason, or one that often ends by itself, only the last two branches apply, which need the state to have lasted for minutes.",
+  why: "A missed scrape is only bridged once a stall has lasted 3 minutes, and one sample counts for just 57 s, so that a brief stall doesn't page. Three watches that fall silent within 15 minutes count too. If the library gives no reason, or one that often ends by itself, only the last two branches apply, which need the state to have lasted for minutes.",
   summary: `${PROGRAM_NAME} has {{ range ${CACHE_OF_ALERT} }}{{ if eq (or .Labels.state "") "never_synced" }}never synced its cache{{ else }}a stalled watch{{ end }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ with .Labels.reason }}: {{ . }}{{ end }}{{ else }}a stalled watch{{ end }}`,
-  description: `${SET_VARIABLES}{{ if gt $value 1.0 }}A write of the controller has not reached its cache for {{ $value | humanizeDuration }}. The controller waits for it, or acts on old objects.{{ else }}The controller sees changes minutes late, or never.{{ end }}`,
+  description: `${SET_VARIABLES}{{ if gt $value 1.0 }}One of the controller's writes has not reached its cache for {{ $value | humanizeDuration }}. The controller is waiting for it, or acting on old objects.{{ else }}The controller sees changes minutes late, or never.{{ end }}`,
   next: `{{ ${STEPS.join("{{ else ")}{{ else }}Read its log. If lists or watches fail, fix that error. Otherwise restart the process.{{ end }}`,
 };
 
@@ -120,10 +120,10 @@ const watchLagging: AlertRule = {
 )`,
   ),
   for: "7m",
-  when: "a program reports a cache as lagging, all the time or again and again",
+  when: "a program reports a cache as lagging, continuously or repeatedly",
   why: "The condition ends as soon as the cache is ok, unless it has already recovered and lagged again within 20 minutes.",
   summary: `${PROGRAM_NAME} has a late watch${listTemplate(LAGGING_TYPES, "resource", { before: " of " })}`,
-  description: "The controller waits for changes, or acts on old objects. Its log has the reason.",
+  description: "The controller is waiting for changes, or acting on old objects. Its log has the reason.",
   next: ADVICE.late.step,
 };
 
@@ -141,11 +141,11 @@ const watchFailing: AlertRule = {
   threshold: { value: 5, unit: "count" },
   for: "15m",
   keepFiringFor: "7m",
-  when: "more lists or watches of a cache fail in 10 minutes than the threshold",
-  why: "It waits for longer than that range, so that one restart of the API server raises no alert.",
+  when: "the number of a cache's failed lists or watches in 10 minutes exceeds the threshold",
+  why: "It waits for longer than that range, so that a single API server restart doesn't raise an alert.",
   summary: `${PROGRAM_NAME} cannot list or watch its resources`,
   description:
-    '{{ $value | printf "%.0f" }} requests of one cache have failed in 10 minutes. The cache is stale or empty.',
+    '{{ $value | printf "%.0f" }} requests for one cache have failed in 10 minutes. The cache is stale or empty.',
   next: "Find the error in its log. If it is Forbidden, grant list and watch to its ServiceAccount.",
 };
 
@@ -170,7 +170,7 @@ const eventsLost: AlertRule = {
   for: "1m",
   keepFiringFor: "5m",
   when: "a recent relist found changes that a healthy-looking watch had missed",
-  why: "Only a relist for verification counts, because any other follows a known gap.",
+  why: "Only verification relists count, because every other relist follows a known gap.",
   summary: `Watches of ${PROGRAM_NAME} have lost events`,
   description:
     'A relist found {{ $value | printf "%.0f" }} changes that an open watch had not delivered. The cache is correct again. Other controllers may have lost events too, without noticing.',

@@ -15,7 +15,7 @@ export function testAlertGroup(requestedAt: string, settings: MixinSettings): Ru
   const scraped = adaptQuery("group by (cluster) (stalewatch_check_threshold_seconds)", settings);
   const expr = `${scraped} and on () (vector(time()) < ${requestedAt} + ${SECONDS})`;
   const annotations = {
-    summary: "The alerts of Stalewatch reach this receiver",
+    summary: "Stalewatch's alerts reach this receiver",
     description: TEST_ALERT.description,
   };
   const rule = {

@@ -20,13 +20,13 @@ export const writeLoopRules: RuleGroup = {
       expr: promql`${perProgram("max", last("stalewatch_write_loop_objects"), "controller")} > 0
 or time() - min by (cluster, program) ${fromSidecar(`${FINDING}{check="write-loop", severity!="info"}`)}`,
       for: "2m",
-      when: "a controller keeps reconciling an object only because of its own writes, or the sidecar sees an object being rewritten every second or more often",
+      when: "a controller keeps reconciling an object only because of its own writes, or the sidecar sees an object being rewritten at least once a second",
       why: "A loop often affects many objects, so there is one alert for each controller, or from the sidecar for each program.",
       summary: "An object of {{ $labels.program }} is rewritten in a loop",
       description: `${byWitness(
         "Controller {{ . }} keeps triggering itself.",
         `${findingMessages("write-loop")}This began {{ $value | humanizeDuration }} ago.`,
-      )} Each write loads etcd and its watchers.`,
+      )} Each write adds load on etcd and on every watcher.`,
       next: byWitness('Search its log for "write loop".', SHOW_PROGRAM),
       page: "show=controllers",
     },

@@ -19,7 +19,7 @@ export function admissionSteps(message: string, subject: PodOrJob): readonly Nex
     case "webhookFailed":
       return [failedWebhookStep(message)];
     case "webhookDenied":
-      return [changeTemplate(subject, "Change what the webhook rejects"), WEBHOOKS];
+      return [changeTemplate(subject, "Fix what the webhook rejects"), WEBHOOKS];
     case "policy":
       return [
         {
@@ -44,7 +44,7 @@ export function admissionSteps(message: string, subject: PodOrJob): readonly Nex
         {
           text: name
             ? "Keep the pod's requests and limits within the LimitRange, or change it."
-            : "Set a limit of at least the request in the pod template, or raise the default of the LimitRange.",
+            : "In the pod template, set a limit that is at least as high as the request, or raise the LimitRange's default.",
           command: inNamespace(subject)`describe limitrange`,
         },
         changeTemplate(subject, "Change the requests or limits"),
@@ -83,7 +83,7 @@ function changeContainers(subject: PodOrJob, change: string, words: string): Nex
 }
 
 const ADD_SCOPE =
-  "Add a ResourceQuota with this scope, or remove from the pod template what needs it, such as priorityClassName.";
+  "Add a ResourceQuota with this scope, or remove the pod template field that requires one, such as priorityClassName.";
 
 function createClass(kind: string, name: string): readonly NextStep[] {
   const text = `Create ${kind} ${quoted(name)}, or correct its name where the Job is defined.`;
@@ -98,7 +98,7 @@ const FORBIDDEN: readonly MessageRule[] = [
     (subject) => [
       changeTemplate(subject, "Remove what the security context constraints forbid, such as a fixed runAsUser,"),
       {
-        text: "Or let the pod's ServiceAccount use a constraint that allows it. Everyone who can create pods in its namespace then can too.",
+        text: "Or let the pod's ServiceAccount use a constraint that allows it. Anyone who can create pods in its namespace can then use that constraint too.",
         command: "kubectl get securitycontextconstraints",
       },
     ],
@@ -107,7 +107,7 @@ const FORBIDDEN: readonly MessageRule[] = [
     /namespace (\S+) because it is being terminated/,
     (_, name) => [
       {
-        text: "Run the Job in another namespace, or check what delays the deletion of this one.",
+        text: "Run the Job in another namespace, or find out why this one is still terminating.",
         command: shell`kubectl describe namespace ${name}`,
       },
     ],

@@ -45,12 +45,15 @@ export function isNodeBusy(message: string): boolean {
 const RUNTIME_ERRORS: readonly MessageRule[] = [
   [MEMORY_TOO_LOW, raiseMemory],
   [/no space left on device|disk quota exceeded/, (subject) => [onNode(subject, "Free disk space on the node.")]],
-  [/seccomp|apparmor/i, (subject) => securityContext(subject, "Install the profile on the node, or name another one")],
+  [
+    /seccomp|apparmor/i,
+    (subject) => securityContext(subject, "Install the profile on the node, or use a different one"),
+  ],
   [
     /no runtime for "([^"]+)"|failed to find runtime handler (\S+)|RuntimeHandler "([^"]+)" not supported/,
     (_, handler) => [
       {
-        text: `Install runtime ${quoted(handler)} on the node, or let the RuntimeClass select nodes that have it.`,
+        text: `Install runtime ${quoted(handler)} on the node, or make the RuntimeClass select nodes that have it.`,
         command: "kubectl get runtimeclasses -o yaml",
       },
     ],
@@ -78,7 +81,7 @@ export const CONTAINERS: readonly MessageRule[] = [
     (subject) => [
       printSpec(
         subject,
-        "Mount binary data of a Secret or ConfigMap as a file: a variable must be text.",
+        "Mount binary data from a Secret or ConfigMap as a file, because an environment variable must be text.",
         "containers[*].env[*].valueFrom",
         "containers[*].envFrom",
       ),
@@ -108,7 +111,7 @@ export const CONTAINERS: readonly MessageRule[] = [
 export const SANDBOXES: readonly MessageRule[] = [
   [
     /failed to assign an IP|no IP addresses available|failed to allocate for range|range is full|No more free (?:IP|address)|no IPs (?:currently )?available|InsufficientFreeAddresses/i,
-    (subject) => [onNode(subject, "Free or add IP addresses for pods: the node or its subnet has none left.")],
+    (subject) => [onNode(subject, "Free up or add pod IP addresses: the node or its subnet has none left.")],
   ],
   [
     /network-?attachment-?definition.*not found|cannot find a network-attachment-definition/i,
@@ -121,7 +124,7 @@ export const SANDBOXES: readonly MessageRule[] = [
   ],
   [
     /sandbox image/,
-    (subject) => [onNode(subject, "Check that the node can pull the sandbox image of its container runtime.")],
+    (subject) => [onNode(subject, "Check that the node can pull its container runtime's sandbox image.")],
   ],
   ...RUNTIME_ERRORS,
   [
@@ -136,7 +139,7 @@ export function deviceSteps(message: string, subject: PodOrJob): readonly NextSt
   // The kubelet has not called the driver yet.
   if (/is not allowed to use ResourceClaim|ResourceClaim not created yet/.test(message)) return [claims];
   return [
-    podsOnNode(subject, "Check that the driver of the pod's devices runs on the node, and read its log."),
+    podsOnNode(subject, "Check that the driver for the pod's devices is running on the node, and read its log."),
     claims,
   ];
 }

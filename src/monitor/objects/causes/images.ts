@@ -31,12 +31,14 @@ function pullSecret(subject: PodOrJob): NextStep {
 const PROBLEMS: readonly (readonly [...MessageRule, why?: string, detail?: Finding["detail"]])[] = [
   [
     /pull QPS exceeded/i,
-    (subject) => [onNode(subject, "Start fewer pods at once, or raise registryPullQPS of the kubelet.")],
+    (subject) => [onNode(subject, "Start fewer pods at once, or raise the kubelet's registryPullQPS.")],
     "pulls are rate limited",
   ],
   [
     /toomanyrequests|too many requests|rate limit/i,
-    (subject) => [printSpec(subject, "Add a pull secret with a higher limit, or use a mirror.", "imagePullSecrets")],
+    (subject) => [
+      printSpec(subject, "Add a pull secret for an account with a higher limit, or use a mirror.", "imagePullSecrets"),
+    ],
     "pulls are rate limited",
   ],
   [
@@ -63,7 +65,7 @@ const PROBLEMS: readonly (readonly [...MessageRule, why?: string, detail?: Findi
         ".status.nodeInfo.architecture",
       ),
     ],
-    "it is not built for the platform of the node",
+    "it was not built for the node's platform",
     "WrongPlatform",
   ],
   [
@@ -71,7 +73,7 @@ const PROBLEMS: readonly (readonly [...MessageRule, why?: string, detail?: Findi
     (subject) => [
       onNode(
         subject,
-        "Wait for the next pull: the node's container runtime lost part of the image. If it fails too, check that runtime.",
+        "Wait for the next pull: the node's container runtime lost part of the image. If that pull fails too, check the runtime.",
       ),
     ],
   ],
@@ -132,7 +134,7 @@ export function imageSteps(error: string, subject: PodOrJob): readonly NextStep[
 }
 
 export function checkImage(subject: PodOrJob): NextStep {
-  return image(subject, "Check that the image exists, and that the pod may pull it.");
+  return image(subject, "Check that the image exists, and that the pod is allowed to pull it.");
 }
 
 /** Removes what must not decide the match: image names and URL queries, which may contain any word, and the answers of mirrors. */

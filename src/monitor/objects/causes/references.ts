@@ -10,7 +10,7 @@ export const REFERENCES: readonly MessageRule[] = [
     /couldn't find key (\S+) in (Secret|ConfigMap) [^\s/]+\/([a-z0-9.-]+)/,
     (subject, key, kind, name) => [
       {
-        text: `Add key ${quoted(key)} to ${kind} ${quoted(name)}, or refer to one of the keys that it has.`,
+        text: `Add key ${quoted(key)} to ${kind} ${quoted(name)}, or refer to one of its existing keys.`,
         command: `${inNamespace(subject)`get ${kind.toLowerCase()} ${name}`} ${ONLY_KEYS}`,
       },
     ],
@@ -47,7 +47,7 @@ export function missingObjectIn(message: string): MissingObject | undefined {
 }
 
 export function stepForMissing({ type, name }: MissingObject, subject: PodOrJob): NextStep {
-  const text = `If the pod names ${quoted(type)} ${quoted(name)}, create it, or correct the name ${atOrigin(subject)}.`;
+  const text = `If the pod refers to ${quoted(type)} ${quoted(name)}, create it, or correct the name ${atOrigin(subject)}.`;
   return { text, command: inNamespace(subject)`get ${type.toLowerCase()}` };
 }
 

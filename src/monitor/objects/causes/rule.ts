@@ -52,7 +52,7 @@ export function printSpec({ pod, job }: PodOrJob, text: string, ...fields: reado
   const get = pod ? kubectl(pod)`get pod ${pod.metadata.name}` : kubectl(job)`get job ${job.metadata.name}`;
   const mayBeEmpty = !fields.some((field) => ALWAYS_SET.test(field));
   return {
-    text: mayBeEmpty ? `${text} No output means that the pod sets none.` : text,
+    text: mayBeEmpty ? `${text} If there is no output, the pod doesn't set any.` : text,
     command: `${get} -o jsonpath='${paths}'`,
   };
 }

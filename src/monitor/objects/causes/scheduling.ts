@@ -17,7 +17,7 @@ const VOLUME_AFFINITY =
   "kubectl get persistentvolumes -o 'custom-columns=NAME:.metadata.name,CLAIM:.spec.claimRef.name,NODES:.spec.nodeAffinity'";
 
 const UNKNOWN_TAINTS =
-  "Read the taints of the nodes. Repair a node that is not ready or under pressure, and tolerate only a taint that reserves a node.";
+  "Check the nodes' taints. If a node is not ready or is under pressure, repair it. Only add a toleration for a taint that reserves a node.";
 
 function fixedStep(text: string, command: string): () => readonly NextStep[] {
   return () => [{ text, command }];
@@ -26,7 +26,7 @@ function fixedStep(text: string, command: string): () => readonly NextStep[] {
 function requests(subject: PodOrJob, text: string): readonly NextStep[] {
   return [
     printSpec(subject, text, "containers[*].resources"),
-    { text: "Compare them with what the nodes have left.", command: "kubectl describe nodes" },
+    { text: "Compare them with the nodes' free capacity.", command: "kubectl describe nodes" },
   ];
 }
 
@@ -39,7 +39,7 @@ const OBSTACLES: readonly MessageRule[] = [
     /cannot allocate all claims|resourceclaim|device ?class/i,
     (subject) => [
       {
-        text: "Check that a node has a free device for each ResourceClaim of the pod.",
+        text: "Check that a node has a free device for each of the pod's ResourceClaims.",
         command: inNamespace(subject)`get resourceclaims,resourceslices`,
       },
     ],
@@ -48,7 +48,7 @@ const OBSTACLES: readonly MessageRule[] = [
     /existing pods anti-affinity/,
     (subject) => [
       {
-        text: "Find the pod whose anti-affinity matches the labels of this one, and change one of the two.",
+        text: "Find the pod whose anti-affinity matches this pod's labels, and change one of the two.",
         command: inNamespace(subject)`get pods --show-labels`,
       },
     ],
@@ -56,7 +56,11 @@ const OBSTACLES: readonly MessageRule[] = [
   [
     /anti-affinity|pod affinity(?! terms conflict)/,
     (subject) => [
-      printSpec(subject, "Check where the pods that its affinity names run, or relax the affinity.", "affinity"),
+      printSpec(
+        subject,
+        "Check where the pods that match its affinity are running, or relax the affinity.",
+        "affinity",
+      ),
     ],
   ],
   [
@@ -74,7 +78,7 @@ const OBSTACLES: readonly MessageRule[] = [
     (subject) =>
       claimSteps(
         subject,
-        "Compare the zones of the pod's PersistentVolumes: one node with room must reach them all.",
+        "Compare the zones of the pod's PersistentVolumes: a single node with free capacity must be able to reach them all.",
         VOLUME_AFFINITY,
       ),
   ],
@@ -83,16 +87,19 @@ const OBSTACLES: readonly MessageRule[] = [
     (subject) =>
       claimSteps(
         subject,
-        "Add a PersistentVolume that fits the claim's StorageClass, size and mode, on a node that the pod may use.",
+        "Add a PersistentVolume that fits the claim's StorageClass, size and mode, on a node that the pod can run on.",
         inNamespace(subject)`get persistentvolumeclaims,persistentvolumes`,
       ),
   ],
   [
     /did not have enough free storage/,
     (subject) =>
-      claimSteps(subject, "Add storage, or let the claim request less.", "kubectl get csistoragecapacities -A"),
+      claimSteps(subject, "Add storage, or reduce the claim's request.", "kubectl get csistoragecapacities -A"),
   ],
-  [/max volume count/, fixedStep("Add nodes: these cannot attach more volumes.", "kubectl get volumeattachments")],
+  [
+    /max volume count/,
+    fixedStep("Add nodes: the existing ones cannot attach any more volumes.", "kubectl get volumeattachments"),
+  ],
   [
     /ReadWriteOncePod|no available disk/,
     (subject) => claimSteps(subject, "Stop the other pod that uses the volume, or wait for it."),
@@ -100,16 +107,19 @@ const OBSTACLES: readonly MessageRule[] = [
   [
     /Insufficient ([^\s,]+\/[^\s,]*[^\s,.])/,
     (subject, name) =>
-      requests(subject, `Check that a node offers ${quoted(name)}: its device plugin must run, and one must be free.`),
+      requests(
+        subject,
+        `Check that a node offers ${quoted(name)}: its device plugin must be running, and a device must be free.`,
+      ),
   ],
   [
     /Insufficient (cpu|memory|ephemeral-storage|hugepages-\w+)(?:.*Insufficient (cpu|memory|ephemeral-storage))?/,
-    (subject, ...names) => requests(subject, `Request less ${names.join(" and ")}, or free or add nodes.`),
+    (subject, ...names) => requests(subject, `Request less ${names.join(" and ")}, free up capacity, or add nodes.`),
   ],
   [
     /Too many pods|Insufficient pods/,
     fixedStep(
-      "Add nodes, or raise maxPods: these are at their pod limit.",
+      "Add nodes, or raise maxPods: the existing nodes are at their pod limit.",
       "kubectl get nodes -o custom-columns=NAME:.metadata.name,PODS:.status.allocatable.pods",
     ),
   ],
@@ -120,7 +130,7 @@ const OBSTACLES: readonly MessageRule[] = [
   [
     /required features/,
     fixedStep(
-      "Upgrade or add a node that has the features which the pod needs.",
+      "Upgrade or add a node, so that one has the features that the pod needs.",
       "kubectl get nodes -o custom-columns=NAME:.metadata.name,FEATURES:.status.declaredFeatures",
     ),
   ],
@@ -133,7 +143,7 @@ const OBSTACLES: readonly MessageRule[] = [
   ],
   [
     /node\.kubernetes\.io\/(disk|memory|pid)-pressure/,
-    (_, what) => [{ text: `Relieve the nodes that are under ${what} pressure.`, command: TAINTS }],
+    (_, what) => [{ text: `Relieve the ${what} pressure on the nodes.`, command: TAINTS }],
   ],
   [
     /node\.kubernetes\.io\/(?:not-ready|unreachable|network-unavailable)|agent-not-ready|were not ready/,
@@ -154,7 +164,10 @@ const OTHER_TAINT =
 const AUTOSCALERS: readonly MessageRule[] = [
   [
     /max node group size reached|max cluster \S+ limit|exceed limits for (?:nodepool|provisioner)/,
-    fixedStep("Raise the autoscaler's limit for the node group, or free nodes: the group is at its maximum.", NODES),
+    fixedStep(
+      "Raise the autoscaler's limit for the node group, or free up capacity: the group is at its maximum.",
+      NODES,
+    ),
   ],
   [
     /in backoff after failed scale-up|Node scale up .*failed/,
@@ -163,7 +176,7 @@ const AUTOSCALERS: readonly MessageRule[] = [
   [
     /no instance type/,
     fixedStep(
-      "Let a NodePool offer an instance type that fits the pod, or change what the pod asks for.",
+      "Add an instance type that fits the pod to a NodePool, or change what the pod asks for.",
       "kubectl get nodepools -o yaml",
     ),
   ],
@@ -215,7 +228,7 @@ export function schedulingSteps(message: string, subject: PodOrJob): readonly Ne
     ...others.flatMap((more) => more.slice(0, 1)),
     ...placementSteps(why, subject, first.length > 0),
   ];
-  return steps.length > 0 ? steps : requests(subject, "Compare what the pod asks for with the nodes.");
+  return steps.length > 0 ? steps : requests(subject, "Compare the pod's requirements with the nodes.");
 }
 
 /** Steps for taints and selectors. A node with a taint is not tested for its labels, so it may be the one that the selector means. */
@@ -233,7 +246,7 @@ function placementSteps(why: string, subject: PodOrJob, isExplained: boolean): r
   const text = `Check that a node has the labels that the pod selects${hasTaint ? `, and that the pod tolerates ${taint}` : ""}.`;
   return [
     { text, command: LABELS },
-    printSpec(subject, "Read what the pod selects.", "nodeSelector", "affinity.nodeAffinity"),
+    printSpec(subject, "Check the pod's node selector and affinity.", "nodeSelector", "affinity.nodeAffinity"),
     ...tolerate,
   ];
 }

@@ -47,7 +47,7 @@ const IMAGE_REASON = /Image|^(?:InspectFailed|RegistryUnavailable|SignatureValid
 /** A message that no rule knows does not prove that the node is at fault. */
 const UNKNOWN = "Read the kubelet's full message. It does not show whether the pod's spec or the node is at fault.";
 const REFUSED =
-  "Check the node's free resources and labels: its kubelet refused the pod. Leave nodeName to the scheduler.";
+  "Check the node's free resources and labels: its kubelet rejected the pod. Let the scheduler set nodeName.";
 
 const BY_REASON: readonly (readonly [RegExp, (message: string, subject: PodOrJob) => readonly NextStep[]])[] = [
   [/^FailedCreate$/, admissionSteps],
@@ -64,7 +64,9 @@ const BY_REASON: readonly (readonly [RegExp, (message: string, subject: PodOrJob
   [
     /^CreateContainerConfigError$/,
     (message, subject) =>
-      stepsByRules(CONTAINERS, message, subject) ?? [changeTemplate(subject, "Correct what the message names")],
+      stepsByRules(CONTAINERS, message, subject) ?? [
+        changeTemplate(subject, "Fix the problem that the message describes"),
+      ],
   ],
   [
     /^(?:(?:Create|Run)ContainerError|Failed)$/,

@@ -24,7 +24,7 @@ export const CLAIMS: readonly MessageRule[] = [
   [
     /waiting for ephemeral volume controller/,
     (subject) =>
-      claimSteps(subject, "Check what keeps the claim of the ephemeral volume from being created, such as a quota."),
+      claimSteps(subject, "Check what keeps the ephemeral volume's claim from being created, such as a quota."),
   ],
   [
     /persistentvolumeclaims? "([a-z0-9.-]+)" not found/,
@@ -62,7 +62,7 @@ function volume(subject: PodOrJob, text: string): NextStep {
 
 function grantAccess(subject: PodOrJob): NextStep {
   const account = subject.pod?.spec.serviceAccountName;
-  const text = `Give the identity of ${account ? `ServiceAccount ${quoted(account)}` : "the pod's ServiceAccount"} permission to read the secret in the store, but only if everyone who can create pods in its namespace may have it.`;
+  const text = `Give the identity of ${account ? `ServiceAccount ${quoted(account)}` : "the pod's ServiceAccount"} permission to read the secret in the store, but only if everyone who can create pods in its namespace is allowed to see that secret.`;
   return account
     ? { text, command: inNamespace(subject)`describe serviceaccount ${account}` }
     : printSpec(subject, text, "serviceAccountName");
@@ -72,7 +72,7 @@ export const VOLUMES: readonly MessageRule[] = [
   [
     /driver name (\S+) not found|CSINode \S+ does not contain driver (\S+)/,
     (subject, driver) => [
-      podsOnNode(subject, `Install CSI driver ${quoted(driver)}, or check why it does not run on the node.`),
+      podsOnNode(subject, `Install CSI driver ${quoted(driver)}, or check why it isn't running on the node.`),
     ],
   ],
   [
@@ -87,7 +87,7 @@ export const VOLUMES: readonly MessageRule[] = [
   [
     /error connecting to provider "([^"]+)"/,
     (subject, name) => [
-      podsOnNode(subject, `Check that provider ${quoted(name)} of the secrets store runs on the node.`),
+      podsOnNode(subject, `Check that secrets store provider ${quoted(name)} is running on the node.`),
     ],
   ],
   [
@@ -95,7 +95,7 @@ export const VOLUMES: readonly MessageRule[] = [
     (subject, error = "") => [
       ...(DENIED.test(error) ? [grantAccess(subject)] : []),
       {
-        text: "Check that the secrets which the SecretProviderClass names exist in the store.",
+        text: "Check that the secrets listed in the SecretProviderClass exist in the store.",
         command: inNamespace(subject)`describe secretproviderclasses`,
       },
     ],
@@ -106,7 +106,7 @@ export const VOLUMES: readonly MessageRule[] = [
     /(?:Multi-Attach error|Waiting for detach).* used by pod\(s\) ([a-z0-9.-]*[a-z0-9])/,
     (subject, other) => [
       {
-        text: `Run the ${unitOf(subject)} on the node of pod ${quoted(other)}, which holds the volume, or use a ReadWriteMany volume.`,
+        text: `Run the ${unitOf(subject)} on the same node as pod ${quoted(other)}, which holds the volume, or use a ReadWriteMany volume.`,
         command: inNamespace(subject)`get pod ${other} -o wide`,
       },
     ],
@@ -131,36 +131,39 @@ export const VOLUMES: readonly MessageRule[] = [
   ],
   [
     /helper program|unknown filesystem type/,
-    (subject) => [onNode(subject, "Install the client of the volume's file system on the node.")],
+    (subject) => [onNode(subject, "Install the client for the volume's file system on the node.")],
   ],
   [
     /mount\.(?:nfs|cifs)|mount error|mount -t nfs/,
     (subject) => [
-      volume(subject, "Check that the file server exports the path, and that the node may reach and mount it."),
+      volume(
+        subject,
+        "Check that the file server exports the path, and that the node can reach it and is allowed to mount it.",
+      ),
     ],
   ],
   [
     /fsck|bad superblock|needs cleaning/,
-    (subject) => [volume(subject, "Repair the file system of the volume, or correct its fsType.")],
+    (subject) => [volume(subject, "Repair the volume's file system, or correct its fsType.")],
   ],
   [
     /failed to fetch token|failed to sync \w+ cache|not registered$/,
     (subject) => [
-      onNode(subject, "Check that the kubelet reaches the API server, and that the pod's ServiceAccount exists."),
+      onNode(subject, "Check that the kubelet can reach the API server, and that the pod's ServiceAccount exists."),
     ],
   ],
   [
     /AttachVolume\.\w+ failed for volume "([a-z0-9.-]+)"/,
     (_, name) => [
       {
-        text: `Check that the disk of PersistentVolume ${quoted(name)} exists, and that its CSI driver runs and may attach it.`,
+        text: `Check that the disk of PersistentVolume ${quoted(name)} exists, and that its CSI driver is running and is allowed to attach it.`,
         command: shell`kubectl describe persistentvolume ${name}`,
       },
     ],
   ],
   [
     /for volume "([^"]+)".*(?:rpc error|kubernetes\.io\/csi)/s,
-    (subject, name) => [podsOnNode(subject, `Read the log of the CSI driver of volume ${quoted(name)} on the node.`)],
+    (subject, name) => [podsOnNode(subject, `Read the CSI driver's log for volume ${quoted(name)} on the node.`)],
   ],
 ];
 

@@ -109,7 +109,7 @@ function afterDeadline({ job, failure, words }: JobFailure): FailureText {
   const fate = {
     evicted: "after its pod was evicted",
     notStarted: "while its pod could not start",
-    notCreated: "while its pod was rejected",
+    notCreated: "while its pod was being rejected",
   }[words.fate];
   const message = `${exceeded} ${fate}: ${words.message}`;
   if (words.fate === "evicted")
@@ -118,7 +118,7 @@ function afterDeadline({ job, failure, words }: JobFailure): FailureText {
       message,
       next: [{ ...readEventsAbout(job, words.about), text: remedyForEviction(words, { job }) }],
     };
-  const futile = words.reason === "Killing" ? "" : " A longer deadline does not help.";
+  const futile = words.reason === "Killing" ? "" : " A longer deadline won't help.";
   return {
     reason,
     message,
@@ -138,7 +138,7 @@ function whileRunning(
     return { message, next: [{ ...raise, text: RAISE_MEMORY }, { text: raise.text }] };
   }
   if (words?.fate !== "stuck") return { message: exceeded, next: [raise] };
-  const text = `Fix that before you raise the deadline. "stalewatch explain ${words.reason}" says how.`;
+  const text = `Fix that before you raise the deadline. "stalewatch explain ${words.reason}" explains how.`;
   return { message: `${exceeded}. Until then: ${words.message}`, next: [{ ...raise, text }] };
 }
 
@@ -288,7 +288,7 @@ export function remedyForEviction({ message }: Pick<FailureEvent, "message">, su
   if (resource) return `Request as much ${resource} as the container uses, or make it use less.`;
   if (/exceed(?:s|ed) .*limit/.test(message)) return "Raise the pod's storage limit, or write to a persistent volume.";
   if (unitOf(subject) === "pod") return "Protect the pod from eviction.";
-  return "Protect the pod from eviction, or let a podFailurePolicy ignore DisruptionTarget.";
+  return "Protect the pod from eviction, or add a podFailurePolicy that ignores DisruptionTarget.";
 }
 
 /** A step that shows the Job. For a deleted Job, as after its TTL, it shows the events, which are all that is left. */

@@ -237,7 +237,7 @@ export function logOfRun(run: FailedRun, words: string = ""): Pick<RawFinding, "
 export function stepAfterKill(subject: PodOrJob, pod: string, words: string): NextStep | undefined {
   const check = fatalCheckIn(words);
   if (check === undefined) return undefined;
-  const text = `Read why the ${check} fails, and correct or remove it ${atOrigin(subject)}.`;
+  const text = `Find out why the ${check} fails, and correct or remove it ${atOrigin(subject)}.`;
   return showEvents(subject.pod ?? subject.job, pod, text);
 }
 

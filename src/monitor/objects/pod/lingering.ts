@@ -66,7 +66,7 @@ export function lingeringLine({ pod }: LingeringPod): string {
 /** The fields that all findings about a lingering pod share, if its node is not known to be lost. */
 export function lingeringFacts(first: LingeringPod, node?: NodeState): Pick<RawFinding, keyof Since | "next" | "node"> {
   const { pod } = first;
-  const read = printObject("pod", pod, "Look for finalizers and conditions of the pod.");
+  const read = printObject("pod", pod, "Check the pod's finalizers and conditions.");
   const text = "Read the kubelet's log on the node: a process or a mount is stuck.";
   const steps = node ? [showEvents(pod, pod.metadata.name, text)] : checkNode(pod, "Check that the node is ready.");
   return { ...pickSince(first), next: [...steps, read], ...suspectNode(pod) };

@@ -39,7 +39,7 @@ export function lostNodeOf(
   const repair = "Bring the node back. If it is off for good, delete it or taint it node.kubernetes.io/out-of-service.";
   const check =
     node.problem === "does not exist"
-      ? [{ text: "Check that the node is gone for good.", command: "kubectl get nodes" }]
+      ? [{ text: "Confirm that the node is gone for good.", command: "kubectl get nodes" }]
       : checkNode(pod, repair);
   return {
     ...pickSince(first),

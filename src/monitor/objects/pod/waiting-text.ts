@@ -64,7 +64,7 @@ function hasSchedulerAnswered({ pod, step }: WaitingPod, last: TimelineEntry | u
 
 function schedulerErrorText(pod: DeepReadonly<Pod>): StepText {
   const scheduler = schedulerName(pod);
-  const text = `If the message names an object or a field of the pod, correct that. Otherwise read the log of scheduler ${scheduler}.`;
+  const text = `If the message points to an object or a pod field, fix it. Otherwise read the log of scheduler ${scheduler}.`;
   return {
     reason: "PodNotScheduled",
     message: `Scheduler ${scheduler} tried and failed to place the pod`,
@@ -75,12 +75,12 @@ function schedulerErrorText(pod: DeepReadonly<Pod>): StepText {
 
 /** kube-scheduler writes nothing about a pod while its PodGroup is missing or has too few pods, so its silence is not a fault. */
 function groupText(pod: DeepReadonly<Pod>): StepText {
-  const text = "Check that this PodGroup exists, and that at least as many pods belong to it as its minCount.";
+  const text = "Check that this PodGroup exists, and that it has at least minCount pods.";
   return {
     reason: "PodGroupNotScheduled",
     message: "The pod is waiting to be scheduled with its PodGroup, which may be missing or have too few pods",
     next: [
-      printObject("pod", pod, "Read the name of the pod's PodGroup.", ".spec.schedulingGroup"),
+      printObject("pod", pod, "Look up the name of the pod's PodGroup.", ".spec.schedulingGroup"),
       { text, command: inNamespace({ pod })`get podgroups.scheduling.k8s.io -o yaml` },
       checkScheduler(DEFAULT_SCHEDULER),
     ],
@@ -218,14 +218,14 @@ const TEXTS: Readonly<Record<AwaitedStep, (pod: DeepReadonly<Pod>, container: st
   },
   reported: (pod) => ({
     reason: "PodNotReported",
-    message: `${kubeletOf(pod)} does not report on the pod`,
+    message: `${kubeletOf(pod)} isn't reporting the pod's status`,
     next: [...checkNode(pod, "Check that the node is ready."), readEvents("Pod", pod)],
     ...suspectNode(pod),
   }),
   sandbox: (pod) => unexplainedText(pod, undefined),
   initialized: (pod, container) => ({
     reason: "InitNotDone",
-    message: `${kubeletOf(pod)} does not get past init container ${container}`,
+    message: `${kubeletOf(pod)} has not moved past init container ${container}`,
     ...byKubelet(pod),
   }),
   started: (pod, container) => ({
@@ -235,7 +235,7 @@ const TEXTS: Readonly<Record<AwaitedStep, (pod: DeepReadonly<Pod>, container: st
   }),
   finished: (pod, sidecar) => ({
     reason: "PodNotFinished",
-    message: `${kubeletOf(pod)} has not ${sidecar ? `stopped sidecar ${sidecar}` : "finished the pod"}, although the main containers have ended`,
+    message: `${kubeletOf(pod)} has not ${sidecar ? `stopped sidecar ${sidecar}` : "finished the pod"}, although the main containers have exited`,
     ...byKubelet(pod),
   }),
 };
@@ -246,5 +246,5 @@ function byKubelet(pod: DeepReadonly<Pod>): Pick<StepText, "next" | "node"> {
 }
 
 function kubeletOf({ spec }: DeepReadonly<Pod>): string {
-  return spec.nodeName ? `The kubelet of node ${quoted(spec.nodeName)}` : "The kubelet";
+  return spec.nodeName ? `The kubelet on node ${quoted(spec.nodeName)}` : "The kubelet";
 }

@@ -8,7 +8,7 @@ export const unansweredDeletion: WaitRule = {
   name: "unanswered-deletion",
   evidence: "It has a `deletionTimestamp`, and still has the controller's finalizer",
   healthyCase: "The type has no profile, and the finalizer's name says that it protects an object that is in use",
-  deadline: "after the time in the profile's key `deletionTakes`, or after 7 to 30 minutes if the type has no profile",
+  deadline: "after the time in the profile's `deletionTakes` key, or after 7 to 30 minutes if the type has no profile",
   mayApply: ({ changes }) => changes.length > 0,
   waitOf(history, context) {
     const { object, changes } = history;

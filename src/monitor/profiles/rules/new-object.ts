@@ -7,7 +7,7 @@ export const newObject: WaitRule = {
   name: "new-object",
   evidence: "It has no status, although other objects of its type have a status",
   healthyCase:
-    "The controller has reconciled newer objects, so it probably leaves this object to another instance of the " +
+    "The controller has reconciled newer objects, so this object probably belongs to another instance of the " +
     "controller",
   deadline: "immediately if the type has a profile, and otherwise after the [grace period](#the-grace-period)",
   mayApply: ({ changes }) => changes.length > 0,

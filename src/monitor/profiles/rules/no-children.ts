@@ -10,7 +10,7 @@ export const noChildren: WaitRule = {
     "It owns no Deployment, StatefulSet or DaemonSet, although most older objects of its type own one (at least " +
     "two objects). This rule is only for types in which no object has a status",
   healthyCase:
-    "A newer object of the type owns a Deployment, StatefulSet or DaemonSet. The controller then works, and this " +
+    "A newer object of the type owns a Deployment, StatefulSet or DaemonSet. In that case the controller is working, and this " +
     "object may not need one",
   deadline: "after 15 minutes",
   mayApply: ({ object, changes }) => changes.length > 0 && awaitedAnswer(object) === "NeverReconciled",

@@ -9,7 +9,7 @@ export const overdueRun: WaitRule = {
   name: "overdue-run",
   evidence:
     "A scheduled run is overdue. The due time comes from a field such as `status.nextRunTime`, or from the " +
-    "profile's key `schedule`",
+    "profile's `schedule` key",
   healthyCase: "The run is in progress. Or the due time was already in the past when the controller wrote it",
   deadline:
     "at the due time. With `schedule.every`, a tenth of the interval later, such as 6 minutes for an hourly run. " +

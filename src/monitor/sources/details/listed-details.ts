@@ -147,7 +147,7 @@ export class ListedDetails implements DetailReader {
       const hasAllPods = list.scopes.every(({ labelSelector }) => labelSelector === "");
       list.isSteady = list.resource === resources.pods && (hasAllPods || areSteady(items));
     } catch (error) {
-      const problem = isForbidden(error) ? "they may not be listed" : `their list fails: ${whyFailed(error)}`;
+      const problem = isForbidden(error) ? "listing them is forbidden" : `listing them fails: ${whyFailed(error)}`;
       list.detail = { items: [], problem };
       list.isSteady = isForbidden(error);
     }

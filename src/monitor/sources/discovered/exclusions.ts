@@ -38,7 +38,7 @@ export function asUnreadable(message: string): Exclusion {
 export function failedRequest(error: unknown, verb: "list" | "watch", namespace: string | undefined): Exclusion {
   const where = namespace === undefined ? "" : ` in namespace ${namespace}`;
   if (!isForbidden(error)) return asUnreadable(`its ${verb} fails${where}: ${whyFailed(error)}`);
-  const message = `it may not be ${verb}ed${where}: grant list and watch to check it`;
+  const message = `Stalewatch is not allowed to ${verb} it${where}: grant list and watch to check it`;
   return { reason: "forbidden", message: oneLine(message) };
 }
 

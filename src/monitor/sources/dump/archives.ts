@@ -66,7 +66,7 @@ async function wholeZip(bytes: Bytes): Promise<Buffer> {
     size += chunk.length;
     if (size > MAX_ZIP_BYTES) {
       const message = `is a zip archive larger than ${MAX_ZIP_BYTES >> 20} MiB`;
-      throw new StalewatchError("FILE_UNREADABLE", message, "save it as a file of its own, and pass that with -f");
+      throw new StalewatchError("FILE_UNREADABLE", message, "save it as a separate file, and pass that with -f");
     }
     chunks.push(chunk);
   }

@@ -103,7 +103,7 @@ const WITH_STATUS: ReadonlySet<string> = new Set([
   "DaemonSet",
 ]);
 
-export const NO_STATUS = "it has no status, so it was cut or edited, and its state is unknown";
+export const NO_STATUS = "it has no status, so it was truncated or edited, and its state is unknown";
 
 /** Whether the object had a status that the file lacks. */
 export function lacksStatus({ apiVersion, kind }: ItemType, json: Json): boolean {

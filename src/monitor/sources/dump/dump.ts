@@ -72,8 +72,7 @@ const MAX_NOTES = 100;
 const MAX_INCOMPLETE = 10 * MAX_NOTES;
 
 const NO_UID = "has no UID of its own, so it is matched with its pods, owners and Events by name";
-const API_ERROR =
-  "is an error of the API server, so objects may be missing: remove its cause, and create the dump again";
+const API_ERROR = "is an API server error, so objects may be missing: fix the cause, and create the dump again";
 
 interface DumpPosition {
   readonly file: string;
@@ -210,7 +209,7 @@ export class Dump {
     this.#isInNamedFile = isNamed;
     this.times.addFile(name, modifiedMs);
     const kind = uncollectedKindOf(name);
-    const message = `has errors of the collector, so objects of the kind ${kind} may be missing`;
+    const message = `contains collector errors, so ${kind} objects may be missing`;
     if (kind === "Job" || kind === "CronJob" || kind === "Pod") this.noteUnread(name, undefined, message);
     else if (kind !== undefined) this.note(name, undefined, message);
   }

@@ -15,7 +15,8 @@ export interface ObjectProblem {
 
 export const MANIFEST: ObjectProblem = { message: "is skipped: it has no UID, so it is a manifest" };
 const SAME_NAME: ObjectProblem = {
-  message: "is a duplicate with another UID, so one of the two is skipped: pass the files of one cluster and one time",
+  message:
+    "is a duplicate with a different UID, so one of the two is skipped: pass files from a single cluster and point in time",
   hidesObject: true,
 };
 

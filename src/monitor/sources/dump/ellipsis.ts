@@ -9,7 +9,7 @@ const LINES = new RegExp(`^ *${MARK},? *$`, "gm");
 const JSON_VALUE = new RegExp(String.raw`^(\s*"[^"]*": )${MARK}(?=,?\s*$)`);
 
 export const SHORTENED =
-  'was shortened with "...", so findings can be wrong or missing: ask for the whole output of kubectl';
+  'was shortened with "...", so findings can be wrong or missing: ask for the full kubectl output';
 
 export function isEllipsisLine(line: string): boolean {
   return VALUE.test(line.trim().replace(/,$/, ""));

@@ -51,7 +51,7 @@ export class FolderFiles {
   skipSpecial(path: string, name: string, isCovered: boolean): void {
     if (isCovered || NEVER_A_DUMP.test(path)) return;
     const problem =
-      "is skipped, because it is a link to another place or not a regular file: pass it with -f, or remove it";
+      "is skipped, because it links to another location or is not a regular file: pass it with -f, or remove it";
     this.#dump.noteUnread(name, undefined, problem);
   }
 

@@ -73,12 +73,13 @@ export class JsonParser implements ObjectParser {
     if (this.#objects.depth > MAX_SKIPPED_DEPTH) {
       this.#fail(`is skipped from here on: it is nested deeper than ${MAX_DEPTH} levels`);
     } else if (this.#tokenLength > MAX_TOKEN_LENGTH || this.#tokenEscapes > MAX_TOKEN_ESCAPES) {
-      this.#fail("is skipped from here on: it has a text that is far too long for an object");
+      this.#fail("is skipped from here on: it contains a string that is far too long for an object");
     }
   }
 
   end(): void {
-    if (this.#tokenize && this.#objects.depth > 0) this.#fail("is truncated: it ends within an object or list");
+    if (this.#tokenize && this.#objects.depth > 0)
+      this.#fail("is truncated: it ends in the middle of an object or list");
   }
 
   #tokensIn(piece: string): readonly Token[] {

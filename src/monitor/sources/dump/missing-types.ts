@@ -7,7 +7,7 @@ import type { Dump } from "./dump.ts";
 export function noteMissingForJobs(dump: Dump, name: string, pod?: string): void {
   const { snapshot } = dump;
   if (!dump.covers(resources.jobs)) {
-    const effect = snapshot.knows(resources.pods) ? "only problems of pods are reported" : "none was checked";
+    const effect = snapshot.knows(resources.pods) ? "only pod problems are reported" : "none was checked";
     // A pod of a Job proves that Jobs were left out. They may have failed without leaving a pod.
     const hasJobs = snapshot
       .listDecodable(resources.pods)
@@ -17,7 +17,7 @@ export function noteMissingForJobs(dump: Dump, name: string, pod?: string): void
     const areLeftOut = hasJobs && !isReported && pod === undefined;
     noteAbsent(dump, name, resources.jobs, `there are no Jobs, so ${effect}`, areLeftOut);
   } else if (!dump.covers(resources.pods) && [...snapshot.list(resources.jobs)].length > 0) {
-    const message = "there are no pods, so problems of pods are not found: add pods to the dump";
+    const message = "there are no pods, so pod problems cannot be detected: add pods to the dump";
     // Jobs that have finished or wait need not have pods.
     if (snapshot.listDecodable(resources.jobs).some(countsPods)) noteAbsent(dump, name, resources.pods, message);
     else dump.note(name, undefined, message);

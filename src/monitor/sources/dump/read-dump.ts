@@ -142,7 +142,8 @@ async function readInput(file: DumpInput, reading: ReadState): Promise<void> {
       if (compression) dump.noteUnread(file.name, undefined, `is compressed with ${compression}: unpack it first`);
       else if (format === undefined && !isXz(start)) await readContent(file, start, bytes, reading);
       else if (format === undefined || archives >= MAX_ARCHIVE_DEPTH) {
-        const where = format === undefined ? "is xz within xz" : `is within ${archives} other archives`;
+        const where =
+          format === undefined ? "is an xz file nested in another xz file" : `is within ${archives} other archives`;
         dump.noteUnread(file.name, undefined, `is skipped, because it ${where}: unpack the outer archive`);
       } else {
         const files = format === "tar" ? tarFiles(bytes) : zipFiles(file.path ?? bytes);
@@ -192,7 +193,7 @@ async function readArchive(archive: DumpInput, files: AsyncIterable<ArchivedFile
       dump.noteUnread(
         name,
         undefined,
-        "is skipped, because its path leaves the archive: pack the dump with tar -czf dump.tar.gz DIRECTORY",
+        "is skipped, because its path points outside the archive: pack the dump with tar -czf dump.tar.gz DIRECTORY",
       );
       continue;
     }

@@ -66,7 +66,7 @@ export class SectionParser {
   end(): void {
     this.#endSection();
     if (this.#hasOtherEncoding) this.#onProblem(`has lines in another encoding, which are skipped: ${this.#remedy}`);
-    if (this.#logs.isInLog) this.#onProblem(`is truncated within the log of a container: ${this.#remedy}`);
+    if (this.#logs.isInLog) this.#onProblem(`is truncated in the middle of a container log: ${this.#remedy}`);
   }
 
   #startLine(piece: string): void {
@@ -85,7 +85,7 @@ export class SectionParser {
     // The second byte of a line break in UTF-16 starts the next line.
     const line = this.#paste.clean(this.#hasOtherEncoding && piece.startsWith("\0") ? piece.slice(1) : piece);
     if (line === undefined || !KUBECTL_ERROR.test(line)) return line;
-    const problem = "is an error of kubectl, so objects may be missing: remove its cause, and create the dump again";
+    const problem = "is a kubectl error, so objects may be missing: fix the cause, and create the dump again";
     this.#onParsed({ line: this.#line, problem });
     return "\n";
   }

@@ -86,7 +86,7 @@ export class YamlParser implements ObjectParser {
     this.#item = undefined;
     this.#onParsed({
       line: this.#line,
-      problem: "is truncated: it ends within a List, whose last object is skipped",
+      problem: "is truncated: it ends in the middle of a List, whose last object is skipped",
     });
   }
 

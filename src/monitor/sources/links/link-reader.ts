@@ -163,7 +163,7 @@ function fingerprint(types: readonly LinkedType[]): string {
 
 function whyUnlisted({ resource }: ServedApiType, error: unknown): string {
   if (isNotFound(error)) return `the API server does not serve ${resource}`;
-  return isForbidden(error) ? `${resource} may not be listed` : `the list of ${resource} fails: ${whyFailed(error)}`;
+  return isForbidden(error) ? `listing ${resource} is forbidden` : `listing ${resource} fails: ${whyFailed(error)}`;
 }
 
 /** Returns a resource whose decoder hands each object to `roles`, so that no page is kept. */

@@ -111,7 +111,9 @@ export class ListedDiscovered implements DiscoveredDigests {
   async #list(type: ProfiledType, keptLabels: KeptLabels): Promise<DigestList | Exclusion> {
     const { namespaces, timeoutMs, clock } = this.#options;
     if (clock.monotonic() - this.#answeredAt >= timeoutMs)
-      return asUnreadable("the API server has stopped answering lists: try again, or increase --request-timeout");
+      return asUnreadable(
+        "the API server has stopped responding to list requests: try again, or increase --request-timeout",
+      );
     const resource = digestResource(type, keptLabels);
     const at = clock.now();
     const objects: Digest[] = [];

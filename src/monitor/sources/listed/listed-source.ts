@@ -289,7 +289,7 @@ function asFieldValue(text: string): string {
 export function apiTimeout({ server, transport }: Pick<Cluster, "server" | "transport">): StalewatchError {
   if (!Availability.of(transport).hasAnswered) {
     const remedy = "check it and the network, or increase --request-timeout";
-    return new StalewatchError("EVALUATION_TIMEOUT", `the API server ${server} has not answered in time`, remedy);
+    return new StalewatchError("EVALUATION_TIMEOUT", `the API server ${server} did not respond in time`, remedy);
   }
   const remedy = "increase --request-timeout, or select fewer objects with --namespace";
   return new StalewatchError("EVALUATION_TIMEOUT", `evaluation of ${server} timed out`, remedy);

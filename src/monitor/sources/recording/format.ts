@@ -234,7 +234,7 @@ const LIST_START = /^\{"at":"[^"]*","type":"(?:LISTED|DIGESTS)"/;
 
 function reportEnd({ name, lastType, lastAt, cut }: RecordingEnd, gaps: RecordingGaps): void {
   // The recording may have no other list of this type.
-  if (LIST_START.test(cut ?? "")) gaps.addFile(`${name} ends within a list, whose objects are skipped`);
+  if (LIST_START.test(cut ?? "")) gaps.addFile(`${name} ends in the middle of a list, whose objects are skipped`);
   if (lastType !== "END") gaps.addRemark(describeOpenEnd(name, lastAt));
   else if (cut !== undefined) gaps.addRemark(`${name} is truncated after its END line`);
 }
@@ -252,12 +252,12 @@ function badRecordingError(cause: unknown, { name, line, isReading, lastAt }: Re
   if (cause instanceof StalewatchError) return cause;
   const where = `${name} line ${isReading ? line + 1 : line}`;
   const mayBeDump = lastAt === Number.NEGATIVE_INFINITY && !isReading;
-  const remedy = mayBeDump ? "use stalewatch jobs -f for files with objects" : "";
+  const remedy = mayBeDump ? "use stalewatch jobs -f to read a dump" : "";
   return new StalewatchError("BAD_RECORDING", `cannot read ${where}: ${fileProblem(cause)}`, remedy, { cause });
 }
 
 function describeUnknown(type: string): string {
-  return `lines of the unknown type "${oneLine(type.slice(0, 40))}" are skipped: a later Stalewatch may read them`;
+  return `lines of the unknown type "${oneLine(type.slice(0, 40))}" are skipped: a newer Stalewatch may be able to read them`;
 }
 
 /** Every release ends a recording with END. The file of a recorder that still runs lacks it too, and nothing before it. */

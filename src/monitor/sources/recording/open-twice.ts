@@ -23,7 +23,7 @@ export async function openTwice(recording: Recording): Promise<readonly [Recordi
   }
   if (size > MAX_HELD_BYTES) {
     const message = `${name} is larger than ${MAX_HELD_BYTES >> 20} MiB, and --owners generic reads it twice`;
-    throw new StalewatchError("BAD_RECORDING", message, "save it as a file of its own");
+    throw new StalewatchError("BAD_RECORDING", message, "save it as a separate file");
   }
   async function* held(): Bytes {
     yield* chunks;

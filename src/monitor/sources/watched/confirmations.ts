@@ -63,7 +63,7 @@ export class WaitConfirmer {
     const { name, namespace } = cached.metadata;
     const fieldSelector = [`metadata.name=${name}`, type.profile.fieldSelector].filter(Boolean).join(",");
     const live = await listFirst(client, resource, { fieldSelector, ...(namespace && { namespace }), signal });
-    return live && waitsAlike(live, cached) ? undefined : `it has missed a change of ${name}`;
+    return live && waitsAlike(live, cached) ? undefined : `it missed a change to ${name}`;
   }
 }
 

@@ -85,11 +85,11 @@ function targetRows({ targets, caches }: TargetsPageState): readonly TargetRow[]
 function targetRow(target: PageTarget, caches: PageState["caches"], targets: readonly PageTarget[]): TargetRow {
   const { up, message, remedy, leader } = target;
   const problem = [message, remedy].flatMap((text) => (text ? sentence(text) : [])).join(" ");
-  if (up === null) return { target, status: "not scraped yet", text: problem || "Its first scrape has not ended." };
+  if (up === null) return { target, status: "not scraped yet", text: problem || "Its first scrape has not finished." };
   if (!up) return { target, status: "down", text: problem };
   if (leader === false && caches.every(({ state }) => state === "stopped")) return standbyRow(target, targets);
   if (caches.some(({ state }) => state !== "unknown")) return measuredRow(target, caches);
-  const reason = caches.find((cache) => cache.message)?.message ?? "the lag of none of its caches is known yet";
+  const reason = caches.find((cache) => cache.message)?.message ?? "the lag is not known for any of its caches yet";
   return { target, status: "not measured", text: problem || sentence(reason) };
 }
 
@@ -143,7 +143,7 @@ function renderTargets(page: Page<TargetsPageState>): Content {
       return html`<li>${icon(tone, tone)}<b>${name}</b><span class="nowrap ${tone === "ok" ? "soft" : tone}">${status}${duration}</span>
       <span class="under">${text}</span></li>`;
     });
-  const empty = "There is no target. Add a controller with --target to see the lag of its caches.";
+  const empty = "There are no targets. Add a controller with --target to see the lag of its caches.";
   return section(
     page,
     { id: "targets", title: "Targets", note: "Other processes and their caches", empty },

@@ -105,7 +105,7 @@ const CHECK_FILES = "check --target-ca-file, --target-cert-file and --target-key
 const BAD_CERTIFICATE: ScrapeErrorParts = ["credentials", "invalid or rejected certificate", CHECK_FILES];
 
 const FAILURES: { readonly [kind in NetworkErrorKind]?: ScrapeErrorParts } = {
-  refused: ["unreachable", "connection refused", "check that the target is running, and its port"],
+  refused: ["unreachable", "connection refused", "check that the target is running and the port is correct"],
   unknown_host: UNKNOWN_HOST,
   dns: UNKNOWN_HOST,
   unreachable: ["unreachable", "cannot connect", "check the address and network policies"],
@@ -128,5 +128,5 @@ export function scrapeFailure(thrown: unknown, server: string): ScrapeError {
     if (reason) return new ScrapeError(reason, `${server}: ${what}`, remedy, thrown);
   }
   const what = `${server}: connection lost: ${messageOf(thrown)}`;
-  return new ScrapeError("connection_lost", what, "check the log of the target", thrown);
+  return new ScrapeError("connection_lost", what, "check the target's log", thrown);
 }

@@ -21,7 +21,7 @@ export function describeLagProof(options: ProofOptions): void {
       test("reports the lag of the target's caches and its own", () => {
         const { code, stderr } = proof.command;
         expect(stderr).toBe(
-          `Measuring for 1m30s\nnote: secrets in ${TARGET} have no lag: Stalewatch never reads Secrets\n`,
+          `Measuring for 1m30s\nnote: the lag of secrets in ${TARGET} is not measured: Stalewatch never reads Secrets\n`,
         );
         const evaluated = answer().caches.filter(({ resource }) => resource !== "secrets");
         expect(evaluated.filter(({ target }) => target === TARGET).length).toBeGreaterThan(50);

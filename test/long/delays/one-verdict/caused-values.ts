@@ -64,9 +64,9 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     "Succeeded in 1 hour": [value("quiet", undefined, [1, Infinity], "runs of invoice have succeeded")],
     "Silent clusters": [stat("no twin", 0, "the sidecar runs"), stat("no sidecar", 1, "the sidecar has stopped")],
     "Stuck or failed": FINDINGS,
-    "All that is stuck or failed": FINDINGS,
+    "Everything that is stuck or failed": FINDINGS,
     CronJobs: [value("healthy", /^shop backup .*Missed$/, [1, 2], "its first run has not ended")],
-    "Jobs that run and finish": [value("quiet", /^failed/, [0, 0], "only migrate has failed, long before")],
+    "Running and finished Jobs": [value("quiet", /^failed/, [0, 0], "only migrate has failed, long before")],
     "Duration of successful runs": [value("healthy", /^shop\/invoice$/, [12, 18], "its pod runs for 12 s")],
     "Delay of scheduled runs": [value("invoiced", /p50$/, [20, 30], LATE_INVOICES)],
     "Stuck objects": [value("quiet", /^image-pull$/, [1, 1], "the Job of backup cannot pull its image")],
@@ -86,12 +86,12 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
       value("quiet", /^jobs reports/, [0, 0], "no Job changes"),
     ],
     "Requeues by interval": [value("quiet", /^Beat beat metronome$/, ONE_PER_SECOND, BEATS)],
-    "Lateness of requeues": [
+    "Requeue lateness": [
       value("quiet", /^beat Beat p99 metronome$/, [6, 10], QUEUE_TIME),
       value("quiet", /^beat Beat p50 metronome$/, [5, 10], QUEUE_TIME),
       value("healthy", /^fleet DriftCheck p50$/, [0, 0.5], "its worker is idle"),
     ],
-    "Do the controllers respond?": [value("late", /^job .*Response time$/, [2, 5], JOB_CONTROLLER)],
+    "Are the controllers responding?": [value("late", /^job .*Response time$/, [2, 5], JOB_CONTROLLER)],
     Problems: [
       value("frozen", /^Cache \w+ \w+ reports jobs /, [120, 720], "the watch is frozen, after 8 late minutes"),
       value("quiet", /^No leader \w+ \S*kube-scheduler /, [0, 170], "its Lease has expired after 15 s"),
@@ -116,7 +116,7 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
       value("relisted", /^jobs lost events machines$/, [0.6, 120], "the gate relists the frozen cache"),
       value("quiet", /^409 metronome$/, ONE_PER_SECOND, "each beat has one conflict"),
     ],
-    "Latency of requests and the event loop": [
+    "Request and event loop latency": [
       value("quiet", /^mean metronome$/, [0.25, 0.6], "each answer is 300 ms late"),
       value("no twin", /^event loop metronome$/, [0.9, 3.5], "it is halted for 3 s, and sampled every 2 s"),
     ],
@@ -136,7 +136,7 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     "Queued objects": QUEUED_OBJECTS,
     "Time in the queue": [value("quiet", /^beat mean metronome$/, [1, 10], QUEUE_TIME)],
     "Reconciles by result": [value("quiet", /^beat requeue_after metronome$/, ONE_PER_SECOND, BEATS)],
-    "Duration of reconciles": [
+    "Reconcile duration": [
       value("quiet", /^beat p50 metronome$/, [0.9, 1.25], "a beat takes a second"),
       value("frozen", /^reports in progress$/, [115, 230], "its read waits for the cache"),
     ],
@@ -155,7 +155,7 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
       value("healthy", /^machines machine Period$/, [120, 120], "its period is two minutes"),
       value("healthy", /^fleet fleet Period$/, [120, 120], "its period is two minutes"),
     ],
-    "Time of the workers": [
+    "Worker time": [
       value("quiet", /^in reconciles metronome$/, [0.9, 1.05], "its only worker never rests"),
       value("quiet", /^in API requests metronome$/, [0.28, 0.58], "each beat waits for the server and 300 ms, once"),
     ],
@@ -172,10 +172,10 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     ],
     "Wait for a worker": [value("healthy", /^machine machines$/, [0, 5], "a worker is free")],
     "Busy workers": [value("quiet", /^beat metronome$/, [0.9, 1.05], "its only worker never rests")],
-    "Share of its own period": [
+    "Share of the sync period": [
       value("quiet", /^machine resync machines$/, [0, 0.1], "the Machines need little of two minutes"),
     ],
-    "Triggers of reconciles": [value("quiet", /^beat enqueued metronome$/, ONE_PER_SECOND, BEATS)],
+    "Reconcile triggers": [value("quiet", /^beat enqueued metronome$/, ONE_PER_SECOND, BEATS)],
   },
 };
 

@@ -34,7 +34,7 @@ export const oldJobs: Fault = {
 const fullQuota: Fault = {
   name: "full quota",
   notifies: "team-data StalewatchJobsBlocked",
-  text: /ResourceQuota compute in namespace data rejects the pods: each needs more than its limit of pods=0\nAffected Jobs and CronJobs: 8\. .*Next: stalewatch jobs -n data$/,
+  text: /ResourceQuota compute in namespace data rejects the pods: each pod needs more than the quota's limit of pods=0\nAffected Jobs and CronJobs: 8\. .*Next: stalewatch jobs -n data$/,
   shows: /Late CronJobs: 2\n.*ResourceQuota compute/s,
   async inject(monitored) {
     const { cluster } = monitored;

@@ -90,7 +90,7 @@ export async function emptySyncPeriodPanels(prometheus: Prometheus, job: string)
   if (!dashboard) throw new Error("there is no dashboard Sync period");
   const ask = answersOf(prometheus, Date.now(), undefined, job);
   const titles: string[] = [];
-  const exempt = new Set([...EMPTY_IF_HEALTHY, "Share of its own period"]); // only the libraries export a period
+  const exempt = new Set([...EMPTY_IF_HEALTHY, "Share of the sync period"]); // only the libraries export a period
   for (const panel of panelsOf(dashboard).filter(({ title }) => !exempt.has(title))) {
     const cells = (await computePanel(panel, ask)).flat();
     if (!cells.some(({ isLabel, value }) => !isLabel && Number.isFinite(value))) titles.push(panel.title);

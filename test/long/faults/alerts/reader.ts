@@ -46,7 +46,7 @@ export class DashboardReader {
 
 /** Reads the table of all findings as it was with the old Jobs, as if their namespace were 2024, and with a change of its JSON. */
 function readOldJobs(reader: DashboardReader, text = "", replacement = ""): Promise<string[]> {
-  const panels = dashboards.flatMap(panelsOf).filter(({ title }) => title === "All that is stuck or failed");
+  const panels = dashboards.flatMap(panelsOf).filter(({ title }) => title === "Everything that is stuck or failed");
   const dashboard = JSON.parse(JSON.stringify({ title: "Jobs", panels }).replaceAll(text, replacement)) as Dashboard;
   const ask: Ask = async (expr, isRange) => {
     const answer = JSON.stringify(await reader.answersIn(oldJobs.name)(expr, isRange));
@@ -61,7 +61,7 @@ export function testDashboards(reader: DashboardReader): void {
 
   test("the graphs of skips, lateness and durations have exemplars", async () => {
     expect(await graphsWithTraces(reader.prometheus())).toEqual(
-      expect.arrayContaining(["Skipped reconciles", "Lateness of requeues", "Duration of reconciles"]),
+      expect.arrayContaining(["Skipped reconciles", "Requeue lateness", "Reconcile duration"]),
     );
   });
 

@@ -26,7 +26,7 @@ const OF_JOBS = ["Stuck", "Failed", "Late CronJobs"];
 const COUNTS = [...OF_JOBS, "Silent clusters"];
 
 const WORST = "Stuck or failed";
-const FINDINGS = "All that is stuck or failed";
+const FINDINGS = "Everything that is stuck or failed";
 const FINDING = String.raw`(?:Warning|Critical) | (?:Stuck|Failed) | (WORD) | (WORD) | (WORD) <${STATUS_URL}/\?finding=\1/\2/\3/(WORD)> | For: TIME( | TEXT)?`;
 
 /** The cells of a table that may each be empty. */
@@ -45,7 +45,7 @@ const ROWS: Patterns = {
   CronJobs: `WORD | WORD( | [A-Z][a-z ]+)?${optional({ "Last result": "TEXT", Missed: "COUNT", "Succeeded ago": "TIME", "Next run in": "(TIME|due now)" })}`,
   Problems: "TEXT | (Firing|Pending|–)( | WORD){0,2} | TEXT | For: (TIME|–)",
   "All stale caches": "TEXT( | WORD){2,3} | Lag: (TIME|–)",
-  "Do the controllers respond?": `WORD( | WORD | Waiting objects: COUNT | Longest wait: TIME)?${optional({ "Response time": "(TIME|none)" })}`,
+  "Are the controllers responding?": `WORD( | WORD | Waiting objects: COUNT | Longest wait: TIME)?${optional({ "Response time": "(TIME|none)" })}`,
   Intervals: `(WORD | )?WORD | WORD${optional({ Configured: "TIME", "Mean requested": "TIME", Fired: "RATE", Superseded: "RATE", "Runs are late by": "(TIME|none)" })}`,
   "Queues (sidecar)": `WORD${optional({ Queued: "COUNT", "Mean wait": "TIME", "Mean duration": "TIME", "Longest in progress": "TIME", Reconciles: "RATE", Errors: "RATE" })}`,
   Controllers: `WORD | WORD${optional({ Busy: "SHARE", Queued: "COUNT", Workers: "COUNT", Objects: "COUNT", "Work per resync": "TIME", Period: "(TIME|off)", Recommended: "TIME" })}`,
@@ -53,7 +53,7 @@ const ROWS: Patterns = {
   ...each("(LEGEND )?p(99|50)( LEGEND)?: TIME", [
     "Delay of scheduled runs",
     "Delay of the Job controller",
-    "Lateness of requeues",
+    "Requeue lateness",
   ]),
   ...each("LEGEND: TIME", [
     "Duration of successful runs",
@@ -61,19 +61,19 @@ const ROWS: Patterns = {
     "Wait for a stale cache",
     "Time in the queue",
     "Wait for a worker",
-    "Duration of reconciles",
-    "Latency of requests and the event loop",
+    "Reconcile duration",
+    "Request and event loop latency",
   ]),
   "Progress of cache versions": "LEGEND: RATE",
   "Versions behind the head": "LEGEND: COUNT",
-  ...each("LEGEND: SHARE", ["Share of its own period", "Time of the workers", "Busy workers"]),
-  ...each("LEGEND: COUNT", ["Jobs that run and finish", "Stuck objects", "Queued objects"]),
+  ...each("LEGEND: SHARE", ["Share of the sync period", "Worker time", "Busy workers"]),
+  ...each("LEGEND: COUNT", ["Running and finished Jobs", "Stuck objects", "Queued objects"]),
   ...each("LEGEND: RATE", [
     "Skipped reconciles",
     "Failed watches and requests",
     "Requeues by interval",
     "Reconciles by result",
-    "Triggers of reconciles",
+    "Reconcile triggers",
     "Errors and retries",
   ]),
   "Failed requests": "LEGEND: RATE",
@@ -112,8 +112,8 @@ const HEALTHY: Patterns = {
   "Skipped reconciles": among("configmaps shop-operator: RATE"),
   "Versions behind the head": among(String.raw`pods kube-controller-manager: [12]?\d`),
   "Requeues by interval": among("Tick orders shop-operator: RATE"),
-  "Lateness of requeues": among("orders Tick p99 shop-operator: TIME"),
-  "Do the controllers respond?": "(WORD | (ok|idle|pending|unknown) | Waiting objects: .*\n){7,8}",
+  "Requeue lateness": among("orders Tick p99 shop-operator: TIME"),
+  "Are the controllers responding?": "(WORD | (ok|idle|pending|unknown) | Waiting objects: .*\n){7,8}",
   Intervals: among("cronjob | schedule | .*"),
   "Queues (sidecar)": "ROWS",
   "Work by cause": "ROWS",
@@ -138,7 +138,7 @@ const LATE_JOBS: Patterns = {
   [WORST]: "ROWS",
   [FINDINGS]: "(WORD | Stuck | (steady|data) | .*\n)*",
   CronJobs: among("steady | heartbeat | .*Missed: .*"),
-  "Do the controllers respond?": among("job | WORD | Waiting objects: .*"),
+  "Are the controllers responding?": among("job | WORD | Waiting objects: .*"),
   Intervals: "ROWS",
 };
 
@@ -182,7 +182,7 @@ const FAULTS: Readonly<Record<string, Patterns>> = {
   },
   "short sync period": {
     // Resyncs supersede the requeues.
-    "Lateness of requeues": "ROWS",
+    "Requeue lateness": "ROWS",
     Problems: "Queue backlog | Firing | shop-operator | orders | .*\n",
     Controllers: `${orders(String.raw`([89]|10)\d`, "1 s")}\nROWS`,
   },
@@ -204,7 +204,7 @@ const FAULTS: Readonly<Record<string, Patterns>> = {
     Problems: among("Sidecar down | .*"),
     "Versions behind the head": "",
     // Only what covers the time range remains.
-    "Do the controllers respond?": "(WORD | Response time: TEXT\n)*",
+    "Are the controllers responding?": "(WORD | Response time: TEXT\n)*",
     Intervals: "ROWS",
   },
 };

@@ -19,7 +19,7 @@ describe("run-overdue for a run that has missed its starting deadline", () => {
       state: "stuck",
       severity: "warning",
       since: iso(due),
-      message: `The run that was due at ${iso(due)} missed its starting deadline of 10s, and will not be made up`,
+      message: `The run that was due at ${iso(due)} missed its starting deadline of 10s, and will not be run later`,
     });
     expect(found?.cause).toBeUndefined();
     expect(found?.next[1]?.command).toBe("kubectl -n shop create job export-manual --from=cronjob/export");

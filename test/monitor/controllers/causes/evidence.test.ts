@@ -194,7 +194,7 @@ describe("a missing permission in the log that names the three newest objects", 
     ["a paused object that it names too", [created("old", "10m", { state: "paused" })]],
     ["a failure that it does not name", [created("d", "10m")]],
   ])("raises a finding since the first of them, with %s", (_, more) => {
-    const message = "Each new Widget fails, although earlier ones succeeded";
+    const message = "Every new Widget fails, although earlier ones succeeded";
     expect(aloneWith([GOOD, ...FAILING, ...more])).toEqual({ reason: "RequestRefused", message, since: ago("9m") });
   });
 

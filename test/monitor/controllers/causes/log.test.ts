@@ -314,7 +314,7 @@ describe("the description of an error", () => {
     [request(undefined), "api-errors", "its requests fail", false],
     [{ activity: "lease" }, "lease-failed", "it cannot get or renew its Lease", true],
     [{ trust: "claim" }, "watch-failed", WATCH, true],
-    [{ obstacle: "unsynced" }, "watch-failed", `${WATCH}, so its cache does not fill`, true],
+    [{ obstacle: "unsynced" }, "watch-failed", `${WATCH}, so its cache never syncs`, true],
     [{ trust: "final" }, "watch-failed", "it has stopped watching its objects", true],
   ])("%j is %s: %s (restart: %s)", (error, cause, text, restarts) => {
     const described = describeError(clientError(error), workload(), {});

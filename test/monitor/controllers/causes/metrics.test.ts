@@ -114,17 +114,17 @@ describe("the summary of the metrics", () => {
 
   it("has one line per metric", () => {
     expect(factsInMetrics(ALL)).toEqual([
-      "A worker of queue widget has been busy for 1s",
-      "Its deepest work queue is widget, with 1",
+      "A worker on queue widget has been busy for 1s",
+      "Its deepest work queue is widget, with a depth of 1",
       "In the last 10 minutes, 2 of 7 reconciles failed",
       "In the last 10 minutes, 1 of 7 requests got a 403, and 2 got a 5xx or no response",
     ]);
   });
 
   it.each<[Metrics, string]>([
-    [{ longestSeconds: [queue(0.9)] }, "No reconcile has run for a second"],
+    [{ longestSeconds: [queue(0.9)] }, "No reconcile has been running for a second or more"],
     [{ depth: [queue(0)] }, "Its work queues are empty"],
-    [{ earlierDepth: [queue(0)] }, "Its deepest work queue is widget, with 1, and is growing"],
+    [{ earlierDepth: [queue(0)] }, "Its deepest work queue is widget, with a depth of 1, and is growing"],
   ])("with %j says: %s", (metrics, line) => {
     expect(factsInMetrics({ ...ALL, ...metrics })).toContain(line);
   });
@@ -133,7 +133,7 @@ describe("the summary of the metrics", () => {
     const names =
       "workqueue_longest_running_processor_seconds, workqueue_depth, controller_runtime_reconcile_total, rest_client_requests_total";
     expect(factsInMetrics(metricsOf())).toEqual([
-      `Not checked: Prometheus has no ${names} with the labels namespace and pod of its pods`,
+      `Not checked: Prometheus has no ${names} with namespace and pod labels that match its pods`,
     ]);
   });
 });

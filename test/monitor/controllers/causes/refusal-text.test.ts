@@ -127,18 +127,18 @@ describe("the advice to grant a permission", () => {
     ["get", "widgets,secrets", "example.com", "this is not the name of exactly one resource type"],
     ["get", "widgets", "example.com,", "this is not the name of exactly one resource type"],
     ["get", "secrets", "example.com", "Secrets hold credentials"],
-    ["get", "widgets", "certificates", "this permission can be used to gain others"],
-    ["get", "clusterrolebindings", "example.com", "this permission can be used to gain others"],
-    ["get", "accesstokens", "example.com", "this permission can be used to gain others"],
-    ["bind", "widgets", "example.com", "this permission can be used to gain others"],
+    ["get", "widgets", "certificates", "this permission can be used to escalate privileges"],
+    ["get", "clusterrolebindings", "example.com", "this permission can be used to escalate privileges"],
+    ["get", "accesstokens", "example.com", "this permission can be used to escalate privileges"],
+    ["bind", "widgets", "example.com", "this permission can be used to escalate privileges"],
     [
       "get",
       "widgets/exec",
       "example.com",
       "a subresource such as exec, token or proxy can run commands or return credentials",
     ],
-    ["get", "cm", "", "kubectl may read this name as that of another type"],
-    ["patch", "nodes", "", "this permission can lift the limits of a namespace or a node"],
+    ["get", "cm", "", "kubectl may resolve this name to a different type"],
+    ["patch", "nodes", "", "this permission can remove the restrictions on a namespace or a node"],
     ["get", "nodes", "", undefined],
     ["patch", "pods", "", undefined],
     ["patch", "widgets/scale", "example.com", undefined],
@@ -149,8 +149,8 @@ describe("the advice to grant a permission", () => {
 
 describe("another refusal", () => {
   it.each<[ApiRefusal, string, string]>([
-    [{ cause: "denied", rule: "finalizers" }, "forbidden", "it may not set blockOwnerDeletion"],
-    [{ cause: "denied", rule: "escalation" }, "forbidden", "it may not create a role or a binding"],
+    [{ cause: "denied", rule: "finalizers" }, "forbidden", "it is not allowed to set blockOwnerDeletion"],
+    [{ cause: "denied", rule: "escalation" }, "forbidden", "it is not allowed to create a role or a binding"],
     [WEBHOOK, "webhook-failed", "the API server cannot call webhook check.example.com"],
     [UNSERVED, "type-not-served", "it needs gadgets.example.com"],
   ])("%j has the cause %s", (refusal, cause, text) => {

@@ -153,7 +153,7 @@ export const answerCases: readonly RuleCase[] = [
     labels: { ...WARNING, program: "widget", program_id: "widget" },
     summary: "An object of widget is rewritten in a loop",
     description:
-      "widget: Widget shop/a is rewritten in a loop by operator. This began 4m 0s ago. Each write loads etcd and its watchers. Next: stalewatch controllers widget",
+      "widget: Widget shop/a is rewritten in a loop by operator. This began 4m 0s ago. Each write adds load on etcd and on every watcher. Next: stalewatch controllers widget",
     silent: {
       "the severity is info": { finding: { labels: { severity: "info" } } },
       "the loop ends after two minutes": { finding: { until: 7 } },

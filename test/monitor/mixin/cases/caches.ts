@@ -134,7 +134,7 @@ export const cacheCases: readonly RuleCase[] = [
     labels: { severity: "warning", ...OPERATOR, ...IDS },
     summary: "operator in ops cannot list or watch its resources",
     description:
-      "20 requests of one cache have failed in 10 minutes. The cache is stale or empty. Next: Find the error in its log. If it is Forbidden, grant list and watch to its ServiceAccount.",
+      "20 requests for one cache have failed in 10 minutes. The cache is stale or empty. Next: Find the error in its log. If it is Forbidden, grant list and watch to its ServiceAccount.",
     silent: {
       "5 watches fail in 10 minutes": { failures: { value: 0.5 } },
       "5 lists fail in 10 minutes": { failures: { metric: LISTS, value: 0.5 } },

@@ -128,7 +128,7 @@ export const controllerCases: readonly RuleCase[] = [
     labels: { severity: "critical", ...RUNNER, ...IDS },
     summary: "Controller runner of operator in ops has stopped working",
     description:
-      "7 objects are waiting, and no reconcile finishes. The controller ignores all changes. Next: Save its log, and restart the process.",
+      "7 objects are waiting, and no reconciles are finishing. The controller isn't acting on any changes. Next: Save its log, and restart the process.",
     silent: {
       "the replica is a standby": { standby },
       "no object waits": { depth: { value: 0 } },
@@ -321,7 +321,7 @@ export const controllerCases: readonly RuleCase[] = [
     },
     minutes: [12, 40, 58],
     labels: { severity: "warning", ...OPERATOR, ...IDS },
-    summary: "Reads of operator in ops keep waiting for a stale cache",
+    summary: "Reads by operator in ops keep waiting for a stale cache",
     description:
       "A read waits 2.25s on average until the cache contains the program's latest writes. Its work is delayed. Next: Check its CPU, its network and the API server.",
     silent: {

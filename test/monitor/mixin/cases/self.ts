@@ -21,7 +21,7 @@ export const selfCases: readonly RuleCase[] = [
     labels: { severity: "warning", target: "kueue" },
     summary: "Stalewatch cannot scrape kueue",
     description:
-      "You won't get alerts about stale caches of this target until the scrape works again. Next: stalewatch explain StalewatchTargetDown",
+      "You won't get alerts about this target's stale caches until the scrape works again. Next: stalewatch explain StalewatchTargetDown",
     silent: {
       "the target is up": { up: { value: 1 } },
       "another replica scrapes it": { replica: series("stalewatch_target_up", { target: "kueue", instance: "b" }, 1) },
@@ -48,7 +48,7 @@ export const selfCases: readonly RuleCase[] = [
     labels: { severity: "warning" },
     summary: "Stalewatch is exporting old values",
     description:
-      "A collector fails at each scrape, so some alerts can neither start nor resolve. Next: Search the process log for Collector failed.",
+      "A collector is failing on every scrape, so some alerts can neither start nor resolve. Next: Search the process log for Collector failed.",
     silent: {
       "the collector succeeds": { success: { value: 1 } },
       "it recovers after four minutes": { success: { until: 9 } },

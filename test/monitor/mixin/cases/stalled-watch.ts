@@ -64,7 +64,7 @@ export const stalledWatchCase: RuleCase = {
   labels: { severity: "critical", ...OPERATOR, ...IDS },
   summary: "operator in ops has a stalled watch of jobs",
   description:
-    "A write of the controller has not reached its cache for 5m 1s. The controller waits for it, or acts on old objects. Next: Read its log. If lists or watches fail, fix that error. Otherwise restart the process.",
+    "One of the controller's writes has not reached its cache for 5m 1s. The controller is waiting for it, or acting on old objects. Next: Read its log. If lists or watches fail, fix that error. Otherwise restart the process.",
   silent: {
     "the cache heals after one scrape": reported("silent", { until: 6 }),
     "it heals after one scrape, and the next one fails": reported("silent", {
@@ -153,7 +153,7 @@ export const stalledWatchCase: RuleCase = {
     "the first list is forbidden": [neverSynced, 6, 62],
     "silent watches miss a write": [{ ...relisted, ...reported("silent") }, 6, 62],
     "the API server stays away": [reported("unreachable"), 14, 62],
-    "the first list does not end": [reported("listing"), 10, 62],
+    "its first list does not finish": [reported("listing"), 10, 62],
     "a cache has never synced, without a reason": [
       { ...neverSynced, info: staleInfo("listing", { value: undefined }) },
       10,

@@ -74,7 +74,7 @@ export const failing: readonly Fault[] = [
     main: { resources: { requests: { cpu: "1000" } } },
     pod: { nodeName: NODE_NAME },
     spec: NO_RETRY,
-    answer: /^job-failed: The pod failed with OutOfcpu.* Next: .*Leave nodeName to the scheduler/,
+    answer: /^job-failed: The pod failed with OutOfcpu.* Next: .*Let the scheduler set nodeName/,
     shows: /cpu:/,
   },
   {

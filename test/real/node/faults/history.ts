@@ -137,7 +137,7 @@ export const withHistory: readonly Fault[] = [
     name: "claim-template-missing",
     before: createEmptyTemplate,
     ...claiming("gpus"),
-    answer: /^no-progress: The pod needs an object that does not exist: .*"gpus" not found Next: If the pod names/,
+    answer: /^no-progress: The pod needs an object that does not exist: .*"gpus" not found Next: If the pod refers to/,
     shows: /^gpu /m,
   },
   { name: "ok-claim-template", before: createEmptyTemplate, ...claiming("gpu"), healthyWith: /"phase":"Succeeded"/ },

@@ -32,7 +32,7 @@ export const notStarting: readonly Fault[] = [
   {
     name: "registry-429",
     main: { image: `${REGISTRIES.limited}/app:v1` },
-    answer: /^image-pull: .*rate limited Next: Add a pull secret with a higher limit/,
+    answer: /^image-pull: .*rate limited Next: Add a pull secret for an account with a higher limit/,
     shows: /^$/,
   },
   {
@@ -55,7 +55,7 @@ export const notStarting: readonly Fault[] = [
       await crane("mutate", `${registry}/busybox`, `--set-platform=${platform}`, `--tag=${registry}/foreign:single`);
       await crane("index", "append", `--manifest=${registry}/foreign:single`, `--tag=${registry}/foreign:v1`);
     },
-    answer: /^image-pull: .*not built for the platform of the node Next: Build the image/,
+    answer: /^image-pull: .*not built for the node's platform Next: Build the image/,
     shows: /amd64|arm64/,
   },
   {
@@ -74,7 +74,7 @@ export const notStarting: readonly Fault[] = [
   {
     name: "subpath-expr",
     ...mounting({ emptyDir: {} }, { subPathExpr: "$(RUN_ID)" }),
-    answer: /^container-config: .*missing value for RUN_ID Next: Correct what the message names/,
+    answer: /^container-config: .*missing value for RUN_ID Next: Fix the problem that the message describes/,
     shows: /missing value for RUN_ID/,
   },
   {
