@@ -326,7 +326,7 @@ inhibit_rules:
       - controller!~".+"
     equal:
       - cluster
-      - program
+      - program_id
   - source_matchers:
       - alertname="StalewatchLeaderMissing"
       - owner_name="kube-controller-manager"

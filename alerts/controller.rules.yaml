@@ -311,19 +311,16 @@ groups:
       # for each controller, or from the sidecar for each program.
       - alert: StalewatchWriteLoop
         expr: |-
-          max by (cluster, namespace, job, program, controller) (
-            last_over_time(stalewatch_write_loop_objects[5m])
-              * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
-          ) > 0
-          or time() - min by (cluster, program) (
-            stalewatch_controller_finding_since_timestamp_seconds{check="write-loop", severity!="info"}
-            or last_over_time(stalewatch_controller_finding_since_timestamp_seconds{check="write-loop", severity!="info"}[150s])
-              unless on (cluster, job, instance) stalewatch_check_threshold_seconds
-          )
+          label_replace(label_join(
+            max by (cluster, namespace, job, program, controller) (
+              last_over_time(stalewatch_write_loop_objects[5m])
+                * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
+            ),
+            "program_id", "/", "namespace", "program"), "program_id", "$1", "program_id", "/?(.+)") > 0
+          or time() - program:stalewatch_internal_looping_since:min
         for: 2m
         keep_firing_for: 10m
         labels:
-          program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
           severity: warning
         annotations:
           summary: >-

@@ -54,18 +54,12 @@ export const CHANGED_NOTIFICATIONS: readonly ChangedNotifications[] = [
   },
   {
     kind: "a notification for a quiet scenario",
-    reason:
-      "The rules without the sidecar now include StalewatchWriteLoop, which also reads a sidecar's findings if there are any.",
+    reason: "Without the sidecar's rules, only the library reports a loop that both of them see.",
     setups: [CONTROLLER_ONLY],
     scenarios: [
-      "StalewatchJobsBlocked differs if Kueue is in a write loop",
-      "StalewatchControllerNotAnswering differs if the finding is a loop",
-      "StalewatchWriteLoop fires and resolves",
       "StalewatchWriteLoop fires if a library and the sidecar see the same loop",
-      "StalewatchWriteLoop survives a scrape gap of 8 minutes",
-      "StalewatchWriteLoop survives a restart as a new pod",
-      "StalewatchWriteLoop survives a restart that resets the counters",
-      "StalewatchWriteLoop fires once for two replicas",
+      "StalewatchWriteLoop fires if a library and the sidecar know the looping program by different names",
+      "StalewatchWriteLoop differs if a library and the sidecar see loops in different programs",
     ],
   },
   {

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { Controller, Manager, resources } from "../../../src/index.ts";
 import { type RuleFile, ruleFile } from "../../../src/monitor/mixin/index.ts";
+import { LOOPING } from "../../../src/monitor/mixin/rules/answers.ts";
 import { FRESH_CONTROLLERS } from "../../../src/monitor/mixin/rules/cache-waits.ts";
 import { noopLog } from "../../../src/runtime/base/index.ts";
 import { PrometheusMeter } from "../../../src/runtime/telemetry/index.ts";
@@ -8,7 +9,7 @@ import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
 import { firedAlerts, type Series } from "./evaluate.ts";
 import { parseQuery } from "./promql.ts";
 import { promtoolMissing } from "./promtool.ts";
-import { alertsIn, cases, variantsOf } from "./scenarios.ts";
+import { alertsIn, cases, seriesOf, variantsOf } from "./scenarios.ts";
 
 const file = ruleFile({ controllerOnly: true });
 const rules = file.groups.flatMap((group) => group.rules);
@@ -68,7 +69,10 @@ describe("the rules for a controller without a sidecar", () => {
     const read = queries.flatMap((query) => parseQuery(query).selectors.map(({ metric }) => metric));
     const recorded = used.flatMap(({ record }) => record ?? []);
     // StalewatchStaleSkips leaves out what the sidecar finds fresh, which is nothing if there is no sidecar.
-    expect(new Set([...recorded, FRESH_CONTROLLERS])).toEqual(new Set(read.filter((metric) => metric.includes(":"))));
+    // Likewise, StalewatchWriteLoop adds the loops that the sidecar finds.
+    expect(new Set([...recorded, FRESH_CONTROLLERS, LOOPING])).toEqual(
+      new Set(read.filter((metric) => metric.includes(":"))),
+    );
   });
 
   it.skipIf(promtoolMissing)(
@@ -87,7 +91,13 @@ describe("the rules for a controller without a sidecar", () => {
 
   it.skipIf(promtoolMissing)("raise each alert at the same time as all rules", { timeout: 180_000 }, () => {
     const own = cases.filter(({ alert }) => names.includes(alert));
-    const scenarios = own.flatMap((one) => variantsOf(one).slice(0, 1));
+    const scenarios = own.flatMap((one) => {
+      // The plain write loop is one that the sidecar has found, so a library's loop replaces it.
+      const changes = one.firing?.["a library counts one looping object"];
+      return variantsOf(one)
+        .slice(0, 1)
+        .map((plain) => ({ ...plain, series: seriesOf(one, changes) }));
+    });
     const minutes = Math.max(...own.map((one) => one.minutes[2])) + 5;
     expect(alertsIn(scenarios, file, minutes)).toEqual(scenarios.map(({ expected }) => expected));
   });

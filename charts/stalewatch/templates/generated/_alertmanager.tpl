@@ -216,7 +216,7 @@ generated: {
     {
       "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchWriteLoop"},{"name":"controller","matchType":"=~","value":".+"},{"name":"severity","matchType":"!~","value":"info"}],
       "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchWriteLoop"},{"name":"controller","matchType":"!~","value":".+"}],
-      "equal": ["{{ $.clusterLabel }}","program"],
+      "equal": ["{{ $.clusterLabel }}","program_id"],
     },
     {
       "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchLeaderMissing"},{"name":"owner_name","matchType":"=","value":"kube-controller-manager"}],

@@ -538,6 +538,10 @@ generated: {
           "expr": "min by ({{ $.clusterLabel }}, program, controller, severity) (\n  stalewatch_controller_finding_since_timestamp_seconds{check=\"no-answer\", caused_by=\"\", severity!=\"info\"{{ with $.selector }}, {{ . }}{{ end }}}\n  or last_over_time(stalewatch_controller_finding_since_timestamp_seconds{check=\"no-answer\", caused_by=\"\", severity!=\"info\"{{ with $.selector }}, {{ . }}{{ end }}}[150s])\n    unless on ({{ $.clusterLabel }}, job, instance) stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n)",
         },
         {
+          "record": "program:stalewatch_internal_looping_since:min",
+          "expr": "min by ({{ $.clusterLabel }}, program) (\n  stalewatch_controller_finding_since_timestamp_seconds{check=\"write-loop\", severity!=\"info\"{{ with $.selector }}, {{ . }}{{ end }}}\n  or last_over_time(stalewatch_controller_finding_since_timestamp_seconds{check=\"write-loop\", severity!=\"info\"{{ with $.selector }}, {{ . }}{{ end }}}[150s])\n    unless on ({{ $.clusterLabel }}, job, instance) stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n)\n* on ({{ $.clusterLabel }}, program) group_left (program_id) topk by ({{ $.clusterLabel }}, program) (1,\n  2 * (program:stalewatch_internal_id:info)\n  or label_replace(\n    group by ({{ $.clusterLabel }}, program) ((\n      stalewatch_controller_finding_since_timestamp_seconds{check=\"write-loop\", severity!=\"info\"{{ with $.selector }}, {{ . }}{{ end }}}\n      or last_over_time(stalewatch_controller_finding_since_timestamp_seconds{check=\"write-loop\", severity!=\"info\"{{ with $.selector }}, {{ . }}{{ end }}}[150s])\n        unless on ({{ $.clusterLabel }}, job, instance) stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n    )),\n    \"program_id\", \"$1\", \"program\", \"(.+)\")\n) ^ 0",
+        },
+        {
           "alert": "StalewatchControllerNotAnswering",
           "expr": "(time() - min by ({{ $.clusterLabel }}, program, severity) (\n  controller:stalewatch_no_answer_since:min{severity=\"critical\"}\n  or controller:stalewatch_no_answer_since:min unless on ({{ $.clusterLabel }}, program) controller:stalewatch_no_answer_since:min{severity=\"critical\"}\n))\n* on ({{ $.clusterLabel }}, program) group_left (program_id, controller) topk by ({{ $.clusterLabel }}, program) (1,\n  2 * (program:stalewatch_internal_id:info)\n  or label_replace(\n    group by ({{ $.clusterLabel }}, program) (controller:stalewatch_no_answer_since:min),\n    \"program_id\", \"$1\", \"program\", \"(.+)\")\n) ^ 0",
           "for": "1m",
@@ -756,12 +760,12 @@ generated: {
       "rules": [
         {
           "alert": "StalewatchWriteLoop",
-          "expr": "max by ({{ $.clusterLabel }}, namespace, job, program, controller) (\n  last_over_time(stalewatch_write_loop_objects{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])\n    * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info\n) > 0\nor time() - min by ({{ $.clusterLabel }}, program) (\n  stalewatch_controller_finding_since_timestamp_seconds{check=\"write-loop\", severity!=\"info\"{{ with $.selector }}, {{ . }}{{ end }}}\n  or last_over_time(stalewatch_controller_finding_since_timestamp_seconds{check=\"write-loop\", severity!=\"info\"{{ with $.selector }}, {{ . }}{{ end }}}[150s])\n    unless on ({{ $.clusterLabel }}, job, instance) stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }}\n)",
+          "expr": "label_replace(label_join(\n  max by ({{ $.clusterLabel }}, namespace, job, program, controller) (\n    last_over_time(stalewatch_write_loop_objects{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[5m])\n      * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info\n  ),\n  \"program_id\", \"/\", \"namespace\", \"program\"), \"program_id\", \"$1\", \"program_id\", \"/?(.+)\") > 0\nor time() - program:stalewatch_internal_looping_since:min",
           "for": "2m",
           {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
           {{- end }}
-          "labels": {"program_id":"{{ "{{" }} with $labels.namespace }}{{ "{{" }} . }}/{{ "{{" }} end }}{{ "{{" }} $labels.program }}","severity":"warning"},
+          "labels": {"severity":"warning"},
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}An object of {{ "{{" }} $labels.program }} is rewritten in a loop{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
             {{- if $.runbookUrl }}
@@ -1400,6 +1404,7 @@ generated: {
   "controller:stalewatch_internal_fresh:group": ["# The controllers whose skips StalewatchStaleSkips ignores: their program has a fresh cache, and the sidecar","# doubts none of the caches that they skip for."],
   "target:stalewatch_cache_lagging:max": ["# 1 while any cache of a target lags, and otherwise 0."],
   "controller:stalewatch_no_answer_since:min": ["# Since when each controller has not answered, unless that is the effect of another finding."],
+  "program:stalewatch_internal_looping_since:min": ["# Since when the sidecar has seen a write loop in each program."],
   "instance:stalewatch_internal_seen:timestamp": ["# The processes that use controller-runtime or a Stalewatch library, except the sidecar. The value is the","# time."],
   "instance:stalewatch_internal_last_seen:timestamp": ["# When each such process was last seen within a day, under its latest name."],
   "instance:stalewatch_internal_crash_loop:group": ["# The processes that have restarted twice in 20 minutes, most recently within the last 5. For a process that","# doesn't export its start time, repeated outages count as restarts."],

@@ -105,7 +105,7 @@ export const inhibitions: readonly Inhibition[] = [
   {
     source: [alertNamed("WriteLoop"), ["controller", "=~", ".+"], NOTIFIES],
     target: [alertNamed("WriteLoop"), ["controller", "!~", ".+"]],
-    equal: ["program"],
+    equal: ["program_id"],
   },
   // A process that has crashed has neither a leader nor metrics. Only these names show that a lease and a target are the same program.
   ...["kube-controller-manager", "kube-scheduler"].map((name): Inhibition => ({

@@ -2,7 +2,9 @@ import { askSidecar, listTemplate, type RuleGroup } from "./definition.ts";
 import { fromSidecar } from "./lost-scrapes.ts";
 import { withProgramId } from "./program-ids.ts";
 
-export const FINDING = "stalewatch_controller_finding_since_timestamp_seconds";
+const FINDING = "stalewatch_controller_finding_since_timestamp_seconds";
+export const LOOPING = "program:stalewatch_internal_looping_since:min";
+const LOOPS: string = fromSidecar(`${FINDING}{check="write-loop", severity!="info"}`);
 const UNANSWERED = "controller:stalewatch_no_answer_since:min";
 
 /** The command to run next. It omits a name that a shell would not take as one plain word, and then lists all controllers. */
@@ -23,6 +25,8 @@ export const answerRules: RuleGroup = {
   records: {
     [UNANSWERED]: `# Since when each controller has not answered, unless that is the effect of another finding.
 min by (cluster, program, controller, severity) ${fromSidecar(`${FINDING}{check="no-answer", caused_by="", severity!="info"}`)}`,
+    [LOOPING]: `# Since when the sidecar has seen a write loop in each program.
+${withProgramId(`min by (cluster, program) ${LOOPS}`, "program", LOOPS)}`,
   },
   alerts: [
     {

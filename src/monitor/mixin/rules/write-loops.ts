@@ -1,9 +1,12 @@
 // One alert with two witnesses: a library counts the objects that its controller keeps triggering, and the sidecar sees frequent writes.
 import { promql } from "../promql.ts";
-import { FINDING, findingMessages, SHOW_PROGRAM } from "./answers.ts";
+import { findingMessages, LOOPING, SHOW_PROGRAM } from "./answers.ts";
 import type { RuleGroup } from "./definition.ts";
-import { perProgram, PROGRAM_ID } from "./identity.ts";
-import { fromSidecar, last } from "./lost-scrapes.ts";
+import { perProgram } from "./identity.ts";
+import { last } from "./lost-scrapes.ts";
+import { withOwnId } from "./program-ids.ts";
+
+const LOOPING_OBJECTS: string = perProgram("max", last("stalewatch_write_loop_objects"), "controller");
 
 /** Only a library's alert names a controller, which is the dot in its text. */
 function byWitness(library: string, sidecar: string): string {
@@ -16,9 +19,8 @@ export const writeLoopRules: RuleGroup = {
     {
       name: "StalewatchWriteLoop",
       severity: "warning",
-      labels: PROGRAM_ID,
-      expr: promql`${perProgram("max", last("stalewatch_write_loop_objects"), "controller")} > 0
-or time() - min by (cluster, program) ${fromSidecar(`${FINDING}{check="write-loop", severity!="info"}`)}`,
+      expr: promql`${withOwnId(LOOPING_OBJECTS)} > 0
+or time() - ${LOOPING}`,
       for: "2m",
       when: "a controller keeps reconciling an object only because of its own writes, or the sidecar sees an object being rewritten at least once a second",
       why: "A loop often affects many objects, so there is one alert for each controller, or from the sidecar for each program.",

@@ -86,6 +86,16 @@ function ofLibrary(changes: Partial<Series>): Changes {
   };
 }
 
+/** The library calls its program "orders", while the sidecar names the program after a Deployment. */
+function kubebuilderLoop(deployment: string): Changes {
+  const target = { namespace: "ops", job: "orders-controller-manager-metrics-service" };
+  return {
+    finding: { labels: { program: deployment } },
+    name: series("stalewatch_program_info", { ...target, program: "orders" }, 1, 1),
+    looping: series("stalewatch_write_loop_objects", { ...target, controller: "order" }, 1, 0),
+  };
+}
+
 export const answerCases: readonly RuleCase[] = [
   {
     alert: ALERT,
@@ -168,7 +178,16 @@ export const answerCases: readonly RuleCase[] = [
         depth: { ...series("workqueue_depth", { ...RUNNER, name: "runner" }, 3, 0), until: 50 },
       },
       "a library and the sidecar see the same loop": { ...ofLibrary({}), finding: { labels: { program: "operator" } } },
+      "a library and the sidecar know the looping program by different names":
+        kubebuilderLoop("orders-controller-manager"),
     },
-    others: { "the controller does not answer": [{ finding: { labels: { check: "no-answer" } } }, ALERT] },
+    others: {
+      "the controller does not answer": [{ finding: { labels: { check: "no-answer" } } }, ALERT],
+      "a library and the sidecar see loops in different programs": [
+        kubebuilderLoop("billing-controller-manager"),
+        "StalewatchWriteLoop",
+        "StalewatchWriteLoop",
+      ],
+    },
   },
 ];
