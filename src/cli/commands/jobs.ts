@@ -58,6 +58,10 @@ type JobsSettings = QuestionSettings &
 /** The settings, and what the user has named. */
 type Request = JobsSettings & Pick<JobsQuery, "name" | "owner">;
 
+/** An alert suggests `jobs --logs`, even for a Job that Helm has deleted. */
+const DELETED_JOBS =
+  "only the sidecar remembers Jobs that were deleted: to see them, add --sidecar with the URL of its status page";
+
 const flags: Flags<JobsSettings> = {
   ...scopeFlags,
   ...selectorFlags,
@@ -133,6 +137,8 @@ function questionOf(request: JobsSettings, context: Context): Question<JobsAnswe
     },
     async complete(answer, transport) {
       if (!transport && request.logs) note(terminal, NO_LOGS_IN_FILES);
+      const listsCluster = argument === undefined && request.files.length === 0 && !request.watch;
+      if (listsCluster && request.logs && answer.findings.length === 0) note(terminal, DELETED_JOBS);
       const { repeating: _, ...withoutLogs } = answer;
       if (!logs || !transport) return withoutLogs;
       const read = await readLogs(

@@ -14,8 +14,8 @@ import {
 } from "../jobs/index.ts";
 import { isRunOfCronJob } from "../objects/index.ts";
 import { CommandLogs } from "../logs/index.ts";
-import { PRECISION_MS } from "../profiles/index.ts";
-import { type ListedOptions, ListedSource } from "../sources/index.ts";
+import { PRECISION_MS, type ProfiledType } from "../profiles/index.ts";
+import { type ListedOptions, ListedSource, pluralOf } from "../sources/index.ts";
 import { type Answers, type Feature, type FeatureOptions, Features, type InspectOptions } from "./answers.ts";
 
 export interface AskClusterOptions extends Omit<ListedOptions, "thresholds">, FeatureOptions, OnceOptions {
@@ -72,7 +72,10 @@ export async function askCluster<A>(
   } else {
     const { followed } = features.useControllers();
     await source.watchDigests();
-    await Promise.all([watchLoops(followed, clock, options), source.readDiscoveredTypes()]);
+    const recently = clock.now() - RECENT_WRITE_MS - PRECISION_MS;
+    const mayLoop = followed.typesWrittenSince(recently).some(isWatched);
+    await Promise.all([mayLoop && watchLoops(followed, clock, options), source.readDiscoveredTypes()]);
+    noteUnseenLoops(followed.typesWrittenSince(recently), options);
     evaluation = await evaluate(source, options).catch((error: unknown) => {
       options.signal?.throwIfAborted();
       for (const type of [resources.jobs, resources.cronJobs])
@@ -150,14 +153,25 @@ async function evaluate(source: ListedSource, options: AskClusterOptions): Promi
   });
 }
 
-/** If an object was just written, waits to see whether a controller rewrites it in a loop. `timeoutMs` does not limit this. */
+/** A single check watches only the requested types, and lists the others once. */
+function isWatched({ policy }: ProfiledType): boolean {
+  return policy.isRequested;
+}
+
+/** Without this note, a controller would look fine while an alert reports its write loop. */
+function noteUnseenLoops(justWritten: readonly ProfiledType[], { onWait }: AskClusterOptions): void {
+  const names = justWritten.filter((type) => !isWatched(type)).map(pluralOf);
+  if (names.length === 0) return;
+  onWait?.(`${names.join(", ")} just changed: to check for a write loop, add --watch or --sidecar`);
+}
+
+/** After an object was just written, waits to see whether a controller rewrites it in a loop. `timeoutMs` does not limit this. */
 async function watchLoops(
   followed: FollowedObjects,
   clock: Clock,
   { signal, onWait }: AskClusterOptions,
 ): Promise<void> {
   const startedAt = clock.now();
-  if (followed.lastWriteAt < startedAt - RECENT_WRITE_MS - PRECISION_MS) return;
   onWait?.(`an object was just written: watching ${LOOP_WINDOW_MS / 1_000}s for write loops`);
   // The window of an object starts with its next write.
   await sleep(clock, LOOP_WINDOW_MS + PRECISION_MS, signal);

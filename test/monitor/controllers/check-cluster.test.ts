@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { ThresholdRules } from "../../../src/monitor/findings/index.ts";
-import { KubeClient, resources } from "../../../src/runtime/kube/index.ts";
+import { defineResource, KubeClient, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { controllersInCluster } from "../answers.ts";
 
@@ -29,7 +29,9 @@ async function check(writeMs: number, thresholds: ThresholdRules = []) {
   const startedAt = clock.now();
   const options = { namespaces: [], profiles: [], limit: 5, timeoutMs: 5_000, userAgent: "test", env: { clock } };
   const state = { isDone: false };
-  const checking = controllersInCluster({ ...options, cluster: cluster.connect(), thresholds }).finally(() => {
+  const notes: string[] = [];
+  const onWait = (note: string) => notes.push(note);
+  const checking = controllersInCluster({ ...options, cluster: cluster.connect(), thresholds, onWait }).finally(() => {
     state.isDone = true;
   });
   while (!state.isDone) {
@@ -38,7 +40,7 @@ async function check(writeMs: number, thresholds: ThresholdRules = []) {
   }
   const { at, controllers, unread } = await checking;
   const row = controllers.find(({ name }) => name === "deployment");
-  return { seconds: Math.round((Date.parse(at) - startedAt) / 1_000), row, unread };
+  return { seconds: Math.round((Date.parse(at) - startedAt) / 1_000), row, unread, notes };
 }
 
 describe("a single check of a cluster", () => {
@@ -68,6 +70,21 @@ describe("a single check of a cluster", () => {
     const row = { status: "pending", loops: [{ managers: ["busy"] }] };
     const thresholds = [{ check: "write-loop", ages: { warningMs: 3_600_000 } }];
     expect(await check(60_000, thresholds)).toMatchObject({ seconds: 11, row });
+  });
+
+  it.each([
+    { agoMs: 4_000, notes: [] },
+    { agoMs: 1_000, notes: ["widgets.example.com just changed: to check for a write loop, add --watch or --sidecar"] },
+  ])("notes $notes if a type that it doesn't watch was written $agoMs ms ago", async ({ agoMs, notes }) => {
+    const widgets = defineResource({ group: "example.com", version: "v1", kind: "Widget", resource: "widgets" });
+    cluster.register({ ...widgets, subresources: ["status"] });
+    cluster.objects.create(widgets, { metadata: web, spec: {} });
+    await cluster.settle({ advance: 60_000 });
+    const client = new KubeClient({ transport: cluster.transport(), env: { clock: cluster.clock } });
+    const body = { status: { observedGeneration: 1 } };
+    await client.patch(widgets, web, { type: "merge", body }, { subresource: "status", fieldManager: "busy" });
+    await cluster.settle({ advance: agoMs });
+    expect(await check(0)).toMatchObject({ seconds: 0, notes });
   });
 
   it("answers for the other types if one is too slow", async () => {

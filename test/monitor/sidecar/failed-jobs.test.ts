@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import type { ServerResponse } from "node:http";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
@@ -348,6 +349,27 @@ describe("the events of a deleted pod", () => {
   });
 });
 
+async function forward(path: string, response: ServerResponse): Promise<void> {
+  const { status, headers, body } = await cluster
+    .transport()
+    .exchange({ method: "GET", path, headers: {}, pool: "requests" });
+  response.writeHead(status, headers);
+  for await (const chunk of body) response.write(chunk);
+  response.end();
+}
+
+it.each([
+  [false, /^Read the log of the failed container/],
+  [true, /run the Job again while a sidecar with --keep-logs is watching/],
+])("a failed Job whose pod is deleted (%s) has the first step %s", async (isDeleted, step) => {
+  await start("a", failedWith(ended(3)));
+  cluster.objects.patch(resources.jobs, "a", { spec: { backoffLimit: 0 } });
+  await finish("a");
+  if (isDeleted) cluster.objects.delete(resources.pods, "a-x");
+  await cluster.settle({ advance: 1_000 });
+  expect((await answer()).findings[0]?.next[0]?.text).toMatch(step);
+});
+
 describe("stalewatch jobs", () => {
   it.each([
     ["reads no log for a pipe", [], 200, /--tail=50\n\n0 of 1/],
@@ -366,15 +388,7 @@ describe("stalewatch jobs", () => {
     await using server = await LoopbackServer.start(({ url: path = "" }, response) => {
       if (path.includes("/pods/a-x/log?container=main"))
         return void response.writeHead(logStatus).end("first\n\u001b[2Jlast\n");
-      const forward = async (): Promise<void> => {
-        const { status, headers, body } = await cluster
-          .transport()
-          .exchange({ method: "GET", path, headers: {}, pool: "requests" });
-        response.writeHead(status, headers);
-        for await (const chunk of body) response.write(chunk);
-        response.end();
-      };
-      return void forward();
+      return void forward(path, response);
     });
     const kubeconfig = fileOf(kubeconfigText({ server: server.url, cluster: { "insecure-skip-tls-verify": true } }));
     const terminal = { ...memoryTerminal(), isOutputTerminal: flags.includes("TERMINAL") };
@@ -384,6 +398,19 @@ describe("stalewatch jobs", () => {
     const { out, err } = await runCommand([...argv, ...flags.filter((flag) => flag !== "TERMINAL")], terminal);
     expect(err + out).toMatch(expected);
     expect(server.requests.filter(({ path }) => path.includes("/log"))).toHaveLength(flags.length);
+    expect(err).not.toContain("--sidecar");
+  });
+
+  it.each([
+    [["--logs"], true],
+    [[], false],
+  ])("with %j and no problem to show, points to the sidecar: %s", async (flags, pointsToSidecar) => {
+    await using server = await LoopbackServer.start((request, response) => void forward(request.url ?? "", response));
+    const kubeconfig = fileOf(kubeconfigText({ server: server.url, cluster: { "insecure-skip-tls-verify": true } }));
+    const argv = ["jobs", `--kubeconfig=${kubeconfig}`, "--request-timeout=2m", "--namespace=billing", ...flags];
+    const { out, err } = await runCommand(argv, memoryTerminal());
+    expect(out).toBe("No Jobs found in namespace billing.\n");
+    expect(err.includes("only the sidecar remembers Jobs that were deleted")).toBe(pointsToSidecar);
   });
 });
 

@@ -37,7 +37,7 @@ export class FollowedObjects implements DigestObserver {
   readonly #reports: Map<string, Map<string, ErrorReport>> = new Map();
   /** The rows of the types that the source no longer delivers, by `linkKey`. */
   readonly formerRows: Map<string, FormerRow> = new Map();
-  #lastWriteAt: number = Number.NEGATIVE_INFINITY;
+  readonly #lastWrites: Map<ProfiledType, number> = new Map();
 
   constructor(options: FollowedOptions) {
     this.#options = options;
@@ -59,6 +59,7 @@ export class FollowedObjects implements DigestObserver {
     if (own && own.waits.size > 0)
       this.formerRows.set(linkKey(type), { name: own.row, type: pluralOf(type), manager: own.waits.stats.manager });
     this.#byType.delete(type);
+    this.#lastWrites.delete(type);
     const reports = this.#reports.get(type.group);
     for (const [uid, report] of reports ?? []) if (report.type === type) reports?.delete(uid);
   }
@@ -74,12 +75,10 @@ export class FollowedObjects implements DigestObserver {
     waits.set(object, observation);
     this.#noteReport(type, object);
     if (type.profile.replicas !== undefined) this.workloads.set(type.kind, object);
-    // The command does not watch the types without a profile.
-    if (!type.policy.isRequested) return;
     const writtenAt = observation.isLive
       ? observation.at
       : Math.max(object.specWrite?.at ?? 0, object.otherWrite?.at ?? 0);
-    this.#lastWriteAt = Math.max(this.#lastWriteAt, writtenAt);
+    if (writtenAt > (this.#lastWrites.get(type) ?? 0)) this.#lastWrites.set(type, writtenAt);
   }
 
   remove(type: ProfiledType, object: Digest, observation: ObjectArrival): void {
@@ -105,9 +104,9 @@ export class FollowedObjects implements DigestObserver {
     });
   }
 
-  /** The wall time of the latest write of any object. */
-  get lastWriteAt(): number {
-    return this.#lastWriteAt;
+  /** Returns the types that have had an object written at or after this wall time. */
+  typesWrittenSince(time: number): readonly ProfiledType[] {
+    return [...this.#lastWrites].filter(([, writtenAt]) => writtenAt >= time).map(([type]) => type);
   }
 
   /** Whether nothing waits, loops or is refused. */

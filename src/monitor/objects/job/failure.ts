@@ -279,8 +279,10 @@ function remedyWithoutLog(job: DeepReadonly<Job>, container: ContainerFailure): 
   if (container.reason === "OOMKilled") return RAISE_MEMORY;
   if (hasNeverRun(container)) return "Check the container's command and its image.";
   if (hasRestartedInPlace(job)) return RUN_WITH_NEVER;
-  const ttl = isRemovedByTtl(job) ? " with a longer ttlSecondsAfterFinished" : "";
-  return `The log was deleted with the pod. Look in your log store, or run the Job again${ttl}.`;
+  const keepingLog = isRemovedByTtl(job)
+    ? "with a longer ttlSecondsAfterFinished"
+    : "while a sidecar with --keep-logs is watching";
+  return `The log was deleted with the pod. Look in your log store, or run the Job again ${keepingLog}.`;
 }
 
 export function remedyForEviction({ message }: Pick<FailureEvent, "message">, subject: PodOrJob): string {
