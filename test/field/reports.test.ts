@@ -100,7 +100,7 @@ describe("next steps", () => {
     ["csi-secret-denied", "ServiceAccount orders-migrate permission"],
     ["jobset-suspended-by-kueue", "Give JobSet sweep the label kueue.x-k8s.io/queue-name"],
     ["karpenter-no-instance", "NodePool"],
-    ["limitrange-default", "the default of the LimitRange"],
+    ["limitrange-default", "the LimitRange's default"],
     ["missing-key-pile", "Add key AWS_ACCESS_KEY_ID to Secret snapshot-s3"],
     ["node-unreachable", "out-of-service"],
     ["non-root-blocks-schedule", "Set a numeric runAsUser"],

@@ -323,6 +323,6 @@ describe("a target's cache that does not move", () => {
     store.value = 900_000;
     await using sidecar = await start(balanced(), { targets: [target] });
     await pass(20);
-    expect((await jobsCache(sidecar, "kcm"))?.message).toContain("another cluster");
+    expect((await jobsCache(sidecar, "kcm"))?.message).toContain("a different cluster");
   });
 });
