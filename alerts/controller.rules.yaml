@@ -500,9 +500,9 @@ groups:
             {{ . }}{{ end }} have lost events{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp |
             printf "%.16s" }} UTC){{ end }}
           description: >-
-            A relist found {{ $value | printf "%.0f" }} changes that an open watch had not delivered. The cache is
-            correct again. Other controllers may have lost events too, without noticing. Next: Check the API server and
-            any proxy in front of it.
+            A relist found changes that an open watch had not delivered ({{ $value | printf "%.0f" }} in total). The
+            cache is correct again. Other controllers may have lost events too, without noticing. Next: Check the API
+            server and any proxy in front of it.
   - name: stalewatch.skips
     rules:
       # The skipped reconciles of all known programs. kube-controller-manager has the controller in the name of

@@ -1165,9 +1165,9 @@ spec:
               in {{ . }}{{ end }} have lost events{{ range query "vector(time())" }} (as of {{ .Value |
               humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
             description: >-
-              A relist found {{ $value | printf "%.0f" }} changes that an open watch had not delivered. The cache is
-              correct again. Other controllers may have lost events too, without noticing. Next: Check the API server
-              and any proxy in front of it.
+              A relist found changes that an open watch had not delivered ({{ $value | printf "%.0f" }} in total). The
+              cache is correct again. Other controllers may have lost events too, without noticing. Next: Check the API
+              server and any proxy in front of it.
     - name: stalewatch.waits
       rules:
         # The reconciles of each controller, skipped or not. Both counters are recorded, so their ratio doesn't

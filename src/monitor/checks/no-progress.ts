@@ -78,9 +78,8 @@ export const noProgress: Check<Job> = {
   ],
   thresholds: warningAfter(POD_STEP_MS),
   severity:
-    "warning after 15m for a pod step. After 45m if the pod may be pulling an image and Stalewatch does not " +
-    "know the pod or its events. After 30m for a Job controller step. After 1h for a scheduling gate, or " +
-    "for a controller in `spec.managedBy`",
+    "warning after 15m for a pod step, 30m for a Job controller step, and 1h for a scheduling gate or a controller in " +
+    "`spec.managedBy`. If the pod may be pulling an image and Stalewatch can't see the pod or its events, the threshold is 45m",
   sources: [
     "https://kubernetes.io/docs/concepts/workloads/pods/pod-lifecycle/",
     "https://kubernetes.io/docs/concepts/scheduling-eviction/pod-scheduling-readiness/",

@@ -89,7 +89,7 @@ export interface TargetMetrics {
 }
 
 export const WHO_EXPORTS_VERSIONS =
-  "kube-controller-manager exports cache versions in 1.37 and later, and other Go controllers can add them: with controller-runtime, use go/stalewatch or copy examples/cacheversions.go (docs/targets.md#go-controllers)";
+  "kube-controller-manager 1.37 and later exports each cache's resourceVersion. To do the same with controller-runtime, use go/stalewatch or copy examples/cacheversions.go (docs/targets.md#go-controllers)";
 
 export const MAX_SCRAPE_MS = 10_000;
 

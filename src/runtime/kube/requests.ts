@@ -196,6 +196,6 @@ export function requireLive(resource: Resource, object: KubeObject): void {
   throw new StalewatchError(
     "NOT_LIVE",
     `cannot update ${resourceName(resource)} with an object from a cache or a copy, because fields may be missing`,
-    "patch the object, or get it live and change that object in place",
+    "patch the object, or read it from the API server and modify the returned object in place",
   );
 }

@@ -156,7 +156,7 @@ function rejected({ process: { rejectionsPerSecond = 0, requestsPerSecond = 0 } 
     limit: "api-server",
     evidence: `The API server rejects ${percent(share)} of the calls with 429.`,
     remedy:
-      "Find its priority level in apiserver_flowcontrol_rejected_requests_total, and give that level more shares. More workers or a higher rate limit would only cause more rejections.",
+      "Find the controller's priority level in apiserver_flowcontrol_rejected_requests_total, and give that level more shares. More workers or a higher rate limit would only cause more rejections.",
   };
 }
 

@@ -881,9 +881,9 @@ generated: {
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}Watches of {{ "{{" }} $labels.program }}{{ "{{" }} with $labels.namespace }} in {{ "{{" }} . }}{{ "{{" }} end }} have lost events{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
             {{- if $.runbookUrl }}
-            "description": "A relist found {{ "{{" }} $value | printf \"%.0f\" }} changes that an open watch had not delivered. The cache is correct again. Other controllers may have lost events too, without noticing. Next: Check the API server and any proxy in front of it.\nRunbook: {{ $.runbookUrl }}/StalewatchEventsLost.md",
+            "description": "A relist found changes that an open watch had not delivered ({{ "{{" }} $value | printf \"%.0f\" }} in total). The cache is correct again. Other controllers may have lost events too, without noticing. Next: Check the API server and any proxy in front of it.\nRunbook: {{ $.runbookUrl }}/StalewatchEventsLost.md",
             {{- else }}
-            "description": "A relist found {{ "{{" }} $value | printf \"%.0f\" }} changes that an open watch had not delivered. The cache is correct again. Other controllers may have lost events too, without noticing. Next: Check the API server and any proxy in front of it.",
+            "description": "A relist found changes that an open watch had not delivered ({{ "{{" }} $value | printf \"%.0f\" }} in total). The cache is correct again. Other controllers may have lost events too, without noticing. Next: Check the API server and any proxy in front of it.",
             {{- end }}
             {{- if $.runbookUrl }}
             "runbook_url": "{{ $.runbookUrl }}/StalewatchEventsLost.md",

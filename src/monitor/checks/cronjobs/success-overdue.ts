@@ -39,7 +39,7 @@ export const successOverdue: Check<CronJob> = {
     "Set the annotation to at least the interval of the schedule plus the duration of a run, such as `26h` for a daily CronJob.",
   ],
   thresholds: warningAfter(Number.POSITIVE_INFINITY),
-  severity: `warning after the time in \`${succeedWithin}\`. Without the annotation, warning after the threshold that you set for this check. With neither, the check reports nothing`,
+  severity: `warning after the time in \`${succeedWithin}\`. Without the annotation, the check uses the threshold that you set for it, and reports nothing if you haven't set one`,
   sources: ["https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/"],
   reasons: {
     NoRecentSuccess: "its last success was too long ago",

@@ -73,8 +73,8 @@ export const crashLoop: Check<Job> = {
   alertState: "is failing",
   thresholds: warningAfter(30 * 60_000),
   severity:
-    "warning after 30m. If the Job is about to fail, warning immediately, unless you have set a threshold that " +
-    "applies to the Job. With a `backoffLimit` below 10, that early warning raises no alert in the first 30m",
+    "warning after 30m. A Job that is about to fail gets the warning immediately, unless you have set a threshold for " +
+    "that Job. If `backoffLimit` is below 10, this early warning doesn't trigger an alert for the first 30m",
   sources: [
     "https://github.com/kubernetes/kubernetes/issues/54870",
     "https://github.com/kubevela/terraform-controller/pull/94",

@@ -66,9 +66,9 @@ export const longRunning: Check<Job> = {
   alertState: "has been running unusually long",
   thresholds: warningAfter(MIN_WARNING_MS),
   severity:
-    "warning after three times the usual duration (at least 15m). With fewer than three successful runs or " +
-    "without an owner, warning after ten times the usual duration (at least 1h). Without a successful run, " +
-    "warning after 12h, or 1h for a hook",
+    "warning after three times the usual duration (at least 15m). If the Job has no owner, or fewer than three runs have " +
+    "succeeded, the threshold is ten times the usual duration (at least 1h). If no run has succeeded yet, it is 12h, or " +
+    "1h for a deployment hook",
   sources: ["https://github.com/samber/awesome-prometheus-alerts/issues/157"],
   reasons: {
     LongerThanUsual: "it is taking much longer than earlier runs",

@@ -29,7 +29,7 @@ const ALERTS: Readonly<Record<string, Wording>> = {
   WatchLagging: ["orange", "Cache lagging", adviceFor("late")],
   CacheLagging: ["orange", "Cache lagging", ASK_FOR_LAG],
   WriteLoop: ["orange", "Write loop", "Its own writes keep triggering reconciles. Its log names the object."],
-  ControllerNotAnswering: ["red", "Not responding", "For the reason, run: stalewatch controllers"],
+  ControllerNotAnswering: ["red", "Not responding", "To see why, run: stalewatch controllers"],
   WatchFailing: ["orange", "Watches failing", "Its lists or watches keep failing. Check its permissions and its log."],
   EventsLost: ["orange", "Events lost", "A relist found changes that its watch had never delivered."],
   StaleSkips: ["orange", "Skipping reconciles", "It keeps waiting for its own writes to reach its cache."],
@@ -42,7 +42,7 @@ const ALERTS: Readonly<Record<string, Wording>> = {
     "Queue backlog",
     "Objects keep waiting for a worker. The Sync period dashboard shows why.",
   ],
-  TargetDown: ["red", "Target down", "The sidecar can't scrape it. For the reason, run: stalewatch lag"],
+  TargetDown: ["red", "Target down", "The sidecar can't scrape it. To see why, run: stalewatch lag"],
   CollectorFailing: ["orange", "Old values", "A Stalewatch collector keeps failing, so problems may be missing here."],
 };
 
@@ -62,7 +62,7 @@ const REMARKS: Readonly<Record<string, Wording>> = {
   unmeasured: [
     "orange",
     "Not measured",
-    "The sidecar can't tell the state of its caches. For the reason, run: stalewatch lag",
+    "The sidecar can't tell the state of its caches. To see why, run: stalewatch lag",
   ],
   unobserved: ["blue", "Lag unknown", "It doesn't export the state of its caches. To measure them, add the sidecar."],
 };

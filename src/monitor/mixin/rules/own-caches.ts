@@ -173,7 +173,7 @@ const eventsLost: AlertRule = {
   why: "Only verification relists count, because every other relist follows a known gap.",
   summary: `Watches of ${PROGRAM_NAME} have lost events`,
   description:
-    'A relist found {{ $value | printf "%.0f" }} changes that an open watch had not delivered. The cache is correct again. Other controllers may have lost events too, without noticing.',
+    'A relist found changes that an open watch had not delivered ({{ $value | printf "%.0f" }} in total). The cache is correct again. Other controllers may have lost events too, without noticing.',
   next: "Check the API server and any proxy in front of it.",
 };
 

@@ -162,7 +162,7 @@ export const cacheCases: readonly RuleCase[] = [
     labels: { severity: "warning", ...OPERATOR, ...IDS },
     summary: "Watches of operator in ops have lost events",
     description:
-      "A relist found 3 changes that an open watch had not delivered. The cache is correct again. Other controllers may have lost events too, without noticing. Next: Check the API server and any proxy in front of it.",
+      "A relist found changes that an open watch had not delivered (3 in total). The cache is correct again. Other controllers may have lost events too, without noticing. Next: Check the API server and any proxy in front of it.",
     silent: {
       "the relist finds nothing": { missed: { value: 0 } },
       "no relist verified the cache": { relists: { value: 0 } },
