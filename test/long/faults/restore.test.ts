@@ -74,7 +74,8 @@ describeReal("etcd is restored from an older snapshot", clusterTools, () => {
     expect(untrue).toEqual([]);
     expect([...seen.keys()].toSorted()).toEqual([...written, ...idle].toSorted());
     const page = await sidecar.metrics();
-    for (const resource of [...written, ...idle]) {
+    // Leases are polled, so they have no watch to restart.
+    for (const resource of [...written, ...idle].filter((one) => one !== "leases")) {
       const labels = { resource, reason: "rewind" };
       const restarts = sampleOf(page, "stalewatch_watch_restarts_total", { ...labels, purpose: "head" });
       expect([resource, restarts]).toEqual([resource, 1]);
