@@ -166,7 +166,7 @@ describe.each<[string, (files: Record<string, string>) => string | Promise<strin
       "jobs",
       await pathOf({ ...BUNDLE, [`bundle/cluster-resources/${type}-errors.json`]: '{"web": "forbidden"}' }),
     );
-    expect(err).toMatch(new RegExp(`^${word}: \\S+${type}-errors.json: has errors of the collector[^\\n]*\\n$`));
+    expect(err).toMatch(new RegExp(`^${word}: \\S+${type}-errors.json: contains collector errors[^\\n]*\\n$`));
   });
 });
 
