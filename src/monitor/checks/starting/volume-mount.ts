@@ -42,7 +42,7 @@ export const volumeMount: Check<Job> = {
   remedy: [
     "Read the event: it names the volume and the error.",
     "If a claim is not bound, check its events, its storage class and whether the provisioner is running.",
-    "If a disk is attached to another node that is lost, add the `node.kubernetes.io/out-of-service` taint to that node.",
+    "If a disk is attached to a lost node, make sure that the node is shut down, and then add the `node.kubernetes.io/out-of-service` taint to it.",
   ],
   thresholds: warningAfter(15 * 60_000),
   sources: [
