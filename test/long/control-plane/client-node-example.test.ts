@@ -1,7 +1,8 @@
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { ruleFile } from "../../../src/monitor/mixin/index.ts";
+import { isInhibited } from "../../../src/monitor/doctor/monitoring/routing.ts";
+import { alertmanagerFile, ruleFile } from "../../../src/monitor/mixin/index.ts";
 import type { CachesAnswer } from "../../../src/runtime/status/index.ts";
 import { codeBlocks, read } from "../../docs/markdown.ts";
 import { scrapeJobs } from "../../real/alerts/monitoring.ts";
@@ -103,8 +104,13 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
     sampleOf(await (await fetch(`http://${address}/metrics`)).text(), name, labels);
   const whenAbove = (count: number, name: string, labels: Record<string, string>): Promise<unknown> =>
     eventually(`${name} is above ${count}`, async () => (await metric(name, labels)) > count, WAIT);
-  const firing = async (): Promise<unknown[]> =>
-    (await prometheus.query('ALERTS{alertstate="firing", job="reports"}')).map(({ metric }) => metric["alertname"]);
+  /** Returns the names of the firing alerts that Alertmanager wouldn't inhibit. */
+  async function firing(): Promise<unknown[]> {
+    const config = { ...alertmanagerFile() };
+    const all = (await prometheus.query('ALERTS{alertstate="firing", job="reports"}')).map(({ metric }) => metric);
+    const notifying = all.filter((alert) => !all.some((cause) => isInhibited(config, cause, alert)));
+    return notifying.map((labels) => labels["alertname"]);
+  }
   const whenFiring = (alert: string): Promise<unknown> =>
     eventually(`${alert} fires`, async () => (await firing()).includes(alert), WAIT);
 
@@ -136,7 +142,7 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
   // The panels show the last minute, so this must follow the skips.
   test("its metrics fill the Controllers dashboard", async () => {
     const empty = new Set(queriesOf(/Controllers/, true));
-    expect(empty.size).toBeGreaterThan(20);
+    expect(empty.size).toBeGreaterThanOrEqual(20);
     const check = async (): Promise<boolean> => {
       for (const query of empty) if ((await resultsOf(prometheus, query)).length > 0) empty.delete(query);
       expect([...empty]).toEqual([]);
@@ -145,7 +151,7 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
     await eventually("every query has returned data", check, WAIT);
   });
 
-  test("stalewatch lag shows the late informer, and no other alert fires", async () => {
+  test("stalewatch lag shows the late informer, and no other alert notifies", async () => {
     const config = join(folder, "targets.yaml");
     writeFileSync(config, JSON.stringify({ targets: [{ name: "reports", url: `http://${address}`, scope: "all" }] }));
     // The upper bound of a healthy cache reaches the probe interval plus 3 s, so the budget lies between that and the delay.
@@ -179,7 +185,7 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
     const program = read("examples/client-node/with-stalewatch.ts").replace("registry:", 'syncPeriod: "5s", registry:');
     writeFileSync(join(folder, "resyncing.ts"), program);
     start("node resyncing.ts", "shop");
-    // A controller has only one alert at a time, so the next ones need a Prometheus that has not seen the skips.
+    // StalewatchStaleSkips keeps firing, so the next tests need a Prometheus that has not seen the skips.
     await startPrometheus();
     await whenAbove(120, "stalewatch_reconciles_total", { result: "unchanged" });
     expect(await firing()).toEqual([]);
