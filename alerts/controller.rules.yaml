@@ -92,8 +92,9 @@ groups:
             ) unless on (cluster, namespace, job, program)
               label_replace(group by (cluster, namespace, job) (stalewatch_program_info), "program", "$1", "job", "(.*)")
           )
-      # Fires if every replica of a program is down, in a crash loop, or not the leader. The value is the best
-      # score of its replicas, or 0 if Prometheus has not reached any for 150 s.
+      # Fires if every replica of a program is down, in a crash loop, or not the leader. The value describes the
+      # healthiest replica: 2 if it keeps crashing, 1 if it isn't the leader, or 0 if Prometheus hasn't reached
+      # any replica for 150 s.
       - alert: StalewatchControllerDown
         expr: |-
           max by (cluster, namespace, job, program) (
@@ -157,8 +158,8 @@ groups:
             )
               * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
           )
-      # Fires if objects are waiting, and no reconcile has finished for 10 minutes. With the default wait, that is
-      # 20 minutes after the last reconcile.
+      # Fires if objects are waiting, and no reconcile has finished for 10 minutes. By default, the alert fires 20
+      # minutes after the last reconcile.
       - alert: StalewatchControllerStopped
         expr: |-
           sum by (cluster, namespace, job, program, controller) (queue:stalewatch_internal_depth:sum) > 0
@@ -177,8 +178,8 @@ groups:
           description: >-
             {{ $value }} objects are waiting, and no reconciles are finishing. The controller isn't acting on any
             changes. Next: Save its log, and restart the process.
-      # Fires if one reconcile has run for longer than the threshold. With the defaults, that is 25 minutes after
-      # it began.
+      # Fires if one reconcile has run for longer than the threshold. By default, the alert fires 25 minutes after
+      # the reconcile began.
       - alert: StalewatchWorkerHung
         expr: |-
           max by (cluster, namespace, job, program, controller) (
@@ -234,9 +235,9 @@ groups:
               * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
           ) > 0)
           >= 0.2
-      # Fires if the queue keeps refilling above a tenth of the threshold while the workers are busy, or it was
-      # above the threshold in over half of the last 2 hours. The second branch finds a long sync period that
-      # refills the queue only in bursts.
+      # Fires if the queue keeps refilling to over a tenth of the threshold while the workers are busy, or has
+      # been above the threshold for more than half of the last 2 hours. The second condition catches a long sync
+      # period, which only refills the queue in bursts.
       - alert: StalewatchQueueNotDraining
         expr: |-
           max by (cluster, namespace, job, program, controller) (
@@ -272,9 +273,9 @@ groups:
           )
             * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
       # Fires if more than five reconciles have failed in 15 minutes and their share exceeds the threshold, or
-      # reconciles fail and none succeeds. The share excludes conflicts that a retry resolves, or all conflicts of
-      # the process if the program doesn't count those. A failing object is retried as rarely as every 1000 s, so
-      # the second condition looks 4 minutes further back.
+      # every reconcile is failing. The share excludes conflicts that a retry resolves. If the program doesn't
+      # count those separately, all of its conflicts are excluded. Retries of a failing object can be up to 1000 s
+      # apart, so the second condition looks back an extra 4 minutes.
       - alert: StalewatchReconcileErrors
         expr: |-
           (sum by (cluster, namespace, job, program, controller) (clamp_min(
@@ -302,13 +303,13 @@ groups:
             $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} keeps failing{{ range query
             "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
-            {{ $value | humanizePercentage }} of its reconciles fail. Changes to the affected objects have no effect
-            until a retry succeeds. Next: Find the error in its log.
+            {{ $value | humanizePercentage }} of its reconciles are failing. Changes to the affected objects have no
+            effect until a retry succeeds. Next: Find the error in its log.
   - name: stalewatch.write-loops
     rules:
       # Fires if a controller keeps reconciling an object only because of its own writes, or the sidecar sees an
       # object being rewritten at least once a second. A loop often affects many objects, so there is one alert
-      # for each controller, or from the sidecar for each program.
+      # per controller (or per program, if the sidecar detected the loop).
       - alert: StalewatchWriteLoop
         expr: |-
           label_replace(label_join(
@@ -356,10 +357,10 @@ groups:
               * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
           ))
       # Fires if a program reports a cache as stalled or never synced, or has waited for its own write for longer
-      # than the threshold. A missed scrape is only bridged once a stall has lasted 3 minutes, and one sample
-      # counts for just 57 s, so that a brief stall doesn't page. Three watches that fall silent within 15 minutes
-      # count too. If the library gives no reason, or one that often ends by itself, only the last two branches
-      # apply, which need the state to have lasted for minutes.
+      # than the threshold. To keep a brief stall from paging, each sample counts for just 57 s, and missed
+      # scrapes are only tolerated once the stall has lasted 3 minutes. The alert also fires if three watches go
+      # silent within 15 minutes. If the library doesn't give a reason, or gives one that often clears on its own,
+      # the state must last for several minutes (the last two branches of the expression).
       - alert: StalewatchWatchStalled
         expr: |-
           max by (cluster, namespace, job, program) (
@@ -406,7 +407,7 @@ groups:
             `program:stalewatch_internal_named_cache:rank{cluster=%q, namespace=%q, program=%q}` (or $labels.cluster "")
             (or $labels.namespace "") (or $labels.program "") | query }}{{ $reason = or .Labels.reason "" }}{{ $type =
             .Labels.resource }}{{ end }}{{ if gt $value 1.0 }}One of the controller's writes has not reached its cache
-            for {{ $value | humanizeDuration }}. The controller is waiting for it, or acting on old objects.{{ else
+            for {{ $value | humanizeDuration }}. The controller is waiting for it, or acting on stale objects.{{ else
             }}The controller sees changes minutes late, or never.{{ end }} Next: {{ if eq $reason "forbidden" }}It lacks
             a permission. Grant list and watch to its ServiceAccount.{{ else if eq $reason "unauthorized" }}It has no
             valid token. Check that its ServiceAccount exists, then replace the pod.{{ else if eq $reason "not_served"
@@ -423,7 +424,7 @@ groups:
             restart the process.{{ else if eq $reason "listing" }}Its first list does not finish. Check the number of
             objects, its CPU and the API server.{{ else }}Read its log. If lists or watches fail, fix that error.
             Otherwise restart the process.{{ end }}
-      # Fires if a program reports a cache as lagging, continuously or repeatedly. The condition ends as soon as
+      # Fires if a program reports a cache as lagging, continuously or repeatedly. The condition clears as soon as
       # the cache is ok, unless it has already recovered and lagged again within 20 minutes.
       - alert: StalewatchWatchLagging
         expr: |-
@@ -452,10 +453,11 @@ groups:
             and more{{ end }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp |
             printf "%.16s" }} UTC){{ end }}
           description: >-
-            The controller is waiting for changes, or acting on old objects. Its log has the reason. Next: Check its
+            The controller is waiting for changes, or acting on stale objects. Its log has the reason. Next: Check its
             CPU, its network and the API server.
-      # Fires if the number of a cache's failed lists or watches in 10 minutes exceeds the threshold. It waits for
-      # longer than that range, so that a single API server restart doesn't raise an alert.
+      # Fires if a cache's lists or watches fail more times in 10 minutes than the threshold allows. The alert
+      # waits longer than that 10-minute window before firing, so that a single API server restart doesn't trigger
+      # it.
       - alert: StalewatchWatchFailing
         expr: |-
           max by (cluster, namespace, job, program) (
@@ -478,8 +480,8 @@ groups:
           description: >-
             {{ $value | printf "%.0f" }} requests for one cache have failed in 10 minutes. The cache is stale or empty.
             Next: Find the error in its log. If it is Forbidden, grant list and watch to its ServiceAccount.
-      # Fires if a recent relist found changes that a healthy-looking watch had missed. Only verification relists
-      # count, because every other relist follows a known gap.
+      # Fires if a recent relist found changes that a healthy-looking watch had missed. Only relists that verify
+      # the cache count, because all other relists happen after a known gap in the watch.
       - alert: StalewatchEventsLost
         expr: |-
           sum by (cluster, namespace, job, program) (
@@ -554,10 +556,10 @@ groups:
               unless on (cluster, job, instance) last_over_time(stalewatch_cache_late_write_seconds{name!~"client-node-.*"}[5m])
               unless on (cluster, job, instance) last_over_time(stalewatch_cache_scope_info{name!~"client-node-.*"}[5m]))
           )
-      # Fires if reconciles are skipped because the program's writes reach a cache more than 30 s late or, if
-      # nothing measures the cache, their share exceeds the threshold. A healthy controller also skips whenever an
-      # event arrives ahead of its own write, so the share is ignored for a controller that uses a library, or
-      # whose caches the sidecar's rules record as fresh.
+      # Fires if reconciles are skipped because the program's writes reach a cache more than 30 s late, or the
+      # share of skipped reconciles exceeds the threshold and the cache's lag isn't measured. Even a healthy
+      # controller skips a reconcile when another event arrives before its own write does. The share is therefore
+      # ignored if the controller uses a Stalewatch library, or if the sidecar reports its caches as fresh.
       - alert: StalewatchStaleSkips
         expr: |-
           round(max by (cluster, namespace, job, program, controller) (
@@ -617,8 +619,9 @@ groups:
           )) > 10)
           or (histogram_quantile(0.5, sum by (cluster, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds[15m])))
             and on (cluster, namespace, job, instance) sum without (controller, result) (increase(controller_runtime_reconcile_total[15m])) > 10)
-      # Fires if controller-runtime's reads wait longer for their cache than the threshold, on average. The second
-      # branch finds waits that come and go, and needs 10 more minutes so that one slow moment doesn't count.
+      # Fires if the average time that controller-runtime's reads wait for the cache exceeds the threshold. The
+      # second half of the expression catches intermittent waits. It takes 10 minutes longer to fire, so that a
+      # single spike doesn't count.
       - alert: StalewatchStaleReads
         expr: |-
           max by (cluster, namespace, job, program) (
@@ -644,8 +647,8 @@ groups:
             writes. Its work is delayed. Next: Check its CPU, its network and the API server.
   - name: stalewatch.collectors
     rules:
-      # Fires if a collector in the sidecar or the TypeScript library keeps failing. The gauges of that collector
-      # keep their last values, so nothing else shows it.
+      # Fires if a collector in the sidecar or the TypeScript library keeps failing. That collector's gauges keep
+      # their last values, so the failure wouldn't be visible otherwise.
       - alert: StalewatchCollectorFailing
         expr: |-
           min by (cluster) (last_over_time(stalewatch_scrape_collector_success[3m])) == 0
@@ -658,7 +661,7 @@ groups:
             {{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch is exporting old values{{ range query
             "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
-            A collector is failing on every scrape, so some alerts can neither start nor resolve. Next: Search the
+            A collector is failing on every scrape, so some alerts can neither fire nor resolve. Next: Search the
             process log for Collector failed.
   - name: stalewatch.unused-by-alerts.controllers
     rules:

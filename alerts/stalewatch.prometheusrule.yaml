@@ -193,8 +193,8 @@ spec:
               "program", "kube-scheduler", "cause", "scheduler default-scheduler"),
               "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller"),
               "program", "kueue", "cause", "manager Kueue")
-        # Fires if a Job makes no progress. A workload keeps its first alert until a run succeeds, even if the Job
-        # then fails or is replaced.
+        # Fires if a Job isn't making progress. A workload's original alert keeps firing until a run succeeds, even
+        # if the Job then fails or is replaced.
         - alert: StalewatchJobStuck
           expr: |-
             time() - min by (cluster, namespace, owner_kind, owner_name, check, severity) (
@@ -224,8 +224,8 @@ spec:
               .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}
               --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{
               end }}{{ end }}
-        # Fires if the last run of a CronJob or another Job has failed, or keeps failing. There is one alert for
-        # each workload, so retries, the next failed run and the deletion of a run don't raise a new alert.
+        # Fires if the last run of a CronJob or another Job has failed, or keeps failing. There is one alert per
+        # workload, so retrying, failing again or deleting a run doesn't raise a new one.
         - alert: StalewatchJobFailed
           expr: |-
             time() - min by (cluster, namespace, owner_kind, owner_name, check, severity) (
@@ -255,8 +255,8 @@ spec:
               .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}
               --logs --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ with $labels.namespace }} -n {{
               . }}{{ end }} --logs{{ end }}
-        # Fires if a CronJob or another owner of Jobs is overdue or blocked. StalewatchJobsBlocked covers causes
-        # that several owners share.
+        # Fires if a CronJob or another object that owns Jobs is overdue or blocked. StalewatchJobsBlocked covers
+        # causes that several owners share.
         - alert: StalewatchJobOwnerStuck
           expr: |-
             time() - min by (cluster, namespace, owner_kind, owner_name, check, severity) (
@@ -286,8 +286,8 @@ spec:
               .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}
               --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{
               end }}{{ end }}
-        # Fires if a quota, a webhook, a node, a scheduler or a stopped controller blocks Jobs. If the cause is a
-        # controller or a scheduler, the alert gets its program_id.
+        # Fires if a quota, a webhook, a node, a scheduler or a stopped controller is blocking Jobs. If the cause is
+        # a controller or a scheduler, the alert carries that component's program_id label.
         - alert: StalewatchJobsBlocked
           expr: |-
             max without (program) (
@@ -332,8 +332,8 @@ spec:
               ),
               "namespace", "$1", "namespace", "(.*)"
             ))
-        # Fires if no replica of a controller renews its lease. It also fires for a lease that expired before
-        # Stalewatch was installed, because nothing works without a leader.
+        # Fires if none of a controller's replicas is renewing its lease. It fires even if the lease expired before
+        # Stalewatch was installed, because the controller is still without a leader.
         - alert: StalewatchLeaderMissing
           expr: |-
             (time() - min by (cluster, namespace, owner_name, severity) (lease:stalewatch_internal_expired_since:min))
@@ -353,11 +353,11 @@ spec:
               leader{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{
               end }}
             description: >-
-              Its lease expired {{ $value | humanizeDuration }} ago. Its controllers do nothing until a replica acquires
-              it.{{ if eq $labels.owner_name "kube-controller-manager" }}{{ range printf `count(group by (namespace,
-              resource, name) (stalewatch_stuck_since_timestamp_seconds{cluster=%q, caused_by="stale-lock"}))` (or
-              $labels.cluster "") | query }} Jobs and CronJobs that are waiting for a leader: {{ .Value }}.{{ end }}{{
-              end }} Next: kubectl -n {{ $labels.namespace }} get pods
+              Its lease expired {{ $value | humanizeDuration }} ago. Its controllers won't do anything until a replica
+              acquires the lease.{{ if eq $labels.owner_name "kube-controller-manager" }}{{ range printf `count(group by
+              (namespace, resource, name) (stalewatch_stuck_since_timestamp_seconds{cluster=%q,
+              caused_by="stale-lock"}))` (or $labels.cluster "") | query }} Jobs and CronJobs that are waiting for a
+              leader: {{ .Value }}.{{ end }}{{ end }} Next: kubectl -n {{ $labels.namespace }} get pods
         # Fires if Jobs were stuck or had failed before Stalewatch was installed. They share one warning, so that
         # installing Stalewatch doesn't cause a flood of alerts.
         - alert: StalewatchOldFindings
@@ -421,8 +421,8 @@ spec:
                 "problem", "lags", "", "")
               or label_replace(resource:apiserver_failed_checks:group, "problem", "differs from etcd", "", "")
             )
-        # Fires if the API server's watch cache lags, or differs from etcd. That cache feeds all others, so there is
-        # one alert for the cluster, whose value is the lag, or 1 if that is not known.
+        # Fires if the API server's watch cache is lagging or doesn't match etcd. The watch cache feeds every other
+        # cache, so there is one alert per cluster. Its value is the lag, or 1 if the lag is unknown.
         - alert: StalewatchApiServerStale
           expr: |-
             max by (cluster) (
@@ -445,8 +445,8 @@ spec:
               {{ if gt $value 1.0 }}Changes arrive at least {{ $value | humanizeDuration }} late. {{ end }}All
               controllers that watch these objects are affected, and restarting them does not help. Next: stalewatch
               explain StalewatchApiServerStale
-        # Fires if the sidecar gets no responses from the API server, or only server errors. It doesn't fire as long
-        # as at least one sidecar replica gets responses.
+        # Fires if the API server isn't responding to the sidecar, or only returns server errors. It doesn't fire as
+        # long as at least one sidecar replica gets responses.
         - alert: StalewatchApiServerUnreachable
           expr: |-
             min by (cluster) (last_over_time(stalewatch_api_server_unreachable_seconds[5m])) > 0
@@ -512,8 +512,8 @@ spec:
               or last_over_time(stalewatch_cache_state{name!="watch-cache", state="lagging"}[150s])
                 unless on (cluster, job, instance) stalewatch_check_threshold_seconds
             )
-        # Fires if the lag of a cache exceeds `--lag-budget`, continuously or repeatedly. Once the lag has recurred
-        # twice, pauses of up to 5 minutes no longer restart the wait.
+        # Fires if a cache's lag exceeds `--lag-budget`, continuously or repeatedly. Once the lag has recurred
+        # twice, recoveries of up to 5 minutes no longer reset the alert's timer.
         - alert: StalewatchCacheLagging
           expr: |-
             max by (cluster, target) (floor(max_over_time(stalewatch_cache_lag_lower_bound_seconds[5m])))
@@ -541,8 +541,8 @@ spec:
               else if eq $i 8 }} and more{{ end }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value
               | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
             description: >-
-              Changes arrive at least {{ $value | humanizeDuration }} late. Its controllers act on old objects, and may
-              create a Job twice. Next: stalewatch explain StalewatchCacheLagging
+              Changes arrive at least {{ $value | humanizeDuration }} late. Its controllers are acting on stale objects,
+              and may create a Job twice. Next: stalewatch explain StalewatchCacheLagging
         # A lag above the threshold of StalewatchCacheStalled, unless the API server itself is the cause.
         - record: target:stalewatch_high_lag_seconds:max
           expr: |-
@@ -564,8 +564,8 @@ spec:
               max_over_time(stalewatch_cache_state{state=~"lagging|stalled|rewind"}[2m]) == 1
               or topk by (cluster, target) (1, stalewatch_cache_lag_lower_bound_seconds > 30)
             )
-        # Fires if a cache receives no changes, lags by more than the threshold, or predates an etcd restore. Its
-        # value is the lag, or -1 after a restore.
+        # Fires if a cache stops receiving changes, lags by more than the threshold, or predates an etcd restore.
+        # Its value is the lag, or -1 after a restore.
         - alert: StalewatchCacheStalled
           expr: |-
             max by (cluster, target) (
@@ -600,8 +600,8 @@ spec:
               "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
             description: >-
               It {{ if lt $value 0.0 }}predates an etcd restore{{ else if $value }}has missed all changes for at least
-              {{ $value | humanizeDuration }}{{ else }}has stopped moving{{ end }}. Controllers act on old objects,
-              usually until a restart. Next: stalewatch explain StalewatchCacheStalled
+              {{ $value | humanizeDuration }}{{ else }}has stopped moving{{ end }}. Controllers will act on stale
+              objects, usually until they are restarted. Next: stalewatch explain StalewatchCacheStalled
         # Fires if a cache cannot complete its first list. StalewatchWatchFailing covers the sidecar's own caches
         # instead.
         - alert: StalewatchCacheNeverSynced
@@ -658,8 +658,8 @@ spec:
                 )),
                 "program_id", "$1", "program", "(.+)")
             ) ^ 0
-        # Fires if a controller has no leader or no ready pod, or objects are waiting for it. There is one alert for
-        # each program, with the highest severity of its controllers.
+        # Fires if a controller has no leader or no ready pod, or isn't responding to waiting objects. There is one
+        # alert per program, at the highest severity among its controllers.
         - alert: StalewatchControllerNotAnswering
           expr: |-
             (time() - min by (cluster, program, severity) (
@@ -756,8 +756,9 @@ spec:
               ) unless on (cluster, namespace, job, program)
                 label_replace(group by (cluster, namespace, job) (stalewatch_program_info), "program", "$1", "job", "(.*)")
             )
-        # Fires if every replica of a program is down, in a crash loop, or not the leader. The value is the best
-        # score of its replicas, or 0 if Prometheus has not reached any for 150 s.
+        # Fires if every replica of a program is down, in a crash loop, or not the leader. The value describes the
+        # healthiest replica: 2 if it keeps crashing, 1 if it isn't the leader, or 0 if Prometheus hasn't reached
+        # any replica for 150 s.
         - alert: StalewatchControllerDown
           expr: |-
             max by (cluster, namespace, job, program) (
@@ -822,8 +823,8 @@ spec:
               )
                 * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
             )
-        # Fires if objects are waiting, and no reconcile has finished for 10 minutes. With the default wait, that is
-        # 20 minutes after the last reconcile.
+        # Fires if objects are waiting, and no reconcile has finished for 10 minutes. By default, the alert fires 20
+        # minutes after the last reconcile.
         - alert: StalewatchControllerStopped
           expr: |-
             sum by (cluster, namespace, job, program, controller) (queue:stalewatch_internal_depth:sum) > 0
@@ -842,8 +843,8 @@ spec:
             description: >-
               {{ $value }} objects are waiting, and no reconciles are finishing. The controller isn't acting on any
               changes. Next: Save its log, and restart the process.
-        # Fires if one reconcile has run for longer than the threshold. With the defaults, that is 25 minutes after
-        # it began.
+        # Fires if one reconcile has run for longer than the threshold. By default, the alert fires 25 minutes after
+        # the reconcile began.
         - alert: StalewatchWorkerHung
           expr: |-
             max by (cluster, namespace, job, program, controller) (
@@ -899,9 +900,9 @@ spec:
                 * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
             ) > 0)
             >= 0.2
-        # Fires if the queue keeps refilling above a tenth of the threshold while the workers are busy, or it was
-        # above the threshold in over half of the last 2 hours. The second branch finds a long sync period that
-        # refills the queue only in bursts.
+        # Fires if the queue keeps refilling to over a tenth of the threshold while the workers are busy, or has
+        # been above the threshold for more than half of the last 2 hours. The second condition catches a long sync
+        # period, which only refills the queue in bursts.
         - alert: StalewatchQueueNotDraining
           expr: |-
             max by (cluster, namespace, job, program, controller) (
@@ -937,9 +938,9 @@ spec:
             )
               * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
         # Fires if more than five reconciles have failed in 15 minutes and their share exceeds the threshold, or
-        # reconciles fail and none succeeds. The share excludes conflicts that a retry resolves, or all conflicts of
-        # the process if the program doesn't count those. A failing object is retried as rarely as every 1000 s, so
-        # the second condition looks 4 minutes further back.
+        # every reconcile is failing. The share excludes conflicts that a retry resolves. If the program doesn't
+        # count those separately, all of its conflicts are excluded. Retries of a failing object can be up to 1000 s
+        # apart, so the second condition looks back an extra 4 minutes.
         - alert: StalewatchReconcileErrors
           expr: |-
             (sum by (cluster, namespace, job, program, controller) (clamp_min(
@@ -967,13 +968,13 @@ spec:
               $labels.program }}{{ with $labels.namespace }} in {{ . }}{{ end }} keeps failing{{ range query
               "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
             description: >-
-              {{ $value | humanizePercentage }} of its reconciles fail. Changes to the affected objects have no effect
-              until a retry succeeds. Next: Find the error in its log.
+              {{ $value | humanizePercentage }} of its reconciles are failing. Changes to the affected objects have no
+              effect until a retry succeeds. Next: Find the error in its log.
     - name: stalewatch.write-loops
       rules:
         # Fires if a controller keeps reconciling an object only because of its own writes, or the sidecar sees an
         # object being rewritten at least once a second. A loop often affects many objects, so there is one alert
-        # for each controller, or from the sidecar for each program.
+        # per controller (or per program, if the sidecar detected the loop).
         - alert: StalewatchWriteLoop
           expr: |-
             label_replace(label_join(
@@ -1021,10 +1022,10 @@ spec:
                 * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
             ))
         # Fires if a program reports a cache as stalled or never synced, or has waited for its own write for longer
-        # than the threshold. A missed scrape is only bridged once a stall has lasted 3 minutes, and one sample
-        # counts for just 57 s, so that a brief stall doesn't page. Three watches that fall silent within 15 minutes
-        # count too. If the library gives no reason, or one that often ends by itself, only the last two branches
-        # apply, which need the state to have lasted for minutes.
+        # than the threshold. To keep a brief stall from paging, each sample counts for just 57 s, and missed
+        # scrapes are only tolerated once the stall has lasted 3 minutes. The alert also fires if three watches go
+        # silent within 15 minutes. If the library doesn't give a reason, or gives one that often clears on its own,
+        # the state must last for several minutes (the last two branches of the expression).
         - alert: StalewatchWatchStalled
           expr: |-
             max by (cluster, namespace, job, program) (
@@ -1071,7 +1072,7 @@ spec:
               `program:stalewatch_internal_named_cache:rank{cluster=%q, namespace=%q, program=%q}` (or $labels.cluster
               "") (or $labels.namespace "") (or $labels.program "") | query }}{{ $reason = or .Labels.reason "" }}{{
               $type = .Labels.resource }}{{ end }}{{ if gt $value 1.0 }}One of the controller's writes has not reached
-              its cache for {{ $value | humanizeDuration }}. The controller is waiting for it, or acting on old
+              its cache for {{ $value | humanizeDuration }}. The controller is waiting for it, or acting on stale
               objects.{{ else }}The controller sees changes minutes late, or never.{{ end }} Next: {{ if eq $reason
               "forbidden" }}It lacks a permission. Grant list and watch to its ServiceAccount.{{ else if eq $reason
               "unauthorized" }}It has no valid token. Check that its ServiceAccount exists, then replace the pod.{{ else
@@ -1088,7 +1089,7 @@ spec:
               "stopped" }}Its informer has stopped. Save its log, and restart the process.{{ else if eq $reason
               "listing" }}Its first list does not finish. Check the number of objects, its CPU and the API server.{{
               else }}Read its log. If lists or watches fail, fix that error. Otherwise restart the process.{{ end }}
-        # Fires if a program reports a cache as lagging, continuously or repeatedly. The condition ends as soon as
+        # Fires if a program reports a cache as lagging, continuously or repeatedly. The condition clears as soon as
         # the cache is ok, unless it has already recovered and lagged again within 20 minutes.
         - alert: StalewatchWatchLagging
           expr: |-
@@ -1117,10 +1118,11 @@ spec:
               }} and more{{ end }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value |
               humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
             description: >-
-              The controller is waiting for changes, or acting on old objects. Its log has the reason. Next: Check its
+              The controller is waiting for changes, or acting on stale objects. Its log has the reason. Next: Check its
               CPU, its network and the API server.
-        # Fires if the number of a cache's failed lists or watches in 10 minutes exceeds the threshold. It waits for
-        # longer than that range, so that a single API server restart doesn't raise an alert.
+        # Fires if a cache's lists or watches fail more times in 10 minutes than the threshold allows. The alert
+        # waits longer than that 10-minute window before firing, so that a single API server restart doesn't trigger
+        # it.
         - alert: StalewatchWatchFailing
           expr: |-
             max by (cluster, namespace, job, program) (
@@ -1143,8 +1145,8 @@ spec:
             description: >-
               {{ $value | printf "%.0f" }} requests for one cache have failed in 10 minutes. The cache is stale or
               empty. Next: Find the error in its log. If it is Forbidden, grant list and watch to its ServiceAccount.
-        # Fires if a recent relist found changes that a healthy-looking watch had missed. Only verification relists
-        # count, because every other relist follows a known gap.
+        # Fires if a recent relist found changes that a healthy-looking watch had missed. Only relists that verify
+        # the cache count, because all other relists happen after a known gap in the watch.
         - alert: StalewatchEventsLost
           expr: |-
             sum by (cluster, namespace, job, program) (
@@ -1206,10 +1208,10 @@ spec:
                 unless on (cluster, job, instance) last_over_time(stalewatch_cache_late_write_seconds{name!~"client-node-.*"}[5m])
                 unless on (cluster, job, instance) last_over_time(stalewatch_cache_scope_info{name!~"client-node-.*"}[5m]))
             )
-        # Fires if reconciles are skipped because the program's writes reach a cache more than 30 s late or, if
-        # nothing measures the cache, their share exceeds the threshold. A healthy controller also skips whenever an
-        # event arrives ahead of its own write, so the share is ignored for a controller that uses a library, or
-        # whose caches the sidecar's rules record as fresh.
+        # Fires if reconciles are skipped because the program's writes reach a cache more than 30 s late, or the
+        # share of skipped reconciles exceeds the threshold and the cache's lag isn't measured. Even a healthy
+        # controller skips a reconcile when another event arrives before its own write does. The share is therefore
+        # ignored if the controller uses a Stalewatch library, or if the sidecar reports its caches as fresh.
         - alert: StalewatchStaleSkips
           expr: |-
             round(max by (cluster, namespace, job, program, controller) (
@@ -1269,8 +1271,9 @@ spec:
             )) > 10)
             or (histogram_quantile(0.5, sum by (cluster, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds[15m])))
               and on (cluster, namespace, job, instance) sum without (controller, result) (increase(controller_runtime_reconcile_total[15m])) > 10)
-        # Fires if controller-runtime's reads wait longer for their cache than the threshold, on average. The second
-        # branch finds waits that come and go, and needs 10 more minutes so that one slow moment doesn't count.
+        # Fires if the average time that controller-runtime's reads wait for the cache exceeds the threshold. The
+        # second half of the expression catches intermittent waits. It takes 10 minutes longer to fire, so that a
+        # single spike doesn't count.
         - alert: StalewatchStaleReads
           expr: |-
             max by (cluster, namespace, job, program) (
@@ -1296,8 +1299,8 @@ spec:
               writes. Its work is delayed. Next: Check its CPU, its network and the API server.
     - name: stalewatch.self
       rules:
-        # Fires if no metrics have arrived from a cluster's sidecar for 3 minutes. It does not read `up`, because a
-        # cluster that writes to a remote Prometheus may send nothing at all.
+        # Fires if no metrics have arrived from a cluster's sidecar for 3 minutes. The rule doesn't use `up`,
+        # because a cluster that remote-writes its metrics may stop sending anything at all.
         - alert: StalewatchDown
           expr: |-
             group by (cluster) (last_over_time(cluster:stalewatch_installed:timestamp[1d]))
@@ -1314,8 +1317,8 @@ spec:
             description: >-
               You won't get alerts about stuck Jobs or stale caches until Prometheus receives its metrics again. Next:
               kubectl get pods -A -l app.kubernetes.io/name=stalewatch
-        # Fires if the sidecar cannot scrape a target. If the sidecar itself stops, the last value bridges the time
-        # until StalewatchDown fires.
+        # Fires if the sidecar cannot scrape a target. If the sidecar itself stops, the rule keeps using the last
+        # value until StalewatchDown fires.
         - alert: StalewatchTargetDown
           expr: |-
             (
@@ -1333,8 +1336,8 @@ spec:
             description: >-
               You won't get alerts about this target's stale caches until the scrape works again. Next: stalewatch
               explain StalewatchTargetDown
-        # Fires if there are more findings or CronJobs than `--max-series`. It waits for less than the range,
-        # because the counter increases only once for a dropped finding.
+        # Fires if there are more findings or CronJobs than `--max-series`. The `for` duration is shorter than the
+        # query window, because the counter only increases once per dropped finding.
         - alert: StalewatchSeriesDropped
           expr: |-
             sum by (cluster) (increase(stalewatch_series_dropped_total[15m])) > 0
@@ -1351,8 +1354,8 @@ spec:
               out. Next: stalewatch jobs
     - name: stalewatch.collectors
       rules:
-        # Fires if a collector in the sidecar or the TypeScript library keeps failing. The gauges of that collector
-        # keep their last values, so nothing else shows it.
+        # Fires if a collector in the sidecar or the TypeScript library keeps failing. That collector's gauges keep
+        # their last values, so the failure wouldn't be visible otherwise.
         - alert: StalewatchCollectorFailing
           expr: |-
             min by (cluster) (last_over_time(stalewatch_scrape_collector_success[3m])) == 0
@@ -1365,7 +1368,7 @@ spec:
               {{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch is exporting old values{{ range query
               "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
             description: >-
-              A collector is failing on every scrape, so some alerts can neither start nor resolve. Next: Search the
+              A collector is failing on every scrape, so some alerts can neither fire nor resolve. Next: Search the
               process log for Collector failed.
     - name: stalewatch.unused-by-alerts.controllers
       rules:

@@ -162,7 +162,7 @@ generated: {
           "overrides": [],
         },
         "title": "Failed",
-        "description": "Jobs that failed in the last day, without a later successful run.",
+        "description": "Jobs that failed in the last day and haven't been followed by a successful run.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -428,7 +428,7 @@ generated: {
           },
         ],
         "title": "Stuck or failed",
-        "description": "Root causes, worst first. If more than 3 share a reason, only the oldest is shown, and the collapsed row below lists them all. For the next steps and the logs, run: stalewatch jobs -n NAMESPACE --logs",
+        "description": "Root causes, worst first. If more than 3 have the same reason, only the oldest is shown. Expand the row below to see them all. For the next steps and the logs, run: stalewatch jobs -n NAMESPACE --logs",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -474,13 +474,13 @@ generated: {
             "format": "table",
           },
           {
-            "expr": "label_replace(label_replace(-1 * group by({{ $.clusterLabel }}) (stalewatch_api_server_unreachable_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} > 0 or stalewatch_cache_state{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", target=\"self\", resource=~\"jobs|cronjobs|pods\", state=~\"lagging|stalled|never_synced\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} == 1 or stalewatch_scrape_collector_success{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", collector=~\"findings|jobs|cronjobs\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} == 0),'message','The sidecar cannot read the current Jobs, so problems may be missing. Run: stalewatch doctor','',''),'severity','unknown','','')",
+            "expr": "label_replace(label_replace(-1 * group by({{ $.clusterLabel }}) (stalewatch_api_server_unreachable_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} > 0 or stalewatch_cache_state{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", target=\"self\", resource=~\"jobs|cronjobs|pods\", state=~\"lagging|stalled|never_synced\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} == 1 or stalewatch_scrape_collector_success{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", collector=~\"findings|jobs|cronjobs\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} == 0),'message', \"The sidecar can't get up-to-date Jobs, so problems may be missing. Run: stalewatch doctor\",'',''),'severity','unknown','','')",
             "refId": "H",
             "instant": true,
             "format": "table",
           },
           {
-            "expr": "label_replace(label_replace(-1 * group by({{ $.clusterLabel }}) (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by!~\"|job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }}) stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}),'message','Objects are stuck because of something outside this namespace. Select all namespaces to see it.','',''),'severity','warning','','')",
+            "expr": "label_replace(label_replace(-1 * group by({{ $.clusterLabel }}) (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by!~\"|job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }}) stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}),'message','Objects are stuck because of something outside this namespace. Select all namespaces to see the cause.','',''),'severity','warning','','')",
             "refId": "I",
             "instant": true,
             "format": "table",
@@ -499,7 +499,7 @@ generated: {
           "sortBy": [{"displayName":"Missed","desc":true},{"displayName":"Last result","desc":true}],
         },
         "fieldConfig": {
-          "defaults": {"custom":{"align":"auto","inspect":false},"noValue":"No sidecar reports a CronJob","min":0},
+          "defaults": {"custom":{"align":"auto","inspect":false},"noValue":"No sidecar is reporting any CronJobs","min":0},
           "overrides": [
             {
               "matcher": {"id":"byName","options":"Cluster"},
@@ -637,7 +637,7 @@ generated: {
           },
         ],
         "title": "CronJobs",
-        "description": "A streak of failures may be longer than shown: the sidecar knows the last 10 runs, and after a restart only the Jobs that still exist. For schedules and runs, run: stalewatch cronjobs -n NAMESPACE",
+        "description": "A failure streak may be longer than shown. The sidecar only tracks the last 10 runs, and after a restart it only sees the Jobs that still exist. To see schedules and history, run: stalewatch cronjobs -n NAMESPACE",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -731,7 +731,7 @@ generated: {
               "sortBy": [{"displayName":"Severity","desc":false},{"displayName":"State","desc":true},{"displayName":"For","desc":true}],
             },
             "fieldConfig": {
-              "defaults": {"custom":{"align":"auto","inspect":false},"noValue":"Nothing to list. See \"Stuck or failed\" for whether all is well","min":0},
+              "defaults": {"custom":{"align":"auto","inspect":false},"noValue":"Nothing to list. See \"Stuck or failed\" to confirm that all is well","min":0},
               "overrides": [
                 {
                   "matcher": {"id":"byName","options":"Cluster"},
@@ -846,7 +846,7 @@ generated: {
               },
             ],
             "title": "Everything that is stuck or failed",
-            "description": "Every root cause, even if many share a reason. For the next steps and the logs, run: stalewatch jobs -n NAMESPACE --logs",
+            "description": "Every root cause, even if many have the same reason. For the next steps and the logs, run: stalewatch jobs -n NAMESPACE --logs",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -874,7 +874,7 @@ generated: {
             "gridPos": {"h":9,"w":24,"x":0,"y":32},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Stuck objects",
-            "description": "By check, including objects that are stuck because of another problem.",
+            "description": "Grouped by check. Includes objects that are stuck because of another problem.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -900,13 +900,13 @@ generated: {
             "type": "timeseries",
             "options": {"legend":{"displayMode":"table","placement":"bottom","showLegend":true,"calcs":["lastNotNull"],"sortBy":"Last *","sortDesc":true},"tooltip":{"mode":"multi","sort":"desc"}},
             "fieldConfig": {
-              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No sidecar reports a successful run","min":0},
+              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No sidecar has reported a successful run","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
             "gridPos": {"h":9,"w":8,"x":0,"y":42},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Duration of successful runs",
-            "description": "The ten slowest CronJobs. A duration that approaches the schedule's interval leads to missed runs.",
+            "description": "The ten slowest CronJobs. As the duration approaches the schedule's interval, the CronJob starts missing runs.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -929,7 +929,7 @@ generated: {
             "gridPos": {"h":9,"w":8,"x":8,"y":42},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Delay of scheduled runs",
-            "description": "Time from when a run was due until its Job was created, in all namespaces. A few seconds is normal.",
+            "description": "Time from when a run was due until its Job was created, across all namespaces. A few seconds is normal.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -960,7 +960,7 @@ generated: {
             "gridPos": {"h":9,"w":8,"x":16,"y":42},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Delay of the Job controller",
-            "description": "Time from the creation of a Job until it was started, in all namespaces. A second is normal.",
+            "description": "Time from Job creation to start, across all namespaces. About one second is normal.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -1226,12 +1226,12 @@ generated: {
                     {
                       "type": "value",
                       "options": {
-                        "StalewatchApiServerUnreachable": {"color":"text","text":"The sidecar gets no response from it, or only server errors."},
-                        "StalewatchApiServerStale": {"color":"text","text":"Its watch cache lags, or differs from etcd."},
+                        "StalewatchApiServerUnreachable": {"color":"text","text":"It isn't responding to the sidecar, or only returns server errors."},
+                        "StalewatchApiServerStale": {"color":"text","text":"Its watch cache is lagging or doesn't match etcd."},
                         "StalewatchLeaderMissing": {"color":"text","text":"No replica holds its Lease, so none of its controllers is running. Check its pods."},
                         "StalewatchControllerDown": {"color":"text","text":"Every replica is down, keeps crashing or isn't the leader. Check its pods."},
                         "StalewatchDown": {"color":"text","text":"It has stopped sending metrics, so its findings are missing here."},
-                        "StalewatchWatchStalled": {"color":"text","text":"One of its caches has no working watch, or recovered within the last half hour."},
+                        "StalewatchWatchStalled": {"color":"text","text":"The watch for one of its caches is broken, or was within the last half hour."},
                         "StalewatchCacheStalled": {"color":"text","text":"To find the cache, run: stalewatch lag"},
                         "StalewatchCacheNeverSynced": {"color":"text","text":"To find the cache, run: stalewatch lag"},
                         "StalewatchWatchLagging": {"color":"text","text":"Changes reach it late. Check its CPU, its network and the API server."},
@@ -1251,12 +1251,12 @@ generated: {
                         "gone": {"color":"text","text":"Its metrics have stopped. If you didn't remove it, check its pods."},
                         "no rules": {"color":"text","text":"This table needs the alert rules from the same release. Load the output of: stalewatch rules"},
                         "no metrics": {"color":"text","text":"Prometheus has no metrics from a controller or the sidecar. Check the data source and the filters."},
-                        "unmeasured": {"color":"text","text":"The sidecar can't tell the state of its caches. To see why, run: stalewatch lag"},
+                        "unmeasured": {"color":"text","text":"The sidecar can't tell if its caches are fresh. To see why, run: stalewatch lag"},
                         "unobserved": {"color":"text","text":"It doesn't export the state of its caches. To measure them, add the sidecar."},
-                        "stalled": {"color":"text","text":"Its watch is dead, so it acts on old objects. Restart the process."},
+                        "stalled": {"color":"text","text":"Its watch is dead, so it's acting on stale objects. Restart the process."},
                         "rewind": {"color":"text","text":"The cache may contain changes that an etcd restore removed. Restart the process."},
                         "never_synced": {"color":"text","text":"Its first list never finished. Check its permissions and its log."},
-                        "lagging": {"color":"text","text":"Changes reach the cache late. Check its CPU, its network and the API server."},
+                        "lagging": {"color":"text","text":"Changes arrive late. Check the process's CPU and network, and the API server."},
                         "reason forbidden": {"color":"text","text":"forbidden: It lacks a permission. Grant list and watch to its ServiceAccount."},
                         "reason unauthorized": {"color":"text","text":"unauthorized: It has no valid token. Check that its ServiceAccount exists, then replace the pod."},
                         "reason not_served": {"color":"text","text":"not_served: The type is not served. Install the CRD, or serve this version again."},
@@ -1371,7 +1371,7 @@ generated: {
           },
         ],
         "title": "Problems",
-        "description": "The pending and firing alerts about controllers and caches, with causes above their symptoms, and programs that disappeared in the last hour. A program gets one row for its stale caches, and the collapsed row below lists them all. The sidecar's rows are only filtered by cluster.",
+        "description": "Pending and firing alerts about controllers and caches, with causes listed above their symptoms. Also lists programs that disappeared in the last hour. Each program's stale caches share one row: expand the section below to see them all. Only the cluster filter applies to rows from the sidecar.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -1522,7 +1522,7 @@ generated: {
         "gridPos": {"h":9,"w":5,"x":0,"y":8},
         "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
         "title": "Lag, at least",
-        "description": "The lag of each program's worst cache, for the ten worst programs. If it grows steadily, a watch is dead. A library measures how long its cache has been missing one of its own writes, and the sidecar compares the cache with the API server. The legend omits programs that stay within a second.",
+        "description": "The lag of each program's worst cache, for the ten worst programs. If it grows steadily, a watch is dead. The Stalewatch libraries measure how long a cache has been missing one of the controller's own writes, while the sidecar compares the cache with the API server. The legend omits programs whose lag stays under a second.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -1546,13 +1546,13 @@ generated: {
         "type": "timeseries",
         "options": {"legend":{"displayMode":"table","placement":"bottom","showLegend":true,"calcs":["lastNotNull"],"sortBy":"Last *","sortDesc":false},"tooltip":{"mode":"multi","sort":"desc"}},
         "fieldConfig": {
-          "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:/min","noValue":"Needs a program that exports store_resource_version","min":0},
+          "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:/min","noValue":"Needs a controller that exports store_resource_version","min":0},
           "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
         },
         "gridPos": {"h":9,"w":6,"x":5,"y":8},
         "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
         "title": "Progress of cache versions",
-        "description": "How fast each cache's resourceVersion grows. Shows stale caches, plus the ten that are currently slowest. A cache that stays at 0 while its objects change has lost its watch. The sidecar adds a line at 0 for each cache that it finds stalled.",
+        "description": "How fast each cache's resourceVersion grows. Shows stale caches, plus the ten that are currently slowest. A cache that stays at 0 while its objects are changing has lost its watch. The sidecar adds a line at 0 for each stalled cache that it detects.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -1583,7 +1583,7 @@ generated: {
         "type": "timeseries",
         "options": {"legend":{"displayMode":"table","placement":"bottom","showLegend":true,"calcs":["lastNotNull"],"sortBy":"Last *","sortDesc":true},"tooltip":{"mode":"multi","sort":"desc"}},
         "fieldConfig": {
-          "defaults": {"custom":{"axisSoftMax":30,"lineWidth":2},"unit":"suffix:/min","noValue":"Needs a program that exports stale_sync_skips_total","min":0},
+          "defaults": {"custom":{"axisSoftMax":30,"lineWidth":2},"unit":"suffix:/min","noValue":"Needs a controller that exports stale_sync_skips_total","min":0},
           "overrides": [
             {"matcher":{"id":"byValue","options":{"reducer":"max","op":"lte","value":0}},"properties":[{"id":"custom.hideFrom","value":{"legend":true,"tooltip":false,"viz":false}}]},
             {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
@@ -1592,7 +1592,7 @@ generated: {
         "gridPos": {"h":9,"w":6,"x":11,"y":8},
         "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
         "title": "Skipped reconciles",
-        "description": "Reconciles that waited for a cache to receive the controller's own writes. Shows stale caches, plus the ten caches with the most skips. A few are normal after a burst of writes, but a high, steady rate isn't. The sidecar adds the controllers that Prometheus doesn't scrape. If exemplars are stored, dots link to traces.",
+        "description": "Reconciles that waited for a cache to receive the controller's own writes. Shows stale caches, plus the ten caches with the most skips. A few skips are normal after a burst of writes, but a high, steady rate isn't. The sidecar fills in for controllers that Prometheus doesn't scrape. If exemplars are stored, dots link to traces.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -1659,7 +1659,7 @@ generated: {
         "type": "timeseries",
         "options": {"legend":{"displayMode":"table","placement":"bottom","showLegend":true,"calcs":["lastNotNull"],"sortBy":"Last *","sortDesc":true},"tooltip":{"mode":"multi","sort":"desc"}},
         "fieldConfig": {
-          "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:/min","noValue":"Needs a program that exports requeues_total","min":0},
+          "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:/min","noValue":"Needs a controller that exports requeues_total","min":0},
           "overrides": [
             {"matcher":{"id":"byValue","options":{"reducer":"max","op":"lte","value":0}},"properties":[{"id":"custom.hideFrom","value":{"legend":true,"tooltip":false,"viz":false}}]},
             {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
@@ -1754,7 +1754,7 @@ generated: {
               },
             ],
             "title": "All stale caches",
-            "description": "The lag is a lower bound, and shows the maximum over the last 5 minutes. The sidecar's rows have no namespace.",
+            "description": "The lag shown is a lower bound, at its peak over the last 5 minutes. Rows from the sidecar don't have a namespace.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -1782,7 +1782,7 @@ generated: {
             "gridPos": {"h":9,"w":12,"x":0,"y":24},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Wait for a stale cache",
-            "description": "Time from the first skipped reconcile of an object until the cache contains the controller's writes: p99 of the waits that have ended, and the longest wait in progress. With controller-runtime's read-your-writes, reads wait instead: slow reads are those that took over 10 s. The sidecar adds an upper bound on each program's lag.",
+            "description": "Time from an object's first skipped reconcile until the cache contains the controller's writes. Shows the p99 of completed waits, and the longest wait in progress. With controller-runtime's read-your-writes consistency, it's the reads that wait, and a read counts as slow after 10 s. The sidecar adds an upper bound on each program's lag.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -1819,7 +1819,7 @@ generated: {
                 "refId": "E",
                 "range": true,
                 "interval": "1m",
-                "legendFormat": "slowest of the reads {{ "{{" }}program}} {{ "{{" }}{{ $.clusterLabel }}}} {{ "{{" }}namespace}}",
+                "legendFormat": "slowest read {{ "{{" }}program}} {{ "{{" }}{{ $.clusterLabel }}}} {{ "{{" }}namespace}}",
               },
               {
                 "expr": "topk(10, max by({{ $.clusterLabel }},namespace,program) ((sum by({{ $.clusterLabel }},namespace,job,instance) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval])) / sum by({{ $.clusterLabel }},namespace,job,instance) (increase(controller_runtime_client_consistency_wait_duration_seconds_count{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval]))) * on({{ $.clusterLabel }},namespace,job,instance) group_left(program) topk by({{ $.clusterLabel }},namespace,job,instance) (1, label_replace(last_over_time(stalewatch_program_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval]),'program','$1','exported_program','(.+)') or label_replace(0 * (workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", check=\"job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}),'program','$1','job','(.*)')) ^ 0))",
@@ -1841,7 +1841,7 @@ generated: {
             "gridPos": {"h":9,"w":12,"x":12,"y":24},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Versions behind the head",
-            "description": "Needs the sidecar. Peaks are normal, but a cache that does not return to 0 is stale, or watches only some objects.",
+            "description": "Needs the sidecar. Peaks are normal, but a cache that never returns to 0 is either stale or only watching a subset of the objects.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -1858,7 +1858,7 @@ generated: {
             "type": "timeseries",
             "options": {"legend":{"displayMode":"table","placement":"bottom","showLegend":true,"calcs":["lastNotNull"],"sortBy":"Last *","sortDesc":true},"tooltip":{"mode":"multi","sort":"desc"}},
             "fieldConfig": {
-              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:/min","noValue":"No request has failed, or no program counts them","min":0},
+              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:/min","noValue":"No requests have failed, or no controller exports request counts","min":0},
               "overrides": [
                 {"matcher":{"id":"byValue","options":{"reducer":"max","op":"lte","value":0}},"properties":[{"id":"custom.hideFrom","value":{"legend":true,"tooltip":false,"viz":false}}]},
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
@@ -1867,7 +1867,7 @@ generated: {
             "gridPos": {"h":9,"w":12,"x":0,"y":33},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Failed watches and requests",
-            "description": "After a failed watch or list, the cache is stale until a retry succeeds. Lost events are changes that a relist found and the watch had not delivered. A frozen watch is one that missed changes, which arrived once it was renewed. A timeout means that a Go controller gave up waiting for its write. Numbers are HTTP status codes, excluding 404, and <error> means no response.",
+            "description": "After a failed watch or list, the cache is stale until a retry succeeds. Lost events are changes that the watch missed and a relist found. A frozen watch is one that stopped delivering changes until it was reopened. A timeout means that a Go controller gave up waiting for its own write to reach the cache. Numbers are HTTP status codes, excluding 404, and <error> means no response.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -1891,7 +1891,7 @@ generated: {
             "type": "timeseries",
             "options": {"legend":{"displayMode":"table","placement":"bottom","showLegend":true,"calcs":["lastNotNull"],"sortBy":"Last *","sortDesc":true},"tooltip":{"mode":"multi","sort":"desc"}},
             "fieldConfig": {
-              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No program exports request durations","min":0},
+              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No controller exports request durations","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
             "gridPos": {"h":9,"w":12,"x":12,"y":33},
@@ -1976,7 +1976,7 @@ generated: {
               },
             ],
             "title": "Are the controllers responding?",
-            "description": "Needs the sidecar. An idle controller has had no change to react to. The response time is the median of the last 3 hours, estimated from buckets. For details, run: stalewatch controllers",
+            "description": "Needs the sidecar. An idle controller hasn't had any changes to react to. Response time is the median over the last 3 hours, estimated from histogram buckets. For details, run: stalewatch controllers",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -2004,7 +2004,7 @@ generated: {
             "type": "timeseries",
             "options": {"legend":{"displayMode":"table","placement":"bottom","showLegend":true,"calcs":["lastNotNull"],"sortBy":"Last *","sortDesc":true},"tooltip":{"mode":"multi","sort":"desc"}},
             "fieldConfig": {
-              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No requeue has fired, or no program exports their lateness","min":0},
+              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No requeues have fired yet, or no controller reports how late they fire","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
             "gridPos": {"h":9,"w":9,"x":15,"y":43},
@@ -2035,7 +2035,7 @@ generated: {
             "type": "table",
             "options": {"frameIndex":0,"showHeader":true,"showTypeIcons":false,"footer":{"show":false,"reducer":[],"countRows":false},"cellHeight":"sm","sortBy":[{"displayName":"Fired","desc":true}]},
             "fieldConfig": {
-              "defaults": {"custom":{"align":"auto","inspect":false},"noValue":"Needs a controller that uses Stalewatch and requeues, or the sidecar and a controller with periodic runs","min":0},
+              "defaults": {"custom":{"align":"auto","inspect":false},"noValue":"Needs either a Stalewatch controller that requeues, or the sidecar plus a controller with periodic runs","min":0},
               "overrides": [
                 {
                   "matcher": {"id":"byName","options":"Cluster"},
@@ -2111,7 +2111,7 @@ generated: {
               },
             ],
             "title": "Intervals",
-            "description": "If most requeues are superseded by an earlier event, the interval can be longer. For controllers that don't export requeue metrics, the sidecar measures how late their periodic runs are: the median of the last 3 hours, estimated from buckets.",
+            "description": "If most requeues are superseded by an earlier event, you can lengthen the interval. For controllers that don't export requeue metrics, the sidecar measures how late their periodic runs are. That value is the median over the last 3 hours, estimated from histogram buckets.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -2160,13 +2160,13 @@ generated: {
             "type": "timeseries",
             "options": {"legend":{"displayMode":"table","placement":"bottom","showLegend":true,"calcs":["lastNotNull"],"sortBy":"Last *","sortDesc":true},"tooltip":{"mode":"multi","sort":"desc"}},
             "fieldConfig": {
-              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"short","noValue":"No program exports workqueue_depth","min":0},
+              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"short","noValue":"No controller exports workqueue_depth","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
             "gridPos": {"h":9,"w":12,"x":0,"y":61},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Queued objects",
-            "description": "The maximum in each step, excluding standbys. Resyncs include the first list, and are processed only when no changes are queued.",
+            "description": "Peak queue depth in each interval, excluding standby replicas. Resyncs include the initial list, and are only processed when no changes are queued.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -2183,13 +2183,13 @@ generated: {
             "type": "timeseries",
             "options": {"legend":{"displayMode":"table","placement":"bottom","showLegend":true,"calcs":["lastNotNull"],"sortBy":"Last *","sortDesc":true},"tooltip":{"mode":"multi","sort":"desc"}},
             "fieldConfig": {
-              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No object has left a queue, or no program exports its queues","min":0},
+              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"Nothing has been dequeued, or no controller exports work queue metrics","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
             "gridPos": {"h":9,"w":12,"x":12,"y":61},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Time in the queue",
-            "description": "Mean time that objects wait for a worker. Changes take effect this much later. If only native histograms are stored, this is the median.",
+            "description": "Mean time that objects wait for a worker. Changes are delayed by this much. If only native histograms are stored, this is the median.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -2212,7 +2212,7 @@ generated: {
             "gridPos": {"h":9,"w":12,"x":0,"y":70},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Reconciles by result",
-            "description": "Errors are retried with backoff. Skipped reconciles count as requeue_after, and in Go as success or requeue.",
+            "description": "Errors are retried with backoff. Skipped reconciles count as requeue_after in TypeScript, and as success or requeue in Go.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -2229,13 +2229,13 @@ generated: {
             "type": "timeseries",
             "options": {"legend":{"displayMode":"table","placement":"bottom","showLegend":true,"calcs":["lastNotNull"],"sortBy":"Last *","sortDesc":true},"tooltip":{"mode":"multi","sort":"desc"}},
             "fieldConfig": {
-              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No reconcile has run, or no program exports their duration","min":0},
+              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No reconciles have run, or no controller exports reconcile durations","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
             "gridPos": {"h":9,"w":12,"x":12,"y":70},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Reconcile duration",
-            "description": "If the longest running reconcile keeps growing, it's stuck. If exemplars are stored, dots link to traces (TypeScript library only).",
+            "description": "If the longest in-progress time keeps growing, a reconcile is stuck. If exemplars are stored, dots link to traces (TypeScript library only).",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -2598,7 +2598,7 @@ generated: {
           },
         ],
         "title": "Controllers",
-        "description": "Busiest first. Busy is the share of time that the workers spend in reconciles. If a program doesn't export its worker count, it's relative to one worker, and can exceed 100%. Only Stalewatch's libraries export a period and recommend one. Before you change a setting, run: stalewatch tune CONTROLLER --prometheus URL. It checks the CPU and the API server too, and prints the line to paste.",
+        "description": "Busiest first. 'Busy' is the share of time that the workers spend reconciling. If a program doesn't export its worker count, the share is relative to one worker and can exceed 100%. Only Stalewatch's libraries export the current and recommended periods. Before you change a setting, run: stalewatch tune CONTROLLER --prometheus URL. It checks the CPU and the API server too, and prints the setting for you to paste.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -2650,7 +2650,7 @@ generated: {
         "type": "table",
         "options": {"frameIndex":0,"showHeader":true,"showTypeIcons":false,"footer":{"show":false,"reducer":[],"countRows":false},"cellHeight":"sm","sortBy":[{"displayName":"Busy","desc":true}]},
         "fieldConfig": {
-          "defaults": {"custom":{"align":"auto","inspect":false},"noValue":"No reconcile has finished in the last 5 minutes, or no work queue is scraped","min":0},
+          "defaults": {"custom":{"align":"auto","inspect":false},"noValue":"No reconciles have finished in the last 5 minutes, or Prometheus has no work queue metrics","min":0},
           "overrides": [
             {
               "matcher": {"id":"byName","options":"Cluster"},
@@ -2702,7 +2702,7 @@ generated: {
           },
         ],
         "title": "Work by cause",
-        "description": "Five-minute averages. Busy is the share of worker time spent on each cause, and Late by is the wait for a worker. Own writes are included in the change row. Operators without a Stalewatch library have one row for all causes, plus a row for each reconcile result.",
+        "description": "Five-minute averages. 'Busy' is the share of worker time spent on each cause, and 'Late by' is the time spent waiting for a worker. The change row includes the controller's own writes. Operators without a Stalewatch library have one row for all causes, plus a row for each reconcile result.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -2754,7 +2754,7 @@ generated: {
         "type": "timeseries",
         "options": {"legend":{"displayMode":"table","placement":"bottom","showLegend":true,"calcs":["lastNotNull"],"sortBy":"Last *","sortDesc":true},"tooltip":{"mode":"multi","sort":"desc"}},
         "fieldConfig": {
-          "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"Nothing was reconciled, or no work queue is scraped","min":0},
+          "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"Nothing was reconciled, or Prometheus has no work queue metrics","min":0},
           "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
         },
         "gridPos": {"h":10,"w":8,"x":16,"y":7},
@@ -2786,7 +2786,7 @@ generated: {
                 "custom": {"axisSoftMax":1,"lineWidth":2,"thresholdsStyle":{"mode":"dashed"}},
                 "unit": "percentunit",
                 "thresholds": {"mode":"absolute","steps":[{"value":null,"color":"text"},{"value":1,"color":"red"}]},
-                "noValue": "No resync is known yet. Only Stalewatch's libraries measure it",
+                "noValue": "No resync has been measured yet. Only Stalewatch's libraries measure resyncs",
                 "min": 0,
               },
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
@@ -2794,7 +2794,7 @@ generated: {
             "gridPos": {"h":9,"w":8,"x":0,"y":18},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Share of the sync period",
-            "description": "The time that a controller needs for one resync, and for its current backlog, divided by its sync period. At 100% or more, the next resync begins before the queue is empty. In Go, the resync is an estimate, which doesn't apply if a predicate drops resyncs.",
+            "description": "How long a controller needs for one resync, and how long for its current backlog, each as a share of its sync period. At 100% or more, the next resync begins before the queue is empty. For Go controllers, the resync time is an estimate. Ignore it if a predicate filters out resyncs.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -2824,7 +2824,7 @@ generated: {
             "gridPos": {"h":9,"w":8,"x":8,"y":18},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Queued objects",
-            "description": "The longest queues, at their maximum in each step.",
+            "description": "Peak depth of the longest queues in each interval.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -2847,7 +2847,7 @@ generated: {
             "gridPos": {"h":9,"w":8,"x":16,"y":18},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Busy workers",
-            "description": "The share of time that the workers spend in reconciles. Near 100%, objects wait in the queue. For a program that doesn't export its number of workers, such as kube-controller-manager, 100% is one worker.",
+            "description": "The share of time that the workers spend reconciling. Near 100%, objects start to queue up. For a program that doesn't export its worker count, such as kube-controller-manager, 100% means one busy worker.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -2879,7 +2879,7 @@ generated: {
             "gridPos": {"h":9,"w":8,"x":0,"y":28},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Worker time",
-            "description": "For all controllers of a program, where 100% is one worker. API requests include the rate limiter. If the rate limiter takes most of the reconcile time, raise the client's rate limit, because more workers would only wait. If the requests are slow without it, the API server is slow. controller-runtime exports neither by default, so a missing line rules nothing out.",
+            "description": "Summed over each program's controllers, where 100% means one busy worker. API request time includes time in the rate limiter. If the rate limiter takes most of the reconcile time, raise the client's rate limit, because more workers would only wait. If requests are slow even without that wait, the API server is slow. controller-runtime doesn't export either metric by default, so a missing line doesn't rule anything out.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -2917,7 +2917,7 @@ generated: {
             "type": "timeseries",
             "options": {"legend":{"displayMode":"table","placement":"bottom","showLegend":true,"calcs":["lastNotNull"],"sortBy":"Last *","sortDesc":true},"tooltip":{"mode":"multi","sort":"desc"}},
             "fieldConfig": {
-              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:/min","noValue":"No request has failed, or nothing counts them","min":0},
+              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:/min","noValue":"No requests have failed, or no controller exports request counts","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
             "gridPos": {"h":9,"w":8,"x":8,"y":28},
@@ -2940,7 +2940,7 @@ generated: {
             "type": "timeseries",
             "options": {"legend":{"displayMode":"table","placement":"bottom","showLegend":true,"calcs":["lastNotNull"],"sortBy":"Last *","sortDesc":true},"tooltip":{"mode":"multi","sort":"desc"}},
             "fieldConfig": {
-              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:/min","noValue":"No errors or retries, or no work queue is scraped","min":0},
+              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:/min","noValue":"No errors or retries, or Prometheus has no work queue metrics","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
             "gridPos": {"h":9,"w":8,"x":16,"y":28},
@@ -2979,13 +2979,13 @@ generated: {
             "type": "timeseries",
             "options": {"legend":{"displayMode":"table","placement":"bottom","showLegend":true,"calcs":["lastNotNull"],"sortBy":"Last *","sortDesc":true},"tooltip":{"mode":"multi","sort":"desc"}},
             "fieldConfig": {
-              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:/min","noValue":"Nothing was enqueued, or no work queue is scraped","min":0},
+              "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"suffix:/min","noValue":"Nothing was enqueued, or Prometheus has no work queue metrics","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
             "gridPos": {"h":9,"w":24,"x":0,"y":38},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Reconcile triggers",
-            "description": "Regular peaks are resyncs. If they are most of the work, a longer period reduces the load. Stalewatch's library also breaks reconciles down by trigger, and counts the resyncs that recovered a lost event. If there are none, a longer period costs you nothing.",
+            "description": "Regular peaks are resyncs. If they make up most of the work, a longer period reduces the load. Stalewatch's library also breaks reconciles down by trigger, and counts the resyncs that recovered a lost event. If none did, a longer period costs you nothing.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {

@@ -247,15 +247,15 @@ generated: {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.namespace }}/{{ "{{" }} $labels.owner_name }} has no leader{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
             {{- if $.runbookUrl }}
             {{- if $.statusUrl }}
-            "description": "Its lease expired {{ "{{" }} $value | humanizeDuration }} ago. Its controllers do nothing until a replica acquires it.{{ "{{" }} if eq $labels.owner_name \"kube-controller-manager\" }}{{ "{{" }} range printf `count(group by ({{ $.namespaceLabel }}, resource, name) (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=%q, caused_by=\"stale-lock\"}))` (or $labels.{{ $.clusterLabel }} \"\") | query }} Jobs and CronJobs that are waiting for a leader: {{ "{{" }} .Value }}.{{ "{{" }} end }}{{ "{{" }} end }} Next: kubectl -n {{ "{{" }} $labels.namespace }} get pods\nStatus: {{ $.statusUrl }}/?finding={{ "{{" }} $labels.namespace }}/Lease/{{ "{{" }} $labels.owner_name }}/stale-lock\nRunbook: {{ $.runbookUrl }}/StalewatchLeaderMissing.md",
+            "description": "Its lease expired {{ "{{" }} $value | humanizeDuration }} ago. Its controllers won't do anything until a replica acquires the lease.{{ "{{" }} if eq $labels.owner_name \"kube-controller-manager\" }}{{ "{{" }} range printf `count(group by ({{ $.namespaceLabel }}, resource, name) (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=%q, caused_by=\"stale-lock\"}))` (or $labels.{{ $.clusterLabel }} \"\") | query }} Jobs and CronJobs that are waiting for a leader: {{ "{{" }} .Value }}.{{ "{{" }} end }}{{ "{{" }} end }} Next: kubectl -n {{ "{{" }} $labels.namespace }} get pods\nStatus: {{ $.statusUrl }}/?finding={{ "{{" }} $labels.namespace }}/Lease/{{ "{{" }} $labels.owner_name }}/stale-lock\nRunbook: {{ $.runbookUrl }}/StalewatchLeaderMissing.md",
             {{- else }}
-            "description": "Its lease expired {{ "{{" }} $value | humanizeDuration }} ago. Its controllers do nothing until a replica acquires it.{{ "{{" }} if eq $labels.owner_name \"kube-controller-manager\" }}{{ "{{" }} range printf `count(group by ({{ $.namespaceLabel }}, resource, name) (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=%q, caused_by=\"stale-lock\"}))` (or $labels.{{ $.clusterLabel }} \"\") | query }} Jobs and CronJobs that are waiting for a leader: {{ "{{" }} .Value }}.{{ "{{" }} end }}{{ "{{" }} end }} Next: kubectl -n {{ "{{" }} $labels.namespace }} get pods\nRunbook: {{ $.runbookUrl }}/StalewatchLeaderMissing.md",
+            "description": "Its lease expired {{ "{{" }} $value | humanizeDuration }} ago. Its controllers won't do anything until a replica acquires the lease.{{ "{{" }} if eq $labels.owner_name \"kube-controller-manager\" }}{{ "{{" }} range printf `count(group by ({{ $.namespaceLabel }}, resource, name) (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=%q, caused_by=\"stale-lock\"}))` (or $labels.{{ $.clusterLabel }} \"\") | query }} Jobs and CronJobs that are waiting for a leader: {{ "{{" }} .Value }}.{{ "{{" }} end }}{{ "{{" }} end }} Next: kubectl -n {{ "{{" }} $labels.namespace }} get pods\nRunbook: {{ $.runbookUrl }}/StalewatchLeaderMissing.md",
             {{- end }}
             {{- else }}
             {{- if $.statusUrl }}
-            "description": "Its lease expired {{ "{{" }} $value | humanizeDuration }} ago. Its controllers do nothing until a replica acquires it.{{ "{{" }} if eq $labels.owner_name \"kube-controller-manager\" }}{{ "{{" }} range printf `count(group by ({{ $.namespaceLabel }}, resource, name) (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=%q, caused_by=\"stale-lock\"}))` (or $labels.{{ $.clusterLabel }} \"\") | query }} Jobs and CronJobs that are waiting for a leader: {{ "{{" }} .Value }}.{{ "{{" }} end }}{{ "{{" }} end }} Next: kubectl -n {{ "{{" }} $labels.namespace }} get pods\nStatus: {{ $.statusUrl }}/?finding={{ "{{" }} $labels.namespace }}/Lease/{{ "{{" }} $labels.owner_name }}/stale-lock",
+            "description": "Its lease expired {{ "{{" }} $value | humanizeDuration }} ago. Its controllers won't do anything until a replica acquires the lease.{{ "{{" }} if eq $labels.owner_name \"kube-controller-manager\" }}{{ "{{" }} range printf `count(group by ({{ $.namespaceLabel }}, resource, name) (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=%q, caused_by=\"stale-lock\"}))` (or $labels.{{ $.clusterLabel }} \"\") | query }} Jobs and CronJobs that are waiting for a leader: {{ "{{" }} .Value }}.{{ "{{" }} end }}{{ "{{" }} end }} Next: kubectl -n {{ "{{" }} $labels.namespace }} get pods\nStatus: {{ $.statusUrl }}/?finding={{ "{{" }} $labels.namespace }}/Lease/{{ "{{" }} $labels.owner_name }}/stale-lock",
             {{- else }}
-            "description": "Its lease expired {{ "{{" }} $value | humanizeDuration }} ago. Its controllers do nothing until a replica acquires it.{{ "{{" }} if eq $labels.owner_name \"kube-controller-manager\" }}{{ "{{" }} range printf `count(group by ({{ $.namespaceLabel }}, resource, name) (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=%q, caused_by=\"stale-lock\"}))` (or $labels.{{ $.clusterLabel }} \"\") | query }} Jobs and CronJobs that are waiting for a leader: {{ "{{" }} .Value }}.{{ "{{" }} end }}{{ "{{" }} end }} Next: kubectl -n {{ "{{" }} $labels.namespace }} get pods",
+            "description": "Its lease expired {{ "{{" }} $value | humanizeDuration }} ago. Its controllers won't do anything until a replica acquires the lease.{{ "{{" }} if eq $labels.owner_name \"kube-controller-manager\" }}{{ "{{" }} range printf `count(group by ({{ $.namespaceLabel }}, resource, name) (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=%q, caused_by=\"stale-lock\"}))` (or $labels.{{ $.clusterLabel }} \"\") | query }} Jobs and CronJobs that are waiting for a leader: {{ "{{" }} .Value }}.{{ "{{" }} end }}{{ "{{" }} end }} Next: kubectl -n {{ "{{" }} $labels.namespace }} get pods",
             {{- end }}
             {{- end }}
             {{- if $.statusUrl }}
@@ -430,15 +430,15 @@ generated: {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} reReplaceAll \"^self$\" \"Stalewatch\" $labels.target }} has a stale cache{{ "{{" }} with printf `group by (resource) (max_over_time(stalewatch_cache_state{{ "{" }}{{ $.clusterLabel }}=%q, target=%q, state=~\"lagging|stalled\"}[5m]) == 1)` (or $labels.{{ $.clusterLabel }} \"\") $labels.target | query }} of {{ "{{" }} range $i, $_ := sortByLabel \"resource\" . }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} .Labels.resource }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
             {{- if $.runbookUrl }}
             {{- if $.statusUrl }}
-            "description": "Changes arrive at least {{ "{{" }} $value | humanizeDuration }} late. Its controllers act on old objects, and may create a Job twice. Next: stalewatch explain StalewatchCacheLagging\nStatus: {{ $.statusUrl }}/?show=caches\nRunbook: {{ $.runbookUrl }}/StalewatchCacheLagging.md",
+            "description": "Changes arrive at least {{ "{{" }} $value | humanizeDuration }} late. Its controllers are acting on stale objects, and may create a Job twice. Next: stalewatch explain StalewatchCacheLagging\nStatus: {{ $.statusUrl }}/?show=caches\nRunbook: {{ $.runbookUrl }}/StalewatchCacheLagging.md",
             {{- else }}
-            "description": "Changes arrive at least {{ "{{" }} $value | humanizeDuration }} late. Its controllers act on old objects, and may create a Job twice. Next: stalewatch explain StalewatchCacheLagging\nRunbook: {{ $.runbookUrl }}/StalewatchCacheLagging.md",
+            "description": "Changes arrive at least {{ "{{" }} $value | humanizeDuration }} late. Its controllers are acting on stale objects, and may create a Job twice. Next: stalewatch explain StalewatchCacheLagging\nRunbook: {{ $.runbookUrl }}/StalewatchCacheLagging.md",
             {{- end }}
             {{- else }}
             {{- if $.statusUrl }}
-            "description": "Changes arrive at least {{ "{{" }} $value | humanizeDuration }} late. Its controllers act on old objects, and may create a Job twice. Next: stalewatch explain StalewatchCacheLagging\nStatus: {{ $.statusUrl }}/?show=caches",
+            "description": "Changes arrive at least {{ "{{" }} $value | humanizeDuration }} late. Its controllers are acting on stale objects, and may create a Job twice. Next: stalewatch explain StalewatchCacheLagging\nStatus: {{ $.statusUrl }}/?show=caches",
             {{- else }}
-            "description": "Changes arrive at least {{ "{{" }} $value | humanizeDuration }} late. Its controllers act on old objects, and may create a Job twice. Next: stalewatch explain StalewatchCacheLagging",
+            "description": "Changes arrive at least {{ "{{" }} $value | humanizeDuration }} late. Its controllers are acting on stale objects, and may create a Job twice. Next: stalewatch explain StalewatchCacheLagging",
             {{- end }}
             {{- end }}
             {{- if $.statusUrl }}
@@ -472,15 +472,15 @@ generated: {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} reReplaceAll \"^self$\" \"Stalewatch\" $labels.target }} has a stalled cache{{ "{{" }} with printf `cache:stalewatch_stalled:group{{ "{" }}{{ $.clusterLabel }}=%q, target=%q}` (or $labels.{{ $.clusterLabel }} \"\") $labels.target | query }} of {{ "{{" }} range $i, $_ := sortByLabel \"resource\" . }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} .Labels.resource }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
             {{- if $.runbookUrl }}
             {{- if $.statusUrl }}
-            "description": "It {{ "{{" }} if lt $value 0.0 }}predates an etcd restore{{ "{{" }} else if $value }}has missed all changes for at least {{ "{{" }} $value | humanizeDuration }}{{ "{{" }} else }}has stopped moving{{ "{{" }} end }}. Controllers act on old objects, usually until a restart. Next: stalewatch explain StalewatchCacheStalled\nStatus: {{ $.statusUrl }}/?show=caches\nRunbook: {{ $.runbookUrl }}/StalewatchCacheStalled.md",
+            "description": "It {{ "{{" }} if lt $value 0.0 }}predates an etcd restore{{ "{{" }} else if $value }}has missed all changes for at least {{ "{{" }} $value | humanizeDuration }}{{ "{{" }} else }}has stopped moving{{ "{{" }} end }}. Controllers will act on stale objects, usually until they are restarted. Next: stalewatch explain StalewatchCacheStalled\nStatus: {{ $.statusUrl }}/?show=caches\nRunbook: {{ $.runbookUrl }}/StalewatchCacheStalled.md",
             {{- else }}
-            "description": "It {{ "{{" }} if lt $value 0.0 }}predates an etcd restore{{ "{{" }} else if $value }}has missed all changes for at least {{ "{{" }} $value | humanizeDuration }}{{ "{{" }} else }}has stopped moving{{ "{{" }} end }}. Controllers act on old objects, usually until a restart. Next: stalewatch explain StalewatchCacheStalled\nRunbook: {{ $.runbookUrl }}/StalewatchCacheStalled.md",
+            "description": "It {{ "{{" }} if lt $value 0.0 }}predates an etcd restore{{ "{{" }} else if $value }}has missed all changes for at least {{ "{{" }} $value | humanizeDuration }}{{ "{{" }} else }}has stopped moving{{ "{{" }} end }}. Controllers will act on stale objects, usually until they are restarted. Next: stalewatch explain StalewatchCacheStalled\nRunbook: {{ $.runbookUrl }}/StalewatchCacheStalled.md",
             {{- end }}
             {{- else }}
             {{- if $.statusUrl }}
-            "description": "It {{ "{{" }} if lt $value 0.0 }}predates an etcd restore{{ "{{" }} else if $value }}has missed all changes for at least {{ "{{" }} $value | humanizeDuration }}{{ "{{" }} else }}has stopped moving{{ "{{" }} end }}. Controllers act on old objects, usually until a restart. Next: stalewatch explain StalewatchCacheStalled\nStatus: {{ $.statusUrl }}/?show=caches",
+            "description": "It {{ "{{" }} if lt $value 0.0 }}predates an etcd restore{{ "{{" }} else if $value }}has missed all changes for at least {{ "{{" }} $value | humanizeDuration }}{{ "{{" }} else }}has stopped moving{{ "{{" }} end }}. Controllers will act on stale objects, usually until they are restarted. Next: stalewatch explain StalewatchCacheStalled\nStatus: {{ $.statusUrl }}/?show=caches",
             {{- else }}
-            "description": "It {{ "{{" }} if lt $value 0.0 }}predates an etcd restore{{ "{{" }} else if $value }}has missed all changes for at least {{ "{{" }} $value | humanizeDuration }}{{ "{{" }} else }}has stopped moving{{ "{{" }} end }}. Controllers act on old objects, usually until a restart. Next: stalewatch explain StalewatchCacheStalled",
+            "description": "It {{ "{{" }} if lt $value 0.0 }}predates an etcd restore{{ "{{" }} else if $value }}has missed all changes for at least {{ "{{" }} $value | humanizeDuration }}{{ "{{" }} else }}has stopped moving{{ "{{" }} end }}. Controllers will act on stale objects, usually until they are restarted. Next: stalewatch explain StalewatchCacheStalled",
             {{- end }}
             {{- end }}
             {{- if $.statusUrl }}
@@ -741,9 +741,9 @@ generated: {
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}Controller {{ "{{" }} if ne (or $labels.program \"\") (or $labels.controller \"\") }}{{ "{{" }} $labels.controller }}{{ "{{" }} if $labels.program }} of {{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} $labels.program }}{{ "{{" }} with $labels.namespace }} in {{ "{{" }} . }}{{ "{{" }} end }} keeps failing{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
             {{- if $.runbookUrl }}
-            "description": "{{ "{{" }} $value | humanizePercentage }} of its reconciles fail. Changes to the affected objects have no effect until a retry succeeds. Next: Find the error in its log.\nRunbook: {{ $.runbookUrl }}/StalewatchReconcileErrors.md",
+            "description": "{{ "{{" }} $value | humanizePercentage }} of its reconciles are failing. Changes to the affected objects have no effect until a retry succeeds. Next: Find the error in its log.\nRunbook: {{ $.runbookUrl }}/StalewatchReconcileErrors.md",
             {{- else }}
-            "description": "{{ "{{" }} $value | humanizePercentage }} of its reconciles fail. Changes to the affected objects have no effect until a retry succeeds. Next: Find the error in its log.",
+            "description": "{{ "{{" }} $value | humanizePercentage }} of its reconciles are failing. Changes to the affected objects have no effect until a retry succeeds. Next: Find the error in its log.",
             {{- end }}
             {{- if $.runbookUrl }}
             "runbook_url": "{{ $.runbookUrl }}/StalewatchReconcileErrors.md",
@@ -812,9 +812,9 @@ generated: {
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.program }}{{ "{{" }} with $labels.namespace }} in {{ "{{" }} . }}{{ "{{" }} end }} has {{ "{{" }} range printf `program:stalewatch_internal_named_cache:rank{{ "{" }}{{ $.clusterLabel }}=%q, namespace=%q, program=%q}` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.namespace \"\") (or $labels.program \"\") | query }}{{ "{{" }} if eq (or .Labels.state \"\") \"never_synced\" }}never synced its cache{{ "{{" }} else }}a stalled watch{{ "{{" }} end }}{{ "{{" }} with .Labels.resource }} of {{ "{{" }} . }}{{ "{{" }} end }}{{ "{{" }} with .Labels.reason }}: {{ "{{" }} . }}{{ "{{" }} end }}{{ "{{" }} else }}a stalled watch{{ "{{" }} end }}{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
             {{- if $.runbookUrl }}
-            "description": "{{ "{{" }} $reason := \"\" }}{{ "{{" }} $type := \"\" }}{{ "{{" }} range printf `program:stalewatch_internal_named_cache:rank{{ "{" }}{{ $.clusterLabel }}=%q, namespace=%q, program=%q}` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.namespace \"\") (or $labels.program \"\") | query }}{{ "{{" }} $reason = or .Labels.reason \"\" }}{{ "{{" }} $type = .Labels.resource }}{{ "{{" }} end }}{{ "{{" }} if gt $value 1.0 }}One of the controller's writes has not reached its cache for {{ "{{" }} $value | humanizeDuration }}. The controller is waiting for it, or acting on old objects.{{ "{{" }} else }}The controller sees changes minutes late, or never.{{ "{{" }} end }} Next: {{ "{{" }} if eq $reason \"forbidden\" }}It lacks a permission. Grant list and watch to its ServiceAccount.{{ "{{" }} else if eq $reason \"unauthorized\" }}It has no valid token. Check that its ServiceAccount exists, then replace the pod.{{ "{{" }} else if eq $reason \"not_served\" }}The type is not served. Install the CRD, or serve this version again.{{ "{{" }} else if eq $reason \"undecodable\" }}It cannot decode an object. Find the error in its log, and fix that object.{{ "{{" }} else if eq $reason \"conversion\" }}Objects cannot be converted. Fix the type's conversion webhook.{{ "{{" }} else if eq $reason \"throttled\" }}Its requests get status 429. Raise the limit of its priority level, or of the proxy.{{ "{{" }} else if eq $reason \"server_error\" }}Its requests fail. Find the error in its log, and check the API server.{{ "{{" }} else if eq $reason \"unreachable\" }}Its requests get no response. Check the API server, DNS and NetworkPolicies.{{ "{{" }} else if eq $reason \"silent\" }}Its watches deliver nothing. Restart it, unless the API server's own cache is stuck. To find out, run kubectl get {{ "{{" }} $type }} -A --watch and change an object. If kubectl misses the change too, restart the API server instead.{{ "{{" }} else if eq $reason \"rewound\" }}The cache predates an etcd restore. Restart the process.{{ "{{" }} else if eq $reason \"stopped\" }}Its informer has stopped. Save its log, and restart the process.{{ "{{" }} else if eq $reason \"listing\" }}Its first list does not finish. Check the number of objects, its CPU and the API server.{{ "{{" }} else }}Read its log. If lists or watches fail, fix that error. Otherwise restart the process.{{ "{{" }} end }}\nRunbook: {{ $.runbookUrl }}/StalewatchWatchStalled.md",
+            "description": "{{ "{{" }} $reason := \"\" }}{{ "{{" }} $type := \"\" }}{{ "{{" }} range printf `program:stalewatch_internal_named_cache:rank{{ "{" }}{{ $.clusterLabel }}=%q, namespace=%q, program=%q}` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.namespace \"\") (or $labels.program \"\") | query }}{{ "{{" }} $reason = or .Labels.reason \"\" }}{{ "{{" }} $type = .Labels.resource }}{{ "{{" }} end }}{{ "{{" }} if gt $value 1.0 }}One of the controller's writes has not reached its cache for {{ "{{" }} $value | humanizeDuration }}. The controller is waiting for it, or acting on stale objects.{{ "{{" }} else }}The controller sees changes minutes late, or never.{{ "{{" }} end }} Next: {{ "{{" }} if eq $reason \"forbidden\" }}It lacks a permission. Grant list and watch to its ServiceAccount.{{ "{{" }} else if eq $reason \"unauthorized\" }}It has no valid token. Check that its ServiceAccount exists, then replace the pod.{{ "{{" }} else if eq $reason \"not_served\" }}The type is not served. Install the CRD, or serve this version again.{{ "{{" }} else if eq $reason \"undecodable\" }}It cannot decode an object. Find the error in its log, and fix that object.{{ "{{" }} else if eq $reason \"conversion\" }}Objects cannot be converted. Fix the type's conversion webhook.{{ "{{" }} else if eq $reason \"throttled\" }}Its requests get status 429. Raise the limit of its priority level, or of the proxy.{{ "{{" }} else if eq $reason \"server_error\" }}Its requests fail. Find the error in its log, and check the API server.{{ "{{" }} else if eq $reason \"unreachable\" }}Its requests get no response. Check the API server, DNS and NetworkPolicies.{{ "{{" }} else if eq $reason \"silent\" }}Its watches deliver nothing. Restart it, unless the API server's own cache is stuck. To find out, run kubectl get {{ "{{" }} $type }} -A --watch and change an object. If kubectl misses the change too, restart the API server instead.{{ "{{" }} else if eq $reason \"rewound\" }}The cache predates an etcd restore. Restart the process.{{ "{{" }} else if eq $reason \"stopped\" }}Its informer has stopped. Save its log, and restart the process.{{ "{{" }} else if eq $reason \"listing\" }}Its first list does not finish. Check the number of objects, its CPU and the API server.{{ "{{" }} else }}Read its log. If lists or watches fail, fix that error. Otherwise restart the process.{{ "{{" }} end }}\nRunbook: {{ $.runbookUrl }}/StalewatchWatchStalled.md",
             {{- else }}
-            "description": "{{ "{{" }} $reason := \"\" }}{{ "{{" }} $type := \"\" }}{{ "{{" }} range printf `program:stalewatch_internal_named_cache:rank{{ "{" }}{{ $.clusterLabel }}=%q, namespace=%q, program=%q}` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.namespace \"\") (or $labels.program \"\") | query }}{{ "{{" }} $reason = or .Labels.reason \"\" }}{{ "{{" }} $type = .Labels.resource }}{{ "{{" }} end }}{{ "{{" }} if gt $value 1.0 }}One of the controller's writes has not reached its cache for {{ "{{" }} $value | humanizeDuration }}. The controller is waiting for it, or acting on old objects.{{ "{{" }} else }}The controller sees changes minutes late, or never.{{ "{{" }} end }} Next: {{ "{{" }} if eq $reason \"forbidden\" }}It lacks a permission. Grant list and watch to its ServiceAccount.{{ "{{" }} else if eq $reason \"unauthorized\" }}It has no valid token. Check that its ServiceAccount exists, then replace the pod.{{ "{{" }} else if eq $reason \"not_served\" }}The type is not served. Install the CRD, or serve this version again.{{ "{{" }} else if eq $reason \"undecodable\" }}It cannot decode an object. Find the error in its log, and fix that object.{{ "{{" }} else if eq $reason \"conversion\" }}Objects cannot be converted. Fix the type's conversion webhook.{{ "{{" }} else if eq $reason \"throttled\" }}Its requests get status 429. Raise the limit of its priority level, or of the proxy.{{ "{{" }} else if eq $reason \"server_error\" }}Its requests fail. Find the error in its log, and check the API server.{{ "{{" }} else if eq $reason \"unreachable\" }}Its requests get no response. Check the API server, DNS and NetworkPolicies.{{ "{{" }} else if eq $reason \"silent\" }}Its watches deliver nothing. Restart it, unless the API server's own cache is stuck. To find out, run kubectl get {{ "{{" }} $type }} -A --watch and change an object. If kubectl misses the change too, restart the API server instead.{{ "{{" }} else if eq $reason \"rewound\" }}The cache predates an etcd restore. Restart the process.{{ "{{" }} else if eq $reason \"stopped\" }}Its informer has stopped. Save its log, and restart the process.{{ "{{" }} else if eq $reason \"listing\" }}Its first list does not finish. Check the number of objects, its CPU and the API server.{{ "{{" }} else }}Read its log. If lists or watches fail, fix that error. Otherwise restart the process.{{ "{{" }} end }}",
+            "description": "{{ "{{" }} $reason := \"\" }}{{ "{{" }} $type := \"\" }}{{ "{{" }} range printf `program:stalewatch_internal_named_cache:rank{{ "{" }}{{ $.clusterLabel }}=%q, namespace=%q, program=%q}` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.namespace \"\") (or $labels.program \"\") | query }}{{ "{{" }} $reason = or .Labels.reason \"\" }}{{ "{{" }} $type = .Labels.resource }}{{ "{{" }} end }}{{ "{{" }} if gt $value 1.0 }}One of the controller's writes has not reached its cache for {{ "{{" }} $value | humanizeDuration }}. The controller is waiting for it, or acting on stale objects.{{ "{{" }} else }}The controller sees changes minutes late, or never.{{ "{{" }} end }} Next: {{ "{{" }} if eq $reason \"forbidden\" }}It lacks a permission. Grant list and watch to its ServiceAccount.{{ "{{" }} else if eq $reason \"unauthorized\" }}It has no valid token. Check that its ServiceAccount exists, then replace the pod.{{ "{{" }} else if eq $reason \"not_served\" }}The type is not served. Install the CRD, or serve this version again.{{ "{{" }} else if eq $reason \"undecodable\" }}It cannot decode an object. Find the error in its log, and fix that object.{{ "{{" }} else if eq $reason \"conversion\" }}Objects cannot be converted. Fix the type's conversion webhook.{{ "{{" }} else if eq $reason \"throttled\" }}Its requests get status 429. Raise the limit of its priority level, or of the proxy.{{ "{{" }} else if eq $reason \"server_error\" }}Its requests fail. Find the error in its log, and check the API server.{{ "{{" }} else if eq $reason \"unreachable\" }}Its requests get no response. Check the API server, DNS and NetworkPolicies.{{ "{{" }} else if eq $reason \"silent\" }}Its watches deliver nothing. Restart it, unless the API server's own cache is stuck. To find out, run kubectl get {{ "{{" }} $type }} -A --watch and change an object. If kubectl misses the change too, restart the API server instead.{{ "{{" }} else if eq $reason \"rewound\" }}The cache predates an etcd restore. Restart the process.{{ "{{" }} else if eq $reason \"stopped\" }}Its informer has stopped. Save its log, and restart the process.{{ "{{" }} else if eq $reason \"listing\" }}Its first list does not finish. Check the number of objects, its CPU and the API server.{{ "{{" }} else }}Read its log. If lists or watches fail, fix that error. Otherwise restart the process.{{ "{{" }} end }}",
             {{- end }}
             {{- if $.runbookUrl }}
             "runbook_url": "{{ $.runbookUrl }}/StalewatchWatchStalled.md",
@@ -835,9 +835,9 @@ generated: {
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.program }}{{ "{{" }} with $labels.namespace }} in {{ "{{" }} . }}{{ "{{" }} end }} has a late watch{{ "{{" }} with printf `group by (resource) (max_over_time(stalewatch_own_cache_state{state=\"lagging\"}[5m]) == 1 and on ({{ $.clusterLabel }}, namespace, job, instance) instance:stalewatch_internal_program:info{{ "{" }}{{ $.clusterLabel }}=%q, namespace=%q, program=%q})` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.namespace \"\") (or $labels.program \"\") | query }} of {{ "{{" }} range $i, $_ := sortByLabel \"resource\" . }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} .Labels.resource }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
             {{- if $.runbookUrl }}
-            "description": "The controller is waiting for changes, or acting on old objects. Its log has the reason. Next: Check its CPU, its network and the API server.\nRunbook: {{ $.runbookUrl }}/StalewatchWatchLagging.md",
+            "description": "The controller is waiting for changes, or acting on stale objects. Its log has the reason. Next: Check its CPU, its network and the API server.\nRunbook: {{ $.runbookUrl }}/StalewatchWatchLagging.md",
             {{- else }}
-            "description": "The controller is waiting for changes, or acting on old objects. Its log has the reason. Next: Check its CPU, its network and the API server.",
+            "description": "The controller is waiting for changes, or acting on stale objects. Its log has the reason. Next: Check its CPU, its network and the API server.",
             {{- end }}
             {{- if $.runbookUrl }}
             "runbook_url": "{{ $.runbookUrl }}/StalewatchWatchLagging.md",
@@ -1077,9 +1077,9 @@ generated: {
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}Stalewatch is exporting old values{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
             {{- if $.runbookUrl }}
-            "description": "A collector is failing on every scrape, so some alerts can neither start nor resolve. Next: Search the process log for Collector failed.\nRunbook: {{ $.runbookUrl }}/StalewatchCollectorFailing.md",
+            "description": "A collector is failing on every scrape, so some alerts can neither fire nor resolve. Next: Search the process log for Collector failed.\nRunbook: {{ $.runbookUrl }}/StalewatchCollectorFailing.md",
             {{- else }}
-            "description": "A collector is failing on every scrape, so some alerts can neither start nor resolve. Next: Search the process log for Collector failed.",
+            "description": "A collector is failing on every scrape, so some alerts can neither fire nor resolve. Next: Search the process log for Collector failed.",
             {{- end }}
             {{- if $.runbookUrl }}
             "runbook_url": "{{ $.runbookUrl }}/StalewatchCollectorFailing.md",
@@ -1307,64 +1307,76 @@ generated: {
 {{/* Generated from src/monitor/mixin: npm run generate. Changes made here are lost. */}}
 {{- define "stalewatch.generated.ruleComments" -}}
 generated: {
-  "StalewatchJobStuck": ["# Fires if a Job makes no progress. A workload keeps its first alert until a run succeeds, even if the Job","# then fails or is replaced."],
-  "StalewatchJobFailed": [
-    "# Fires if the last run of a CronJob or another Job has failed, or keeps failing. There is one alert for",
-    "# each workload, so retries, the next failed run and the deletion of a run don't raise a new alert.",
-  ],
-  "StalewatchJobOwnerStuck": ["# Fires if a CronJob or another owner of Jobs is overdue or blocked. StalewatchJobsBlocked covers causes","# that several owners share."],
-  "StalewatchJobsBlocked": ["# Fires if a quota, a webhook, a node, a scheduler or a stopped controller blocks Jobs. If the cause is a","# controller or a scheduler, the alert gets its program_id."],
-  "StalewatchLeaderMissing": ["# Fires if no replica of a controller renews its lease. It also fires for a lease that expired before","# Stalewatch was installed, because nothing works without a leader."],
+  "StalewatchJobStuck": ["# Fires if a Job isn't making progress. A workload's original alert keeps firing until a run succeeds, even","# if the Job then fails or is replaced."],
+  "StalewatchJobFailed": ["# Fires if the last run of a CronJob or another Job has failed, or keeps failing. There is one alert per","# workload, so retrying, failing again or deleting a run doesn't raise a new one."],
+  "StalewatchJobOwnerStuck": ["# Fires if a CronJob or another object that owns Jobs is overdue or blocked. StalewatchJobsBlocked covers","# causes that several owners share."],
+  "StalewatchJobsBlocked": ["# Fires if a quota, a webhook, a node, a scheduler or a stopped controller is blocking Jobs. If the cause is","# a controller or a scheduler, the alert carries that component's program_id label."],
+  "StalewatchLeaderMissing": ["# Fires if none of a controller's replicas is renewing its lease. It fires even if the lease expired before","# Stalewatch was installed, because the controller is still without a leader."],
   "StalewatchOldFindings": ["# Fires if Jobs were stuck or had failed before Stalewatch was installed. They share one warning, so that","# installing Stalewatch doesn't cause a flood of alerts."],
-  "StalewatchApiServerStale": ["# Fires if the API server's watch cache lags, or differs from etcd. That cache feeds all others, so there is","# one alert for the cluster, whose value is the lag, or 1 if that is not known."],
-  "StalewatchApiServerUnreachable": ["# Fires if the sidecar gets no responses from the API server, or only server errors. It doesn't fire as long","# as at least one sidecar replica gets responses."],
-  "StalewatchCacheLagging": ["# Fires if the lag of a cache exceeds `--lag-budget`, continuously or repeatedly. Once the lag has recurred","# twice, pauses of up to 5 minutes no longer restart the wait."],
-  "StalewatchCacheStalled": ["# Fires if a cache receives no changes, lags by more than the threshold, or predates an etcd restore. Its","# value is the lag, or -1 after a restore."],
+  "StalewatchApiServerStale": [
+    "# Fires if the API server's watch cache is lagging or doesn't match etcd. The watch cache feeds every other",
+    "# cache, so there is one alert per cluster. Its value is the lag, or 1 if the lag is unknown.",
+  ],
+  "StalewatchApiServerUnreachable": ["# Fires if the API server isn't responding to the sidecar, or only returns server errors. It doesn't fire as","# long as at least one sidecar replica gets responses."],
+  "StalewatchCacheLagging": ["# Fires if a cache's lag exceeds `--lag-budget`, continuously or repeatedly. Once the lag has recurred","# twice, recoveries of up to 5 minutes no longer reset the alert's timer."],
+  "StalewatchCacheStalled": ["# Fires if a cache stops receiving changes, lags by more than the threshold, or predates an etcd restore.","# Its value is the lag, or -1 after a restore."],
   "StalewatchCacheNeverSynced": ["# Fires if a cache cannot complete its first list. StalewatchWatchFailing covers the sidecar's own caches","# instead."],
-  "StalewatchControllerNotAnswering": ["# Fires if a controller has no leader or no ready pod, or objects are waiting for it. There is one alert for","# each program, with the highest severity of its controllers."],
-  "StalewatchControllerDown": ["# Fires if every replica of a program is down, in a crash loop, or not the leader. The value is the best","# score of its replicas, or 0 if Prometheus has not reached any for 150 s."],
-  "StalewatchControllerStopped": ["# Fires if objects are waiting, and no reconcile has finished for 10 minutes. With the default wait, that is","# 20 minutes after the last reconcile."],
-  "StalewatchWorkerHung": ["# Fires if one reconcile has run for longer than the threshold. With the defaults, that is 25 minutes after","# it began."],
+  "StalewatchControllerNotAnswering": ["# Fires if a controller has no leader or no ready pod, or isn't responding to waiting objects. There is one","# alert per program, at the highest severity among its controllers."],
+  "StalewatchControllerDown": [
+    "# Fires if every replica of a program is down, in a crash loop, or not the leader. The value describes the",
+    "# healthiest replica: 2 if it keeps crashing, 1 if it isn't the leader, or 0 if Prometheus hasn't reached",
+    "# any replica for 150 s.",
+  ],
+  "StalewatchControllerStopped": ["# Fires if objects are waiting, and no reconcile has finished for 10 minutes. By default, the alert fires 20","# minutes after the last reconcile."],
+  "StalewatchWorkerHung": ["# Fires if one reconcile has run for longer than the threshold. By default, the alert fires 25 minutes after","# the reconcile began."],
   "StalewatchQueueNotDraining": [
-    "# Fires if the queue keeps refilling above a tenth of the threshold while the workers are busy, or it was",
-    "# above the threshold in over half of the last 2 hours. The second branch finds a long sync period that",
-    "# refills the queue only in bursts.",
+    "# Fires if the queue keeps refilling to over a tenth of the threshold while the workers are busy, or has",
+    "# been above the threshold for more than half of the last 2 hours. The second condition catches a long sync",
+    "# period, which only refills the queue in bursts.",
   ],
   "StalewatchReconcileErrors": [
     "# Fires if more than five reconciles have failed in 15 minutes and their share exceeds the threshold, or",
-    "# reconciles fail and none succeeds. The share excludes conflicts that a retry resolves, or all conflicts of",
-    "# the process if the program doesn't count those. A failing object is retried as rarely as every 1000 s, so",
-    "# the second condition looks 4 minutes further back.",
+    "# every reconcile is failing. The share excludes conflicts that a retry resolves. If the program doesn't",
+    "# count those separately, all of its conflicts are excluded. Retries of a failing object can be up to 1000 s",
+    "# apart, so the second condition looks back an extra 4 minutes.",
   ],
   "StalewatchWriteLoop": [
     "# Fires if a controller keeps reconciling an object only because of its own writes, or the sidecar sees an",
     "# object being rewritten at least once a second. A loop often affects many objects, so there is one alert",
-    "# for each controller, or from the sidecar for each program.",
+    "# per controller (or per program, if the sidecar detected the loop).",
   ],
   "StalewatchWatchStalled": [
     "# Fires if a program reports a cache as stalled or never synced, or has waited for its own write for longer",
-    "# than the threshold. A missed scrape is only bridged once a stall has lasted 3 minutes, and one sample",
-    "# counts for just 57 s, so that a brief stall doesn't page. Three watches that fall silent within 15 minutes",
-    "# count too. If the library gives no reason, or one that often ends by itself, only the last two branches",
-    "# apply, which need the state to have lasted for minutes.",
+    "# than the threshold. To keep a brief stall from paging, each sample counts for just 57 s, and missed",
+    "# scrapes are only tolerated once the stall has lasted 3 minutes. The alert also fires if three watches go",
+    "# silent within 15 minutes. If the library doesn't give a reason, or gives one that often clears on its own,",
+    "# the state must last for several minutes (the last two branches of the expression).",
   ],
-  "StalewatchWatchLagging": ["# Fires if a program reports a cache as lagging, continuously or repeatedly. The condition ends as soon as","# the cache is ok, unless it has already recovered and lagged again within 20 minutes."],
-  "StalewatchWatchFailing": ["# Fires if the number of a cache's failed lists or watches in 10 minutes exceeds the threshold. It waits for","# longer than that range, so that a single API server restart doesn't raise an alert."],
-  "StalewatchEventsLost": ["# Fires if a recent relist found changes that a healthy-looking watch had missed. Only verification relists","# count, because every other relist follows a known gap."],
+  "StalewatchWatchLagging": [
+    "# Fires if a program reports a cache as lagging, continuously or repeatedly. The condition clears as soon as",
+    "# the cache is ok, unless it has already recovered and lagged again within 20 minutes.",
+  ],
+  "StalewatchWatchFailing": [
+    "# Fires if a cache's lists or watches fail more times in 10 minutes than the threshold allows. The alert",
+    "# waits longer than that 10-minute window before firing, so that a single API server restart doesn't trigger",
+    "# it.",
+  ],
+  "StalewatchEventsLost": ["# Fires if a recent relist found changes that a healthy-looking watch had missed. Only relists that verify","# the cache count, because all other relists happen after a known gap in the watch."],
   "StalewatchStaleSkips": [
-    "# Fires if reconciles are skipped because the program's writes reach a cache more than 30 s late or, if",
-    "# nothing measures the cache, their share exceeds the threshold. A healthy controller also skips whenever an",
-    "# event arrives ahead of its own write, so the share is ignored for a controller that uses a library, or",
-    "# whose caches the sidecar's rules record as fresh.",
+    "# Fires if reconciles are skipped because the program's writes reach a cache more than 30 s late, or the",
+    "# share of skipped reconciles exceeds the threshold and the cache's lag isn't measured. Even a healthy",
+    "# controller skips a reconcile when another event arrives before its own write does. The share is therefore",
+    "# ignored if the controller uses a Stalewatch library, or if the sidecar reports its caches as fresh.",
   ],
   "StalewatchStaleReads": [
-    "# Fires if controller-runtime's reads wait longer for their cache than the threshold, on average. The second",
-    "# branch finds waits that come and go, and needs 10 more minutes so that one slow moment doesn't count.",
+    "# Fires if the average time that controller-runtime's reads wait for the cache exceeds the threshold. The",
+    "# second half of the expression catches intermittent waits. It takes 10 minutes longer to fire, so that a",
+    "# single spike doesn't count.",
   ],
-  "StalewatchDown": ["# Fires if no metrics have arrived from a cluster's sidecar for 3 minutes. It does not read `up`, because a","# cluster that writes to a remote Prometheus may send nothing at all."],
-  "StalewatchTargetDown": ["# Fires if the sidecar cannot scrape a target. If the sidecar itself stops, the last value bridges the time","# until StalewatchDown fires."],
-  "StalewatchSeriesDropped": ["# Fires if there are more findings or CronJobs than `--max-series`. It waits for less than the range,","# because the counter increases only once for a dropped finding."],
-  "StalewatchCollectorFailing": ["# Fires if a collector in the sidecar or the TypeScript library keeps failing. The gauges of that collector","# keep their last values, so nothing else shows it."],
+  "StalewatchDown": ["# Fires if no metrics have arrived from a cluster's sidecar for 3 minutes. The rule doesn't use `up`,","# because a cluster that remote-writes its metrics may stop sending anything at all."],
+  "StalewatchTargetDown": ["# Fires if the sidecar cannot scrape a target. If the sidecar itself stops, the rule keeps using the last","# value until StalewatchDown fires."],
+  "StalewatchSeriesDropped": ["# Fires if there are more findings or CronJobs than `--max-series`. The `for` duration is shorter than the","# query window, because the counter only increases once per dropped finding."],
+  "StalewatchCollectorFailing": ["# Fires if a collector in the sidecar or the TypeScript library keeps failing. That collector's gauges keep","# their last values, so the failure wouldn't be visible otherwise."],
   "owner:stalewatch_exported_labels:group": ["# The labels of each owner that the sidecars export now. Replicas may disagree for a while."],
   "owner:stalewatch_labels:timestamp": [
     "# One set of labels for each owner, with the last time at which a sidecar exported it, or 0. The sum lets",

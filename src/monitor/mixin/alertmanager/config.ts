@@ -16,13 +16,13 @@ export interface AlertmanagerFile {
 }
 
 const RECEIVERS_NOTE =
-  "The receivers send nothing until you add your integrations. Replace the team routes with your own.";
+  "The receivers won't send anything until you add your integrations. Replace the team routes with your own.";
 
 /** What to do before the output works, as lines of a comment. */
 export const alertmanagerNotes: Readonly<Record<"file" | "inhibitions" | "operator", readonly string[]>> = {
   file: [
     `For Alertmanager 0.25 or newer. ${RECEIVERS_NOTE}`,
-    `The last ${stackInhibitions.length} inhibitions replace the defaults of kube-prometheus-stack, which would hide alerts about other causes.`,
+    `The last ${stackInhibitions.length} inhibitions replace kube-prometheus-stack's defaults, which would hide alerts about other causes.`,
   ],
   inhibitions: [
     "Add these to the inhibit_rules of Alertmanager 0.25 or newer, so that a cause hides its symptoms. alertmanager.yaml includes them.",

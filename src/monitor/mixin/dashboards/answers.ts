@@ -20,7 +20,7 @@ export const answers: PanelSpec = {
   type: "table",
   title: "Are the controllers responding?",
   description:
-    "An idle controller has had no change to react to. The response time is the median of the last 3 hours, estimated from buckets. For details, run: stalewatch controllers",
+    "An idle controller hasn't had any changes to react to. Response time is the median over the last 3 hours, estimated from histogram buckets. For details, run: stalewatch controllers",
   unit: "s",
   queries: [
     {

@@ -35,11 +35,11 @@ const failures: PanelSpec = {
   type: "graph",
   title: "Failed watches and requests",
   description:
-    "After a failed watch or list, the cache is stale until a retry succeeds. Lost events are changes that a relist found and the watch had not delivered. A frozen watch is one that missed changes, which arrived once it was renewed. A timeout means that a Go controller gave up waiting for its write. Numbers are HTTP status codes, excluding 404, and <error> means no response.",
+    "After a failed watch or list, the cache is stale until a retry succeeds. Lost events are changes that the watch missed and a relist found. A frozen watch is one that stopped delivering changes until it was reopened. A timeout means that a Go controller gave up waiting for its own write to reach the cache. Numbers are HTTP status codes, excluding 404, and <error> means no response.",
   unit: PER_MINUTE,
   height: 9,
   quietUpTo: 0,
-  noValue: "No request has failed, or no program counts them",
+  noValue: "No requests have failed, or no controller exports request counts",
   queries: [
     { expr: perMinute(CACHE_FAILURES, "resource, line", CLIENTS) },
     { expr: perMinute(FAILED_REQUESTS, "code", CLIENTS) },
@@ -59,7 +59,7 @@ const latency: PanelSpec = {
   description:
     "Request latency includes retries and time spent in the client's rate limiter, but not watches. If the Node.js event loop lags by more than 50 ms, the process needs more CPU.",
   unit: "s",
-  noValue: "No program exports request durations",
+  noValue: "No controller exports request durations",
   queries: [{ expr: highestOf(LATENCIES, "line", CLIENTS) }],
 };
 

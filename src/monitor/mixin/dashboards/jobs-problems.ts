@@ -61,14 +61,10 @@ const remarks: readonly PanelQuery[] = [
     "Nothing is stuck, and no recent failure needs attention.",
     `${SIDECAR} unless on () (${STUCK} or ${FAILED}) unless on (cluster) (${BLIND})`,
   ),
-  remark(
-    "unknown",
-    "The sidecar cannot read the current Jobs, so problems may be missing. Run: stalewatch doctor",
-    BLIND,
-  ),
+  remark("unknown", "The sidecar can't get up-to-date Jobs, so problems may be missing. Run: stalewatch doctor", BLIND),
   remark(
     "warning",
-    "Objects are stuck because of something outside this namespace. Select all namespaces to see it.",
+    "Objects are stuck because of something outside this namespace. Select all namespaces to see the cause.",
     `${stuck(', caused_by!~"|job-failed"')} unless on (cluster) ${CAUSES}`,
   ),
 ].map((expr) => ({ name: "For", expr }));
@@ -123,7 +119,7 @@ const NEXT_STEPS = "For the next steps and the logs, run: stalewatch jobs -n NAM
 export const worstProblems: PanelSpec = {
   type: "table",
   title: "Stuck or failed",
-  description: `Root causes, worst first. If more than ${ROWS_PER_REASON} share a reason, only the oldest is shown, and the collapsed row below lists them all. ${NEXT_STEPS}`,
+  description: `Root causes, worst first. If more than ${ROWS_PER_REASON} have the same reason, only the oldest is shown. Expand the row below to see them all. ${NEXT_STEPS}`,
   unit: "dtdurations",
   noValue: "Unknown: Prometheus isn't scraping a Stalewatch sidecar",
   queries: [
@@ -145,10 +141,10 @@ export const worstProblems: PanelSpec = {
 export const allProblems: PanelSpec = {
   type: "table",
   title: "Everything that is stuck or failed",
-  description: `Every root cause, even if many share a reason. ${NEXT_STEPS}`,
+  description: `Every root cause, even if many have the same reason. ${NEXT_STEPS}`,
   unit: "dtdurations",
   height: 14,
-  noValue: 'Nothing to list. See "Stuck or failed" for whether all is well',
+  noValue: 'Nothing to list. See "Stuck or failed" to confirm that all is well',
   queries: agesOfEachState((all) => all),
   columns: [...columns, { heading: "Check", label: "check", width: 115 }],
   sortBy,

@@ -51,11 +51,11 @@ const cronJobs: PanelSpec = {
   type: "table",
   title: "CronJobs",
   description:
-    "A streak of failures may be longer than shown: the sidecar knows the last 10 runs, and after a restart only the Jobs that still exist. For schedules and runs, run: stalewatch cronjobs -n NAMESPACE",
+    "A failure streak may be longer than shown. The sidecar only tracks the last 10 runs, and after a restart it only sees the Jobs that still exist. To see schedules and history, run: stalewatch cronjobs -n NAMESPACE",
   unit: "dtdurations",
   width: 17,
   height: 6,
-  noValue: "No sidecar reports a CronJob",
+  noValue: "No sidecar is reporting any CronJobs",
   queries: [
     { name: "Known", expr: `max by (${CRONJOB}, state) (stalewatch_cronjob_state_info{${OBJECTS}})` },
     { name: "Last result", expr: ofCronJobs("consecutive_failed_runs") },
@@ -135,7 +135,7 @@ export const jobsDashboard: DashboardSpec = {
     },
     {
       title: "Failed",
-      description: "Jobs that failed in the last day, without a later successful run.",
+      description: "Jobs that failed in the last day and haven't been followed by a successful run.",
       noValue: "no sidecar",
       ...problemCount(`group by (${OBJECT}) (${FAILED})`),
     },
@@ -186,7 +186,7 @@ export const jobsDashboard: DashboardSpec = {
       {
         type: "graph",
         title: "Stuck objects",
-        description: "By check, including objects that are stuck because of another problem.",
+        description: "Grouped by check. Includes objects that are stuck because of another problem.",
         unit: "short",
         width: 24,
         noValue: "Nothing was stuck in this time range, or no sidecar is scraped",
@@ -202,21 +202,21 @@ export const jobsDashboard: DashboardSpec = {
         type: "graph",
         title: "Duration of successful runs",
         description:
-          "The ten slowest CronJobs. A duration that approaches the schedule's interval leads to missed runs.",
+          "The ten slowest CronJobs. As the duration approaches the schedule's interval, the CronJob starts missing runs.",
         unit: "s",
-        noValue: "No sidecar reports a successful run",
+        noValue: "No sidecar has reported a successful run",
         queries: [{ legend: "{{object_namespace}}/{{name}}", expr: DURATION }],
       },
       {
         title: "Delay of scheduled runs",
         description:
-          "Time from when a run was due until its Job was created, in all namespaces. A few seconds is normal.",
+          "Time from when a run was due until its Job was created, across all namespaces. A few seconds is normal.",
         noValue: "No sidecar has seen a run start",
         ...delays("stalewatch_cronjob_schedule_delay_seconds"),
       },
       {
         title: "Delay of the Job controller",
-        description: "Time from the creation of a Job until it was started, in all namespaces. A second is normal.",
+        description: "Time from Job creation to start, across all namespaces. About one second is normal.",
         noValue: "No sidecar has seen a Job start",
         ...delays("stalewatch_job_start_delay_seconds"),
       },

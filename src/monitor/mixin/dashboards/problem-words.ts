@@ -10,8 +10,12 @@ const ASK_FOR_LAG = "To find the cache, run: stalewatch lag";
 
 /** By the name of the alert without its prefix. */
 const ALERTS: Readonly<Record<string, Wording>> = {
-  ApiServerUnreachable: ["red", "API server down", "The sidecar gets no response from it, or only server errors."],
-  ApiServerStale: ["red", "API server stale", "Its watch cache lags, or differs from etcd."],
+  ApiServerUnreachable: [
+    "red",
+    "API server down",
+    "It isn't responding to the sidecar, or only returns server errors.",
+  ],
+  ApiServerStale: ["red", "API server stale", "Its watch cache is lagging or doesn't match etcd."],
   LeaderMissing: [
     "red",
     "No leader",
@@ -22,7 +26,7 @@ const ALERTS: Readonly<Record<string, Wording>> = {
   WatchStalled: [
     "red",
     "Cache stalled",
-    "One of its caches has no working watch, or recovered within the last half hour.",
+    "The watch for one of its caches is broken, or was within the last half hour.",
   ],
   CacheStalled: ["red", "Cache stalled", ASK_FOR_LAG],
   CacheNeverSynced: ["red", "Cache not synced", ASK_FOR_LAG],
@@ -62,16 +66,16 @@ const REMARKS: Readonly<Record<string, Wording>> = {
   unmeasured: [
     "orange",
     "Not measured",
-    "The sidecar can't tell the state of its caches. To see why, run: stalewatch lag",
+    "The sidecar can't tell if its caches are fresh. To see why, run: stalewatch lag",
   ],
   unobserved: ["blue", "Lag unknown", "It doesn't export the state of its caches. To measure them, add the sidecar."],
 };
 
 const STATES: Readonly<Record<string, Wording>> = {
-  stalled: ["red", "Stalled", "Its watch is dead, so it acts on old objects. Restart the process."],
+  stalled: ["red", "Stalled", "Its watch is dead, so it's acting on stale objects. Restart the process."],
   rewind: ["red", "Rewound", "The cache may contain changes that an etcd restore removed. Restart the process."],
   never_synced: ["red", "Not synced", "Its first list never finished. Check its permissions and its log."],
-  lagging: ["red", "Lagging", "Changes reach the cache late. Check its CPU, its network and the API server."],
+  lagging: ["red", "Lagging", "Changes arrive late. Check the process's CPU and network, and the API server."],
 };
 
 const PROBLEMS: readonly (readonly [string, Wording])[] = [

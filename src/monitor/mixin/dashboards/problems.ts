@@ -160,7 +160,7 @@ export const problems: PanelSpec = {
   type: "table",
   title: "Problems",
   description:
-    "The pending and firing alerts about controllers and caches, with causes above their symptoms, and programs that disappeared in the last hour. A program gets one row for its stale caches, and the collapsed row below lists them all. The sidecar's rows are only filtered by cluster.",
+    "Pending and firing alerts about controllers and caches, with causes listed above their symptoms. Also lists programs that disappeared in the last hour. Each program's stale caches share one row: expand the section below to see them all. Only the cluster filter applies to rows from the sidecar.",
   unit: "dtdurations",
   hasTallRows: true,
   noValue: "No problem found: no alert about a controller or a cache is pending or firing",

@@ -38,27 +38,27 @@ export const queuePanels: readonly PanelSpec[] = [
     type: "graph",
     title: "Queued objects",
     description:
-      "The maximum in each step, excluding standbys. Resyncs include the first list, and are processed only when no changes are queued.",
+      "Peak queue depth in each interval, excluding standby replicas. Resyncs include the initial list, and are only processed when no changes are queued.",
     unit: "short",
     width: 12,
-    noValue: "No program exports workqueue_depth",
+    noValue: "No controller exports workqueue_depth",
     queries: [{ expr: totalOf(BY_PRIORITY, "controller, priority") }],
   },
   {
     type: "graph",
     title: "Time in the queue",
     description:
-      "Mean time that objects wait for a worker. Changes take effect this much later. If only native histograms are stored, this is the median.",
+      "Mean time that objects wait for a worker. Changes are delayed by this much. If only native histograms are stored, this is the median.",
     unit: "s",
     width: 12,
-    noValue: "No object has left a queue, or no program exports its queues",
+    noValue: "Nothing has been dequeued, or no controller exports work queue metrics",
     queries: [{ expr: highestOf(WAITS, "name, line") }],
   },
   {
     type: "graph",
     title: "Reconciles by result",
     description:
-      "Errors are retried with backoff. Skipped reconciles count as requeue_after, and in Go as success or requeue.",
+      "Errors are retried with backoff. Skipped reconciles count as requeue_after in TypeScript, and as success or requeue in Go.",
     unit: PER_MINUTE,
     width: 12,
     noValue: "Needs controller-runtime or the Stalewatch library",
@@ -68,9 +68,9 @@ export const queuePanels: readonly PanelSpec[] = [
     ...durations,
     title: "Reconcile duration",
     description:
-      "If the longest running reconcile keeps growing, it's stuck. If exemplars are stored, dots link to traces (TypeScript library only).",
+      "If the longest in-progress time keeps growing, a reconcile is stuck. If exemplars are stored, dots link to traces (TypeScript library only).",
     width: 12,
-    noValue: "No reconcile has run, or no program exports their duration",
+    noValue: "No reconciles have run, or no controller exports reconcile durations",
     queries: [
       ...durations.queries,
       {

@@ -13,7 +13,7 @@ export const requeues: PanelSpec = {
   description: "The ten most frequent requeues, including those that an earlier event superseded.",
   unit: PER_MINUTE,
   quietUpTo: 0,
-  noValue: "Needs a program that exports requeues_total",
+  noValue: "Needs a controller that exports requeues_total",
   queries: [
     eachMinute(
       worstLines({
@@ -30,7 +30,7 @@ export const latenessOfRequeues: PanelSpec = {
   description:
     "Time from when a requeue was due until its reconcile started. If exemplars are stored, dots link to traces of the reconciles that requested the requeues.",
   width: 9,
-  noValue: "No requeue has fired, or no program exports their lateness",
+  noValue: "No requeues have fired yet, or no controller reports how late they fire",
   ...durationGraph(LATENESS, CONTROLLER, (series) => highestOf(series, BY)),
 };
 
@@ -51,9 +51,9 @@ export const intervals: PanelSpec = {
   type: "table",
   title: "Intervals",
   description:
-    "If most requeues are superseded by an earlier event, the interval can be longer. For controllers that don't export requeue metrics, the sidecar measures how late their periodic runs are: the median of the last 3 hours, estimated from buckets.",
+    "If most requeues are superseded by an earlier event, you can lengthen the interval. For controllers that don't export requeue metrics, the sidecar measures how late their periodic runs are. That value is the median over the last 3 hours, estimated from histogram buckets.",
   unit: "s",
-  noValue: "Needs a controller that uses Stalewatch and requeues, or the sidecar and a controller with periodic runs",
+  noValue: "Needs either a Stalewatch controller that requeues, or the sidecar plus a controller with periodic runs",
   queries: [
     { name: "Fired", expr: withOutcome("fired") },
     { name: "Superseded", expr: withOutcome("superseded") },

@@ -39,11 +39,11 @@ export const skippedReconciles: PanelSpec = {
   type: "graph",
   title: "Skipped reconciles",
   description:
-    "Reconciles that waited for a cache to receive the controller's own writes. Shows stale caches, plus the ten caches with the most skips. A few are normal after a burst of writes, but a high, steady rate isn't. The sidecar adds the controllers that Prometheus doesn't scrape. If exemplars are stored, dots link to traces.",
+    "Reconciles that waited for a cache to receive the controller's own writes. Shows stale caches, plus the ten caches with the most skips. A few skips are normal after a burst of writes, but a high, steady rate isn't. The sidecar fills in for controllers that Prometheus doesn't scrape. If exemplars are stored, dots link to traces.",
   unit: PER_MINUTE,
   softMax: 30,
   quietUpTo: 0,
-  noValue: "Needs a program that exports stale_sync_skips_total",
+  noValue: "Needs a controller that exports stale_sync_skips_total",
   queries: [
     {
       ...eachMinute(

@@ -57,7 +57,7 @@ export const staleCaches: PanelSpec = {
   type: "table",
   title: "All stale caches",
   description:
-    "The lag is a lower bound, and shows the maximum over the last 5 minutes. The sidecar's rows have no namespace.",
+    "The lag shown is a lower bound, at its peak over the last 5 minutes. Rows from the sidecar don't have a namespace.",
   unit: "dtdurations",
   height: 6,
   noValue: "No cache is reported as stale",
@@ -102,7 +102,7 @@ export const lag: PanelSpec = {
   type: "graph",
   title: "Lag, at least",
   description:
-    "The lag of each program's worst cache, for the ten worst programs. If it grows steadily, a watch is dead. A library measures how long its cache has been missing one of its own writes, and the sidecar compares the cache with the API server. The legend omits programs that stay within a second.",
+    "The lag of each program's worst cache, for the ten worst programs. If it grows steadily, a watch is dead. The Stalewatch libraries measure how long a cache has been missing one of the controller's own writes, while the sidecar compares the cache with the API server. The legend omits programs whose lag stays under a second.",
   unit: "suffix:min",
   softMax: 1,
   quietUpTo: 0.02,
@@ -142,10 +142,10 @@ export const cacheVersions: PanelSpec = {
   type: "graph",
   title: "Progress of cache versions",
   description:
-    "How fast each cache's resourceVersion grows. Shows stale caches, plus the ten that are currently slowest. A cache that stays at 0 while its objects change has lost its watch. The sidecar adds a line at 0 for each cache that it finds stalled.",
+    "How fast each cache's resourceVersion grows. Shows stale caches, plus the ten that are currently slowest. A cache that stays at 0 while its objects are changing has lost its watch. The sidecar adds a line at 0 for each stalled cache that it detects.",
   unit: PER_MINUTE,
   legendOrder: "lowest",
-  noValue: "Needs a program that exports store_resource_version",
+  noValue: "Needs a controller that exports store_resource_version",
   queries: [
     { name: "stalled", expr: `0 * max by (cluster, target, resource) (${withSidecarNamed(STALLED)})` },
     slowestVersions("store_resource_version", staleFirst),
@@ -163,7 +163,8 @@ const BEHIND = `-((${VERSIONS.join(" or ")}) > 0) + on (${TYPE}) group_left () m
 export const versionsBehind: PanelSpec = needsSidecar({
   type: "graph",
   title: "Versions behind the head",
-  description: "Peaks are normal, but a cache that does not return to 0 is stale, or watches only some objects.",
+  description:
+    "Peaks are normal, but a cache that never returns to 0 is either stale or only watching a subset of the objects.",
   unit: "short",
   queries: [{ expr: `clamp_min(${highestOf(BEHIND, "resource", WITH_VERSIONS)}, 0)` }],
 });
@@ -188,7 +189,7 @@ const MEAN_OF_SLOW_READS = `(${increaseOf("_sum")} - 10 * ${READS_UP_TO_10} + 9.
 
 const WAITS_OF_READS: Readonly<Record<string, string>> = {
   "slow reads": `clamp_min(${MEAN_OF_SLOW_READS}, 10)`,
-  "slowest of the reads": `histogram_quantile(1, ${increaseOf("")}) > 10`,
+  "slowest read": `histogram_quantile(1, ${increaseOf("")}) > 10`,
   "mean of all reads": `${increaseOf("_sum")} / ${increaseOf("_count")}`,
 };
 
@@ -196,7 +197,7 @@ export const waitForCache: PanelSpec = {
   type: "graph",
   title: "Wait for a stale cache",
   description:
-    "Time from the first skipped reconcile of an object until the cache contains the controller's writes: p99 of the waits that have ended, and the longest wait in progress. With controller-runtime's read-your-writes, reads wait instead: slow reads are those that took over 10 s. The sidecar adds an upper bound on each program's lag.",
+    "Time from an object's first skipped reconcile until the cache contains the controller's writes. Shows the p99 of completed waits, and the longest wait in progress. With controller-runtime's read-your-writes consistency, it's the reads that wait, and a read counts as slow after 10 s. The sidecar adds an upper bound on each program's lag.",
   unit: "s",
   noValue: "No controller exports wait times",
   queries: [

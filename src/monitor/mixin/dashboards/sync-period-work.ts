@@ -65,11 +65,11 @@ export const workByCause: PanelSpec = {
   type: "table",
   title: "Work by cause",
   description:
-    "Five-minute averages. Busy is the share of worker time spent on each cause, and Late by is the wait for a worker. Own writes are included in the change row. Operators without a Stalewatch library have one row for all causes, plus a row for each reconcile result.",
+    "Five-minute averages. 'Busy' is the share of worker time spent on each cause, and 'Late by' is the time spent waiting for a worker. The change row includes the controller's own writes. Operators without a Stalewatch library have one row for all causes, plus a row for each reconcile result.",
   unit: "s",
   width: 16,
   height: 10,
-  noValue: "No reconcile has finished in the last 5 minutes, or no work queue is scraped",
+  noValue: "No reconciles have finished in the last 5 minutes, or Prometheus has no work queue metrics",
   queries: [
     ...WORK_TIMES.map((work) => ({ name: "Busy", expr: perCause(shareOfWorkers(work)) })),
     ...RECONCILE_RATES.map((rates) => ({ name: "Reconciles", expr: `60 * ${perCause(rates)}` })),
@@ -96,6 +96,6 @@ export const waitForWorker: PanelSpec = {
     "The average time that an object waits for a worker, in the ten slowest queues. With a priority queue, changes wait less than this, and resyncs wait longer. The table shows the wait for each cause.",
   unit: "s",
   height: 10,
-  noValue: "Nothing was reconciled, or no work queue is scraped",
+  noValue: "Nothing was reconciled, or Prometheus has no work queue metrics",
   queries: [worstLines({ series: WAITS, by: "name", replicas: "max", scores: WORST_WAITS })],
 };

@@ -74,7 +74,7 @@ const controllers: PanelSpec = {
   type: "table",
   title: "Controllers",
   description:
-    "Busiest first. Busy is the share of time that the workers spend in reconciles. If a program doesn't export its worker count, it's relative to one worker, and can exceed 100%. Only Stalewatch's libraries export a period and recommend one. Before you change a setting, run: stalewatch tune CONTROLLER --prometheus URL. It checks the CPU and the API server too, and prints the line to paste.",
+    "Busiest first. 'Busy' is the share of time that the workers spend reconciling. If a program doesn't export its worker count, the share is relative to one worker and can exceed 100%. Only Stalewatch's libraries export the current and recommended periods. Before you change a setting, run: stalewatch tune CONTROLLER --prometheus URL. It checks the CPU and the API server too, and prints the setting for you to paste.",
   unit: "s",
   height: 7,
   noValue: NO_QUEUES,
@@ -145,10 +145,10 @@ export const syncPeriodDashboard: DashboardSpec = {
         type: "graph",
         title: "Share of the sync period",
         description:
-          "The time that a controller needs for one resync, and for its current backlog, divided by its sync period. At 100% or more, the next resync begins before the queue is empty. In Go, the resync is an estimate, which doesn't apply if a predicate drops resyncs.",
+          "How long a controller needs for one resync, and how long for its current backlog, each as a share of its sync period. At 100% or more, the next resync begins before the queue is empty. For Go controllers, the resync time is an estimate. Ignore it if a predicate filters out resyncs.",
         unit: "percentunit",
         redFrom: 1,
-        noValue: "No resync is known yet. Only Stalewatch's libraries measure it",
+        noValue: "No resync has been measured yet. Only Stalewatch's libraries measure resyncs",
         queries: [
           { name: "resync", expr: perController(`${RESYNC} / (${PERIOD} > 0)`) },
           { name: "queue", expr: `${perController(`${DRAIN} / (${PERIOD} > 0)`)} > 0.1` },
@@ -157,7 +157,7 @@ export const syncPeriodDashboard: DashboardSpec = {
       {
         type: "graph",
         title: "Queued objects",
-        description: "The longest queues, at their maximum in each step.",
+        description: "Peak depth of the longest queues in each interval.",
         unit: "short",
         noValue: NO_QUEUES,
         queries: [{ expr: perQueue(depthOf(peakOf(DEPTH))) }],
@@ -166,7 +166,7 @@ export const syncPeriodDashboard: DashboardSpec = {
         type: "graph",
         title: "Busy workers",
         description:
-          "The share of time that the workers spend in reconciles. Near 100%, objects wait in the queue. For a program that doesn't export its number of workers, such as kube-controller-manager, 100% is one worker.",
+          "The share of time that the workers spend reconciling. Near 100%, objects start to queue up. For a program that doesn't export its worker count, such as kube-controller-manager, 100% means one busy worker.",
         unit: "percentunit",
         noValue: NO_QUEUES,
         queries: [{ expr: BUSY }],
@@ -177,7 +177,7 @@ export const syncPeriodDashboard: DashboardSpec = {
         type: "graph",
         title: "Worker time",
         description:
-          "For all controllers of a program, where 100% is one worker. API requests include the rate limiter. If the rate limiter takes most of the reconcile time, raise the client's rate limit, because more workers would only wait. If the requests are slow without it, the API server is slow. controller-runtime exports neither by default, so a missing line rules nothing out.",
+          "Summed over each program's controllers, where 100% means one busy worker. API request time includes time in the rate limiter. If the rate limiter takes most of the reconcile time, raise the client's rate limit, because more workers would only wait. If requests are slow even without that wait, the API server is slow. controller-runtime doesn't export either metric by default, so a missing line doesn't rule anything out.",
         unit: "percentunit",
         noValue: NO_QUEUES,
         queries: Object.entries(TIME_SPENT).map(([name, series]) => ({
@@ -191,7 +191,7 @@ export const syncPeriodDashboard: DashboardSpec = {
         description:
           "429 means that the API server is throttling the program, and more workers would make it worse. 409 is a conflict, or an object that already exists. <error> means no response.",
         unit: PER_MINUTE,
-        noValue: "No request has failed, or nothing counts them",
+        noValue: "No requests have failed, or no controller exports request counts",
         queries: [{ expr: mostFrequent(FAILED_REQUESTS, "code") }],
       },
       {
@@ -200,7 +200,7 @@ export const syncPeriodDashboard: DashboardSpec = {
         description:
           "Each retry is one more reconcile. A work queue also counts planned requeues as retries, and client-go doesn't count errors.",
         unit: PER_MINUTE,
-        noValue: "No errors or retries, or no work queue is scraped",
+        noValue: "No errors or retries, or Prometheus has no work queue metrics",
         queries: [
           { name: "retries", expr: mostFrequent(queueRate("workqueue_retries_total")) },
           {
@@ -215,10 +215,10 @@ export const syncPeriodDashboard: DashboardSpec = {
         type: "graph",
         title: "Reconcile triggers",
         description:
-          "Regular peaks are resyncs. If they are most of the work, a longer period reduces the load. Stalewatch's library also breaks reconciles down by trigger, and counts the resyncs that recovered a lost event. If there are none, a longer period costs you nothing.",
+          "Regular peaks are resyncs. If they make up most of the work, a longer period reduces the load. Stalewatch's library also breaks reconciles down by trigger, and counts the resyncs that recovered a lost event. If none did, a longer period costs you nothing.",
         unit: PER_MINUTE,
         width: 24,
-        noValue: "Nothing was enqueued, or no work queue is scraped",
+        noValue: "Nothing was enqueued, or Prometheus has no work queue metrics",
         queries: [
           { name: "enqueued", expr: mostFrequent(queueRate("workqueue_adds_total")) },
           {

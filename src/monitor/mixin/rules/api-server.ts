@@ -53,8 +53,8 @@ group by (cluster, resource, problem) (
       // Fires before the alerts that it inhibits.
       for: "2m",
       keepFiringFor: "30m",
-      when: "the API server's watch cache lags, or differs from etcd",
-      why: "That cache feeds all others, so there is one alert for the cluster, whose value is the lag, or 1 if that is not known.",
+      when: "the API server's watch cache is lagging or doesn't match etcd",
+      why: "The watch cache feeds every other cache, so there is one alert per cluster. Its value is the lag, or 1 if the lag is unknown.",
       summary: `The API server has a stale cache${listTemplate(`max_over_time(${STALE}{cluster=%q}[2m])`, "resource", { before: " of ", item: '{{ .Labels.resource }}{{ if ne .Labels.problem "lags" }} ({{ .Labels.problem }}){{ end }}' })}`,
       description:
         "{{ if gt $value 1.0 }}Changes arrive at least {{ $value | humanizeDuration }} late. {{ end }}All controllers that watch these objects are affected, and restarting them does not help.",
@@ -66,7 +66,7 @@ group by (cluster, resource, problem) (
       expr: `min by (cluster) (${last("stalewatch_api_server_unreachable_seconds")}) > 0`,
       for: "5m",
       keepFiringFor: "30m",
-      when: "the sidecar gets no responses from the API server, or only server errors",
+      when: "the API server isn't responding to the sidecar, or only returns server errors",
       why: "It doesn't fire as long as at least one sidecar replica gets responses.",
       summary: "Stalewatch cannot reach the API server",
       description:

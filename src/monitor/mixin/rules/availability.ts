@@ -90,7 +90,7 @@ and on (${PROGRAM_IN_JOB}) ${EXPECTED}`,
       for: "10m",
       keepFiringFor: "20m",
       when: "every replica of a program is down, in a crash loop, or not the leader",
-      why: "The value is the best score of its replicas, or 0 if Prometheus has not reached any for 150 s.",
+      why: "The value describes the healthiest replica: 2 if it keeps crashing, 1 if it isn't the leader, or 0 if Prometheus hasn't reached any replica for 150 s.",
       summary: `${PROGRAM_NAME} {{ if eq $value 2.0 }}keeps crashing{{ else if eq $value 1.0 }}has no leader{{ else }}is down{{ end }}`,
       description:
         "{{ if eq $value 2.0 }}No replica stays up. To see why, run kubectl logs --previous.{{ else if eq $value 1.0 }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus can't scrape any of its replicas.{{ end }} Changes to its objects have no effect until a replica recovers.",

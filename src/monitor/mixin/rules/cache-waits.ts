@@ -91,8 +91,8 @@ group by (${INSTANCE}, resource) (
   threshold: { value: 0.55, unit: "share" },
   for: "6m",
   keepFiringFor: "15m",
-  when: `reconciles are skipped because the program's writes reach a cache more than ${BUDGET_SECONDS} s late or, if nothing measures the cache, their share exceeds the threshold`,
-  why: "A healthy controller also skips whenever an event arrives ahead of its own write, so the share is ignored for a controller that uses a library, or whose caches the sidecar's rules record as fresh.",
+  when: `reconciles are skipped because the program's writes reach a cache more than ${BUDGET_SECONDS} s late, or the share of skipped reconciles exceeds the threshold and the cache's lag isn't measured`,
+  why: "Even a healthy controller skips a reconcile when another event arrives before its own write does. The share is therefore ignored if the controller uses a Stalewatch library, or if the sidecar reports its caches as fresh.",
   summary: `${PROGRAM_NAME} keeps waiting for its stale cache${ofResource(`topk(1, sum by (resource) (${ofAlerted(`increase(${SKIPS}{controller=%q}[15m])`)}))`)}`,
   description:
     "Its own writes reach the cache late. Controller {{ $labels.controller }} skips {{ if $value }}{{ $value | humanizePercentage }}{{ else }}some{{ end }} of its reconciles to wait for them, so its work is delayed.",
@@ -137,8 +137,8 @@ ${orNative(
   threshold: { value: 0.25, unit: "seconds" },
   for: "7m",
   keepFiringFor: "5m",
-  when: "controller-runtime's reads wait longer for their cache than the threshold, on average",
-  why: "The second branch finds waits that come and go, and needs 10 more minutes so that one slow moment doesn't count.",
+  when: "the average time that controller-runtime's reads wait for the cache exceeds the threshold",
+  why: "The second half of the expression catches intermittent waits. It takes 10 minutes longer to fire, so that a single spike doesn't count.",
   summary: `Reads by ${PROGRAM_NAME} keep waiting for a stale cache`,
   description:
     "A read waits {{ $value | humanizeDuration }} on average until the cache contains the program's latest writes. Its work is delayed.",

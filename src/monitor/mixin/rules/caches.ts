@@ -69,11 +69,11 @@ and on (cluster, target) (
       // Longer than a dead watch needs to raise StalewatchCacheStalled. The notification still arrives within 10 minutes.
       for: "6m",
       keepFiringFor: "20m",
-      when: "the lag of a cache exceeds `--lag-budget`, continuously or repeatedly",
-      why: "Once the lag has recurred twice, pauses of up to 5 minutes no longer restart the wait.",
+      when: "a cache's lag exceeds `--lag-budget`, continuously or repeatedly",
+      why: "Once the lag has recurred twice, recoveries of up to 5 minutes no longer reset the alert's timer.",
       summary: `${TARGET} has a stale cache${ofCaches("lagging|stalled", "5m")}`,
       description:
-        "Changes arrive at least {{ $value | humanizeDuration }} late. Its controllers act on old objects, and may create a Job twice.",
+        "Changes arrive at least {{ $value | humanizeDuration }} late. Its controllers are acting on stale objects, and may create a Job twice.",
       page: "show=caches",
     },
     {
@@ -98,12 +98,12 @@ group by (cluster, target, resource) (
       threshold: { value: 300, unit: "seconds" },
       for: "1m",
       keepFiringFor: "25m",
-      when: "a cache receives no changes, lags by more than the threshold, or predates an etcd restore",
+      when: "a cache stops receiving changes, lags by more than the threshold, or predates an etcd restore",
       why: "Its value is the lag, or -1 after a restore.",
       summary: `${TARGET} has a stalled cache${listTemplate(`${STALLED}{cluster=%q, target=%q}`, "resource", { before: " of " })}`,
       // Without a known scope, the changes that a cache has missed may be outside its filter, so its lower bound is 0.
       description:
-        "It {{ if lt $value 0.0 }}predates an etcd restore{{ else if $value }}has missed all changes for at least {{ $value | humanizeDuration }}{{ else }}has stopped moving{{ end }}. Controllers act on old objects, usually until a restart.",
+        "It {{ if lt $value 0.0 }}predates an etcd restore{{ else if $value }}has missed all changes for at least {{ $value | humanizeDuration }}{{ else }}has stopped moving{{ end }}. Controllers will act on stale objects, usually until they are restarted.",
       page: "show=caches",
     },
     {

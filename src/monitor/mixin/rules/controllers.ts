@@ -44,7 +44,7 @@ and on (${CONTROLLER}) ${PROGRESS} == 0`,
   for: "10m",
   keepFiringFor: "12m",
   when: "objects are waiting, and no reconcile has finished for 10 minutes",
-  why: "With the default wait, that is 20 minutes after the last reconcile.",
+  why: "By default, the alert fires 20 minutes after the last reconcile.",
   summary: `${NAME} has stopped working`,
   description:
     "{{ $value }} objects are waiting, and no reconciles are finishing. The controller isn't acting on any changes.",
@@ -59,7 +59,7 @@ const workerHung: AlertRule = {
   threshold: { value: 900, unit: "seconds" },
   for: "10m",
   when: "one reconcile has run for longer than the threshold",
-  why: "With the defaults, that is 25 minutes after it began.",
+  why: "By default, the alert fires 25 minutes after the reconcile began.",
   summary: `${NAME} has a hung worker`,
   description:
     "One reconcile has run for {{ $value | humanizeDuration }}. Changes to its object have no effect, and the controller stops once all workers are stuck.",
@@ -102,8 +102,8 @@ ${perProgram("sum", "rate(rest_client_rate_limiter_duration_seconds_sum[10m])")}
   threshold: { value: 20, unit: "count" },
   for: "8m",
   keepFiringFor: "5m",
-  when: "the queue keeps refilling above a tenth of the threshold while the workers are busy, or it was above the threshold in over half of the last 2 hours",
-  why: "The second branch finds a long sync period that refills the queue only in bursts.",
+  when: "the queue keeps refilling to over a tenth of the threshold while the workers are busy, or has been above the threshold for more than half of the last 2 hours",
+  why: "The second condition catches a long sync period, which only refills the queue in bursts.",
   summary: `Controller {{ $labels.controller }} of ${PROGRAM_NAME} cannot drain its queue`,
   description: `{{ $value }} objects are waiting, and the workers can't catch up, so changes are late. {{ if ${lookUp(`${THROTTLED}{${ALERTED}}`)} }}The program is throttled: raise its client's rate limit.{{ else }}It may have too few workers, a short sync period or slow requests.{{ end }}`,
   next: "Run stalewatch tune, or open the Sync period dashboard.",
@@ -139,11 +139,11 @@ unless on (${CONTROLLER})
   threshold: { value: 0.1, unit: "share" },
   for: "20m",
   keepFiringFor: "5m",
-  when: "more than five reconciles have failed in 15 minutes and their share exceeds the threshold, or reconciles fail and none succeeds",
-  why: "The share excludes conflicts that a retry resolves, or all conflicts of the process if the program doesn't count those. A failing object is retried as rarely as every 1000 s, so the second condition looks 4 minutes further back.",
+  when: "more than five reconciles have failed in 15 minutes and their share exceeds the threshold, or every reconcile is failing",
+  why: "The share excludes conflicts that a retry resolves. If the program doesn't count those separately, all of its conflicts are excluded. Retries of a failing object can be up to 1000 s apart, so the second condition looks back an extra 4 minutes.",
   summary: `${NAME} keeps failing`,
   description:
-    "{{ $value | humanizePercentage }} of its reconciles fail. Changes to the affected objects have no effect until a retry succeeds.",
+    "{{ $value | humanizePercentage }} of its reconciles are failing. Changes to the affected objects have no effect until a retry succeeds.",
   next: "Find the error in its log.",
 };
 

@@ -98,9 +98,9 @@ topk by (${PROGRAM}) (1, ${perProgram(
   for: "1m",
   keepFiringFor: "27m",
   when: "a program reports a cache as stalled or never synced, or has waited for its own write for longer than the threshold",
-  why: "A missed scrape is only bridged once a stall has lasted 3 minutes, and one sample counts for just 57 s, so that a brief stall doesn't page. Three watches that fall silent within 15 minutes count too. If the library gives no reason, or one that often ends by itself, only the last two branches apply, which need the state to have lasted for minutes.",
+  why: "To keep a brief stall from paging, each sample counts for just 57 s, and missed scrapes are only tolerated once the stall has lasted 3 minutes. The alert also fires if three watches go silent within 15 minutes. If the library doesn't give a reason, or gives one that often clears on its own, the state must last for several minutes (the last two branches of the expression).",
   summary: `${PROGRAM_NAME} has {{ range ${CACHE_OF_ALERT} }}{{ if eq (or .Labels.state "") "never_synced" }}never synced its cache{{ else }}a stalled watch{{ end }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ with .Labels.reason }}: {{ . }}{{ end }}{{ else }}a stalled watch{{ end }}`,
-  description: `${SET_VARIABLES}{{ if gt $value 1.0 }}One of the controller's writes has not reached its cache for {{ $value | humanizeDuration }}. The controller is waiting for it, or acting on old objects.{{ else }}The controller sees changes minutes late, or never.{{ end }}`,
+  description: `${SET_VARIABLES}{{ if gt $value 1.0 }}One of the controller's writes has not reached its cache for {{ $value | humanizeDuration }}. The controller is waiting for it, or acting on stale objects.{{ else }}The controller sees changes minutes late, or never.{{ end }}`,
   next: `{{ ${STEPS.join("{{ else ")}{{ else }}Read its log. If lists or watches fail, fix that error. Otherwise restart the process.{{ end }}`,
 };
 
@@ -121,9 +121,9 @@ const watchLagging: AlertRule = {
   ),
   for: "7m",
   when: "a program reports a cache as lagging, continuously or repeatedly",
-  why: "The condition ends as soon as the cache is ok, unless it has already recovered and lagged again within 20 minutes.",
+  why: "The condition clears as soon as the cache is ok, unless it has already recovered and lagged again within 20 minutes.",
   summary: `${PROGRAM_NAME} has a late watch${listTemplate(LAGGING_TYPES, "resource", { before: " of " })}`,
-  description: "The controller is waiting for changes, or acting on old objects. Its log has the reason.",
+  description: "The controller is waiting for changes, or acting on stale objects. Its log has the reason.",
   next: ADVICE.late.step,
 };
 
@@ -141,8 +141,8 @@ const watchFailing: AlertRule = {
   threshold: { value: 5, unit: "count" },
   for: "15m",
   keepFiringFor: "7m",
-  when: "the number of a cache's failed lists or watches in 10 minutes exceeds the threshold",
-  why: "It waits for longer than that range, so that a single API server restart doesn't raise an alert.",
+  when: "a cache's lists or watches fail more times in 10 minutes than the threshold allows",
+  why: "The alert waits longer than that 10-minute window before firing, so that a single API server restart doesn't trigger it.",
   summary: `${PROGRAM_NAME} cannot list or watch its resources`,
   description:
     '{{ $value | printf "%.0f" }} requests for one cache have failed in 10 minutes. The cache is stale or empty.',
@@ -170,7 +170,7 @@ const eventsLost: AlertRule = {
   for: "1m",
   keepFiringFor: "5m",
   when: "a recent relist found changes that a healthy-looking watch had missed",
-  why: "Only verification relists count, because every other relist follows a known gap.",
+  why: "Only relists that verify the cache count, because all other relists happen after a known gap in the watch.",
   summary: `Watches of ${PROGRAM_NAME} have lost events`,
   description:
     'A relist found changes that an open watch had not delivered ({{ $value | printf "%.0f" }} in total). The cache is correct again. Other controllers may have lost events too, without noticing.',

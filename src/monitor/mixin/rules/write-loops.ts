@@ -23,7 +23,7 @@ export const writeLoopRules: RuleGroup = {
 or time() - ${LOOPING}`,
       for: "2m",
       when: "a controller keeps reconciling an object only because of its own writes, or the sidecar sees an object being rewritten at least once a second",
-      why: "A loop often affects many objects, so there is one alert for each controller, or from the sidecar for each program.",
+      why: "A loop often affects many objects, so there is one alert per controller (or per program, if the sidecar detected the loop).",
       summary: "An object of {{ $labels.program }} is rewritten in a loop",
       description: `${byWitness(
         "Controller {{ . }} keeps triggering itself.",

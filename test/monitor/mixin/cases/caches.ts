@@ -53,7 +53,7 @@ export const cacheCases: readonly RuleCase[] = [
     labels: { severity: "warning", target, program_id: target },
     summary: "kube-controller-manager has a stale cache of jobs, pods",
     description:
-      "Changes arrive at least 1m 30s late. Its controllers act on old objects, and may create a Job twice. Next: stalewatch explain StalewatchCacheLagging",
+      "Changes arrive at least 1m 30s late. Its controllers are acting on stale objects, and may create a Job twice. Next: stalewatch explain StalewatchCacheLagging",
     silent: {
       "the lag is within the budget": { state: { labels: { state: "fresh" } }, second: { value: 0 } },
       "the cache recovers after 6 minutes": { state: { until: 11 }, second: { until: 11 } },
@@ -86,7 +86,7 @@ export const cacheCases: readonly RuleCase[] = [
     labels: { severity: "critical", target, program_id: target },
     summary: "kube-controller-manager has a stalled cache of pods",
     description:
-      "It has missed all changes for at least 1m 30s. Controllers act on old objects, usually until a restart. Next: stalewatch explain StalewatchCacheStalled",
+      "It has missed all changes for at least 1m 30s. Controllers will act on stale objects, usually until they are restarted. Next: stalewatch explain StalewatchCacheStalled",
     silent: {
       "the cache is fresh": { state: { labels: { state: "fresh" } } },
       "a cache of the sidecar is from before a restore": {

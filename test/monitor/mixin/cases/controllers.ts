@@ -364,7 +364,7 @@ export const controllerCases: readonly RuleCase[] = [
     labels: { severity: "warning", ...RUNNER, ...IDS },
     summary: "Controller runner of operator in ops keeps failing",
     description:
-      "25% of its reconciles fail. Changes to the affected objects have no effect until a retry succeeds. Next: Find the error in its log.",
+      "25% of its reconciles are failing. Changes to the affected objects have no effect until a retry succeeds. Next: Find the error in its log.",
     silent: {
       "10% fail": { errors: { value: 10 } },
       "5 of 20 fail": { errors: { value: 5 / 15 }, rest: { value: 1, healthy: 1 } },

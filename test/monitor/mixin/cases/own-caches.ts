@@ -48,7 +48,7 @@ export const laggingWatchCase: RuleCase = {
   labels: { severity: "warning", ...OPERATOR, ...IDS },
   summary: "operator in ops has a late watch of jobs",
   description:
-    "The controller is waiting for changes, or acting on old objects. Its log has the reason. Next: Check its CPU, its network and the API server.",
+    "The controller is waiting for changes, or acting on stale objects. Its log has the reason. Next: Check its CPU, its network and the API server.",
   silent: { "the state holds for 7 minutes": staleCache("late", { until: 12 }) },
   firing: {
     "the library exports no reason": { info: { value: undefined } },

@@ -48,7 +48,7 @@ export const selfCases: readonly RuleCase[] = [
     labels: { severity: "warning" },
     summary: "Stalewatch is exporting old values",
     description:
-      "A collector is failing on every scrape, so some alerts can neither start nor resolve. Next: Search the process log for Collector failed.",
+      "A collector is failing on every scrape, so some alerts can neither fire nor resolve. Next: Search the process log for Collector failed.",
     silent: {
       "the collector succeeds": { success: { value: 1 } },
       "it recovers after four minutes": { success: { until: 9 } },
