@@ -61,20 +61,20 @@ export const noProgress: Check<Job> = {
   detects:
     "The Job is not finished or suspended, and it or one of its pods has waited too long for the next step: pod created, scheduled, sandbox and volumes ready, image pulled, init containers done, started, finished, counted.",
   healthyCase:
-    "The main containers are running, or `spec.parallelism` is 0. An image pull, and a node that an autoscaler has announced (`TriggeredScaleUp`, `Nominated`), count as progress for 45 minutes.",
+    "The main containers are running, or `spec.parallelism` is 0. Pulling an image, or waiting for a node that an autoscaler has announced (`TriggeredScaleUp`, `Nominated`), counts as progress for 45 minutes.",
   explanation:
-    "Kubernetes has no time limit for the steps from the creation of a pod to the end of its Job, and a pod that " +
-    "never starts does not count toward `backoffLimit`. The finding names the step, the component that must take " +
-    "the step, and the last message from Kubernetes about the step. After a restart of the sidecar, and in a " +
-    "dump, that message is missing if its event has expired. The finding names the node, or a scheduler that has " +
-    "reported an error, as the cause only under two conditions: pods of other owners have the same message, and " +
-    "the message names no object or setting that belongs to this pod. The pods of a Job with " +
+    "Kubernetes doesn't put a time limit on the steps between pod creation and Job completion, and a pod that " +
+    "never starts does not count toward `backoffLimit`. The finding names the step, the component responsible for it, " +
+    "and the last message from Kubernetes about it. In a dump or after a " +
+    "sidecar restart, that message is missing if the event has expired. The finding blames the node, or a scheduler that has " +
+    "reported an error, only if other owners' pods have the same message and " +
+    "that message doesn't mention an object or setting specific to this pod. The pods of a Job with " +
     "`spec.manualSelector` may be missing from Stalewatch's cache. If not all of these pods are ready, Stalewatch " +
     "lists them every minute, using a label from `spec.selector.matchLabels`.",
   remedy: [
-    "Read the events of the pod or the Job.",
+    "Read the pod's or the Job's events.",
     "Check that the scheduler, kubelet or controller named in the finding is running, and read its log.",
-    "If the step is slow by design, raise the threshold of this check for the namespace or for the Job's labels.",
+    "If the step is slow by design, raise this check's threshold for the namespace or for the Job's labels.",
   ],
   thresholds: warningAfter(POD_STEP_MS),
   severity:
@@ -196,7 +196,7 @@ function stalledJob(job: DeepReadonly<Job>, cluster: ClusterView, now: number): 
     reason: isDone ? "JobNotFinished" : "PodNotCreated",
     ...since,
     message: isDone
-      ? "The Job needs no more pods, but the Job controller has not marked it as finished"
+      ? "The Job doesn't need any more pods, but the Job controller has not marked it as finished"
       : "The Job needs a pod, but the Job controller has not created one",
     evidence,
     next: [...controllerSteps, readEvents("Job", job)],

@@ -9,7 +9,7 @@ type ChangeTarget = DeepReadonly<KubeObject>;
 
 export function deleteJob(job: ChangeTarget, when: string): NextStep {
   return {
-    text: `${when}, delete the Job. That stops its pods, and their work and logs are lost.`,
+    text: `${when}, delete the Job. That stops its pods, and you lose their work and logs.`,
     command: kubectl(job)`delete job ${job.metadata.name}`,
   };
 }
@@ -24,7 +24,7 @@ export function suspendJob(job: ChangeTarget): NextStep {
 }
 
 export function resumeJob(job: ChangeTarget): NextStep {
-  const text = "Resume it. It then starts, even if it was held back on purpose.";
+  const text = "Resume it. It will start even if it was held back on purpose.";
   return patch("job", job, { spec: { suspend: false } }, text);
 }
 
@@ -37,14 +37,14 @@ export function protectPods(job: ChangeTarget, annotation: string): NextStep {
 
 export function forceDeletion(pod: ChangeTarget): NextStep {
   return {
-    text: "Or force-delete the pod, but only if none of its processes can still be running. Otherwise the work runs twice at once.",
+    text: "Or force-delete the pod, but only if none of its processes can still be running. Otherwise two copies of the work could run at once.",
     command: kubectl(pod)`delete pod ${pod.metadata.name} --force --grace-period=0`,
   };
 }
 
 export function removeFinalizers(pod: ChangeTarget): NextStep {
   const text =
-    "Remove the finalizers, but only if no other finalizers are listed, because their cleanup would be skipped.";
+    "Remove the finalizer, but only if it's the only one listed. The command removes them all, which would skip the others' cleanup.";
   return patch("pod", pod, { metadata: { finalizers: null } }, text);
 }
 
@@ -56,7 +56,7 @@ export function deleteLeader(lease: ChangeTarget, pod: string): NextStep {
 }
 
 export function suspendCronJob(cronJob: ChangeTarget): NextStep {
-  const text = "Suspend the CronJob. No run starts until you resume it.";
+  const text = "Suspend the CronJob. It won't start any runs until you resume it.";
   return patch("cronjob", cronJob, { spec: { suspend: true } }, text);
 }
 
@@ -66,7 +66,7 @@ export function resumeCronJob(cronJob: ChangeTarget): NextStep {
 }
 
 export function forbidOverlap(cronJob: ChangeTarget): NextStep {
-  const text = "If a run only needs more time, use Forbid. A run that hangs then blocks all later ones.";
+  const text = "If a run only needs more time, use Forbid. A run that hangs will then block all later ones.";
   return patch("cronjob", cronJob, { spec: { concurrencyPolicy: "Forbid" } }, text);
 }
 
@@ -85,7 +85,7 @@ export function setStartingDeadline(cronJob: ChangeTarget): NextStep {
 export function runByHand(cronJob: ChangeTarget, why: string): NextStep {
   const { name } = cronJob.metadata;
   return {
-    text: `${why} It does the real work, even while another run is active.`,
+    text: `${why} This is a real run, and it starts even if another one is active.`,
     command: kubectl(cronJob)`create job ${name}-manual --from=cronjob/${name}`,
   };
 }
@@ -99,7 +99,7 @@ export function touchCronJob(cronJob: ChangeTarget): NextStep {
 
 export function setSucceedWithin(cronJob: ChangeTarget, annotation: string): NextStep {
   return {
-    text: "Set how long the CronJob may go without a successful run. If it is shorter than the schedule's interval, it causes false alerts.",
+    text: "Set how long the CronJob may go without a successful run. A value shorter than the schedule's interval causes false alerts.",
     command: kubectl(cronJob)`annotate cronjob ${cronJob.metadata.name} --overwrite ${identifier(annotation)}=26h`,
   };
 }
@@ -148,7 +148,7 @@ export function rollBackWithoutHooks({ name, namespace }: HelmReleaseRef, revisi
 
 export function uninstallWithoutHooks({ name, namespace }: HelmReleaseRef): NextStep {
   return {
-    text: "If so, finish without hooks. That deletes the objects of the release, and skips the hooks' work, such as a backup. To keep the release instead, roll back to its last revision with --no-hooks.",
+    text: "If so, finish without hooks. That deletes the release's objects, and skips the hooks' work, such as a backup. To keep the release instead, roll back to its last revision with --no-hooks.",
     command: shell`helm -n ${namespace} uninstall ${name} --no-hooks`,
   };
 }
@@ -180,7 +180,7 @@ export function grantPermission(account: ChangeTarget, { verbs, resource, namesp
   const createRole = `${create} ${shell`${kind} ${role} --resource=${identifier(resource)}`} ${flags}`;
   const bind = `${create} ${shell`${kind}binding ${role} --${kind}=${role} --serviceaccount=${home}:${name}`}`;
   return {
-    text: "In the meantime, this command grants the permission. Run it only if the operator should have it, because anyone who controls its pods gets it too.",
+    text: "In the meantime, this command grants the permission. Run it only if the operator should have that permission, because anyone who controls its pods gets it too.",
     command: `${createRole} && ${bind}`,
   };
 }

@@ -38,7 +38,7 @@ export function readLog({ metadata: { namespace = "", name } }: DeepReadonly<Job
 
 /** The step for a finding whose log Kubernetes has deleted. */
 export const KEEP_NEXT_LOG: NextStep = {
-  text: "A sidecar with --keep-logs may still have the log: ask it with --logs --sidecar URL. To keep the log of the next run, follow that run with stalewatch wait --logs.",
+  text: "A sidecar with --keep-logs may still have the log: fetch it with --logs --sidecar URL. To keep the log of the next run, follow that run with stalewatch wait --logs.",
 };
 
 /** A step that prints the events about an object, which may be gone: those with this reason, or else its warnings. */
@@ -125,7 +125,7 @@ export const controllerSteps: readonly NextStep[] = [
     command: "kubectl -n kube-system get lease kube-controller-manager -o yaml",
   },
   {
-    text: "Read the log of kube-controller-manager.",
+    text: "Read the kube-controller-manager logs.",
     command: "kubectl -n kube-system logs -l component=kube-controller-manager --tail=100",
   },
 ];
@@ -143,7 +143,7 @@ export const KUEUE_CAUSE = "manager Kueue";
 export const LEFT_BY_KUEUE: readonly CheckId[] = ["kueue-suspended", "kueue-quota-leak"];
 
 export const READ_KUEUE_LOG: NextStep = {
-  text: "Read the log of Kueue.",
+  text: "Read Kueue's logs.",
   command: "kubectl -n kueue-system logs deployment/kueue-controller-manager --tail=100",
 };
 

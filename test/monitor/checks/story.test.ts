@@ -43,7 +43,7 @@ describe("the story of a pod", () => {
     const events = [about("FailedCreatePodSandBox", 10, "hypervisor says no")];
     const found = findingAt({ job: running, pods: [podOf({ status: waiting("ContainerCreating") })], events }, 3_600);
     expect(found?.message).toBe("The pod's sandbox does not start: hypervisor says no");
-    expect(found?.next[0]?.text).toContain("does not show whether");
+    expect(found?.next[0]?.text).toContain("isn't clear from the message whether");
     expect(found?.cause).toBeUndefined();
   });
 

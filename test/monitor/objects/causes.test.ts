@@ -27,7 +27,7 @@ const CASES: Readonly<Record<string, readonly (readonly [string, string])[]>> = 
   CreateContainerError: [
     ["failed to generate spec: no command specified", "set a command"],
     ['cannot load seccomp profile "/var/lib/kubelet/seccomp/a.json"', "Install the profile"],
-    ["mkdir /var/lib/containerd/x: no space left on device", "Free disk space"],
+    ["mkdir /var/lib/containerd/x: no space left on device", "Free up disk space"],
   ],
   ErrImagePull: [
     ["401 Unauthorized", "pull secret registry"],

@@ -11,11 +11,11 @@ export const cronJobSuspended: Check<CronJob> = {
   healthyCase:
     "The CronJob has never had a scheduled run. It only serves as a template for runs that users or tools start.",
   explanation:
-    "A user or a tool suspended the CronJob and has not resumed it. The API doesn't record when that happened, so the age of the finding counts from the last scheduled run. The suspension may be intended: the finding has the severity `info`, so it raises no alert and does not change the exit code.",
+    "A user or a tool suspended the CronJob and has not resumed it. The API doesn't record when that happened, so the finding's age is measured from the last scheduled run. Because the suspension may be intentional, the finding is only `info`: it doesn't raise an alert or change the exit code.",
   remedy: [
     "Ask the CronJob's owner whether it is still needed.",
     "Set `spec.suspend` to false to resume it, or delete it.",
-    `To get a warning if it is forgotten, set the \`${annotationNames.succeedWithin}\` annotation.`,
+    `To get a warning if it stays suspended for too long, set the \`${annotationNames.succeedWithin}\` annotation.`,
   ],
   thresholds: infoAfter(60 * 60_000),
   sources: ["https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/"],

@@ -24,9 +24,9 @@ export const missedRuns: Check<CronJob> = {
   detects: "A Warning event reports more than 100 missed start times, and no run has started since.",
   healthyCase: "The CronJob was suspended for a long time. It gets one such event, and then starts a run.",
   explanation:
-    "More than 100 runs were due since the last one started. Kubernetes before 1.21 never starts such a CronJob again. Later versions start the next run, unless something else prevents it.",
+    "More than 100 runs have come due since the last one started. Before Kubernetes 1.21, such a CronJob never runs again. Later versions start the next run, unless something else prevents it.",
   remedy: [
-    "Read the CronJob's events to find out what else prevents a run.",
+    "Read the CronJob's events to find out what else is keeping it from running.",
     "Set `spec.startingDeadlineSeconds`, so that only recent runs count as missed.",
     "On old versions, delete the CronJob and create it again.",
   ],

@@ -22,17 +22,17 @@ import {
 export const noSuccess: Check<CronJob> = {
   id: "no-success",
   title: "CronJob runs do not succeed",
-  description: "A CronJob starts runs that do not succeed, and their Jobs no longer exist.",
+  description: "A CronJob's runs aren't succeeding, and their Jobs have been deleted.",
   detects:
     "Runs have started since the last success, and their Jobs no longer exist. One deleted run is enough if `failedJobsHistoryLimit` is 0 or the Jobs have a TTL above 0. Otherwise the check needs two deleted runs.",
   healthyCase:
     "The last run succeeded, the CronJob is suspended, its first run after a suspension is active, or only one run was deleted, by a user or by `Replace`.",
   explanation:
-    "The history limit or a TTL deletes failed Jobs, and `concurrencyPolicy: Replace` deletes a run that is still active when the next one is due. No failed Job remains, but `status.lastSuccessfulTime` falls behind `status.lastScheduleTime`. The finding ends when a run succeeds.",
+    "The history limit or a TTL deletes failed Jobs, and `concurrencyPolicy: Replace` deletes a run that is still active when the next one is due. No failed Job is left to look at, but `status.lastSuccessfulTime` falls behind `status.lastScheduleTime`. The finding clears when a run succeeds.",
   remedy: [
-    "If `Replace` deletes the runs, read the log of the active one. If it only needs more time, set `concurrencyPolicy: Forbid` or a longer interval.",
+    "If `Replace` is deleting the runs, read the active run's log. If it only needs more time, set `concurrencyPolicy: Forbid` or a longer interval.",
     "Otherwise keep the next failed Job: set `failedJobsHistoryLimit` to 1 or more, and remove or increase `ttlSecondsAfterFinished`.",
-    "To see the failure now, use `kubectl create job NAME --from=cronjob/CRONJOB` and read the log of that Job.",
+    "To see the failure now, use `kubectl create job NAME --from=cronjob/CRONJOB` and read that Job's log.",
   ],
   alertsAs: "job-failed",
   alertState: "is failing",
@@ -51,7 +51,7 @@ export const noSuccess: Check<CronJob> = {
     return {
       reason: deletedBy === "replace" ? "RunsReplaced" : "RunsDeleted",
       ...since,
-      message: `Runs start, but none has succeeded${successMs === undefined ? "" : ` since ${rfc3339(successMs)}`}: ${why}`,
+      message: `Runs are starting, but none has succeeded${successMs === undefined ? "" : ` since ${rfc3339(successMs)}`}: ${why}`,
       evidence: [
         `${nameOf("CronJob", cronJob)}: schedule "${quoted(cronJob.spec.schedule)}", lastScheduleTime ${quoted(lastScheduleTime)}, lastSuccessfulTime ${quoted(lastSuccessfulTime) || "not set"}`,
         `runs that were due, and whose Jobs no longer exist: ${count}`,

@@ -38,15 +38,15 @@ const info: CheckInfo = {
   detects: "`concurrencyPolicy` is `Forbid`, a run is active, and a later run is due but has not started.",
   healthyCase: "The active run has not taken much longer than the longest earlier run that still exists.",
   explanation:
-    "The CronJob doesn't start a run while another one is active. That run is stuck or takes longer than the schedule allows. The CronJob skips the runs that are due meanwhile, and reports them only with a Normal event. The finding is about the CronJob. If the active Job runs and has no other problem, the Job also gets a `run-blocked` finding, with the severity `info`.",
+    "The CronJob doesn't start a run while another one is active. The active run is either stuck or taking longer than the schedule allows. Runs that come due in the meantime are skipped, with only a Normal event to show for it. The finding is reported on the CronJob. If the active Job is running and has no other problem, it also gets a `run-blocked` finding at `info` severity.",
   remedy: [
-    "Read the log of the active Job. It often has a finding of its own.",
-    "If it hangs, delete it. The next run then starts immediately.",
+    "Read the active Job's log. Stalewatch often reports a separate finding for that Job.",
+    "If the Job is stuck, delete it. The next run will start immediately.",
     "Set an `activeDeadlineSeconds` in the Job template that is shorter than the schedule's interval.",
   ],
   thresholds: warningAfter(CONTROLLER_GRACE_MS),
   severity:
-    "warning 10s after the next run was due, but not before the active run has taken 10% and at least 30s longer than the longest earlier run",
+    "warning 10s after the next run was due, but only once the active run has outlasted the longest earlier run by 10% (at least 30s)",
   sources: [
     "https://github.com/kubernetes/kubernetes/issues/101584",
     "https://github.com/kubernetes/kubernetes/issues/128358",

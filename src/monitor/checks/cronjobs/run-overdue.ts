@@ -53,23 +53,23 @@ const info: CheckInfo = {
   detects: "The next run is due but has not started, or the schedule or time zone is invalid.",
   healthyCase:
     "The CronJob is suspended or was just resumed. Or its schedule or time zone changed after the run would have " +
-    "been due. Or a run missed its `startingDeadlineSeconds`, but " +
-    "`concurrencyPolicy: Forbid` blocked that run or the next run is due within an hour. Or the run may not be " +
+    "been due. Or a run missed its `startingDeadlineSeconds`, but either " +
+    "`concurrencyPolicy: Forbid` blocked it or the next run is due within an hour. Or the run may not be " +
     "due yet in the controller's time zone. Or one of the owner's conditions says what it is waiting for.",
   explanation:
     "If the schedule or the time zone is invalid, the controller reports the error with a single event and never " +
     "retries. Otherwise the controller is down, has a long work queue, or is not allowed to create the Job. " +
     "The controller never starts a run that has missed its `startingDeadlineSeconds`. If neither `spec.timeZone` " +
     "nor `--cron-time-zone` is set, Stalewatch infers the controller's time zone from the times of the last runs. " +
-    "It assumes UTC if those times match the schedule in UTC. Otherwise it picks the matching zone " +
-    "in which the next run is due latest. If several zones match, the finding is pending until the run is overdue " +
+    "It assumes UTC if those times match the schedule in UTC. Otherwise it picks whichever matching zone " +
+    "gives the latest time for the next run. If several zones match, the finding is pending until the run is overdue " +
     "in all of them, for at most a day. If the schedule may have changed while Stalewatch wasn't watching, the " +
-    "finding is pending until the first run after that change is overdue. `managedFields` show when that was, " +
-    "but if the last run fits the schedule, Stalewatch tolerates a missed run for at most a day. " +
-    "Without them, Stalewatch assumes a change only if the last run doesn't fit the schedule, and at most a day " +
+    "finding is pending until the first run after that change is overdue. Stalewatch takes the time of the change from `managedFields`, " +
+    "but if the last run fits the schedule, it tolerates a missed run for at most a day. " +
+    "Without `managedFields`, it assumes that the schedule changed only if the last run doesn't fit it, and dates the change no later than a day " +
     "after the missed run.",
   remedy: [
-    "Read the events of the object. `UnparseableSchedule`, `UnknownTimeZone`, `InvalidSchedule` and `FailedCreate` name the problem.",
+    "Read the object's events. `UnparseableSchedule`, `UnknownTimeZone`, `InvalidSchedule` and `FailedCreate` name the problem.",
     "If several runs are overdue, check that their controller is running. For CronJobs this is kube-controller-manager.",
     "To run a missed Job now, use `kubectl create job NAME --from=cronjob/CRONJOB`.",
     "If a run was skipped, increase `startingDeadlineSeconds`.",
@@ -77,9 +77,9 @@ const info: CheckInfo = {
   thresholds: warningAfter(OVERDUE_AFTER_MS),
   severity:
     "warning after 2m. If the next run is due within an hour after the late run's `startingDeadlineSeconds` ends, " +
-    "the warning starts only 2m after that next run was due. `RunNotStarted` is critical if the CronJob has no " +
-    "`startingDeadlineSeconds`, Stalewatch knows the CronJob's events, Stalewatch did not have to guess the " +
-    "time zone, and no later run of another CronJob has started",
+    "the warning starts only 2m after that next run was due. `RunNotStarted` is critical if all of the following are true: the CronJob has no " +
+    "`startingDeadlineSeconds`, its events are available, its time zone didn't have to be guessed, " +
+    "and no other CronJob has started a run since",
   sources: [
     "https://github.com/mitodl/ol-infrastructure/pull/5457",
     "https://github.com/kubernetes/kube-state-metrics/blob/main/docs/metrics/workload/cronjob-metrics.md",

@@ -31,15 +31,15 @@ import {
 export const staleActiveJobs: Check<CronJob> = {
   id: "stale-active-jobs",
   title: "CronJob lists the wrong active Jobs",
-  description: "`status.active` of a CronJob does not match its Jobs.",
+  description: "A CronJob's `status.active` does not match its Jobs.",
   detects:
     "`status.active` lists a Job that has finished or no longer exists, or a run has started that the status does not mention.",
   healthyCase:
-    "A Job started, finished or was deleted seconds ago. A Job that a user has created from the CronJob is not expected in the list.",
+    "A Job started, finished or was deleted seconds ago. Jobs created manually from the CronJob aren't expected to be in the list.",
   explanation:
     "The CronJob's status is wrong. It lists a finished run as active, or omits a run that has started. With `concurrencyPolicy: Forbid`, the CronJob then stops starting runs. The CronJob controller corrects the list whenever it reconciles. If the list stays wrong, the controller is down or cannot update the status.",
   remedy: [
-    "Check that kube-controller-manager has a leader, and read its log for this CronJob.",
+    "Check that kube-controller-manager has a leader, and search its log for this CronJob.",
     "Change the CronJob, for example by adding an annotation. The controller then corrects the list.",
     "If that does not help, remove the entry with `kubectl edit cronjob NAME --subresource=status`.",
   ],

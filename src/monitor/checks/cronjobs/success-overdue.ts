@@ -28,15 +28,15 @@ export const successOverdue: Check<CronJob> = {
   id: "success-overdue",
   title: "CronJob has not succeeded in time",
   description: "A CronJob has gone without a successful run for longer than its annotation or a threshold allows.",
-  detects: `The CronJob's last success (or its creation, if no run has succeeded) is older than its annotation \`${succeedWithin}\` allows. The check also applies while the CronJob is suspended.`,
+  detects: `The CronJob's last success (or its creation, if no run has succeeded) is older than its \`${succeedWithin}\` annotation allows. The check also applies while the CronJob is suspended.`,
   healthyCase:
     "Neither the annotation nor a threshold is set. A threshold does not apply to a suspended CronJob that has never had a scheduled run.",
   explanation:
-    "The CronJob's work isn't getting done, whatever the reason: its runs fail, hang or do not start, or it is suspended. The finding ends when a run succeeds. An annotation that is not a positive duration is reported too, because it has no effect.",
+    "The CronJob's work isn't getting done, whatever the reason: its runs fail, hang or do not start, or it is suspended. The finding clears when a run succeeds. An annotation that is not a positive duration is reported too, because it has no effect.",
   remedy: [
     "Resume the CronJob if it is suspended. Otherwise, check its last Job.",
     "To do the work now, use `kubectl create job NAME --from=cronjob/CRONJOB`.",
-    "Set the annotation to at least the interval of the schedule plus the duration of a run, such as `26h` for a daily CronJob.",
+    "Set the annotation to at least the schedule's interval plus one run's duration, such as `26h` for a daily CronJob.",
   ],
   thresholds: warningAfter(Number.POSITIVE_INFINITY),
   severity: `warning after the time in \`${succeedWithin}\`. Without the annotation, the check uses the threshold that you set for it, and reports nothing if you haven't set one`,

@@ -19,16 +19,16 @@ const FACTOR = 3;
 export const tooManyJobs: Check<CronJob> = {
   id: "too-many-jobs",
   title: "CronJob accumulates Jobs",
-  description: "A CronJob accumulates Jobs that never start or are never cleaned up.",
+  description: "A CronJob is accumulating Jobs that never start or are never cleaned up.",
   detects:
-    "The CronJob has more than three times as many Jobs as its history limits allow, and all of them are finished, or none of them has a ready pod.",
-  healthyCase: "With `concurrencyPolicy: Allow`, many runs may overlap. Their pods are ready.",
+    "The CronJob has more than three times as many Jobs as its history limits allow, and either all of them have finished or none has a ready pod.",
+  healthyCase: "With `concurrencyPolicy: Allow`, many runs may overlap, but their pods are ready.",
   explanation:
     "Each scheduled run adds a Job, but none finishes or is deleted. The history limits apply only to finished Jobs, so Jobs whose pods never start stay forever, and fill the namespace and etcd.",
   remedy: [
     "Check one of the Jobs, because they are probably all blocked by the same thing.",
     "Suspend the CronJob until the problem is solved, and then delete the remaining Jobs.",
-    "Set `concurrencyPolicy: Forbid` and an `activeDeadlineSeconds` to prevent it in the future.",
+    "Set `concurrencyPolicy: Forbid` and an `activeDeadlineSeconds` to keep this from happening again.",
   ],
   thresholds: warningAfter(60_000),
   sources: [

@@ -64,7 +64,7 @@ export function endingCheck(
       "If no pod is left, check that kube-controller-manager has a leader and can update the Job's status.",
     ],
     thresholds: criticalAfter(GRACE_MS),
-    severity: "critical after 5m, but only a warning if a pod that has not terminated delays the condition",
+    severity: "critical after 5m, but only a warning if the condition is waiting for a pod to terminate",
     reasons: {
       PodsTerminating: `it has ${result}, but a pod won't terminate`,
       ...(result === "failed" && { PodsEnding: "it has failed, but a pod is still within its grace period" }),

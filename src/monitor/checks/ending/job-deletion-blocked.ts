@@ -12,9 +12,9 @@ export const jobDeletionBlocked: Check<Job> = {
   title: "Job cannot be deleted",
   description: "The Job was deleted, but a finalizer is holding it.",
   detects: "The Job has a `deletionTimestamp` and a finalizer, and no pod is within its grace period.",
-  healthyCase: "Pods of the Job are still within their grace period.",
+  healthyCase: "The Job's pods are still within their grace period.",
   explanation:
-    "Either the garbage collector cannot delete an object that the Job owns, or a controller does not remove its finalizer from the Job. Until then the Job's name is taken, and its namespace cannot be deleted.",
+    "Either the garbage collector cannot delete an object that the Job owns, or a controller hasn't removed its finalizer from the Job. Until then the Job's name is taken, and its namespace cannot be deleted.",
   remedy: [
     "For the `foregroundDeletion` finalizer, find the object that remains, such as a pod on a lost node, or the webhook that rejects its deletion.",
     "For any other finalizer, check that its controller is running.",

@@ -36,26 +36,26 @@ export const jobFailed: Check<Job> = {
   title: "Job has failed",
   description: "A Job has failed, and no later run has finished.",
   detects:
-    "The Job has the `Failed` condition, and no later run has finished. A later run is a later Job of the same " +
+    "The Job has the `Failed` condition, and no later run has finished. A later run is a newer Job with the same " +
     "owner. Jobs without an owner count as runs of the same work if their labels differ only in versions, and " +
     "their names differ only in a timestamp or in a suffix from `generateName` or Helm. A suffix that only looks " +
     "random is not enough.",
   healthyCase: "A pod failed but its retry succeeded, or a later run succeeded.",
   explanation:
     "Kubernetes does not retry a failed Job, so its work is not done. The finding remains while the next run is in " +
-    "progress. It ends when that run finishes, or when a user deletes the Job. If the next run fails too, the new " +
-    "finding counts the runs since the last success, and its age counts from the first of them. If " +
-    "`ttlSecondsAfterFinished` deletes the failed Job, or a tool does so within 20 seconds of the failure, a " +
-    "sidecar keeps the finding until a later run finishes or the namespace is deleted, or " +
-    "for 24 hours if the sidecar cannot read an owner of the Job. A sidecar keeps up to 2,000 deleted Jobs. If the " +
-    "Job failed in the last three hours and no pod shows why, Stalewatch takes the reason from events. After a deadline, " +
-    "a sidecar also names the last finding of the Job. One limit " +
-    "applies to owners other than CronJobs: if the owner itself deletes a successful Job, without a TTL, Stalewatch " +
+    "progress. It clears when that run finishes, or when a user deletes the Job. If the next run fails too, the new " +
+    "finding counts the runs since the last success, and its age is measured from the first of them. The " +
+    "sidecar remembers a failed Job that is deleted by `ttlSecondsAfterFinished`, or by a tool within 20 seconds of the failure. It " +
+    "keeps the finding until a later run finishes or the namespace is deleted. If " +
+    "it can't read an owner for the Job, it keeps the finding for 24 hours. It remembers up to 2,000 deleted Jobs. If the " +
+    "Job failed in the last three hours and no pod shows why, Stalewatch takes the reason from events. If the Job exceeded its deadline, " +
+    "the sidecar also reports the Job's last finding. There is one limitation for " +
+    "owners other than CronJobs: if the owner itself deletes a successful Job, without a TTL, Stalewatch " +
     "reports an older failed Job again.",
   remedy: [
-    "If a container exited with an error, read its log: `stalewatch jobs --logs`. A sidecar with `--keep-logs` has it after the pod is deleted.",
-    "Fix the cause. After an OOM kill, increase the memory limit. After a deadline, check whether the Job was slow or never started.",
-    "Run the Job again, for a CronJob with `kubectl create job NAME --from=cronjob/CRONJOB`. Delete the failed Job if it no longer matters.",
+    "If a container exited with an error, read its log: `stalewatch jobs --logs`. A sidecar with `--keep-logs` keeps the log even after the pod is deleted.",
+    "Fix the cause. After an OOM kill, increase the memory limit. If the Job exceeded its deadline, check whether it was slow or never started.",
+    "Run the Job again. For a CronJob, use `kubectl create job NAME --from=cronjob/CRONJOB`. Delete the failed Job if it no longer matters.",
   ],
   alertState: "has failed",
   thresholds: warningAfter(0),

@@ -9,19 +9,19 @@ const ORPHAN = "orphan";
 export const orphanFinalizer: Check<Job> = {
   id: "orphan-finalizer",
   title: "Deleted Job keeps its orphan finalizer",
-  description: "The garbage collector does not remove the `orphan` finalizer from a deleted Job.",
+  description: "The garbage collector hasn't removed the `orphan` finalizer from a deleted Job.",
   detects: "The Job has a `deletionTimestamp` and the `orphan` finalizer.",
   healthyCase: "The Job was deleted seconds ago, and the garbage collector is removing its owner references.",
   explanation:
     "The Job was deleted with the option to keep its pods. Only the garbage collector removes this finalizer. The garbage collector is down, has a long work queue, or does not know the resource type, so deleted Jobs accumulate.",
   remedy: [
     "Check that kube-controller-manager has a leader, and that its garbage collector has synced. Its log names the types that it cannot list.",
-    "Remove the finalizer by hand after the pods are deleted or have no owner reference to the Job.",
+    "Remove the finalizer by hand once the pods are deleted or no longer have an owner reference to the Job.",
   ],
   isAboutCleanup: true,
   thresholds: warningAfter(10 * 60_000),
   sources: ["https://github.com/kubernetes/kubernetes/issues/59676"],
-  reasons: { OrphanFinalizer: "the garbage collector does not remove its finalizer" },
+  reasons: { OrphanFinalizer: "the garbage collector hasn't removed its finalizer" },
   kubectlReasons: ["Terminating"],
   evaluate(job, cluster) {
     const { finalizers = [], deletionTimestamp } = job.metadata;

@@ -18,7 +18,7 @@ const info: CheckInfo = {
   title: "Pod does not terminate",
   description: "A pod is still running after its grace period, or its node is lost.",
   detects:
-    "The pod's `deletionTimestamp` is in the past and its containers are still running. Or the node controller has marked or evicted the pod, and the pod's node is not ready. For a lost node, the age of the finding counts from the node's last heartbeat. If another check already had a warning for the Job before the node was lost, Stalewatch keeps reporting that finding.",
+    "The pod's `deletionTimestamp` is in the past and its containers are still running. Or the node controller has marked or evicted the pod, and the pod's node is not ready. For a lost node, the finding's age is measured from the node's last heartbeat. If another check had already warned about the Job before the node was lost, Stalewatch keeps reporting that finding.",
   healthyCase:
     "The pod is within its grace period, which may last hours. `deletionTimestamp` is the end of that period, not the time of the deletion.",
   explanation:

@@ -7,14 +7,14 @@ import { describeOverduePods } from "./pod-not-terminating.ts";
 export const podReplacement: Check<Job> = {
   id: "pod-replacement",
   title: "Job cannot replace a pod",
-  description: "The Job cannot replace a pod, because the old one does not terminate.",
+  description: "The Job cannot replace a pod, because the old one won't terminate.",
   detects:
-    "The Job replaces pods only after they have terminated, has no active pod, and its terminating pod is past its grace period.",
+    "The Job is configured to replace pods only after they have terminated. It has no active pod, and its terminating pod is past its grace period.",
   healthyCase: "The old pod is within its grace period.",
   explanation:
     "With `podReplacementPolicy: Failed` or a `podFailurePolicy`, the Job creates a new pod only after the old one has terminated. The old pod's grace period is over, but the pod still exists, so nothing is running.",
   remedy: [
-    "Find out why the old pod does not terminate. Check its node first.",
+    "Find out why the old pod won't terminate. Check its node first.",
     "If the node is lost for good, delete the Node object or add the `node.kubernetes.io/out-of-service` taint.",
     "Force-delete the pod only if none of its processes can still be running, because the policy exists to keep two pods from running at once.",
   ],

@@ -9,7 +9,7 @@ export const ttlIgnored: Check<Job> = {
   title: "Finished Job is not cleaned up",
   description: "A finished Job still exists after its `ttlSecondsAfterFinished`.",
   detects: "The Job's TTL has expired, and the Job has no `deletionTimestamp`.",
-  healthyCase: "The clocks of two machines differ by seconds, or the Job is deleted but kept by a finalizer.",
+  healthyCase: "Two machines' clocks differ by a few seconds, or the Job was deleted but a finalizer is holding it.",
   explanation:
     "The TTL controller is down, has a long work queue, or is not allowed to delete the Job. Finished Jobs and their pods accumulate, which slows down everything that lists them.",
   remedy: [

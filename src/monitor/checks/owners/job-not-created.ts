@@ -35,7 +35,7 @@ export function jobNotCreated(rules: OwnerRules): Check<OwnerObject> {
       "An owner is not ready and has no Job, and its Warning event says that a Job is invalid or forbidden. In a live cluster, the owner's type must be in `--owners`, and the owner must be less than three hours old. In a dump, the event is enough.",
     healthyCase: "The Job exists now.",
     explanation:
-      "No Job exists, so nothing else shows the problem. The controller retries, but the API server rejects the same Job each time.",
+      "Because no Job exists, the problem doesn't show up anywhere else. The controller retries, but the API server rejects the same Job each time.",
     remedy: ["Read the event, which names the offending field or rule.", "Correct the Job's template in the owner."],
     thresholds: warningAfter(WARNING_MS),
     sources: ["https://kubernetes.io/docs/concepts/workloads/controllers/job/#writing-a-job-spec"],

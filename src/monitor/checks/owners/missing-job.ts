@@ -8,14 +8,14 @@ export function missingJob(rules: OwnerRules): Check<OwnerObject> {
     id: "missing-job",
     title: "Owner is waiting for a deleted Job",
     description: "An owner is waiting for a Job that no longer exists.",
-    detects: "The owner's status names an active Job that does not exist, and the owner does not change.",
+    detects: "The owner's status names an active Job that does not exist, and the owner isn't being updated.",
     healthyCase:
       "The Job was deleted seconds ago. Owners that are paused, or whose `observedGeneration` is out of date, are not checked.",
     explanation:
-      "The owner's controller can no longer read the result of the Job. Often a `ttlSecondsAfterFinished` of a few seconds deleted the Job too early, or the Job was never created. No event will trigger the controller again.",
+      "The owner's controller can no longer read the Job's result. Often a `ttlSecondsAfterFinished` of a few seconds deleted the Job too early, or the Job was never created. No event will trigger the controller again.",
     remedy: [
       "If the controller's Jobs have a `ttlSecondsAfterFinished`, make it longer than the controller's longest downtime.",
-      "Read the owner's events and the controller's log for the result of the Job.",
+      "Look for the Job's result in the owner's events and the controller's log.",
       "Change the owner, for example by adding an annotation, so that its controller reconciles it.",
     ],
     thresholds: warningAfter(2 * 60_000),

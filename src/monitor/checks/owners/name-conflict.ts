@@ -34,9 +34,9 @@ export function nameConflict(rules: OwnerRules): Check<OwnerObject> {
       "The owner is not ready, a condition or Warning event says that its Job already exists, and a Job with that name exists.",
     healthyCase: "The message appears once, and then the old Job is deleted or the owner becomes ready.",
     explanation:
-      "The owner's controller wants to start a run, but an older Job has its name. The API server rejects each attempt until someone deletes the old Job.",
+      "The owner's controller wants to start a run, but an older Job already has the name it needs. The API server rejects each attempt until someone deletes the old Job.",
     remedy: [
-      "Save the log of the old Job if you need it: it is deleted with the Job.",
+      "Save the old Job's log if you need it, because it will be deleted with the Job.",
       "Delete the old Job. The controller creates the new one when it retries.",
       "If the old Job belongs to something else, rename one of the two owners.",
     ],

@@ -27,7 +27,7 @@ export function ownerDeletionBlocked(rules: OwnerRules): Check<OwnerObject> {
     explanation:
       "The owner's controller removes its finalizer after a cleanup Job (the destroy Job) has deleted what the owner represents, such as cloud resources. That Job will not succeed without help, so the owner and everything that waits for its deletion remain.",
     remedy: [
-      "Read the log of the failed Job, and fix the cause, such as its credentials, the state or its image.",
+      "Read the failed Job's log, and fix the cause, such as bad credentials, broken state or a wrong image.",
       "Nothing can be created in a terminating namespace. Destroy the resources by hand.",
       "Remove the finalizer only after all resources are destroyed.",
     ],

@@ -26,13 +26,13 @@ export function ownerStatus(rules: OwnerRules): Check<OwnerObject> {
     title: "Owner status does not match its Job",
     description: "The owner's status contradicts the status of its Job.",
     detects:
-      "The newest Job has failed, but the owner reports success or progress. Or that Job has completed, but the owner reports progress or a failure. Or the owner waits for a finished Job, or its conditions contradict each other.",
+      "The newest Job has failed, but the owner reports success or progress. Or that Job has completed, but the owner reports progress or a failure. Or the owner is waiting for a finished Job, or its conditions contradict each other.",
     healthyCase:
       "The owner's `observedGeneration` is out of date, a newer Job is running, or the owner's status changed after its Job had finished.",
     explanation:
-      "The owner's controller has missed the end of the Job, stopped between two updates, or ignores failed Jobs. Anything that depends on the owner is waiting for a status that will never change.",
+      "The owner's controller didn't see the Job finish, stopped between two updates, or ignores failed Jobs. Anything that depends on the owner is waiting for a status that will never change.",
     remedy: [
-      "Read the log of the owner's controller.",
+      "Check the logs of the controller that manages the owner.",
       "Change the owner, for example by adding an annotation, so that its controller reconciles it.",
       "If the Job has failed, read its log, and correct the owner's spec or the image.",
     ],

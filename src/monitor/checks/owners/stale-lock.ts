@@ -41,16 +41,16 @@ const info: CheckInfo = {
   title: "Lock holder is no longer running",
   description: "A lock belongs to a Job or pod that is no longer running, or a leader no longer renews its lease.",
   detects:
-    "The holder of a lock has finished, does not exist or started after the lock was acquired. Or a leader's lease has expired although the leader's pod is running.",
+    "A lock's holder has finished, does not exist or started after the lock was acquired. Or a leader's lease has expired although the leader's pod is running.",
   healthyCase:
     "The holder is running or terminating, or will be created within a minute. Released leases, node leases and the leases of removed components are not checked.",
   explanation:
     "The holder stopped without releasing its lock, so everything that needs the lock waits or fails. Or a component has stopped renewing its lease, and no other replica has taken over. The component is then still running, but does nothing.",
   remedy: [
-    "Check that the holder is no longer running: its Job, its pods and the user that the lock names.",
+    "Confirm that the holder is no longer running. Check its Job, its pods and the user named in the lock.",
     "Let the controller that owns the lease clear it. Many do so after the lease has expired.",
-    "For Terraform state, use `terraform force-unlock` with the ID of the lock. Never edit the lease of a run that may still be in progress.",
-    "If a leader does not renew its lease, restart its pods.",
+    "For Terraform state, use `terraform force-unlock` with the lock ID. Never edit the lease of a run that may still be in progress.",
+    "If a leader has stopped renewing its lease, restart its pods.",
   ],
   thresholds: HOLDER_THRESHOLDS,
   severity: `${describeThresholds(HOLDER_THRESHOLDS)}. For \`LeaseNotRenewed\`, ${describeThresholds(LEADER_THRESHOLDS)}`,
@@ -162,7 +162,7 @@ function controlPlaneSteps(lease: DeepReadonly<Lease>): readonly NextStep[] {
 
 function holderSteps(lease: DeepReadonly<Lease>, pod: string): readonly NextStep[] {
   return [
-    { text: "Read the log of the last leader.", command: kubectl(lease)`logs ${pod} --tail=100` },
+    { text: "Read the last leader's log.", command: kubectl(lease)`logs ${pod} --tail=100` },
     changes.deleteLeader(lease, pod),
   ];
 }

@@ -57,15 +57,15 @@ export const crashLoop: Check<Job> = {
     "last succeeded, or more than 5 pods of one index have failed. Failures that a `podFailurePolicy` ignores " +
     "count too. (3) The Job is about to fail: its failures since the last success exceed both half of " +
     "`backoffLimit` and twice the number of parallel pods, or its OOM kills exceed the number of parallel pods. " +
-    "For example, a Job with one pod and `backoffLimit: 6` is about to fail after 4 failures or 2 OOM kills. From " +
-    "the first failure until one of these cases applies, the finding is pending with the reason `Retrying`.",
+    "For example, a Job with one pod and `backoffLimit: 6` is about to fail after 4 failures or 2 OOM kills. After " +
+    "the first failure, the finding stays pending with the reason `Retrying` until one of these cases applies.",
   healthyCase:
     "A later pod has succeeded. Or the new attempt has run for at least ten minutes, and at least twice as long " +
     "as the attempt that failed.",
   explanation:
     "The container fails and restarts over and over. With `restartPolicy: OnFailure`, restarts count toward `backoffLimit`, but a high limit or a replaced pod lets the Job continue for hours or forever.",
   remedy: [
-    "Read the log of the last crash.",
+    "Read the log from the last crash.",
     "Fix the image or the pod template where the Job is defined, and delete this Job.",
     "Set a `backoffLimit` and an `activeDeadlineSeconds` so that the Job eventually fails.",
   ],

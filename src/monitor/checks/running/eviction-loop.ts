@@ -22,9 +22,9 @@ const FIRST_PODS_MS = 2 * 60_000;
 export const evictionLoop: Check<Job> = {
   id: "eviction-loop",
   title: "Pods keep being evicted",
-  description: "The pods of a Job are evicted repeatedly, and its `podFailurePolicy` lets it start over each time.",
+  description: "A Job's pods keep being evicted, and its `podFailurePolicy` lets it start over each time.",
   detects:
-    "The Job has a `podFailurePolicy`, and events show repeated evictions within an hour: three for one index, or three times as many as the Job has parallel pods.",
+    "The Job has a `podFailurePolicy`, and events show repeated evictions within an hour: three for one index, or three times the number of parallel pods.",
   healthyCase: "A pod was evicted once or twice, and its replacement is running.",
   explanation:
     "An ignored eviction does not count toward `backoffLimit`, so the Job does not fail, and its status does not show the eviction. Work without checkpoints never finishes if it takes longer than the time between two evictions.",

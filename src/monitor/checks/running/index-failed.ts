@@ -17,12 +17,12 @@ export const indexFailed: Check<Job> = {
   title: "Indexed Job cannot succeed",
   description: "An index that the Job needs has failed permanently, while other pods are still running.",
   detects:
-    "`status.failedIndexes` is not empty, other pods are active, and no rule of the Job's `successPolicy` can still be met.",
+    "`status.failedIndexes` is not empty, other pods are active, and none of the Job's `successPolicy` rules can still be met.",
   healthyCase: "The index has retries left, or the `successPolicy` does not need it.",
   explanation:
     "An index that has reached `backoffLimitPerIndex` is never tried again. The Job fails only after all other indexes have ended. If their pods wait for the failed index, the Job runs forever.",
   remedy: [
-    "Read the log of one of the failed index's pods.",
+    "Read the log from one of the failed index's pods.",
     "If the other indexes are useless without it, delete the Job, and set `maxFailedIndexes: 0` where it is defined.",
   ],
   thresholds: warningAfter(5 * 60_000),

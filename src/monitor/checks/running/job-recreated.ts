@@ -23,15 +23,15 @@ const SURVIVED_MS = 10 * 60_000;
 export const jobRecreated: Check<Job> = {
   id: "job-recreated",
   title: "Job keeps being recreated",
-  description: "Something deletes the Job before it succeeds, and creates another one with the same name.",
+  description: "Something keeps deleting the Job before it succeeds, and recreating it under the same name.",
   detects:
-    "The Job is less than ten minutes old, and events show at least 5 earlier Jobs with the same name since a Job with that name last completed.",
+    "The Job is less than ten minutes old, and events show at least 5 earlier Jobs with the same name, counting from the last one that completed.",
   healthyCase: "The name is reused after each successful run.",
   explanation:
     "Each Job looks new and healthy, but the work never finishes. Its creator may have a timeout that is too short, disagree with a webhook or another controller about the Job's spec, or replace each Job that fails.",
   remedy: [
     "Read the events of all Jobs with this name, to see how long each one lasted and whether it failed.",
-    "Read the log of the controller that creates the Job, to see why it deletes it.",
+    "Check the logs of the controller that creates the Job, to see why the Job keeps being deleted.",
   ],
   thresholds: warningAfter(10 * 60_000),
   sources: ["https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#uids"],

@@ -50,14 +50,14 @@ export const longRunning: Check<Job> = {
     "as long as the usual duration. The usual duration is the 95th percentile of earlier successful runs. For " +
     "example, if runs usually take 10 minutes, the Job is reported after 30 minutes. If only one or two runs have " +
     "succeeded, or the Job has no owner, the limits are an hour and ten times the usual duration. Earlier runs " +
-    "are Jobs of the same owner. For a Job without an owner, they are Jobs in its namespace whose names differ only " +
+    "are Jobs with the same owner. For a Job without an owner, they are Jobs in its namespace whose names differ only " +
     "in a generated suffix, and whose labels differ only in versions. If that suffix only looks random, and does " +
-    "not come from `generateName` or Helm, the Jobs must also have the same images. Without a successful " +
-    "run, the limit is 12 hours, or one hour for a Helm or Argo CD hook. The clock restarts whenever a pod " +
-    "succeeds, and a threshold that you set overrides the limit. That finding changes `--exit-code` only for a hook, or if it is critical.",
+    "not come from `generateName` or Helm, the Jobs must also have the same images. If no run " +
+    "has succeeded yet, the limit is 12 hours, or one hour for a Helm or Argo CD hook. The clock restarts whenever a pod " +
+    "succeeds, and a threshold that you set overrides the limit. With no run to compare against, the finding only affects `--exit-code` if the Job is a hook or the finding is critical.",
   healthyCase: "This run has more work than usual, or the Job is meant to run that long.",
   explanation:
-    "The pods show no problem, but have been running unusually long. The process is either stuck or has a lot of work.",
+    "The pods look healthy, but have been running unusually long. The process is either stuck or has a lot of work.",
   remedy: [
     "Check the pod's log and CPU usage for progress.",
     "If the process is stuck, delete the pod. The Job creates another one.",

@@ -35,7 +35,7 @@ export const sidecarNotExiting: Check<Job> = {
   id: "sidecar-not-exiting",
   title: "Sidecar keeps the Job running",
   description: "The main container has finished, but a sidecar keeps the pod running.",
-  detects: "One container of a pod has exited and does not restart, and another one is still running.",
+  detects: "One of a pod's containers has exited and won't be restarted, and another one is still running.",
   healthyCase:
     "The sidecar is native (an init container with `restartPolicy: Always`) and does not keep the pod running, or it exits within minutes. Or the first container in the pod's spec is still running, and its name doesn't contain a word such as `proxy` or `agent`. That container is then probably the main container.",
   explanation:
@@ -72,7 +72,7 @@ export const sidecarNotExiting: Check<Job> = {
       ? `${oneLine(failed.container)} ${explanation.what}`
       : `${join(first.finished)} has finished`;
     const readLog = {
-      text: `Read the log of ${oneLine(sidecar)}, to see whether it still has work to do.`,
+      text: `Check the ${oneLine(sidecar)} logs to see whether that container still has work to do.`,
       command: kubectl(job)`logs ${pod.metadata.name} -c ${sidecar} --tail=50`,
     };
     const facts = {

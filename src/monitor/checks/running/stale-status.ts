@@ -30,13 +30,13 @@ export const staleStatus: Check<Job> = {
   description: "The Job's status still counts pods that have finished or been deleted.",
   detects: "The status counts active or terminating pods that have finished or no longer exist.",
   healthyCase:
-    "The Job controller batches pod changes for about a second before it updates the status. The Job controller never counts failures that `podFailurePolicy` ignores.",
+    "The Job controller batches pod changes for about a second before it updates the status. It also never counts failures that `podFailurePolicy` ignores.",
   explanation:
     "The Job controller is down, has a stale cache, or has missed a pod change. Until it reconciles the Job, the Job neither finishes nor gets a new pod.",
   remedy: [
-    "Check that kube-controller-manager has a leader, and how stale its Job and pod caches are (`stalewatch lag`).",
+    "Check that kube-controller-manager has a leader, and see whether its Job and pod caches are stale (`stalewatch lag`).",
     "Change the Job, for example by adding an annotation. The Job controller then reconciles it.",
-    "If other Jobs make no progress either, restart kube-controller-manager.",
+    "If other Jobs aren't making progress either, restart kube-controller-manager.",
   ],
   thresholds: criticalAfter(60_000),
   severity: "critical after 1m, or after 5m with `spec.manualSelector`",

@@ -12,14 +12,14 @@ const DEFAULTS = { parallelism: 1, backoffLimit: 6 };
 export const tooManyPods: Check<Job> = {
   id: "too-many-pods",
   title: "Job creates too many pods",
-  description: "The Job creates far more pods than its spec allows.",
+  description: "The Job has created far more pods than its spec allows.",
   detects: "The number of pods that have not succeeded is over ten times what `parallelism` and `backoffLimit` allow.",
   healthyCase: "The Job has a high `parallelism` or allows many failures. Pods that have succeeded are not counted.",
   explanation:
     "The Job controller loses track of its pods before it has counted them. It replaces each one with a new pod, until the cluster's own limits stop it.",
   remedy: [
     "Suspend the Job immediately, so that it stops creating pods.",
-    "Check whether something deletes or relabels its pods, or whether a node rejects them.",
+    "Check whether something is deleting or relabeling its pods, or whether a node is rejecting them.",
     "Delete the Job, and then its pods in batches.",
   ],
   thresholds: warningAfter(60_000),

@@ -9,11 +9,11 @@ export const uncountedPods: Check<Job> = {
   title: "Finished pods are not counted",
   description: "The Job controller cannot add finished pods to the Job's status.",
   detects: "`status.uncountedTerminatedPods` is not empty and does not change.",
-  healthyCase: "In a large Job, the list is never empty, but it changes with every update of the status.",
+  healthyCase: "In a large Job, the list is never empty, but it changes with every status update.",
   explanation:
-    "The Job controller first lists finished pods as uncounted, then removes their finalizers, and then adds them to the counters. If the list does not change, one of these updates fails each time, or the controller is down. The Job cannot finish before its pods are counted.",
+    "The Job controller first lists finished pods as uncounted, then removes their finalizers, and then adds them to the counters. If the list does not change, one of these updates keeps failing, or the controller is down. The Job cannot finish before its pods are counted.",
   remedy: [
-    "Read the log of kube-controller-manager for this Job: it contains the error of each attempt.",
+    "Search the kube-controller-manager logs for this Job. They show the error from each attempt.",
     "Check that no webhook or policy rejects updates to pods or to the Job's status.",
   ],
   thresholds: criticalAfter(2 * 60_000),

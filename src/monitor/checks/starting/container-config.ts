@@ -20,7 +20,7 @@ export const containerConfig: Check<Job> = {
   title: "Container cannot be created",
   description: "The kubelet cannot create a container, for example because a ConfigMap is missing.",
   detects: "A container is waiting with `CreateContainerConfigError` or `CreateContainerError`.",
-  healthyCase: "A ConfigMap or Secret is created seconds after the pod.",
+  healthyCase: "The ConfigMap or Secret is created a few seconds after the pod.",
   explanation:
     "The pod refers to a ConfigMap, Secret or key that does not exist, or the container runtime rejects the container's settings. The kubelet retries forever. A pod that never starts does not count toward `backoffLimit`, so a Job without a deadline never fails.",
   remedy: [

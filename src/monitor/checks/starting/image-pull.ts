@@ -33,13 +33,13 @@ export const imagePull: Check<Job> = {
   description: "The kubelet cannot pull a container image.",
   detects:
     "A container is waiting with `ErrImagePull`, `ImagePullBackOff`, `ImageInspectError`, `InvalidImageName` or `ErrImageNeverPull`.",
-  healthyCase: "The first pull of a large image is slow. The container then waits with `ContainerCreating`.",
+  healthyCase: "A large image is slow to pull the first time. In that case the container shows `ContainerCreating`.",
   explanation:
     "The image does not exist, the pod is not allowed to pull it, or the registry does not respond. The kubelet retries forever. A pod that never starts does not count toward `backoffLimit`, so a Job without a deadline never fails.",
   remedy: [
     "Read the pull error in the pod's events.",
     "Correct the image or the pull secret where the Job is defined, such as in its CronJob.",
-    "Delete the Job if its owner creates a new one: the template of an existing Job cannot change.",
+    "An existing Job's template can't be changed, so delete the Job if its owner will create a new one.",
   ],
   thresholds: warningAfter(10 * 60_000),
   sources: [

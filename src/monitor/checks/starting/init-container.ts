@@ -39,14 +39,14 @@ import {
 export const initContainer: Check<Job> = {
   id: "init-container",
   title: "Init container does not complete",
-  description: "An init container does not complete, so the main containers never start.",
+  description: "An init container hasn't completed, so the main containers never start.",
   detects:
     "An init container is still running or keeps crashing, and has not exited with 0. Or the main containers are waiting for a native sidecar that has not started.",
   healthyCase: "The container is a native sidecar (an init container with `restartPolicy: Always`) that has started.",
   explanation:
     "Main containers start only after all init containers have exited with 0. An init container that waits for a service blocks the pod without failing. With `restartPolicy: OnFailure`, its crashes count toward `backoffLimit`, but a high limit lets the Job continue for hours. With `Never`, a crash fails the pod.",
   remedy: [
-    "Read the log of the init container.",
+    "Read the init container's log.",
     "Check that whatever it is waiting for, such as a database or a migration, is available.",
     "Set an `activeDeadlineSeconds` so that the Job eventually fails.",
   ],
@@ -93,7 +93,7 @@ export const initContainer: Check<Job> = {
 
 function whileRunning({ pod, status, reason }: BlockedPod, cluster: ClusterView): ExitExplanation {
   const { name } = pod.metadata;
-  const read = { text: "Read the log of the init container.", command: kubectl(pod)`logs ${name} -c ${status.name}` };
+  const read = { text: "Read the init container's log.", command: kubectl(pod)`logs ${name} -c ${status.name}` };
   const isProbed = reason === "SidecarNotStarted" && containerOf(pod, status.name)?.startupProbe !== undefined;
   const failure =
     isProbed &&

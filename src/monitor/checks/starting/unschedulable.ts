@@ -22,13 +22,13 @@ export const unschedulable: Check<Job> = {
   id: "unschedulable",
   title: "Pod cannot be scheduled",
   description: "No node fits the pod.",
-  detects: "A pod is pending, and its condition `PodScheduled` is False with the reason `Unschedulable`.",
+  detects: "A pod is pending, and its `PodScheduled` condition is False with the reason `Unschedulable`.",
   healthyCase:
-    "An autoscaler is adding a node. Its event `TriggeredScaleUp` or `Nominated` counts as progress for 45 minutes. Or at least one node lacks free resources, and the Jobs are taking turns: earlier runs of the same work also had to wait before they got a node.",
+    "An autoscaler is adding a node. Its `TriggeredScaleUp` or `Nominated` event counts as progress for 45 minutes. Or at least one node lacks free resources, and the Jobs are taking turns: earlier runs of the same work also had to wait before they got a node.",
   explanation:
     "Every node lacks free CPU or memory, has a taint, or does not match the pod's selectors. The pod waits until a node fits. A pod that never starts does not count toward `backoffLimit`, so a Job without a deadline never fails.",
   remedy: [
-    "Read the scheduler's message: it says how many nodes were ruled out for each reason. If the message does not name the taints, the finding adds the taints of the nodes.",
+    "Read the scheduler's message: it says how many nodes were ruled out for each reason. If the message does not name the taints, the finding lists them.",
     "Free up capacity or add nodes, or correct the requests, selectors or tolerations where the Job is defined.",
     "If the message names volumes, compare the pod's claims with the PersistentVolumes and their zones.",
     "If an autoscaler should have added a node, read its events and its status.",

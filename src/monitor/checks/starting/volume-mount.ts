@@ -34,7 +34,7 @@ export const volumeMount: Check<Job> = {
   title: "Volume cannot be mounted",
   description: "A volume cannot be bound, attached or mounted.",
   detects:
-    "No container of the pod has started and it has `FailedMount` or `FailedAttachVolume` events, or the scheduler is waiting for a volume claim.",
+    "None of the pod's containers has started and the pod has `FailedMount` or `FailedAttachVolume` events, or the scheduler is waiting for a volume claim.",
   healthyCase:
     "A volume is being detached from a lost node, which takes six to ten minutes, or a claim is waiting for its first consumer.",
   explanation:

@@ -24,13 +24,13 @@ export const kueueInadmissible: Check<Job> = {
   detects:
     "The Workload is deactivated. Or its `QuotaReserved` condition names a missing queue, an inactive queue, or a request that no flavor can ever meet. Or a suspended Job has a queue label but no Workload. Or the Workload has no status, and `status.pendingWorkloads` of its LocalQueue and ClusterQueue shows that no other Workload is waiting. The Workload may belong to the Job, its owner or its gated pod.",
   healthyCase:
-    "Other Workloads use the quota of at least one flavor that fits. Or the Workload has no status because it is behind the head of a `StrictFIFO` queue. The Job is then listed as queued.",
+    "At least one flavor fits, but other Workloads are using its quota. Or the Workload has no status because it is behind the head of a `StrictFIFO` queue. The Job is then listed as queued.",
   explanation:
-    "Kueue cannot admit the Job's Workload, and keeps it pending without a time limit. Free quota does not help: someone must change the queue, the Workload or the Job. A Workload that is missing or has no status means that Kueue is down, isn't receiving events, or is ignoring the Job.",
+    "Kueue cannot admit the Job's Workload, and keeps it pending without a time limit. Freeing up quota won't help: someone must change the queue, the Workload or the Job. A Workload that is missing or has no status means that Kueue is down, isn't receiving events, or is ignoring the Job.",
   remedy: [
-    "Create the missing queue, or correct the `kueue.x-k8s.io/queue-name` label. The `Active` condition of an inactive queue says why it is inactive.",
+    "Create the missing queue, or correct the `kueue.x-k8s.io/queue-name` label. If the queue is inactive, its `Active` condition says why.",
     "If no flavor fits, change the Job's requests, node selector or tolerations, or add the quota to the ClusterQueue.",
-    "If the Workload is deactivated, fix the cause in its `Evicted` condition and set `spec.active` to true, or delete the Job.",
+    "If the Workload is deactivated, fix the cause shown in its `Evicted` condition and set `spec.active` to true, or delete the Job.",
     "If there is no Workload, check that Kueue is running and manages Jobs in this namespace.",
     "If the Workload has no status, check that Kueue is running, and whether `waitForPodsReady` blocks all admissions.",
   ],

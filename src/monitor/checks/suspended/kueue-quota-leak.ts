@@ -27,10 +27,10 @@ export const kueueQuotaLeak: Check<KueueWorkload> = {
   title: "Finished Job still holds quota",
   description: "A Kueue Workload holds quota for a Job that has finished or been deleted.",
   detects:
-    "A Workload has the condition `QuotaReserved` but not `Finished`, and its Job has finished or no longer exists.",
+    "A Workload has the `QuotaReserved` condition but not `Finished`, and its Job has finished or no longer exists.",
   healthyCase: "The Job has just been admitted or has just finished. Workloads of other types are not checked.",
   explanation:
-    "Kueue has missed the end of the Job, or a finalizer keeps the Workload. Other Jobs wait for the quota, although it is not used.",
+    "Kueue didn't see the Job finish, or a finalizer is holding the Workload. Other Jobs wait for the quota even though nothing is using it.",
   remedy: [
     "Delete the Workload. This releases its quota.",
     "If the Workload remains, check its finalizers and whether kueue-controller-manager is running.",

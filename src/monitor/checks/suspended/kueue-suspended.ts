@@ -17,12 +17,12 @@ export const kueueSuspended: Check<Job> = {
   title: "Admitted Job is still suspended",
   description: "Kueue admitted the Job, but the Job is still suspended.",
   detects:
-    "The Job's Workload has the condition `Admitted` but not `Finished`, and `spec.suspend` is true. Or a pod with such a Workload still has Kueue's admission gate.",
+    "The Job's Workload has the `Admitted` condition but not `Finished`, and `spec.suspend` is true. Or a pod with such a Workload still has Kueue's admission gate.",
   healthyCase: "The Job was admitted seconds ago, or its Workload is still queued.",
   explanation:
-    "Kueue has reserved quota for the Job, but has not set `spec.suspend` to false. Kueue's Job controller is down, is failing, or is not allowed to update the Job. Meanwhile the quota is not used.",
+    "Kueue has reserved quota for the Job, but has not set `spec.suspend` to false. Kueue's Job controller is down, is failing, or is not allowed to update the Job. Meanwhile, the quota sits unused.",
   remedy: [
-    "Read the log of kueue-controller-manager for this Job.",
+    "Search the kueue-controller-manager logs for this Job.",
     "Check that no webhook or policy rejects updates to the Job.",
     "Evict the Workload (set `spec.active` to false, then to true), so that Kueue admits it again.",
   ],

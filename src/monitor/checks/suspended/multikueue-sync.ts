@@ -23,7 +23,7 @@ export const multikueueSync: Check<Job> = {
   explanation:
     "Kueue has not copied the result from the worker cluster, or could not create the Job there because the name is taken. The Job stays suspended forever.",
   remedy: [
-    "Read the message of the Workload's admission check, and the log of kueue-controller-manager in the manager cluster.",
+    "Read the Workload's admission check message, and the kueue-controller-manager logs in the manager cluster.",
     "In the worker cluster, look for a Job with the same name but without the label `kueue.x-k8s.io/multikueue-origin`.",
     "After all its copies have finished, delete the Workload so that Kueue dispatches the Job again.",
   ],

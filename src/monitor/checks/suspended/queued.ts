@@ -30,7 +30,7 @@ const info: CheckInfo = {
   explanation:
     "The object continues on its own when its turn comes. If the wait is too long, check what the object is waiting for. Stalewatch reads Kueue's Workloads as `v1beta2`, or else as `v1beta1`.",
   remedy: [
-    "Read the `QuotaReserved` condition of the Workload: it says why there is no quota yet.",
+    "Read the Workload's `QuotaReserved` condition, which says why there is no quota yet.",
     "If the Job waits longer than usual, check what is using its ClusterQueue's quota.",
     "For an owner, read the condition that says what it is waiting for.",
   ],

@@ -16,10 +16,10 @@ export const suspended: Check<Job> = {
   title: "Job is still suspended",
   description: "The Job has been suspended for a day or longer, or Kueue has suspended it without a queue.",
   detects:
-    "`spec.suspend` has been true for a day, and neither the Job nor its owner is waiting in Kueue. Or an event shows that Kueue has suspended the Job of an owner, and no queue or Workload is known.",
+    "`spec.suspend` has been true for a day, and neither the Job nor its owner is waiting in Kueue. Or an event shows that Kueue suspended a Job that has an owner, and Stalewatch can't find a queue or Workload for it.",
   healthyCase: "The Job is waiting in Kueue, in which case it is listed as queued.",
   explanation:
-    "A user or a tool suspended the Job, or created it suspended, and has not resumed it. That may be intended, so the finding is only `info`. Kueue also suspends a Job if Kueue assumes that it manages the Job's owner. If that owner has no Workload, Kueue never resumes the Job.",
+    "A user or a tool suspended the Job, or created it suspended, and has not resumed it. That may be intentional, so the finding is only `info`. Kueue also suspends Jobs whose owner it assumes it manages. If that owner has no Workload, Kueue never resumes the Job.",
   remedy: [
     "Ask the Job's owner whether it is still needed.",
     "Set `spec.suspend` to false to resume it, or delete it.",

@@ -32,14 +32,14 @@ export const admissionDenied: Check<Job> = {
   title: "Admission rejects the Job's pods",
   description: "A webhook, admission policy, Pod Security level or LimitRange rejects the Job's pods.",
   detects:
-    "The Job lacks some or all of its pods, and its `FailedCreate` events name a webhook, a policy or another admission rule.",
-  healthyCase: "A webhook restarts, and the Job controller's next attempt succeeds.",
+    "The Job is missing some or all of its pods, and its `FailedCreate` events name a webhook, a policy or another admission rule.",
+  healthyCase: "A webhook was restarting, and the Job controller's next attempt succeeds.",
   explanation:
     "The API server rejects the Job's pods. A webhook that does not respond blocks every object that it must admit; a webhook or policy that rejects a pod affects only this Job. The Job controller retries forever, and rejected pods do not count toward `backoffLimit`. A rejection is reported until a pod is created. If the request fails instead, for example because a webhook times out, this check reports the failure for 15 minutes after its last event. After that, `no-pods` reports the Job.",
   remedy: [
-    "If a webhook does not respond, check that its Service has endpoints and that its certificate is valid.",
+    "If a webhook isn't responding, check that its Service has endpoints and that its certificate is valid.",
     "If the pod is rejected, read the event and fix the pod template where it is defined, such as in the CronJob.",
-    "Delete the Job if its owner creates a new one: the template of an existing Job cannot change.",
+    "An existing Job's template can't be changed, so delete the Job if its owner will create a new one.",
   ],
   thresholds: WEBHOOK_FAILED,
   severity: `for \`WebhookFailed\`, ${describeThresholds(WEBHOOK_FAILED)}. For other reasons, ${describeThresholds(DENIED)}`,

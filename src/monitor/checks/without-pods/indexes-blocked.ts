@@ -7,13 +7,13 @@ export const indexesBlocked: Check<Job> = {
   id: "indexes-blocked",
   title: "Indexed Job makes no progress",
   description: "An Indexed Job has failed indexes and isn't creating pods for the remaining ones.",
-  detects: "Some indexes have failed, others remain, and no pod is running.",
+  detects: "Some indexes have failed and others have yet to run, but no pod is running.",
   healthyCase: "Pods for other indexes are still running. The Job completes or fails after the last one.",
   explanation:
     "Some indexes have reached `backoffLimitPerIndex`. The Job controller neither creates pods for the remaining indexes nor ends the Job. The cause is a conflict between `maxFailedIndexes`, `completions` and `parallelism`, or a status that the controller cannot update.",
   remedy: [
     "Compare `status.failedIndexes` with `spec.maxFailedIndexes`, and `spec.parallelism` with the number of remaining indexes. You can change both limits in the existing Job.",
-    "Read the log of kube-controller-manager for this Job.",
+    "Search the kube-controller-manager logs for this Job.",
     "If that does not help, run the remaining indexes in a new Job.",
   ],
   thresholds: warningAfter(3_600_000),

@@ -13,8 +13,8 @@ export const jobIgnored: Check<Job> = {
     "The Job controller sets `status.startTime` when it first reconciles a Job. If the status stays empty, kube-controller-manager is down, has no leader, or has a long work queue.",
   remedy: [
     "Check that kube-controller-manager has a leader that renews its lease.",
-    "Read its log for Job controller errors.",
-    'If only some Jobs are affected, compare the metric `workqueue_depth{name="job"}` with its usual value.',
+    "Search its log for Job controller errors.",
+    'If only some Jobs are affected, compare `workqueue_depth{name="job"}` with its usual value.',
   ],
   thresholds: criticalAfter(60_000),
   sources: [

@@ -9,11 +9,12 @@ export const managerInactive: Check<Job> = {
   title: "Job's controller is not responding",
   description: "`spec.managedBy` names a controller that never updates the Job's status.",
   detects: "`spec.managedBy` names another controller, the Job's status is empty, and it has no pods.",
-  healthyCase: "The Job runs in another cluster, and its status changes. Or the Job is suspended and waiting in Kueue.",
+  healthyCase:
+    "The Job is running in another cluster, and its status is being updated. Or the Job is suspended and waiting in Kueue.",
   explanation:
     "`spec.managedBy` makes the built-in Job controller ignore the Job, without an event or a condition. The named controller is down or not installed, or the name has a typo.",
   remedy: [
-    "Compare the value with the documentation of the controller.",
+    "Check the value against the controller's documentation.",
     "Check that the controller is installed and running.",
     "If the value is wrong, delete the Job and create it again: the field is immutable.",
   ],
@@ -34,7 +35,7 @@ export const managerInactive: Check<Job> = {
       message: `Controller ${manager} has never updated the Job's status`,
       evidence: [`${nameOf("Job", job)}: spec.managedBy ${manager}, status {}, 0 pods`],
       next: [
-        printObject("job", job, "Check the name of the controller.", ".spec.managedBy"),
+        printObject("job", job, "Check the controller's name.", ".spec.managedBy"),
         { text: "Check that the controller is running.", command: "kubectl get deployments -A" },
       ],
       cause: `manager ${manager}`,

@@ -39,17 +39,17 @@ export const noPods: Check<Job> = {
   description: "The Job has started, but its controller isn't creating pods.",
   detects: "The Job has started and needs pods, but has none, and no recent event shows an attempt to create one.",
   healthyCase:
-    "The Job controller waits up to ten minutes after a failed pod. The age counts from the end of this backoff.",
+    "The Job controller waits up to ten minutes after a failed pod. The finding's age is measured from the end of this backoff.",
   explanation:
     "The Job controller may be waiting for a pod that it believes it has created, be stuck in a reconcile, or not be running at all.",
   remedy: [
-    "Check that kube-controller-manager has a leader that renews its lease, and read its log for this Job.",
+    "Check that kube-controller-manager has a leader that renews its lease, and search its log for this Job.",
     "Change the Job, for example by adding an annotation. The Job controller then reconciles it.",
-    "If other Jobs make no progress either, restart kube-controller-manager.",
+    "If other Jobs aren't making progress either, restart kube-controller-manager.",
   ],
   thresholds: criticalAfter(GRACE_MS),
   severity:
-    "critical after 10m. `PodsNotCreated` is only a warning, because the Job controller may not be at fault. This reason applies if Stalewatch does not know the Job's events, or if the last attempt to create a pod failed over 15m ago with an error such as a timeout",
+    "critical after 10m. `PodsNotCreated` is only a warning, because the Job controller may not be at fault. This reason applies if Stalewatch can't see the Job's events, or if the last attempt to create a pod failed over 15m ago with an error such as a timeout",
   sources: ["https://github.com/kubernetes/kubernetes/issues/78796"],
   reasons: { NoCreateAttempt: "the Job controller does not create its pods", PodsNotCreated: "it has no pods" },
   startsAt(job, cluster, now) {

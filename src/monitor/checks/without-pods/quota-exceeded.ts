@@ -18,10 +18,10 @@ export const quotaExceeded: Check<Job> = {
   id: "quota-exceeded",
   title: "Quota blocks the Job's pods",
   description: "A ResourceQuota rejects the Job's pods.",
-  detects: "The Job lacks some or all of its pods, and its `FailedCreate` events name a ResourceQuota.",
+  detects: "The Job is missing some or all of its pods, and its `FailedCreate` events name a ResourceQuota.",
   healthyCase: "The quota was exceeded for a short time. There are no new events, and the Job has an active pod.",
   explanation:
-    "The Job controller retries forever, and no condition of the Job reports the problem. Rejected pods do not count toward `backoffLimit`.",
+    "The Job controller retries forever, and none of the Job's conditions reports the problem. Rejected pods do not count toward `backoffLimit`.",
   remedy: [
     "Compare the quota's limits with its current usage.",
     "Delete unused objects, or raise the quota.",

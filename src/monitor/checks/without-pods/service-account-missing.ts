@@ -16,8 +16,8 @@ export const serviceAccountMissing: Check<Job> = {
   title: "Job's ServiceAccount is missing",
   description: "The pod template names a ServiceAccount that does not exist.",
   detects:
-    "The Job lacks some or all of its pods, and its `FailedCreate` events say that the ServiceAccount is not found.",
-  healthyCase: "The ServiceAccount is created seconds after the Job, and the pods follow.",
+    "The Job is missing some or all of its pods, and its `FailedCreate` events say that the ServiceAccount is not found.",
+  healthyCase: "The ServiceAccount is created a few seconds after the Job, and the pods are then created normally.",
   explanation:
     "The API server rejects each pod. The Job controller retries forever, and rejected pods do not count toward `backoffLimit`.",
   remedy: [

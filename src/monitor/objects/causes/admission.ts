@@ -35,7 +35,7 @@ export function admissionSteps(message: string, subject: PodOrJob): readonly Nex
           words,
         ),
         {
-          text: "Check the Pod Security labels of the namespace.",
+          text: "Check the namespace's Pod Security labels.",
           command: shell`kubectl get namespace ${namespace} --show-labels`,
         },
       ];
@@ -79,7 +79,7 @@ function changeContainers(subject: PodOrJob, change: string, words: string): Nex
     subject,
     `${change} of ${names.length > 1 ? "containers" : "container"} ${quoted(names.join(", "))}`,
   );
-  return { ...step, text: `${step.text} If a container is not listed there, a webhook adds it.` };
+  return { ...step, text: `${step.text} If a container isn't listed there, a webhook is injecting it.` };
 }
 
 const ADD_SCOPE =
@@ -132,7 +132,7 @@ const WEBHOOKS: NextStep = {
 /** The event contains the URL of the webhook, with its Service if that runs in the cluster. */
 function failedWebhookStep(message: string): NextStep {
   if (message.includes("x509:")) {
-    return { ...WEBHOOKS, text: "Renew the webhook's certificate, or correct the caBundle of its configuration." };
+    return { ...WEBHOOKS, text: "Renew the webhook's certificate, or correct the caBundle in its configuration." };
   }
   if (/service "[^"]*" not found/.test(message)) {
     return { ...WEBHOOKS, text: "Restore the webhook's Service, or delete its configuration if it was uninstalled." };

@@ -44,7 +44,7 @@ export function isNodeBusy(message: string): boolean {
 
 const RUNTIME_ERRORS: readonly MessageRule[] = [
   [MEMORY_TOO_LOW, raiseMemory],
-  [/no space left on device|disk quota exceeded/, (subject) => [onNode(subject, "Free disk space on the node.")]],
+  [/no space left on device|disk quota exceeded/, (subject) => [onNode(subject, "Free up disk space on the node.")]],
   [
     /seccomp|apparmor/i,
     (subject) => securityContext(subject, "Install the profile on the node, or use a different one"),

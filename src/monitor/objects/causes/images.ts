@@ -95,7 +95,10 @@ const PROBLEMS: readonly (readonly [...MessageRule, why?: string, detail?: Findi
     /x509:|HTTP response to HTTPS client/,
     (subject) => [onNode(subject, "Make the node's container runtime trust the registry, or renew its certificate.")],
   ],
-  [/no space left on device/, (subject) => [onNode(subject, "Free disk space on the node, or use a smaller image.")]],
+  [
+    /no space left on device/,
+    (subject) => [onNode(subject, "Free up disk space on the node, or use a smaller image.")],
+  ],
   [
     /no such host|server misbehaving|i\/o timeout|connection (?:refused|reset)|unreachable|no route to host|deadline exceeded|handshake timeout|Client\.Timeout|\bEOF$|\b50[234] /,
     (subject) => [
@@ -104,7 +107,7 @@ const PROBLEMS: readonly (readonly [...MessageRule, why?: string, detail?: Findi
   ],
   [
     /signature|Source image rejected/i,
-    (subject) => [image(subject, "Sign the image, or change the signature policy of the nodes.")],
+    (subject) => [image(subject, "Sign the image, or change the nodes' signature policy.")],
   ],
   [
     /schema ?1|manifest\.v1\+prettyjws|unsupported media ?type/i,

@@ -45,7 +45,8 @@ const IMAGE_EVENT = /^Failed to pull image|ErrImage|ImagePull|ImageName/;
 const IMAGE_REASON = /Image|^(?:InspectFailed|RegistryUnavailable|SignatureValidationFailed)$/;
 
 /** A message that no rule knows does not prove that the node is at fault. */
-const UNKNOWN = "Read the kubelet's full message. It does not show whether the pod's spec or the node is at fault.";
+const UNKNOWN =
+  "Read the kubelet's full message. It isn't clear from the message whether the pod's spec or the node is at fault.";
 const REFUSED =
   "Check the node's free resources and labels: its kubelet rejected the pod. Let the scheduler set nodeName.";
 

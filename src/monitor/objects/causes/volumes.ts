@@ -24,7 +24,7 @@ export const CLAIMS: readonly MessageRule[] = [
   [
     /waiting for ephemeral volume controller/,
     (subject) =>
-      claimSteps(subject, "Check what keeps the ephemeral volume's claim from being created, such as a quota."),
+      claimSteps(subject, "Check what is keeping the ephemeral volume's claim from being created, such as a quota."),
   ],
   [
     /persistentvolumeclaims? "([a-z0-9.-]+)" not found/,

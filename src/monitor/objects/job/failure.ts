@@ -263,7 +263,7 @@ const DISRUPTED = /^(?:Preempt|DeletionBy|Terminat|Shutdown|NodeShutdown|NodeLos
 
 function retryDisrupted(subject: PodOrJob): string {
   if (unitOf(subject) === "pod") return "Run the pod again on stable nodes.";
-  return "Run the Job again, with a podFailurePolicy that ignores DisruptionTarget, or on stable nodes.";
+  return "Run the Job again, either on stable nodes or with a podFailurePolicy that ignores DisruptionTarget.";
 }
 
 const RUN_WITH_NEVER =

@@ -243,7 +243,7 @@ export function stepAfterKill(subject: PodOrJob, pod: string, words: string): Ne
 
 function readLogOf({ pod, container, previous }: FailedRun): NextStep {
   const command = kubectl(pod)`logs ${pod.metadata.name} -c ${container} --tail=50`;
-  return { text: "Read the log of the failed container.", command: previous ? `${command} --previous` : command };
+  return { text: "Read the failed container's log.", command: previous ? `${command} --previous` : command };
 }
 
 function stepsAfterProcess(run: FailedRun): readonly NextStep[] {

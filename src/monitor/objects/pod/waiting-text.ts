@@ -64,7 +64,7 @@ function hasSchedulerAnswered({ pod, step }: WaitingPod, last: TimelineEntry | u
 
 function schedulerErrorText(pod: DeepReadonly<Pod>): StepText {
   const scheduler = schedulerName(pod);
-  const text = `If the message points to an object or a pod field, fix it. Otherwise read the log of scheduler ${scheduler}.`;
+  const text = `If the message points to an object or a pod field, fix it. Otherwise, check the ${scheduler} logs.`;
   return {
     reason: "PodNotScheduled",
     message: `Scheduler ${scheduler} tried and failed to place the pod`,
@@ -80,7 +80,7 @@ function groupText(pod: DeepReadonly<Pod>): StepText {
     reason: "PodGroupNotScheduled",
     message: "The pod is waiting to be scheduled with its PodGroup, which may be missing or have too few pods",
     next: [
-      printObject("pod", pod, "Look up the name of the pod's PodGroup.", ".spec.schedulingGroup"),
+      printObject("pod", pod, "Look up which PodGroup the pod belongs to.", ".spec.schedulingGroup"),
       { text, command: inNamespace({ pod })`get podgroups.scheduling.k8s.io -o yaml` },
       checkScheduler(DEFAULT_SCHEDULER),
     ],

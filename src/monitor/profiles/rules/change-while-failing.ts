@@ -7,7 +7,7 @@ export const changeWhileFailing: WaitRule = {
     "Its status shows a failure, its spec has changed since then, and the controller has not acknowledged the " +
     "change",
   healthyCase:
-    "The controller has handled newer changes or made later runs. In that case it probably failed on this object " +
+    "The controller has handled newer changes or started later runs. In that case it probably failed on this object " +
     "with the same error again, and had nothing new to write",
   deadline: "after 1 hour",
   mayApply: ({ object }) => object.state === "failing" && object.deletedAt === undefined,

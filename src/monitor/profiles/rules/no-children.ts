@@ -7,8 +7,8 @@ const MIN_OWNERS = 2;
 export const noChildren: WaitRule = {
   name: "no-children",
   evidence:
-    "It owns no Deployment, StatefulSet or DaemonSet, although most older objects of its type own one (at least " +
-    "two objects). This rule is only for types in which no object has a status",
+    "It doesn't own a Deployment, StatefulSet or DaemonSet, although most older objects of its type (and at least " +
+    "two) do. This rule only applies if no object of the type has a status",
   healthyCase:
     "A newer object of the type owns a Deployment, StatefulSet or DaemonSet. In that case the controller is working, and this " +
     "object may not need one",

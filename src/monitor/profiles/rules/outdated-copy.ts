@@ -5,8 +5,8 @@ const GRACE_MS = 15 * 60_000;
 export const outdatedCopy: WaitRule = {
   name: "outdated-copy",
   evidence:
-    "A field of its status has differed from the same field of its spec since the spec changed, although the two " +
-    "fields are equal in another object of the type. For example, `spec.version` is `1.3` and `status.version` is " +
+    "A status field hasn't matched the spec field of the same name since the spec changed, although the two " +
+    "match in another object of the same type. For example, `spec.version` is `1.3` and `status.version` is " +
     "still `1.2`",
   healthyCase:
     "The controller has written the status since the change. Numbers and booleans directly below `status` are not compared",

@@ -8,7 +8,7 @@ export const outdatedCount: WaitRule = {
   name: "outdated-count",
   evidence:
     "Its only workload is a Deployment or StatefulSet, which has as many ready pods as the object's `spec.replicas` " +
-    "asks for. But the object's `status.replicas` shows another number",
+    "asks for. But the object's `status.replicas` shows a different number",
   healthyCase:
     "The controller has written the object's status since the pods became ready. Or `status.replicas` has never " +
     "equaled `spec.replicas` in any object of the type",

@@ -10,7 +10,7 @@ export const overdueWork: WaitRule = {
   name: "overdue-work",
   evidence: "Its status shows work in progress, such as `Reconciling`, `Issuing` or `Ready=Unknown`",
   healthyCase:
-    "Only a phase shows the work, and no object of the type has finished its work. Some controllers leave every " +
+    "A phase is the only sign of work in progress, and no object of that type has left the phase. Some controllers leave every " +
     "object in a phase such as `Reconciling` forever",
   deadline:
     "after twice the object's timeout, such as `spec.timeout` (at least 10 minutes if the type has no profile). " +

@@ -15,8 +15,8 @@ export const staleTime: WaitRule = {
     "The timestamp is recent in fewer than a third of the objects. The controller then probably updates it only " +
     "when something has changed",
   deadline:
-    "five intervals after the timestamp (at least 15 minutes). For the time of a renewal, such as " +
-    "`status.lastRenewalTime`, when the duration or TTL in the status has passed since that time, plus the grace " +
+    "five intervals after the timestamp (at least 15 minutes). For a renewal time, such as " +
+    "`status.lastRenewalTime`, once the duration or TTL in the status has elapsed, plus the grace " +
     "period",
   mayApply: ({ object }) => object.lastRun !== undefined && object.deletedAt === undefined,
   suspectsAmong(histories, { now }) {

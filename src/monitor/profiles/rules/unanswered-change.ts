@@ -8,8 +8,8 @@ export const unansweredChange: WaitRule = {
     "Its `observedGeneration` is lower than `metadata.generation`. The field may be nested up to five levels " +
     "below `status`",
   healthyCase:
-    "The object is paused. Or the controller has written the status since the change, and has never updated " +
-    "`observedGeneration` after a change of any object of the type",
+    "The object is paused. Or the controller has written the status since the change, and has never been seen to update " +
+    "`observedGeneration` after a change to any object of that type",
   deadline: "immediately if the type has a profile, and otherwise after the [grace period](#the-grace-period)",
   mayApply: ({ changes }) => changes.length > 0,
   waitOf(history, context) {

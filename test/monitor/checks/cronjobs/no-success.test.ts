@@ -33,7 +33,7 @@ describe("no-success", () => {
       reason: "RunsDeleted",
       severity: "warning",
       since: iso(LAST_MS - (runs - 1) * HOUR),
-      message: `Runs start, but none has succeeded since ${iso(LAST_MS - runs * HOUR + 5 * MINUTE)}: ${why}`,
+      message: `Runs are starting, but none has succeeded since ${iso(LAST_MS - runs * HOUR + 5 * MINUTE)}: ${why}`,
     });
   });
 
