@@ -25,7 +25,7 @@ const FLAGS: readonly DeprecatedFlag[] = [
   },
   {
     name: "heartbeat-interval",
-    ignoredBecause: "the sidecar writes no heartbeats, and measures lag with probes",
+    ignoredBecause: "the sidecar measures lag with probes instead of writing heartbeats",
     commands: ["run", "doctor"],
   },
   { name: "leader-elect", isSwitch: true, ignoredBecause: NO_ELECTION, commands: ["run", "doctor"] },

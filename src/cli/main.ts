@@ -21,7 +21,7 @@ const COMMANDS_BY_TASK: Readonly<Record<string, readonly CommandEntry[]>> = {
     },
     {
       name: "race",
-      summary: "Find what a controller does wrong when its cache is stale",
+      summary: "Find out how a controller misbehaves when its cache is stale",
       load: () => import("./commands/race.ts"),
     },
   ],
@@ -50,7 +50,7 @@ const COMMANDS_BY_TASK: Readonly<Record<string, readonly CommandEntry[]>> = {
     },
     {
       name: "wait",
-      summary: "Wait for Jobs, and say why if one fails or is stuck",
+      summary: "Wait for Jobs, and explain any that fail or get stuck",
       load: () => import("./commands/wait.ts"),
     },
   ],

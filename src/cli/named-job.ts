@@ -95,7 +95,7 @@ function podNotFound({ pods, unread }: JobsAnswer, name: string, namespaces: rea
   if (pods) return notFound("Pod", name, namespaces, unread);
   return new StalewatchError(
     "JOB_NOT_FOUND",
-    `Pod ${oneLine(name)} has no finding of its own`,
+    `Pod ${oneLine(name)} has no separate finding`,
     "to see its timeline, read from the cluster or a dump: the sidecar, recordings and --watch only track Jobs",
   );
 }

@@ -389,7 +389,7 @@ web (web-operator):
 1 type forbidden (stalewatch doctor prints the rules to add):
   example.org   restores
 
-1 type built-in and left out (no action needed: the role omits them, and other types show whether the control plane works):
+1 type built-in and left out (no action needed: the role leaves them out on purpose, because other types are enough to show whether the control plane is working):
   core   services
 
 1 type unreadable:

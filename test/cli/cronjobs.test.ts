@@ -132,7 +132,7 @@ describe("stalewatch cronjobs -f", () => {
       shop        backup   suspended   0/0    <none>         <none>   <none>
 
       RUNS: successful/finished, out of the last 10.
-      Runs before 2026-01-09T10:30:00Z are missing if their Job was deleted, unless they are part of a failure streak.
+      Runs before 2026-01-09T10:30:00Z aren't counted if their Job was deleted, unless they are part of a failure streak.
       To see what is wrong, use stalewatch jobs.
       "
     `);

@@ -105,7 +105,7 @@ describe("jobs NAME without a finding", () => {
     expect(plain.out).toContain("kubectl -n shop logs export-1-x -c main");
     expect(plain.out).not.toContain("no response");
     const { code, out } = await stalewatch("jobs", name, "--logs", "--exit-code", ...files);
-    expect(out).toContain("  db: no response\nThe log repeats itself");
+    expect(out).toContain("  db: no response\nThe log keeps repeating the same lines");
     expect(code).toBe(0);
   });
 });
@@ -207,7 +207,7 @@ describe("an init container that has run for long", () => {
       "has stopped",
       linesOf((n) => `2026-01-09T10:09:${n}Z ${tableLine(n)}`),
       "warning",
-      "no new line for over 5m",
+      "it hasn't logged anything for over 5m",
       false,
     ],
     ["has no times", linesOf(tableLine), "warning", "may be working: its log does not repeat itself", false],

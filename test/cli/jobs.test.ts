@@ -266,7 +266,7 @@ describe("--thresholds", () => {
     ["# first\n\n- {check: image-pul, warning: 5m}", "line 3: unknown check image-pul: did you mean image-pull?"],
     ["- {check: S99, warning: 5m}", "line 1: unknown check S99: run stalewatch explain to list all checks"],
     ["- {check: image-pull, warnings: 5m}", "line 1: unknown key warnings: did you mean warning?"],
-    ["- {check: image-pull}", "line 1 does not set an age"],
+    ["- {check: image-pull}", "line 1 does not set a threshold"],
     ["- {warning: 5m}", "line 1: check is required"],
     ["- {check: image-pull, labels: 'a b', warning: 5m}", 'line 1: invalid label selector "a b"'],
     ["- {check: [image-pull], warning: 5m}", "line 1: invalid check: use a single value"],

@@ -162,7 +162,7 @@ describe.each(["a cluster", "a file", "a sidecar"])("selecting Jobs and CronJobs
     expect(healthy).toMatchObject({
       code: 0,
       out: expect.stringMatching(
-        /Status: +running\n[^]*ago +Started\n[^]*\nJob import is still running .* shows no problem/,
+        /Status: +running\n[^]*ago +Started\n[^]*\nJob import is still running .* looks healthy/,
       ) as string,
     });
   });
@@ -230,7 +230,7 @@ describe("kubectl's habits", () => {
     const { code, out } = await run(`jobs old --exit-code ${source}`);
     expect(code).toBe(10);
     expect(out).toMatch(
-      /Owner: +Run\/run\nStatus: +failed\nFailure: +Why\n[^]*\nThe Job has failed, but has no finding/,
+      /Owner: +Run\/run\nStatus: +failed\nFailure: +Why\n[^]*\nThe Job failed, but there is no finding/,
     );
     expect((await run(`jobs new --exit-code ${source}`)).code).toBe(0);
   });

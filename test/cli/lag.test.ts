@@ -258,7 +258,7 @@ async function withTarget(more: Partial<TargetView>, caches: readonly CacheView[
 
 describe("stalewatch lag --sidecar --exit-code", () => {
   const own = cache({ target: "self" });
-  const MISSING = "Lag in seconds is missing";
+  const MISSING = "Other controllers' lag can't be measured in seconds";
   const failed = { up: false, message: "timed out", remedy: "check it" };
 
   it.each([
@@ -276,7 +276,7 @@ describe("stalewatch lag --sidecar --exit-code", () => {
     expect(await withTarget({}, [own])).toEqual({
       code: 1,
       out: expect.stringContaining(MISSING),
-      err: expect.stringMatching(/^warning: target orders has no lag in seconds: .*examples\/cacheversions\.go/),
+      err: expect.stringMatching(/^warning: target orders can't be measured in seconds: .*examples\/cacheversions\.go/),
     });
   });
 
@@ -420,9 +420,9 @@ describe("stalewatch lag", () => {
     await expect
       .poll(() => run(argv, { interactive: true, until: /: 4 of 4 caches known/ }))
       .toMatchObject({
-        out: expect.stringContaining("Lag in seconds is missing for other controllers"),
+        out: expect.stringContaining("Other controllers' lag can't be measured in seconds"),
         err: expect.stringMatching(
-          /target old has no lag in seconds: .* in 1\.37 and later.*\n.*has no cache versions: check that it scrapes/,
+          /target old can't be measured in seconds: kube-controller-manager 1\.37 and later.*\n.*has no cache versions: check that it scrapes/,
         ),
       });
   });
@@ -435,7 +435,7 @@ describe("stalewatch lag", () => {
     const argv = [`--kubeconfig=${kubeconfig}`, `--target=kcm=${old.url.href}`, "--exit-code"];
     await vi.waitFor(async () => {
       const { code, out, err } = await run(argv, { interactive: true, until: /: 4 of 4 caches known/ });
-      expect(err).toMatch(/target kcm has no lag in seconds: .* in 1\.37 and later/);
+      expect(err).toMatch(/target kcm can't be measured in seconds: kube-controller-manager 1\.37 and later/);
       expect(out).toMatch(/^Cannot determine whether caches are stale: .* Not measured: kcm\.$/m);
       expect(out).not.toContain("no --target");
       expect(code).toBe(1);

@@ -55,7 +55,7 @@ describe("the command line", () => {
     [[...scenario, "stray", "--", "manager"], "an unexpected argument before --"],
     [["--", "manager"], "no scenario"],
     [[...scenario, "--delay", "0s", "--", "manager"], "above 0"],
-    [[...scenario, "--install", "a.yaml", "--context", "kind", "--", "manager"], "--install would change the cluster"],
+    [[...scenario, "--install", "a.yaml", "--context", "kind", "--", "manager"], "--install would affect everyone"],
     [[...scenario, "--workload", "tasks", "--", "manager"], "add --install"],
     [[...scenario, "--context", "", "--", "manager"], "non-empty"],
     [[...scenario, "--", "manager", "--kubeconfig", "mine"], "the controller would not use the trial's kubeconfig"],

@@ -101,7 +101,7 @@ describe("a script", () => {
   it("replaces the touches and the early deletion of a copy", async () => {
     const { log, notTried } = await play({ script: SUCCESS, guarded: ["a"], writes: { 100: "created pods/p" } });
     expect(log).toEqual(["5000 start as scenario in shop", "5000 stop", "10000 delete a"]);
-    expect(notTried).toMatchObject([{ reason: "the scenario replaces both, so also run a trial without it" }]);
+    expect(notTried).toMatchObject([{ reason: "--scenario replaces both steps, so also run a trial without it" }]);
   });
 
   it.each([

@@ -43,7 +43,7 @@ it.each([
   ["a failure without a time", {}, saying(message(undefined)), 1, /A has failed.*-json/],
   ["a failure without a message", {}, saying(), 1, /fail with a message/],
   ["a failure before any late event", {}, saying(message(900)), 1, /no event was delayed/],
-  ["a timeout and a new message", {}, LOGGED_TIMEOUT, 1, /some of the messages/],
+  ["a timeout and a new message", {}, LOGGED_TIMEOUT, 1, /several messages could be the failure/],
   ["a timeout and a usual message", LOGS, LOGGED_TIMEOUT, 0, /^$/],
   ["a message before any late event", {}, saying(message(900), message(3_000)), 10, /^$/],
   ["another server that is busy", {}, beside(event(1_700, 0, { server: server() })), 10, /^$/],

@@ -23,6 +23,6 @@ export async function examineCollectors(address: string, signal?: AbortSignal): 
       check: "collectors",
       ok: false,
       message: `the sidecar's ${name} collector failed in the last ${failedScrapes} scrapes: ${problem}`,
-      remedy: "restart the sidecar, and report this line",
+      remedy: "restart the sidecar, and include this message in a bug report",
     }));
 }

@@ -101,7 +101,7 @@ function resultOf(answer: Answer, quote: (text: string) => string): readonly Pro
   const page = text.trimStart().startsWith("<") ? "a web page" : "no query result";
   throw failure(
     `answers with ${status >= 300 && status < 400 ? "a redirect" : page} (status ${status})`,
-    "use the address of Prometheus itself, without /graph or /api/v1; behind a login, set --prometheus-token-file",
+    "use the address of Prometheus itself, without /graph or /api/v1; if it requires a login, set --prometheus-token-file",
   );
 }
 

@@ -62,8 +62,8 @@ export const command: Command<ControllersSettings> = {
   },
   argument: [
     "[NAME]",
-    "show the details of this controller: evidence, affected objects and next steps. You can also name a " +
-      "program, a resource type, a namespace or an API group to select its controllers",
+    "show details for this controller: evidence, affected objects and next steps. You can also name an " +
+      "operator, a resource type, a namespace or an API group to select its controllers",
   ],
   examples: [
     "stalewatch controllers",

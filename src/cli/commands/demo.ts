@@ -22,7 +22,7 @@ export const command: Command<DemoSettings> = {
   flags: {
     forMs: flag(
       "--for DURATION",
-      "play without pauses, and stop after this time; otherwise run until interrupted",
+      "play without pauses, and stop after this long; by default, the demo runs until interrupted",
       duration,
     ),
     ...logFlags,

@@ -85,8 +85,8 @@ export const command: Command<JobsSettings> = {
   flags,
   argument: [
     "[NAME]",
-    "show the details of this Job, CronJob or other owner of Jobs, with evidence and next steps. You can also " +
-      "write KIND/NAME, such as cronjob/backup. pod/NAME works for any pod, even without a Job",
+    "show details for this Job, CronJob or other object that owns Jobs, with evidence and next steps. You can also " +
+      "write KIND/NAME, such as cronjob/backup. pod/NAME works for any pod, even one that doesn't belong to a Job",
   ],
   examples: [
     "stalewatch jobs -n shop",

@@ -124,7 +124,8 @@ function describeTarget(
   if (up === null) warn(terminal, `target ${name} has not responded to its first scrape yet`);
   else if (!up)
     warn(terminal, `${subject}cannot scrape target ${name}: ${[message, remedy].filter(Boolean).join(": ")}`);
-  else if (lacksVersions(target)) warn(terminal, `target ${name} has no lag in seconds: ${WHO_EXPORTS_VERSIONS}`);
+  else if (lacksVersions(target))
+    warn(terminal, `target ${name} can't be measured in seconds: ${WHO_EXPORTS_VERSIONS}`);
   else if (leader === false && !leaderOf(target, targets))
     warn(terminal, `target ${name} is a standby, and its leader is not measured: add a target for each replica`);
   else if (caches === 0)
@@ -150,16 +151,16 @@ function lacksLag({ caches }: CachesAnswer): boolean {
 function explainMissingLag({ answer: { caches, outage }, targets }: Measurement): string {
   if (outage || caches.length === 0 || caches.some(isOfController)) return "";
   if (targets?.some(lacksVersions)) {
-    return `Lag in seconds is missing for other controllers: no target exports its cache versions.\n${WITHOUT_VERSIONS}`;
+    return `Other controllers' lag can't be measured in seconds: none of the targets exports its cache resourceVersions.\n${WITHOUT_VERSIONS}`;
   }
   if (targets?.length !== 0) return "";
-  return `Lag in seconds is missing for other controllers: no --target or --prometheus provides their cache versions.
+  return `Other controllers' lag can't be measured in seconds without a --target or --prometheus that provides their cache resourceVersions.
 ${WHO_EXPORTS_VERSIONS}.
 ${WITHOUT_VERSIONS}`;
 }
 
 const WITHOUT_VERSIONS =
-  "Without versions, the DELAY table shows how fast controllers react, once they have acted on an object.\n";
+  "Even without those, the DELAY table shows how fast each controller reacts, once it has acted on an object.\n";
 
 /** Also measures the delays of objects that were created shortly before. */
 const DELAY_HISTORY_MS = 3_600_000;

@@ -21,7 +21,7 @@ export const command: Command<RaceSettings> = {
   flags: raceFlags,
   argument: [
     "[PROGRAM...]",
-    "the executable of your controller and its arguments, after --. KUBECONFIG points the controller to the test " +
+    "your controller's executable and its arguments, after --. KUBECONFIG points the controller at the test " +
       `cluster, and ${KUBECONFIG_PLACEHOLDER} in an argument is replaced with the path of that kubeconfig. ` +
       "With --tests, PROGRAM is the command that runs your tests, such as make test",
   ],
@@ -95,7 +95,7 @@ function programOf(
   if (samplePaths.length === 0 && scenario === undefined)
     throw new UsageError("no scenario", "use --apply, --scenario or --tests");
   if (installPaths.length > 0 && context !== undefined)
-    throw new UsageError("--install would change the cluster of --context for all its users", "use --crd there");
+    throw new UsageError("--install would affect everyone who uses the --context cluster", "use --crd there");
   if (installPaths.length === 0 && workload !== undefined)
     throw new UsageError("--workload names a Deployment in the --install manifests", "add --install");
   requireKubeconfigOfTrial("controller", afterDashes.join(" "));

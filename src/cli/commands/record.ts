@@ -21,7 +21,7 @@ type RecordSettings = ClusterSettings &
 export const command: Command<RecordSettings> = {
   flags: {
     file: flag("-o, --output FILE", "new file to write; compressed if its name ends in .gz", text, { only: "flag" }),
-    forMs: flag("--for DURATION", "stop after this time; otherwise run until interrupted", duration),
+    forMs: flag("--for DURATION", "stop after this long; by default, recording continues until interrupted", duration),
     ...scopeFlags,
     owners: ownersFlag,
     profiles: controllersFlag,

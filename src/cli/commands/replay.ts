@@ -21,7 +21,7 @@ export const command: Command<ReplaySettings> = {
   flags: {
     stepMs: flag(
       "--step DURATION",
-      "how often to evaluate the checks, in recorded time, while no object changes",
+      "how often to evaluate the checks while no objects are changing, measured in recorded time",
       duration,
       {
         default: DEFAULT_STEP_MS,

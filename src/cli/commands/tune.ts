@@ -57,7 +57,7 @@ export const command: Command<TuneSettings> = {
   flags,
   argument: [
     "[CONTROLLER]",
-    "name of the controller, as in the labels of its metrics. With --prometheus and no name, the command " +
+    "name of the controller, as it appears in its metric labels. With --prometheus and no name, the command " +
       "ranks all controllers",
   ],
   examples: [

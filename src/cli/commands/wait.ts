@@ -41,8 +41,7 @@ const flags: Flags<WaitSettings> = {
   namespaces: {
     ...namespacesFlag("namespace of the Jobs; not repeatable"),
     defaultHelp:
-      "the namespace in the manifest, or else the namespace of helm or kubectl in COMMAND, or else the " +
-      "namespace of the kubeconfig context",
+      "the manifest's namespace, then the one that helm or kubectl uses in COMMAND, then " + "the kubeconfig context's",
   },
   ...selectorFlags,
   files: list("-f, --filename FILE", "wait for the Jobs in these manifests; - is standard input", text, {
@@ -85,7 +84,7 @@ export const command: Command<WaitSettings> = {
   flags,
   argument: [
     "[job/NAME...]",
-    "the Jobs to wait for, as job/NAME or NAME. The Jobs need not exist yet. A single - reads the names from " +
+    "the Jobs to wait for, as job/NAME or NAME. The Jobs don't have to exist yet. A single - reads the names from " +
       "standard input. With -- COMMAND, wait runs that command, such as helm upgrade, and reports on the Jobs " +
       "that start while the command runs",
   ],

@@ -47,7 +47,7 @@ export const cronFlags: Flags<CronSettings> = {
     "--cron-time-zone ZONE",
     "time zone of kube-controller-manager, which applies to CronJobs without spec.timeZone",
     { parse: parseTimeZone },
-    { group: "Checks", defaultHelp: "a guess for each CronJob, based on when it has run" },
+    { group: "Checks", defaultHelp: "inferred for each CronJob from its past run times" },
   ),
 };
 
@@ -102,11 +102,11 @@ export function sidecarFlags(conflicts: readonly string[]): Flags<SidecarSetting
     ),
     requestTimeoutMs: flag(
       "--request-timeout DURATION",
-      "maximum time to wait for the command's whole result. In tune and wait it limits each read " +
-        "instead, and in a watch only the wait for the first result; 0 means no limit",
+      "maximum time to wait for the command's whole " +
+        "result; 0 means no limit. For tune and wait, the limit applies to each read. When watching, it only applies to the first result",
       requestTimeout,
       {
-        defaultHelp: "30s, not counting a login by a credential plugin",
+        defaultHelp: "30s, not counting the time that a credential plugin takes to log in",
       },
     ),
   });

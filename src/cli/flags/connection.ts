@@ -30,7 +30,7 @@ export const connectionFlags: Flags<ConnectionSettings> = inGroup("Connection", 
   asUid: textFlag("--as-uid UID", "UID to impersonate"),
   certificateAuthority: textFlag("--certificate-authority FILE", "CA certificate of the API server"),
   clientCertificate: textFlag("--client-certificate FILE", "client certificate for the API server"),
-  clientKey: textFlag("--client-key FILE", "key of the client certificate"),
+  clientKey: textFlag("--client-key FILE", "private key for the client certificate"),
   tlsServerName: textFlag("--tls-server-name NAME", "host name to expect in the API server's certificate"),
   insecureSkipTlsVerify: toggle("--insecure-skip-tls-verify", "accept any certificate from the API server", OPTIONS),
   verbosity: flag("-v, --v LEVEL", "verbosity; 6 or higher prints each request to the API server", integer(0, 99), {

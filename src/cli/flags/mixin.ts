@@ -120,20 +120,20 @@ export const mixinFlags: Flags<MixinSettings & ConfigSettings> = {
   ),
   selector: flag(
     "--selector MATCHERS",
-    'PromQL label matchers to add to each query of sidecar metrics, such as job="stalewatch"',
+    'PromQL label matchers to add to every query for sidecar metrics, such as job="stalewatch"',
     selector,
   ),
   controllerSelector: flag(
     "--controller-selector MATCHERS",
-    'PromQL label matchers to add to each query of controller metrics, such as env="prod"',
+    'PromQL label matchers to add to every query for controller metrics, such as env="prod"',
     selector,
   ),
-  clusterLabel: flag("--cluster-label LABEL", "Prometheus label that holds the name of the cluster", labelName, {
+  clusterLabel: flag("--cluster-label LABEL", "Prometheus label that holds the cluster name", labelName, {
     defaultHelp: "cluster",
   }),
   namespaceLabel: flag(
     "--namespace-label LABEL",
-    "Prometheus label that holds the namespace of a Job. Use exported_namespace if your scrape does not set " +
+    "Prometheus label that holds a Job's namespace. Use exported_namespace if your scrape does not set " +
       "honor_labels",
     labelName,
     { defaultHelp: "namespace" },
@@ -164,8 +164,8 @@ export const ruleFlags: Flags<Omit<RuleSettings, "controllerOnly"> & ConfigSetti
   ownerLabels: ownerLabelsFlag,
   severities: list(
     "--severity ALERT=SEVERITY",
-    "severity of an alert: critical, warning or info, as in StalewatchJobFailed=info. The value off omits the " +
-      "alert",
+    "severity of an alert: critical, warning or info, as in StalewatchJobFailed=info. Use 'off' to leave the " +
+      "alert out",
     perAlert((value) => oneOf("critical", "warning", "info", "off").parse(value)),
   ),
   thresholds: list(
@@ -180,7 +180,7 @@ export const ruleFlags: Flags<Omit<RuleSettings, "controllerOnly"> & ConfigSetti
   ),
   nativeHistograms: toggle(
     "--native-histograms",
-    "let the rules query a native histogram if the classic histogram is missing",
+    "make the rules fall back to a native histogram when the classic one is missing",
     {
       default: true,
     },

@@ -31,9 +31,9 @@ function parseKeys(given: readonly string[]): readonly string[] {
 export const ownerLabelsFlag: Flag<readonly string[]> = {
   ...list(
     "--owner-labels KEY",
-    "Kubernetes labels to copy to the alerts about Jobs and their owners, such as team,app. Each label comes from " +
-      "the object with the problem, or else from its owner or its namespace. " +
-      "Give stalewatch run and stalewatch rules the same keys",
+    "Kubernetes labels to copy to the alerts about Jobs and their owners, such as team,app. Each label is taken from " +
+      "the affected object, falling back to its owner and then its namespace. " +
+      "Pass the same keys to stalewatch run and stalewatch rules",
     text,
   ),
   parse: parseKeys,

@@ -16,8 +16,8 @@ import { type Entry, readEntries } from "./yaml.ts";
 export const ownersFlag: Flag<OwnerOptions> = {
   usage: "--owners captf|generic|FILE",
   help:
-    "also check custom resources that own Jobs. 'captf' selects the types of the Cluster API provider for " +
-    "Terraform, 'generic' selects every type that owns a Job, and FILE is a YAML file that lists types",
+    "also check custom resources that own Jobs. 'captf' selects the Cluster API " +
+    "Terraform provider's types, 'generic' selects every type that owns a Job, and FILE is a YAML file that lists types",
   group: "Checks",
   default: { ownerRules: [], discoverOwners: false },
   defaultHelp: "",

@@ -103,7 +103,7 @@ export const runFlags: Flags<RunSettings> = {
   ),
   syncPeriodMs: flag(
     "--sync-period DURATION",
-    "interval at which the sidecar evaluates every Job again, even if the Job has not changed",
+    "how often the sidecar reevaluates every Job, even if it hasn't changed",
     duration,
     {
       default: defaults.syncPeriodMs,
@@ -111,8 +111,8 @@ export const runFlags: Flags<RunSettings> = {
   ),
   probeIntervalMs: flag(
     "--probe-interval DURATION",
-    "how often to read the latest resourceVersion of each cached type from the API server. These reads give " +
-      "the upper bound of a cache's lag; 0 disables them, so that only the lower bound is known",
+    "how often to read the latest resourceVersion of each cached type from the API server. These reads put " +
+      "an upper bound on cache lag. 0 disables them, leaving only the lower bound",
     durationOrZero,
     { defaultHelp: "15s for a type whose objects are changing, otherwise about 95s" },
   ),
@@ -176,7 +176,7 @@ export const runFlags: Flags<RunSettings> = {
   ),
   alertLogLine: toggle(
     "--alert-log-line",
-    "quote the log line that names the cause in alerts about Jobs, masked and cut to 200 characters. The line will be " +
+    "include the log line that shows the cause in Job alerts, masked and truncated to 200 characters. The line will be " +
       "stored in Prometheus and sent to your receivers, and masking can miss a secret. Turns on --keep-logs",
   ),
   controllerLogs: toggle(
@@ -196,7 +196,7 @@ export const runFlags: Flags<RunSettings> = {
   }),
   metricsSecure: toggle(
     "--metrics-secure",
-    "serve /metrics with HTTPS, and require a token for a user who is allowed to get the nonResourceURL /metrics. " +
+    "serve /metrics over HTTPS, and require a token for a user who is allowed to get the nonResourceURL /metrics. " +
       "--metrics-secure=false serves plain HTTP to everyone",
     { group: "Endpoints", defaultHelp: "false on loopback addresses, otherwise true" },
   ),
@@ -220,7 +220,7 @@ export const runFlags: Flags<RunSettings> = {
     { group: "Endpoints", default: "127.0.0.1:8083" },
   ),
   ...logFlags,
-  traceNoop: toggle("--trace-noop", "also export traces of reconciles that changed nothing"),
+  traceNoop: toggle("--trace-noop", "also export traces for reconciles that didn't change anything"),
 };
 
 export function metricsAddress(

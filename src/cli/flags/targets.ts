@@ -144,7 +144,11 @@ function parseTarget(text: string): TargetAddress {
   const target = nameAndUrl(name, text.slice(at + 1));
   if (suffix === undefined) return target;
   const scope = SCOPES.find((known) => known === suffix);
-  if (!scope) invalid(name, `use ${name}:all=URL if its caches have no namespaces or selectors, or else ${name}=URL`);
+  if (!scope)
+    invalid(
+      name,
+      `use ${name}:all=URL if its caches aren't limited by namespace or selector; otherwise use ${name}=URL`,
+    );
   return { ...target, scope };
 }
 

@@ -53,7 +53,8 @@ function ruleOf(entry: Entry, onDeprecated: OnDeprecated): ThresholdRule {
     const age = entry.parse(key, parseAge);
     return age === undefined ? [] : [[property, age]];
   });
-  if (ages.length === 0) throw new UsageError(`${entry.where} does not set an age`, "add one, such as warning: 5m");
+  if (ages.length === 0)
+    throw new UsageError(`${entry.where} does not set a threshold`, "add one, such as warning: 5m");
   return {
     check: checkOf(entry, onDeprecated),
     ...omitUndefined({ name: entry.parse("name", parseName), labels }),

@@ -86,7 +86,7 @@ export const inputFlags: Flags<Partial<Values>> = {
   ),
   recoveredTriggers: input(
     "--recovered-triggers NUMBER",
-    "number of changes within --history that triggered no reconcile, so that only a resync found them",
+    "number of changes within --history that didn't trigger a reconcile and were only caught by a resync",
     integer(0, 1e9),
   ),
   historySeconds: {
@@ -99,7 +99,7 @@ export const inputFlags: Flags<Partial<Values>> = {
   },
   repairWithinSeconds: input(
     "--repair-within DURATION",
-    "longest acceptable time until a resync repairs a missed change, or drift in an external system",
+    "longest that a missed change or external drift may go unrepaired by a resync",
     seconds,
   ),
   externalDrift: toggle(

@@ -41,7 +41,7 @@ export const raceFlags: Flags<RaceSettings> = {
     {
       ...ONLY_FLAG,
       defaultHelp:
-        "the only container of a Deployment, or else the container whose name, image or command resembles PROGRAM",
+        "a Deployment's only container, or else the container whose name, image or command resembles PROGRAM",
     },
   ),
   typePaths: repeatable("--crd PATH", "file or folder with the CustomResourceDefinitions to install"),
@@ -52,7 +52,7 @@ export const raceFlags: Flags<RaceSettings> = {
   scenario: flag(
     "--scenario COMMAND",
     "shell command that makes your own changes to the test cluster in each run, after --apply. KUBECONFIG " +
-      "points the command to that cluster",
+      "points the command at that cluster",
     text,
     ONLY_FLAG,
   ),
@@ -83,7 +83,7 @@ export const raceFlags: Flags<RaceSettings> = {
   ),
   settleMs: flag(
     "--settle DURATION",
-    "how long the cluster must stay unchanged before the test takes its next step, such as applying the next " +
+    "how long the cluster must stay unchanged before the test moves on to its next step, such as applying the next " +
       "sample object",
     duration,
     {
@@ -93,7 +93,7 @@ export const raceFlags: Flags<RaceSettings> = {
   ),
   context: flag(
     "--context NAME",
-    "run the test in the existing cluster of this kubeconfig context. The test creates and deletes objects there",
+    "run the test in the existing cluster that this kubeconfig context points to. The test creates and deletes objects there",
     text,
     {
       ...ONLY_FLAG,

@@ -53,7 +53,7 @@ function renderSummary({ cronJobs, unread, selector }: CronJobsAnswer, namespace
 function renderLegend({ observedSince, cronJobs, unread }: CronJobsAnswer): string {
   const isUrgent = cronJobs.some(({ state, stuckRuns }) => COLORS[state] !== undefined || stuckRuns !== undefined);
   return `RUNS: successful/finished, out of the last ${COUNTED_RUNS}.
-Runs before ${observedSince} are missing if their Job was deleted, unless they are part of a failure streak.
+Runs before ${observedSince} aren't counted if their Job was deleted, unless they are part of a failure streak.
 ${unread.length > 0 ? `This list may be wrong or incomplete.${notRead(unread)}\n` : ""}${isUrgent ? "To see what is wrong, use stalewatch jobs.\n" : ""}`;
 }
 

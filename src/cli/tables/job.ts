@@ -80,7 +80,7 @@ export function renderOwnLog({ namespace, name, log, noLog }: JobView): string {
   const excerpt = log.isUnfinished ? [] : neededExcerpt(log);
   const loop =
     log.isUnfinished && repeatsItself(log)
-      ? "The log repeats itself, so the container may be waiting for something.\n"
+      ? "The log keeps repeating the same lines, so the container may be waiting for something.\n"
       : "";
   return indented(excerpt, "") + renderLog({ object: { namespace }, log }) + loop;
 }
@@ -91,13 +91,13 @@ function neededExcerpt(log: Finding["log"]): readonly string[] {
 }
 
 const LOST_LEADER =
-  'Index 0 has succeeded. If the other indexes are just its workers, they will wait forever. In that case only, give the next Job a successPolicy with succeededIndexes "0", which stops them whether or not they have finished.';
+  'Index 0 has succeeded. If the other indexes are just its workers, they will wait forever. Only in that case, give the next Job a successPolicy with succeededIndexes "0", which stops them whether or not they have finished.';
 
 /** A status cannot show whether a running container makes progress. */
 export function stillRuns({ name, namespace, log, noLog, timeline, hasLostLeader }: JobView, at: string): string {
   const startMs = Date.parse(timeline.find(({ step }) => step === "started")?.at ?? "");
   const age = Number.isNaN(startMs) ? "" : ` after ${formatAge(Date.parse(at) - startMs)}`;
-  const state = `Job ${oneLine(name)} is still running${age}. Its status shows no problem, but only its log can show whether it is making progress.${hasLostLeader ? `\n${LOST_LEADER}` : ""}`;
+  const state = `Job ${oneLine(name)} is still running${age}. Its status looks healthy, but only its log can tell you whether it is making progress.${hasLostLeader ? `\n${LOST_LEADER}` : ""}`;
   if (!log || log.lines || noLog !== undefined) return state;
   return `${state}\n  ${oneLine(kubectl({ metadata: { namespace } })`logs ${log.pod} -c ${log.container} --tail=20`)}`;
 }
@@ -106,9 +106,9 @@ function verdictOf(job: JobView | undefined, mayLackFindings: boolean, at: strin
   if (job?.state === "unknown" || mayLackFindings) return "Cannot determine whether the Job has a problem.";
   if (!job) return "No problem found.";
   if (job.state === "failed")
-    return "The Job has failed, but has no finding, because only its owner's last finished run is reported.";
+    return "The Job failed, but there is no finding for it, because Stalewatch only reports its owner's last finished run.";
   if (job.failures !== undefined || job.pods?.failed)
-    return "It has no finding now, but pods or containers failed earlier.";
+    return "There are no findings now, but some pods or containers failed earlier.";
   if (job.state === "running" && job.log?.isUnfinished) return stillRuns(job, at);
   return job.suspended ? "The Job is suspended, and won't get any pods until it is resumed." : "No problem found.";
 }

@@ -50,7 +50,7 @@ export function describeLoad(load: Load): readonly string[] {
       ? `At least ${pluralize(load.hangingWorkers, "reconcile")} ${load.hangingWorkers === 1 ? "hangs" : "hang"}. `
       : "";
   const headroom = `${busy} ${hanging}${isBacklogged ? "The queue is hardly ever empty. " : ""}Headroom: ${headroomOf(load)}.`;
-  if (parts.length === 0) return [headroom, "No reconcile has ended."];
+  if (parts.length === 0) return [headroom, "No reconciles have finished."];
   return [
     headroom,
     `There are ${reconcilesPerSecond} reconciles per second, and ${errorShare === null ? "an unknown share" : percent(errorShare)} fail.`,

@@ -49,5 +49,5 @@ function renderStory({ story, hasEvents }: PodView, now: number): string {
 function verdictOf({ namespace, phase, failures }: PodView, answer: JobsAnswer): string {
   if (phase === null || mayHideFindings(answer.unread)) return "Cannot determine whether the pod has a problem.";
   if (hasUnknownJob(namespace, answer)) return "Cannot determine whether its Jobs have a problem.";
-  return failures.length > 0 ? "It has no problem now, but a container failed earlier." : "No problem found.";
+  return failures.length > 0 ? "Nothing is wrong now, but a container failed earlier." : "No problem found.";
 }

@@ -41,13 +41,13 @@ function renderSuiteRace(race: ReportedSuiteRace, terminal: Pick<Terminal, "colo
     ...(first?.message ?? "").split("\n").map((line) => `  ${quoted(line)}`),
     `The last late event, delivered ${inSeconds(lastLateEvent.secondsBefore)} before that: ${lastLateEvent.text}`,
     ...(race.alsoDelayed.length > 0 ? [`The same happens with late events for ${race.alsoDelayed.join(", ")}.`] : []),
-    "Either a race left a wrong result, or the controller retries later than the test waits. To find out, let the test wait longer.",
+    "Either a race produced the wrong result, or the test gives up before the controller retries. To find out, increase the test's timeout.",
     "If the test reads from the manager's cached client, the fault may be in the test.",
   ];
   return [
     `${styled(terminal, ["bold", "red"], "A test fails")} with ${oneLine(race.delayed)} delayed by ${delay}:\n`,
     indented(explanation, "  "),
-    section("Later failures, which it may have caused", firstOf(later.map(describeTest), MAX_LATER_FAILURES)),
+    section("Later failures, possibly caused by this one", firstOf(later.map(describeTest), MAX_LATER_FAILURES)),
     indented([`Repeat it: ${race.command}`, `To accept it until it is fixed: ${flags.join(" ")}`], "  "),
     "\n",
   ].join("");

@@ -124,7 +124,7 @@ const REMEDIES: Readonly<Partial<Record<Limit, string>>> = {
   errors: "fix the errors",
   "api-server": "check the API server",
   cpu: "add CPU, or reduce the work",
-  external: "reduce the work: more workers have not helped",
+  external: "reduce the work: adding workers hasn't helped",
   cache: "find the stale cache: stalewatch lag",
   "own-writes": "skip unchanged writes",
   events: "filter that watch",

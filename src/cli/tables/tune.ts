@@ -26,7 +26,7 @@ export function renderRecommendation(answer: Recommendation, showsDetails = fals
     // Any of these would make more workers useless.
     (showsDetails || answer.limit === "workers") && bulleted("Not ruled out", answer.notRuledOut),
     bulleted("Note", answer.notes),
-    lacksRemedy ? bulleted("To find a fix, tune still needs", answer.missing) : wrapped(describePeriod(answer)),
+    lacksRemedy ? bulleted("To suggest a fix, tune still needs", answer.missing) : wrapped(describePeriod(answer)),
     showsDetails ? renderDetails(answer) : wrapped("Add --details to see the reasoning and the inputs."),
   ]
     .filter(Boolean)
@@ -39,7 +39,7 @@ function describePeriod(answer: Recommendation): string {
   const periods = shownPeriods(answer);
   if (!periods || recommendedSeconds === null) {
     if (answer.intervals.some(({ cause }) => cause === "resyncs") && answer.decision === "lengthen-interval")
-      return "That is the shortest period that helps. The best period can be determined once the controller keeps up.";
+      return "That is the shortest period that helps. Once the controller is keeping up, tune can work out the best one.";
     if (limit !== null) return "The sync period can be evaluated once this is fixed.";
     const when =
       waitSeconds === null

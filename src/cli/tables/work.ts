@@ -20,7 +20,7 @@ function describeMeanWait({ changeWaitSeconds, queueWaitSeconds, work }: Recomme
   const isCounted = work.some(({ busyWorkers }) => busyWorkers !== null);
   const changes = isCounted
     ? "The wait time for changed objects was not measured."
-    : "That includes resyncs and requeues, so a change may wait less.";
+    : "That includes resyncs and requeues, so the wait for a change may be shorter.";
   return `A key waits ${waitText(queueWaitSeconds)} for a worker, on average. ${changes}`;
 }
 

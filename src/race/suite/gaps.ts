@@ -43,8 +43,8 @@ const EXCUSES: Readonly<Record<FailureVerdict, Pick<Gap, "reason" | "remedy">>> 
       "make the test fail with a message, and use go test -json, a test binary with -test.v, or Ginkgo without -vv",
   },
   "several-messages": {
-    reason: "the cache was up to date at only some of the messages that may be the failure",
-    remedy: `assert with testify or Gomega, whose failures differ from t.Log, or ${SHORTEN}`,
+    reason: "several messages could be the failure, and the cache was only up to date for some of them",
+    remedy: `assert with testify or Gomega, whose failures can be told apart from t.Log output, or ${SHORTEN}`,
   },
   "several-servers": {
     reason: "events were still delayed on only some of the API servers that the test may have used",

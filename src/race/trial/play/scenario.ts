@@ -137,7 +137,7 @@ export class Scenario {
     const { recorder, namespace, pace } = this.#parts;
     this.notTried.push({
       what: "updating the samples while events are delayed, and deleting a copy early",
-      reason: "the scenario replaces both, so also run a trial without it",
+      reason: "--scenario replaces both steps, so also run a trial without it",
     });
     await using script = await start({ transport: recorder.transportFor("scenario"), namespace });
     await pace.until(() => script.end !== undefined, SCENARIO_MS);

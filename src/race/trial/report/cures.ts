@@ -10,7 +10,7 @@ const LIVE_READ =
 const LATE_ANSWER =
   "Objects can change while the controller waits for a response. Record what you expect before you send the write, never let a response replace a newer object, and retry a write after a conflict.";
 const MERGED_EVENTS =
-  "A reconcile may never see an object that was created and deleted. Clear an expectation in the event handler, including on deletion, and let it expire.";
+  "A reconcile may never see an object that was created and deleted. Clear expectations in the event handler, including on deletion, and give them a timeout.";
 const FIXED_NAME = "Give each child a fixed name, so that the API server rejects a duplicate.";
 
 interface GoCure {
@@ -55,7 +55,7 @@ export const FRAMEWORK_CURES: readonly (readonly [agent: RegExp, cure: string])[
   ],
   [
     /^fabric8-kubernetes-client\//,
-    "With the Java Operator SDK, write through context.resourceOperations(), which since 5.3 puts the result into the cache. Before that, manage the children as dependent resources.",
+    "With the Java Operator SDK, write through context.resourceOperations(), which puts the result into the cache in 5.3 and later. In older versions, manage the children as dependent resources.",
   ],
 ];
 
