@@ -36,8 +36,8 @@ var (
 	reconciles = counter("stalewatch_reconciles_total",
 		"Total reconciles by result: whether they changed an object, were skipped or failed.", "controller", "result")
 	conflicts = counter("stalewatch_reconcile_conflicts_total",
-		"Total reconciles that failed with a conflict and are retried, "+
-			"unless the object had already failed 5 times in a row.", "controller")
+		"Total reconciles that failed with a conflict and will be "+
+			"retried. Excludes objects that had already failed 5 times in a row.", "controller")
 	programInfo = gauge("stalewatch_program_info", "Always 1. Carries the program's name for alerts and dashboards.", "program")
 	packageInfo = gauge("stalewatch_go_package_info", "Always 1. Carries the version of the go/stalewatch package.", "version")
 	syncPeriod  = prometheus.NewDesc("stalewatch_sync_period_seconds",
@@ -74,7 +74,7 @@ var (
 		"How long the cache has been missing one of this process's writes, which is a lower bound on its lag.",
 		byCache, nil)
 	lateSeconds = prometheus.NewDesc("stalewatch_cache_late_write_seconds",
-		"Time that the last write delayed by over 30 s took to reach the cache, while the cache counts as lagging. Otherwise 0.",
+		"While the cache is lagging, how long the last late write (over 30 s) took to reach it. Otherwise 0.",
 		byCache, nil)
 	cacheState = prometheus.NewDesc("stalewatch_own_cache_state",
 		"1 for the state of the program's cache, 0 for all other states.",

@@ -14,7 +14,7 @@ func remedyOf(reason string) string {
 	case "not_served":
 		return "Install the CRD, or serve this version again. The version that the controller uses needs `served: true`. A restart won't help."
 	case "undecodable":
-		return "Find the error in its log, and fix that object. In Go, one object that doesn't match its Go type fails every list. A proxy that changes responses has the same effect."
+		return "Find the error in its log, and fix that object. In Go, a single object that doesn't match its Go type makes every list fail. A proxy that changes responses has the same effect."
 	case "conversion":
 		return "Fix the type's conversion webhook. The CRD names it in `spec.conversion`. Check its pods, its Service and its certificate."
 	case "throttled":

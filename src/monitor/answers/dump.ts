@@ -131,7 +131,7 @@ function withMissingAges(answer: ControllersAnswer, digests: DumpedDigests): Con
     const hasWrites = [...objects.values()].some(({ object }) => object.specWrite ?? object.otherWrite);
     const message = hasWrites
       ? `the dump does not show how long some ${what} have waited: use stalewatch record, which sees the changes`
-      : `the dump has no managedFields, which show how long ${what} have waited: create it with kubectl get --show-managed-fields`;
+      : `the dump has no managedFields, so it doesn't show how long ${what} have waited: create it with kubectl get --show-managed-fields`;
     return [{ what, namespace: null, required: true, message }];
   });
   return { ...answer, unread: [...answer.unread, ...missing] };

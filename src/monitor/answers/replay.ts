@@ -110,9 +110,7 @@ class JoinedReplays {
     if (this.#replay && this.#endedAt !== undefined) {
       this.#earlier.push(this.#replay.end({ until: this.#endedAt }).answer);
       const [from, to] = [this.#endedAt, line.at].map((ms) => new Date(ms).toISOString());
-      this.#unread.addRemark(
-        `nothing was recorded from ${from} to ${to}, so findings are raised again from line ${line.line} on`,
-      );
+      this.#unread.addRemark(`nothing was recorded from ${from} to ${to}, so findings start over at line ${line.line}`);
       this.#replay = undefined;
     }
     this.#replay ??= new Replay(line.at, this.#options, this.#unread);

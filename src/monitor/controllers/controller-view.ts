@@ -180,7 +180,7 @@ function statusWithoutFinding(
 
 /** Returns a more exact reason for the status `idle`. Undefined if the usual sentence says enough. */
 function whyIdle({ byType, unchecked: [unread] = [] }: ControllerRow): string | undefined {
-  if (unread) return `Only its process is checked, not the objects of ${unread.type}: ${unread.message}`;
+  if (unread) return `Only its process is checked, not its ${unread.type}: ${unread.message}`;
   const types = byType.map(({ waits }) => waits);
   const unproven = types.find(({ type, hasReconciled, size }) => type.isAssumed && !hasReconciled && size > 0);
   if (unproven?.type.policy.isRequested) return `Nothing is known: ${missingAcknowledgement(unproven.type)}`;

@@ -20,12 +20,12 @@ function jobDelayHistogram(name: string, help: string): MetricDefinition<never> 
 
 export const jobStartDelaySeconds: MetricDefinition<never> = jobDelayHistogram(
   "stalewatch_job_start_delay_seconds",
-  "Time from the creation of a Job until the Job controller started it (upper bound). Suspended Jobs are excluded.",
+  "Time from Job creation until the Job controller started it (upper bound). Suspended Jobs are excluded.",
 );
 
 export const jobCompletionDelaySeconds: MetricDefinition<never> = jobDelayHistogram(
   "stalewatch_job_completion_delay_seconds",
-  "Time from the end of a Job's last pod until the Job was Complete (upper bound).",
+  "Time from when a Job's last pod finished until the Job was Complete (upper bound).",
 );
 
 export const cronJobScheduleDelaySeconds: MetricDefinition<never> = jobDelayHistogram(
@@ -83,7 +83,7 @@ export const findingInfo: MetricDefinition<"controller" | "program" | "check" | 
 export const responseSeconds: MetricDefinition<"controller"> = {
   name: "stalewatch_controller_response_seconds",
   type: "histogram",
-  help: "Time from a change, creation or deletion of an object until its controller reconciled it (upper bound).",
+  help: "Time from when an object was changed, created or deleted until its controller reconciled it (upper bound).",
   labels: { controller: "open" },
   buckets: buckets.slice(2),
   stability: "ALPHA",

@@ -34,14 +34,15 @@ const REASONS: Readonly<Record<Unchecked["reason"] | "forbidden-built-in", Reaso
   forbidden: { words: "forbidden", meaning: "stalewatch doctor prints the rules to add" },
   "forbidden-built-in": {
     words: "built-in and left out",
-    meaning: "no action needed: the role omits them, and other types show whether the control plane works",
+    meaning:
+      "no action needed: the role leaves them out on purpose, because other types are enough to show whether the control plane is working",
   },
   unreadable: { words: "unreadable" },
   "too-many-objects": { words: "with too many objects" },
   limit: { words: "over the limit" },
   "no-convention": {
     words: "without a convention",
-    meaning: "a missed change goes unnoticed until you add a profile",
+    meaning: "Stalewatch can't detect missed changes until you add a profile",
   },
   "no-times": { words: "without times", meaning: "the objects do not show how long they have waited" },
   "no-status": { words: "without a status", meaning: "a controller has nowhere to report progress" },

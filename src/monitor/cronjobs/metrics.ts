@@ -53,7 +53,7 @@ export const stateInfo: MetricDefinition<CronJobLabels | "state"> = {
 export const failedInARow: MetricDefinition<CronJobLabels> = {
   name: "stalewatch_cronjob_consecutive_failed_runs",
   type: "gauge",
-  help: "Number of consecutive failed runs of a CronJob. Runs whose Job was deleted are counted from the schedule. 0 if the last finished run succeeded, and absent if its result is not known.",
+  help: "Number of consecutive failed runs of a CronJob. Runs whose Job was deleted are inferred from the schedule. 0 if the last finished run succeeded, and absent if its result is not known.",
   labels: { namespace: "open", name: "open" },
   stability: "ALPHA",
   perObject: true,

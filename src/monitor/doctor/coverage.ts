@@ -60,7 +60,7 @@ export async function examineCoverage(
     const advice = adviceFor([...denied], namespaces);
     const isOptional = [...denied].every(({ group }) => isOfKubernetes(group));
     const optional = isOptional
-      ? " No action is needed, because other types show whether the control plane works."
+      ? " No action is needed, because other types are enough to show whether the control plane is working."
       : "";
     const message = `cannot list or watch ${denied.size} of ${all}.${optional} To check their controllers too, ${advice} to your Helm values:`;
     return { message, values: helmValues([...denied]) };

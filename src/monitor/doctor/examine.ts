@@ -131,7 +131,7 @@ async function* examineTypes(
     if (findServed(served, type) || isUnread(type))
       for (const needed of permissionsFor(type, namespaces)) yield await access(needed);
     else {
-      const remedy = `enable ${apiVersionOf(type)} with --runtime-config of kube-apiserver, or use another cluster`;
+      const remedy = `enable ${apiVersionOf(type)} with kube-apiserver's --runtime-config flag, or use another cluster`;
       yield { check: "resource", ok: false, message: describeNotServed(type, served).message, remedy };
     }
   }

@@ -14,6 +14,6 @@ export async function examineRoleAccess(
     if (verbs.length > 0) denied.add(permission.resource);
   }
   if (denied.size === 0) return undefined;
-  const message = `cannot list ${[...denied].join(", ")}, so the workloads of some operators cannot be identified. To find them, add to your Helm values:`;
+  const message = `cannot list ${[...denied].join(", ")}, so some operators' workloads cannot be identified. To find them, add to your Helm values:`;
   return { message, values: "rbac:\n  readRoles: true\n" };
 }

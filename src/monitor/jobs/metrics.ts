@@ -20,7 +20,7 @@ const objectLabels = {
 export const stuckSince: MetricDefinition<FindingLabel | "reason" | "severity" | "caused_by"> = {
   name: "stalewatch_stuck_since_timestamp_seconds",
   type: "gauge",
-  help: "Unix time at which the object became stuck. Present only while it is stuck. If it was stuck when Stalewatch started and the API does not show for how long, this is one second before Stalewatch started.",
+  help: "Unix time at which the object became stuck. Present only while it is stuck. If it was already stuck when Stalewatch started and Kubernetes has no timestamp for that, the value is one second before startup.",
   labels: {
     check: ids,
     reason: reasons,
@@ -59,7 +59,7 @@ export const findingInfo: MetricDefinition<FindingLabel | "message"> = {
 export const findingUndated: MetricDefinition<FindingLabel> = {
   name: "stalewatch_finding_undated_info",
   type: "gauge",
-  help: "Always 1. Marks a pending finding that existed when Stalewatch started, and whose age the API does not show. If its alert was firing before then, it keeps firing.",
+  help: "Always 1. Marks a pending finding whose age is unknown, because it predates Stalewatch's startup and Kubernetes has no timestamp for it. An alert that was already firing for it keeps firing.",
   labels: { check: ids, ...objectLabels },
   stability: "ALPHA",
   perObject: true,
@@ -68,7 +68,7 @@ export const findingUndated: MetricDefinition<FindingLabel> = {
 export const failedDeleted: MetricDefinition<"namespace" | "owner_kind" | "owner_name" | "name"> = {
   name: "stalewatch_failed_job_deleted_info",
   type: "gauge",
-  help: "Always 1. Marks a failed Job that was deleted after its ttlSecondsAfterFinished or right after it failed, and that the sidecar still reports. Present for findings that raise an alert.",
+  help: "Always 1. Marks a failed Job that the sidecar still reports even though it was deleted, either by its ttlSecondsAfterFinished or right after it failed. Present for findings that raise an alert.",
   labels: { namespace: "open", owner_kind: "open", owner_name: "open", name: "open" },
   stability: "ALPHA",
   perObject: true,
@@ -79,7 +79,7 @@ export function findingLabelsWith(names: readonly string[]): MetricDefinition {
   return {
     name: "stalewatch_finding_labels_info",
     type: "gauge",
-    help: "Always 1. Carries the Kubernetes labels listed in --owner-labels. Each value comes from the object, or else from its owner, or else from its namespace. Present for findings that raise an alert, and only with that flag.",
+    help: "Always 1. Carries the Kubernetes labels listed in --owner-labels. Each value is taken from the object, falling back to its owner and then its namespace. Present only when that flag is set, for findings that raise an alert.",
     labels: {
       check: ids,
       namespace: "open",
@@ -106,7 +106,7 @@ export function alertSinceWith(names: readonly string[]): MetricDefinition {
   return {
     name: "stalewatch_finding_alert_since_timestamp_seconds",
     type: "gauge",
-    help: "Unix time at which the problem behind an alert began. Present until a run of the workload succeeds or the problem ends. If covered_by is set, that alert reports the same problem. alert_namespace is empty for an alert about the whole cluster. Also has the labels listed in --owner-labels.",
+    help: "Unix time at which the problem behind an alert began. Present until a run of the workload succeeds or the problem ends. If covered_by is set, it names another alert that reports the same problem. alert_namespace is empty for an alert about the whole cluster. Also has the labels listed in --owner-labels.",
     labels: {
       ...alertLabels,
       severity: ["warning", "critical"],
@@ -130,7 +130,7 @@ export const installed: MetricDefinition<never> = {
 export const alertInfo: MetricDefinition = {
   name: "stalewatch_finding_alert_info",
   type: "gauge",
-  help: "Always 1. Carries the text for an alert: the latest cause, the first one if that was different, and with --alert-log-line a line of the container's log.",
+  help: "Always 1. Carries the text for an alert: the latest cause, the original cause if it was different, and a container log line if --alert-log-line is set.",
   labels: { ...alertLabels, state: "open", message: "open", first_message: "open", log_line: "open" },
   stability: "ALPHA",
   perObject: true,
@@ -155,7 +155,7 @@ export const silencedObjects: MetricDefinition<"check" | "namespace"> = {
 export const runningJobs: MetricDefinition<"namespace"> = {
   name: "stalewatch_running_jobs",
   type: "gauge",
-  help: "Number of Jobs that have not finished and are not suspended, including stuck ones. Present until an hour after the last Job of the namespace was deleted.",
+  help: "Number of Jobs that have not finished and are not suspended, including stuck ones. Present until an hour after the namespace's last Job is deleted.",
   labels: { namespace: "open" },
   stability: "ALPHA",
   perObject: true,
@@ -175,7 +175,7 @@ export const finishedJobs: MetricDefinition<"namespace" | "result"> = {
 export const checkThreshold: MetricDefinition<"check" | "severity"> = {
   name: "stalewatch_check_threshold_seconds",
   type: "gauge",
-  help: "Default age at which a finding of the check gets this severity.",
+  help: "Default age at which the check's findings reach this severity.",
   labels: { check: ids, severity: ["warning", "critical"] },
   stability: "BETA",
 };

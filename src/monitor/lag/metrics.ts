@@ -27,15 +27,15 @@ function cacheGauge(name: string, help: string): MetricDefinition<LagLabelName> 
 
 const lowerBound = cacheGauge(
   "stalewatch_cache_lag_lower_bound_seconds",
-  "Lower bound of the cache's lag. Absent if unknown.",
+  "Lower bound on the cache's lag. Absent if unknown.",
 );
 const upperBound = cacheGauge(
   "stalewatch_cache_lag_upper_bound_seconds",
-  "Upper bound of the cache's lag. Absent if unknown.",
+  "Upper bound on the cache's lag. Absent if unknown.",
 );
 const unsynced = cacheGauge(
   "stalewatch_cache_unsynced_seconds",
-  "Time since the cache was first seen waiting for its first list. Absent once it has synced.",
+  "How long Stalewatch has seen the cache waiting for its initial list. Absent once it has synced.",
 );
 
 const cacheState: MetricDefinition<LagLabelName | "state"> = {

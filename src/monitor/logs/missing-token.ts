@@ -13,6 +13,6 @@ export function stepsForMissingToken(namespace: string, { pod, line }: Container
   if (!line || !WITHOUT_TOKEN.some((pattern) => pattern.test(line.text))) return [];
   const fields = "jsonpath='{.spec.serviceAccountName} {.spec.automountServiceAccountToken}'";
   const text =
-    "The pod seems to have no token. Check automountServiceAccountToken in the pod and in its ServiceAccount.";
+    "The pod doesn't seem to have a token. Check automountServiceAccountToken in the pod and in its ServiceAccount.";
   return [{ text, command: `${shell`kubectl -n ${namespace} get pod ${pod}`} -o ${fields}` }];
 }

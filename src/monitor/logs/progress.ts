@@ -81,7 +81,7 @@ async function addProgress(finding: Finding, now: number, options: LogReadOption
   const silentMs = now - (await lastLineMs(object.namespace, log, options));
   if (Number.isNaN(silentMs))
     return { ...finding, message: `${message}, but may be working: its log does not repeat itself` };
-  if (silentMs > RECENT_MS) return { ...finding, message: `${message}, and its log has had no new line for over 5m` };
+  if (silentMs > RECENT_MS) return { ...finding, message: `${message}, and it hasn't logged anything for over 5m` };
   return { ...finding, severity: "info", message: `${message}, but it is still logging` };
 }
 

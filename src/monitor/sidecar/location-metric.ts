@@ -4,7 +4,7 @@ import type { ObjectRef } from "../../runtime/kube/index.ts";
 export const sidecarInfo: MetricDefinition<"sidecar_namespace" | "sidecar_name" | "sidecar_address"> = {
   name: "stalewatch_check_sidecar_info",
   type: "gauge",
-  help: "Always 1. Names the sidecar's Deployment and the address of its status page within the pod, which alerts use in their next step. Absent if either is missing.",
+  help: "Always 1. Carries the sidecar's Deployment name and its in-pod status page address, which alerts use to suggest a next step. Absent if either is missing.",
   labels: { sidecar_namespace: "open", sidecar_name: "open", sidecar_address: "open" },
   stability: "ALPHA",
 };

@@ -4,7 +4,7 @@ import type { Outage } from "../../runtime/kube/index.ts";
 export const apiServerUnreachable: MetricDefinition<never> = {
   name: "stalewatch_api_server_unreachable_seconds",
   type: "gauge",
-  help: "How long the sidecar's requests to the API server have received only server errors or no response. 0 while the API server is available.",
+  help: "How long the sidecar's API requests have all gone unanswered or failed with server errors. 0 while the API server is available.",
   labels: {},
   stability: "ALPHA",
 };

@@ -145,7 +145,7 @@ function asUnread({ what, message, remedy }: ProfileProblem): Unread {
 function notServed({ group, version, resource }: Profile, served: readonly DiscoveredResource[]): ProfileProblem {
   const what = pluralOf({ group, resource });
   if (resource === "*") {
-    const message = `the API server serves no type with a status that matches ${what}`;
+    const message = `the API server doesn't serve any type that has a status and matches ${what}`;
     return { what, message, remedy: "check the group" };
   }
   const type = { group, resource, version: version ?? served.find((other) => other.group === group)?.version ?? "v1" };

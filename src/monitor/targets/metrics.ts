@@ -12,7 +12,7 @@ export const targetUp: MetricDefinition<"target"> = {
 export const targetMeasured: MetricDefinition<"target"> = {
   name: "stalewatch_target_measurement_status",
   type: "gauge",
-  help: "1 if the target is up and Stalewatch knows the state of all its caches, apart from caches of Secrets. Also 1 for a standby replica whose leader is a target. Otherwise 0. Absent before the first scrape.",
+  help: "1 if the target is up and Stalewatch knows the state of all its caches, apart from Secret caches. Also 1 for a standby replica whose leader is a target. Otherwise 0. Absent before the first scrape.",
   labels: { target: "open" },
   stability: "ALPHA",
 };
@@ -36,7 +36,7 @@ export const targetScrapeFailuresTotal: MetricDefinition<"target" | "reason"> = 
 export const targetRestartsTotal: MetricDefinition<"target"> = {
   name: "stalewatch_target_restarts_total",
   type: "counter",
-  help: "Total times that the process behind the target's address changed, because of a restart or a switch to another replica.",
+  help: "Total restarts or replica switches of the process behind the target's address.",
   labels: { target: "open" },
   stability: "ALPHA",
 };

@@ -39,7 +39,7 @@ import { lastWorkerIncrease } from "./worker-increase.ts";
 const ADDS = "workqueue_adds_total";
 const WORK = "workqueue_work_duration_seconds";
 const STILL_LISTING =
-  "One reconcile of every object. The controller is still working through its first list, so try again when it has finished.";
+  "A full pass over all objects. The controller is still working through its first list, so try again when it has finished.";
 /** Another replica takes over within this time. */
 const FAILOVER_SECONDS = 300;
 
@@ -58,7 +58,7 @@ export function measureHistory(
   const idleSeconds = endOf(scrapes) - endOf(scrapes.filter(({ adds }) => adds > 0));
   if (Number.isFinite(idleSeconds) && idleSeconds > FAILOVER_SECONDS) {
     return lacking(
-      `An active replica. The last one was scraped ${roundedDuration(idleSeconds)} ago, and the others have never added a key. If there are objects, check that a leader is running, and that its target is up.`,
+      `An active replica. The last one was scraped ${roundedDuration(idleSeconds)} ago, and the others have never enqueued anything. If there are objects, check that a leader is running, and that its target is up.`,
     );
   }
   const all = instances.flatMap(splitIntoLives);

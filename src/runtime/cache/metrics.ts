@@ -132,7 +132,7 @@ const watchRestartsTotal: MetricDefinition<ResourceLabel | "reason" | "purpose">
 const watchRenewalsTotal: MetricDefinition<ResourceLabel | "result"> = {
   name: "stalewatch_watch_renewals_total",
   type: "counter",
-  help: "Total watches that were replaced because they were quiet, by whether the next watch delivered changes that they had missed.",
+  help: "Total quiet watches that were replaced, by whether the replacement delivered missed changes.",
   labels: { ...resourceLabels, result: RENEWALS },
   stability: "ALPHA",
 };

@@ -53,7 +53,7 @@ export const ADVICE: Readonly<Record<StaleReason, Advice>> = {
     cause: "it cannot decode an object",
     step: "Find the error in its log, and fix that object.",
     details:
-      "In Go, one object that doesn't match its Go type fails every list. A proxy that changes responses has the same effect.",
+      "In Go, a single object that doesn't match its Go type makes every list fail. A proxy that changes responses has the same effect.",
   },
   conversion: {
     cause: "objects cannot be converted",

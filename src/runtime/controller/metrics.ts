@@ -53,7 +53,7 @@ export const cacheMissingWrite: MetricDefinition<WrittenCacheLabel> = {
 export const cacheLateWrite: MetricDefinition<WrittenCacheLabel> = {
   name: "stalewatch_cache_late_write_seconds",
   type: "gauge",
-  help: "Time that the last write delayed by over 30 s took to reach the cache, while the cache counts as lagging or stalled. Otherwise 0. Absent before the first write.",
+  help: "While the cache is lagging or stalled, how long the last late write (over 30 s) took to reach it. Otherwise 0. Absent before the first write.",
   labels: writtenCacheLabels,
   stability: "ALPHA",
 };
@@ -64,7 +64,7 @@ export const OWN_CACHE_STATES = ["ok", "lagging", "stalled", "never_synced"] as 
 export const ownCacheState: MetricDefinition<WrittenCacheLabel | "state"> = {
   name: "stalewatch_own_cache_state",
   type: "gauge",
-  help: "1 for the state that the program's own watches and writes show for its cache, 0 for all other states.",
+  help: "1 for the cache's current state, as judged from the program's own watches and writes, and 0 for all other states.",
   labels: { ...writtenCacheLabels, state: OWN_CACHE_STATES },
   stability: "ALPHA",
 };
@@ -183,7 +183,7 @@ export const reconcileTriggers: MetricDefinition<"controller" | "trigger"> = {
 export const recoveredTriggers: MetricDefinition<"controller" | "trigger"> = {
   name: "stalewatch_recovered_triggers_total",
   type: "counter",
-  help: "Total resyncs and requeues that acted on a change whose trigger was lost.",
+  help: "Total resyncs and requeues that caught a change whose event was lost.",
   labels: { ...controllerLabel, trigger: ["resync", "requeue"] },
   stability: "BETA",
 };
@@ -203,7 +203,7 @@ export const reconcilesTotal: MetricDefinition<"controller" | "result"> = {
 export const reconcileConflicts: MetricDefinition<"controller"> = {
   name: "stalewatch_reconcile_conflicts_total",
   type: "counter",
-  help: "Total reconciles that failed with a conflict and are retried, unless the object had already failed 5 times in a row.",
+  help: "Total reconciles that failed with a conflict and will be retried. Excludes objects that had already failed 5 times in a row.",
   labels: controllerLabel,
   stability: "ALPHA",
 };

@@ -11,7 +11,7 @@ function histogram(name: string, help: string, buckets: readonly number[]): Metr
 export const requestsTotal: MetricDefinition<"code" | "method" | "host"> = {
   name: "rest_client_requests_total",
   type: "counter",
-  help: "Total HTTP requests to the API server by status code, method and host. Each attempt counts; the code is <error> without a response.",
+  help: "Total HTTP requests to the API server by status code, method and host. Each attempt counts. The code is <error> if there was no response.",
   labels: { code: "open", method: methods, host: "open" },
   stability: "ALPHA",
 };
@@ -36,7 +36,7 @@ export const requestSizeBytes: MetricDefinition<"verb" | "host"> = histogram(
 
 export const responseSizeBytes: MetricDefinition<"verb" | "host"> = histogram(
   "rest_client_response_size_bytes",
-  "Size of response bodies after decompression, without watches.",
+  "Size of response bodies after decompression, excluding watches.",
   sizeBuckets,
 );
 

@@ -16,7 +16,7 @@ export const buildInfo: MetricDefinition<"version" | "node_version"> = {
 export const programInfo: MetricDefinition<"program"> = {
   name: "stalewatch_program_info",
   type: "gauge",
-  help: "Always 1. Carries the program's name for alerts and dashboards. The sidecar has no such series.",
+  help: "Always 1. Carries the program's name for alerts and dashboards. The sidecar doesn't export this metric.",
   labels: { program: "open" },
   stability: "ALPHA",
 };
@@ -32,7 +32,7 @@ export const seriesDropped: MetricDefinition<"family"> = {
 export const collectorSuccess: MetricDefinition<"collector"> = {
   name: "stalewatch_scrape_collector_success",
   type: "gauge",
-  help: "Whether the collector has updated its gauges for this scrape. At 0, they have old values or are missing.",
+  help: "1 if the collector updated its gauges for this scrape. If 0, they are stale or missing.",
   labels: { collector: "open" },
   stability: "ALPHA",
 };

@@ -91,7 +91,11 @@ export class Collectors {
       collector.loggedAt = undefined;
     } else if (clock.monotonic() - (collector.loggedAt ?? -Infinity) >= REPEAT_AFTER_MS) {
       collector.loggedAt = clock.monotonic();
-      log.warn("Collector failed", { ...labels, problem, remedy: "restart the process, and report this line" });
+      log.warn("Collector failed", {
+        ...labels,
+        problem,
+        remedy: "restart the process, and include this message in a bug report",
+      });
     }
   }
 }

@@ -43,7 +43,7 @@ export function cacheObstacle(waits: RecentWaits): Obstacle | undefined {
   return {
     limit: "cache",
     evidence,
-    remedy: `${find}, and check the API server and the CPU of the process. More workers would wait for the same cache.`,
+    remedy: `${find}, and check the API server and the process's CPU usage. More workers would wait for the same cache.`,
   };
 }
 

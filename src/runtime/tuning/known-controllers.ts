@@ -255,7 +255,7 @@ export function limitReasons(values: Values): readonly string[] {
   const polls =
     requeueAfterSeconds === undefined
       ? "Polls count toward that limit too: pass their interval as --requeue-after."
-      : `That is ${pluralize(Math.floor(workers * requeueAfterSeconds), "object")} in each ${roundedDuration(requeueAfterSeconds)}, without any margin.`;
+      : `That allows for ${pluralize(Math.floor(workers * requeueAfterSeconds), "object")} every ${roundedDuration(requeueAfterSeconds)}, with no margin.`;
   return [
     workersLimitRate === true &&
       `--max-reconcile-rate allows ${pluralize(workers, "reconcile")} per second, shared by all kinds in the process. ${polls}`,

@@ -183,7 +183,7 @@ function throttled(pressure: Pressure, kubeApiQps: number | undefined, qpsFactor
       share === null
         ? `The process makes ${reached} calls per second, which is probably its client's rate limit.`
         : `Workers spend ${percent(share)} of their time waiting for the client's rate limiter${calls === undefined ? "" : `, at ${amount(calls)} calls per second`}.`,
-    remedy: `Allow ${qps} calls per second, if the API server has room for them. More workers would just wait too.`,
+    remedy: `Raise the limit to ${qps} calls per second, if the API server can handle that. More workers would just wait too.`,
     qps,
   };
 }
@@ -192,7 +192,7 @@ function starved({ process: { usedCores = 0, cores = Infinity, throttledShare = 
   if (throttledShare >= 0.5) {
     return {
       limit: "cpu",
-      evidence: `Its container reaches the CPU limit ${percent(throttledShare)} of the time.`,
+      evidence: `Its container hits the CPU limit ${percent(throttledShare)} of the time.`,
       remedy: "Raise resources.limits.cpu, or remove it. More workers would share the same CPU.",
     };
   }

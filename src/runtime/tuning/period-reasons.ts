@@ -60,7 +60,7 @@ function shortageReason(values: Values): string {
   const safe = shortestSafeSeconds(values);
   const result =
     safe === Infinity
-      ? "no period is safe, so the controller needs less work"
+      ? "no period is safe, so the controller's load must be reduced"
       : `the period must be at least ${roundedDuration(safe)}`;
   return `With ${pluralize(values.workers, "worker")}, ${result}.`;
 }
@@ -98,7 +98,7 @@ function loadReason(situation: Situation, { values, seconds: period, today }: Ra
     blocksChanges && `At any period, a change during a resync waits up to ${roundedDuration(drainSeconds)}.`,
     isThrottled
       ? "The client's rate limit sets the pace, so more workers do not help."
-      : blocksChanges && most > values.workers && "More workers shorten that.",
+      : blocksChanges && most > values.workers && "Adding workers would shorten that wait.",
     values.callBudgetPerSecond !== undefined &&
       `The call budget requires a period of at least ${roundedDuration(budgetSeconds(values))}.`,
   ]
@@ -143,7 +143,7 @@ export function periodGaps({ inputs, measurement }: Situation): readonly string[
     measurement.isEstimate === true &&
       "The number of objects that a real resync enqueues (--objects). Each type in Owns or Watches enqueues the objects once more, and a predicate such as GenerationChangedPredicate drops resyncs.",
     inputs.objects?.source === ROUND_OF_REQUEUES &&
-      "The number of objects (--objects). An object is counted twice here if its reconcile writes to it, which triggers another reconcile.",
+      "The number of objects (--objects). An object is counted twice here if reconciling it causes a write, because that triggers another reconcile.",
     !inputs.recoveredTriggers && "How often events are lost (--recovered-triggers).",
     !inputs.kubeApiQps && inputs.resync?.value === "batch" && "Whether the client has a rate limit (--kube-api-qps).",
   ].filter((gap) => gap !== false);

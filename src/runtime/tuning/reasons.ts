@@ -65,7 +65,7 @@ function workerReasons(situation: Situation, { sizing, intervals, limit }: Plan)
   const { measurement, settings, workers } = situation;
   if (!sizing) return [];
   const bounds = {
-    objects: `An object gets only one worker at a time, so more than ${sizing.workers} would stay idle.`,
+    objects: `Only one worker can reconcile an object at a time, so any workers beyond ${sizing.workers} would sit idle.`,
     setting: settings.mostWorkers?.reason ?? "",
     step: `Start with ${sizing.workers}, because there is no evidence yet that more workers help.`,
   };
@@ -90,9 +90,9 @@ function forecastOf({ measurement, values }: Situation, plan: IntervalPlan): str
   const calls = values.callBudgetPerSecond === undefined ? "" : `, and make ${amount(callsPerSecond)} calls per second`;
   const longest = Math.max(...changes.map(({ seconds }) => seconds));
   const doubt = changes.some(({ today }) => today.isDerived)
-    ? " This assumes that requeues with one interval cause the load. If yours is already longer, keep it. Set --requeue-after to the current value to check it."
+    ? " This assumes that the load comes from requeues at a single interval. If your interval is already longer, keep it. Set --requeue-after to the current value to check it."
     : "";
-  return `${pluralize(workers, "worker")} would then be busy ${busy} of the time${calls}. The trade-off is that a change that triggers no event can go unnoticed for up to ${roundedDuration(longest)}.${doubt}`;
+  return `${pluralize(workers, "worker")} would then be busy ${busy} of the time${calls}. The trade-off is that a change that doesn't trigger an event can go unnoticed for up to ${roundedDuration(longest)}.${doubt}`;
 }
 
 function limitEvidence(situation: Situation, plan: Plan): string {
@@ -103,7 +103,7 @@ function limitEvidence(situation: Situation, plan: Plan): string {
     return `More workers do not help: ${describeThroughput(increase.before)}, and ${describeThroughput(increase.after)}. The limit is elsewhere, such as the rate limit of an external API, or a lock.`;
   const periodic = demandOf(situation, values.syncPeriodSeconds)?.periodic ?? [];
   return limit === "call-budget"
-    ? `Requeues and resyncs ask for ${amount(callsOf(periodic, values))} calls per second, and --call-budget allows ${values.callBudgetPerSecond}.`
+    ? `Requeues and resyncs need ${amount(callsOf(periodic, values))} calls per second, but --call-budget only allows ${values.callBudgetPerSecond}.`
     : describeRemedy(situation, plan).join(" ");
 }
 
@@ -116,5 +116,5 @@ function ruleForUnknownInterval(situation: Situation): string | false {
   const { pressure } = situation.measurement;
   if (!pressure?.isOverloaded || pressure.requeueShare < 0.5 || demandOf(situation, undefined)) return false;
   const turnSeconds = (pressure.depth + pressure.busyWorkers) / pressure.reconcilesPerSecond;
-  return `Most reconciles return RequeueAfter. If that causes the load, lengthen it: add ${roundedDuration(turnSeconds)}, and multiply by 1.5. The trade-off is that changes that only a requeue detects are noticed that much later. Set --requeue-after to the current value for a forecast.`;
+  return `Most reconciles return RequeueAfter. If that is what causes the load, lengthen the interval: add ${roundedDuration(turnSeconds)}, and multiply by 1.5. The trade-off is that it takes that much longer to notice changes that don't trigger an event. Set --requeue-after to the current value for a forecast.`;
 }

@@ -229,7 +229,7 @@ function notesOn(situation: Situation): readonly string[] {
     isPlanned &&
       pressure.requeueShare >= 0.5 &&
       !demandOf(situation, period.seconds) &&
-      "Most reconciles requeue. Set --requeue-after, or the forecast will treat them as changes, which do not grow with the number of objects.",
+      "Most reconciles requeue. Set --requeue-after, or the forecast will treat the requeues as changes, which do not grow with the number of objects.",
     hangs && `A worker has been stuck in one reconcile for ${roundedDuration(slowestSeconds)}.`,
   ].filter((note) => note !== false);
 }

@@ -72,7 +72,7 @@ export function describeRemedy(situation: Situation, plan: Plan): readonly strin
     case "filter-watch":
       return [cause, "Filter that watch. More workers would only do more of the same work."];
     case "use-priority-queue":
-      return ["Changes wait behind that list at every start. A priority queue lets them go first."];
+      return ["Changes wait behind that list on every startup. A priority queue lets them go first."];
     case "set-timeout":
       return [
         `A reconcile has been stuck for ${roundedDuration(measurement.slowestSeconds ?? 0)}. Restart the controller, and give its calls a timeout. Both Stalewatch libraries log which object it is.`,
@@ -103,7 +103,7 @@ function describeWorkers(situation: Situation, plan: Plan): string {
   if (sizing && sizing.workers > workers)
     return `${go} from ${workers} to ${sizing.workers} workers${intervals ? ", or reconcile less often" : ""}.`;
   const bound = sizing?.bound === "setting" ? settings.mostWorkers?.reason : "There is already one worker per object.";
-  return `${bound} It needs less work or faster reconciles.`;
+  return `${bound} Reduce its load, or make its reconciles faster.`;
 }
 
 function describeCause({ ledger, workers }: Situation, entry: LedgerEntry | undefined): string {
@@ -134,7 +134,7 @@ export function checksOf(situation: Situation, plan: Plan): readonly string[] {
     remedy === "filter-watch" && `If every event from ${waste?.name} really needs a reconcile, ${instead}.`,
     remedy === "skip-own-writes" &&
       !loopingObjects &&
-      `No object is known to loop yet. If the controller relies on its writes to move from step to step, don't filter them: ${instead}.`,
+      `No write loop has been detected yet. If the controller relies on its writes to move from step to step, don't filter them: ${instead}.`,
     (limit === null || limit === "workers") && needlessWork(situation),
     ...risksOfPeriod(situation, plan),
   ].filter((text) => text !== false);
@@ -147,7 +147,7 @@ function risksOfPeriod({ inputs }: Situation, { remedy, periodSeconds = 0 }: Pla
       inputs.externalDrift?.source === "assumed" &&
       "If resyncs find drift in an external system, don't lengthen the period yet: set --repair-within or --external-drift.",
     inputs.syncPeriodSeconds?.source === "workqueue_adds_total" &&
-      "The current period is inferred, and other regular bursts can look like resyncs. If yours is longer than the advice, keep it, and set --sync-period.",
+      "The current period is inferred, and other regular bursts can look like resyncs. If your period is longer than the recommended one, keep it, and set --sync-period.",
   ];
 }
 

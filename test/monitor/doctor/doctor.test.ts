@@ -341,7 +341,7 @@ describe("stalewatch doctor", () => {
         check: "target",
         ok: false,
         message: "old does not export its cache versions",
-        remedy: expect.stringMatching(/in 1\.37 and later.*examples\/cacheversions\.go/) as string,
+        remedy: expect.stringMatching(/kube-controller-manager 1\.37 and later.*examples\/cacheversions\.go/) as string,
       },
       { check: "target", ok: false, message: "locked: https://locked.test answers 401", remedy: "give a token" },
     ]);
@@ -432,7 +432,7 @@ describe("the types without a profile", () => {
 
   it.each([
     ["example.com", "status. To check their controllers too, set rbac.installedTypes=true, or add these to"],
-    ["policy", "whether the control plane works. To check their controllers too, add these to"],
+    ["policy", "whether the control plane is working. To check their controllers too, add these to"],
   ])("suggests rbac.installedTypes only if it would add a type, for the group %s", async (denied, advice) => {
     register("poddisruptionbudgets", { group: denied });
     cluster.forbid({ group: denied });

@@ -359,7 +359,7 @@ async function forward(path: string, response: ServerResponse): Promise<void> {
 }
 
 it.each([
-  [false, /^Read the log of the failed container/],
+  [false, /^Read the failed container's log/],
   [true, /run the Job again while a sidecar with --keep-logs is watching/],
 ])("a failed Job whose pod is deleted (%s) has the first step %s", async (isDeleted, step) => {
   await start("a", failedWith(ended(3)));

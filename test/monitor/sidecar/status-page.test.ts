@@ -132,7 +132,7 @@ describe("the status page", () => {
     await using sidecar = await startSidecar(cluster);
     const hasNoteAfter = async (advance: number): Promise<boolean> => {
       await cluster.settle({ advance });
-      return (await pageOf(sidecar)).includes("raises no alerts");
+      return (await pageOf(sidecar)).includes("raise alerts, because nothing has scraped");
     };
     expect([await hasNoteAfter(2 * MINUTE), await hasNoteAfter(MINUTE)]).toEqual([false, true]);
     await sidecar.get("metrics", "/metrics");

@@ -92,7 +92,7 @@ describe("a cluster without Jobs", () => {
         check: "resource",
         ok: false,
         message: `the API server does not serve ${resource}.v1.batch`,
-        remedy: "enable batch/v1 with --runtime-config of kube-apiserver, or use another cluster",
+        remedy: "enable batch/v1 with kube-apiserver's --runtime-config flag, or use another cluster",
       })),
     );
   });

@@ -163,7 +163,7 @@ describe("the controllers in a recording", () => {
     const { controllers, unread } = await answerAt(recordingFile(old));
     expect(controllers).toMatchObject([{ name: "job", status: "ok" }]);
     expect(unread).toMatchObject([{ what: "profiles", required: false }]);
-    expect(unread[0]?.message).toContain("contains no profiled types");
+    expect(unread[0]?.message).toContain("doesn't include any resource types that have a controller profile");
   });
 
   it("are not an all-clear before its start, without objects, or next to other files", async () => {
@@ -225,7 +225,7 @@ describe("the controllers in a recording", () => {
 
   it.each([
     [{ type: "DIGEST", resource: "widgets.v1.example.com", object: { metadata: {} } }, '"uid" of the metadata'],
-    [{ type: "DIGESTS", resource: "other", object: { items: [] } }, "no earlier line has the profile"],
+    [{ type: "DIGESTS", resource: "other", object: { items: [] } }, "no earlier line defines a profile"],
     [{ ...profiles, types: [{ ...type, profile: { ...profile, paused: ["?"] } }] }, "profile of widgets is invalid"],
   ])("stop at the invalid line %j", async (line, message) => {
     const { failure, answer: result } = await replay([profiles, { at: after(1), ...line }]);

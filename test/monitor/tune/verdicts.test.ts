@@ -206,7 +206,7 @@ it("doesn't call the sync period a separate question while an overload has no re
   const controller = new SimulatedController(seededRandom(1));
   controller.run({ ...USUAL, ...polling(100, 0.9, 30) }, 5);
   const text = textOf(await controller.tune({ workers: 20 }));
-  expect(text).toMatch(/can't keep up.* To find a fix, tune still needs/);
+  expect(text).toMatch(/can't keep up.* To suggest a fix, tune still needs/);
   expect(text).not.toMatch(/separate question/);
 });
 

@@ -54,7 +54,7 @@ test("a Crossplane provider handles no more objects than its --max-reconcile-rat
   // 70 % of 10 reconciles per second, for polls and resyncs.
   const limited = advice(BUCKET, POLLS);
   expect(limited).toMatchObject({ decision: "keep", mostObjects: 412 });
-  expect(limited.reasons.join(" ")).toContain("600 objects in each 1m");
+  expect(limited.reasons.join(" ")).toContain("600 objects every 1m");
   expect(advice(BUCKET, { ...POLLS, workersLimitRate: false }).mostObjects).toBeGreaterThan(20_000);
 
   const many = { ...POLLS, objects: 1_000 };

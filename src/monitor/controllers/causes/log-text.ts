@@ -17,7 +17,7 @@ const OBSTACLES: Readonly<Record<NonNullable<ClientError["obstacle"]>, ObstacleA
   unauthorized: { why: ", because the API server does not accept its token", step: TOKEN_STEP },
   overloaded: {
     why: ", because the API server returns 429",
-    step: "Check the load on the API server, and the FlowSchema and priority level of its ServiceAccount.",
+    step: "Check the load on the API server, and the FlowSchema and priority level that apply to the controller's ServiceAccount.",
   },
   "invalid-status": {
     why: ", because the API server rejects its status as invalid",
@@ -37,7 +37,7 @@ const OBSTACLES: Readonly<Record<NonNullable<ClientError["obstacle"]>, ObstacleA
   },
   unreachable: {
     why: ", because it cannot reach the API server",
-    step: "Check the address in the error, and the network policies of its namespace.",
+    step: "Check the address in the error, and the network policies in the controller's namespace.",
   },
   "not-found": {
     why: ", because the API server does not serve their type",
@@ -51,7 +51,7 @@ const OBSTACLES: Readonly<Record<NonNullable<ClientError["obstacle"]>, ObstacleA
 
 const UNKNOWN: ObstacleAdvice = {
   why: "",
-  step: "If the API server does not respond, check the network policies of its namespace.",
+  step: "If the API server does not respond, check the network policies in the controller's namespace.",
 };
 
 /** `steps` are to read the log and to restart. The restart is kept only for a rejected token, because a new pod gets a new one. */
@@ -80,7 +80,7 @@ export function describeError(error: ClientError, workload: AppsWorkload, pods: 
     return {
       cause: "throttled",
       text,
-      next: [read("Check how long its requests wait, and which limit they hit."), raise],
+      next: [read("Check how long its requests are waiting, and which limit they are hitting."), raise],
     };
   }
   if (activity === "reconcile") {

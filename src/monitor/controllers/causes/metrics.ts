@@ -44,7 +44,7 @@ export function longHungWorker(
 }
 
 function failingRequests({ metrics, workload, pods }: MeasuredProgram): CauseText | undefined {
-  const next = [logStep(workload, pods, "Find out which requests fail.")];
+  const next = [logStep(workload, pods, "Find out which requests are failing.")];
   const { forbidden, failed } = failedRequests(metrics);
   const text = "the API server rejects its requests with 403, so it may lack a permission";
   if (forbidden >= MIN_FAILURES) return { cause: "forbidden", text, next };
@@ -58,7 +58,7 @@ function deepQueue({ metrics }: MeasuredProgram, queue: string): CauseText | und
   if (!deep || deep.value < DEEP_QUEUE) return undefined;
   const command = shell`stalewatch tune ${identifier(deep.labels["name"] ?? "")} --prometheus URL`;
   const text = `its work queue ${queueName(deep)} ${isGrowing(deep, metrics) ? "is growing" : "is deep"}`;
-  return { cause: "deep-queue", text, next: [{ text: "Find out what limits its workers.", command }] };
+  return { cause: "deep-queue", text, next: [{ text: "Find out what is limiting its workers.", command }] };
 }
 
 /** Explains that most reconciles fail. One bad object fails in each retry too, so this is the cause only for objects that were seen. */

@@ -92,8 +92,8 @@ const WEBHOOK_PROBLEMS = {
 };
 const WEBHOOK_REMEDIES = {
   certificate:
-    "Its caBundle must contain the CA that signed the Service's certificate: check what injects it, such as cert-manager.",
-  expired: "Renew the certificate of its Service, and check that the webhook server has loaded the new one.",
+    "Its caBundle must contain the CA that signed the Service's certificate. Check whatever injects the bundle, such as cert-manager.",
+  expired: "Renew its Service's certificate, and check that the webhook server has loaded the new one.",
   unreachable: "Fix the webhook server, or remove the webhook if it was uninstalled.",
 };
 const WEBHOOK_COLUMNS = "KIND:.kind,NAME:.metadata.name,WEBHOOKS:.webhooks[*].name";

@@ -117,7 +117,12 @@ function renderControllers(page: ControllersPage, answer?: Answer): Content {
   const coverage = renderCoverage(page);
   return section(
     page,
-    { id: ID, title: "Controllers", note: "Whether they respond to changes, worst first", empty: "None found yet." },
+    {
+      id: ID,
+      title: "Controllers",
+      note: "Whether they are responding to changes, worst first",
+      empty: "None found yet.",
+    },
     (all.length > 0 || coverage) && [
       others.length > 0 && controllerTable(page, others),
       ok.length > 0 &&

@@ -85,7 +85,10 @@ export function lostTypeProblem(
   );
   const until = silencedUntil(objectsOf(process), noAnswer.id, context.now);
   const problem = buildProblem(
-    { ...explanation, text: `the API server does not serve ${lostType}, whose status it is allowed to write` },
+    {
+      ...explanation,
+      text: `it has permission to update the status of ${lostType}, but the API server does not serve that type`,
+    },
     "It has nothing to reconcile",
     { severity: confirming ? "warning" : "info", since: confirming?.alone?.since, silencedUntil: until },
   );

@@ -44,7 +44,7 @@ function causeOfQueue(
     const command = shell`stalewatch tune ${identifier(name)} --prometheus URL`;
     const text = isThrottled
       ? "Raise the client's rate limit, because more workers would just wait too. Find out how much it needs."
-      : "Find out what limits its workers.";
+      : "Find out what is limiting its workers.";
     const reason = isThrottled ? ", and it is waiting on the client's rate limiter" : "";
     return { cause: "deep-queue", remark: `: its work queue is deep${reason}`, next: [{ text, command }] };
   }

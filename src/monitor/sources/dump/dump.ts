@@ -71,7 +71,7 @@ const MIN_ITEM_BYTES = 1_024;
 const MAX_NOTES = 100;
 const MAX_INCOMPLETE = 10 * MAX_NOTES;
 
-const NO_UID = "has no UID of its own, so it is matched with its pods, owners and Events by name";
+const NO_UID = "has no unique UID, so it is matched with its pods, owners and Events by name";
 const API_ERROR = "is an API server error, so objects may be missing: fix the cause, and create the dump again";
 
 interface DumpPosition {

@@ -51,7 +51,8 @@ export class RecordedDigests implements DigestSource {
       what: "profiles",
       namespace: null,
       required: false,
-      message: "the recording contains no profiled types, so it shows only the Job and CronJob controllers",
+      message:
+        "the recording doesn't include any resource types that have a controller profile, so it only covers the Job and CronJob controllers",
     },
   ];
 
@@ -74,7 +75,7 @@ export class RecordedDigests implements DigestSource {
     if (!recorded) {
       // The last events of a type may follow its removal.
       if (this.#removed.has(line.resource)) return undefined;
-      throw new Error("no earlier line has the profile of its resource");
+      throw new Error("no earlier line defines a profile for its resource type");
     }
     const watched = getOrCreate(recorded.scopes, line.namespace, () => unlisted(at));
     const problem = line.type === "DIGEST_WATCH" ? line.problem : undefined;

@@ -143,7 +143,7 @@ function renderTargets(page: Page<TargetsPageState>): Content {
       return html`<li>${icon(tone, tone)}<b>${name}</b><span class="nowrap ${tone === "ok" ? "soft" : tone}">${status}${duration}</span>
       <span class="under">${text}</span></li>`;
     });
-  const empty = "There are no targets. Add a controller with --target to see the lag of its caches.";
+  const empty = "There are no targets. Add a controller with --target to see its cache lag.";
   return section(
     page,
     { id: "targets", title: "Targets", note: "Other processes and their caches", empty },

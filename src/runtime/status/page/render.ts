@@ -55,7 +55,7 @@ function counters({ sections }: Layout, { state, view }: Page): Html {
 }
 
 const NO_ALERTS =
-  "This process raises no alerts, because nothing has read /metrics for 3 minutes. If you use Prometheus, run stalewatch doctor.";
+  "This process can't raise alerts, because nothing has scraped /metrics for 3 minutes. If you use Prometheus, run stalewatch doctor.";
 
 /** Reasons why the page or the alerts are incomplete. */
 function notes({ sections }: Layout, { state }: Page): Content {
@@ -89,7 +89,7 @@ function bannerOf(layout: Layout, page: Page): readonly [Content, Content] | und
   if (isOld) {
     return [
       html`This page is <span aria-live="off">${age(state.at, now)}</span> old`,
-      html`<p>The last update arrived at ${clockText(state.at, now)} UTC. If you use kubectl port-forward, it has probably ended. If your login has expired, reload the page.</p>
+      html`<p>The last update arrived at ${clockText(state.at, now)} UTC. If you're using kubectl port-forward, it has probably exited. If your login has expired, reload the page.</p>
         ${command(layout.reconnect)}`,
     ];
   }

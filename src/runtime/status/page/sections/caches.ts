@@ -129,7 +129,7 @@ const STALE_STATES: Readonly<Record<string, StaleState>> = {
   lagging: {
     tone: "warning",
     verb: "is stale",
-    why: "Changes arrive late, so its controllers act on old objects.",
+    why: "Changes arrive late, so its controllers act on stale objects.",
     alert: "StalewatchCacheLagging",
   },
 };
@@ -209,7 +209,7 @@ function cacheList(caches: readonly PageCache[]): Html {
 
 /** Their message is the same, and no fault of a cache. */
 function followingList(caches: readonly PageCache[]): Html {
-  const why = caches.find(({ message }) => message)?.message ?? "a type that does not change is probed less often";
+  const why = caches.find(({ message }) => message)?.message ?? "idle types are probed less often";
   return html`<p class="soft">${sentence(why)}</p>${cacheList(caches.map((cache) => ({ ...cache, message: cache.upper === null ? "no upper bound" : null })))}`;
 }
 

@@ -11,7 +11,7 @@ export function syncPeriodSection(isShown: (advice: Recommendation) => boolean):
 
 function renderAdvice(page: Page, syncPeriods: readonly Recommendation[]): Content {
   const shown = syncPeriods.filter(({ controller }) => matches(page, controller));
-  const other = html`<p class="soft">Advice for another controller needs its history in Prometheus.</p>
+  const other = html`<p class="soft">To advise on other controllers, Stalewatch needs their history in Prometheus.</p>
     <div class="after">${command("stalewatch tune CONTROLLER --prometheus URL")}</div>`;
   return section(
     page,
