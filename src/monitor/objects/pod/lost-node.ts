@@ -37,7 +37,7 @@ export function lostNodeOf(
   if (!first) return undefined;
   const { pod, node } = first;
   const repair =
-    "Bring the node back. If it is gone for good, delete it or taint it with node.kubernetes.io/out-of-service.";
+    "Bring the node back. If it is shut down for good, delete it or taint it with node.kubernetes.io/out-of-service.";
   const check =
     node.problem === "does not exist"
       ? [{ text: "Confirm that the node is gone for good.", command: "kubectl get nodes" }]
