@@ -22,6 +22,11 @@ const watched = ["v1/configmaps", "apps/v1/daemonsets", "apps/v1/statefulsets"];
 /** The restored API server writes fewer objects while it starts, so its history cannot catch up with the lost one. */
 const LOST_WRITES = 500;
 
+/** Leases are polled, so their cache has no watch to restart, and its next list is simply right. */
+function isWatched(resource: string): boolean {
+  return resource !== "leases";
+}
+
 describeReal("etcd is restored from an older snapshot", clusterTools, () => {
   let access: RealCluster;
   let sidecar: Sidecar;
@@ -39,7 +44,7 @@ describeReal("etcd is restored from an older snapshot", clusterTools, () => {
     await access?.stop();
   });
 
-  test("every cache reports the restore, then equals the API server, and no report is wrong", async () => {
+  test("every watched cache reports the restore, all then equal the API server, and no report is wrong", async () => {
     await everyKind("fresh before the snapshot", ({ state }) => state === "fresh");
     await forEach(Array.from({ length: LOST_WRITES }).keys(), (count) =>
       access.raw.patch(`${configMaps}/busy`, { data: { count: String(count) } }),
@@ -74,8 +79,7 @@ describeReal("etcd is restored from an older snapshot", clusterTools, () => {
     expect(untrue).toEqual([]);
     expect([...seen.keys()].toSorted()).toEqual([...written, ...idle].toSorted());
     const page = await sidecar.metrics();
-    // Leases are polled, so they have no watch to restart.
-    for (const resource of [...written, ...idle].filter((one) => one !== "leases")) {
+    for (const resource of [...written, ...idle].filter(isWatched)) {
       const labels = { resource, reason: "rewind" };
       const restarts = sampleOf(page, "stalewatch_watch_restarts_total", { ...labels, purpose: "head" });
       expect([resource, restarts]).toEqual([resource, 1]);
@@ -86,7 +90,8 @@ describeReal("etcd is restored from an older snapshot", clusterTools, () => {
         sampleOf(await sidecar.metrics(), "stalewatch_relists_total", labels) === relists;
       await eventually(`each cache of ${resource} has relisted once`, hasRelisted, { timeoutMs: 60_000 });
     }
-    for (const kind of written) expect([kind, seen.get(kind)]).not.toEqual([kind, new Set(["fresh"])]);
+    for (const kind of written.filter(isWatched))
+      expect([kind, seen.get(kind)]).not.toEqual([kind, new Set(["fresh"])]);
     const { jobs } = await counts();
     expect(jobs).toBe(Object.keys(await serverVersions(access, jobsPath)).length);
     expect(jobs).toBe(5);
