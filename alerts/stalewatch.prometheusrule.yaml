@@ -990,8 +990,9 @@ spec:
             severity: warning
           annotations:
             summary: >-
-              {{ with $labels.cluster }}[{{ . }}] {{ end }}An object of {{ $labels.program }} is rewritten in a loop{{
-              range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+              {{ with $labels.cluster }}[{{ . }}] {{ end }}An object managed by {{ $labels.program }} is in a write
+              loop{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end
+              }}
             description: >-
               {{ with $labels.controller }}Controller {{ . }} keeps triggering itself.{{ else }}{{ with printf `group by
               (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="write-loop"})`

@@ -83,6 +83,8 @@ export function conventionOf({ waits: { type, stats, size } }: ControllerObjects
   const ofProfile = acknowledges ?? (handledSpec === undefined ? reconciled : [handledSpec]);
   const found = [stats.acknowledges ? "an observed generation" : [], stats.hasRuns ? "a next run" : []].flat();
   const fields = ofProfile?.join(" or ") ?? found.join(" and ");
-  const manager = stats.manager === undefined || size === 0 ? "" : `, and ${stats.manager} writes their status`;
-  return oneLine(`${pluralOf(type)} show ${fields ? `a response in ${fields}` : "no response to a change"}${manager}`);
+  const manager =
+    stats.manager === undefined || size === 0 ? "" : `, and field manager ${stats.manager} writes their status`;
+  const progress = fields ? `record the controller's progress in ${fields}` : "don't record the controller's progress";
+  return oneLine(`${pluralOf(type)} ${progress}${manager}`);
 }

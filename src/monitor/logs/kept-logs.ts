@@ -133,7 +133,7 @@ export class KeptLogs {
 
 /** Replaces the advice to run the Job again for its log. */
 const READ_KEPT_LOG: NextStep = {
-  text: "Read the end of the log, which was saved before its pod was deleted. The status page and --logs show it.",
+  text: "Read the end of the log, which was saved before its pod was deleted. It's on the status page, and in the output of --logs.",
 };
 
 /** Reasons of a failed Job whose container did not end by itself. */

@@ -23,7 +23,7 @@ export function loopProblem(
   const which = objectText(type.kind, object);
   const message = isFight
     ? `${names} fight over ${which}`
-    : `${which} is being rewritten in a loop${names && ` by ${names}`}`;
+    : `${which} is being rewritten in a loop${names && ` by field manager${managers.length > 1 ? "s" : ""} ${names}`}`;
   return {
     check: writeLoop.id,
     reason: isFight ? "WriterFight" : "WriteLoop",

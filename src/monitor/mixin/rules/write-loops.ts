@@ -24,7 +24,7 @@ or time() - ${LOOPING}`,
       for: "2m",
       when: "a controller keeps reconciling an object only because of its own writes, or the sidecar sees an object being rewritten at least once a second",
       why: "A loop often affects many objects, so there is one alert per controller (or per program, if the sidecar detected the loop).",
-      summary: "An object of {{ $labels.program }} is rewritten in a loop",
+      summary: "An object managed by {{ $labels.program }} is in a write loop",
       description: `${byWitness(
         "Controller {{ . }} keeps triggering itself.",
         `${findingMessages("write-loop")}This began {{ $value | humanizeDuration }} ago.`,

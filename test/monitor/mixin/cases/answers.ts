@@ -161,7 +161,7 @@ export const answerCases: readonly RuleCase[] = [
     },
     minutes: [7, 20, 30],
     labels: { ...WARNING, program: "widget", program_id: "widget" },
-    summary: "An object of widget is rewritten in a loop",
+    summary: "An object managed by widget is in a write loop",
     description:
       "widget: Widget shop/a is rewritten in a loop by operator. This began 4m 0s ago. Each write adds load on etcd and on every watcher. Next: stalewatch controllers widget",
     silent: {
