@@ -328,6 +328,16 @@ inhibit_rules:
       - cluster
       - program_id
   - source_matchers:
+      - alertname="StalewatchWriteLoop"
+      - controller=~".+"
+      - severity!~"info"
+    target_matchers:
+      - alertname="StalewatchWriteLoop"
+      - controller!~".+"
+    equal:
+      - cluster
+      - program
+  - source_matchers:
       - alertname="StalewatchLeaderMissing"
       - owner_name="kube-controller-manager"
     target_matchers:

@@ -219,6 +219,11 @@ generated: {
       "equal": ["{{ $.clusterLabel }}","program_id"],
     },
     {
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchWriteLoop"},{"name":"controller","matchType":"=~","value":".+"},{"name":"severity","matchType":"!~","value":"info"}],
+      "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchWriteLoop"},{"name":"controller","matchType":"!~","value":".+"}],
+      "equal": ["{{ $.clusterLabel }}","program"],
+    },
+    {
       "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchLeaderMissing"},{"name":"owner_name","matchType":"=","value":"kube-controller-manager"}],
       "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchTargetDown"},{"name":"target","matchType":"=","value":"kube-controller-manager"}],
       "equal": ["{{ $.clusterLabel }}"],

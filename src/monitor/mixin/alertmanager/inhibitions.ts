@@ -101,12 +101,13 @@ export const inhibitions: readonly Inhibition[] = [
     target: [alertNamed("ControllerNotAnswering"), hasSeverity("warning")],
     equal: ["program"],
   },
-  // If a library and the sidecar both see a loop, the library's alert names the controller.
-  {
+  // If a library and the sidecar both see a loop, the library's alert names the controller. The two alerts share an id if they
+  // know the program by different names, but only the name if it runs in several namespaces.
+  ...["program_id", "program"].map((label): Inhibition => ({
     source: [alertNamed("WriteLoop"), ["controller", "=~", ".+"], NOTIFIES],
     target: [alertNamed("WriteLoop"), ["controller", "!~", ".+"]],
-    equal: ["program_id"],
-  },
+    equal: [label],
+  })),
   // A process that has crashed has neither a leader nor metrics. Only these names show that a lease and a target are the same program.
   ...["kube-controller-manager", "kube-scheduler"].map((name): Inhibition => ({
     source: [alertNamed("LeaderMissing"), ["owner_name", "=", name]],
