@@ -90,6 +90,7 @@ async function fromCluster<A extends AnswerBase>(
         timeoutMs,
         signal,
         userAgent: `stalewatch/${version}`,
+        supplementsSidecar: settings.sidecar !== undefined,
         onPage: progress.onPage,
         onTypes: progress.onTypes,
         onWait(why) {

@@ -21,6 +21,8 @@ import { type Answers, type Feature, type FeatureOptions, Features, type Inspect
 export interface AskClusterOptions extends Omit<ListedOptions, "thresholds">, FeatureOptions, OnceOptions {
   /** Called with the reason when the answer starts to take longer, or has to do without a detail. */
   readonly onWait?: (why: string) => void;
+  /** The answer only adds logs to that of a sidecar, which has already looked for write loops. */
+  readonly supplementsSidecar?: boolean;
   readonly inspect?: InspectOptions | undefined;
   /** The queries that may find the object that the user has named. If none does, the Events about that name are read. */
   readonly lookups?: readonly Pick<JobsQuery, "name" | "owner" | "pod">[];
@@ -75,7 +77,7 @@ export async function askCluster<A>(
     const recently = clock.now() - RECENT_WRITE_MS - PRECISION_MS;
     const mayLoop = followed.typesWrittenSince(recently).some(isWatched);
     await Promise.all([mayLoop && watchLoops(followed, clock, options), source.readDiscoveredTypes()]);
-    noteUnseenLoops(followed.typesWrittenSince(recently), options);
+    if (!options.supplementsSidecar) noteUnseenLoops(followed.typesWrittenSince(recently), options);
     evaluation = await evaluate(source, options).catch((error: unknown) => {
       options.signal?.throwIfAborted();
       for (const type of [resources.jobs, resources.cronJobs])

@@ -24,14 +24,15 @@ async function write(): Promise<void> {
 }
 
 /** Runs a check while `busy` writes for `writeMs`. */
-async function check(writeMs: number, thresholds: ThresholdRules = []) {
+async function check(writeMs: number, thresholds: ThresholdRules = [], supplementsSidecar = false) {
   const { clock } = cluster;
   const startedAt = clock.now();
   const options = { namespaces: [], profiles: [], limit: 5, timeoutMs: 5_000, userAgent: "test", env: { clock } };
   const state = { isDone: false };
   const notes: string[] = [];
   const onWait = (note: string) => notes.push(note);
-  const checking = controllersInCluster({ ...options, cluster: cluster.connect(), thresholds, onWait }).finally(() => {
+  const settings = { ...options, thresholds, supplementsSidecar, onWait };
+  const checking = controllersInCluster({ ...settings, cluster: cluster.connect() }).finally(() => {
     state.isDone = true;
   });
   while (!state.isDone) {
@@ -84,6 +85,7 @@ describe("a single check of a cluster", () => {
     const body = { status: { observedGeneration: 1 } };
     await client.patch(widgets, web, { type: "merge", body }, { subresource: "status", fieldManager: "busy" });
     await cluster.settle({ advance: agoMs });
+    expect(await check(0, [], true), "with --sidecar --logs").toMatchObject({ notes: [] });
     expect(await check(0)).toMatchObject({ seconds: 0, notes });
   });
 
