@@ -78,7 +78,7 @@ describe("an outage of the API server under a sidecar", () => {
       const page = await pageOf(sidecar, query);
       expect(page.match(/API server is unavailable/g), query).toHaveLength(1);
       expect(page.split(error), query).toHaveLength(2);
-      expect(page, query).not.toMatch(/Stalewatch itself|Stalewatch cannot|not up to date/);
+      expect(page, query).not.toMatch(/Stalewatch itself|Stalewatch cannot|not up to date|data is out of date/);
     }
 
     end();

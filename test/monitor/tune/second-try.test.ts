@@ -35,7 +35,7 @@ describe("after a change of the workers", () => {
     expect(answer).toMatchObject({ apply: null, waitSeconds: (10 - minutes) * 60 });
     expect(answer.load?.headroom).toBeCloseTo(0.28, 1);
     expect(rankingOf(answer).includes("ask again in 90s")).toBe(minutes === 2);
-    expect(rankingOf(answer)).not.toContain("hanging");
+    expect(rankingOf(answer)).not.toContain("stuck worker");
   });
 
   it("takes no advice from the old process at the first scrape of the new one", async () => {
