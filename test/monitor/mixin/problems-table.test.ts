@@ -139,6 +139,26 @@ describe.skipIf(promtoolMissing)("the Problems table", { timeout: 60_000 }, () =
     ]);
   });
 
+  it.each<[string, Series[]]>([
+    ["a library", staleBecause("stalled", "silent")],
+    [
+      "the sidecar",
+      [...program(), ...stalledTarget("kcm"), ...on(SIDECAR, [steady("stalewatch_target_up", { target: "kcm" }, 1)])],
+    ],
+  ])("says when %s no longer reports the cache of a firing alert", (_, series) => {
+    const whyOf = (all: readonly Series[]) => rowsOf(TABLE, all, { rules }).map(({ Why }) => Why);
+    const healed = series.map((one) => (one.from === 12 ? { ...one, until: 18 } : one));
+    expect(whyOf(healed)).toEqual([expect.stringContaining("no longer being reported")]);
+    expect(whyOf(series)).toEqual([expect.not.stringContaining("no longer being reported")]);
+  });
+
+  it("doesn't call a cache recovered if its library is too old to export a reason", () => {
+    const old = program("stalled").filter(({ metric }) => metric !== "stalewatch_program_info");
+    expect(rowsOf(TABLE, old, { rules })).toMatchObject([
+      { Problem: "Cache stalled", Why: expect.not.stringContaining("no longer being reported") },
+    ]);
+  });
+
   it("has one row for a cache that both the sidecar and its program report", () => {
     const row = "Cache stalled | Firing | prod/orders | jobs";
     expect(problems([...program(), ...stalledTarget("orders")])).toEqual([`${row} | 600`]);

@@ -62,19 +62,28 @@ interface ExplainedAlert {
   readonly details: string;
 }
 
-function ownCaches(state: string): Pick<ExplainedAlert, "on" | "details"> {
-  const stale = `${STALE_INFO}{${CLUSTER}, ${state}}`;
+/** Turns series into details for an alert that outlasts its problem. They rank below those of a stale cache. */
+function recovered(series: string): string {
+  return relabel(`0 * (${series}) - 0.5`, ["why", "recovered", "", ""]);
+}
+
+function ownCaches(...matchers: readonly string[]): Pick<ExplainedAlert, "on" | "details"> {
+  const stale = `${STALE_INFO}{${[CLUSTER, ...matchers].join(", ")}}`;
   const aged = `${stale} * ignoring (state, reason) group_left () ${MISSING_WRITE}{${CLUSTER}} or 0 * ${stale}`;
   // Each Prometheus of an HA pair records its own copy of a name.
   const withProgram = `(${aged}) * on (${INSTANCE}) group_left (program) topk by (${INSTANCE}) (1, ${PROGRAMS})`;
   // A reason gets a prefix, because it may have the name of a state.
-  return { on: PROGRAM, details: relabel(withProgram, ["why", "reason $1", "reason", "(.+)"]) };
+  const reasons = relabel(withProgram, ["why", "reason $1", "reason", "(.+)"]);
+  // Every library that exports its name also exports a reason for each stale cache.
+  const healthy = `${withExportedName(`${PROGRAM_INFO}{${CLUSTER}}`)} unless on (${INSTANCE}) ${STALE_INFO}{${CLUSTER}}`;
+  return { on: PROGRAM, details: `${reasons} or ${recovered(healthy)}` };
 }
 
 function measuredCaches(states: string): Pick<ExplainedAlert, "on" | "details"> {
   const stale = `(stalewatch_cache_state{${CLUSTER}, state=~"${states}"} == 1)`;
   const aged = `${stale} * ignoring (state) group_left () ${LOWER_BOUND} or 0 * ${stale}`;
-  return { on: "cluster, target", details: relabel(aged, copy("state", "why")) };
+  const scraped = `stalewatch_target_up{${CLUSTER}} == 1`;
+  return { on: "cluster, target", details: `${relabel(aged, copy("state", "why"))} or ${recovered(scraped)}` };
 }
 
 function findings(check: string): Pick<ExplainedAlert, "on" | "details"> {
@@ -84,15 +93,17 @@ function findings(check: string): Pick<ExplainedAlert, "on" | "details"> {
   return { on: "cluster, program", details: relabel(aged, copy("controller", "resource"), copy("message", "why")) };
 }
 
+/** A lagging cache that stalls keeps its row until the worse alert is pending, so that row needs its details too. */
+const BEHIND = "lagging|stalled|rewind";
 const STALLED = "WatchStalled|CacheStalled|CacheNeverSynced";
 
 /** Causes come before their effects. */
 const EXPLAINED: readonly ExplainedAlert[] = [
   { name: "WatchStalled", ...ownCaches('state!="lagging"') },
   { name: "CacheNeverSynced", worse: "WatchStalled", ...measuredCaches("never_synced") },
-  { name: "CacheStalled", worse: "WatchStalled", ...measuredCaches("lagging|stalled|rewind") },
-  { name: "WatchLagging", worse: STALLED, ...ownCaches('state="lagging"') },
-  { name: "CacheLagging", worse: `${STALLED}|WatchLagging`, ...measuredCaches("lagging") },
+  { name: "CacheStalled", worse: "WatchStalled", ...measuredCaches(BEHIND) },
+  { name: "WatchLagging", worse: STALLED, ...ownCaches() },
+  { name: "CacheLagging", worse: `${STALLED}|WatchLagging`, ...measuredCaches(BEHIND) },
   { name: "WriteLoop", ...findings("write-loop") },
   { name: "ControllerNotAnswering", ...findings("no-answer") },
 ];
