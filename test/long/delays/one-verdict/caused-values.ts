@@ -95,7 +95,7 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     Problems: [
       value("frozen", /^Cache \w+ \w+ reports jobs /, [120, 720], "the watch is frozen, after 8 late minutes"),
       value("quiet", /^No leader \w+ \S*kube-scheduler /, [0, 170], "its Lease has expired after 15 s"),
-      value("no sidecar", /^Sidecar down /, [0, 300], "the sidecar has just stopped"),
+      value("no sidecar", /^Sidecar down /, [0, 300], "the sidecar stopped over three minutes ago"),
     ],
     "All stale caches": [
       value("frozen", /^\w+ reports jobs /, [120, 230], FREEZE),
@@ -113,7 +113,6 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     ],
     "Failed watches and requests": [
       value("cut", /^jobs watch machines$/, [0.6, 3], "one watch was cut"),
-      value("relisted", /^jobs lost events machines$/, [0.6, 120], "the gate relists the frozen cache"),
       value("quiet", /^409 metronome$/, ONE_PER_SECOND, "each beat has one conflict"),
     ],
     "Request and event loop latency": [

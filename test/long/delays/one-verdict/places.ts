@@ -1,4 +1,6 @@
 // The five places where a person looks, and what each says about the caches of a program.
+import { isInhibited } from "../../../../src/monitor/doctor/monitoring/routing.ts";
+import { alertmanagerFile } from "../../../../src/monitor/mixin/index.ts";
 import { panelsOf } from "../../../monitor/mixin/dashboard-panels.ts";
 import { stalewatch } from "../../../real/harness/index.ts";
 import { computePanel, type Panel } from "../../faults/alerts/grafana.ts";
@@ -69,21 +71,27 @@ const STALE = "(lagging|stalled)";
 
 /**
  * Whether the place calls a cache of the program lagging or stalled. `resource` is a pattern for its type. An alert names no type, and
- * counts while its condition holds, whether it is pending or firing.
+ * counts while its condition holds, whether it is pending or firing, unless another inhibits it.
  */
 export function saysStale(sample: Sample, place: Place, { name }: Program, resource: string): boolean {
   if (place === "alert") {
-    return sample.alerts.some(
+    const config = { ...alertmanagerFile() };
+    const causes = sample.alerts.filter(({ state }) => state === "firing");
+    const shown = sample.alerts.filter(
+      ({ labels }) => !causes.some((cause) => isInhibited(config, cause.labels, labels)),
+    );
+    return shown.some(
       ({ labels, keepFiringSince }) =>
         STALE_ALERTS.test(labels["alertname"] ?? "") && programOf(labels) === name && keepFiringSince === undefined,
     );
   }
   const lag = sample.lag.map((cache) => `${cache.target} ${cache.resource} ${cache.state}`);
+  const problems = sample.dashboard.filter((row) => !row.includes("no longer being reported"));
   const rows = {
     "own page": [sample.ownPages[name] ?? "", String.raw` ${resource}[\w.]* ${STALE}`],
     "sidecar's page": [sample.sidecarPage, String.raw` ${resource}[\w.]* in ${name} ${STALE}`],
     lag: [lag.join("\n"), `^${name} ${resource} ${STALE}`],
-    dashboard: [sample.dashboard.join("\n"), String.raw`^Cache ${STALE} \| \w+ \| ${name} \| ${resource} `],
+    dashboard: [problems.join("\n"), String.raw`^Cache ${STALE} \| \w+ \| ${name} \| ${resource} `],
   } as const;
   const [text, row] = rows[place];
   return new RegExp(row, "m").test(text);

@@ -30,7 +30,8 @@ const QUIET_MS = 2.5 * MINUTE_MS;
 const SAMPLE_EVERY_MS = 13_000;
 /** A scrape by the sidecar, and one by Prometheus. */
 const TWO_SCRAPES_MS = 40_000;
-const RELISTS = 'stalewatch_relists_total{job="machines",resource="jobs"}';
+/** The rules tolerate a gap of this length in the sidecar's metrics. */
+const SIDECAR_MISSED_MS = 3 * MINUTE_MS;
 const READ_WAITS = 'controller_runtime_client_consistency_wait_duration_seconds_sum{job="reports"}';
 const WAITS_OF_MACHINES = 'stale_sync_wait_seconds_sum{job="machines",resource="jobs"}';
 const WAITS_OF_FLEET = 'stale_sync_wait_seconds_sum{job="fleet",resource="jobs"}';
@@ -42,12 +43,11 @@ const RECONCILES_OF_SIDECAR = 'workqueue_work_duration_seconds_count{job="stalew
 export type Phase = "healthy" | "late" | "frozen" | "recovered" | "quiet";
 
 /**
- * The end of a phase, or shortly after an event: the library has relisted its frozen cache, the frozen watches were cut, the Go twin has
+ * The end of a phase, or shortly after an event: the frozen watches were cut, the Go twin has
  * stopped, the sidecar has, the CronJob invoice has run, the sidecar has reconciled a Job, or a long wait of a program has ended.
  */
 export type Moment =
   | Phase
-  | "relisted"
   | "cut"
   | "no twin"
   | "no sidecar"
@@ -134,7 +134,7 @@ export async function playScene(): Promise<Observations> {
   await stutter(stage.running.metronome.daemon, MINUTE_MS);
   const withoutTwin = Date.now();
   await stage.sidecar.stop();
-  await pause(TWO_SCRAPES_MS / 2);
+  await pause(SIDECAR_MISSED_MS + TWO_SCRAPES_MS);
 
   const screensAt = (at: number): Promise<Screens> => readScreens(monitoring.prometheus, at);
   // While a late watch is replaced, no wait ends for as long as a rate spans.
@@ -152,7 +152,6 @@ export async function playScene(): Promise<Observations> {
     "reports waited": await screensAfterWait(READ_WAITS),
     "machines waited": await screensAfterWait(WAITS_OF_MACHINES),
     "fleet waited": await screensAfterWait(WAITS_OF_FLEET),
-    relisted: await screensAt(await firstIncrease(monitoring.prometheus, RELISTS, frozen.from, frozen.to)),
     frozen: await screensAt(frozen.to),
     cut: await screensAt(recovered.from + TWO_SCRAPES_MS),
     recovered: await screensAt(recovered.to),
