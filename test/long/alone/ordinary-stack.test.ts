@@ -131,7 +131,9 @@ describeReal("an operator in an ordinary monitoring stack", TOOLS, () => {
       const emptyGraphs = visible.filter(({ type, isEmpty }) => type === "timeseries" && isEmpty);
       expect.soft(emptyGraphs.map(({ title }) => title)).toEqual([]);
       expect.soft(visible.map(({ text }) => text).join("\n")).not.toContain("apiserver");
-      expect(flawsOf((await draw(name, phase, { isUnfolded: true })).readings)).toEqual([]);
+      // A narrow graph has no room for the namespace after these names. Its full legends must still differ.
+      const unfolded = (await draw(name, phase, { isUnfolded: true })).readings;
+      expect(flawsOf(unfolded.map((reading) => ({ ...reading, visibleLegends: reading.legends })))).toEqual([]);
     });
   });
 
