@@ -134,7 +134,9 @@ async function followGuide(output: string): Promise<void> {
   const patience = { timeout: 900_000, interval: 1_000 };
   await expect.poll(() => guide.notifications(), patience).toMatch(/^\[firing\] \w+\nbackup-operator .+\n.+ Next: /m);
   await guide.keepOnlyController();
-  await expect.poll(() => guide.notifications(), patience).toContain("[firing] StalewatchTest\nThe alerts about the");
+  await expect
+    .poll(() => guide.notifications(), patience)
+    .toContain("[firing] StalewatchTest\nThe controller's alerts");
 }
 
 function kubeconfigIn(output: string): string {
