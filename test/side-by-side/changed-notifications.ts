@@ -63,6 +63,19 @@ export const CHANGED_NOTIFICATIONS: readonly ChangedNotifications[] = [
     ],
   },
   {
+    kind: "one more notification",
+    reason: "A library now reports its controller's write loop.",
+    setups: [...DEFAULTS, OTHER_SETTINGS],
+    scenarios: ["StalewatchWriteLoop differs if a library and the sidecar see loops in different programs"],
+  },
+  {
+    kind: "a lost label",
+    reason:
+      "The library's alert replaces the sidecar's, so `program` is the library's name instead of the Deployment's.",
+    setups: [...DEFAULTS, OTHER_SETTINGS],
+    scenarios: ["StalewatchWriteLoop fires if a library and the sidecar know the looping program by different names"],
+  },
+  {
     kind: "another alert instead",
     reason: "Of two alerts that are due together, the order of the inhibitions now decides which one notifies.",
     setups: DEFAULTS,
