@@ -68,7 +68,8 @@ export class Observer implements AsyncDisposable {
     );
     return [...distinct.values()].map(({ labels, annotations, status, startsAt }) => {
       const { alertname = "", severity } = labels;
-      const head = JSON.stringify([labels, withoutTimes(annotations["summary"] ?? "")]);
+      // `program_id` only tells Alertmanager which alerts belong together.
+      const head = JSON.stringify([{ ...labels, program_id: undefined }, withoutTimes(annotations["summary"] ?? "")]);
       const subject = names.find((name) => head.includes(name)) ?? labels["program"] ?? alertname;
       const seconds = Math.round((Date.parse(startsAt) - this.#from) / 1_000);
       return {

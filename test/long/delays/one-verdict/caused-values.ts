@@ -83,7 +83,8 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     "Progress of cache versions": [value("frozen", /^jobs reports/, [0, 0], FREEZE)],
     "Versions behind the head": [
       value("frozen", /^jobs reports/, [20, 2_000], FREEZE),
-      value("quiet", /^jobs reports/, [0, 0], "no Job changes"),
+      // The graph has room for ten lines, and which of those at 0 it shows is arbitrary.
+      value("quiet", /^(jobs|machines|configmaps)\b/, [0, 0], "none of these objects changes"),
     ],
     "Requeues by interval": [value("quiet", /^Beat beat metronome$/, ONE_PER_SECOND, BEATS)],
     "Requeue lateness": [
