@@ -131,7 +131,10 @@ function questionOf(request: JobsSettings, context: Context): Question<JobsAnswe
       const answer =
         !second || isFound(asked) ? asked : orFound(await fromSidecar({ ...request, ...second, logs }, context), asked);
       if (request.logs && !answer.keepsLogs)
-        note(terminal, "the sidecar is not keeping logs: start it with --keep-logs, or omit --sidecar if the pod still exists");
+        note(
+          terminal,
+          "the sidecar is not keeping logs: start it with --keep-logs, or omit --sidecar if the pod still exists",
+        );
       const findings = terminationMessages ? answer.findings : answer.findings.map(withoutTerminationMessage);
       return { ...answer, findings: logs && answer.keepsLogs ? showingLogs(findings, request, context) : findings };
     },

@@ -41,7 +41,7 @@ const flags: Flags<WaitSettings> = {
   namespaces: {
     ...namespacesFlag("namespace of the Jobs; not repeatable"),
     defaultHelp:
-      "the manifest's namespace, then the one that helm or kubectl uses in COMMAND, then " + "the kubeconfig context's",
+      "the manifest's namespace, then the one that helm or kubectl uses in COMMAND, then the kubeconfig context's",
   },
   ...selectorFlags,
   files: list("-f, --filename FILE", "wait for the Jobs in these manifests; - is standard input", text, {

@@ -84,6 +84,10 @@ function problems(series: readonly Series[], view: TableView = { rules }): strin
   });
 }
 
+function whyOf(series: readonly Series[]) {
+  return rowsOf(TABLE, series, { rules }).map(({ Why }) => Why);
+}
+
 describe.skipIf(promtoolMissing)("the Problems table", { timeout: 60_000 }, () => {
   it.each(cases.filter(({ alert }) => !/Job|OldFindings|SeriesDropped/.test(alert)))("explains $alert", (one) => {
     const rows = rowsOf(TABLE, seriesOf(one), { rules: allRules, minute: one.minutes[0] });
@@ -146,7 +150,6 @@ describe.skipIf(promtoolMissing)("the Problems table", { timeout: 60_000 }, () =
       [...program(), ...stalledTarget("kcm"), ...on(SIDECAR, [steady("stalewatch_target_up", { target: "kcm" }, 1)])],
     ],
   ])("says when %s no longer reports the cache of a firing alert", (_, series) => {
-    const whyOf = (all: readonly Series[]) => rowsOf(TABLE, all, { rules }).map(({ Why }) => Why);
     const healed = series.map((one) => (one.from === 12 ? { ...one, until: 18 } : one));
     expect(whyOf(healed)).toEqual([expect.stringContaining("no longer being reported")]);
     expect(whyOf(series)).toEqual([expect.not.stringContaining("no longer being reported")]);

@@ -75,9 +75,7 @@ export class FollowedObjects implements DigestObserver {
     waits.set(object, observation);
     this.#noteReport(type, object);
     if (type.profile.replicas !== undefined) this.workloads.set(type.kind, object);
-    const writtenAt = observation.isLive
-      ? observation.at
-      : Math.max(object.specWrite?.at ?? 0, object.otherWrite?.at ?? 0);
+    const writtenAt = observation.isLive ? observation.at : lastWriteOf(object);
     if (writtenAt > (this.#lastWrites.get(type) ?? 0)) this.#lastWrites.set(type, writtenAt);
   }
 
@@ -168,6 +166,10 @@ export class FollowedObjects implements DigestObserver {
       return objects;
     });
   }
+}
+
+function lastWriteOf({ specWrite, otherWrite }: Digest): number {
+  return Math.max(specWrite?.at ?? 0, otherWrite?.at ?? 0);
 }
 
 function noteOn(waits: Waits, isSelected: (object: Digest) => boolean): readonly string[] {

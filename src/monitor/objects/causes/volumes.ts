@@ -118,7 +118,9 @@ export const VOLUMES: readonly MessageRule[] = [
         text: "Find the node that holds the volume, and stop the pod that uses it there.",
         command: "kubectl get volumeattachments",
       },
-      { text: "If that node is lost and you have confirmed that it is shut down, add the node.kubernetes.io/out-of-service taint to it." },
+      {
+        text: "If that node is lost and you have confirmed that it is shut down, add the node.kubernetes.io/out-of-service taint to it.",
+      },
     ],
   ],
   [
