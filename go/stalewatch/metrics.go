@@ -38,9 +38,11 @@ var (
 	conflicts = counter("stalewatch_reconcile_conflicts_total",
 		"Total reconciles that failed with a conflict and will be "+
 			"retried. Excludes objects that had already failed 5 times in a row.", "controller")
-	programInfo = gauge("stalewatch_program_info", "Always 1. Carries the program's name for alerts and dashboards.", "program")
-	packageInfo = gauge("stalewatch_go_package_info", "Always 1. Carries the version of the go/stalewatch package.", "version")
-	syncPeriod  = prometheus.NewDesc("stalewatch_sync_period_seconds",
+	programInfo = gauge("stalewatch_program_info",
+		"Always 1. Carries the program's name for alerts and dashboards.", "program")
+	packageInfo = gauge("stalewatch_go_package_info",
+		"Always 1. Carries the version of the go/stalewatch package.", "version")
+	syncPeriod = prometheus.NewDesc("stalewatch_sync_period_seconds",
 		"Configured sync period. 0 if resyncs are off.", []string{"controller"}, nil)
 
 	requeues = counter("requeues_total",
