@@ -1257,7 +1257,7 @@ generated: {
                         "rewind": {"color":"text","text":"The cache may contain changes that an etcd restore removed. Restart the process."},
                         "never_synced": {"color":"text","text":"Its first list never finished. Check its permissions and its log."},
                         "lagging": {"color":"text","text":"Changes arrive late. Check the process's CPU and network, and the API server."},
-                        "recovered": {"color":"text","text":"This is no longer being reported. An alert keeps firing for up to 30 minutes after a recovery."},
+                        "recovered": {"color":"text","text":"This is no longer being reported. Either the cache has recovered, or its state is unknown."},
                         "reason forbidden": {"color":"text","text":"forbidden: It lacks a permission. Grant list and watch to its ServiceAccount."},
                         "reason unauthorized": {"color":"text","text":"unauthorized: It has no valid token. Check that its ServiceAccount exists, then replace the pod."},
                         "reason not_served": {"color":"text","text":"not_served: The type is not served. Install the CRD, or serve this version again."},

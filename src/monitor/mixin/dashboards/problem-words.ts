@@ -97,7 +97,7 @@ export const STATE_WORDS: ProblemWords = wordsOf(Object.entries(STATES));
 export const EXPLANATIONS: ProblemWords = Object.fromEntries(
   [
     ...[...PROBLEMS, ...Object.entries(STATES)].map(([key, [, , why]]) => [key, why] as const),
-    ["recovered", "This is no longer being reported. An alert keeps firing for up to 30 minutes after a recovery."],
+    ["recovered", "This is no longer being reported. Either the cache has recovered, or its state is unknown."],
     ...STALE_REASONS.map((reason) => [`reason ${reason}`, `${reason}: ${adviceFor(reason)}`] as const),
   ].map(([message, text]) => [message, { color: "text", text }]),
 );
