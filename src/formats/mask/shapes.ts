@@ -139,6 +139,8 @@ const ARGUMENTS = {
 const PORT = String.raw`\d{1,5}[/?,](?![^\s@]{0,128}@[\w.-]{1,253}:\d)`;
 const NO_DIGEST = String.raw`@(?!sha\d{3}:)`;
 
+const URL_WITH_PATH = String.raw`(?:https?:\/\/[^\s/"']{0,512}|\burl: )\/[^\s"']*`;
+
 const ADDRESSES = {
   // A password may contain `@` and `/`, so it ends at the last `@` before the query or the next URL.
   passwordInUrl: after(
@@ -151,10 +153,8 @@ const ADDRESSES = {
   passwordOfOracle: after(
     String.raw`(jdbc:oracle:\w{1,9}:[\w$#]{1,64}\/|(?<![^\s"'=])\w{1,64}\/(?=[^\s@/]{1,128}@(?:\/\/)?[\w.-]{1,253}:\d{2,5}\/))[^\s@]{1,128}(?=@)`,
   ),
-  randomPartOfUrl: within(
-    String.raw`(?:https?:\/\/[^\s/"']{0,512}|\burl: )\/[^\s"']*`,
-    within(String.raw`[\w-]{20,}`, hideIfRandom),
-  ),
+  randomPartOfUrl: within(URL_WITH_PATH, within(String.raw`[\w-]{20,}`, hideIfRandom)),
+  oneCaseTokenInUrl: within(URL_WITH_PATH, hideOneCaseTokens),
 };
 
 const CHANGE_OF_CLASS = /[a-z](?=[A-Z])|[a-zA-Z](?=\d)|\d(?=[a-zA-Z])/g;
@@ -164,6 +164,27 @@ function hideIfRandom(text: string): string {
   const hasBothCases = /[a-z]/.test(text) && /[A-Z][^A-Z]*[A-Z]/.test(text);
   const changes = text.match(CHANGE_OF_CLASS)?.length ?? 0;
   return hasBothCases && changes >= text.length / 5 ? MASK : text;
+}
+
+/** A whole part of a path or query that is a UUID, or a long word of letters and digits. A digest follows a colon instead. */
+const WORD_IN_URL = /(?<=[/=@])(?:[a-z\d]{20,}|[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12})(?![\w-])/gi;
+/** Anyone who knows such an address can post to it, so the address itself is the credential. */
+const WEBHOOK = /hook|(?<![a-z])(?:ping|push|notify)(?![a-z])/i;
+/** Elsewhere, words of these lengths are usually a Git commit or a SHA-256 digest, which help to find a fault. */
+const LENGTHS_OF_HASHES: ReadonlySet<number> = new Set([40, 64]);
+/** A resource name such as `route53resolverendpoints` changes between letters and digits only twice. */
+const MIN_CHANGES_IN_TOKEN = 3;
+
+/** Masks the lowercase and hexadecimal tokens that `hideIfRandom` can't tell from an identifier. */
+function hideOneCaseTokens(url: string): string {
+  const isWebhook = WEBHOOK.test(url);
+  return url.replace(WORD_IN_URL, (word) => {
+    if (isWebhook) return /\d/.test(word) ? MASK : word;
+    const isIdentifier = word.includes("-") || LENGTHS_OF_HASHES.has(word.length);
+    const hasOneCase = word === word.toLowerCase() || word === word.toUpperCase();
+    const changes = word.match(CHANGE_OF_CLASS)?.length ?? 0;
+    return hasOneCase && !isIdentifier && changes >= MIN_CHANGES_IN_TOKEN ? MASK : word;
+  });
 }
 
 const PREFIXES = String.raw`gh[pousr]_|github_pat_|glpat-|xox[abprs]-|hvs\.|[sr]k_(?:live|test)_|sk-(?:proj|ant)-|AIza|GOCSPX-|dckr_pat_|pypi-Ag|AGE-SECRET-KEY-`;

@@ -16,6 +16,11 @@ jdbc:oracle:thin:app/«Xk29fj»@127.0.0.1:1521/shop
 jdbc:sqlserver://db:1433;user=sa;password={«a;b}}c»};encrypt=true
 Server=db;Password=«a;b&c»;User Id=sa
 GET http://chat.example/hooks/T01/B02/«Mk21vQ7zLp3xa81Hd0s9TTqe»: unexpected status 404
+Post "https://chat.example/hooks/«kq7xw3mzr8tfn1ydc5bhj9e4ua»": dial tcp: i/o timeout
+Post "https://chat.example/hooks/«kqaxwbmzrctfnuydcvbhjoe4ua»": EOF
+Post "https://alerts.example/v1/«9f86d081884c7d659a2feaa0c55ad015»/send": EOF
+Post "https://chat.example/webhook/«9f86d081884c7d659a2feaa0c55ad015a3bf4f1b»": EOF
+GET https://ping.example/«3f2504e0-4f89-41d3-9a0c-0305e82c3301»/fail
 GET /f?X-Amz-Signature=«1f2e»&x=1
 Authorization: Basic «YWRtaW4=»
 sent Bearer «abc.DEF-123456»
@@ -135,6 +140,9 @@ cannot reach https://example.com:8443/a@b
 Back-off pulling image "registry.example/token:1.2.3"
 docker://shop:v1@sha256:9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08
 GET https://registry.example:5000/v2/shop/blobs/sha256:9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08
+GET https://git.example/shop/archive/9f86d081884c7d659a2feaa0c55ad015a3bf4f1b.tar.gz
+GET https://10.0.0.1/apis/aws.example/v1/route53resolverendpoints
+GET https://10.0.0.1/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations
 cannot stop container 9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08
 GET https://shop.example/orders/3f2504e0-4f89-41d3-9a0c-0305e82c3301/CreateMultipartUploadRequest
 `
