@@ -160,6 +160,30 @@ describe("in a dump of a CronJob that last ran on Monday at 02:00", () => {
   });
 
   it.each([
+    ["the same time of day as the last run", "0 2 * * *", [], ["CronJob controller"]],
+    ["a time of day that the edit may have added", "0 2,8 * * *", [], []],
+    ["a day that the edit may have added to a weekly schedule", "0 2 * * *", [-7 * DAY], []],
+    ["the same time of day as both earlier runs", "0 2 * * *", [-DAY], ["CronJob controller"]],
+  ])("weighs a deployment just after a missed run at %s", async (_, schedule, earlier, causes) => {
+    const writtenMs = (schedule.includes(",") ? 0 : DAY) + 8.5 * HOUR;
+    const owner = { apiVersion: "batch/v1", kind: "CronJob", name: "report", uid: "report", controller: true };
+    const jobs = [0, ...earlier].map((offsetMs) => {
+      const at = iso(monday + 2 * HOUR + offsetMs);
+      const name = `report-${Date.parse(at) / MINUTE}`;
+      return {
+        apiVersion: "batch/v1",
+        kind: "Job",
+        metadata: { name, namespace: "shop", uid: name, creationTimestamp: at, ownerReferences: [owner] },
+        spec: {},
+        status: { startTime: at, completionTime: at, conditions: [{ type: "Complete", status: "True" }] },
+      };
+    });
+    const cronJob = dumped("report", schedule, { generation: 9, writtenMs });
+    cronJob.metadata.creationTimestamp = iso(monday - 30 * DAY);
+    expect(await causesAt(writtenMs + 2 * HOUR, cronJob, ...jobs)).toEqual(causes);
+  });
+
+  it.each([
     ["later", 3, undefined],
     ["earlier", 1, "CronJob controller"],
   ])("weighs the %s run of another CronJob", async (_, hour, cause) => {

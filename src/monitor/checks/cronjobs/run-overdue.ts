@@ -65,7 +65,8 @@ const info: CheckInfo = {
     "gives the latest time for the next run. If several zones match, the finding is pending until the run is overdue " +
     "in all of them, for at most a day. If the schedule may have changed while Stalewatch wasn't watching, the " +
     "finding is pending until the first run after that change is overdue. Stalewatch takes the time of the change from `managedFields`, " +
-    "but if the last run fits the schedule, it tolerates a missed run for at most a day. " +
+    "but if the last run fits the schedule, it tolerates a missed run for at most a day, and not at all if " +
+    "the last two runs follow the schedule and an earlier run was at the same time of day. " +
     "Without `managedFields`, it assumes that the schedule changed only if the last run doesn't fit it, and dates the change no later than a day " +
     "after the missed run.",
   remedy: [

@@ -139,7 +139,7 @@ export function isTemplate({ spec, status }: DeepReadonly<CronJob>): boolean {
 const MAX_START_TIMES = 4;
 
 /** Returns when the last runs were due, the newest first. */
-function startTimes(cronJob: DeepReadonly<CronJob>, runs: CronJobSource["runs"]): readonly number[] {
+export function startTimes(cronJob: DeepReadonly<CronJob>, runs: CronJobSource["runs"]): readonly number[] {
   const lastMs = Date.parse(cronJob.status.lastScheduleTime ?? "");
   if (Number.isNaN(lastMs)) return [];
   const createdMs = Date.parse(cronJob.metadata.creationTimestamp ?? "");

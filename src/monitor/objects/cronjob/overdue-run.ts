@@ -1,5 +1,13 @@
 import { latestOf, observedAt, type Since } from "../../findings/index.ts";
-import { CONTROLLER_GRACE_MS, type CronJobFacts, forbidsOverlap, isBlocked, isUnchanged, lastRun } from "./cronjob.ts";
+import {
+  CONTROLLER_GRACE_MS,
+  type CronJobFacts,
+  forbidsOverlap,
+  isBlocked,
+  isUnchanged,
+  lastRun,
+  startTimes,
+} from "./cronjob.ts";
 import { failureTimes, latestMs } from "./cronjob-run.ts";
 import { historyOf } from "../job/run-history.ts";
 import { scheduleWrittenMs, wasEdited } from "./schedule-writes.ts";
@@ -10,8 +18,10 @@ export const OVERDUE_AFTER_MS: number = 2 * 60_000;
 /** A skipped run needs no attention if the next one follows within this time. */
 const SOON_MS = 60 * 60_000;
 
+const DAY_MS = 24 * 60 * 60_000;
+
 /** The longest that a later run, or doubt about the controller's time zone, can delay a warning. */
-const MAX_GRACE_MS = 24 * 60 * 60_000;
+const MAX_GRACE_MS = DAY_MS;
 
 /**
  * Returns the time from which runs count as missed: the last run, or else when the CronJob was created, resumed or given another
@@ -119,8 +129,9 @@ interface UnseenEdit {
  * Returns the edit that may have come after the run was due, and before this process saw the CronJob. After an edit, the controller waits
  * for the next time of the new schedule, so only that run proves anything.
  */
-function unseenEdit({ cronJob, schedule, firstSeenMs }: CronJobFacts, dueMs: number): UnseenEdit | undefined {
-  if (dueMs > firstSeenMs || !wasEdited(cronJob) || isBlocked(cronJob)) return undefined;
+function unseenEdit(facts: CronJobFacts, dueMs: number): UnseenEdit | undefined {
+  const { cronJob, schedule, firstSeenMs } = facts;
+  if (dueMs > firstSeenMs || !wasEdited(cronJob) || isBlocked(cronJob) || isUsualRun(facts, dueMs)) return undefined;
   // If the last run fits the schedule, the edit was most likely to another field, as with each deployment.
   const lastMs = Date.parse(cronJob.status.lastScheduleTime ?? "");
   const fitsLastRun = !Number.isNaN(lastMs) && schedule?.startsAt(lastMs) === true;
@@ -130,6 +141,18 @@ function unseenEdit({ cronJob, schedule, firstSeenMs }: CronJobFacts, dueMs: num
     return writtenMs >= dueMs ? { byMs: writtenMs, plausibleUntilMs } : undefined;
   }
   return fitsLastRun ? undefined : { byMs: Math.min(firstSeenMs, dueMs + MAX_GRACE_MS), plausibleUntilMs };
+}
+
+/**
+ * Whether the known runs show that this one was on the schedule before any edit: the last two follow today's schedule without a gap, and
+ * one was at the same time of day. Otherwise an edit may have added the run, as when a daily schedule gets a second hour.
+ */
+function isUsualRun({ cronJob, schedule, runs }: CronJobFacts, dueMs: number): boolean {
+  const times = startTimes(cronJob, runs);
+  const followsSchedule = times
+    .slice(0, 2)
+    .every((ms, index) => schedule?.startsAt(ms) === true && schedule.next(ms) === (times[index - 1] ?? dueMs));
+  return followsSchedule && times.some((ms) => (dueMs - ms) % DAY_MS === 0);
 }
 
 /** If the next run follows soon after the starting deadline, only that one is evidence of a problem. */
