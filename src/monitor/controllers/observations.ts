@@ -1,5 +1,5 @@
 // What stands out about the objects of a controller that has no finding. Users' mistakes look the same, so it raises no alert.
-import { controllerOf, type DeepReadonly, isFinishedPod, type Pod } from "../../runtime/kube/index.ts";
+import { controllerOf, type DeepReadonly, isFinishedPod, isOfKubernetes, type Pod } from "../../runtime/kube/index.ts";
 import { endOf } from "../objects/index.ts";
 import type { Digest } from "../profiles/index.ts";
 import type { ControllerView, StatusAndWhy } from "./answer.ts";
@@ -10,6 +10,8 @@ import type { ControllerObjects, QueryContext } from "./row.ts";
 const UNFINISHED_MS = 5 * 60_000;
 /** What has not changed for longer is left over, and not worth a list of pods. */
 const RECENT_MS = 3 * 3_600_000;
+/** A failure that has lasted this long is too old for a finding, because it may be a run that has ended. */
+const OLD_FAILURE_MS = 24 * 3_600_000;
 const MAX_NAMESPACES = 3;
 const SHOWN_OWNERS = 3;
 
@@ -26,9 +28,28 @@ export function withObservations<S extends StatusAndWhy>(
     const objects = [...waits.objects()].filter((object) => object.isReconciled && context.isSelected(object));
     return unfinishedOwners(kind, objects, context) ?? [];
   });
-  const observations = [...known, ...ofOwners];
+  // What is known already quotes the objects that fail.
+  const ofFailures = known.length > 0 ? [] : byType.flatMap((objects) => oldFailures(objects, context) ?? []);
+  const observations = [...known, ...ofOwners, ...ofFailures];
   const [why] = observations;
   return why === undefined ? calm : { ...calm, why, observations };
+}
+
+/** Mentions the objects that have been failed for days, which would otherwise make their controller look idle. */
+function oldFailures({ waits }: ControllerObjects, { isSelected, now }: QueryContext): string | undefined {
+  const { group, kind } = waits.type;
+  if (isOfKubernetes(group)) return undefined;
+  const failed = [...waits.objects()]
+    .filter((object) => isSelected(object) && now - (object.failedAt ?? now) >= OLD_FAILURE_MS)
+    .toSorted((a, b) => (b.failedAt ?? 0) - (a.failedAt ?? 0));
+  const [newest] = failed;
+  if (!newest) return undefined;
+  const days = Math.floor((now - (newest.failedAt ?? now)) / OLD_FAILURE_MS);
+  const which =
+    failed.length > 1
+      ? `${objectText(kind, newest)} and ${failed.length - 1} more have`
+      : `${objectText(kind, newest)} has`;
+  return `${which} been in a failed state for at least ${days > 1 ? `${days} days` : "a day"}`;
 }
 
 /** Names the objects that are not finished although their pods have ended, if objects of this type do finish. */
