@@ -44,7 +44,7 @@ export function controllerViews(
   const context = { ...query, ...history, stoppedDependencyOf };
   return rows.flatMap((row) => {
     const view = controllerView(row, context);
-    if (row.isWithoutObjects) return view.finding ? view : [];
+    if (row.isWithoutObjects) return view.finding || isLeaderUnknown(row) ? view : [];
     if (row.unreadable) return view;
     const isKnown = row.byType.some(
       (objects) => objects.waits.type.policy.isRequested || followsConvention(objects) || hasNamedWriter(objects),
@@ -191,10 +191,16 @@ function whyIdle({ byType, unchecked: [unread] = [] }: ControllerRow): string | 
   return isUnnamed ? `No ${only.kind} has needed reconciling in the last hour` : undefined;
 }
 
-function whyUnread({ byType, unreadable = [] }: ControllerRow, { coverageOf }: ViewContext): string | undefined {
+function isLeaderUnknown({ process }: ControllerRow): boolean {
+  return "isLeaderUnknown" in process && process.isLeaderUnknown === true;
+}
+
+function whyUnread(row: ControllerRow, { coverageOf }: ViewContext): string | undefined {
+  const { byType, unreadable = [] } = row;
   return [
     ...byType.map(({ waits }) => coverageOf(waits.type).problem),
     ...unreadable.map(({ type, message }) => `cannot read ${pluralOf(type)}: ${message}`),
+    isLeaderUnknown(row) ? "it had no leader when its Lease was last read, and Leases can't be listed now" : undefined,
   ].find(Boolean);
 }
 

@@ -156,11 +156,12 @@ export class Controllers {
     const recentFrom = source.startedAt - UNINSTALLED_AFTER_MS;
     const links = source.digests.links();
     const types = this.followed.shown().map(({ waits }) => waits.type);
-    const { items: leases, knownUntil: leasesKnownUntil = now } = source.leases();
+    const { items, unconfirmed: unconfirmedLeases = [], knownUntil: leasesKnownUntil = now } = source.leases();
     const evidence = {
       links,
       types,
-      leases,
+      leases: [...items, ...unconfirmedLeases],
+      unconfirmedLeases,
       leasesKnownUntil,
       workloads: this.followed.workloads,
       causes: new RootCauses(all),

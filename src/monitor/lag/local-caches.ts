@@ -1,9 +1,9 @@
 import { type Env, getOrCreate, pauseUntilTick } from "../../runtime/base/index.ts";
 import type { Informer } from "../../runtime/cache/index.ts";
 import { LAG_BUDGET_MS, STALLED_AFTER_MS } from "../../runtime/controller/index.ts";
-import type { ListerWatcher } from "../../runtime/kube/index.ts";
+import type { DeepReadonly, KubeObject, ListerWatcher } from "../../runtime/kube/index.ts";
 import { CacheLag } from "./cache-lag.ts";
-import { CachePoller } from "./cache-poller.ts";
+import { CachePoller, type IsPerishable } from "./cache-poller.ts";
 import { unsyncedStatus } from "./first-list.ts";
 import type { HeadSet } from "./head-set.ts";
 import type { HeadWatch } from "./head-watch.ts";
@@ -47,8 +47,14 @@ export class LocalCaches {
   }
 
   /** Makes an informer list its objects periodically instead of watching them. Call it before the informer runs. */
-  poll(informer: Informer, client: ListerWatcher): void {
-    this.#pollers.set(informer, new CachePoller(informer, client, this.#options.env.clock));
+  poll(informer: Informer, client: ListerWatcher, isPerishable: IsPerishable): void {
+    this.#pollers.set(informer, new CachePoller(informer, client, this.#options.env.clock, isPerishable));
+  }
+
+  /** Returns the perishable objects that a polled cache has dropped, because its lists keep failing. */
+  withdrawnFrom<T extends KubeObject>(informer: Informer<T>): readonly DeepReadonly<T>[] {
+    // The poller has taken them from this informer.
+    return (this.#pollers.get(informer as unknown as Informer)?.withdrawn ?? []) as readonly DeepReadonly<T>[];
   }
 
   /** Exports the lags, and checks the caches every 5 s. Resolves after the abort. */

@@ -71,7 +71,9 @@ export {
   holderPodNames,
   holderPodState,
   leaseClassOf,
+  leaseExpiresAt,
   NODE_LEASES,
+  renewedAt,
 } from "./cluster/lease.ts";
 export { entryOfEvent, type PodStage, type TimelineEntry } from "./pod/timeline-entries.ts";
 export {

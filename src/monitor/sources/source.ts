@@ -63,6 +63,8 @@ export interface SourceInfo {
 
 export interface KnownLeases {
   readonly items: readonly DeepReadonly<Lease>[];
+  /** Not among `items`: the Leases that had no leader when the source could last read them, which was a while ago. */
+  readonly unconfirmed?: readonly DeepReadonly<Lease>[];
   /** Until when the source would have seen a renewal. Defaults to now. */
   readonly knownUntil?: number | undefined;
   /** Why the Leases of some namespaces are missing. */

@@ -102,6 +102,23 @@ describe("a missing leader", () => {
     expect(await leaderless(polling)).toEqual(["warning"]);
   });
 
+  it.each([500, 403])("is unknown while lists keep failing with %i, and missing again afterwards", async (status) => {
+    addLease(MANAGER);
+    addOperator();
+    await using sidecar = await startSidecar(cluster);
+    const reportAfter = async (ms: number) => {
+      await cluster.settle({ advance: ms });
+      return [await findingsOf(sidecar), [...new Set(await leaderless(sidecar))]];
+    };
+    const missing = await reportAfter(10 * MINUTE);
+    expect(missing).toEqual([["LeaseNotRenewed stuck"], ["critical", "warning"]]);
+    const fault = cluster.faults.failRequests({ match: LISTS, status });
+    expect(await reportAfter(25_000)).toEqual(missing);
+    expect(await reportAfter(2 * MINUTE)).toEqual([[], ["unknown"]]);
+    fault.stop();
+    expect(await reportAfter(3 * MINUTE)).toEqual(missing);
+  });
+
   it("is reported for a role that may list Leases but not watch them", async () => {
     cluster.faults.failRequests({ match: { verb: "watch", resource: "leases" }, status: 403 });
     await using sidecar = await startSidecar(cluster);

@@ -1,6 +1,6 @@
 import type { DeepReadonly, Lease } from "../../../runtime/kube/index.ts";
 import type { Finding, RootCauses } from "../../findings/index.ts";
-import { holderPodNames, leaseClassOf } from "../../objects/index.ts";
+import { holderPodNames, leaseClassOf, leaseExpiresAt, renewedAt } from "../../objects/index.ts";
 import type { Profile, ServedApiType } from "../../profiles/index.ts";
 import type { RbacLinks, TypeLinks } from "../../sources/index.ts";
 import { type Election, electionsAmong } from "./elections.ts";
@@ -50,6 +50,8 @@ interface ProcessWithRole {
 
 interface ProcessSources {
   readonly leases: readonly DeepReadonly<Lease>[];
+  /** Those of `leases` that had expired, and can no longer be read. */
+  readonly unconfirmedLeases?: readonly DeepReadonly<Lease>[];
   /** A renewal after this time may be missing from `leases`. */
   readonly leasesKnownUntil: number;
   readonly workloads: Workloads;
@@ -119,7 +121,8 @@ export class Processes {
       if (!workload || leases.some((lease) => this.#claimed.has(lease))) return [];
       const lost = workload.kind === "Deployment" ? lostByRunningPod(leases, this.#evidence.now) : [];
       const process = this.#stateOf(lost.length > 0 ? lost : leases, [workload], NEVER_SEEN);
-      return process.stoppedAt === undefined ? [] : { ...process, workload, isNamed: false };
+      const isLeaderUnknown = process.state === "running" && process.isLeaderUnknown === true;
+      return process.stoppedAt === undefined && !isLeaderUnknown ? [] : { ...process, workload, isNamed: false };
     });
   }
 
@@ -200,8 +203,11 @@ export class Processes {
     if (!workload && existing[0]) return { state: "scaled-to-zero", lease, workload: existing[0] };
     if (!workload && all.length > 0) return { state: "uninstalled", lease };
     const withoutLeader = lease && this.#withoutLeader(lease, workload, wanted);
-    if (withoutLeader) return withoutLeader;
-    return workload ? stateOfWorkload(workload, wanted) : { state: "unknown" };
+    const isLeaderUnknown =
+      withoutLeader !== undefined && this.#evidence.unconfirmedLeases?.some((one) => one === lease) === true;
+    if (withoutLeader && !isLeaderUnknown) return withoutLeader;
+    const state: ProcessState = workload ? stateOfWorkload(workload, wanted) : { state: "unknown" };
+    return isLeaderUnknown && state.state !== "not-running" ? { ...state, isLeaderUnknown } : state;
   }
 
   #withoutLeader(
@@ -271,12 +277,4 @@ function stateOfWorkload(workload: AppsWorkload, { lastSeenAt }: ProcessQuery): 
 
 function isHeld(lease: DeepReadonly<Lease>, now: number): boolean {
   return Boolean(lease.spec.holderIdentity) && now <= leaseExpiresAt(lease) + LEASE_SLACK_MS;
-}
-
-function renewedAt({ spec }: DeepReadonly<Lease>): number {
-  return Date.parse(spec.renewTime ?? "") || 0;
-}
-
-function leaseExpiresAt(lease: DeepReadonly<Lease>): number {
-  return renewedAt(lease) + (lease.spec.leaseDurationSeconds ?? 0) * 1_000;
 }

@@ -188,3 +188,12 @@ function lockInfo({ metadata }: DeepReadonly<Lease>): { readonly Who?: string; r
   const { Who, Created } = Object(parseJson(text)) as Record<string, unknown>;
   return { ...(typeof Who === "string" ? { Who } : {}), ...(typeof Created === "string" ? { Created } : {}) };
 }
+
+/** Wall time in milliseconds, or 0 if the Lease has never been renewed. */
+export function renewedAt({ spec }: DeepReadonly<Lease>): number {
+  return Date.parse(spec.renewTime ?? "") || 0;
+}
+
+export function leaseExpiresAt(lease: DeepReadonly<Lease>): number {
+  return renewedAt(lease) + (lease.spec.leaseDurationSeconds ?? 0) * 1_000;
+}

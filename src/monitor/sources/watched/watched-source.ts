@@ -10,6 +10,7 @@ import {
   isUndecodable,
   KubeClient,
   type KubeObject,
+  type Lease,
   type Outage,
   outageOf,
   type Pod,
@@ -18,7 +19,14 @@ import {
   resources,
 } from "../../../runtime/kube/index.ts";
 import { HeadSet, type HeadWatch, LocalCaches } from "../../lag/index.ts";
-import { followScheduleWrites, lookupResources, type OwnerOptions, type OwnerRules } from "../../objects/index.ts";
+import {
+  followScheduleWrites,
+  leaseClassOf,
+  leaseExpiresAt,
+  lookupResources,
+  type OwnerOptions,
+  type OwnerRules,
+} from "../../objects/index.ts";
 import { type Target, targetCacheView, type TargetGroup, Targets } from "../../targets/index.ts";
 import { skipUndecodable } from "../skip-undecodable.ts";
 import { cachedScope } from "../scopes.ts";
@@ -65,6 +73,13 @@ const WATCH_INTERVAL_MS = 250;
 const KUEUE = lookupResources.workloads.group;
 const LEASES: readonly Resource[] = [resources.leases];
 
+/** A new leader may take over at any moment, so an expired election only counts while we can still read it. */
+function showsMissingLeader(object: DeepReadonly<KubeObject>, listedAt: number): boolean {
+  if (isUndecodable(object)) return false;
+  const lease = object as DeepReadonly<Lease>;
+  return leaseClassOf(lease) === "election" && leaseExpiresAt(lease) < listedAt;
+}
+
 /** The source that watches a cluster: permanently in the sidecar, for a while in `stalewatch lag` and `--watch`. It never writes. */
 export class WatchedSource implements ObjectSource {
   readonly namespaces: readonly string[];
@@ -106,7 +121,8 @@ export class WatchedSource implements ObjectSource {
     // Each namespace would need its own list, which costs more than a watch that is mostly idle.
     this.#pollsLeases = options.holdsRoutine === true && namespaces.length <= 1;
     this.caches.forEach((informer) => {
-      if (this.#pollsLeases && informer.resource === resources.leases) this.#localCaches.poll(informer, client);
+      if (this.#pollsLeases && informer.resource === resources.leases)
+        this.#localCaches.poll(informer, client, showsMissingLeader);
     });
     this.watchedResources = new WatchedResources({ ...options, client, discovery, env });
     followScheduleWrites(client);
@@ -187,6 +203,7 @@ export class WatchedSource implements ObjectSource {
     const polledUntil = this.#pollsLeases ? this.caches.seenUntil(LEASES) : undefined;
     return {
       items,
+      unconfirmed: caches.flatMap((cache) => this.#localCaches.withdrawnFrom(cache)),
       knownUntil: all?.hasSynced() ? this.#allLeasesSeenUntil() : polledUntil,
       problem: all?.status().lastError,
     };
