@@ -20,9 +20,14 @@ import (
 const (
 	// A streak is a loop once maxRepeats of its writes have led to a state that it had reached before.
 	maxRepeats = 10
-	// A counter or a random value makes every state new, just as real steps do. Only its length gives such a loop away.
-	maxSteps     = 50
-	maxStepsTime = 5 * time.Minute
+	// A counter or a random value makes every state new, just as real steps do. Only its length and speed give such a
+	// loop away.
+	maxSteps = 50
+	// A reconcile that only writes takes less than fastStep, whereas one that saves its progress has done a batch of real
+	// work first.
+	fastStep         = 2 * time.Second
+	maxFastStepsTime = 5 * time.Minute
+	maxSlowStepsTime = time.Hour
 	// streakIdleTime is how long a streak is kept whose last write triggered nothing.
 	streakIdleTime  = 5 * time.Minute
 	maxStreakEvents = 16
@@ -54,11 +59,13 @@ func keepProgress(match []byte) []byte {
 
 // streak is the reconciles of one request that its own writes triggered, and that wrote again.
 type streak struct {
-	since   moment
-	lastAt  moment
-	steps   int
-	repeats int
-	isLoop  bool
+	since  moment
+	lastAt moment
+	steps  int
+	// allSteps is like steps, but interruptions don't lower it.
+	allSteps int
+	repeats  int
+	isLoop   bool
 	// events has the objects of the events since the last step.
 	events []metav1.Object
 	states map[[sha256.Size]byte]bool
@@ -72,6 +79,7 @@ type writeLoops[request comparable] struct {
 	isActive atomic.Bool
 
 	mu      sync.Mutex
+	timer   *time.Timer
 	streaks map[request]*streak
 	// logged has the time at which each request was last in a loop. One that pauses is still logged only once.
 	logged map[request]moment
@@ -104,7 +112,7 @@ func (l *writeLoops[request]) step(req request, now moment) (int, bool) {
 	if !l.isActive.Swap(true) {
 		l.streaks = map[request]*streak{}
 		l.logged = map[request]moment{}
-		time.AfterFunc(streakIdleTime, l.forgetIdle)
+		l.timer = time.AfterFunc(streakIdleTime, l.forgetIdle)
 	}
 	current := l.streaks[req]
 	if current == nil {
@@ -112,7 +120,7 @@ func (l *writeLoops[request]) step(req request, now moment) (int, bool) {
 		l.streaks[req] = current
 	}
 	current.advance(now)
-	if current.repeats < maxRepeats && (current.steps < maxSteps || now-current.since < maxStepsTime) {
+	if current.repeats < maxRepeats && !current.isEndless() && !current.isLoop {
 		return current.steps, false
 	}
 	if !current.isLoop {
@@ -124,8 +132,15 @@ func (l *writeLoops[request]) step(req request, now moment) (int, bool) {
 	return current.steps, !isLogged
 }
 
+func (s *streak) isEndless() bool {
+	lasts := s.lastAt - s.since
+	isFast := lasts < time.Duration(s.allSteps)*fastStep
+	return s.steps >= maxSteps && (lasts >= maxSlowStepsTime || (isFast && lasts >= maxFastStepsTime))
+}
+
 func (s *streak) advance(now moment) {
 	s.steps++
+	s.allSteps++
 	s.lastAt = now
 	if text, err := json.Marshal(s.events); err == nil && len(s.events) > 0 {
 		state := sha256.Sum256(volatile.ReplaceAllFunc(text, keepProgress))
@@ -172,6 +187,19 @@ func (l *writeLoops[request]) remove(req request) {
 	delete(l.streaks, req)
 }
 
+// stop ends every loop, because the controller has stopped.
+func (l *writeLoops[request]) stop() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for req := range l.streaks {
+		l.remove(req)
+	}
+	clear(l.logged)
+	if l.isActive.Load() && l.timer.Stop() {
+		l.isActive.Store(false)
+	}
+}
+
 func (l *writeLoops[request]) forgetIdle() {
 	limit := currentMoment() - streakIdleTime
 	l.mu.Lock()
@@ -190,5 +218,5 @@ func (l *writeLoops[request]) forgetIdle() {
 		l.isActive.Store(false)
 		return
 	}
-	time.AfterFunc(streakIdleTime/5, l.forgetIdle)
+	l.timer = time.AfterFunc(streakIdleTime/5, l.forgetIdle)
 }

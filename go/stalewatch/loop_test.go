@@ -53,11 +53,11 @@ func TestOnlyWritesThatGetNowhereAreALoop(t *testing.T) {
 	}
 }
 
-func TestACounterIsALoopOnlyAfterManyStepsAndMinutes(t *testing.T) {
-	for gap, expected := range map[time.Duration]int{time.Second: 0, 10 * time.Second: 1} {
+func TestACounterIsALoopAfterMinutesOfFastStepsOrAnHourOfSlowOnes(t *testing.T) {
+	for gap, expected := range map[time.Duration]int{100 * time.Millisecond: 0, time.Second: 1, 5 * time.Second: 0, 10 * time.Second: 1} {
 		loops := &NewGate("counter", idleReconciler).causes.loops
 		logged := 0
-		for step := range 100 {
+		for step := range 400 {
 			loops.enqueued(ownerRequest, configMap(strconv.Itoa(step)))
 			if _, isNew := loops.step(ownerRequest, time.Duration(step)*gap); isNew {
 				logged++

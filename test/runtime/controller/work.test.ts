@@ -79,14 +79,14 @@ function changes(rig: Rig, origin: string, resource = runs.resource): number | u
 }
 
 /** Each reconcile takes a second, and writes the status that `statusAt` returns for its number. */
-async function writing(rig: Rig, statusAt: (step: number) => object | undefined): Promise<void> {
+async function writing(rig: Rig, statusAt: (step: number) => object | undefined, stepMs = 1_000): Promise<void> {
   let step = 0;
   rig.createRun("export");
   await rig.run(
     new Controller("runner", {
       for: runs,
       async reconcile({ object, write, signal }) {
-        await sleep(rig.clock, 1_000, signal);
+        await sleep(rig.clock, stepMs, signal);
         const status = statusAt((step += 1));
         if (status) await write.patchStatus(object, status);
       },
@@ -125,6 +125,16 @@ test.each([
   await rig.settle(seconds * 1_000);
   expect(loops(rig)).toEqual(expected);
   expect(changes(rig, "own_write")).toBeGreaterThan(seconds - 3);
+});
+
+test.each([
+  [55, QUIET],
+  [65, LOOP],
+])("a controller that saves its progress after each slow batch for %i minutes has %j", async (minutes, expected) => {
+  await using rig = await Rig.make();
+  await writing(rig, (step) => ({ step }), 5_000);
+  await rig.settle(minutes * 60_000);
+  expect(loops(rig)).toEqual(expected);
 });
 
 test("a loop outlasts a user's change, and ends with the first reconcile that writes nothing", async () => {

@@ -13,9 +13,12 @@ export const writeLoopObjects: MetricDefinition<"controller"> = {
 
 /** A streak is a loop once this many of its writes have led to a state that it had reached before. */
 const MAX_REPEATS = 10;
-/** A counter or a random value makes every state new, just as real steps do. Only its length gives such a loop away. */
+/** A counter or a random value makes every state new, just as real steps do. Only its length and speed give such a loop away. */
 const MAX_STEPS = 50;
-const MAX_STEPS_MS = 5 * 60_000;
+/** A reconcile that only writes takes less than this, whereas one that saves its progress has done a batch of real work first. */
+const FAST_STEP_MS = 2_000;
+const MAX_FAST_STEPS_MS = 5 * 60_000;
+const MAX_SLOW_STEPS_MS = 60 * 60_000;
 /** A streak whose last write triggered nothing is forgotten after this time. */
 const IDLE_MS = 5 * 60_000;
 const MAX_EVENTS = 16;
@@ -40,10 +43,18 @@ interface Streak {
   readonly since: number;
   lastAt: number;
   steps: number;
+  /** Like `steps`, but interruptions don't lower it. */
+  allSteps: number;
   repeats: number;
   /** The objects of the events since the last step. */
   events: unknown[];
   readonly states: Set<string>;
+}
+
+function isEndless({ since, lastAt, steps, allSteps }: Streak): boolean {
+  const lastsMs = lastAt - since;
+  const isFast = lastsMs < allSteps * FAST_STEP_MS;
+  return steps >= MAX_STEPS && lastsMs >= (isFast ? MAX_FAST_STEPS_MS : MAX_SLOW_STEPS_MS);
 }
 
 export class WriteLoopDetector {
@@ -76,6 +87,7 @@ export class WriteLoopDetector {
   continued(key: string, resource: Resource, now: number): void {
     const streak = this.#streaks.get(key) ?? this.#start(key, now);
     streak.steps += 1;
+    streak.allSteps += 1;
     streak.lastAt = now;
     if (streak.events.length > 0) {
       const state = stateOf(streak.events, this.#env.clock.now());
@@ -85,7 +97,7 @@ export class WriteLoopDetector {
       streak.states.add(state);
       streak.events = [];
     }
-    if (streak.repeats >= MAX_REPEATS || (streak.steps >= MAX_STEPS && now - streak.since >= MAX_STEPS_MS))
+    if (streak.repeats >= MAX_REPEATS || isEndless(streak) || this.#looping.has(key))
       this.#report(key, resource, streak);
   }
 
@@ -108,7 +120,15 @@ export class WriteLoopDetector {
   }
 
   #start(key: string, now: number): Streak {
-    const streak: Streak = { since: now, lastAt: now, steps: 0, repeats: 0, events: [], states: new Set() };
+    const streak: Streak = {
+      since: now,
+      lastAt: now,
+      steps: 0,
+      allSteps: 0,
+      repeats: 0,
+      events: [],
+      states: new Set(),
+    };
     this.#streaks.set(key, streak);
     this.#timer ??= this.#env.clock.setTimer(() => this.#forgetIdle(), IDLE_MS, { unref: true });
     return streak;
