@@ -1,75 +1,83 @@
 import { messageOf, omitUndefined, type Timer } from "../base/index.ts";
-import {
-  ApiError,
-  compareVersions,
-  isComparableVersion,
-  isExpired,
-  isVersionTooLarge,
-  resourceName,
-} from "../kube/index.ts";
-import { type AuditedCache, compare, type Comparison, type Difference } from "./differences.ts";
-import { readVersion } from "./list.ts";
+import { compareVersions, isComparableVersion, isTooManyRequests, resourceName } from "../kube/index.ts";
+import { AuditReads, OBJECTS_PER_INTERVAL, type Reading } from "./audit-reads.ts";
+import { advanceAudit, type AuditEvent, type AuditState, type AuditWait } from "./audit-states.ts";
+import { type AuditedCache, type Difference, takeSnapshot } from "./differences.ts";
 import { headCounters, reasonOf } from "./metrics.ts";
+import { requestedDelay } from "./retries.ts";
 import type { WatchEvidence } from "./watch-evidence.ts";
 
-export const AUDIT_EVERY_MS = 600_000;
-/** A cache with more pages is audited less often, so that the average request rate doesn't grow with its size. */
-const PAGES_PER_INTERVAL = 10;
+/** Long enough for a healthy watch to deliver whatever was in flight during a list. */
 const SECOND_LOOK_MS = 10_000;
-/** A quiet cache is checked far more often than it's audited, so that check reads only this many objects. */
-const CHECKED_OBJECTS = 100;
+/** One confirmed difference is enough for a relist, so a second look reads only this many objects. */
+const CONFIRMED_OBJECTS = 5;
 
-type AuditEvidence = Pick<WatchEvidence, "isRewound" | "missingMs" | "hasLostEvents" | "verifiedAt">;
+type AuditEvidence = Pick<WatchEvidence, "isRewound" | "missingMs" | "hasLostEvents" | "isUnverified" | "verifiedAt">;
+
+/** Differences that may be lost events, and the comparison that found them. */
+interface Suspicion {
+  readonly differences: readonly Difference[];
+  readonly cacheVersion: string;
+  readonly listVersion: string;
+  /** The wall time at which the comparison started. */
+  readonly startedAt: number;
+}
+
+const NO_SUSPICION: Suspicion = { differences: [], cacheVersion: "", listVersion: "", startedAt: 0 };
 
 /**
- * Decides when to compare a cache with the API server, and what the differences prove:
+ * Compares a cache with the API server from time to time, and works out what the differences prove:
  *
- * - The cache is past a change and still lacks it, twice in a row: its watch has lost an event.
- * - The cache doesn't move, and lacks a later change: it's behind.
- * - The API server's version is older than the cache's: it has gone back.
+ * - The cache is past a change and still lacks it on a second look: its watch has lost an event.
+ * - The cache is quiet, and lacks a later change: it's behind, until it moves again.
+ * - etcd's version is older than the cache's: it has gone back, and the cache is wrong until the next list.
+ *
+ * audit-states.ts follows a lost event from its discovery to its repair, and audit-reads.ts chooses the requests.
  */
 export class Audit {
   readonly #cache: AuditedCache;
   readonly #stopped: AbortController = new AbortController();
+  readonly #reads: AuditReads;
   /** 0 if audits are off. Quiet caches are still checked then, by their version and their first object. */
-  #everyMs: number;
+  readonly #everyMs: number;
   #jitter = 1;
   #timer: Timer | undefined;
   #isRunning = false;
-  /** That of the watch. Empty without a list. */
+  #state: AuditState = "clean";
+  /** What the state is about. The next comparison replaces it, unless that finds the same difference. */
+  #suspicion: Suspicion = NO_SUSPICION;
+  /** How many objects the last audit cost. A larger cache is audited less often. */
+  #cost = 0;
+  /** The pause after the last 429, or 0 once a comparison has succeeded. */
+  #backoffMs = 0;
+  /** The monotonic time from which a different object count may start an audit early. */
+  #earlyAuditAllowedAt = 0;
+  #verifiedAt: number | undefined;
+
+  /** The last resourceVersion that the watch delivered, or "" before the first list. */
   #version = "";
   #lists = 0;
   #isQuiet = false;
-  /** Of the last audit. */
-  #pages = 1;
-  /** The differences of the last comparison that may be lost events, by key. */
-  #suspects: ReadonlyMap<string, Difference> = new Map();
-  #hasLostEvents = false;
-  /** No audit has yet shown that the list after a lost event has helped. */
-  #followsRelist = false;
-  /** A different count has started the current audit. */
-  #followsCount = false;
-  /** Times are monotonic. Until this one, a different count doesn't start an audit, because the last such audit found nothing. */
-  #restsUntil = 0;
   #behindSince: number | undefined;
   #isRewound = false;
-  #verifiedAt: number | undefined;
 
   constructor(cache: AuditedCache, everyMs: number) {
     this.#cache = cache;
     this.#everyMs = everyMs;
+    this.#reads = new AuditReads(cache, this.#stopped.signal);
   }
 
   /** `spread`, from 0 to 1, keeps the audits of caches that start together apart. */
   start(spread: number): void {
     this.#jitter = 0.75 + spread / 2;
-    this.#auditLater();
+    this.#wait("interval");
   }
 
   evidence(): AuditEvidence {
     const missingMs = this.#behindSince === undefined ? undefined : this.#now - this.#behindSince;
-    const optional = omitUndefined({ missingMs, verifiedAt: this.#verifiedAt });
-    return { isRewound: this.#isRewound, hasLostEvents: this.#hasLostEvents, ...optional };
+    const isUnverified = this.#everyMs > 0 ? this.#state === "unverified" : undefined;
+    const optional = omitUndefined({ missingMs, isUnverified, verifiedAt: this.#verifiedAt });
+    return { isRewound: this.#isRewound, hasLostEvents: this.#state === "repairing", ...optional };
   }
 
   /** Call it with the version that a watch has reached. Returns true if that is a new one. */
@@ -81,31 +89,29 @@ export class Audit {
     return true;
   }
 
+  noteBookmark(): void {
+    this.#reads.hasWatchCache = true;
+  }
+
   /** Call it when the cache contains a list. */
   listed(version: string): void {
     this.moveTo(version);
     this.#lists += 1;
     this.#behindSince = undefined;
     this.#isRewound = false;
-    this.#suspects = new Map();
-    this.#followsRelist = this.#hasLostEvents;
-    this.#hasLostEvents = false;
-    if (this.#followsRelist) this.#auditIn(SECOND_LOOK_MS);
+    this.#earlyAuditAllowedAt = 0;
+    this.#advance("relisted");
   }
 
   /** Call it whenever the cache has been quiet for a while. If it's small, this is a whole audit. */
   async checkQuiet(): Promise<void> {
     this.#isQuiet = true;
-    const { labelSelector, fieldSelector } = this.#cache.scope;
-    const { signal } = this.#stopped;
-    await this.#run(async () => {
-      if (!labelSelector && !fieldSelector)
-        return compare(this.#cache, { firstPage: this.#everyMs > 0 ? CHECKED_OBJECTS : 1, signal });
-      // With a selector, the API server may read all objects to fill one page.
-      const cacheVersion = this.#version;
-      const listVersion = await readVersion(this.#cache, signal);
-      return { cacheVersion, listVersion, differences: [], pages: 1, isComplete: false, hasOtherCount: false };
-    });
+    if (!this.#canRun) return;
+    await this.#run(
+      () => this.#compare(() => this.#reads.readSample(this.#everyMs > 0), this.#state === "clean"),
+      // The next check comes soon enough.
+      () => undefined,
+    );
   }
 
   stop(): void {
@@ -117,8 +123,33 @@ export class Audit {
     return this.#cache.env.clock.monotonic();
   }
 
-  #auditLater(): void {
-    this.#auditIn(this.#everyMs * Math.max(1, this.#pages / PAGES_PER_INTERVAL) * this.#jitter);
+  get #canRun(): boolean {
+    return !this.#isRunning && this.#state !== "repairing" && isComparableVersion(this.#version);
+  }
+
+  get #intervalMs(): number {
+    return this.#everyMs * Math.max(1, this.#cost / OBJECTS_PER_INTERVAL) * this.#jitter;
+  }
+
+  #advance(event: AuditEvent): void {
+    const { state, wait } = advanceAudit(this.#state, event);
+    if (state !== this.#state) this.#logChange(state);
+    if (state === "clean") this.#suspicion = NO_SUSPICION;
+    // What looked like a silent watch is now explained.
+    if (state === "repairing" || state === "unverified") this.#behindSince = undefined;
+    this.#state = state;
+    this.#wait(wait);
+  }
+
+  #wait(wait: AuditWait): void {
+    if (wait === "unchanged") return;
+    const delaysMs = {
+      second_look: SECOND_LOOK_MS,
+      backoff: this.#backoffMs * this.#jitter,
+      half_interval: this.#intervalMs / 2,
+      interval: this.#intervalMs,
+    };
+    this.#auditIn(delaysMs[wait]);
   }
 
   #auditIn(delayMs: number): void {
@@ -128,98 +159,117 @@ export class Audit {
   }
 
   async #audit(): Promise<void> {
-    const { signal } = this.#stopped;
-    // A comparison that succeeds sets another time.
-    this.#auditLater();
-    // A quiet cache may be stuck at its version, which only the latest state shows.
-    const isExact = !this.#isQuiet || this.#suspects.size > 0;
-    await this.#run(() =>
-      compare(this.#cache, { isExact, signal }).catch((thrown: unknown) => {
-        if (isExact && refusesVersion(thrown)) return compare(this.#cache, { signal });
-        throw thrown;
-      }),
-    );
+    // A comparison that ends with a result sets another time.
+    this.#wait(this.#isRunning ? "second_look" : "interval");
+    if (!this.#canRun) return;
+    const compareAll = (): Promise<void> => this.#compare(() => this.#reads.readAll(this.#isQuiet), true);
+    await this.#run(this.#state === "suspect" ? () => this.#lookAgain() : compareAll, (thrown) => {
+      const doubledMs = Math.min(2 * (this.#backoffMs || SECOND_LOOK_MS), this.#everyMs);
+      this.#backoffMs = Math.max(doubledMs, requestedDelay(thrown) / this.#jitter);
+      this.#advance(isTooManyRequests(thrown) ? "throttled" : "failed");
+    });
   }
 
   /** A comparison that fails proves nothing about the cache. */
-  async #run(read: () => Promise<Comparison>): Promise<void> {
-    if (this.#isRunning || this.#hasLostEvents || !isComparableVersion(this.#version)) return;
-    const { clock, log, meter } = this.#cache.env;
-    const [lists, startedAt] = [this.#lists, clock.now()];
+  async #run(work: () => Promise<void>, onFailure: (thrown: unknown) => void): Promise<void> {
+    const { log, meter } = this.#cache.env;
     this.#isRunning = true;
     try {
-      const found = await read();
-      if (lists === this.#lists && isComparableVersion(found.listVersion)) this.#judge(found, startedAt);
+      await work();
+      this.#backoffMs = 0;
     } catch (thrown) {
       if (this.#stopped.signal.aborted) return;
       headCounters(meter, this.#cache.resource).listFailures[reasonOf(thrown)].inc();
       log.debug("Cannot audit cache", { resource: resourceName(this.#cache.resource), error: messageOf(thrown) });
+      onFailure(thrown);
     } finally {
       this.#isRunning = false;
     }
   }
 
-  #judge(found: Comparison, startedAt: number): void {
-    const { cacheVersion, listVersion, differences } = found;
-    const hasMoved = cacheVersion !== this.#version;
-    if (compareVersions(listVersion, cacheVersion) === -1) {
-      this.#isRewound ||= !hasMoved;
+  async #compare(read: () => Promise<Reading>, findsLostEvents: boolean): Promise<void> {
+    const lists = this.#lists;
+    const startedAt = this.#cache.env.clock.now();
+    const found = await read();
+    if (lists !== this.#lists || !isComparableVersion(found.listVersion)) return;
+    const standsStill = found.cacheVersion === this.#version;
+    if (found.isLatest && compareVersions(found.listVersion, found.cacheVersion) === -1) {
+      this.#isRewound ||= standsStill;
       return;
     }
+    if (standsStill && this.#isQuiet && found.differences.some((one) => this.#showsLag(one)))
+      this.#behindSince ??= this.#now;
+    if (this.#everyMs > 0 && findsLostEvents) this.#findLostEvents(found, startedAt);
+    if (found.hasOtherCount && standsStill) this.#auditEarly();
+  }
+
+  #showsLag({ isLost, cached, listed }: Difference): boolean {
+    if (isLost) return false;
+    // Behind a filter, only an object that the cache holds is sure to get its events.
+    if (this.#state === "unverified") return cached !== undefined && listed !== undefined;
     // Without audits, an unlisted object may be one that a list doesn't remove either.
-    const isLater = ({ isLost, listed }: Difference): boolean => !isLost && (listed !== undefined || this.#everyMs > 0);
-    if (!hasMoved && differences.some(isLater)) this.#behindSince ??= this.#now;
-    if (this.#everyMs > 0) this.#findLostEvents(found, hasMoved, startedAt);
+    return listed !== undefined || this.#everyMs > 0;
   }
 
-  #findLostEvents(found: Comparison, hasMoved: boolean, startedAt: number): void {
-    const { differences } = found;
-    const lost = differences.filter((one) => one.isLost && isSame(one, this.#suspects.get(one.key)));
-    if (lost.length > 0) return this.#reportLost(lost);
-    const suspects = differences.filter(({ isLost, listed }) => isLost || (listed === undefined && !hasMoved));
-    const needsSecondLook = suspects.length > 0 && this.#suspects.size === 0;
-    if (found.isComplete || needsSecondLook) this.#suspects = new Map(suspects.map((one) => [one.key, one]));
-    if (needsSecondLook) this.#auditIn(SECOND_LOOK_MS);
-    else if (found.isComplete) this.#endAudit(found, startedAt);
-    else if (found.hasOtherCount && !hasMoved && this.#now >= this.#restsUntil) {
-      this.#followsCount = true;
-      this.#auditIn(0);
+  #findLostEvents(found: Reading, startedAt: number): void {
+    const { cacheVersion, listVersion } = found;
+    const differences = found.differences.filter(({ isLost, listed }) => isLost || listed === undefined);
+    if (!found.isComplete && differences.length === 0) return;
+    if (found.isComplete) this.#cost = found.cost;
+    const earlier = new Map(this.#suspicion.differences.map(({ key, cached }) => [key, cached]));
+    // An object that is filtered out may have changed again since the snapshot, so its later changes count here too.
+    if (found.differences.some(({ key, cached }) => earlier.has(key) && earlier.get(key) === cached))
+      return this.#advance("same_difference");
+    this.#suspicion = { differences, cacheVersion, listVersion, startedAt };
+    if (differences.length === 0) this.#verify(this.#suspicion);
+    this.#advance(differences.length === 0 ? "match" : "difference");
+  }
+
+  /** Most suspects are objects that were deleted during the list, which the watch has reported by now without any further request. */
+  async #lookAgain(): Promise<void> {
+    const suspicion = this.#suspicion;
+    const snapshot = takeSnapshot(this.#cache);
+    const remaining = suspicion.differences.filter(({ key, cached }) => snapshot.objects.get(key) === cached);
+    const hasPassedList = compareVersions(snapshot.version, suspicion.listVersion) !== -1;
+    const isCatchingUp = !hasPassedList && snapshot.version !== suspicion.cacheVersion;
+    if (isCatchingUp && remaining.length > 0 && !remaining.some(({ isLost }) => isLost)) {
+      this.#suspicion = { ...suspicion, cacheVersion: snapshot.version };
+      return this.#advance("difference");
     }
+    // The objects that were listed come first, so these are the surest.
+    for (const { key, isLost } of remaining.slice(0, CONFIRMED_OBJECTS)) {
+      const { differences } = await this.#reads.readOne(snapshot, key);
+      if (suspicion !== this.#suspicion) return;
+      if (!differences.some((one) => one.key === key && (one.isLost || isLost || hasPassedList))) continue;
+      const lost = remaining.filter((one) => one.key === key || one.isLost || hasPassedList);
+      this.#suspicion = { ...suspicion, differences: lost };
+      return this.#advance("same_difference");
+    }
+    if (remaining.length <= CONFIRMED_OBJECTS) this.#verify(suspicion);
+    this.#advance("match");
   }
 
-  #endAudit({ differences, pages }: Comparison, startedAt: number): void {
-    const followsCount = this.#followsCount;
-    this.#followsCount = false;
-    this.#pages = pages;
-    this.#auditLater();
-    if (this.#suspects.size === 0) this.#followsRelist = false;
-    if (differences.length > 0 || this.#behindSince !== undefined) return;
-    this.#verifiedAt = startedAt;
-    if (followsCount) this.#restsUntil = this.#now + (this.#everyMs * pages) / PAGES_PER_INTERVAL;
+  /** A list from an API server that is behind the cache can't vouch for the changes in between. */
+  #verify({ cacheVersion, listVersion, startedAt }: Suspicion): void {
+    const isListOlder = compareVersions(listVersion, cacheVersion) === -1;
+    if (!isListOlder && this.#behindSince === undefined) this.#verifiedAt = startedAt;
   }
 
-  #reportLost(lost: readonly Difference[]): void {
+  /** The API server's count may be only an estimate, so these audits keep to the same average pace as the regular ones. */
+  #auditEarly(): void {
+    if (this.#state !== "clean" || this.#now < this.#earlyAuditAllowedAt) return;
+    const { size } = takeSnapshot(this.#cache).objects;
+    this.#earlyAuditAllowedAt = this.#now + (this.#everyMs * size) / OBJECTS_PER_INTERVAL;
+    this.#auditIn(0);
+  }
+
+  #logChange(state: AuditState): void {
     const { resource, env } = this.#cache;
-    const fields = { resource: resourceName(resource), object: lost[0]?.key, objects: lost.length };
-    this.#behindSince = undefined;
-    if (!this.#followsRelist) {
-      this.#hasLostEvents = true;
-      return env.log.warn("Cache has lost an event", fields);
-    }
-    this.#everyMs = 0;
-    this.#timer?.cancel();
+    const { differences } = this.#suspicion;
+    const fields = { resource: resourceName(resource), object: differences[0]?.key, objects: differences.length };
     const remedy = "look for a proxy or an aggregated API whose lists and watches disagree about this object";
-    env.log.warn("No longer auditing cache, because a relist didn't help", { ...fields, remedy });
+    if (state === "repairing") env.log.warn("Cache has lost an event", fields);
+    if (state === "unverified")
+      env.log.warn("Cannot verify cache, because a relist didn't help", { ...fields, remedy });
   }
-}
-
-function isSame(one: Difference, other: Difference | undefined): boolean {
-  return one.cached === other?.cached && one.listed === other?.listed;
-}
-
-/** The version has expired or lies in the future, or an aggregated API doesn't support exact lists. */
-function refusesVersion(thrown: unknown): boolean {
-  return (
-    isExpired(thrown) || isVersionTooLarge(thrown) || (thrown instanceof ApiError && [400, 422].includes(thrown.status))
-  );
 }

@@ -1,5 +1,14 @@
 import { pause } from "../base/index.ts";
-import { compareVersions, keyOf, type KubeObject, type ListPage, metadataOf } from "../kube/index.ts";
+import {
+  compareVersions,
+  identitiesOf,
+  keyOf,
+  type KubeObject,
+  type ListOptions,
+  type ListPage,
+  refOf,
+  type Scope,
+} from "../kube/index.ts";
 import type { ListSource } from "./list.ts";
 
 /** Spreads the pages of a large list. */
@@ -20,6 +29,12 @@ export interface AuditedCache<T extends KubeObject = KubeObject> extends Pick<
   readonly contents: () => Contents;
 }
 
+/** A copy of a cache's keys and resourceVersions, which stays as it is while the cache moves on. */
+export interface Snapshot {
+  readonly version: string;
+  readonly objects: ReadonlyMap<string, string>;
+}
+
 /** An object on which the cache and a list disagree. A version is undefined if that side lacks the object. */
 export interface Difference {
   readonly key: string;
@@ -32,65 +47,99 @@ export interface Difference {
 export interface Comparison {
   readonly cacheVersion: string;
   readonly listVersion: string;
+  /** The list came from a consistent read, so an older `listVersion` means that etcd has gone back. */
+  readonly isLatest: boolean;
   readonly differences: readonly Difference[];
-  readonly pages: number;
+  /** How many objects the API server returned. */
+  readonly returned: number;
   /** False if there are more pages. */
   readonly isComplete: boolean;
   /** For a first page: the API server's count of all objects differs. That may be only an estimate. */
   readonly hasOtherCount: boolean;
 }
 
-export interface ComparisonOptions {
-  /** Lists at the cache's own version, where neither lag nor later changes make a difference. Otherwise lists the latest state. */
-  readonly isExact?: boolean;
+export interface Listing {
+  /**
+   * - `watch_cache` is whatever the API server has in memory, and comes in one response. A type without a watch cache comes in pages.
+   * - `latest` is a consistent read. Its later pages come from etcd, and before Kubernetes 1.31 the first one does too.
+   * - `exact` is the state at the snapshot's version, where neither lag nor later changes make a difference. It often comes from etcd.
+   */
+  readonly from: "watch_cache" | "latest" | "exact";
   /** Reads only one page of this size. */
   readonly firstPage?: number;
-  readonly signal: AbortSignal;
+  /** Reads only the object with this key, which costs etcd a single lookup. */
+  readonly key?: string;
 }
 
-/** Compares the keys and versions in a cache with a metadata list. Rejects with the errors of that list. */
-export async function compare(cache: AuditedCache, options: ComparisonOptions): Promise<Comparison> {
-  const { client, resource, scope, env } = cache;
-  const { isExact, firstPage, signal } = options;
-  const { version: cacheVersion, objects } = cache.contents();
-  const unlisted = new Map(Array.from(objects, ({ metadata }) => [keyOf(metadata), metadata.resourceVersion]));
-  const list = client.list(metadataOf(resource), {
-    ...scope,
-    ...(isExact && { resourceVersion: cacheVersion, resourceVersionMatch: "Exact" }),
-    ...(firstPage && { limit: firstPage }),
-    isFinal: () => true,
-    signal,
-  });
+export function takeSnapshot(cache: AuditedCache): Snapshot {
+  const { version, objects } = cache.contents();
+  return {
+    version,
+    objects: new Map(Array.from(objects, ({ metadata }) => [keyOf(metadata), metadata.resourceVersion])),
+  };
+}
+
+/** Compares a snapshot with a metadata list. Rejects with the errors of that list. */
+export async function compare(
+  cache: AuditedCache,
+  snapshot: Snapshot,
+  listing: Listing,
+  signal: AbortSignal,
+): Promise<Comparison> {
+  const { version: cacheVersion, objects } = snapshot;
+  const { from, firstPage, key: onlyKey } = listing;
+  const isWanted = (key: string): boolean => onlyKey === undefined || key === onlyKey;
+  const unlisted = new Set(objects.keys().filter(isWanted));
   const differences: Difference[] = [];
-  let listVersion = "";
-  let pages = 0;
-  const { size } = unlisted;
-  for await (const page of list) {
-    listVersion = page.resourceVersion;
-    pages += 1;
-    const identities = identitiesOf(page);
-    for (const identity of identities) {
+  const found = { cacheVersion, listVersion: "", isLatest: from === "latest", differences, returned: 0 };
+  const options = { ...listOptions(cache.scope, listing, cacheVersion), signal };
+  for await (const page of cache.client.list(identitiesOf(cache.resource), options)) {
+    found.listVersion = page.resourceVersion;
+    for (const identity of listedObjects(page)) {
       const key = keyOf(identity);
       const listed = identity.resourceVersion;
-      const cached = unlisted.get(key);
+      const cached = objects.get(key);
+      found.returned += 1;
       unlisted.delete(key);
-      if (cached !== undefined && compareVersions(cached, listed) !== -1) continue;
+      if (!isWanted(key) || (cached !== undefined && compareVersions(cached, listed) !== -1)) continue;
       differences.push({ key, cached, listed, isLost: compareVersions(listed, cacheVersion) !== 1 });
     }
     if (page.last) break;
     if (firstPage) {
       const { remainingItemCount } = page;
-      const hasOtherCount = remainingItemCount !== undefined && identities.length + remainingItemCount !== size;
-      return { cacheVersion, listVersion, differences, pages, isComplete: false, hasOtherCount };
+      const hasOtherCount = remainingItemCount !== undefined && found.returned + remainingItemCount !== objects.size;
+      return { ...found, isComplete: false, hasOtherCount };
     }
-    await pause(env.clock, PAGE_PAUSE_MS, signal);
+    await pause(cache.env.clock, PAGE_PAUSE_MS, signal);
   }
-  // A newer list doesn't show when an object was deleted. An aggregated API may send one although we asked for an exact version.
-  const isLost = listVersion === cacheVersion;
-  for (const [key, cached] of unlisted) differences.push({ key, cached, listed: undefined, isLost });
-  return { cacheVersion, listVersion, differences, pages, isComplete: true, hasOtherCount: false };
+  // A newer list doesn't show when an object was deleted, and an older one can't have the objects that were created since.
+  const isLost = compareVersions(found.listVersion, cacheVersion) !== 1;
+  for (const key of unlisted) {
+    const cached = objects.get(key) ?? "";
+    if (compareVersions(cached, found.listVersion) !== 1) differences.push({ key, cached, listed: undefined, isLost });
+  }
+  return { ...found, isComplete: true, hasOtherCount: false };
 }
 
-function identitiesOf({ items, undecodable = [] }: ListPage<KubeObject>): Readonly<Identity>[] {
+function listOptions(scope: Scope, { from, firstPage, key }: Listing, cacheVersion: string): ListOptions {
+  return {
+    ...(key === undefined ? scope : narrowTo(scope, key)),
+    ...(from === "watch_cache" && { resourceVersion: "0" }),
+    ...(from === "exact" && { resourceVersion: cacheVersion, resourceVersionMatch: "Exact" }),
+    ...(firstPage && { limit: firstPage }),
+    // The audit decides when to try again.
+    isFinal: () => true,
+  };
+}
+
+/** Keeps the selectors, because they decide whether the object belongs in the cache, and a permission can depend on them. */
+function narrowTo(scope: Scope, key: string): Scope {
+  const { namespace, name } = refOf(key);
+  const byName = `metadata.name=${name.replaceAll(/[\\,=]/g, "\\$&")}`;
+  const fieldSelector = scope.fieldSelector ? `${scope.fieldSelector},${byName}` : byName;
+  return { ...scope, ...(namespace && { namespace }), fieldSelector };
+}
+
+function listedObjects({ items, undecodable = [] }: ListPage<KubeObject>): Readonly<Identity>[] {
   return [...items, ...undecodable.flatMap(({ object }) => object ?? [])].map(({ metadata }) => metadata);
 }

@@ -12,7 +12,7 @@ export type {
   VersionedStore,
   WatchObserver,
 } from "./api.ts";
-export { AUDIT_EVERY_MS } from "./audit.ts";
+export { AUDIT_EVERY_MS } from "./audit-reads.ts";
 export type { HoldPolicy } from "./held-events.ts";
 export { defineIndex, type Index } from "./indexes.ts";
 export { InformerSet, type InformerSetOptions } from "./informer-set.ts";

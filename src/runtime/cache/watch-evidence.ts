@@ -20,6 +20,8 @@ export interface WatchEvidence {
   readonly missingMs?: number;
   /** An audit has proven that the cache lacks a change that no watch will deliver. */
   readonly hasLostEvents?: boolean;
+  /** A difference has survived a relist, so audits can no longer vouch for the cache. Undefined without audits. */
+  readonly isUnverified?: boolean;
   /** The wall time at which the last audit without a difference started. */
   readonly verifiedAt?: number;
   /** When a watch last delivered something. */

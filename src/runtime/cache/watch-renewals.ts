@@ -159,6 +159,7 @@ export class WatchRenewals<T extends KubeObject> {
 
   #noteDelivery(events: Chunk<T>): void {
     this.#sendsBookmarks ||= events.some(({ type }) => type === "BOOKMARK");
+    if (this.#sendsBookmarks) this.#audit.noteBookmark();
     this.#deliveredAt = this.#now;
     this.#deadWatches = 0;
   }

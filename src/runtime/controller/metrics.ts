@@ -85,6 +85,14 @@ export const cacheVerifiedTimestamp: MetricDefinition<WrittenCacheLabel> = {
   stability: "ALPHA",
 };
 
+export const cacheUnverified: MetricDefinition<WrittenCacheLabel> = {
+  name: "stalewatch_cache_unverified",
+  type: "gauge",
+  help: "1 while the cache differs from the API server in a way that a relist didn't fix, as behind a filter. Absent without audits.",
+  labels: writtenCacheLabels,
+  stability: "ALPHA",
+};
+
 /** Values of the label `result` in controller-runtime's counter. */
 export type ReconcileResult = "success" | "error" | "requeue" | "requeue_after";
 
@@ -292,6 +300,7 @@ export const writeMetrics: readonly MetricDefinition[] = [
   ownCacheState,
   ownCacheStaleInfo,
   cacheVerifiedTimestamp,
+  cacheUnverified,
   recoveredTriggers,
   eventsTotal,
 ];
@@ -308,6 +317,7 @@ export const controllerMetrics: readonly MetricDefinition[] = [
   ownCacheState,
   ownCacheStaleInfo,
   cacheVerifiedTimestamp,
+  cacheUnverified,
   reconcileTotal,
   reconcileErrors,
   terminalErrors,

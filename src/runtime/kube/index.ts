@@ -55,6 +55,7 @@ export {
   defineResource,
   groupVersionOf,
   keptFields,
+  identitiesOf,
   metadataOf,
   rbacNameOf,
   versionsOf,

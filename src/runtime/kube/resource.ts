@@ -73,6 +73,10 @@ export function defineResource<T extends KubeObject>(options: ResourceOptions<T>
 export const metadataShape: Shape<KubeObject> = shape<KubeObject>({ metadata: message(1, objectMetaShape) });
 const versionFields = objectMetaShape.fields.filter(({ name }) => name === "resourceVersion");
 const versionShape: Shape<KubeObject> = shape<KubeObject>({ metadata: message(1, { fields: versionFields }) });
+const identityFields = objectMetaShape.fields.filter(({ name }) =>
+  ["name", "namespace", "resourceVersion"].includes(name),
+);
+const identityShape: Shape<KubeObject> = shape<KubeObject>({ metadata: message(1, { fields: identityFields }) });
 
 /** Returns the same resource type, but lists and watches return only metadata. */
 export function metadataOf(resource: Omit<Resource, "shape" | "protobuf">): Resource {
@@ -89,6 +93,11 @@ export function metadataOf(resource: Omit<Resource, "shape" | "protobuf">): Reso
     ...(optional && { optional }),
     ...(fallback && { fallback: metadataOf(fallback) }),
   };
+}
+
+/** Like `metadataOf`, but objects keep only their name, namespace and resourceVersion, so that even a list without pages stays small. */
+export function identitiesOf(resource: Omit<Resource, "shape" | "protobuf">): Resource {
+  return { ...metadataOf(resource), shape: identityShape };
 }
 
 /** Like `metadataOf`, but objects have only a resourceVersion, not even a name. Watches of the busiest types transfer little else. */

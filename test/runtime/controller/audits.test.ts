@@ -7,6 +7,7 @@ import { start } from "./watch-scene.ts";
 const { jobs } = resources;
 const LOST = "Cache has lost an event";
 const VERIFIED = /^stalewatch_cache_verified_timestamp_seconds.* ([\d.]+)/gm;
+const UNVERIFIED = /^stalewatch_cache_unverified.* (\d)/gm;
 const MISSED = /^stalewatch_missed_watch_events_total.*change="(\w+)"\} ([1-9])/gm;
 
 type Scene = Awaited<ReturnType<typeof start>>;
@@ -23,6 +24,10 @@ async function churn(scene: Scene, seconds: number): Promise<void> {
     scene.create(`busy-${scene.cluster.currentVersion()}`);
     await scene.advance(30);
   }
+}
+
+function queryOf(path: string): string {
+  return decodeURIComponent(path.slice(path.indexOf("?") + 1));
 }
 
 describe.each(["Manager", "informerSource"] as const)("the audit of %s", (kind) => {
@@ -58,12 +63,47 @@ describe.each(["Manager", "informerSource"] as const)("the audit of %s", (kind) 
     expect(await scene.find(VERIFIED)).toBe("");
   });
 
-  it("stops if a relist doesn't help, and says so", async () => {
+  it("gives up while the same difference survives a relist, and resumes when it's gone", async () => {
     await using scene = await start(kind, { auditEvery: "1m" });
-    scene.rewrite = (path, isAudit) => (isAudit ? `${path}&fieldSelector=metadata.name!%3Dfirst` : path);
+    const hideFirst = (path: string) =>
+      path.includes("fieldSelector=")
+        ? path.replace("fieldSelector=", "fieldSelector=metadata.name!%3Dfirst,")
+        : `${path}&fieldSelector=metadata.name!%3Dfirst`;
+    scene.rewrite = (path, isAudit) => (isAudit ? hideFirst(path) : path);
     await churn(scene, 600);
-    expect([scene.lists, scene.audits.length, await scene.find(MISSED)]).toEqual([1, 4, ""]);
-    expect(scene.messages.at(-1)).toBe("No longer auditing cache, because a relist didn't help");
+    expect([scene.lists, await scene.find(MISSED), await scene.stale()]).toEqual([1, "", ""]);
+    expect(await scene.find(UNVERIFIED)).toBe("1");
+    expect(scene.messages.filter((message) => message.startsWith("Cannot verify cache"))).toHaveLength(1);
+
+    scene.rewrite = (path) => path;
+    await churn(scene, 90);
+    expect([scene.lists, await scene.find(UNVERIFIED)]).toEqual([1, "0"]);
+  });
+
+  it("keeps repairing a watch that loses an event every ten seconds for half an hour", async () => {
+    await using scene = await start(kind);
+    for (let round = 0; round < 180; round += 1) {
+      scene.faults.dropNext(jobs, 1);
+      scene.create(`lost-${round}`);
+      scene.create(`delivered-${round}`);
+      await scene.advance(10);
+    }
+    await churn(scene, 390);
+    expect(scene.seen.size).toBe(1 + 2 * 180 + 13);
+    expect([scene.lists, await scene.find(UNVERIFIED)]).toEqual([5, "0"]);
+    expect(await scene.find(/^stalewatch_missed_watch_events_total.*"added"\} (\d+)/gm)).toBe("180");
+  });
+
+  it("reads only the watch cache while nothing differs, and then only the object in question", async () => {
+    await using scene = await start(kind, { auditEvery: "2m" });
+    await churn(scene, 600);
+    expect(new Set(scene.audits.map(queryOf))).toEqual(new Set(["limit=500&resourceVersion=0"]));
+    scene.faults.dropNext(jobs, 1);
+    scene.create("lost");
+    await churn(scene, 180);
+    expect(scene.audits.filter((path) => !path.endsWith("resourceVersion=0")).map(queryOf)).toEqual([
+      expect.stringMatching(/fieldSelector=metadata.name=lost&.*Exact/),
+    ]);
   });
 
   it("calls watches stalled that no longer send bookmarks or changes", async () => {
@@ -83,29 +123,69 @@ describe.each(["Manager", "informerSource"] as const)("the audit of %s", (kind) 
 
 it.each([
   [410, true],
+  [400, true],
   [500, false],
-])("after status %i for its exact version, an audit lists the latest state: %s", async (status, isVerified) => {
+])("after status %i for its exact version, a second look reads the latest state: %s", async (status, isHealed) => {
   await using scene = await start("Manager", { auditEvery: "1m" });
   scene.rewrite = (path) => {
     if (path.includes("Exact")) throw new ApiError({ status, reason: "", message: "no" });
     return path;
   };
+  scene.faults.dropNext(jobs, 1);
+  scene.create("lost");
   await churn(scene, 120);
-  expect([(await scene.find(VERIFIED)) !== "", scene.lines]).toEqual([isVerified, []]);
+  expect(scene.seen.has("shop/lost")).toBe(isHealed);
   const failures = await scene.find(/^stalewatch_list_failures_total.*reason="(\w+)",purpose="head"\} [1-9]/gm);
-  expect(failures).toBe(isVerified ? "" : "server_error");
+  expect(failures).toBe(isHealed ? "" : "server_error");
 });
 
-it("a large cache is read in pages, and audited less often", async () => {
+it.each([
+  [429, true],
+  [500, false],
+])("after status %i, an audit is tried again before the next one is due: %s", async (status, isVerified) => {
+  await using scene = await start("Manager");
+  scene.rewrite = (path, isAudit) => {
+    if (isAudit && scene.audits.length <= 2) throw new ApiError({ status, reason: "", message: "no" });
+    return path;
+  };
+  await churn(scene, 690);
+  expect([(await scene.find(VERIFIED)) !== "", scene.lines]).toEqual([isVerified, []]);
+});
+
+it("a large cache is audited less often", async () => {
   await using scene = await start("Manager", { resource: resources.leases, auditEvery: "1m" });
-  for (let count = 0; count < 9_900; count += 1)
+  const audits = () => scene.audits.filter((path) => path.includes("limit=500")).length;
+  for (let count = 0; count < 9_999; count += 1)
     scene.cluster.objects.create(resources.leases, { metadata: { namespace: "shop", name: `a-${count}` } });
   await scene.advance(60);
-  expect(scene.audits).toHaveLength(20);
+  expect(audits()).toBe(1);
   await scene.advance(100);
-  expect(scene.audits.filter((path) => path.includes("limit=500"))).toHaveLength(20);
+  expect(audits()).toBe(1);
   await scene.advance(30);
-  expect(scene.audits.filter((path) => path.includes("limit=500"))).toHaveLength(40);
+  expect(audits()).toBe(2);
+});
+
+// Without bookmarks, the type looks like one that has no watch cache.
+it.each([
+  { others: 10, hasBookmarks: false, lists: 22 },
+  { others: 5_000, hasBookmarks: false, lists: 3 },
+  { others: 5_000, hasBookmarks: true, lists: 21 },
+])("a quiet cache with a selector is paced by what etcd reads: %j", async ({ others, hasBookmarks, lists }) => {
+  await using scene = await start("Manager", { resource: resources.leases, labelSelector: "tier=gold" });
+  if (!hasBookmarks) scene.faults.withholdBookmarks(resources.leases);
+  for (let count = 0; count < others; count += 1) scene.create(`a-${count}`);
+  await scene.advance(1_790);
+  expect(scene.audits.filter((path) => path.includes("limit=500"))).toHaveLength(lists);
+  expect([await scene.find(VERIFIED), scene.lines]).toEqual([expect.stringMatching(/\d/), []]);
+});
+
+it("a cache with a selector finds a stuck API server at its next check", async () => {
+  await using scene = await start("Manager", { labelSelector: "tier!=gold" });
+  await scene.advance(600);
+  scene.faults.delay(jobs, 3_600_000);
+  scene.create("missed");
+  await scene.advance(240);
+  expect([scene.seen.has("shop/missed"), await scene.stale()]).toEqual([true, "stalled silent"]);
 });
 
 it.each([true, false])("a quiet cache beyond one page is audited early if its count differs: %s", async (differs) => {
@@ -116,7 +196,8 @@ it.each([true, false])("a quiet cache beyond one page is audited early if its co
   if (differs) scene.faults.dropNext(jobs, 1);
   scene.create("z");
   await scene.advance(130);
-  expect([scene.audits.length, await scene.stale()]).toEqual(differs ? [2, "lagging late"] : [1, ""]);
+  const audits = scene.audits.filter((path) => path.includes("limit=500"));
+  expect([audits.length, await scene.stale()]).toEqual(differs ? [1, "lagging late"] : [0, ""]);
 });
 
 it("another count starts an audit although a regular one has just found nothing", async () => {
@@ -130,7 +211,7 @@ it("another count starts an audit although a regular one has just found nothing"
   expect(scene.seen).toContain("shop/z");
 });
 
-it("1,000 audits of a lagging cache with a selector and a transform raise no suspicion under churn", async () => {
+it("audits of a lagging cache with a selector and a transform never need a second request under churn", async () => {
   let transformed = 0;
   await using scene = await start("Manager", {
     auditEvery: "1s",
@@ -159,8 +240,10 @@ it("1,000 audits of a lagging cache with a selector and a transform raise no sus
     }
     await scene.advance(1);
   }
-  // A suspicion would have put off the next audit for 10 s.
-  expect([scene.audits.length, scene.lines]).toEqual([1_000, []]);
+  const audits = scene.audits.filter((path) => path.endsWith("resourceVersion=0"));
+  expect(audits.length).toBeGreaterThan(100);
+  expect([scene.audits.filter((path) => path.includes("metadata.name")), scene.lines]).toEqual([[], []]);
+  expect(scene.cluster.clock.now() / 1_000 - Number(await scene.find(VERIFIED))).toBeLessThan(30);
   expect(transformed).toBeGreaterThan(1_000);
 });
 

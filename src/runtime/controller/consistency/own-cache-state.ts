@@ -19,7 +19,13 @@ import {
   type WatchSource,
 } from "../../cache/index.ts";
 import { resourceName } from "../../kube/index.ts";
-import { cacheVerifiedTimestamp, OWN_CACHE_STATES, ownCacheStaleInfo, ownCacheState } from "../metrics.ts";
+import {
+  cacheUnverified,
+  cacheVerifiedTimestamp,
+  OWN_CACHE_STATES,
+  ownCacheStaleInfo,
+  ownCacheState,
+} from "../metrics.ts";
 import { type CacheEvidence, type Staleness, stalenessOf, staysMissing } from "./cache-state.ts";
 import { writeEvidenceOf } from "./missing-writes.ts";
 import { LAG_BUDGET_MS, STALLED_AFTER_MS, stateOfWrites } from "./stale-state.ts";
@@ -138,10 +144,12 @@ export class OwnCacheState {
     const states = meter.gauge(ownCacheState);
     const info = meter.gauge(ownCacheStaleInfo);
     const verified = meter.gauge(cacheVerifiedTimestamp);
+    const unverified = meter.gauge(cacheUnverified);
     let exported: Staleness | undefined;
     const stop = meter.onCollect(() => {
       const evidence = this.#evidence();
       if (evidence.verifiedAt !== undefined) verified.labels(labels).set(evidence.verifiedAt / 1_000);
+      if (evidence.isUnverified !== undefined) unverified.labels(labels).set(Number(evidence.isUnverified));
       const stale = this.#report(evidence);
       if (exported) info.remove({ ...labels, ...exported });
       exported = stale;
@@ -153,6 +161,7 @@ export class OwnCacheState {
       stop();
       this.#timer?.cancel();
       verified.remove(labels);
+      unverified.remove(labels);
       if (exported) info.remove({ ...labels, ...exported });
       for (const state of OWN_CACHE_STATES) states.remove({ ...labels, state });
     };
