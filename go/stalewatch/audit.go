@@ -3,194 +3,342 @@
 package stalewatch
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"maps"
 	"math/rand/v2"
 	"slices"
 	"sync/atomic"
 	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 )
 
 const (
 	defaultAuditEvery = 10 * time.Minute
-	// pagesPerInterval makes a larger cache wait longer, so that the average request rate doesn't grow with its size.
-	pagesPerInterval = 10
-	// checkedObjects limits the check of a quiet cache, which comes far more often than an audit.
-	checkedObjects = 100
+	// confirmedObjects is how many objects a second look reads. One confirmed difference is enough for a relist.
+	confirmedObjects = 5
 )
 
-// audit decides when to compare a store with the API server, and what the differences prove:
+// audit compares a store with the API server from time to time, and works out what the differences prove:
 //
-//   - The store is past a change and still lacks it, twice in a row: its watch has lost an event.
-//   - The watch doesn't move, and the store lacks a later change: the watch is behind.
-//   - The API server's version is older than that of the watch: it has gone back.
+//   - The store is past a change and still lacks it on a second look: its watch has lost an event.
+//   - The watch is quiet, and the store lacks a later change: the watch is behind, until it moves again.
+//   - etcd's version is older than that of the watch: it has gone back, and the store is wrong until the next list.
+//
+// auditState follows a lost event from its discovery to its repair, and auditReads chooses the requests.
 type audit struct {
+	informer  *informer
 	isRunning atomic.Bool
 	// verifiedAt is the start of the last audit without a difference, or nil.
-	verifiedAt atomic.Pointer[time.Time]
+	verifiedAt   atomic.Pointer[time.Time]
+	isUnverified atomic.Bool
 
 	// Only the holder of isRunning uses the other fields.
+	reads auditReads
+	state auditState
+	// suspicion is what the state is about. The next comparison replaces it, unless that finds the same difference.
+	suspicion suspicion
+	// lists is how many of the informer's lists the state accounts for.
+	lists     int
 	dueAt     time.Time
 	checkedAt time.Time
-	// pages is the number in the last audit.
-	pages int
-	// suspects are the differences of the last comparison that may be lost events.
-	suspects map[string]difference
-	// lost has those that a relist is meant to repair, until an audit has shown whether it did.
-	lost map[string]difference
-	// followsCount means that a different count has started the current audit.
-	followsCount bool
-	// restsUntil keeps a different count from starting an audit, because the last such audit found nothing.
-	restsUntil time.Time
-	hasGivenUp bool
+	// cost is that of the last audit. A larger cache is audited less often.
+	cost int
+	// backoff is the pause after the last 429, or 0 once an audit has succeeded.
+	backoff time.Duration
+	// earlyAuditAllowedAt is the time from which a different object count may start an audit early.
+	earlyAuditAllowedAt time.Time
 }
 
-// auditEvery is 0 if the informer isn't audited. It's still checked when quiet, by its version and its first object.
-func (i *informer) auditEvery() time.Duration {
-	if i.isExempt || i.audit.hasGivenUp {
+// suspicion has the differences that may be lost events, and describes the comparison that found them.
+type suspicion struct {
+	differences  []difference
+	storeVersion uint64
+	listVersion  uint64
+	startedAt    time.Time
+}
+
+func newAudit(audited *informer) *audit {
+	return &audit{informer: audited, reads: auditReads{informer: audited}, state: auditClean}
+}
+
+// every is 0 if the informer isn't audited. It's still checked when quiet, by its version and its first object.
+func (a *audit) every() time.Duration {
+	if a.informer.isExempt {
 		return 0
 	}
-	return i.cluster.auditEvery
+	return a.informer.cluster.auditEvery
 }
 
-// auditIfDue is for each tick of a watch, which counts as quiet after that time.
-func (i *informer) auditIfDue(ctx context.Context, quiet time.Duration, now time.Time) {
-	if i.scope.Load() == nil || !i.isSynced.Load() || i.audit.isRunning.Swap(true) {
+// runIfDue is for each tick of a watch, which counts as quiet after that time.
+func (a *audit) runIfDue(ctx context.Context, quiet time.Duration, now time.Time) {
+	if a.informer.scope.Load() == nil || !a.informer.isSynced.Load() || a.isRunning.Swap(true) {
 		return
 	}
-	with, isDue := i.planAudit(quiet, now)
-	if !isDue {
-		i.audit.isRunning.Store(false)
+	work := a.plan(quiet, now)
+	if work == nil {
+		a.isRunning.Store(false)
 		return
 	}
 	go func() {
-		defer i.audit.isRunning.Store(false)
+		defer a.isRunning.Store(false)
 		// The audit outlasts the end of a watch.
-		i.runAudit(context.WithoutCancel(ctx), with)
+		work(context.WithoutCancel(ctx))
 	}()
 }
 
-func (i *informer) planAudit(quiet time.Duration, now time.Time) (with listing, isDue bool) {
-	audit := &i.audit
-	every := i.auditEvery()
-	if audit.dueAt.IsZero() {
-		audit.planNext(every, now)
-	}
-	if i.progress.awaitsList() {
-		// The store needs some time to take that list in.
-		audit.suspects = nil
-		if audit.lost != nil {
-			audit.dueAt = now.Add(i.cluster.timing.secondLook)
-		}
-		return with, false
-	}
-	isQuiet := now.Sub(i.progress.current().movedAt) >= quiet
-	if every > 0 && !now.Before(audit.dueAt) {
-		// A comparison that succeeds sets another time.
-		audit.planNext(every, now)
-		// A quiet cache may be stuck at its version, which only the latest state shows.
-		return listing{isExact: !isQuiet || len(audit.suspects) > 0}, true
-	}
-	if !isQuiet || now.Sub(audit.checkedAt) < quiet {
-		return with, false
-	}
-	audit.checkedAt = now
-	// With a selector, the API server may read all objects to fill one page.
-	if scope := i.scope.Load(); every == 0 || !scope.labels.Empty() || !scope.fields.Empty() {
-		return listing{firstPage: 1}, true
-	}
-	return listing{firstPage: checkedObjects}, true
-}
-
-func (a *audit) planNext(every time.Duration, now time.Time) {
-	jitter := 0.75 + rand.Float64()/2
-	a.dueAt = now.Add(time.Duration(float64(every) * max(1, float64(a.pages)/pagesPerInterval) * jitter))
-}
-
-// runAudit ignores a comparison that fails, because that proves nothing about the cache.
-func (i *informer) runAudit(ctx context.Context, with listing) {
-	before, startedAt := i.progress.current(), time.Now()
-	found, err := i.compare(ctx, with)
-	if with.isExact && err != nil && failureOf(err).refusesVersion() {
-		found, err = i.compare(ctx, listing{})
+// plan returns nil if nothing is due.
+func (a *audit) plan(quiet time.Duration, now time.Time) func(context.Context) {
+	watched := a.informer.progress.current()
+	isQuiet := now.Sub(watched.movedAt) >= quiet
+	if a.dueAt.IsZero() {
+		a.lists = watched.lists
+		a.wait(waitInterval)
 	}
 	switch {
-	case errors.Is(err, errNotComparable):
-	case err != nil:
-		i.count(listFailures, failureOf(err).label, purposeHead)
-	case found.listVersion > 0 && i.progress.current().lists == before.lists:
-		i.judge(found, before, startedAt)
+	case a.informer.progress.awaitsList():
+		return nil
+	case watched.lists != a.lists:
+		return func(context.Context) { a.noteList(watched.lists) }
+	case a.every() > 0 && !now.Before(a.dueAt):
+		return func(ctx context.Context) { a.run(ctx, isQuiet) }
+	case isQuiet && now.Sub(a.checkedAt) >= quiet:
+		a.checkedAt = now
+		return a.checkQuiet
+	default:
+		return nil
 	}
 }
 
-// judge takes the position of the watch from before the comparison.
-func (i *informer) judge(found comparison, before position, startedAt time.Time) {
-	audit, every, now := &i.audit, i.auditEvery(), time.Now()
+// noteList does nothing until the store has taken the list in.
+func (a *audit) noteList(lists int) {
+	if a.state == auditRepairing {
+		stored, err := a.informer.contents()
+		if err != nil {
+			return
+		}
+		// Only an object that the list has changed was a lost event, and not one that the informer drops on purpose.
+		for _, lost := range a.suspicion.differences {
+			if stored.objects[lost.key] != lost.cached {
+				a.informer.count(missedEvents, lost.change())
+			}
+		}
+	}
+	a.lists = lists
+	a.earlyAuditAllowedAt = time.Time{}
+	a.advance(onRelisted)
+}
+
+func (a *audit) run(ctx context.Context, isQuiet bool) {
+	// A comparison that ends with a result sets another time.
+	a.wait(waitInterval)
+	var err error
+	if a.state == auditSuspect {
+		err = a.lookAgain(ctx)
+	} else {
+		err = a.compare(isQuiet, true, func(stored contents) (comparison, error) {
+			return a.reads.readAll(ctx, stored, isQuiet)
+		})
+	}
+	a.countFailure(err)
+	switch {
+	case err == nil:
+		a.backoff = 0
+	case apierrors.IsTooManyRequests(err):
+		seconds, _ := apierrors.SuggestsClientDelay(err)
+		doubled := min(2*cmp.Or(a.backoff, a.informer.cluster.timing.secondLook), a.every())
+		a.backoff = max(doubled, time.Duration(seconds)*time.Second)
+		a.advance(onThrottled)
+	default:
+		a.advance(onFailed)
+	}
+}
+
+// checkQuiet is a whole audit if the cache is small. If it fails, the next check comes soon enough.
+func (a *audit) checkQuiet(ctx context.Context) {
+	a.countFailure(a.compare(true, a.state == auditClean, func(stored contents) (comparison, error) {
+		return a.reads.readSample(ctx, stored, a.every() > 0)
+	}))
+}
+
+// countFailure is all that an error leads to, because it proves nothing about the cache.
+func (a *audit) countFailure(err error) {
+	if err != nil && !errors.Is(err, errNotComparable) {
+		a.informer.count(listFailures, failureOf(err).label, purposeHead)
+	}
+}
+
+func (a *audit) compare(isQuiet, findsLostEvents bool, read func(contents) (comparison, error)) error {
+	progress := &a.informer.progress
+	before := progress.current()
+	startedAt := time.Now()
+	stored, err := a.informer.contents()
+	if err != nil {
+		return err
+	}
+	found, err := read(stored)
+	if err != nil || found.listVersion == 0 || progress.current().lists != before.lists {
+		return err
+	}
 	watched := parseVersion(before.version)
-	standsStill := i.progress.current() == before && found.storeVersion == watched
-	// An exact list has the version of the store, which may be behind the watch.
-	if found.listVersion < watched && found.listVersion != found.storeVersion {
-		i.progress.noteCheck(before, true, false, now)
-		return
+	if found.isLatest && found.listVersion < watched {
+		progress.noteCheck(before, true, false, time.Now())
+		return nil
 	}
-	var isBehind bool
-	suspects, lost := map[string]difference{}, map[string]difference{}
-	for key, each := range found.differences {
-		// Without audits, an unlisted object may be one that a list doesn't remove either.
-		isBehind = isBehind || (standsStill && !each.isLost && (each.listed > 0 || every > 0))
-		if earlier := audit.suspects[key]; each.isLost && earlier.cached == each.cached && earlier.listed == each.listed {
-			lost[key] = each
-		} else if each.isLost || (standsStill && each.listed == 0) {
-			suspects[key] = each
-		}
+	standsStill := isQuiet && progress.current() == before && stored.version == watched
+	if standsStill && slices.ContainsFunc(found.differences, a.showsLag) {
+		progress.noteCheck(before, false, true, time.Now())
 	}
-	i.progress.noteCheck(before, false, isBehind && !i.isExempt, now)
+	if a.every() > 0 && findsLostEvents {
+		a.findLostEvents(found, startedAt)
+	}
+	if found.hasOtherCount && standsStill {
+		a.auditEarly(len(stored.objects))
+	}
+	return nil
+}
+
+func (a *audit) showsLag(found difference) bool {
 	switch {
-	case every == 0:
-	case len(lost) > 0:
-		i.reportLost(lost)
-	case len(suspects) > 0 && len(audit.suspects) == 0:
-		audit.suspects = suspects
-		audit.dueAt = now.Add(i.cluster.timing.secondLook)
-	case found.isComplete:
-		audit.suspects = suspects
-		i.endAudit(found, startedAt, now)
-	case found.hasOtherCount && standsStill && !now.Before(audit.restsUntil):
-		audit.followsCount = true
-		audit.dueAt = now
+	case found.isLost || a.informer.isExempt:
+		return false
+	case a.state == auditUnverified:
+		// Behind a filter, only an object that the store holds is sure to get its events.
+		return found.cached > 0 && found.listed > 0
+	default:
+		// Without audits, an unlisted object may be one that a list doesn't remove either.
+		return found.listed > 0 || a.every() > 0
 	}
 }
 
-func (i *informer) endAudit(found comparison, startedAt, now time.Time) {
-	audit := &i.audit
-	audit.pages = found.pages
-	audit.planNext(i.auditEvery(), now)
-	if len(audit.suspects) == 0 {
-		// Only now is it certain that these were events, and not objects that the informer drops on purpose.
-		for _, each := range audit.lost {
-			i.count(missedEvents, each.change())
-		}
-		audit.lost = nil
-	}
-	if len(found.differences) == 0 && !i.progress.isBehind() {
-		audit.verifiedAt.Store(&startedAt)
-		if audit.followsCount {
-			audit.restsUntil = now.Add(i.auditEvery() * time.Duration(found.pages) / pagesPerInterval)
-		}
-	}
-	audit.followsCount = false
-}
-
-func (i *informer) reportLost(lost map[string]difference) {
-	logger := i.logger().WithValues("object", slices.Min(slices.Collect(maps.Keys(lost))), "objects", len(lost))
-	i.audit.hasGivenUp = i.audit.lost != nil
-	i.progress.noteLost(!i.audit.hasGivenUp)
-	if i.audit.hasGivenUp {
-		logger.Error(nil, "No longer auditing cache, because a relist didn't help",
-			"remedy", "If a Transform, a custom informer or a proxy drops this object on purpose, add its type to Exempt.")
+func (a *audit) findLostEvents(found comparison, startedAt time.Time) {
+	isLater := func(each difference) bool { return !each.isLost && each.listed > 0 }
+	suspects := slices.DeleteFunc(slices.Clone(found.differences), isLater)
+	if !found.isComplete && len(suspects) == 0 {
 		return
 	}
-	i.audit.lost = lost
-	logger.Error(nil, "Cache has lost an event")
+	if found.isComplete {
+		a.cost = found.cost
+	}
+	// An object that is filtered out may have changed again since the snapshot, so its later changes count here too.
+	if a.suspicion.sharesAny(found.differences) {
+		a.advance(onSameDifference)
+		return
+	}
+	a.suspicion = suspicion{suspects, found.storeVersion, found.listVersion, startedAt}
+	if len(suspects) > 0 {
+		a.advance(onDifference)
+		return
+	}
+	a.verify()
+	a.advance(onMatch)
+}
+
+func (s suspicion) sharesAny(others []difference) bool {
+	earlier := make(map[string]uint64, len(s.differences))
+	for _, each := range s.differences {
+		earlier[each.key] = each.cached
+	}
+	return slices.ContainsFunc(others, func(other difference) bool {
+		cached, isKnown := earlier[other.key]
+		return isKnown && cached == other.cached
+	})
+}
+
+// lookAgain rarely needs a request. Most suspects are objects that were deleted during the list, which the watch has
+// reported by now.
+func (a *audit) lookAgain(ctx context.Context) error {
+	stored, err := a.informer.contents()
+	if err != nil {
+		return err
+	}
+	hasChanged := func(each difference) bool { return stored.objects[each.key] != each.cached }
+	remaining := slices.DeleteFunc(slices.Clone(a.suspicion.differences), hasChanged)
+	hasPassedList := stored.version >= a.suspicion.listVersion
+	isCatchingUp := !hasPassedList && stored.version != a.suspicion.storeVersion
+	if isCatchingUp && len(remaining) > 0 && !remaining[0].isLost {
+		a.suspicion.storeVersion = stored.version
+		a.advance(onDifference)
+		return nil
+	}
+	for _, suspect := range remaining[:min(len(remaining), confirmedObjects)] {
+		found, err := a.reads.readOne(ctx, stored, suspect.key)
+		if err != nil || a.informer.progress.current().lists != a.lists {
+			return err
+		}
+		confirms := func(each difference) bool {
+			return each.key == suspect.key && (each.isLost || suspect.isLost || hasPassedList)
+		}
+		if slices.ContainsFunc(found.differences, confirms) {
+			isUnproven := func(each difference) bool { return each.key != suspect.key && !each.isLost && !hasPassedList }
+			a.suspicion.differences = slices.DeleteFunc(remaining, isUnproven)
+			a.advance(onSameDifference)
+			return nil
+		}
+	}
+	if len(remaining) <= confirmedObjects {
+		a.verify()
+	}
+	a.advance(onMatch)
+	return nil
+}
+
+// verify ignores a list from an API server that is behind the store, which can't vouch for the changes in between.
+func (a *audit) verify() {
+	if found := a.suspicion; found.listVersion >= found.storeVersion && !a.informer.progress.isBehind() {
+		a.verifiedAt.Store(&found.startedAt)
+	}
+}
+
+// auditEarly keeps to the same average pace as regular audits, because the API server's count may be only an estimate.
+func (a *audit) auditEarly(objects int) {
+	if now := time.Now(); a.state == auditClean && !now.Before(a.earlyAuditAllowedAt) {
+		a.earlyAuditAllowedAt = now.Add(shareOf(a.every(), objects))
+		a.dueAt = now
+	}
+}
+
+func (a *audit) advance(event auditEvent) {
+	step := a.state.after(event)
+	if step.state != a.state {
+		a.enter(step.state)
+	}
+	if step.state == auditClean {
+		a.suspicion = suspicion{}
+	}
+	a.wait(step.wait)
+}
+
+func (a *audit) enter(state auditState) {
+	a.state = state
+	a.isUnverified.Store(state == auditUnverified)
+	if state != auditRepairing && state != auditUnverified {
+		return
+	}
+	a.informer.progress.noteLost(state == auditRepairing)
+	lost := a.suspicion.differences
+	logger := a.informer.logger().WithValues("object", lost[0].key, "objects", len(lost))
+	if state == auditRepairing {
+		logger.Error(nil, "Cache has lost an event")
+		return
+	}
+	logger.Error(nil, "Cannot verify cache, because a relist didn't help",
+		"remedy", "If a Transform, a custom informer or a proxy drops this object on purpose, add its type to Exempt.")
+}
+
+// wait adds jitter to the longer waits, so that informers that start together drift apart.
+func (a *audit) wait(wait auditWait) {
+	interval := time.Duration(float64(max(a.every(), shareOf(a.every(), a.cost))) * (0.75 + rand.Float64()/2))
+	switch now := time.Now(); wait {
+	case waitUnchanged:
+	case waitSecondLook:
+		a.dueAt = now.Add(a.informer.cluster.timing.secondLook)
+	case waitBackoff:
+		a.dueAt = now.Add(a.backoff + rand.N(a.backoff/2+1))
+	case waitHalfInterval:
+		a.dueAt = now.Add(interval / 2)
+	case waitInterval:
+		a.dueAt = now.Add(interval)
+	}
 }

@@ -4,6 +4,7 @@ package stalewatch
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"net"
 	"net/http"
@@ -17,10 +18,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/client-go/kubernetes/scheme"
-	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/rest"
 	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
 )
 
@@ -33,13 +34,19 @@ type cluster struct {
 	syncPeriod     time.Duration
 	specialPeriods []time.Duration
 	scheme         *runtime.Scheme
-	metadata       metadata.Interface
-	hasInformer    atomic.Bool
+	listVersions   versionLister
+	// readLive has the types in the client's DisableFor. No reconcile waits for such a type, unless the program turns
+	// out to read it from the cache in some other way.
+	readLive    map[schema.GroupKind]*atomic.Bool
+	hasInformer atomic.Bool
 	// home is the manager's cluster if this one belongs to a further cache, and otherwise nil.
 	home *cluster
 
 	// Only the manager's cluster has controllers, with the name of each running gate as a key.
 	controllers sync.Map
+	// lifetime ends when the manager's Start returns.
+	lifetime context.Context
+	end      context.CancelFunc
 
 	// Only a root uses the other fields.
 	replays    replays
@@ -57,13 +64,14 @@ type policy struct {
 	renews  bool
 	relists bool
 	// auditEvery is 0 without audits.
-	auditEvery time.Duration
-	exempt     map[schema.GroupKind]bool
-	logger     logr.Logger
+	auditEvery     time.Duration
+	firstListLimit time.Duration
+	exempt         map[schema.GroupKind]bool
+	logger         logr.Logger
 }
 
 // cover changes the options of a cache so that the package follows its informers, and returns the rest.Config to create
-// it with. Call auditWith before the cache starts.
+// it with. Call connect before the cache starts.
 func cover(name string, config *rest.Config, options *cache.Options, with policy) (*cluster, *rest.Config, error) {
 	if name == "" || config == nil {
 		return nil, nil, errors.New("pass a name and a rest.Config")
@@ -90,14 +98,39 @@ func cover(name string, config *rest.Config, options *cache.Options, with policy
 	return covered, config, nil
 }
 
-// auditWith takes the HTTP client of the cache. Audits don't use up the requests of a RateLimiter in the rest.Config,
-// which the program's own clients share.
-func (c *cluster) auditWith(config *rest.Config, client *http.Client) (err error) {
-	config = rest.CopyConfig(config)
-	config.RateLimiter = nil
-	config.QPS = -1
-	c.metadata, err = metadata.NewForConfigAndClient(config, client)
+// connect takes the HTTP client of the cache, for the package's own lists.
+func (c *cluster) connect(config *rest.Config, httpClient *http.Client) (err error) {
+	c.listVersions, err = newVersionLister(config, httpClient)
 	return err
+}
+
+// noteDisabled takes the options of the cache's client. It skips a type that the scheme lacks, which the client reports.
+func (c *cluster) noteDisabled(options *client.CacheOptions) {
+	if options == nil {
+		return
+	}
+	c.readLive = map[schema.GroupKind]*atomic.Bool{}
+	for _, object := range options.DisableFor {
+		if kind, err := apiutil.GVKForObject(object, c.scheme); err == nil {
+			c.readLive[kind.GroupKind()] = &atomic.Bool{}
+			c.readLive[kind.GroupKind()].Store(true)
+		}
+	}
+}
+
+// stop is for the manager's cluster. The last poll of each informer finds that it has stopped, or has never run.
+func (c *cluster) stop() {
+	c.end()
+	for _, each := range allInformers.list() {
+		if each.cluster == c {
+			each.poller.wake()
+		}
+	}
+}
+
+// hasEnded is for the manager's cluster.
+func (c *cluster) hasEnded() bool {
+	return c.lifetime.Err() != nil
 }
 
 // isRemote is true for a further cache with another API server than the manager's.
@@ -146,11 +179,11 @@ func (c *cluster) wrapTransport(next http.RoundTripper) http.RoundTripper {
 }
 
 // wrapClient leaves nil as it is, so that the manager creates a client from its configuration.
-func (c *cluster) wrapClient(client *http.Client) *http.Client {
-	if client == nil {
+func (c *cluster) wrapClient(httpClient *http.Client) *http.Client {
+	if httpClient == nil {
 		return nil
 	}
-	wrapped := *client
+	wrapped := *httpClient
 	if wrapped.Transport == nil {
 		wrapped.Transport = http.DefaultTransport
 	}
@@ -176,6 +209,8 @@ func (c *cluster) wrapNewInformer(create newInformerFunc) newInformerFunc {
 		// The cache has just looked up the same type. If it has used another scheme, the type is not exempt.
 		kind, _ := apiutil.GVKForObject(example, c.scheme)
 		followed := &informer{cluster: c, kind: kind.GroupKind().String(), isExempt: c.exempt[kind.GroupKind()]}
+		followed.isReadLive = c.readLive[kind.GroupKind()]
+		followed.audit = newAudit(followed)
 		followed.syncPeriod = c.withoutJitter(resync)
 		created := create(observeSource(followed, source), example, resync, indexers)
 		followed.follow(created)
@@ -183,6 +218,8 @@ func (c *cluster) wrapNewInformer(create newInformerFunc) newInformerFunc {
 		if timesHandlers {
 			return timeHandlers(created, &followed.handlers)
 		}
+		// Any other informer is polled from its first request on, but this one may never use the source that we follow.
+		followed.poller.wake()
 		return created
 	}
 }

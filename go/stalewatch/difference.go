@@ -6,27 +6,27 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
+	"slices"
 	"strconv"
-	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	toolscache "k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/util/flowcontrol"
 )
 
-const (
-	pageSize    = 500
-	pageTimeout = 30 * time.Second
-)
+const pageSize = 500
 
 var (
 	// pageRate is for all informers of the process, because they tend to fall quiet together.
 	pageRate = flowcontrol.NewTokenBucketRateLimiter(5, 10)
 
-	errNotComparable = errors.New("the store is blocked, has stopped, or has no version")
+	errNotComparable = errors.New("the store is blocked, has stopped, or has yet to take in its list")
 )
 
 // difference is an object on which a store and a list disagree. A version is 0 if that side lacks the object.
 type difference struct {
+	key    string
 	cached uint64
 	listed uint64
 	// isLost means that the store is already past the change, so no watch will deliver it.
@@ -45,12 +45,16 @@ func (d difference) change() string {
 	}
 }
 
-// comparison is the result of comparing the keys and versions in a store with a metadata list.
+// comparison is the result of comparing the keys and versions in a store with a list.
 type comparison struct {
 	storeVersion uint64
 	listVersion  uint64
-	differences  map[string]difference
-	pages        int
+	// isLatest means that the list came from a consistent read, so an older listVersion means that etcd has gone back.
+	isLatest bool
+	// differences has the lost events first.
+	differences []difference
+	// cost is how many objects count toward the pace of audits: those that etcd had to read, or else those returned.
+	cost int
 	// isComplete is false if there are more pages. hasOtherCount then means that the API server's count of all objects
 	// differs, although that may be only an estimate.
 	isComplete    bool
@@ -59,12 +63,25 @@ type comparison struct {
 
 // listing says which list to compare with.
 type listing struct {
-	// isExact lists at the store's own version, where neither lag nor later changes make a difference. Otherwise the list
-	// has the latest state.
-	isExact bool
+	from listSource
 	// firstPage is the size of the only page to read, or 0 for all.
-	firstPage int64
+	firstPage int
+	// key, if set, is that of the only object to read, which costs etcd a single lookup.
+	key string
 }
+
+type listSource int
+
+const (
+	// fromWatchCache is whatever the API server has in memory, and comes in one response. A type without a watch cache
+	// comes in pages.
+	fromWatchCache listSource = iota
+	// fromLatest is a consistent read. Its later pages come from etcd, and before Kubernetes 1.31 the first one does too.
+	fromLatest
+	// fromExact is the state at the store's own version, where neither lag nor later changes make a difference. It often
+	// comes from etcd.
+	fromExact
+)
 
 // contents is what a store holds. It has all changes up to version, and perhaps some later ones.
 type contents struct {
@@ -82,8 +99,11 @@ func (i *informer) contents() (contents, error) {
 	i.mu.Lock()
 	found.version = i.reached(entry.version)
 	i.mu.Unlock()
+	if !hasVersion || found.version == 0 || !i.progress.isAfterList(found.version) {
+		return found, errNotComparable
+	}
 	items, hasItems := readBehind(&i.storeLock, readLimit, i.shared.GetStore().List)
-	if !hasVersion || !hasItems || found.version == 0 {
+	if !hasItems {
 		return found, errNotComparable
 	}
 	found.objects = make(map[string]uint64, len(items))
@@ -108,74 +128,87 @@ func (i *informer) addRemovals(to contents) {
 	}
 }
 
-func (i *informer) compare(ctx context.Context, with listing) (comparison, error) {
-	if err := pageRate.Wait(ctx); err != nil {
-		return comparison{}, err
-	}
-	stored, err := i.contents()
-	if err != nil {
-		return comparison{}, err
-	}
-	found := comparison{storeVersion: stored.version, differences: map[string]difference{}}
-	options := metav1.ListOptions{Limit: cmp.Or(with.firstPage, pageSize)}
-	if with.isExact {
-		options.ResourceVersion = strconv.FormatUint(stored.version, 10)
-		options.ResourceVersionMatch = metav1.ResourceVersionMatchExact
-	}
-	for size := len(stored.objects); ; {
-		page, err := i.listPage(ctx, options)
+func (i *informer) compare(ctx context.Context, stored contents, with listing) (comparison, error) {
+	found := comparison{storeVersion: stored.version, isLatest: with.from == fromLatest}
+	listed, options := with.request(i.scope.Load(), stored.version)
+	unlisted := maps.Clone(stored.objects)
+	maps.DeleteFunc(unlisted, func(key string, _ uint64) bool { return !with.includes(key) })
+	for !found.isComplete {
+		// Waiting for the rate may outlast the informer's memory of removals.
+		i.addRemovals(stored)
+		if err := pageRate.Wait(ctx); err != nil || i.isStopped.Load() {
+			return found, errNotComparable
+		}
+		page, err := i.cluster.listVersions(ctx, listed, options)
 		if err != nil {
 			return found, err
 		}
 		i.addRemovals(stored)
-		found.addPage(page, stored)
-		if page.Continue == "" {
-			found.addUnlisted(stored)
-			return found, nil
-		}
-		if remaining := page.RemainingItemCount; with.firstPage > 0 {
-			found.hasOtherCount = remaining != nil && len(page.Items)+int(*remaining) != size
-			return found, nil
-		}
-		if err := pageRate.Wait(ctx); err != nil || i.isStopped.Load() {
-			return found, errNotComparable
+		found.cost += len(page.objects)
+		maps.DeleteFunc(page.objects, func(key string, _ uint64) bool { return !with.includes(key) })
+		found.addPage(page, stored, unlisted)
+		if remaining := page.RemainingItemCount; with.firstPage > 0 && !found.isComplete {
+			found.hasOtherCount = remaining != nil && found.cost+int(*remaining) != len(stored.objects)
+			break
 		}
 		options = metav1.ListOptions{Limit: pageSize, Continue: page.Continue}
 	}
+	slices.SortFunc(found.differences, lostFirst)
+	return found, nil
 }
 
-func (i *informer) listPage(
-	ctx context.Context, options metav1.ListOptions,
-) (*metav1.PartialObjectMetadataList, error) {
-	ctx, cancel := context.WithTimeout(ctx, pageTimeout)
-	defer cancel()
-	scope := i.scope.Load()
-	options.LabelSelector = scope.labels.String()
-	options.FieldSelector = scope.fields.String()
-	return i.cluster.metadata.Resource(scope.GroupVersionResource).Namespace(scope.namespace).List(ctx, options)
-}
-
-// addPage removes the listed objects from stored.
-func (c *comparison) addPage(page *metav1.PartialObjectMetadataList, stored contents) {
-	c.listVersion = parseVersion(page.ResourceVersion)
-	c.pages++
-	for index := range page.Items {
-		key, listed := keyOf(&page.Items[index]), versionOf(&page.Items[index])
-		cached := stored.objects[key]
-		delete(stored.objects, key)
-		if cached < listed && (cached > 0 || !stored.removed[key]) {
-			c.differences[key] = difference{cached: cached, listed: listed, isLost: listed <= stored.version}
-		}
+func lostFirst(one, other difference) int {
+	switch {
+	case one.isLost == other.isLost:
+		return cmp.Compare(one.key, other.key)
+	case one.isLost:
+		return -1
+	default:
+		return 1
 	}
 }
 
-func (c *comparison) addUnlisted(stored contents) {
-	c.isComplete = true
-	for key, cached := range stored.objects {
-		// A newer list doesn't show when an object was deleted. An aggregated API may send one although we asked for an
-		// exact version.
-		if cached <= stored.version {
-			c.differences[key] = difference{cached: cached, isLost: c.listVersion == stored.version}
+func (l listing) includes(key string) bool {
+	return l.key == "" || l.key == key
+}
+
+func (l listing) request(whole *scope, storeVersion uint64) (*scope, metav1.ListOptions) {
+	options := metav1.ListOptions{Limit: int64(cmp.Or(l.firstPage, pageSize))}
+	switch l.from {
+	case fromLatest:
+	case fromWatchCache:
+		options.ResourceVersion = anyVersion
+	case fromExact:
+		options.ResourceVersion = strconv.FormatUint(storeVersion, 10)
+		options.ResourceVersionMatch = metav1.ResourceVersionMatchExact
+	}
+	if l.key == "" {
+		return whole, options
+	}
+	name, _ := toolscache.ParseObjectName(l.key)
+	narrowed := *whole.with(nameField, name.Name)
+	narrowed.namespace = cmp.Or(whole.namespace, name.Namespace)
+	return &narrowed, options
+}
+
+// addPage removes the listed objects from unlisted. After the last page, it adds those that remain.
+func (c *comparison) addPage(page versionList, stored contents, unlisted map[string]uint64) {
+	c.listVersion = parseVersion(page.ResourceVersion)
+	for key, listed := range page.objects {
+		cached := stored.objects[key]
+		delete(unlisted, key)
+		if cached < listed && (cached > 0 || !stored.removed[key]) {
+			c.differences = append(c.differences, difference{key, cached, listed, listed <= stored.version})
+		}
+	}
+	c.isComplete = page.Continue == ""
+	if !c.isComplete {
+		return
+	}
+	// A newer list doesn't show when an object was deleted, and an older one can't have the objects created since.
+	for key, cached := range unlisted {
+		if cached <= min(stored.version, c.listVersion) {
+			c.differences = append(c.differences, difference{key, cached, 0, c.listVersion <= stored.version})
 		}
 	}
 }

@@ -24,7 +24,7 @@
 //
 // Then follow a watch. watch.go passes on its events, and renewal.go replaces it when it is quiet. health.go and
 // progress.go keep the evidence, and audit.go adds to it by comparing the store with the API server. From that,
-// state.go decides whether the cache is stale, and relist.go whether to list.
+// state.go decides whether the cache is stale, and relist.go whether to list. poll.go finds what no event tells.
 //
 // Depend on the module with a replace directive, or copy this folder into a program, together with the file LICENSE.
 // [Version] names the release of Stalewatch that it comes from.

@@ -95,8 +95,18 @@ func (f failure) mayRefuseWatchList() bool {
 	return f.reason == reasonServerError && f.label != labelVersionTooLarge
 }
 
-// refusesVersion is true if the version of an exact list has expired or lies in the future, or if an aggregated API
-// doesn't support such lists.
-func (f failure) refusesVersion() bool {
+// refusesListing is true if the version of an exact list has expired or lies in the future, or if an aggregated API
+// doesn't support such lists or their selectors.
+func (f failure) refusesListing() bool {
 	return f.label == labelExpired || f.label == labelVersionTooLarge || f.label == labelRejected
+}
+
+// isOverload is true if the API server has answered, and may well succeed in a moment.
+func (f failure) isOverload() bool {
+	return f.label == reasonThrottled || f.label == reasonServerError || f.label == labelVersionTooLarge
+}
+
+// isRefusal is true if the API server would reject the same request again.
+func (f failure) isRefusal() bool {
+	return f.reason == reasonForbidden || f.label == labelRejected
 }

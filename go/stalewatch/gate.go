@@ -38,6 +38,7 @@ type Gate[request comparable] struct {
 	checkSetup sync.Once
 	// expectsCall is true from the creation of its queue until the first reconcile.
 	expectsCall atomic.Bool
+	isStopped   atomic.Bool
 
 	mu sync.Mutex
 	// queue is that of the controller. It is nil if the controller has neither the gate's options nor its Source.
@@ -92,7 +93,7 @@ func (g *Gate[request]) Start(ctx context.Context, queue workqueue.TypedRateLimi
 		g.queue = queue
 	}
 	g.attach(clusterFrom(ctx))
-	context.AfterFunc(ctx, g.dropRequeues)
+	context.AfterFunc(ctx, g.stop)
 	return nil
 }
 
@@ -124,6 +125,7 @@ func (g *Gate[request]) Reconcile(ctx context.Context, req request) (result reco
 		g.expectsCall.Store(false)
 		g.attach(clusterFrom(ctx))
 		g.logMissingSetup(ctx)
+		g.stopWithManager(clusterFrom(ctx))
 	})
 	// The queue of Options hands out no object that must wait. Any other queue does.
 	if _, isHeld := g.hold(ctx, req, 0); isHeld {
@@ -144,6 +146,9 @@ func (g *Gate[request]) Reconcile(ctx context.Context, req request) (result reco
 		g.running.remove(current)
 		current.end()
 		g.finish(req, span, current, begun, result, err)
+		if g.isStopped.Load() {
+			g.releaseResources()
+		}
 	}()
 	return g.reconciler.Reconcile(current, req)
 }
@@ -269,16 +274,5 @@ func (g *Gate[request]) stateOf(req request) *object {
 func (g *Gate[request]) prune(req request, state *object) {
 	if len(state.missing) == 0 && state.requeue == nil && state.retries.failures == 0 && state.previous == nil {
 		delete(g.objects, req)
-	}
-}
-
-// dropRequeues counts the requeues that will never fire, because the controller has stopped.
-func (g *Gate[request]) dropRequeues() {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	for req, state := range g.objects {
-		g.intervals.drop(state.requeue)
-		state.requeue = nil
-		g.prune(req, state)
 	}
 }

@@ -47,8 +47,8 @@ func (h *handlers) remove(registered registration) {
 	delete(h.all, registered)
 }
 
-// poll finds the calls that were already running at an earlier poll.
-func (h *handlers) poll(now time.Time) {
+// poll finds the calls that were already running at an earlier poll. It returns true if any is running now.
+func (h *handlers) poll(now time.Time) (isHandling bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	var longest time.Duration
@@ -57,9 +57,11 @@ func (h *handlers) poll(now time.Time) {
 			each.polledSteps = steps
 			each.since = now
 		}
+		isHandling = isHandling || each.polledSteps%2 == 1
 		longest = max(longest, now.Sub(each.since))
 	}
 	h.longestCall.Store(int64(longest))
+	return isHandling
 }
 
 // timedHandler doesn't read the clock, because every event would pay for that.

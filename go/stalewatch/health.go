@@ -49,6 +49,13 @@ func (h *health) lastReason() string {
 	return h.last.reason
 }
 
+// isWatching is true while an open watch is waiting for changes.
+func (h *health) isWatching() bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.last.reason == "" && h.overdueReason == ""
+}
+
 func (h *health) hasFailedSince(since time.Time) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -19,7 +19,7 @@ func (g *Gate[request]) follow(
 	defer g.mu.Unlock()
 	if !g.written[resource] {
 		g.written[resource] = true
-		createWaitSeries(g.name, resource, func() time.Duration { return g.longestWait(resource) })
+		createWaitSeries(g.name, resource, g)
 	}
 	for _, missing := range writes {
 		onEnd := func() {

@@ -21,8 +21,10 @@ import (
 type informer struct {
 	cluster *cluster
 	// kind names the type in the log.
-	kind       string
-	isExempt   bool
+	kind     string
+	isExempt bool
+	// isReadLive is nil unless the type is in the client's DisableFor. See cluster.readLive.
+	isReadLive *atomic.Bool
 	syncPeriod time.Duration
 	source     *observedSource
 	// shared is set before isFollowed.
@@ -33,6 +35,9 @@ type informer struct {
 
 	// scope is nil until the transport has seen a request of the informer.
 	scope atomic.Pointer[scope]
+	// rejectedProbes is how many forms of probeVersion's request the API server is known to reject.
+	rejectedProbes atomic.Int32
+	hasSentRequest atomic.Bool
 	// server has answered the last of these requests. See serverOf.
 	server atomic.Value
 	// hasAnswer means that a list or a watch has succeeded. Before that, the informer serves no reads.
@@ -47,7 +52,9 @@ type informer struct {
 	snapshot atomic.Pointer[snapshot]
 
 	pressure     pressure
-	audit        audit
+	poller       poller
+	firstList    firstList
+	audit        *audit
 	handlers     handlers
 	health       health
 	progress     progress
@@ -82,7 +89,7 @@ func (i *informer) follow(shared toolscache.SharedIndexInformer) {
 	}
 	i.isFollowed.Store(true)
 	allInformers.add(i)
-	time.AfterFunc(i.cluster.limits.check, i.poll)
+	i.poller.init(i.cluster.limits.check, i.poll)
 }
 
 // noteRunning is called before each list and watch. A custom NewInformer may send one before the informer exists.
@@ -91,33 +98,13 @@ func (i *informer) noteRunning() {
 		return
 	}
 	i.running.Do(func() {
+		i.hasSentRequest.Store(true)
+		i.poller.wake()
 		i.mu.Lock()
 		defer i.mu.Unlock()
 		i.startedAt = time.Now()
 		i.movedAt = i.startedAt
 	})
-}
-
-// poll finds what no event tells: that a wait has reached its limit, that a bookmark or a new list has passed a write,
-// and that the informer has stopped. It repeats until then.
-func (i *informer) poll() {
-	seen := i.look(readLimit)
-	if seen.isStopped {
-		i.isStopped.Store(true)
-		allInformers.remove(i)
-	} else {
-		defer time.AfterFunc(i.cluster.limits.check, i.poll)
-	}
-	i.isSynced.Store(i.hasSynced())
-	// An informer that has synced without a call of its source has another one.
-	if !i.hasAnswer.Load() && i.isSynced.Load() {
-		i.revealing.Do(func() { go i.source.revealScope() })
-	}
-	for _, key := range i.advance(seen, time.Now()) {
-		i.check(key, 0)
-	}
-	i.handlers.poll(time.Now())
-	i.logState(time.Now())
 }
 
 // snapshot is what client-go reports about an informer.
@@ -145,6 +132,14 @@ func (i *informer) look(limit time.Duration) snapshot {
 	}
 	i.snapshot.Store(&seen)
 	return seen
+}
+
+// lookUnlessIdle spares a scrape the locks of an informer at rest, whose last poll still holds.
+func (i *informer) lookUnlessIdle() snapshot {
+	if i.poller.isIdle.Load() {
+		return *i.snapshot.Load()
+	}
+	return i.look(scrapeLimit)
 }
 
 // hasSynced asks client-go only until a poll has seen it synced.
@@ -208,6 +203,7 @@ func (i *informer) onUpdate(oldItem, item any) {
 
 // checkEvent spares most events the cost of their key.
 func (i *informer) checkEvent(object metav1.Object, isChange bool) {
+	i.poller.wake()
 	i.mu.Lock()
 	if isChange {
 		i.backlog.noteHandled(versionOf(object))
@@ -229,6 +225,7 @@ func (i *informer) onRemoval(item any) {
 	}
 	i.cluster.root().replays.noteChange(object, currentMoment())
 	key := keyOf(object)
+	i.poller.wake()
 	i.mu.Lock()
 	i.backlog.noteHandled(versionOf(object))
 	if i.removals == nil {

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -50,6 +51,7 @@ func idleInformer() *informer {
 		missing: map[string][]*missingWrite{},
 	}
 	idle.overdue = map[string]*missingWrite{}
+	idle.audit = newAudit(idle)
 	idle.startedAt = time.Now()
 	idle.movedAt = idle.startedAt
 	idle.scope.Store(&scope{labels: labels.SelectorFromSet(labels.Set{"gold": "yes"}), fields: fields.Everything()})
@@ -196,12 +198,12 @@ func TestNoWriteAndNoEventNeedsTheLockOfAnInformer(t *testing.T) {
 	o.expectWake()
 }
 
-func TestTheServerSeesOnlyTheInformersOwnRequests(t *testing.T) {
+func TestTheInformersRequestsReachTheServerUnchanged(t *testing.T) {
 	var watches atomic.Int32
 	o := start(t, setup{wrap: func(next http.RoundTripper) http.RoundTripper {
 		return roundTripper(func(request *http.Request) (*http.Response, error) {
 			query := request.URL.Query()
-			if query.Has("limit") && query.Get("limit") != "500" {
+			if isProbe := strings.Contains(query.Get("fieldSelector"), probedName); !isProbe && query.Has("limit") && query.Get("limit") != "500" {
 				t.Error("the page size has changed:", request.URL)
 			}
 			if query.Has("watch") && !query.Has("timeoutSeconds") {

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -18,7 +19,8 @@ import (
 
 // NewManager is manager.New for a program with a [Gate]. It follows each write until the manager's cache contains it.
 // That covers the manager's client, and any client that is built from GetConfig. It starts no informer. Its only
-// requests are watches that replace a quiet one, in case that is frozen.
+// requests are two version checks before an informer's first list, and watches that replace a quiet one, in case that
+// is frozen.
 //
 // The name is the label "name" of the metrics about caches. That of the first manager also names the program in alerts
 // and dashboards.
@@ -32,8 +34,8 @@ type Settings struct {
 	// the cache is stale. The default is 5 minutes.
 	MaxWait time.Duration
 	// Exempt has an empty object of each type whose writes are not followed, in any version and form. They delay no
-	// reconcile, and are no evidence of a stale cache. Use it for a type in the client's DisableFor, or whose cache
-	// drops events for a reason that its requests do not show.
+	// reconcile, and are no evidence of a stale cache. Use it for a type whose cache drops events for a reason that
+	// its requests do not show. Types in the client's DisableFor don't delay reconciles either, and need no entry here.
 	Exempt []client.Object
 	// Relist lets an informer list again when its cache is proven stale: its watch has lost an event, a change has been
 	// missing for 90 seconds, or the API server's version has gone back, as after a restore of etcd. To find such proof,
@@ -75,6 +77,8 @@ func (s Settings) newManager(
 		relists: s.Relist,
 		exempt:  map[schema.GroupKind]bool{},
 		logger:  options.Logger,
+
+		firstListLimit: defaultFirstListLimit,
 	}
 	if s.Relist {
 		chosen.auditEvery = max(0, cmp.Or(s.AuditEvery, defaultAuditEvery))
@@ -94,6 +98,9 @@ func (s Settings) newManager(
 		}
 		cluster.exempt[kind.GroupKind()] = true
 	}
+	cluster.lifetime, cluster.end = context.WithCancel(context.Background())
+	cluster.noteDisabled(options.Client.Cache)
+	options.NewCache = cluster.wrapNewCache(options.NewCache)
 	registerMetrics()
 	exportProgram(name)
 
@@ -108,7 +115,7 @@ func (s Settings) newManager(
 	if err != nil {
 		return nil, err
 	}
-	if err := cluster.auditWith(config, cmp.Or(options.Cache.HTTPClient, created.GetHTTPClient())); err != nil {
+	if err := cluster.connect(config, cmp.Or(options.Cache.HTTPClient, created.GetHTTPClient())); err != nil {
 		return nil, fmt.Errorf("cannot create the manager %q: %w", name, err)
 	}
 	return &clusterManager{Manager: created, cluster: cluster}, nil
@@ -117,7 +124,16 @@ func (s Settings) newManager(
 // clusterManager lets Gate.Options find the cluster before the first reconcile brings a context.
 type clusterManager struct {
 	manager.Manager
-	cluster *cluster
+	cluster    *cluster
+	hasStarted atomic.Bool
+}
+
+func (m *clusterManager) Start(ctx context.Context) error {
+	// A second call fails at once, and must not end what the first one is running.
+	if !m.hasStarted.Swap(true) {
+		defer m.cluster.stop()
+	}
+	return m.Manager.Start(ctx)
 }
 
 // clusterOf returns nil unless the manager is the very one that NewManager has returned.

@@ -86,6 +86,9 @@ var (
 		[]string{"name", "group", "version", "resource", "state", "reason"}, nil)
 	verifiedAt = prometheus.NewDesc("stalewatch_cache_verified_timestamp_seconds",
 		"Unix time at which an audit last found that the cache matched the API server. Absent before that.", byCache, nil)
+	unverified = prometheus.NewDesc("stalewatch_cache_unverified",
+		"1 while the cache differs from the API server in a way that a relist didn't fix, as behind a filter. "+
+			"Absent without audits.", byCache, nil)
 	cacheVersion = prometheus.NewDesc("store_resource_version",
 		"Last 15 digits of the cache's resourceVersion.", byCache, nil)
 	scopeInfo = prometheus.NewDesc("stalewatch_cache_scope_info",
@@ -124,7 +127,7 @@ var registerMetrics = sync.OnceFunc(func() {
 		collector{[]*prometheus.Desc{cacheVersion, scopeInfo}, collectVersions},
 		collector{[]*prometheus.Desc{cacheState, staleInfo}, collectStates},
 		collector{[]*prometheus.Desc{syncPeriod}, collectPeriods},
-		collector{[]*prometheus.Desc{verifiedAt}, collectAudits},
+		collector{[]*prometheus.Desc{verifiedAt, unverified}, collectAudits},
 		resyncCollector,
 	} {
 		if err := metrics.Registry.Register(each); err != nil {
@@ -165,8 +168,12 @@ type waitKey struct {
 	resource   schema.GroupResource
 }
 
-// longestWaits maps a waitKey to a function of the last gate with that name.
+// longestWaits maps a waitKey to the waiter that is the last running gate with that name.
 var longestWaits sync.Map
+
+type waiter interface {
+	longestWait(schema.GroupResource) time.Duration
+}
 
 // createGateCounters lets the counters of each controller start at 0 for the informer's type, because a rate misses the
 // first increase of a new series.
@@ -188,15 +195,15 @@ func (i *informer) createGateCounters() {
 }
 
 // createWaitSeries is for the first write of a type. A histogram for each type that is only read would be a waste.
-func createWaitSeries(controller string, resource schema.GroupResource, longest func() time.Duration) {
+func createWaitSeries(controller string, resource schema.GroupResource, gate waiter) {
 	waitSeconds.WithLabelValues(controller, resource.Group, resource.Resource)
-	longestWaits.Store(waitKey{controller, resource}, longest)
+	longestWaits.Store(waitKey{controller, resource}, gate)
 }
 
 func collectWaits(out chan<- prometheus.Metric) {
-	for key, longest := range longestWaits.Range {
+	for key, gate := range longestWaits.Range {
 		of := key.(waitKey)
-		seconds := longest.(func() time.Duration)().Seconds()
+		seconds := gate.(waiter).longestWait(of.resource).Seconds()
 		out <- gaugeValue(longestWait, seconds, of.controller, of.resource.Group, of.resource.Resource)
 	}
 }
@@ -208,7 +215,7 @@ func runningCaches(yield func(*informer, []string) bool) {
 	for _, each := range allInformers.list() {
 		scope := each.scope.Load()
 		// A stopped informer would look like a dead watch until its next poll.
-		if scope == nil || each.look(scrapeLimit).isStopped {
+		if scope == nil || each.lookUnlessIdle().isStopped {
 			continue
 		}
 		labels := [4]string{each.cluster.name, scope.Group, scope.Version, scope.Resource}
@@ -232,25 +239,43 @@ func collectLag(out chan<- prometheus.Metric) {
 }
 
 func collectStates(out chan<- prometheus.Metric) {
+	running := map[[4]string]bool{}
 	for each, labels := range runningCaches {
-		current, reason := each.evidence(time.Now()).decide()
-		if current != stateOK {
-			out <- gaugeValue(staleInfo, 1, append(labels, current, reason)...)
-		}
-		for _, state := range cacheStates {
-			value := 0.0
-			if state == current {
-				value = 1
-			}
-			out <- gaugeValue(cacheState, value, append(labels, state)...)
+		running[[4]string(labels)] = true
+		state, reason := each.evidence(time.Now()).decide()
+		collectState(out, labels, state, reason)
+	}
+	for _, labels := range awaitedTypes.overdue(time.Now()) {
+		if !running[labels] {
+			running[labels] = true
+			collectState(out, labels[:], stateNeverSynced, reasonNotServed)
 		}
 	}
+}
+
+func collectState(out chan<- prometheus.Metric, labels []string, current, reason string) {
+	if current != stateOK {
+		out <- gaugeValue(staleInfo, 1, append(labels, current, reason)...)
+	}
+	for _, state := range cacheStates {
+		out <- gaugeValue(cacheState, oneIf(state == current), append(labels, state)...)
+	}
+}
+
+func oneIf(isTrue bool) float64 {
+	if isTrue {
+		return 1
+	}
+	return 0
 }
 
 func collectAudits(out chan<- prometheus.Metric) {
 	for each, labels := range runningCaches {
 		if at := each.audit.verifiedAt.Load(); at != nil {
 			out <- gaugeValue(verifiedAt, float64(at.UnixMilli())/1000, labels...)
+		}
+		if each.audit.every() > 0 {
+			out <- gaugeValue(unverified, oneIf(each.audit.isUnverified.Load()), labels...)
 		}
 	}
 }

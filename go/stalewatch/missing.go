@@ -97,6 +97,7 @@ func (i *informer) await(writes []write, before metav1.Object) []*missingWrite {
 	if i.isDead() {
 		return nil
 	}
+	i.poller.wake()
 	var added []*missingWrite
 	for _, write := range writes {
 		view := i.view(write.key, 0)

@@ -56,19 +56,34 @@ func (e *resyncEstimate) period(of *cluster) time.Duration {
 	return of.syncPeriod
 }
 
-// syncPeriods maps the name of a controller to a function of the last gate with that name.
+// syncPeriods maps the name of a controller to the periodSource of the last running gate with that name.
 var syncPeriods sync.Map
 
+type periodSource struct {
+	estimate *resyncEstimate
+	cluster  *cluster
+}
+
 func (e *resyncEstimate) exportPeriod(controller string, of *cluster) {
-	syncPeriods.Store(controller, func() time.Duration {
-		e.mu.Lock()
-		defer e.mu.Unlock()
-		return e.period(of)
-	})
+	syncPeriods.Store(controller, periodSource{e, of})
+}
+
+// unexport leaves the series of a later gate with the same name alone.
+func (e *resyncEstimate) unexport(controller string) {
+	if source, isExported := syncPeriods.Load(controller); isExported && source.(periodSource).estimate == e {
+		syncPeriods.CompareAndDelete(controller, source)
+	}
+	resyncEstimates.CompareAndDelete(controller, e)
+}
+
+func (s periodSource) period() time.Duration {
+	s.estimate.mu.Lock()
+	defer s.estimate.mu.Unlock()
+	return s.estimate.period(s.cluster)
 }
 
 func collectPeriods(out chan<- prometheus.Metric) {
-	for controller, period := range syncPeriods.Range {
-		out <- gaugeValue(syncPeriod, period.(func() time.Duration)().Seconds(), controller.(string))
+	for controller, source := range syncPeriods.Range {
+		out <- gaugeValue(syncPeriod, source.(periodSource).period().Seconds(), controller.(string))
 	}
 }

@@ -129,7 +129,7 @@ func (q *gatedQueue[request]) Done(req request) {
 
 func (q *gatedQueue[request]) ShutDown() {
 	q.TypedRateLimitingInterface.ShutDown()
-	q.gate.dropRequeues()
+	q.gate.stop()
 	q.gate.causes.stop()
 }
 

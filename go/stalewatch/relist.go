@@ -117,7 +117,7 @@ func (w *observedWatch) relist(ctx context.Context, now time.Time) bool {
 	if found.backlog > w.timing.settle {
 		return false
 	}
-	informer.auditIfDue(ctx, w.quiet, now)
+	informer.audit.runIfDue(ctx, w.quiet, now)
 	// A new watch or a new connection may still bring the missing change, and costs less.
 	if !found.isRewound && w.renewal != nil && informer.health.deadInARow() < stalledDeadWatches {
 		return false

@@ -24,12 +24,12 @@ func NewCache(mgr manager.Manager, name string, config *rest.Config, options cac
 		options.HTTPClient, err = rest.HTTPClientFor(config)
 	}
 	if err == nil {
-		err = covered.auditWith(config, options.HTTPClient)
+		err = covered.connect(config, options.HTTPClient)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot create the cache %q: %w", name, err)
 	}
-	return cache.New(config, options)
+	return covered.wrapNewCache(nil)(config, options)
 }
 
 // NewCluster is cluster.New for a manager from [NewManager]. The cluster's watches heal with the manager's [Settings],
@@ -46,13 +46,15 @@ func NewCluster(
 	if err != nil {
 		return nil, fmt.Errorf("cannot create the cluster %q: %w", name, err)
 	}
+	covered.noteDisabled(options.Client.Cache)
+	options.NewCache = covered.wrapNewCache(options.NewCache)
 	options.HTTPClient = covered.wrapClient(options.HTTPClient)
 	options.Client.HTTPClient = covered.wrapClient(options.Client.HTTPClient)
 	created, err := ctrlcluster.New(config, func(given *ctrlcluster.Options) { *given = options })
 	if err != nil {
 		return nil, err
 	}
-	if err := covered.auditWith(config, cmp.Or(options.Cache.HTTPClient, created.GetHTTPClient())); err != nil {
+	if err := covered.connect(config, cmp.Or(options.Cache.HTTPClient, created.GetHTTPClient())); err != nil {
 		return nil, fmt.Errorf("cannot create the cluster %q: %w", name, err)
 	}
 	return created, nil

@@ -25,16 +25,16 @@ type runningReconciles struct {
 	mu sync.Mutex
 	// unlogged has at most one entry for each worker.
 	unlogged []runningReconcile
-	hasTimer bool
+	// timer is nil unless a check is due.
+	timer *time.Timer
 }
 
 func (r *runningReconciles) add(started *run, now moment) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.unlogged = append(r.unlogged, runningReconcile{run: started, since: now})
-	if !r.hasTimer {
-		r.hasTimer = true
-		time.AfterFunc(r.limit, r.check)
+	if r.timer == nil {
+		r.timer = time.AfterFunc(r.limit, r.check)
 	}
 }
 
@@ -49,6 +49,15 @@ func (r *runningReconciles) remove(ended *run) {
 			r.unlogged = r.unlogged[:last]
 			return
 		}
+	}
+}
+
+// stop keeps the timer while a reconcile is running, because that may be what holds up the shutdown.
+func (r *runningReconciles) stop() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if len(r.unlogged) == 0 && r.timer != nil && r.timer.Stop() {
+		r.timer = nil
 	}
 }
 
@@ -74,9 +83,9 @@ func (r *runningReconciles) takeStuck(now moment) (stuck []runningReconcile) {
 		}
 	}
 	r.unlogged = others
-	r.hasTimer = len(others) > 0
-	if r.hasTimer {
-		time.AfterFunc(oldest+r.limit-now, r.check)
+	r.timer = nil
+	if len(others) > 0 {
+		r.timer = time.AfterFunc(oldest+r.limit-now, r.check)
 	}
 	return stuck
 }

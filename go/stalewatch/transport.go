@@ -66,6 +66,9 @@ func (t *transport) sendForInformer(request *http.Request, sent *call) (*http.Re
 		header := http.Header{"Content-Type": {"application/json"}}
 		return &http.Response{StatusCode: http.StatusOK, Header: header, Body: http.NoBody, Request: request}, nil
 	}
+	if sender.scope.Load() != nil && isListOfAnyVersion(request) {
+		request = sender.firstList.prepare(sender, request)
+	}
 	apiPath := strings.TrimPrefix(request.URL.Path, t.cluster.pathPrefix)
 	response, err := sent.attempt(request, t.next)
 	if err == nil {
@@ -134,7 +137,10 @@ func announce(run *run, written target, writes []write, recipients []recipient, 
 		if isSuccess && each.scope.Load().Version == written.Version {
 			each.isUnserved.Store(false)
 		}
-		missing = append(missing, each.await(writes, each.before)...)
+		// The write is still evidence about the watch, even if no reconcile could read its result from this informer.
+		if awaited := each.await(writes, each.before); each.isReadLive == nil || !each.isReadLive.Load() {
+			missing = append(missing, awaited...)
+		}
 	}
 	resource := written.GroupResource()
 	// Leader election renews its Lease outside of any reconcile, which is no mistake of the program.

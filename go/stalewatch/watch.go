@@ -17,6 +17,9 @@ import (
 // errNoWatchList makes client-go send a plain list.
 var errNoWatchList = apierrors.NewBadRequest("Stalewatch asks for a plain list, because a streamed one has failed")
 
+// idleTicks is how many ticks the watch of an idle informer may sleep through, and so how late its audit may be.
+const idleTicks = 5
+
 // observedWatch is what client-go takes for one watch. It passes on the events of a request, and learns from them
 // whether that works. A renewal can swap the request for another. When the channel closes, client-go opens the next
 // watch at the last version.
@@ -135,6 +138,7 @@ func (w *observedWatch) run(ctx context.Context) {
 	w.cancelRenewal()
 	w.cancel()
 	w.informer.health.expectStep(reasonStopped, time.Now())
+	w.informer.poller.wake()
 	close(w.out)
 	close(w.ended)
 }
@@ -154,10 +158,10 @@ func (w *observedWatch) forward(ctx context.Context) {
 	for {
 		select {
 		case <-woken:
-			ticker.Reset(w.timing.tick)
 			if ctx.Err() != nil || w.tick(ctx, time.Now()) {
 				return
 			}
+			ticker.Reset(w.untilNextTick(time.Now()))
 		case event, isOpen := <-w.events:
 			switch {
 			case ctx.Err() != nil:
@@ -175,10 +179,27 @@ func (w *observedWatch) forward(ctx context.Context) {
 	}
 }
 
+// untilNextTick lets the watch of an idle informer tick less often, except just before and after the start of a
+// renewal, which is when a frozen watch gets replaced.
+func (w *observedWatch) untilNextTick(now time.Time) time.Duration {
+	slowTick := idleTicks * w.timing.tick
+	renewsAt := w.movedAt.Add(w.quiet)
+	if w.nextRenewalAt.After(renewsAt) {
+		renewsAt = w.nextRenewalAt
+	}
+	if !w.informer.poller.isIdle.Load() || now.Sub(renewsAt).Abs() < slowTick {
+		return untilTick(w.timing.tick)
+	}
+	return untilTick(slowTick)
+}
+
 func (w *observedWatch) pass(ctx context.Context, event watch.Event) {
 	// Once client-go has the object, a Transform may change it.
 	now := time.Now()
 	hasMoved := w.noteEvent(event, now)
+	if hasMoved {
+		w.informer.poller.wake()
+	}
 	select {
 	case w.out <- event:
 	default:

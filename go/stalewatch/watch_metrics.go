@@ -62,6 +62,7 @@ func (c *cluster) createCacheSeries(cached *scope) {
 			cached.series(missedEvents, change)
 		}
 	}
+	cached.series(listFailures, labelVersionTooLarge, purposeHead)
 	for _, label := range failureLabels {
 		cached.series(watchRestarts, label, purposeCache)
 		cached.series(listFailures, label, purposeCache)

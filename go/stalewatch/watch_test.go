@@ -177,6 +177,8 @@ func startFaulty(t *testing.T, settings Settings) (*operator, *faultyNetwork) {
 	faulty := &faultyNetwork{}
 	o := start(t, setup{limits: polling, timing: hasty, settings: settings, wrap: faulty.wrap})
 	o.expectToReceive("first")
+	// The first list has probed the watch cache.
+	faulty.checks.Store(0)
 	return o, faulty
 }
 

@@ -9,7 +9,7 @@ const TOOLS = ["openssl", "etcd", "prometheus", "prometheus-alertmanager", "widg
 const MINUTES = 30;
 const RESTART_MINUTE = 22;
 /** The check of a quiet cache, or an audit. Both read only metadata. */
-const AUDIT = /limit=(1|100)\b|resourceVersionMatch=Exact/;
+const AUDIT = /limit=(1|100)\b|resourceVersionMatch=Exact|limit=500&resourceVersion=0/;
 const group = "example.com";
 
 const PROGRAMS = [

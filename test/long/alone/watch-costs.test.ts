@@ -1,4 +1,4 @@
-// Measures the requests and bytes that renewals and audits add, with their default intervals: for 200 idle informers, and for a large cache.
+// Measures the requests and bytes that renewals and audits add, with their default intervals: for 200 idle informers, and for a large cache. Also reports the CPU time of each program.
 import { randomUUID } from "node:crypto";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import {
@@ -12,6 +12,7 @@ import {
   TcpProxy,
   useKubernetes,
 } from "../../real/harness/index.ts";
+import { CI_KUBERNETES } from "../../real/harness/suites.ts";
 import { installWidgets, MINUTE_MS, Program } from "./watches/programs.ts";
 import { type Request, RequestLog } from "./watches/request-log.ts";
 
@@ -42,6 +43,8 @@ interface Cost {
   readonly kilobytes: number;
   readonly auditRequests: number;
   readonly auditKilobytes: number;
+  /** For the whole time, with a scrape every 15 s. */
+  readonly cpuSeconds: number;
 }
 
 /** Copies a real Secret with 1 kB of data, so that each has the usual metadata. Creating them all would take minutes. */
@@ -61,7 +64,7 @@ async function storeSecrets(cluster: RealCluster): Promise<void> {
   await cluster.startApiServer();
 }
 
-function costOf(requests: readonly Request[], samples: readonly Sample[]): Cost {
+function costOf(requests: readonly Request[], samples: readonly Sample[], cpuSeconds: number): Cost {
   const kilobytesBetween = (from: number, to: number): number => {
     const before = samples.findLast(({ at }) => at <= from) ?? samples[0];
     const after = samples.find(({ at }) => at >= to) ?? samples.at(-1);
@@ -70,12 +73,13 @@ function costOf(requests: readonly Request[], samples: readonly Sample[]): Cost 
   const pages = requests
     .filter(({ resource, uri }) => resource === "secrets" && uri.includes(`limit=${PAGE_SIZE}`))
     .map(({ receivedAt }) => receivedAt);
-  const auditKilobytes = pages.length > 0 ? kilobytesBetween(Math.min(...pages), Math.max(...pages) + 3_000) : 0;
+  const auditKilobytes = pages.length > 0 ? kilobytesBetween(Math.min(...pages), Math.max(...pages) + 20_000) : 0;
   return {
     requests: (requests.length - pages.length) / MINUTES,
     kilobytes: (kilobytesBetween(0, Infinity) - auditKilobytes) / MINUTES,
     auditRequests: pages.length,
     auditKilobytes,
+    cpuSeconds,
   };
 }
 
@@ -96,7 +100,7 @@ describeReal("the cost of healing", ["openssl", "etcd", "widget-operator"], () =
         const cluster = stack.use(await RealCluster.start({ controllerManager: false, args: log.apiServerFlags }));
         await storeSecrets(cluster);
         await installWidgets(cluster, group);
-        const measured: { name: string; network: TcpProxy; samples: Sample[] }[] = [];
+        const measured: { name: string; program: Program; network: TcpProxy; samples: Sample[] }[] = [];
         const starting = Object.entries(PROGRAMS).map(async ([name, flags]) => {
           const network = stack.use(await TcpProxy.start(cluster));
           const program = stack.use(new Program({ cluster, name, group, flags, port: await freePort() }));
@@ -104,17 +108,20 @@ describeReal("the cost of healing", ["openssl", "etcd", "widget-operator"], () =
           await program.install();
           await program.start(cluster.kubeconfig({ server: network.server, credentials }));
           await eventually(`${name} reconciles`, () => program.hasSeen("first"), { timeoutMs: 5 * MINUTE_MS });
-          measured.push({ name, network, samples: [] });
+          measured.push({ name, program, network, samples: [] });
         });
         await Promise.all(starting);
         const fetchedBefore = await secretsFromEtcd(cluster);
         const startedAt = Date.now();
-        while (Date.now() < startedAt + MINUTES * MINUTE_MS) {
+        const cpuBefore = measured.map(({ program }) => program.cpuSeconds);
+        for (let second = 0; Date.now() < startedAt + MINUTES * MINUTE_MS; second += 1) {
+          if (second % 15 === 0) await Promise.all(measured.map(({ program }) => program.metrics()));
           for (const { network, samples } of measured) samples.push({ at: Date.now(), bytes: network.received });
           await pause(1_000);
         }
         const requests = Map.groupBy(log.acceptedSince(startedAt), ({ user }) => user);
-        for (const { name, samples } of measured) costs.set(name, costOf(requests.get(name) ?? [], samples));
+        for (const [index, { name, program, samples }] of measured.entries())
+          costs.set(name, costOf(requests.get(name) ?? [], samples, program.cpuSeconds - (cpuBefore[index] ?? 0)));
         console.log(Object.fromEntries(costs));
         console.log(`etcd returned ${(await secretsFromEtcd(cluster)) - fetchedBefore} Secrets`);
       },
@@ -122,8 +129,10 @@ describeReal("the cost of healing", ["openssl", "etcd", "widget-operator"], () =
     );
     afterAll(() => stack.disposeAsync());
 
-    test.each(["large-relist", "large-manager"])("%s reads its large cache exactly once, in pages", (name) => {
-      expect(costs.get(name)?.auditRequests).toBe(SECRETS / PAGE_SIZE);
+    test.each(["large-relist", "large-manager"])("%s reads its large cache exactly once", (name) => {
+      // The watch cache sends one response. Only an older API server may have to read a quiet type from etcd, in pages.
+      const allowed = version === CI_KUBERNETES ? [1] : [1, SECRETS / PAGE_SIZE];
+      expect(allowed).toContain(costs.get(name)?.auditRequests);
     });
 
     test("an idle informer sends at most three requests per quiet period of 70 s", () => {

@@ -98,6 +98,10 @@ export class Program implements AsyncDisposable {
     return this.#daemon ? usageOf(this.#daemon.pid).maximumResidentBytes : 0;
   }
 
+  get cpuSeconds(): number {
+    return this.#daemon ? usageOf(this.#daemon.pid).cpuSeconds : 0;
+  }
+
   hasSeen(name: string): boolean {
     return this.log.includes(`reconciled ${name}\n`);
   }

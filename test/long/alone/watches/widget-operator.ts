@@ -5,6 +5,7 @@ import {
   Controller,
   defineInterval,
   defineResource,
+  defineWatch,
   Manager,
   resources,
   stopOnSignals,
@@ -13,10 +14,14 @@ import {
 const text = { type: "string", default: "" } as const;
 const flag = { type: "boolean", default: false } as const;
 const options = { group: text, namespace: text, metrics: text, mode: text, idle: text, writes: flag, elects: flag };
-const { values } = parseArgs({ options: { ...options, "audit-every": { type: "string", default: "10m" } } });
-const { group, namespace, metrics, mode, idle, writes, elects, "audit-every": auditEvery } = values;
+const { values } = parseArgs({
+  options: { ...options, filters: flag, "audit-every": { type: "string", default: "10m" } },
+});
+const { group, namespace, metrics, mode, idle, writes, elects, filters, "audit-every": auditEvery } = values;
 const widgets = defineResource({ group, version: "v1", kind: "Widget", resource: "widgets" });
 const scope = { namespace };
+const ofNode = { fieldSelector: "spec.nodeName=node-7" };
+const withLabel = { labelSelector: "app=mine" };
 
 async function runManager(): Promise<void> {
   const again = defineInterval({ name: "Again", type: "wait", duration: "30s" });
@@ -26,6 +31,12 @@ async function runManager(): Promise<void> {
       ? [
           { resource: resources.events, scope },
           { resource: resources.configMaps, scope },
+        ]
+      : [],
+    watches: filters
+      ? [
+          defineWatch({ resource: resources.pods, scope: ofNode }, () => []),
+          defineWatch({ resource: resources.configMaps, scope: withLabel }, () => []),
         ]
       : [],
     intervals: [again],
@@ -48,7 +59,7 @@ async function runManager(): Promise<void> {
 }
 
 async function runAdapter(): Promise<void> {
-  const { CustomObjectsApi, KubeConfig, makeInformer } = await import("@kubernetes/client-node");
+  const { CoreV1Api, CustomObjectsApi, KubeConfig, makeInformer } = await import("@kubernetes/client-node");
   const { register: registry } = await import("prom-client");
   const { InformerController, informerSource } = await import("../../../../src/client-node.ts");
   const kubeConfig = new KubeConfig();
@@ -65,6 +76,13 @@ async function runAdapter(): Promise<void> {
   const start = (): void => void informer.start().catch(console.error);
   informer.on("error", () => setTimeout(start, 5_000));
   if (mode === "informer") start();
+  if (filters) {
+    const core = kubeConfig.makeApiClient(CoreV1Api);
+    const listPods = () => core.listPodForAllNamespaces(ofNode);
+    const listMaps = () => core.listConfigMapForAllNamespaces(withLabel);
+    await makeInformer(kubeConfig, "/api/v1/pods", listPods, undefined, ofNode.fieldSelector).start();
+    await makeInformer(kubeConfig, "/api/v1/configmaps", listMaps, withLabel.labelSelector).start();
+  }
   const server = createServer((_, response) => void registry.metrics().then((page) => response.end(page)));
   server.listen(Number(metrics.split(":")[1]), "127.0.0.1");
   await controller.run();

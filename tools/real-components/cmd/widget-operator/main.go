@@ -10,6 +10,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/kubernetes/scheme"
@@ -31,6 +33,7 @@ var (
 	elects    = flag.Bool("elects", false, "run for election")
 	audits    = flag.Duration("audit-every", 0, "time between two audits, or 0 for the default")
 	idle      = flag.Int("idle", 0, "also watch Events, and the ConfigMaps of this many empty namespaces")
+	filters   = flag.Bool("filters", false, "also cache the Pods of node-7, and the ConfigMaps with the label app=mine")
 	isTwin    = flag.Bool("twin", false, "run the controller of the twin-watches suite")
 	secrets   = flag.String("secrets", "", "also cache the Secrets of this namespace, without their data")
 )
@@ -81,6 +84,9 @@ func main() {
 	if *secrets != "" {
 		watched = append(watched, &corev1.Secret{})
 	}
+	if *filters {
+		watched = append(watched, &corev1.Pod{}, &corev1.ConfigMap{})
+	}
 	for _, object := range watched {
 		_, err := mgr.GetCache().GetInformer(ctx, object)
 		must(err)
@@ -121,6 +127,13 @@ func newManager() (ctrl.Manager, error) {
 	}
 	if *secrets != "" {
 		options.Cache.ByObject = map[client.Object]cache.ByObject{&corev1.Secret{}: secretsWithoutData(*secrets)}
+	}
+	if *filters {
+		everywhere := map[string]cache.Config{cache.AllNamespaces: {}}
+		options.Cache.ByObject = map[client.Object]cache.ByObject{
+			&corev1.Pod{}:       {Namespaces: everywhere, Field: fields.OneTermEqualSelector("spec.nodeName", "node-7")},
+			&corev1.ConfigMap{}: {Namespaces: everywhere, Label: labels.SelectorFromSet(labels.Set{"app": "mine"})},
+		}
 	}
 	if *mode == "plain" {
 		return ctrl.NewManager(ctrl.GetConfigOrDie(), options)

@@ -1,0 +1,98 @@
+package stalewatch
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
+	"sigs.k8s.io/controller-runtime/pkg/source"
+)
+
+// backdate makes the attempts for the operator's missing types look like they began long ago. It returns their number.
+func (o *operator) backdate() (count int) {
+	awaitedTypes.mu.Lock()
+	defer awaitedTypes.mu.Unlock()
+	for key, each := range awaitedTypes.attempts {
+		if key.cache == o.name {
+			each.firstAt = each.firstAt.Add(-stalledAfter)
+			awaitedTypes.attempts[key] = each
+			count++
+		}
+	}
+	return count
+}
+
+func TestAMissingTypeIsReportedOnlyWhileAControllerWaitsForIt(t *testing.T) {
+	t.Parallel()
+	o := start(t, setup{})
+	missing := unstructuredMap("a")
+	missing.SetAPIVersion("missing.example.com/v1")
+	missing.SetKind("Gizmo")
+	o.write(func(ctx context.Context) error {
+		_, informerErr := o.manager.GetCache().GetInformer(ctx, missing)
+		readErr := o.manager.GetCache().Get(context.Background(), client.ObjectKeyFromObject(missing), missing)
+		if !meta.IsNoMatchError(informerErr) || !meta.IsNoMatchError(readErr) || o.backdate() > 0 {
+			t.Error("a probe counts as a wait:", informerErr, readErr)
+		}
+		return nil
+	})
+
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	o.must(source.Kind[client.Object](o.manager.GetCache(), missing, &handler.EnqueueRequestForObject{}).Start(ctx, o.queue))
+	o.expectMetric(-1, "stalewatch_own_cache_stale_info")
+	o.eventually("the source has asked", func() bool { return o.backdate() > 0 })
+	o.expectMetric(1, "stalewatch_own_cache_stale_info", "gizmos", stateNeverSynced, reasonNotServed)
+	cancel()
+	o.expectMetric(-1, "stalewatch_own_cache_stale_info")
+}
+
+func TestAttemptsCountAsAWaitOnlyIfTheyKeepComing(t *testing.T) {
+	for gap, expected := range map[time.Duration]bool{10 * time.Second: true, time.Minute: false} {
+		now := time.Now()
+		key := awaitedType{cache: "attempts"}
+		set := awaitedTypeSet{attempts: map[awaitedType]attempts{key: {firstAt: now.Add(-time.Hour), lastAt: now.Add(-gap)}}}
+		set.noteAttempt(context.Background(), &cluster{name: key.cache}, key.kind, &meta.NoKindMatchError{})
+		if isReported := slices.Contains(set.overdue(now), [4]string{key.cache}); isReported != expected {
+			t.Errorf("with attempts every %v, the type is reported: %v", gap, isReported)
+		}
+	}
+}
+
+func TestATypeInDisableForDelaysNothingUntilItIsReadFromTheCache(t *testing.T) {
+	t.Parallel()
+	o := start(t, setup{options: func(options *manager.Options) {
+		options.Client.Cache = &client.CacheOptions{DisableFor: []client.Object{&corev1.ConfigMap{}}}
+	}})
+	o.must(o.List(context.Background(), &corev1.ConfigMapList{}))
+	o.hold()
+	o.write(o.createChild)
+	o.expectSkip(false)
+	if o.informer().lag(time.Now()).missing == 0 {
+		t.Error("the late watch goes unnoticed")
+	}
+	o.must(o.manager.GetCache().List(context.Background(), &corev1.ConfigMapList{}))
+	o.write(func(ctx context.Context) error { return o.Create(ctx, configMap("second")) })
+	o.expectSkip(true)
+}
+
+func TestAProgramsOwnCacheKeepsItsType(t *testing.T) {
+	type ownCache struct{ cache.Cache }
+	o := start(t, setup{options: func(options *manager.Options) {
+		options.NewCache = func(config *rest.Config, options cache.Options) (cache.Cache, error) {
+			created, err := cache.New(config, options)
+			return &ownCache{created}, err
+		}
+	}})
+	if _, isOwn := o.manager.GetCache().(*ownCache); !isOwn {
+		t.Errorf("the cache is a %T", o.manager.GetCache())
+	}
+}

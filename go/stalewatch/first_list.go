@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package stalewatch
+
+import (
+	"context"
+	"net/http"
+	"sync"
+	"time"
+)
+
+// defaultFirstListLimit leaves most of controller-runtime's two minutes for a cache to sync.
+const defaultFirstListLimit = 30 * time.Second
+
+// firstList keeps an informer from starting with objects that are older than its process.
+//
+// Unless it streams its list, client-go starts with whatever the API server's watch cache has. If that is behind, a
+// restarted operator acts on a spec that the user has already changed. So we first check that the watch cache has
+// reached etcd's version. If it hasn't, the list goes to etcd instead. Where that would mean scanning a large type for
+// a few objects, or where it has already failed, we wait for the watch cache, and in the end start without it.
+type firstList struct {
+	mu sync.Mutex
+	// deadline holds across client-go's retries. It's zero until the API server can be reached.
+	deadline     time.Time
+	hasTriedEtcd bool
+	hasGivenUp   bool
+}
+
+func isListOfAnyVersion(request *http.Request) bool {
+	query := request.URL.Query()
+	return !query.Has("watch") && query.Get("resourceVersion") == anyVersion
+}
+
+// prepare returns the request to send in place of the informer's.
+func (f *firstList) prepare(listing *informer, request *http.Request) *http.Request {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.hasGivenUp {
+		return request
+	}
+	if f.deadline.IsZero() {
+		f.deadline = time.Now().Add(listing.cluster.firstListLimit)
+	}
+	ctx, cancel := context.WithDeadline(request.Context(), f.deadline)
+	defer cancel()
+	var head uint64
+	for ctx.Err() == nil {
+		isCurrent, err := watchCacheHasReached(ctx, listing, &head)
+		switch {
+		case ctx.Err() != nil:
+		case isCurrent:
+			return request
+		case err == nil && f.claimEtcd(ctx, listing):
+			return asConsistentList(request)
+		case err != nil && !failureOf(err).isOverload():
+			// The list is about to meet the same error, and reports it better.
+			f.deadline = time.Time{}
+			return request
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(listing.cluster.timing.tick):
+		}
+	}
+	if request.Context().Err() == nil {
+		f.hasGivenUp = true
+		listing.count(listFailures, labelVersionTooLarge, purposeHead)
+		listing.logger().Error(nil, "Starting with objects that may be out of date",
+			"waited", listing.cluster.firstListLimit.String(),
+			"remedy", "The API server couldn't show that its own cache is up to date. Check it and etcd.")
+	}
+	return request
+}
+
+// watchCacheHasReached reads etcd's version into head, unless an earlier call has done so.
+func watchCacheHasReached(ctx context.Context, listing *informer, head *uint64) (hasReached bool, err error) {
+	if *head == 0 {
+		if *head, err = listing.probeVersion(ctx, ""); err != nil {
+			return false, err
+		}
+	}
+	inMemory, err := listing.probeVersion(ctx, anyVersion)
+	return err == nil && inMemory >= *head, err
+}
+
+// claimEtcd returns true at most once.
+func (f *firstList) claimEtcd(ctx context.Context, listing *informer) bool {
+	if f.hasTriedEtcd {
+		return false
+	}
+	f.hasTriedEtcd = true
+	if !listing.scope.Load().isFiltered() {
+		return true
+	}
+	scanned, err := listing.countWithoutSelectors(ctx)
+	return err == nil && scanned <= objectsPerInterval
+}
+
+func asConsistentList(request *http.Request) *http.Request {
+	query := request.URL.Query()
+	query.Del("resourceVersion")
+	query.Del("resourceVersionMatch")
+	request = request.Clone(request.Context())
+	request.URL.RawQuery = query.Encode()
+	return request
+}

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package stalewatch
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"net/http"
+	"path"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/client-go/rest"
+	toolscache "k8s.io/client-go/tools/cache"
+)
+
+// listTimeout is the API server's own default limit for a request.
+const listTimeout = time.Minute
+
+// versionList is one page of a list, reduced to the key and resourceVersion of each object.
+type versionList struct {
+	metav1.ListMeta
+	objects map[string]uint64
+}
+
+// versionLister sends the package's own lists. It takes the selectors from the scope, and never retries.
+type versionLister func(context.Context, *scope, metav1.ListOptions) (versionList, error)
+
+// newVersionLister doesn't use up the requests of a RateLimiter in the rest.Config, which the program's clients share.
+func newVersionLister(config *rest.Config, client *http.Client) (versionLister, error) {
+	config = rest.CopyConfig(config)
+	config.RateLimiter = nil
+	config.QPS = -1
+	config.NegotiatedSerializer = scheme.Codecs.WithoutConversion()
+	// The informer has already logged that its API version is deprecated.
+	config.WarningHandler = rest.NoWarnings{}
+	api, err := rest.UnversionedRESTClientForConfigAndClient(config, client)
+	if err != nil {
+		return nil, err
+	}
+	return func(ctx context.Context, listed *scope, options metav1.ListOptions) (versionList, error) {
+		// The transport must not mistake this request for the informer's list, which may be waiting for it.
+		ctx, cancel := context.WithTimeout(context.WithValue(ctx, callKey{}, nil), listTimeout)
+		defer cancel()
+		options.LabelSelector = listed.labels.String()
+		options.FieldSelector = listed.fields.String()
+		body, err := api.Get().AbsPath(listed.collectionPath()).MaxRetries(0).
+			SetHeader("Accept", "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json").
+			SpecificallyVersionedParams(&options, metav1.ParameterCodec, metav1.SchemeGroupVersion).
+			Stream(ctx)
+		if err != nil {
+			return versionList{}, err
+		}
+		defer func() { _ = body.Close() }()
+		return decodeVersionList(body)
+	}, nil
+}
+
+func (s *scope) collectionPath() string {
+	root := path.Join("/apis", s.Group, s.Version)
+	if s.Group == "" {
+		root = path.Join("/api", s.Version)
+	}
+	if s.namespace == "" {
+		return path.Join(root, s.Resource)
+	}
+	return path.Join(root, "namespaces", s.namespace, s.Resource)
+}
+
+// decodeVersionList reads one object at a time. The watch cache sends a whole type in one response, and with
+// annotations and managed fields, that can be larger than the program's own cache.
+func decodeVersionList(body io.Reader) (versionList, error) {
+	list := versionList{objects: map[string]uint64{}}
+	decoder := json.NewDecoder(body)
+	if first, err := decoder.Token(); err != nil || first != json.Delim('{') {
+		return list, unexpectedJSON(err)
+	}
+	for decoder.More() {
+		member, err := decoder.Token()
+		switch {
+		case err != nil:
+		case member == "metadata":
+			err = decoder.Decode(&list.ListMeta)
+		case member == "items":
+			err = decodeVersions(decoder, list.objects)
+		default:
+			err = decoder.Decode(&json.RawMessage{})
+		}
+		if err != nil {
+			return list, err
+		}
+	}
+	// A response that breaks off must not pass for a shorter list.
+	_, err := decoder.Token()
+	return list, err
+}
+
+func decodeVersions(decoder *json.Decoder, into map[string]uint64) error {
+	first, err := decoder.Token()
+	if isNull := err == nil && first == nil; isNull {
+		return nil
+	}
+	if first != json.Delim('[') {
+		return unexpectedJSON(err)
+	}
+	for decoder.More() {
+		var item struct {
+			Metadata struct{ Namespace, Name, ResourceVersion string }
+		}
+		if err := decoder.Decode(&item); err != nil {
+			return err
+		}
+		key := toolscache.NewObjectName(item.Metadata.Namespace, item.Metadata.Name).String()
+		into[key] = parseVersion(item.Metadata.ResourceVersion)
+	}
+	_, err = decoder.Token()
+	return err
+}
+
+func unexpectedJSON(cause error) error {
+	if cause != nil {
+		return cause
+	}
+	return errors.New("the response is not a list")
+}
