@@ -56,6 +56,7 @@ type suspicion struct {
 	differences  []difference
 	storeVersion uint64
 	listVersion  uint64
+	isListBehind bool
 	startedAt    time.Time
 }
 
@@ -226,7 +227,7 @@ func (a *audit) findLostEvents(found comparison, startedAt time.Time) {
 		a.advance(onSameDifference)
 		return
 	}
-	a.suspicion = suspicion{suspects, found.storeVersion, found.listVersion, startedAt}
+	a.suspicion = suspicion{suspects, found.storeVersion, found.listVersion, found.isListBehind, startedAt}
 	if len(suspects) > 0 {
 		a.advance(onDifference)
 		return
@@ -284,9 +285,8 @@ func (a *audit) lookAgain(ctx context.Context) error {
 	return nil
 }
 
-// verify ignores a list from an API server that is behind the store, which can't vouch for the changes in between.
 func (a *audit) verify() {
-	if found := a.suspicion; found.listVersion >= found.storeVersion && !a.informer.progress.isBehind() {
+	if found := a.suspicion; !found.isListBehind && !a.informer.progress.isBehind() {
 		a.verifiedAt.Store(&found.startedAt)
 	}
 }

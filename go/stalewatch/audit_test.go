@@ -149,11 +149,13 @@ func TestAnAuditReadsTheWatchCacheAndThenOnlyTheSuspect(t *testing.T) {
 	}
 }
 
-func TestAnOlderWatchCacheNeitherVerifiesNorRewindsACache(t *testing.T) {
-	idle := auditedInformer(t, func(fakeList) (versionList, error) { return pageOf("4", nil), nil })
-	idle.audit.step()
-	if idle.audit.state != auditClean || idle.audit.verifiedAt.Load() != nil || idle.progress.isRewound {
-		t.Errorf("the audit is %s, and verified at %v", idle.audit.state, idle.audit.verifiedAt.Load())
+func TestAnOlderWatchCacheVerifiesACacheOnlyIfItHasTheSameObjects(t *testing.T) {
+	for version, listed := range map[string]objects{"3": nil, "4": {"a": 4}, "7": {"a": 5}} {
+		idle := auditedInformer(t, func(fakeList) (versionList, error) { return pageOf(version, listed), nil })
+		idle.audit.step()
+		if isVerified := idle.audit.verifiedAt.Load() != nil; idle.audit.state != auditClean || isVerified != (version == "7") || idle.progress.isRewound {
+			t.Errorf("with a list at %s, the audit is %s, and verified: %v", version, idle.audit.state, isVerified)
+		}
 	}
 }
 

@@ -51,6 +51,8 @@ type comparison struct {
 	listVersion  uint64
 	// isLatest means that the list came from a consistent read, so an older listVersion means that etcd has gone back.
 	isLatest bool
+	// isListBehind means that the list is missing changes that the store has, so it can't vouch for the store.
+	isListBehind bool
 	// differences has the lost events first.
 	differences []difference
 	// cost is how many objects count toward the pace of audits: those that etcd had to read, or else those returned.
@@ -197,6 +199,7 @@ func (c *comparison) addPage(page versionList, stored contents, unlisted map[str
 	for key, listed := range page.objects {
 		cached := stored.objects[key]
 		delete(unlisted, key)
+		c.isListBehind = c.isListBehind || (cached > listed && cached <= stored.version)
 		if cached < listed && (cached > 0 || !stored.removed[key]) {
 			c.differences = append(c.differences, difference{key, cached, listed, listed <= stored.version})
 		}
@@ -207,7 +210,11 @@ func (c *comparison) addPage(page versionList, stored contents, unlisted map[str
 	}
 	// A newer list doesn't show when an object was deleted, and an older one can't have the objects created since.
 	for key, cached := range unlisted {
-		if cached <= min(stored.version, c.listVersion) {
+		switch {
+		case cached > stored.version:
+		case cached > c.listVersion:
+			c.isListBehind = true
+		default:
 			c.differences = append(c.differences, difference{key, cached, 0, c.listVersion <= stored.version})
 		}
 	}

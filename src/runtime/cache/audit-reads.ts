@@ -128,7 +128,14 @@ export class AuditReads {
     const cacheVersion = this.#cache.contents().version;
     const listVersion = await probeVersion(client, identitiesOf(resource), scope, options);
     const inMemory = await probeVersion(client, identitiesOf(resource), scope, { ...options, resourceVersion: "0" });
-    const nothing = { differences: [], returned: 0, cost: 0, isComplete: false, hasOtherCount: false };
+    const nothing = {
+      differences: [],
+      isListBehind: false,
+      returned: 0,
+      cost: 0,
+      isComplete: false,
+      hasOtherCount: false,
+    };
     return {
       head: { ...nothing, cacheVersion, listVersion, isLatest: true },
       isWatchCacheCurrent: compareVersions(inMemory, listVersion) !== -1,

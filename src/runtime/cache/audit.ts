@@ -19,11 +19,18 @@ interface Suspicion {
   readonly differences: readonly Difference[];
   readonly cacheVersion: string;
   readonly listVersion: string;
+  readonly isListBehind: boolean;
   /** The wall time at which the comparison started. */
   readonly startedAt: number;
 }
 
-const NO_SUSPICION: Suspicion = { differences: [], cacheVersion: "", listVersion: "", startedAt: 0 };
+const NO_SUSPICION: Suspicion = {
+  differences: [],
+  cacheVersion: "",
+  listVersion: "",
+  isListBehind: false,
+  startedAt: 0,
+};
 
 /**
  * Compares a cache with the API server from time to time, and works out what the differences prove:
@@ -212,7 +219,7 @@ export class Audit {
   }
 
   #findLostEvents(found: Reading, startedAt: number): void {
-    const { cacheVersion, listVersion } = found;
+    const { cacheVersion, listVersion, isListBehind } = found;
     const differences = found.differences.filter(({ isLost, listed }) => isLost || listed === undefined);
     if (!found.isComplete && differences.length === 0) return;
     if (found.isComplete) this.#cost = found.cost;
@@ -220,7 +227,7 @@ export class Audit {
     // An object that is filtered out may have changed again since the snapshot, so its later changes count here too.
     if (found.differences.some(({ key, cached }) => earlier.has(key) && earlier.get(key) === cached))
       return this.#advance("same_difference");
-    this.#suspicion = { differences, cacheVersion, listVersion, startedAt };
+    this.#suspicion = { differences, cacheVersion, listVersion, isListBehind, startedAt };
     if (differences.length === 0) this.#verify(this.#suspicion);
     this.#advance(differences.length === 0 ? "match" : "difference");
   }
@@ -249,10 +256,8 @@ export class Audit {
     this.#advance("match");
   }
 
-  /** A list from an API server that is behind the cache can't vouch for the changes in between. */
-  #verify({ cacheVersion, listVersion, startedAt }: Suspicion): void {
-    const isListOlder = compareVersions(listVersion, cacheVersion) === -1;
-    if (!isListOlder && this.#behindSince === undefined) this.#verifiedAt = startedAt;
+  #verify({ isListBehind, startedAt }: Suspicion): void {
+    if (!isListBehind && this.#behindSince === undefined) this.#verifiedAt = startedAt;
   }
 
   /** The API server's count may be only an estimate, so these audits keep to the same average pace as the regular ones. */

@@ -50,6 +50,8 @@ export interface Comparison {
   /** The list came from a consistent read, so an older `listVersion` means that etcd has gone back. */
   readonly isLatest: boolean;
   readonly differences: readonly Difference[];
+  /** The list is missing changes that the cache has, so it can't vouch for the cache. */
+  readonly isListBehind: boolean;
   /** How many objects the API server returned. */
   readonly returned: number;
   /** False if there are more pages. */
@@ -91,7 +93,14 @@ export async function compare(
   const isWanted = (key: string): boolean => onlyKey === undefined || key === onlyKey;
   const unlisted = new Set(objects.keys().filter(isWanted));
   const differences: Difference[] = [];
-  const found = { cacheVersion, listVersion: "", isLatest: from === "latest", differences, returned: 0 };
+  const found = {
+    cacheVersion,
+    listVersion: "",
+    isLatest: from === "latest",
+    differences,
+    isListBehind: false,
+    returned: 0,
+  };
   const options = { ...listOptions(cache.scope, listing, cacheVersion), signal };
   for await (const page of cache.client.list(identitiesOf(cache.resource), options)) {
     found.listVersion = page.resourceVersion;
@@ -101,6 +110,7 @@ export async function compare(
       const cached = objects.get(key);
       found.returned += 1;
       unlisted.delete(key);
+      found.isListBehind ||= cached !== undefined && compareVersions(cached, listed) === 1;
       if (!isWanted(key) || (cached !== undefined && compareVersions(cached, listed) !== -1)) continue;
       differences.push({ key, cached, listed, isLost: compareVersions(listed, cacheVersion) !== 1 });
     }
@@ -116,7 +126,8 @@ export async function compare(
   const isLost = compareVersions(found.listVersion, cacheVersion) !== 1;
   for (const key of unlisted) {
     const cached = objects.get(key) ?? "";
-    if (compareVersions(cached, found.listVersion) !== 1) differences.push({ key, cached, listed: undefined, isLost });
+    if (compareVersions(cached, found.listVersion) === 1) found.isListBehind = true;
+    else differences.push({ key, cached, listed: undefined, isLost });
   }
   return { ...found, isComplete: true, hasOtherCount: false };
 }

@@ -93,7 +93,9 @@ describeReal("what audits make the control plane read", ["openssl", "etcd", "wid
     const results = new Map<string, { start: Reads; running: Reads; verified: number }>();
 
     beforeAll(async () => {
-      const args = ["--etcd-compaction-interval=30s"];
+      // Since 1.34, the API server itself reads each type from etcd every few minutes, to check its watch cache.
+      const ownChecks = version === CI_KUBERNETES ? ["--feature-gates=DetectCacheInconsistency=false"] : [];
+      const args = ["--etcd-compaction-interval=30s", ...ownChecks];
       const cluster = stack.use(await RealCluster.start({ controllerManager: false, args }));
       await cluster.killApiServer();
       await cluster.writeAllToEtcd(storedObjects());
