@@ -96,7 +96,13 @@ export {
   type Watch,
 } from "./runtime/controller/index.ts";
 export type { MetricsSecurity } from "./runtime/server/index.ts";
-export { Manager, type ManagerCheck, type ManagerOptions, type ManagerStatus } from "./runtime/manager/index.ts";
+export {
+  type LivenessOptions,
+  Manager,
+  type ManagerCheck,
+  type ManagerOptions,
+  type ManagerStatus,
+} from "./runtime/manager/index.ts";
 export {
   type Access,
   ApiError,

@@ -37,13 +37,17 @@ type cluster struct {
 	listVersions   versionLister
 	// readLive has the types in the client's DisableFor. No reconcile waits for such a type, unless the program turns
 	// out to read it from the cache in some other way.
-	readLive    map[schema.GroupKind]*atomic.Bool
+	readLive map[schema.GroupKind]*atomic.Bool
+	// indexes maps each indexKey to its client.IndexerFunc.
+	indexes     sync.Map
 	hasInformer atomic.Bool
 	// home is the manager's cluster if this one belongs to a further cache, and otherwise nil.
 	home *cluster
 
-	// Only the manager's cluster has controllers, with the name of each running gate as a key.
+	// Only the manager's cluster has controllers, which maps the name of each running gate to that gate.
 	controllers sync.Map
+	// troubleAt is when a request last found an API server unavailable or overloaded, or nil.
+	troubleAt atomic.Pointer[time.Time]
 	// lifetime ends when the manager's Start returns.
 	lifetime context.Context
 	end      context.CancelFunc
@@ -59,10 +63,11 @@ type cluster struct {
 
 // policy is the result of the Settings, and applies to all caches of a manager.
 type policy struct {
-	limits  limits
-	timing  watchTiming
-	renews  bool
-	relists bool
+	limits      limits
+	timing      watchTiming
+	renews      bool
+	relists     bool
+	delaysReads bool
 	// auditEvery is 0 without audits.
 	auditEvery     time.Duration
 	firstListLimit time.Duration
@@ -207,8 +212,10 @@ func (c *cluster) wrapNewInformer(create newInformerFunc) newInformerFunc {
 		source toolscache.ListerWatcher, example runtime.Object, resync time.Duration, indexers toolscache.Indexers,
 	) toolscache.SharedIndexInformer {
 		// The cache has just looked up the same type. If it has used another scheme, the type is not exempt.
-		kind, _ := apiutil.GVKForObject(example, c.scheme)
+		kind := c.typeOf(example)
 		followed := &informer{cluster: c, kind: kind.GroupKind().String(), isExempt: c.exempt[kind.GroupKind()]}
+		followed.cachedType = kind
+		followed.example = example
 		followed.isReadLive = c.readLive[kind.GroupKind()]
 		followed.audit = newAudit(followed)
 		followed.syncPeriod = c.withoutJitter(resync)

@@ -5,9 +5,9 @@ package stalewatch
 import (
 	"context"
 	"reflect"
-	"strings"
+	"slices"
+	"time"
 
-	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
@@ -56,28 +56,57 @@ func (c *coveredCache) GetInformer(
 	return found, err
 }
 
+func (c *coveredCache) IndexField(
+	ctx context.Context, object client.Object, field string, extract client.IndexerFunc,
+) error {
+	err := c.Cache.IndexField(ctx, object, field, extract)
+	if err == nil {
+		c.cluster.indexes.Store(indexKey{c.cluster.typeOf(object), field}, extract)
+	}
+	return err
+}
+
 func (c *coveredCache) Get(
 	ctx context.Context, key client.ObjectKey, object client.Object, options ...client.GetOption,
 ) error {
 	c.noteRead(object)
+	if c.mayDelayReads() {
+		c.awaitWrites(ctx, object, cachedRead{key: key})
+	}
 	return c.Cache.Get(ctx, key, object, options...)
 }
 
 func (c *coveredCache) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
 	c.noteRead(list)
+	if c.mayDelayReads() {
+		applied := (&client.ListOptions{}).ApplyOptions(options)
+		c.awaitWrites(ctx, list, cachedRead{key: client.ObjectKey{Namespace: applied.Namespace}, options: applied})
+	}
 	return c.Cache.List(ctx, list, options...)
 }
 
+func (c *coveredCache) mayDelayReads() bool {
+	delays := func(each *informer) bool { return each.mayDelayReads(c.cluster) }
+	return c.cluster.delaysReads && slices.ContainsFunc(allInformers.list(), delays)
+}
+
+// awaitWrites may wait for several informers, one for each namespace of the cache. They share one deadline.
+func (c *coveredCache) awaitWrites(ctx context.Context, into runtime.Object, read cachedRead) {
+	wanted := c.cluster.typeOf(into)
+	began := time.Now()
+	for _, each := range allInformers.list() {
+		if each.mayDelayReads(c.cluster) && each.cachedType == wanted {
+			each.awaitWrites(ctx, read, began)
+		}
+	}
+}
+
 // noteRead finds the types in DisableFor that the program reads from the cache after all, as with a second client.
-func (c *coveredCache) noteRead(read runtime.Object) {
+func (c *coveredCache) noteRead(into runtime.Object) {
 	if len(c.cluster.readLive) == 0 {
 		return
 	}
-	kind, _ := apiutil.GVKForObject(read, c.cluster.scheme)
-	if meta.IsListType(read) {
-		kind.Kind = strings.TrimSuffix(kind.Kind, "List")
-	}
-	if isReadLive := c.cluster.readLive[kind.GroupKind()]; isReadLive != nil {
+	if isReadLive := c.cluster.readLive[c.cluster.typeOf(into).GroupKind()]; isReadLive != nil {
 		isReadLive.Store(false)
 	}
 }

@@ -6,6 +6,7 @@
 // The manager's client writes to the API server, but reads from informers, which learn of the write a little later. A
 // reconcile that starts in between misses what the previous one has done, and may for example create a second child.
 // This package delays that reconcile until the informers have caught up. Other objects are reconciled meanwhile.
+// Any other cached read waits briefly for the writes of the process that could change its result.
 //
 // Create the manager with [NewManager], and put a [Gate] around each Reconciler:
 //
@@ -14,13 +15,15 @@
 //	gate := stalewatch.NewGate("cronjob", r)
 //	err = ctrl.NewControllerManagedBy(mgr).For(&v1.CronJob{}).WithOptions(gate.Options(mgr)).Complete(gate)
 //
-// Create a further cache with [NewCache], and another cluster with [NewCluster].
+// Create a further cache with [NewCache], and another cluster with [NewCluster]. [LivenessCheck] lets the kubelet
+// restart a controller that is stuck.
 //
 // Pass the context of the reconcile to each write: it tells the package which object must wait.
 //
 // To read the source, follow a write. transport.go sees its response, and write.go finds out what it has done.
 // source.go and scope.go know which informers must receive it, and missing.go notices when they have. Until then,
 // queue.go and hold.go keep the object from the workers, and staleness.go reports how far the cache is behind.
+// covered_cache.go sees each read, cached_read.go finds the writes that affect it, and read_wait.go waits for them.
 //
 // Then follow a watch. watch.go passes on its events, and renewal.go replaces it when it is quiet. health.go and
 // progress.go keep the evidence, and audit.go adds to it by comparing the store with the API server. From that,

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"go.opentelemetry.io/otel/trace"
@@ -22,7 +23,7 @@ import (
 // A Gate belongs to one controller. Make it the controller's Reconciler, and create the controller with [Gate.Options].
 type Gate[request comparable] struct {
 	// MeasureOnly turns the gate off: each reconcile runs, and metrics and traces still show the waits that it would
-	// have had. Set it before the manager starts.
+	// have had. Its reads don't wait for writes either. Set it before the manager starts.
 	MeasureOnly bool
 
 	name       string
@@ -38,7 +39,9 @@ type Gate[request comparable] struct {
 	checkSetup sync.Once
 	// expectsCall is true from the creation of its queue until the first reconcile.
 	expectsCall atomic.Bool
-	isStopped   atomic.Bool
+	// cluster is nil until the gate knows its manager.
+	cluster   atomic.Pointer[cluster]
+	isStopped atomic.Bool
 
 	mu sync.Mutex
 	// queue is that of the controller. It is nil if the controller has neither the gate's options nor its Source.
@@ -106,7 +109,8 @@ func (g *Gate[request]) errShared() error {
 func (g *Gate[request]) attach(cluster *cluster) {
 	if cluster != nil {
 		g.resyncs.exportPeriod(g.name, cluster)
-		cluster.controllers.Store(g.name, true)
+		cluster.controllers.Store(g.name, g)
+		g.cluster.Store(cluster)
 		for _, each := range allInformers.list() {
 			if each.cluster.ofManager() == cluster {
 				each.createGateCounters()
@@ -134,7 +138,10 @@ func (g *Gate[request]) Reconcile(ctx context.Context, req request) (result reco
 
 	ctx, span, begun := g.begin(ctx, req)
 	defer span.End()
-	current := &run{Context: ctx, controller: g.name, origins: &g.causes.origins}
+	current := &run{Context: ctx, controller: g.name, origins: &g.causes.origins, isMeasureOnly: g.MeasureOnly}
+	if span.IsRecording() {
+		current.request = req
+	}
 	current.follow = func(resource schema.GroupResource, writes []*missingWrite) {
 		g.follow(current.Context, req, resource, writes)
 	}
@@ -258,6 +265,10 @@ func (g *Gate[request]) countOrigin(req request, ended *run, begun beginning, no
 	default:
 		g.causes.loops.interrupt(req)
 	}
+}
+
+func (g *Gate[request]) longestReconcile() time.Duration {
+	return g.running.longest(currentMoment())
 }
 
 // stateOf creates the state if there is none. The caller holds the mutex.

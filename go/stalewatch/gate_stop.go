@@ -37,6 +37,9 @@ func (g *Gate[request]) releaseResources() {
 	g.running.stop()
 	g.causes.loops.stop()
 	g.resyncs.unexport(g.name)
+	if home := g.cluster.Load(); home != nil {
+		home.controllers.CompareAndDelete(g.name, g)
+	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for resource := range g.written {

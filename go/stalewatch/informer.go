@@ -11,6 +11,7 @@ import (
 	"github.com/go-logr/logr"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 )
@@ -21,8 +22,11 @@ import (
 type informer struct {
 	cluster *cluster
 	// kind names the type in the log.
-	kind     string
-	isExempt bool
+	kind       string
+	isExempt   bool
+	cachedType cachedType
+	// example is an empty object of the type.
+	example runtime.Object
 	// isReadLive is nil unless the type is in the client's DisableFor. See cluster.readLive.
 	isReadLive *atomic.Bool
 	syncPeriod time.Duration
@@ -48,6 +52,11 @@ type informer struct {
 	isSynced     atomic.Bool
 	informerLock foreignLock
 	storeLock    foreignLock
+	// objects is the size of the store, counted from its events so that a scrape needn't list it.
+	objects atomic.Int64
+	// missingCount is the number of keys in missing, for reads that don't take the mutex.
+	missingCount atomic.Int32
+	readDelay    readDelay
 	// snapshot is the last result of look.
 	snapshot atomic.Pointer[snapshot]
 
@@ -176,6 +185,7 @@ func (i *informer) advance(seen snapshot, now time.Time) []string {
 }
 
 func (i *informer) onAdd(item any, isInFirstList bool) {
+	i.objects.Add(1)
 	object, err := meta.Accessor(item)
 	if err != nil {
 		return
@@ -216,6 +226,7 @@ func (i *informer) checkEvent(object metav1.Object, isChange bool) {
 }
 
 func (i *informer) onRemoval(item any) {
+	i.objects.Add(-1)
 	if tombstone, ok := item.(toolscache.DeletedFinalStateUnknown); ok {
 		item = tombstone.Obj
 	}

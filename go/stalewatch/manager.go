@@ -48,6 +48,9 @@ type Settings struct {
 	// DisableWatchRenewal leaves quiet watches alone. By default, the package replaces a watch that has been quiet for
 	// 70 to 90 seconds as soon as a new one works, without a list.
 	DisableWatchRenewal bool
+	// DisableReadWait lets cached reads return at once. By default, a Get or List first waits for the completed writes of
+	// this process that could change its result, for up to 2 seconds per reconcile.
+	DisableReadWait bool
 }
 
 // NewManager is [NewManager] with these settings.
@@ -78,6 +81,7 @@ func (s Settings) newManager(
 		exempt:  map[schema.GroupKind]bool{},
 		logger:  options.Logger,
 
+		delaysReads:    !s.DisableReadWait,
 		firstListLimit: defaultFirstListLimit,
 	}
 	if s.Relist {

@@ -30,6 +30,9 @@ var (
 	timeouts = counter("stalewatch_stale_sync_timeouts_total",
 		"Total writes whose wait has reached its limit, by whether the cache must receive them.",
 		"controller", "group", "resource", "write")
+	readWaits = counter("stalewatch_read_waits_total",
+		"Total waits for the process's own writes before a cached read, by whether the cache caught up, the wait "+
+			"gave up, or there was none because the cache is late.", "controller", "group", "resource", "result")
 	unattributedWrites = counter("stalewatch_unattributed_writes_total",
 		"Total writes to a cached type that do not belong to a running reconcile, so no reconcile waits for them.",
 		byType...)
@@ -89,6 +92,7 @@ var (
 	unverified = prometheus.NewDesc("stalewatch_cache_unverified",
 		"1 while the cache differs from the API server in a way that a relist didn't fix, as behind a filter. "+
 			"Absent without audits.", byCache, nil)
+	cacheObjects = prometheus.NewDesc("stalewatch_cache_objects", "Number of objects in the cache.", byCache, nil)
 	cacheVersion = prometheus.NewDesc("store_resource_version",
 		"Last 15 digits of the cache's resourceVersion.", byCache, nil)
 	scopeInfo = prometheus.NewDesc("stalewatch_cache_scope_info",
@@ -118,7 +122,7 @@ func histogram(name, help string, labels []string, buckets ...float64) *promethe
 var registerMetrics = sync.OnceFunc(func() {
 	packageInfo.WithLabelValues(Version).Set(1)
 	for _, each := range []prometheus.Collector{
-		skips, waitSeconds, timeouts, unattributedWrites, reconciles, conflicts, programInfo, packageInfo,
+		skips, waitSeconds, timeouts, readWaits, unattributedWrites, reconciles, conflicts, programInfo, packageInfo,
 		requeues, requeueInterval, requeueDelay, requeueLateness,
 		workReconciles, workSeconds, workWaitSeconds, changeReconciles, changeSeconds, writeLoopObjects,
 		watchRenewals, watchRestarts, listFailures, relists, missedEvents,
@@ -128,6 +132,7 @@ var registerMetrics = sync.OnceFunc(func() {
 		collector{[]*prometheus.Desc{cacheState, staleInfo}, collectStates},
 		collector{[]*prometheus.Desc{syncPeriod}, collectPeriods},
 		collector{[]*prometheus.Desc{verifiedAt, unverified}, collectAudits},
+		collector{[]*prometheus.Desc{cacheObjects}, collectObjects},
 		resyncCollector,
 	} {
 		if err := metrics.Registry.Register(each); err != nil {
@@ -277,6 +282,12 @@ func collectAudits(out chan<- prometheus.Metric) {
 		if each.audit.every() > 0 {
 			out <- gaugeValue(unverified, oneIf(each.audit.isUnverified.Load()), labels...)
 		}
+	}
+}
+
+func collectObjects(out chan<- prometheus.Metric) {
+	for each, labels := range runningCaches {
+		out <- gaugeValue(cacheObjects, float64(each.objects.Load()), labels...)
 	}
 }
 

@@ -30,7 +30,7 @@ type family struct {
 }
 
 func TestMetricsAreThoseOfTheLibrary(t *testing.T) {
-	o := start(t, setup{existing: []client.Object{configMap("owner")}})
+	o := start(t, setup{existing: []client.Object{configMap("owner")}, settings: Settings{Relist: true}})
 	o.must(o.Create(context.Background(), configMap("unattributed")))
 	o.reconcile(func(ctx context.Context) (reconcile.Result, error) {
 		return RequeueAfter(ctx, "Poll", time.Hour), o.createChild(ctx)
@@ -38,7 +38,7 @@ func TestMetricsAreThoseOfTheLibrary(t *testing.T) {
 	(&origins{controller: o.name}).count(blamedEvent{scope: o.informer().scope.Load()}, time.Second)
 	o.informer().progress.noteRewound()
 	o.informer().audit.verifiedAt.Store(&time.Time{})
-	o.informer().count(missedEvents, changeAdded)
+	o.informer().countRead(nil, readCaughtUp)
 	text, err := os.ReadFile("testdata/library-metrics.json")
 	o.must(err)
 	var expected map[string]family
@@ -83,6 +83,9 @@ func TestEachCacheHasAVersionAndAScope(t *testing.T) {
 		return o.metric("store_resource_version", "v1", "configmaps") == float64(parseVersion(written.ResourceVersion))
 	})
 	o.expectMetric(2, "stalewatch_cache_scope_info", "gold=yes")
+	o.eventually("the object is counted", func() bool { return sumOf(t, "stalewatch_cache_objects", o.name+"-2") == 1 })
+	o.must(o.Delete(context.Background(), written))
+	o.eventually("it's no longer counted", func() bool { return sumOf(t, "stalewatch_cache_objects", o.name+"-2") == 0 })
 	o.expectMetric(1, "stalewatch_cache_scope_info", "gold=yes", o.name+"-2")
 	o.eventually("the period is exported", func() bool { return o.metric("stalewatch_sync_period_seconds") == 120 })
 }

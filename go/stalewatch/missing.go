@@ -16,6 +16,9 @@ type missingWrite struct {
 	informer *informer
 	scope    *scope
 	since    time.Time
+	// previous is what the store had when the response arrived, or nil.
+	previous metav1.Object
+	indexed  indexedWrite
 	// after is a version that the object is known to have had before the write, or 0.
 	after uint64
 	// isSelected means that the informer's selectors may match the object, so that its absence proves nothing.
@@ -29,6 +32,8 @@ type missingWrite struct {
 	hasEnded    bool
 	hasTimedOut bool
 	onEnd       func()
+	// ended is nil until a read waits.
+	ended chan struct{}
 }
 
 // cacheView is what an informer knows of one key.
@@ -89,6 +94,19 @@ func (m *missingWrite) notify(onEnd func()) bool {
 	return !m.hasEnded
 }
 
+// whenEnded returns a channel that is closed once the wait has ended.
+func (m *missingWrite) whenEnded() <-chan struct{} {
+	m.informer.mu.Lock()
+	defer m.informer.mu.Unlock()
+	if m.ended == nil {
+		m.ended = make(chan struct{})
+		if m.hasEnded {
+			close(m.ended)
+		}
+	}
+	return m.ended
+}
+
 // await returns those writes of one request that the store lacks, and follows them. before is what the store had under
 // the name in the URL when the request was sent, or nil.
 func (i *informer) await(writes []write, before metav1.Object) []*missingWrite {
@@ -107,12 +125,14 @@ func (i *informer) await(writes []write, before metav1.Object) []*missingWrite {
 		i.highestWritten = max(i.highestWritten, write.version)
 		if len(i.missing[write.key]) > 0 || !missing.isShownBy(view) {
 			i.missing[write.key] = append(i.missing[write.key], missing)
+			i.missingCount.Store(int32(len(i.missing)))
 			added = append(added, missing)
 			continue
 		}
 		i.noteReceived(missing, view)
 		if isProgress && len(i.missing) == 0 && len(i.overdue) == 0 {
 			i.lateness.arrived(0, missing.since)
+			i.readDelay.noteArrival(0)
 		}
 	}
 	return added
@@ -120,11 +140,10 @@ func (i *informer) await(writes []write, before metav1.Object) []*missingWrite {
 
 // expect works out what the write means for this informer. The caller holds the mutex.
 func (i *informer) expect(write write, before, cached metav1.Object) *missingWrite {
-	missing := &missingWrite{write: write, informer: i, scope: i.scope.Load(), since: time.Now()}
+	missing := &missingWrite{write: write, informer: i, scope: i.scope.Load(), since: time.Now(), previous: cached}
 	match := noMatch
 	if write.object != nil {
 		match = missing.scope.matches(write.object)
-		missing.object = nil
 	}
 	if before != nil {
 		missing.after = versionOf(before)
@@ -174,10 +193,14 @@ func (i *informer) endWaits(key string, seen uint64, now time.Time) []func() {
 			i.noteReceived(missing, view)
 			if missing.isCertain {
 				i.lateness.arrived(age, now)
+				i.readDelay.noteArrival(age)
 			}
 		case i.isDead(), missing.since.Before(i.listedUntil):
 		case age < i.cluster.limits.of(missing):
 			remaining = append(remaining, missing)
+			if missing.isCertain {
+				i.readDelay.noteMissing(age)
+			}
 			continue
 		default:
 			missing.hasTimedOut = true
@@ -186,10 +209,14 @@ func (i *informer) endWaits(key string, seen uint64, now time.Time) []func() {
 		callbacks = append(callbacks, missing.onEnd)
 		missing.onEnd = nil
 		missing.hasEnded = true
+		if missing.ended != nil {
+			close(missing.ended)
+		}
 	}
 	i.missing[key] = remaining
 	if len(remaining) == 0 {
 		delete(i.missing, key)
+		i.missingCount.Store(int32(len(i.missing)))
 	}
 	if len(i.missing) == 0 && len(i.overdue) == 0 {
 		i.lateness.caughtUp()

@@ -17,6 +17,11 @@ type run struct {
 	controller string
 	follow     func(schema.GroupResource, []*missingWrite)
 	origins    *origins
+	// request is nil unless the reconcile is traced.
+	request       any
+	isMeasureOnly bool
+	// readWait is how long its reads have waited so far.
+	readWait atomic.Int64
 	// hasChanged means that a write has succeeded, and is not known to have left its object as it was.
 	hasChanged atomic.Bool
 
@@ -62,6 +67,12 @@ func (r *run) adopt(resource schema.GroupResource, writes []*missingWrite) bool 
 	if !r.hasEnded {
 		r.follow(resource, writes)
 	}
+	return !r.hasEnded
+}
+
+func (r *run) isRunning() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	return !r.hasEnded
 }
 

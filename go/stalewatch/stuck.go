@@ -3,6 +3,7 @@
 package stalewatch
 
 import (
+	"slices"
 	"sync"
 	"time"
 
@@ -13,8 +14,9 @@ import (
 const stuckAfter = 5 * time.Minute
 
 type runningReconcile struct {
-	run   *run
-	since moment
+	run      *run
+	since    moment
+	isLogged bool
 }
 
 // runningReconciles logs each reconcile once that has run for too long, because no metric names its object. All
@@ -23,8 +25,8 @@ type runningReconciles struct {
 	limit time.Duration
 
 	mu sync.Mutex
-	// unlogged has at most one entry for each worker.
-	unlogged []runningReconcile
+	// all has at most one entry for each worker.
+	all []runningReconcile
 	// timer is nil unless a check is due.
 	timer *time.Timer
 }
@@ -32,7 +34,7 @@ type runningReconciles struct {
 func (r *runningReconciles) add(started *run, now moment) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.unlogged = append(r.unlogged, runningReconcile{run: started, since: now})
+	r.all = append(r.all, runningReconcile{run: started, since: now})
 	if r.timer == nil {
 		r.timer = time.AfterFunc(r.limit, r.check)
 	}
@@ -41,12 +43,12 @@ func (r *runningReconciles) add(started *run, now moment) {
 func (r *runningReconciles) remove(ended *run) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for at, each := range r.unlogged {
+	for at, each := range r.all {
 		if each.run == ended {
-			last := len(r.unlogged) - 1
-			r.unlogged[at] = r.unlogged[last]
-			r.unlogged[last] = runningReconcile{}
-			r.unlogged = r.unlogged[:last]
+			last := len(r.all) - 1
+			r.all[at] = r.all[last]
+			r.all[last] = runningReconcile{}
+			r.all = r.all[:last]
 			return
 		}
 	}
@@ -56,7 +58,7 @@ func (r *runningReconciles) remove(ended *run) {
 func (r *runningReconciles) stop() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if len(r.unlogged) == 0 && r.timer != nil && r.timer.Stop() {
+	if len(r.all) == 0 && r.timer != nil && r.timer.Stop() {
 		r.timer = nil
 	}
 }
@@ -72,20 +74,27 @@ func (r *runningReconciles) check() {
 func (r *runningReconciles) takeStuck(now moment) (stuck []runningReconcile) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	var others []runningReconcile
 	oldest := now
-	for _, each := range r.unlogged {
-		if now-each.since >= r.limit {
-			stuck = append(stuck, each)
-		} else {
-			others = append(others, each)
+	for at, each := range r.all {
+		if now-each.since < r.limit {
 			oldest = min(oldest, each.since)
+		} else if !each.isLogged {
+			r.all[at].isLogged = true
+			stuck = append(stuck, each)
 		}
 	}
-	r.unlogged = others
 	r.timer = nil
-	if len(others) > 0 {
+	if slices.ContainsFunc(r.all, func(each runningReconcile) bool { return !each.isLogged }) {
 		r.timer = time.AfterFunc(oldest+r.limit-now, r.check)
 	}
 	return stuck
+}
+
+func (r *runningReconciles) longest(now moment) (longest time.Duration) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, each := range r.all {
+		longest = max(longest, now-each.since)
+	}
+	return longest
 }

@@ -35,6 +35,12 @@ func (t *transport) WrappedRoundTripper() http.RoundTripper {
 }
 
 func (t *transport) RoundTrip(request *http.Request) (*http.Response, error) {
+	response, err := t.route(request)
+	t.cluster.noteResponse(request, response, err)
+	return response, err
+}
+
+func (t *transport) route(request *http.Request) (*http.Response, error) {
 	if request.Method == http.MethodGet {
 		if sender, unmarked := t.cluster.senderOf(request); sender != nil {
 			return t.sendForInformer(unmarked, sender)

@@ -23,6 +23,8 @@ type write struct {
 	version uint64
 	// object is nil unless the response has the labels of the object.
 	object metav1.Object
+	// body is the response, if that is about this object alone.
+	body []byte
 	// shows is set if the version is not enough. It says whether an object that is still cached shows the write.
 	shows      func(cached metav1.Object) bool
 	isDeletion bool
@@ -63,6 +65,7 @@ func parseWrites(method string, written target, options *metav1.DeleteOptions, b
 		return unknownWrite(written)
 	}
 	result := writeOf(object, isDelete)
+	result.body = body
 	// A Scale has the version of its object, but not its labels.
 	if written.subresource == "scale" {
 		result.object = nil

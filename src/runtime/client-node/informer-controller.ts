@@ -142,6 +142,7 @@ export class InformerController<T extends ListedObject, N extends string = never
     this.#group = new ControllerGroup({
       controllers: [this.#controller],
       independent: true,
+      readWait: false,
       cacheName: CLIENT_NODE_PREFIX + name,
       cacheBackoff: CACHE_BACKOFF,
       ...omitUndefined({ syncPeriod, auditEvery, shutdownTimeoutMs }),

@@ -125,7 +125,8 @@ export interface OwnedChange {
  * Argument of a reconcile: the object, and access to caches, live reads and writes. Valid until the reconcile returns.
  *
  * When a reconcile starts, the caches contain everything that earlier reconciles of this object wrote, unless the controller's feature
- * gate is off. No other reconcile of this object runs at the same time.
+ * gate is off. Unless they're late, they also contain what other controllers had written when it was triggered. No other
+ * reconcile of this object runs at the same time.
  */
 export interface ReconcileContext<T extends KubeObject = KubeObject, N extends string = string> {
   /** The cached object. To change it, use `write.patch` or `write.patchStatus`. */
@@ -138,6 +139,11 @@ export interface ReconcileContext<T extends KubeObject = KubeObject, N extends s
   readonly triggers: readonly Trigger[];
   /** Reads the cache of a resource type in `for`, `owns` or `watches`. Throws `NOT_CACHED` for any other type. */
   readonly cached: <O extends KubeObject>(resource: Resource<O>) => Lister<O>;
+  /**
+   * Waits until `cached` contains every write that the Manager has completed, including those of this reconcile and of other objects.
+   * Resolves to false if the cache is late, or if the waits of this reconcile have added up to two seconds. Doesn't update `object`.
+   */
+  readonly caughtUp: () => Promise<boolean>;
   /** Reads from the API server. */
   readonly live: LiveReader;
   readonly write: ReconcileWriter<T>;
@@ -213,8 +219,8 @@ export type MergePatch<V> = V extends readonly unknown[]
     ? { readonly [K in keyof V]?: MergePatch<V[K]> | null }
     : V;
 
-/** Argument of a sweep. No reconcile waits for its writes, so use preconditions. */
-export interface SweepContext extends Pick<ReconcileContext, "cached" | "live" | "now" | "span" | "log"> {
+/** Argument of a sweep. The consistency gate doesn't hold back any object for its writes, so use preconditions. */
+export interface SweepContext extends Pick<ReconcileContext, "cached" | "caughtUp" | "live" | "now" | "span" | "log"> {
   readonly write: Writer;
   /** The namespace to sweep, if the controller has `namespaces`. `cached` does not contain the objects of the others. */
   readonly namespace?: string;

@@ -19,8 +19,11 @@ import {
   type InformerStatus,
 } from "../cache/index.ts";
 import { KubeClient, type LiveReader, type Resource, resourceName, type Writer } from "../kube/index.ts";
+import type { SweepContext } from "./api.ts";
 import { type CatchUp, createCatchUp } from "./consistency/catch-up.ts";
 import { OwnCacheState } from "./consistency/own-cache-state.ts";
+import { NO_CONTROLLER, ProcessWrites } from "./consistency/process-writes.ts";
+import { ReadWait } from "./consistency/read-wait.ts";
 import type { ManagedController } from "./controller.ts";
 import { type LeaderElectionOptions, Leadership } from "./election/leadership.ts";
 import { consistencyGate, parseFeatureGates } from "./feature-gates.ts";
@@ -45,6 +48,11 @@ export interface BaseManagerOptions {
    * audited less often. 0 turns audits off. Defaults to "10m".
    */
   auditEvery?: string | number;
+  /**
+   * Whether a reconcile first waits for what other controllers had written when it was triggered, and whether `caughtUp` waits. That takes
+   * at most two seconds per reconcile. Defaults to true.
+   */
+  readWait?: boolean;
   /** In the format of Kubernetes, such as "StaleControllerConsistencyJob=false". */
   featureGates?: string;
   /** The field manager of all writes. By default, each controller writes under its own name. */
@@ -100,6 +108,9 @@ export interface ControllerGroupStatus {
   readonly controllers: readonly ControllerStatus[];
 }
 
+/** What code outside a reconcile can use. */
+type SharedAccess = Pick<SweepContext, "cached" | "caughtUp" | "write">;
+
 /** Controllers that start and stop together. */
 interface Term {
   readonly env: Env;
@@ -144,6 +155,7 @@ export class ControllerGroup {
   /** Runs a controller that is added later. */
   #runAdded: ((controller: ManagedController) => void) | undefined;
   #informers: InformerSet | undefined;
+  #access: SharedAccess | undefined;
   #state: ControllerGroupState = "idle";
 
   /** Throws `BAD_MANAGER`, `BAD_INTERVAL`, `BAD_FEATURE_GATE` or `BAD_DURATION` for invalid options. */
@@ -204,6 +216,12 @@ export class ControllerGroup {
     }
   }
 
+  /** Throws `BAD_MANAGER` before `run` has created the caches. */
+  get access(): SharedAccess {
+    if (this.#access) return this.#access;
+    throw badManager("the Manager has no caches or client yet", "use them from a background task that you pass to add");
+  }
+
   /** The shared caches. Empty before `run`. */
   informers(): Iterable<Informer> {
     return this.#informers ?? [];
@@ -252,6 +270,8 @@ export class ControllerGroup {
       fieldManager: this.#options.fieldManager,
       clientFieldManager: client instanceof KubeClient ? client.chosenFieldManager : undefined,
       writeSpans: new WriteSpans(),
+      waitsBeforeReads: this.#options.readWait !== false,
+      processWrites: new ProcessWrites(env),
       cacheOf: (resource, scope) => {
         const informer = informers.get(resource, scope);
         if (this.#options.supervisesCaches !== false) OwnCacheState.follow(informer, env, this.auditEveryMs);
@@ -266,6 +286,7 @@ export class ControllerGroup {
       return running;
     };
     for (const controller of this.#controllers) attach(controller);
+    this.#access = sharedAccess(host, stop);
     const tasks = new Supervisor(stop);
     this.#runAdded = (controller) => {
       const running = attach(controller);
@@ -356,6 +377,18 @@ export class ControllerGroup {
     await drainControllers({ controllers, runnables, ended, timeoutMs, lost, env });
     await ended;
   }
+}
+
+function sharedAccess(
+  { client, processWrites, waitsBeforeReads, env }: ControllerHost,
+  stop: AbortSignal,
+): SharedAccess {
+  const options = { controller: NO_CONTROLLER, isEnabled: waitsBeforeReads, env };
+  return {
+    cached: (resource) => processWrites.lister(resource),
+    caughtUp: () => new ReadWait({ ...options, caches: processWrites.caches }).caughtUp(stop),
+    write: processWrites.recording(NO_CONTROLLER, client),
+  };
 }
 
 function notSynced(informers: InformerSet, timeoutMs: number): StalewatchError {

@@ -23,6 +23,16 @@ export const staleSyncWait: MetricDefinition<"controller" | "group" | "resource"
   stability: "BETA",
 };
 
+export type ReadWaitResult = "caught_up" | "gave_up" | "cache_late";
+
+export const readWaits: MetricDefinition<"controller" | "group" | "resource" | "result"> = {
+  name: "stalewatch_read_waits_total",
+  type: "counter",
+  help: "Total waits for the process's own writes before a cached read, by whether the cache caught up, the wait gave up, or there was none because the cache is late.",
+  labels: { ...cacheLabels, result: ["caught_up", "gave_up", "cache_late"] },
+  stability: "ALPHA",
+};
+
 export const unattributedWrites: MetricDefinition<"controller" | "group" | "resource"> = {
   name: "stalewatch_unattributed_writes_total",
   type: "counter",
@@ -81,6 +91,14 @@ export const cacheVerifiedTimestamp: MetricDefinition<WrittenCacheLabel> = {
   name: "stalewatch_cache_verified_timestamp_seconds",
   type: "gauge",
   help: "Unix time at which an audit last found that the cache matched the API server. Absent before that.",
+  labels: writtenCacheLabels,
+  stability: "ALPHA",
+};
+
+export const cacheObjects: MetricDefinition<WrittenCacheLabel> = {
+  name: "stalewatch_cache_objects",
+  type: "gauge",
+  help: "Number of objects in the cache.",
   labels: writtenCacheLabels,
   stability: "ALPHA",
 };
@@ -301,6 +319,7 @@ export const writeMetrics: readonly MetricDefinition[] = [
   ownCacheStaleInfo,
   cacheVerifiedTimestamp,
   cacheUnverified,
+  cacheObjects,
   recoveredTriggers,
   eventsTotal,
 ];
@@ -310,6 +329,7 @@ export const electionMetrics: readonly MetricDefinition[] = [masterStatus, slowp
 export const controllerMetrics: readonly MetricDefinition[] = [
   staleSyncSkips,
   staleSyncWait,
+  readWaits,
   unattributedWrites,
   staleSyncLongestWait,
   cacheMissingWrite,
@@ -318,6 +338,7 @@ export const controllerMetrics: readonly MetricDefinition[] = [
   ownCacheStaleInfo,
   cacheVerifiedTimestamp,
   cacheUnverified,
+  cacheObjects,
   reconcileTotal,
   reconcileErrors,
   terminalErrors,

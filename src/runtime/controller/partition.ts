@@ -5,6 +5,8 @@ import type { ControllerOptions } from "./api.ts";
 import { ControllerCaches, isSharedSource, sourceOptions } from "./caches.ts";
 import type { CatchUp } from "./consistency/catch-up.ts";
 import { ConsistencyGate } from "./consistency/gate.ts";
+import { NO_CONTROLLER } from "./consistency/process-writes.ts";
+import { ReadWait } from "./consistency/read-wait.ts";
 import { EventSources } from "./event-sources.ts";
 import type { PriorityQueue } from "./queue/priority-queue.ts";
 import type { TriggerType } from "./queue/triggers.ts";
@@ -48,7 +50,7 @@ export class Partition {
   #registrations: readonly HandlerRegistration[] | undefined;
 
   constructor(namespace: string | undefined, shared: PartitionOptions) {
-    const { controller, options, client, syncPeriodMs, enqueue, env } = shared;
+    const { controller, options, client, processWrites, syncPeriodMs, enqueue, env } = shared;
     const { owns = [], watches = [] } = options;
     const scoped = [options.for, ...owns, ...watches.map(({ on }) => on)].map((source) => {
       const { resource, scope = {} } = sourceOptions(source);
@@ -56,9 +58,11 @@ export class Partition {
       return { resource, scope: isShared ? scope : { ...scope, namespace } };
     });
     const caches = new ControllerCaches(controller, scoped, shared.cacheOf);
+    processWrites.addCaches(caches);
     const gate = new ConsistencyGate({
       controller,
       caches,
+      processWrites,
       enabled: shared.waitsForOwnWrites,
       onCaughtUp: (key, skipped) => enqueue(key, "caught_up", skipped),
       env,
@@ -81,7 +85,13 @@ export class Partition {
         controller,
         sweep: (context) => options.sweep?.({ ...context, ...(namespace && { namespace }) }),
         periodMs: syncPeriodMs,
-        access: { cached: (other) => caches.lister(other), live: client, write: client },
+        access: {
+          cached: (other) => caches.lister(other),
+          live: client,
+          write: processWrites.recording(NO_CONTROLLER, client),
+        },
+        caughtUp: (signal) =>
+          new ReadWait({ controller, caches, isEnabled: shared.waitsBeforeReads, env }).caughtUp(signal),
         env,
       });
     }

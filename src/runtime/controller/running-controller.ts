@@ -16,6 +16,7 @@ import { type CachedResource, resourceOf } from "./caches.ts";
 import type { CatchUp } from "./consistency/catch-up.ts";
 import type { CacheSkips } from "./consistency/gate.ts";
 import { publishLongestWaits } from "./consistency/longest-waits.ts";
+import type { ProcessWrites } from "./consistency/process-writes.ts";
 import type { PassOutcome } from "./deprecated.ts";
 import { EventRecorder } from "./event-recorder.ts";
 import type { ReconcileOutcome } from "./metrics.ts";
@@ -44,6 +45,9 @@ export interface ControllerHost {
   cacheOf(resource: Resource, scope: Scope): Informer;
   /** Whether controllers of this kind wait until the caches contain their own writes. */
   waitsForOwnWrites(kind: string): boolean;
+  /** The Manager's `readWait` option. */
+  readonly waitsBeforeReads: boolean;
+  readonly processWrites: ProcessWrites;
   /** Time between resyncs, and between sweeps, in milliseconds; 0 disables them. */
   readonly syncPeriodMs: number;
   /** Replaces the names of the controllers in their writes. */

@@ -8,6 +8,7 @@ export interface SweeperOptions {
   readonly sweep: (context: SweepContext) => Promise<void> | void;
   readonly periodMs: number;
   readonly access: Pick<SweepContext, "cached" | "live" | "write">;
+  readonly caughtUp: (signal: AbortSignal) => Promise<boolean>;
   readonly env: Env;
 }
 
@@ -44,7 +45,8 @@ export class Sweeper {
     );
     this.#sweeping = true;
     try {
-      await inSpan(span, async () => sweep({ ...access, now: () => env.clock.now(), signal, span, log }));
+      const caughtUp = (): Promise<boolean> => this.#options.caughtUp(signal);
+      await inSpan(span, async () => sweep({ ...access, caughtUp, now: () => env.clock.now(), signal, span, log }));
     } catch (error) {
       span.fail(spanError(error));
       log.error("Sweep failed", errorFields(error));

@@ -1,13 +1,17 @@
+import type { Clock } from "../base/index.ts";
 import type { InformerStatus } from "../cache/index.ts";
 import type { ControllerGroup } from "../controller/index.ts";
 import type { CheckResult, HealthCheck, HealthChecks } from "../server/index.ts";
 import { resourceName } from "../kube/index.ts";
+import { Liveness, reconcileLimitMs } from "./liveness.ts";
 import type { ManagerCheck, ManagerOptions } from "./options.ts";
 
 /** The check of a Manager, followed by the user's. A replica on standby is ready. */
-export function healthChecks(options: ManagerOptions, group: ControllerGroup): HealthChecks {
+export function healthChecks(options: ManagerOptions, group: ControllerGroup, clock: Clock): HealthChecks {
   const informerSync: HealthCheck = { name: "informer-sync", check: () => checkCaches(group) };
-  return { healthz: ownChecks(options.healthz), readyz: [informerSync, ...ownChecks(options.readyz)] };
+  const liveness = options.liveness && new Liveness(group, reconcileLimitMs(options.liveness), clock);
+  const stuck: HealthCheck[] = liveness ? [{ name: "stalewatch", check: () => liveness.check() }] : [];
+  return { healthz: [...stuck, ...ownChecks(options.healthz)], readyz: [informerSync, ...ownChecks(options.readyz)] };
 }
 
 function checkCaches(group: ControllerGroup): CheckResult {

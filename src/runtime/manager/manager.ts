@@ -1,5 +1,5 @@
 import { type Env, type Log, noopLog, omitUndefined, requireKnownOptions, StalewatchError } from "../base/index.ts";
-import type { Informer } from "../cache/index.ts";
+import type { Informer, Lister } from "../cache/index.ts";
 import {
   ControllerGroup,
   type ControllerGroupStatus,
@@ -7,9 +7,10 @@ import {
   type Runnable,
 } from "../controller/index.ts";
 import type { ListenerUrls } from "../server/index.ts";
-import { type Cluster, KubeClient, loadCluster } from "../kube/index.ts";
+import { type Cluster, KubeClient, type KubeObject, loadCluster, type Resource, type Writer } from "../kube/index.ts";
 import { type DeprecatedOption, withDeprecatedStatus, withoutDeprecated, withSource } from "./deprecated.ts";
 import { guardTelemetry } from "./guard.ts";
+import { reconcileLimitMs } from "./liveness.ts";
 import type { ManagerOptions } from "./options.ts";
 
 export type ManagerStatus = ControllerGroupStatus;
@@ -50,6 +51,7 @@ export class Manager implements AsyncDisposable {
       throw new StalewatchError("BAD_MANAGER", "Manager has no controllers", "pass at least one");
     }
     requireOneCluster(options);
+    if (options.liveness) reconcileLimitMs(options.liveness);
     this.#options = options;
     this.#group = new ControllerGroup(options);
     this.#urls.promise.catch(() => {}); // `run` rejects too
@@ -72,6 +74,24 @@ export class Manager implements AsyncDisposable {
 
   status(): ManagerStatus {
     return withDeprecatedStatus(this.#group.status());
+  }
+
+  /**
+   * Reads a controller's cache from outside a reconcile, such as in a background task. Throws `NOT_CACHED` unless the Manager has exactly
+   * one cache for the type, and `BAD_MANAGER` before it has started.
+   */
+  cached<T extends KubeObject>(resource: Resource<T>): Lister<T> {
+    return this.#group.access.cached(resource);
+  }
+
+  /** Writes from outside a reconcile, in a way that reconciles and `caughtUp` can wait for. Throws `BAD_MANAGER` before the Manager has started. */
+  get write(): Writer {
+    return this.#group.access.write;
+  }
+
+  /** Waits until the caches contain every write that the Manager has completed. Resolves to false after two seconds, or if a cache is late. */
+  async caughtUp(): Promise<boolean> {
+    return this.#group.access.caughtUp();
   }
 
   /** Adds a background task, before `run` or during it. Throws `BAD_MANAGER` once the Manager stops. */
@@ -160,6 +180,7 @@ const knownOptions: Readonly<Record<Exclude<keyof ManagerOptions, DeprecatedOpti
   leaderElection: true,
   syncPeriod: true,
   auditEvery: true,
+  readWait: true,
   featureGates: true,
   fieldManager: true,
   cacheSyncTimeoutMs: true,
@@ -170,6 +191,7 @@ const knownOptions: Readonly<Record<Exclude<keyof ManagerOptions, DeprecatedOpti
   healthProbeBindAddress: true,
   statusBindAddress: true,
   registries: true,
+  liveness: true,
   healthz: true,
   readyz: true,
   traceNoop: true,

@@ -19,6 +19,8 @@ export interface ManagerOptions extends BaseManagerOptions, MetricsSecurity {
   statusBindAddress?: string;
   /** Your own Prometheus registries, such as `register` of any version of prom-client. `/metrics` includes their metrics. */
   registries?: readonly AttachedRegistry[];
+  /** Makes `/healthz` fail if a restart is the remedy, but never during an API server outage. Off by default. */
+  liveness?: LivenessOptions;
   /** Called for each request to `/healthz`, by name. A check that throws makes the kubelet restart the container. */
   healthz?: Readonly<Record<string, ManagerCheck>>;
   /** Called for each request to `/readyz`, by name. While a check throws, Services send no requests to the pod. */
@@ -35,6 +37,11 @@ export interface ManagerOptions extends BaseManagerOptions, MetricsSecurity {
   independent?: boolean;
   /** @deprecated Wait for the resource type before you call `run`. */
   startWhen?: NonNullable<ControllerGroupOptions["startWhen"]>;
+}
+
+export interface LivenessOptions {
+  /** How long a reconcile may run, such as "30m" or milliseconds. The check fails about 90 seconds after that. */
+  readonly reconcileLimit: string | number;
 }
 
 /** Fails by throwing or rejecting. */

@@ -60,7 +60,7 @@ function workloadOf({ options, group }: TelemetryOptions, env: Env, run: (env: E
     parts: [
       controllerStatus({ controllers, caches, delays: () => [] }, clock),
       managerStatus(controllers),
-      healthChecks(options, group),
+      healthChecks(options, group, clock),
     ],
     page: { layout: managerLayout, assets: pageAssets },
     process: { scope: options.controllers.map(({ name }) => name).join(", "), lagBudgetSeconds: LAG_BUDGET_MS / 1_000 },

@@ -49,6 +49,7 @@ export type Tool =
   | "job-operator"
   | "fleet-operator"
   | "gated-peer"
+  | "read-peer"
   | "widget-operator"
   | "promtool"
   | "git"

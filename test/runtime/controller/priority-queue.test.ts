@@ -56,6 +56,7 @@ describe("an entry", () => {
       moreTriggers: 0,
       addedAt: 50,
       readyAt: 50,
+      lastAddedAt: 60,
       queueMs: 30,
       requeue: undefined,
     });

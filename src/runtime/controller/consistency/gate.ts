@@ -10,7 +10,6 @@ import {
 import { type CachedResource, type ControllerCaches, groupResourceOf } from "../caches.ts";
 import { staleSyncSkips, staleSyncWait } from "../metrics.ts";
 import { CacheWaits, type CaughtUpListener, type Skip, type StaleCache } from "./cache-waits.ts";
-import { MissingWrites } from "./missing-writes.ts";
 import { countWaits, relistStale } from "./own-cache-state.ts";
 import {
   ConsistencyStore,
@@ -19,6 +18,7 @@ import {
   PendingDeletes,
   UnconfirmedWrites,
 } from "./own-writes.ts";
+import type { ProcessWrites } from "./process-writes.ts";
 
 /** A bookmark arrives about once a minute. A cache that takes longer to catch up may have lost an event. */
 const RELIST_AFTER_MS = 90_000;
@@ -26,6 +26,7 @@ const RELIST_AFTER_MS = 90_000;
 export interface ConsistencyGateOptions {
   controller: string;
   caches: ControllerCaches;
+  processWrites: ProcessWrites;
   /** Value of the feature gate. If false, every key is ready. */
   enabled: boolean;
   onCaughtUp: CaughtUpListener;
@@ -55,7 +56,9 @@ const NONE: readonly StaleCache[] = [];
  */
 export class ConsistencyGate {
   readonly enabled: boolean;
+  readonly #controller: string;
   readonly #caches: ControllerCaches;
+  readonly #processWrites: ProcessWrites;
   readonly #env: Env;
   readonly #writes: ConsistencyStore;
   readonly #deletes: PendingDeletes = new PendingDeletes();
@@ -64,9 +67,11 @@ export class ConsistencyGate {
   readonly #gated: Map<string, GatedCache> = new Map();
   readonly #skipCounts: Map<string, number> = new Map();
 
-  constructor({ controller, caches, enabled, onCaughtUp, env }: ConsistencyGateOptions) {
+  constructor({ controller, caches, processWrites, enabled, onCaughtUp, env }: ConsistencyGateOptions) {
     this.enabled = enabled;
+    this.#controller = controller;
     this.#caches = caches;
+    this.#processWrites = processWrites;
     this.#env = env;
     this.#writes = new ConsistencyStore({
       stores: new Map([...caches].map(({ groupResource, cache }) => [groupResource, cache])),
@@ -153,14 +158,13 @@ export class ConsistencyGate {
 
   /** Records a write for `owner`. */
   wrote(owner: DeepReadonly<KubeObject>, resource: Resource, written: DeepReadonly<ObjectMeta>): void {
-    const cached = this.#caches.get(resource);
-    if (cached) MissingWrites.of(cached.cache, this.#env).wrote(cached, resource, written);
+    this.#processWrites.wrote(this.#controller, resource, written);
     if (!this.enabled || !this.#caches.willContain(resource, written)) return;
     const { key, uid } = ownerKey(owner);
     this.#writes.wroteAt(key, uid, groupResourceOf(resource), written.resourceVersion);
     // If the write has removed the last finalizer and so the object, the response has the old resourceVersion.
     if (written.deletionTimestamp !== undefined && !written.finalizers?.length) {
-      this.deleted(owner, resource, written, written.uid, "finalized");
+      this.#awaitDeletion(owner, resource, written, written.uid, "finalized");
     }
   }
 
@@ -178,8 +182,18 @@ export class ConsistencyGate {
     uid: string | undefined,
     stage: DeletionStage = "terminating",
   ): void {
+    if (uid) this.#processWrites.deleted(this.#controller, resource, ref, uid, stage);
+    this.#awaitDeletion(owner, resource, ref, uid, stage);
+  }
+
+  #awaitDeletion(
+    owner: DeepReadonly<KubeObject>,
+    resource: Resource,
+    ref: ObjectRef,
+    uid: string | undefined,
+    stage: DeletionStage,
+  ): void {
     const cached = this.#caches.get(resource);
-    if (cached && uid) MissingWrites.of(cached.cache, this.#env).deleted(ref, uid);
     if (!this.enabled || !cached) return;
     const { namespace } = cached.scope;
     // That cache gets no event, so the key would wait for a bookmark.

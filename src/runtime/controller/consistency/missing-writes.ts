@@ -10,23 +10,36 @@ import {
 } from "../../kube/index.ts";
 import type { CachedResource } from "../caches.ts";
 import { cacheLateWrite, cacheMissingWrite, type WrittenCacheLabel } from "../metrics.ts";
-import { LAG_BUDGET_MS, HeldLag, type WriteEvidence } from "./stale-state.ts";
+import { type DeletionStage, hasReached } from "./own-writes.ts";
+import { LAG_BUDGET_MS, LAGGING_HOLDS_MS, HeldLag, type WriteEvidence } from "./stale-state.ts";
 
-interface MissingWrite {
+export interface MissingWrite {
   /** When its response arrived, so after its commit. Monotonic milliseconds. */
   readonly at: number;
+  /** The one that has sent it. */
+  readonly controller: string;
+  /** Of the written object. */
+  readonly key: string;
   readonly hasArrived: () => boolean;
 }
 
-/** Leaving out writes only lowers the bound, so these limit the memory without making it wrong. */
+/** Bounds the waits of one reconcile. A healthy watch takes milliseconds, so a write that is missing for longer also marks its cache as late. */
+export const READ_WAIT_LIMIT_MS = 2_000;
+
+/** No read waits for a late cache, and leaving out writes only lowers the bound of its lag. So these limit the memory of a late cache. */
 const MIN_DISTANCE_MS = 1_000;
-const MAX_WRITES = 600;
+const MAX_RECORDED_MS = 600_000;
 
 const byCache: WeakMap<Informer, MissingWrites> = new WeakMap();
 
 /** Returns what the writes of this process prove about a cache, or undefined if it has written no object of that cache. */
 export function writeEvidenceOf(cache: Informer): WriteEvidence | undefined {
   return byCache.get(cache)?.evidence();
+}
+
+/** Undefined if the process has written no object of that cache. */
+export function missingWritesOf(cache: Informer): MissingWrites | undefined {
+  return byCache.get(cache);
 }
 
 /**
@@ -45,6 +58,8 @@ export class MissingWrites {
   #storeVersion = "";
   #changedAt = 0;
   #lists: number;
+  /** A write has arrived too late for a read to wait. That holds until this time, or until one arrives sooner. */
+  #lateUntil = Number.NEGATIVE_INFINITY;
   /** The watch has delivered nothing since the last list, so it may still be dead. */
   #isWatchUnproven = false;
 
@@ -62,10 +77,8 @@ export class MissingWrites {
   }
 
   /** Records the response to a write of `resource`, which may be a subresource. */
-  wrote(cached: CachedResource, resource: Resource, written: DeepReadonly<ObjectMeta>): void {
+  wrote(controller: string, cached: CachedResource, resource: Resource, written: DeepReadonly<ObjectMeta>): void {
     const { resourceVersion: version } = written;
-    // A write that changes nothing returns an old version. That the cache contains it does not show progress.
-    if (this.#highestWritten !== undefined && compareVersions(version, this.#highestWritten) !== 1) return;
     const isBefore = (other: string | undefined): boolean => compareVersions(other ?? "", version) === -1;
     const isBehind = (): boolean => isBefore(this.#cache.lastStoreSyncResourceVersion());
     const key = keyOf(written);
@@ -73,19 +86,40 @@ export class MissingWrites {
     const hasOldObject = (): boolean => isBehind() && isBefore(this.#cache.lister.get(key)?.metadata.resourceVersion);
     const isSelected = isCertainlySelected(cached, resource, written);
     if (!isSelected && !this.#cache.lister.get(key)) return;
-    this.#highestWritten = version;
+    // A write that changes nothing returns an old version. That the cache contains it does not show progress.
+    const isNewest = this.#highestWritten === undefined || compareVersions(version, this.#highestWritten) === 1;
+    if (isNewest) this.#highestWritten = version;
     const isMissing = isSelected ? isBehind : hasOldObject;
-    if (isMissing()) this.#add(() => !isMissing());
-    else if (this.#missing.length === 0) this.#held.progressed();
+    if (isMissing()) return this.#add(controller, key, () => !isMissing());
+    if (!isNewest || this.#missing.length > 0) return;
+    this.#held.progressed();
+    this.#lateUntil = Number.NEGATIVE_INFINITY;
   }
 
-  /** Records a delete. One of an object that is already terminating may change nothing. */
-  deleted(ref: ObjectRef, uid: string): void {
+  /** Records a delete, unless the cache already shows that stage. */
+  deleted(controller: string, ref: ObjectRef, uid: string, stage: DeletionStage): void {
     const key = keyOf(ref);
-    const before = this.#cache.lister.get(key)?.metadata;
-    if (before?.uid !== uid || before.deletionTimestamp !== undefined) return;
-    const { resourceVersion } = before;
-    this.#add(() => this.#cache.lister.get(key)?.metadata.resourceVersion !== resourceVersion);
+    // Until the cache has received an object that we've just created, its absence proves nothing.
+    const earlier = this.#missing.findLast((write) => write.key === key);
+    const hasArrived = (): boolean => {
+      const metadata = this.#cache.lister.get(key)?.metadata;
+      return (metadata?.uid !== uid || hasReached(metadata, stage)) && (earlier?.hasArrived() ?? true);
+    };
+    if (!hasArrived()) this.#add(controller, key, hasArrived);
+  }
+
+  some(isWanted: (write: MissingWrite) => boolean): boolean {
+    return this.#missing.some(isWanted);
+  }
+
+  filter(isWanted: (write: MissingWrite) => boolean): MissingWrite[] {
+    return this.#missing.filter(isWanted);
+  }
+
+  /** Whether writes take too long to reach the cache for a read to wait for them. */
+  isLate(): boolean {
+    const now = this.#env.clock.monotonic();
+    return now < this.#lateUntil || now - (this.#missing[0]?.at ?? now) >= READ_WAIT_LIMIT_MS;
   }
 
   evidence(): WriteEvidence {
@@ -95,11 +129,16 @@ export class MissingWrites {
     return { missingMs, lateMs: this.#held.lateMs(now), unchangedMs: now - this.#changedAt };
   }
 
-  #add(hasArrived: () => boolean): void {
+  #add(controller: string, key: string, hasArrived: () => boolean): void {
     const at = this.#env.clock.monotonic();
     const last = this.#missing.at(-1);
-    if (last && (at - last.at < MIN_DISTANCE_MS || this.#missing.length >= MAX_WRITES)) return;
-    this.#missing.push({ at, hasArrived });
+    if (
+      last &&
+      this.isLate() &&
+      (at - last.at < MIN_DISTANCE_MS || at - (this.#missing[0]?.at ?? at) >= MAX_RECORDED_MS)
+    )
+      return;
+    this.#missing.push({ at, controller, key, hasArrived });
   }
 
   /** Ends when the cache stops. */
@@ -136,6 +175,7 @@ export class MissingWrites {
     if (isListed) this.#listed();
     for (let write = this.#missing[0]; write?.hasArrived(); write = this.#missing[0]) {
       this.#missing.shift();
+      this.#lateUntil = now - write.at > READ_WAIT_LIMIT_MS ? now + LAGGING_HOLDS_MS : Number.NEGATIVE_INFINITY;
       if (!isListed && now - write.at <= LAG_BUDGET_MS) this.#held.progressed();
       else this.#held.lagged(now - write.at, now);
       const next = this.#missing[0];

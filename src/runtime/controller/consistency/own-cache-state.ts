@@ -20,6 +20,7 @@ import {
 } from "../../cache/index.ts";
 import { resourceName } from "../../kube/index.ts";
 import {
+  cacheObjects,
   cacheUnverified,
   cacheVerifiedTimestamp,
   OWN_CACHE_STATES,
@@ -145,8 +146,10 @@ export class OwnCacheState {
     const info = meter.gauge(ownCacheStaleInfo);
     const verified = meter.gauge(cacheVerifiedTimestamp);
     const unverified = meter.gauge(cacheUnverified);
+    const objects = meter.gauge(cacheObjects);
     let exported: Staleness | undefined;
     const stop = meter.onCollect(() => {
+      objects.labels(labels).set(this.#cache.status().objects);
       const evidence = this.#evidence();
       if (evidence.verifiedAt !== undefined) verified.labels(labels).set(evidence.verifiedAt / 1_000);
       if (evidence.isUnverified !== undefined) unverified.labels(labels).set(Number(evidence.isUnverified));
@@ -160,8 +163,7 @@ export class OwnCacheState {
     return () => {
       stop();
       this.#timer?.cancel();
-      verified.remove(labels);
-      unverified.remove(labels);
+      for (const gauge of [objects, verified, unverified]) gauge.remove(labels);
       if (exported) info.remove({ ...labels, ...exported });
       for (const state of OWN_CACHE_STATES) states.remove({ ...labels, state });
     };

@@ -138,7 +138,7 @@ export interface PendingDelete {
 /** What is known about a deleted object. `terminating`: it has a deletionTimestamp. `finalized`: it also has no finalizers. */
 export type DeletionStage = "terminating" | "finalized" | "gone";
 
-function hasReached({ deletionTimestamp, finalizers }: DeepReadonly<ObjectMeta>, stage: DeletionStage): boolean {
+export function hasReached({ deletionTimestamp, finalizers }: DeepReadonly<ObjectMeta>, stage: DeletionStage): boolean {
   if (deletionTimestamp === undefined || stage === "gone") return false;
   return stage === "terminating" || !finalizers?.length;
 }

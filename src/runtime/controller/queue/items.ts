@@ -13,6 +13,7 @@ export interface Item<K> extends HeapItem {
   moreTriggers: number;
   addedAt: number;
   readyAt: number;
+  lastAddedAt: number;
   /** The delayed add that is pending, or that has become due. */
   delayed: DelayedAdd | undefined;
   /** Time at which the item became available to workers, and its neighbors in that order. */
@@ -32,6 +33,7 @@ export function newItem<K>(key: K): Item<K> {
     moreTriggers: 0,
     addedAt: 0,
     readyAt: 0,
+    lastAddedAt: 0,
     delayed: undefined,
     order: 0,
     sequence: 0,

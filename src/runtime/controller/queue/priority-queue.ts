@@ -98,6 +98,7 @@ export class PriorityQueue<K = string> {
     if (item.triggers.length === 0) item.triggers = [withType(trigger)];
     else item.moreTriggers += mergeTrigger(item.triggers, withType(trigger));
     if (item.pending !== "ready") this.#becameReady(item, now, now);
+    item.lastAddedAt = now;
     if (superseded) this.#onSuperseded(key, superseded);
   }
 
@@ -156,7 +157,7 @@ export class PriorityQueue<K = string> {
     this.#delayed.release(now);
     const item = this.#available.take(now);
     if (!item) return undefined;
-    const { key, priority, triggers, moreTriggers, addedAt, readyAt, delayed: requeue } = item;
+    const { key, priority, triggers, moreTriggers, addedAt, readyAt, lastAddedAt, delayed: requeue } = item;
     item.pending = "none";
     item.triggers = [];
     item.moreTriggers = 0;
@@ -165,7 +166,8 @@ export class PriorityQueue<K = string> {
     item.startedAt = now;
     this.#running.set(key, item);
     this.#metrics.taken(priority, now - readyAt);
-    return { key, priority, triggers, moreTriggers, addedAt, readyAt, queueMs: now - readyAt, requeue };
+    const entry = { key, priority, triggers, moreTriggers, addedAt, readyAt, queueMs: now - readyAt, requeue };
+    return lastAddedAt > readyAt ? { ...entry, lastAddedAt } : entry;
   }
 
   /** Waits for the next key. Resolves with undefined on shutdown, or if `signal` aborts. */

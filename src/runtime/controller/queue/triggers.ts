@@ -77,6 +77,8 @@ export interface QueueEntry<K = string> {
   readonly moreTriggers: number;
   /** When the key was first added. */
   readonly addedAt: number;
+  /** When it was last added without a delay, if that was after `readyAt`. */
+  readonly lastAddedAt?: number;
   /** When the key became ready to be processed. */
   readonly readyAt: number;
   /** Time from `readyAt` until a worker took the key. */

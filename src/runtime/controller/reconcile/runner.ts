@@ -19,9 +19,12 @@ import {
   type Writer,
 } from "../../kube/index.ts";
 import { type ControllerOptions, type ReconcileContext, type Requeues, TerminalError } from "../api.ts";
-import type { ControllerCaches } from "../caches.ts";
+import type { CachedResource, ControllerCaches } from "../caches.ts";
 import type { StaleCache } from "../consistency/cache-waits.ts";
 import type { ConsistencyGate } from "../consistency/gate.ts";
+import type { MissingWrite } from "../consistency/missing-writes.ts";
+import type { ProcessWrites } from "../consistency/process-writes.ts";
+import { type EndedWait, ReadWait, type ReadWaitOptions } from "../consistency/read-wait.ts";
 import { withKind } from "../deprecated.ts";
 import type { EventRecorder } from "../event-recorder.ts";
 import type { FieldManagerNames } from "../field-manager.ts";
@@ -46,6 +49,8 @@ export interface ReconcileRunnerOptions extends FieldManagerNames {
   readonly client: LiveReader & Writer;
   readonly caches: ControllerCaches;
   readonly gate: ConsistencyGate;
+  readonly processWrites: ProcessWrites;
+  readonly waitsBeforeReads: boolean;
   readonly lostTriggers: LostTriggerDetector;
   readonly ownChanges: OwnChanges;
   readonly origins: ChangeOrigins;
@@ -64,6 +69,7 @@ interface StartedReconcile {
   readonly fallback: FallbackReconcile | undefined;
   readonly stop: AbortSignal;
   readonly trace: ReconcileSpan;
+  readonly readWait: ReadWait;
 }
 
 type FoundReconcile = StartedReconcile & { readonly object: DeepReadonly<KubeObject> };
@@ -74,11 +80,14 @@ export class ReconcileRunner {
   readonly #intervals: ReadonlySet<string>;
   readonly #requeue: Requeues<string> = { after: (interval, delayMs) => Requeue.after(interval, delayMs) };
   readonly #cached: ReconcileContext["cached"];
+  readonly #readWaitOptions: ReadWaitOptions;
 
   constructor(options: ReconcileRunnerOptions) {
     this.#options = options;
     this.#intervals = new Set(options.intervals.map(({ name }) => name));
     this.#cached = (resource) => options.caches.lister(resource);
+    const { controller, caches, waitsBeforeReads: isEnabled, env } = options;
+    this.#readWaitOptions = { controller, caches: [...caches], isEnabled, env };
   }
 
   /** `stop` aborts the reconcile's API calls. `span` is the reconcile's own span, for links from whatever it triggers. */
@@ -92,6 +101,9 @@ export class ReconcileRunner {
     const startedAt = env.clock.monotonic();
     const failed = gate.hasUnconfirmedWrites(key) ? await this.#resolveWrites(key, stop) : undefined;
     const cached = caches.require(resource);
+    const readWait = new ReadWait(this.#readWaitOptions);
+    const waits = failed ? undefined : this.#awaitOtherWriters(entry, cached, readWait, stop);
+    const endedWaits = waits && (await waits);
     const object = cached.cache.lister.get(key);
     // With `onWatchEvent`, a change without a reconcile is normal.
     const fallback = this.#options.options.onWatchEvent ? undefined : lostTriggers.start(entry);
@@ -110,11 +122,12 @@ export class ReconcileRunner {
       skipped: isReady ? gate.ready(key) : undefined,
       cacheVersion: cached.cache.lastStoreSyncResourceVersion(),
     });
+    for (const wait of endedWaits ?? []) trace.addReadWait(wait);
     let completion: ReconcileCompletion;
     if (failed) completion = failed;
     else if (isReady)
       completion = await inSpan(trace.span, () =>
-        this.#reconcile({ entry, object, fallback, stop, trace, rejections: new Rejections() }),
+        this.#reconcile({ entry, object, fallback, stop, trace, readWait, rejections: new Rejections() }),
       );
     else {
       // The reconcile that follows the skipped one links to the same events.
@@ -126,6 +139,29 @@ export class ReconcileRunner {
     // The span has a context only if it is exported, which is decided at its end.
     metrics.took(tookMs, trace.span.context);
     return { completion, span: trace.span.context };
+  }
+
+  /**
+   * Waits for the writes that may have led to this reconcile. Returns undefined if there are none, or if the gate will skip it anyway.
+   *
+   * Waiting for every write would cost each reconcile the delay of the watch, and a controller that writes would then wait for itself
+   * all the time. So this leaves out what the same controller has written to other objects, and whatever came after the last trigger:
+   * a key that has spent longer in the queue than its cache is behind doesn't wait at all.
+   */
+  #awaitOtherWriters(
+    entry: QueueEntry,
+    own: CachedResource,
+    readWait: ReadWait,
+    stop: AbortSignal,
+  ): Promise<EndedWait[]> | undefined {
+    const { controller, gate } = this.#options;
+    const { key, readyAt, lastAddedAt = readyAt } = entry;
+    const isAwaited = (write: MissingWrite, cached: CachedResource): boolean =>
+      write.at <= lastAddedAt && (write.controller !== controller || (cached === own && write.key === key));
+    if (!gate.enabled || !readWait.isNeeded(isAwaited)) return undefined;
+    if (gate.staleFor(key, own.cache.lister.get(key)?.metadata.uid).length > 0) return undefined;
+    const ended: EndedWait[] = [];
+    return readWait.caughtUp(stop, (wait) => ended.push(wait), isAwaited).then(() => ended);
   }
 
   async #resolveWrites(key: string, stop: AbortSignal): Promise<ReconcileCompletion | undefined> {
@@ -186,7 +222,7 @@ export class ReconcileRunner {
   }
 
   #contextFor(
-    { entry, object, fallback, trace, rejections }: FoundReconcile,
+    { entry, object, fallback, trace, readWait, rejections }: FoundReconcile,
     signal: AbortSignal,
   ): { calls: ReconcileCalls; write: RecordingWriter<KubeObject>; context: ReconcileContext } {
     const { controller, fieldManager, clientFieldManager, resource, client, caches, gate, recorder, env } =
@@ -206,6 +242,7 @@ export class ReconcileRunner {
       object,
       caches,
       gate,
+      processWrites: this.#options.processWrites,
       origins: this.#options.origins,
       writeSpans,
     });
@@ -215,6 +252,7 @@ export class ReconcileRunner {
       now: () => env.clock.now(),
       triggers: triggers.map(withKind),
       cached: fallback ? (other) => fallback.lister(caches.require(other)) : this.#cached,
+      caughtUp: () => readWait.caughtUp(signal, (wait) => trace.addReadWait(wait)),
       live: new ReconcileReader(client, calls),
       write,
       requeue: this.#requeue,

@@ -18,6 +18,7 @@ import {
 } from "../../kube/index.ts";
 import { groupResourceOf } from "../caches.ts";
 import type { StaleCache } from "../consistency/cache-waits.ts";
+import type { EndedWait } from "../consistency/read-wait.ts";
 import type { QueueEntry, Trigger } from "../queue/triggers.ts";
 import type { ReconcileCompletion } from "./completion.ts";
 import type { KeyEvents, TriggerLink } from "./trigger-links.ts";
@@ -107,6 +108,16 @@ export class ReconcileSpan {
       "stalewatch.wait.deleted_uid": "deletedUid" in missing ? missing.deletedUid : undefined,
     };
     return this.#options.env.tracer.startSpan(`wait for ${resource.resource}`, { parent: this.span, attributes });
+  }
+
+  /** Adds a child span for a wait that the reconcile has sat through. */
+  addReadWait({ resource, from, to }: EndedWait): void {
+    const { clock, tracer } = this.#options.env;
+    if (!tracer.enabled) return;
+    const toWallTime = clock.now() - clock.monotonic();
+    const attributes = { ...this.#waitAttributes("stale_cache"), "stalewatch.resource": resourceName(resource) };
+    const options = { parent: this.span, attributes, startTime: from + toWallTime };
+    tracer.startSpan(`wait for ${resource.resource}`, options).end(to + toWallTime);
   }
 
   end(completion: ReconcileCompletion): void {

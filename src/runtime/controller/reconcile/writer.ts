@@ -24,6 +24,7 @@ import type { ApplyOptions, CreateOptions, ReconcileWriter, StatusPatch } from "
 import type { ControllerCaches } from "../caches.ts";
 import type { ConsistencyGate } from "../consistency/gate.ts";
 import type { DeletionStage } from "../consistency/own-writes.ts";
+import type { ProcessWrites } from "../consistency/process-writes.ts";
 import { defaultFieldManager, type FieldManagerNames } from "../field-manager.ts";
 import { ReconcileCalls } from "./api-calls.ts";
 import { draftToApply, draftToCreate } from "./drafts.ts";
@@ -40,6 +41,7 @@ export interface RecordingWriterOptions<T extends KubeObject> extends FieldManag
   readonly object: DeepReadonly<T>;
   readonly caches: ControllerCaches;
   readonly gate: Pick<ConsistencyGate, "wrote" | "deleted" | "lostResponse">;
+  readonly processWrites: Pick<ProcessWrites, "cachedUid">;
   readonly origins: Pick<ChangeOrigins, "wrote">;
   /** Undefined if tracing is off. */
   readonly writeSpans: WriteSpans | undefined;
@@ -330,7 +332,12 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
   }
 
   #uidOf(resource: Resource, ref: ObjectRef): string | undefined {
-    return this.#metadataOf(resource, ref)?.uid;
+    const { caches, processWrites } = this.#options;
+    // The gate doesn't wait for a type that this controller doesn't cache, but another controller may.
+    return (
+      this.#metadataOf(resource, ref)?.uid ??
+      (caches.get(resource) ? undefined : processWrites.cachedUid(resource, ref))
+    );
   }
 
   #metadataOf(resource: Resource, ref: ObjectRef): DeepReadonly<ObjectMeta> | undefined {

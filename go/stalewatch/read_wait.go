@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package stalewatch
+
+import (
+	"context"
+	"runtime"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"go.opentelemetry.io/otel/trace"
+)
+
+// This file makes a cached read wait for the writes that the process has completed.
+//
+// Suppose that one controller updates a Stage and then marks its Promotion as done, which wakes a second controller.
+// The gate doesn't hold that one back, because it has written nothing itself, yet its cache may still have the old
+// Stage. So each Get and List first looks among the informer's missing writes for those that could change its result.
+
+// readWaitLimit bounds the waits of one reconcile, or of one read outside a reconcile. A healthy watch takes
+// milliseconds, so a write that is missing for longer also marks its cache as late.
+const readWaitLimit = 2 * time.Second
+
+// The values of the label "result" of stalewatch_read_waits_total.
+const (
+	readCaughtUp  = "caught_up"
+	readGaveUp    = "gave_up"
+	readCacheLate = "cache_late"
+)
+
+// readDelay remembers that writes take too long to reach an informer for reads to wait for them. That ends when a write
+// arrives in time, or lagHolds after the last one that didn't.
+type readDelay struct {
+	lateUntil atomic.Int64
+}
+
+func (d *readDelay) noteArrival(delay time.Duration) {
+	if delay <= readWaitLimit {
+		d.lateUntil.Store(0)
+	}
+	d.noteMissing(delay)
+}
+
+func (d *readDelay) noteMissing(age time.Duration) {
+	if age > readWaitLimit {
+		d.lateUntil.Store(int64(currentMoment() + lagHolds))
+	}
+}
+
+func (d *readDelay) isLate() bool {
+	return currentMoment() < moment(d.lateUntil.Load())
+}
+
+// mayDelayReads is the only cost of a read while nothing is missing.
+func (i *informer) mayDelayReads(of *cluster) bool {
+	return i.missingCount.Load() > 0 && i.cluster == of
+}
+
+// awaitWrites returns once the store has the writes that could affect the read, or has had its time. The read goes
+// ahead in either case.
+func (i *informer) awaitWrites(ctx context.Context, read cachedRead, readBegan time.Time) {
+	current := runFrom(ctx)
+	if current != nil && current.isMeasureOnly {
+		return
+	}
+	// A goroutine that outlives its reconcile would otherwise use up one budget for good.
+	if current != nil && !current.isRunning() {
+		current = nil
+	}
+	if i.readDelay.isLate() || i.health.lastReason() != "" {
+		i.countRead(current, readCacheLate)
+		return
+	}
+	writes := read.affectingWrites(i)
+	if len(writes) == 0 || (current == nil && isInEventHandler()) {
+		return
+	}
+	began := time.Now()
+	span := noSpan
+	if current != nil && trace.SpanFromContext(ctx).IsRecording() {
+		span = startWaitSpan(ctx, writes[0].scope, writes[0], identityOf(current.controller, current.request))
+	}
+	deadline := readBegan.Add(readWaitLimit)
+	if current != nil {
+		deadline = began.Add(readWaitLimit - time.Duration(current.readWait.Load()))
+	}
+	result := i.awaitAll(ctx, writes, deadline)
+	if current != nil {
+		current.readWait.Add(int64(time.Since(began)))
+	}
+	span.End()
+	i.countRead(current, result)
+}
+
+func (i *informer) awaitAll(ctx context.Context, writes []*missingWrite, deadline time.Time) string {
+	for _, missing := range writes {
+		arrival := missing.whenEnded()
+		timer := time.NewTimer(min(time.Until(deadline), readWaitLimit-time.Since(missing.since)))
+		select {
+		case <-arrival:
+		case <-timer.C:
+		case <-ctx.Done():
+		}
+		timer.Stop()
+		select {
+		case <-arrival:
+		default:
+			i.readDelay.noteMissing(time.Since(missing.since))
+			return readGaveUp
+		}
+	}
+	return readCaughtUp
+}
+
+func (i *informer) countRead(current *run, result string) {
+	cached := i.scope.Load()
+	readWaits.WithLabelValues(current.controllerName(), cached.Group, cached.Resource, result).Inc()
+}
+
+// isInEventHandler is true in a predicate or a mapping function. Those handle one event at a time, so a wait for each
+// would hold up all later ones, and an object that they miss gets an event of its own anyway. Their context has nothing
+// that tells them from other code, so we look for our own wrapper on the stack.
+func isInEventHandler() bool {
+	callers := make([]uintptr, 128)
+	frames := runtime.CallersFrames(callers[:runtime.Callers(0, callers)])
+	for {
+		frame, hasMore := frames.Next()
+		if strings.Contains(frame.Function, ".(*timedHandler).") {
+			return true
+		}
+		if !hasMore {
+			return false
+		}
+	}
+}

@@ -1,0 +1,252 @@
+package stalewatch
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	"go.opentelemetry.io/otel/trace"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+	"sigs.k8s.io/controller-runtime/pkg/source"
+)
+
+const readWaitsMetric = "stalewatch_read_waits_total"
+
+// keepFresh makes the missing writes look as if they had only just been sent, however slow the machine is.
+func (o *operator) keepFresh() {
+	for _, each := range allInformers.list() {
+		if each.cluster.ofManager() == clusterOf(o.manager) {
+			each.mu.Lock()
+			for _, writes := range each.missing {
+				for _, missing := range writes {
+					missing.since = time.Now().Add(time.Hour)
+				}
+			}
+			each.mu.Unlock()
+		}
+	}
+}
+
+// waits says whether a read waits while events are held. Its context is canceled, so it gives up at once.
+func (o *operator) waits(read func(context.Context) error) bool {
+	o.Helper()
+	o.keepFresh()
+	ctx, cancel := context.WithCancel(context.Background())
+	cancel()
+	var result bool
+	o.reconcileOther(func(inner context.Context) {
+		before := o.metric(readWaitsMetric, readGaveUp)
+		_ = read(context.WithValue(ctx, runKey{}, runFrom(inner)))
+		result = o.metric(readWaitsMetric, readGaveUp) > before
+	})
+	return result
+}
+
+// reconcileOther runs as a reconcile of an object that the gate has no reason to hold back.
+func (o *operator) reconcileOther(do func(context.Context)) {
+	o.next <- func(ctx context.Context) (reconcile.Result, error) {
+		do(ctx)
+		return reconcile.Result{}, nil
+	}
+	if o.isSkipped("other") {
+		o.Fatal("the reconcile was skipped")
+	}
+}
+
+func TestAReadWaitsOnlyForWritesThatCouldChangeItsResult(t *testing.T) {
+	t.Parallel()
+	moved := configMap("moved", "silver")
+	moved.Data = map[string]string{"team": "old"}
+	o := start(t, setup{existing: []client.Object{moved}, cached: []client.Object{&corev1.ConfigMap{}, &corev1.Secret{}}})
+	o.must(o.manager.GetFieldIndexer().IndexField(context.Background(), moved, "team", func(object client.Object) []string {
+		return []string{object.(*corev1.ConfigMap).Data["team"]}
+	}))
+	o.hold()
+	moved.Labels = map[string]string{"gold": "yes"}
+	moved.Data["team"] = "new"
+	o.must(o.Update(context.Background(), moved))
+
+	reader := o.manager.GetClient()
+	get := func(name string, into client.Object) func(context.Context) error {
+		return func(ctx context.Context) error { return reader.Get(ctx, o.request(name).NamespacedName, into) }
+	}
+	list := func(options ...client.ListOption) func(context.Context) error {
+		return func(ctx context.Context) error { return reader.List(ctx, &corev1.ConfigMapList{}, options...) }
+	}
+	for name, each := range map[string]struct {
+		read     func(context.Context) error
+		expected bool
+	}{
+		"the object":          {get("moved", &corev1.ConfigMap{}), true},
+		"another object":      {get("other", &corev1.ConfigMap{}), false},
+		"another type":        {get("moved", &corev1.Secret{}), false},
+		"all objects":         {list(), true},
+		"its namespace":       {list(client.InNamespace(o.name)), true},
+		"another namespace":   {list(client.InNamespace("default")), false},
+		"its new label":       {list(client.HasLabels{"gold"}), true},
+		"its old label":       {list(client.HasLabels{"silver"}), true},
+		"another label":       {list(client.HasLabels{"bronze"}), false},
+		"its new index value": {list(client.MatchingFields{"team": "new"}), true},
+		"its old index value": {list(client.MatchingFields{"team": "old"}), true},
+		"another index value": {list(client.MatchingFields{"team": "other"}), false},
+	} {
+		if actual := o.waits(each.read); actual != each.expected {
+			t.Errorf("a read of %s waits: %v", name, actual)
+		}
+	}
+}
+
+func TestAReadSeesAWriteInEveryFormAndCache(t *testing.T) {
+	t.Parallel()
+	forms := []client.Object{&corev1.ConfigMap{}, unstructuredMap(""), onlyMetadata()}
+	o := start(t, setup{cached: forms, cache: func(namespace string) cache.Options {
+		return cache.Options{DefaultNamespaces: map[string]cache.Config{namespace: gold, "default": gold}}
+	}})
+	second, err := NewCache(o.manager, o.name+"-second", o.manager.GetConfig(), cache.Options{DefaultNamespaces: map[string]cache.Config{o.name: {}}})
+	o.must(err)
+	o.startSecond(second, nil)
+	o.hold()
+	o.must(o.Create(context.Background(), configMap("unselected")))
+	if o.waits(func(ctx context.Context) error { return o.List(ctx, &corev1.ConfigMapList{}) }) {
+		t.Error("a read waits for an object outside its cache")
+	}
+	o.must(o.Create(context.Background(), configMap("a", "gold")))
+	key := o.request("a").NamespacedName
+	kind := corev1.SchemeGroupVersion.WithKind("ConfigMapList")
+	unstructuredList, metadataList := &unstructured.UnstructuredList{}, &metav1.PartialObjectMetadataList{}
+	unstructuredList.SetGroupVersionKind(kind)
+	metadataList.SetGroupVersionKind(kind)
+	own := o.manager.GetCache()
+	for name, read := range map[string]func(context.Context) error{
+		"unstructured":      func(ctx context.Context) error { return own.Get(ctx, key, unstructuredMap("")) },
+		"metadata":          func(ctx context.Context) error { return own.Get(ctx, key, onlyMetadata()) },
+		"unstructured list": func(ctx context.Context) error { return own.List(ctx, unstructuredList) },
+		"metadata list":     func(ctx context.Context) error { return own.List(ctx, metadataList) },
+		"further cache":     func(ctx context.Context) error { return second.Get(ctx, key, &corev1.ConfigMap{}) },
+	} {
+		if !o.waits(read) {
+			t.Errorf("%s: the read doesn't wait", name)
+		}
+	}
+}
+
+func TestAWaitingReadEndsWithTheEventAndHasASpan(t *testing.T) {
+	t.Parallel()
+	o := start(t, setup{})
+	o.hold()
+	o.must(o.Create(context.Background(), configMap("a")))
+	o.keepFresh()
+	followed := o.informer()
+	go func() {
+		o.eventually("the read waits", func() bool {
+			followed.mu.Lock()
+			defer followed.mu.Unlock()
+			return followed.missing[o.request("a").String()][0].ended != nil
+		})
+		o.release()
+	}()
+	o.reconcileOther(func(ctx context.Context) {
+		// A busy machine must not use up the limit.
+		runFrom(ctx).readWait.Store(int64(-patience))
+		if err := o.Get(ctx, o.request("a").NamespacedName, &corev1.ConfigMap{}); err != nil {
+			t.Error(err)
+		}
+		spans.mu.Lock()
+		defer spans.mu.Unlock()
+		own := trace.SpanFromContext(ctx)
+		if !slices.ContainsFunc(spans.started, func(span *recordedSpan) bool {
+			return span.root == own && span.name == "wait for configmaps" && span.hasEnded
+		}) {
+			t.Error("the wait has no span")
+		}
+	})
+	o.expectMetric(1, readWaitsMetric, readCaughtUp)
+	o.expectMetric(0, "stale_sync_skips_total")
+}
+
+func TestReadsShareTheLimitOfTheirReconcileAndSkipALateCache(t *testing.T) {
+	t.Parallel()
+	o := start(t, setup{})
+	o.hold()
+	o.must(o.Create(context.Background(), configMap("a")))
+	o.keepFresh()
+	read := func(ctx context.Context) { _ = o.Get(ctx, o.request("a").NamespacedName, &corev1.ConfigMap{}) }
+	o.reconcileOther(func(ctx context.Context) {
+		read(ctx)
+		if waited := time.Duration(runFrom(ctx).readWait.Load()); waited < readWaitLimit {
+			t.Errorf("the reconcile has used only %v", waited)
+		}
+	})
+	o.expectMetric(1, readWaitsMetric, readGaveUp)
+
+	delay := &o.informer().readDelay
+	delay.noteMissing(readWaitLimit + time.Second)
+	o.reconcileOther(read)
+	o.expectMetric(1, readWaitsMetric, readCacheLate)
+	if delay.noteArrival(time.Millisecond); delay.isLate() {
+		t.Error("the cache is still late after a write has arrived in time")
+	}
+}
+
+func TestNoReadWaitsIfThatIsTurnedOff(t *testing.T) {
+	t.Parallel()
+	for _, with := range []setup{{settings: Settings{DisableReadWait: true}}, {measureOnly: true}} {
+		o := start(t, with)
+		o.hold()
+		o.must(o.Create(context.Background(), configMap("a")))
+		if o.waits(func(ctx context.Context) error { return o.List(ctx, &corev1.ConfigMapList{}) }) {
+			t.Errorf("a read waits with %+v", with)
+		}
+	}
+}
+
+func TestAMappingFunctionDoesNotWait(t *testing.T) {
+	t.Parallel()
+	o := start(t, setup{existing: []client.Object{secret("a")}})
+	secrets, err := o.manager.GetCache().GetInformer(context.Background(), &corev1.Secret{})
+	o.must(err)
+	o.eventually("the Secrets have synced", secrets.HasSynced)
+	o.hold()
+	o.must(o.Create(context.Background(), configMap("a")))
+	o.keepFresh()
+	read := make(chan error, 1)
+	mapper := handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, _ client.Object) []reconcile.Request {
+		read <- o.List(ctx, &corev1.ConfigMapList{})
+		return nil
+	})
+	o.must(source.Kind[client.Object](o.manager.GetCache(), &corev1.Secret{}, mapper).Start(context.Background(), o.queue))
+	o.must(receive(t, read))
+	followed := o.informer()
+	followed.mu.Lock()
+	defer followed.mu.Unlock()
+	if followed.missing[o.request("a").String()][0].ended != nil {
+		t.Error("the mapping function has waited")
+	}
+}
+
+func TestAReadWithNothingMissingAllocatesNothingMore(t *testing.T) {
+	covered := &coveredCache{Cache: emptyCache{}, cluster: &cluster{policy: policy{delaysReads: true}}}
+	object, list := &corev1.ConfigMap{}, &corev1.ConfigMapList{}
+	allocations := testing.AllocsPerRun(1000, func() {
+		_ = covered.Get(context.Background(), client.ObjectKey{Name: "a"}, object)
+		_ = covered.List(context.Background(), list)
+	})
+	if allocations != 0 {
+		t.Errorf("a Get and a List allocate %v times", allocations)
+	}
+}
+
+type emptyCache struct{ cache.Cache }
+
+func (emptyCache) Get(context.Context, client.ObjectKey, client.Object, ...client.GetOption) error {
+	return nil
+}
+
+func (emptyCache) List(context.Context, client.ObjectList, ...client.ListOption) error { return nil }
