@@ -192,7 +192,7 @@ function whyIdle({ byType, unchecked: [unread] = [] }: ControllerRow): string | 
 }
 
 function isLeaderUnknown({ process }: ControllerRow): boolean {
-  return "isLeaderUnknown" in process && process.isLeaderUnknown === true;
+  return "isLeaderUnknown" in process && process.isLeaderUnknown;
 }
 
 function whyUnread(row: ControllerRow, { coverageOf }: ViewContext): string | undefined {

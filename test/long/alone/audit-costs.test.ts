@@ -32,8 +32,9 @@ const PROGRAMS = {
 
 type Reads = Record<"pods" | "configmaps" | "widgets" | "conversions", number>;
 
+const metadataOf = (own: string, app: string) => ({ namespace: name, name: own, uid: randomUUID(), labels: { app } });
+
 function storedObjects(): (readonly [string, object])[] {
-  const metadataOf = (own: string, app: string) => ({ namespace: name, name: own, uid: randomUUID(), labels: { app } });
   const pods = Array.from({ length: 20_000 }, (_, index) => {
     const spec = { nodeName: `node-${index % 200}`, containers: [{ name: "main", image: "app" }] };
     const pod = { apiVersion: "v1", kind: "Pod", metadata: metadataOf(`pod-${index}`, "shop"), spec };

@@ -26,6 +26,11 @@ async function churn(scene: Scene, seconds: number): Promise<void> {
   }
 }
 
+const hideFirst = (path: string) =>
+  path.includes("fieldSelector=")
+    ? path.replace("fieldSelector=", "fieldSelector=metadata.name!%3Dfirst,")
+    : `${path}&fieldSelector=metadata.name!%3Dfirst`;
+
 function queryOf(path: string): string {
   return decodeURIComponent(path.slice(path.indexOf("?") + 1));
 }
@@ -65,10 +70,6 @@ describe.each(["Manager", "informerSource"] as const)("the audit of %s", (kind) 
 
   it("gives up while the same difference survives a relist, and resumes when it's gone", async () => {
     await using scene = await start(kind, { auditEvery: "1m" });
-    const hideFirst = (path: string) =>
-      path.includes("fieldSelector=")
-        ? path.replace("fieldSelector=", "fieldSelector=metadata.name!%3Dfirst,")
-        : `${path}&fieldSelector=metadata.name!%3Dfirst`;
     scene.rewrite = (path, isAudit) => (isAudit ? hideFirst(path) : path);
     await churn(scene, 600);
     expect([scene.lists, await scene.find(MISSED), await scene.stale()]).toEqual([1, "", ""]);

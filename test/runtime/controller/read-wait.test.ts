@@ -48,6 +48,8 @@ async function afterSibling(change: Write, lateMs: number, options: RigOptions =
 
 const create: Write = (write) => write.create(configMaps, mapNamed("new"), { owner: false });
 
+const hidden: Write = (write) => write.create(configMaps, mapNamed("new", { hidden: "yes" }), { owner: false });
+
 describe("a reconcile that another controller has triggered", () => {
   it.each<[string, Write, string[]]>([
     ["create", create, ["new", "old"]],
@@ -70,7 +72,6 @@ describe("a reconcile that another controller has triggered", () => {
   });
 
   it("doesn't wait for an object outside its cache", async () => {
-    const hidden: Write = (write) => write.create(configMaps, mapNamed("new", { hidden: "yes" }), { owner: false });
     expect(await afterSibling(hidden, 300)).toMatchObject({ seen: ["old"], caughtUp: 0, gaveUp: 0 });
   });
 
@@ -95,10 +96,10 @@ async function timeOf(count: number, lateMs: number, work: (context: ReconcileCo
   return { ms: endedAt - startedAt, late: waits(rig, "cache_late") };
 }
 
-describe("caughtUp", () => {
-  const createOwn = ({ object, write }: ReconcileContext<Run>, suffix = "") =>
-    write.create(configMaps, mapNamed(object.metadata.name + suffix), { owner: false });
+const createOwn = ({ object, write }: ReconcileContext<Run>, suffix = "") =>
+  write.create(configMaps, mapNamed(object.metadata.name + suffix), { owner: false });
 
+describe("caughtUp", () => {
   it("shows a reconcile its own write, and those for other objects", async () => {
     const counts: [boolean, number][] = [];
     await timeOf(3, 300, async (context) => {

@@ -51,12 +51,13 @@ it.each([503, 429, 403, 404])("doesn't fail while the API server answers with %i
   expect(await probe(true, ({ faults }) => faults.failRequests({ match: {}, status }))).toBeUndefined();
 });
 
+const stick = ({ clock, faults, objects }: EmbeddedCluster) => {
+  faults.delay(configMaps, 3_600_000);
+  for (let minute = 0; minute < 10; minute += 1)
+    clock.setTimer(() => objects.create(configMaps, { metadata: { name: `missed-${minute}` } }), minute * 60_000);
+};
+
 it("doesn't fail while the API server's own cache is stuck", async () => {
-  const stick = ({ clock, faults, objects }: EmbeddedCluster) => {
-    faults.delay(configMaps, 3_600_000);
-    for (let minute = 0; minute < 10; minute += 1)
-      clock.setTimer(() => objects.create(configMaps, { metadata: { name: `missed-${minute}` } }), minute * 60_000);
-  };
   expect(await probe(true, stick)).toBeUndefined();
 });
 
