@@ -54,7 +54,7 @@ type cachedRead struct {
 func (r cachedRead) affectingWrites(from *informer) []*missingWrite {
 	// Selectors are evaluated without the mutex, because an index function is the program's own code.
 	return slices.DeleteFunc(r.candidates(from), func(missing *missingWrite) bool {
-		return r.options != nil && !(r.mayMatchLabels(missing) && r.mayMatchFields(missing))
+		return r.options != nil && (!r.mayMatchLabels(missing) || !r.mayMatchFields(missing))
 	})
 }
 

@@ -109,7 +109,7 @@ func (c *cluster) connect(config *rest.Config, httpClient *http.Client) (err err
 	return err
 }
 
-// noteDisabled takes the options of the cache's client. It skips a type that the scheme lacks, which the client reports.
+// noteDisabled takes the options of the cache's client, which reports a type that the scheme lacks.
 func (c *cluster) noteDisabled(options *client.CacheOptions) {
 	if options == nil {
 		return

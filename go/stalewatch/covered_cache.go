@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
 )
 
 // coveredCache shows the package what the program asks of a cache.
@@ -44,6 +45,12 @@ func isFromControllerRuntime(created cache.Cache) bool {
 	actual := reflect.TypeOf(created)
 	home := reflect.TypeFor[cache.Options]().PkgPath()
 	return actual != nil && actual.Kind() == reflect.Pointer && actual.Elem().PkgPath() == home
+}
+
+// NeedLeaderElection gives the manager's Add the same answer as the wrapped cache would.
+func (c *coveredCache) NeedLeaderElection() bool {
+	runnable, hasAnswer := c.Cache.(manager.LeaderElectionRunnable)
+	return !hasAnswer || runnable.NeedLeaderElection()
 }
 
 func (c *coveredCache) GetInformer(

@@ -96,3 +96,12 @@ func TestAProgramsOwnCacheKeepsItsType(t *testing.T) {
 		t.Errorf("the cache is a %T", o.manager.GetCache())
 	}
 }
+
+func TestAFurtherCacheStillRunsInAStandby(t *testing.T) {
+	o := start(t, setup{})
+	further, err := NewCache(o.manager, o.name+"-standby", o.manager.GetConfig(), cache.Options{})
+	o.must(err)
+	if runnable, isKnown := further.(manager.LeaderElectionRunnable); !isKnown || runnable.NeedLeaderElection() {
+		t.Error("the manager would only start it in the leader")
+	}
+}

@@ -162,6 +162,12 @@ func (i *informer) expect(write write, before, cached metav1.Object) *missingWri
 	missing.isSelected = match != noMatch
 	isInDoubt := write.isUnknown || write.mayNotShow || missing.isUnseen || (cached == nil && match == possibleMatch)
 	missing.isCertain = !isInDoubt
+	// Only reads need these, and a stalled cache can be missing minutes' worth of writes.
+	if i.readDelay.isLate() || !i.cluster.delaysReads {
+		missing.object = nil
+		missing.previous = nil
+		missing.body = nil
+	}
 	return missing
 }
 

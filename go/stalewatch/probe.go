@@ -29,7 +29,8 @@ const (
 // single object.
 func (s *scope) isFiltered() bool {
 	_, namesOne := s.fields.RequiresExactMatch(nameField)
-	return !(s.labels.Empty() && s.fields.Empty()) && !(namesOne && s.namespace != "")
+	isOneLookup := namesOne && s.namespace != ""
+	return (!s.labels.Empty() || !s.fields.Empty()) && !isOneLookup
 }
 
 // with keeps the selectors, because they decide whether an object belongs in the cache, and a permission can depend on

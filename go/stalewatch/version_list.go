@@ -20,6 +20,8 @@ import (
 // listTimeout is the API server's own default limit for a request.
 const listTimeout = time.Minute
 
+const metadataMember = "metadata"
+
 // versionList is one page of a list, reduced to the key and resourceVersion of each object.
 type versionList struct {
 	metav1.ListMeta
@@ -82,7 +84,7 @@ func decodeVersionList(body io.Reader) (versionList, error) {
 		member, err := decoder.Token()
 		switch {
 		case err != nil:
-		case member == "metadata":
+		case member == metadataMember:
 			err = decoder.Decode(&list.ListMeta)
 		case member == "items":
 			err = decodeVersions(decoder, list.objects)
