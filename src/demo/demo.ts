@@ -142,7 +142,9 @@ class Demo {
     const answer = await this.#narrator.until("the recommendation", async () => {
       noteDepth(manager, depths);
       const text = await this.#narrator.read(`${status}/api/v1/sync-period`);
-      return (JSON.parse(text) as SyncPeriodAnswer).controllers.find(({ decision }) => decision === "change");
+      return (JSON.parse(text) as SyncPeriodAnswer).controllers.find(
+        ({ decision, verdict }) => decision === "change" && verdict !== null,
+      );
     });
     this.#narrator.say(`Queue depth at 1s: ${chartOf(depths)}. It never drains.`);
     this.#commands.print("tune orders", this.#options.renderAdvice(answer), status);

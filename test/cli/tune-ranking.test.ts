@@ -33,12 +33,26 @@ it("starts with a summary, and has a row only for the controllers that need a ch
   expect(text.split("\n", 6).map((line) => line.split(/ {2,}/))).toEqual([
     ["2 of 4 controllers need a change, and 1 could not be evaluated."],
     [""],
-    ["CONTROLLER", "JOB", "LIMIT", "HEADROOM", "ERRORS", "LOAD", "PERIOD", "REQUEUE", "ADVICE"],
-    ["orders", "shop", "period", expect.stringMatching(/^-\d\d%$/), "0%", "resyncs", "2m", "-", "period: 2m -> 15m"],
-    ["mail", "shop", "errors", "90%", "67%", "retries", "-", "-", "fix the errors"],
+    ["CONTROLLER", "JOB", "LIMIT", "WAIT", "HEADROOM", "ERRORS", "LOAD", "PERIOD", "REQUEUE", "ADVICE"],
+    [
+      "orders",
+      "shop",
+      "period",
+      "-",
+      expect.stringMatching(/^-\d\d%$/),
+      "0%",
+      "resyncs",
+      "2m",
+      "-",
+      "period: 2m -> 15m (a guess)",
+    ],
+    ["mail", "shop", "errors", "-", "90%", "67%", "retries", "-", "-", "fix the errors"],
     [""],
   ]);
-  expect(text).toMatch(/Set:\n {2}orders \(shop\):\n {4}SyncPeriod: .*15 \* time.Minute/);
+  expect(text).not.toContain("SyncPeriod: ");
+  expect((await tune("--sync-period=2m")).text).toMatch(
+    /Set:\n {2}orders \(shop\):\n {4}SyncPeriod: .*15 \* time.Minute/,
+  );
   expect(text).toMatch(/gone: not scraped for 25m[^]*1 controller keeps up, with a headroom of 80%/);
   expect(code).toBe(0);
 });
@@ -86,7 +100,7 @@ describe("a metric that ends before the others", () => {
   /** The metric is in the first 50 scrapes. With `isNative`, a native histogram follows it. */
   function measure(ended: string, isNative = false): Promise<Measurement> {
     const query: PromQuery = (promql, at = NOW) => {
-      const part = promql.includes("duration_seconds{") && (promql.includes("histogram_sum") ? "sum" : "count");
+      const part = promql.includes("work_duration_seconds{") && (promql.includes("histogram_sum") ? "sum" : "count");
       const samples = part
         ? samplesOf(`sum (workqueue_work_duration_seconds_${part}{})`, at, isNative ? history.slice(50) : [])
         : samplesOf(promql, at, promql.includes(ended) ? history.slice(0, 50) : history);

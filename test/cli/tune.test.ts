@@ -187,14 +187,21 @@ describe("stalewatch tune --prometheus", () => {
   it("explains every query, whose windows are multiples of the scrape interval", async () => {
     await using server = await LoopbackServer.start(({ url = "" }, response) => {
       const at = Number(new URL(url, "http://a").searchParams.get("time") ?? 1e6);
-      response.end(
-        JSON.stringify({ data: { result: [{ metric: { name: "orders" }, value: [at, `${at - (at % 45)}`] }] } }),
-      );
+      const last = at - (at % 45);
+      const values = url.includes("%5B1200s")
+        ? [
+            [last - 45, "1"],
+            [last, "1"],
+          ]
+        : [[at, `${last}`]];
+      response.end(JSON.stringify({ data: { result: [{ metric: { name: "orders" }, values }] } }));
     });
     const { text } = await tune(`orders --prometheus=${server.url} --history=100m --explain`);
     const queries = server.requests.map(({ path }) => new URL(path, server.url).searchParams.get("query"));
     for (const query of queries) expect(text).toContain(`  ${query}\n    {name="orders"} `);
-    expect(new Set(queries.join().match(/\[.*?\]/g))).toEqual(new Set(["[6030s:45s]", "[900s]"]));
+    expect(new Set(queries.join().match(/\[.*?\]/g))).toEqual(
+      new Set(["[1200s]", "[6030s:45s]", "[5400s:45s]", "[900s]"]),
+    );
   });
 });
 

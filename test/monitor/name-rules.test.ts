@@ -13,6 +13,7 @@ import { nextTimeIn, unhandledRequestIn } from "../../src/monitor/profiles/conve
 import * as lastRun from "../../src/monitor/profiles/last-run.ts";
 import * as meanings from "../../src/monitor/profiles/meanings.ts";
 import * as scope from "../../src/monitor/profiles/namespace-scope.ts";
+import { isClusterLabel } from "../../src/monitor/tune/identity.ts";
 import type { CronJob, Job, Pod } from "../../src/runtime/kube/index.ts";
 
 const CREATED = "2026-09-15T11:00:00Z";
@@ -73,6 +74,7 @@ const RULES: readonly NameRule[] = [
   [isMirroredName, (name) => isMirroredName(name, "sql"), ["library-sql", "mysql"]],
 
   // Settings
+  [isClusterLabel, isClusterLabel, ["k8s_cluster_name", "cluster_ip"], ["kube_cluster", "subcluster"]],
   [scope.namespaceScopeIn, scopeOf,
     ["CLOUD_OPERATOR_WATCH_NAMESPACE", "CLOUD_WATCH_NAMESPACE"],
     ["WATCH_NAMESPACE", "CLOUDWATCH_NAMESPACE"],

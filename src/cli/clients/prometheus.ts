@@ -1,11 +1,13 @@
 import { HttpClient, type PrometheusConnection, type PromSeries } from "../../monitor/targets/index.ts";
 import {
+  type Clock,
   isRecord,
   type Json,
   messageOf,
   networkErrorsOf,
   parseJson,
   recordsIn,
+  sleep,
   StalewatchError,
 } from "../../runtime/base/index.ts";
 import { proxiedAgents, TransportFailure } from "../../runtime/kube/index.ts";
@@ -18,6 +20,8 @@ interface ConnectionSettings extends PrometheusSettings {
   /** Per query. Defaults to 30 s. */
   readonly requestTimeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
+  /** If set, a query that is throttled or fails with a 5xx is retried, with delays on this clock. */
+  readonly retryClock?: Clock | undefined;
 }
 
 /**
@@ -25,7 +29,7 @@ interface ConnectionSettings extends PrometheusSettings {
  * an error too, because the missing series may be the stale or the busy ones.
  */
 export async function connectPrometheus(settings: ConnectionSettings): Promise<PrometheusConnection> {
-  const { prometheus, requestTimeoutMs = 30_000, signal } = settings;
+  const { prometheus, requestTimeoutMs = 30_000, signal, retryClock } = settings;
   const login = loginOf(prometheus, settings);
   const { credentials, headers, quote } = await readLogin(login);
   const client = new HttpClient({ createAgent: await proxiedAgents(login.url) });
@@ -39,8 +43,14 @@ export async function connectPrometheus(settings: ConnectionSettings): Promise<P
     });
   };
   return {
-    query: async (query, atSeconds) =>
-      resultOf(await send("query", { query, ...(atSeconds !== undefined && { time: atSeconds.toFixed(3) }) }), quote),
+    async query(query, atSeconds) {
+      const parameters = { query, ...(atSeconds !== undefined && { time: atSeconds.toFixed(3) }) };
+      for (let attempt = 0; ; attempt += 1) {
+        const answer = await send("query", parameters);
+        if (!retryClock || attempt === RETRIES || !isTransient(answer)) return resultOf(answer, quote);
+        await sleep(retryClock, retryDelayMs(answer, attempt), signal);
+      }
+    },
     async scrapedTargets(metric) {
       // Prometheus serves this from its own scrape loops. /targets would not do: Thanos collects it from other servers.
       const answer = parseJson((await send("targets/metadata", { metric })).text);
@@ -48,6 +58,21 @@ export async function connectPrometheus(settings: ConnectionSettings): Promise<P
     },
     [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
   };
+}
+
+/** The delays add up to 15 s, which outlasts a per-second limit or the restart of a query frontend. */
+const RETRIES = 5;
+const FIRST_DELAY_MS = 500;
+const MAX_DELAY_MS = 30_000;
+
+/** Prometheus reports its own timeout as a 503. Repeating such a query would only add to its load. */
+function isTransient({ status, text }: Answer): boolean {
+  return status === 429 || (status >= 500 && status !== 501 && !/"errorType":\s*"timeout"/.test(text));
+}
+
+function retryDelayMs({ headers }: Answer, attempt: number): number {
+  const asked = 1_000 * Number.parseInt(String(headers["retry-after"]), 10);
+  return Math.min(MAX_DELAY_MS, asked >= 0 ? asked : FIRST_DELAY_MS * 2 ** attempt);
 }
 
 const SET_CERTIFICATE = "--prometheus-cert-file and --prometheus-key-file";
@@ -87,6 +112,8 @@ function resultOf(answer: Answer, quote: (text: string) => string): readonly Pro
   }
   const remedy = accessRemedy(answer);
   if (remedy !== undefined) throw failure(`denies access (status ${status})`, remedy);
+  const refusal = describeStatus(answer, typeof error === "string");
+  if (refusal) throw failure(...refusal);
   if (typeof error === "string") {
     throw failure(
       `rejected a query: ${quote(error)}`,
@@ -103,6 +130,20 @@ function resultOf(answer: Answer, quote: (text: string) => string): readonly Pro
     `answers with ${status >= 300 && status < 400 ? "a redirect" : page} (status ${status})`,
     "use the address of Prometheus itself, without /graph or /api/v1; if it requires a login, set --prometheus-token-file",
   );
+}
+
+/** Returns the problem and its remedy, if the status says more than the body does. */
+function describeStatus({ url, status }: Answer, hasMessage: boolean): readonly [string, string] | undefined {
+  if (status === 429)
+    return ["is throttling queries (status 429)", "try again later, or raise the tenant's query limit"];
+  if (status === 404) {
+    return [
+      `has no query API at ${url.pathname} (status 404)`,
+      "add the path prefix to --prometheus, such as /prometheus for Mimir or /select/0/prometheus for VictoriaMetrics, and leave out /graph and /api/v1",
+    ];
+  }
+  if (status < 500 || hasMessage) return undefined;
+  return [`failed (status ${status})`, "check the server and any proxy in front of it, and try again"];
 }
 
 /** Thanos and remote reads warn about missing stores, and VictoriaMetrics sets `isPartial`. Prometheus 2.48 also puts mere hints there. */

@@ -1,4 +1,4 @@
-import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
+import { formatDuration, oneLine, pluralize, systemClock } from "../../runtime/base/index.ts";
 import type { SyncPeriodAnswer } from "../../runtime/status/index.ts";
 import { shellQuoted } from "../../monitor/findings/index.ts";
 import type { PromSeries } from "../../monitor/targets/index.ts";
@@ -26,9 +26,10 @@ import {
 import type { Command, Context } from "./definition.ts";
 import { EXIT, unknownName, UsageError } from "../errors.ts";
 import { sidecarFlags, type SidecarSettings } from "../flags/common.ts";
-import { type Flags, type FlagTable, nameOf, toggle } from "../flags/definition.ts";
+import { flag, type Flags, type FlagTable, nameOf, text, toggle } from "../flags/definition.ts";
 import { prometheusFlags, type PrometheusSettings } from "../flags/prometheus.ts";
-import { inputFlags } from "../flags/tune.ts";
+import { labelName } from "../flags/mixin.ts";
+import { formatQuota, inputFlags, type InputSettings, type Quota } from "../flags/tune.ts";
 import { outputFlags, type OutputSettings, print, titled } from "../output.ts";
 import { connectPrometheus } from "../clients/prometheus.ts";
 import { loginOf } from "../clients/prometheus-login.ts";
@@ -36,13 +37,28 @@ import { querySidecar } from "../clients/sidecar.ts";
 import { renderRanking } from "../tables/ranking.ts";
 import { renderRecommendation } from "../tables/tune.ts";
 
-interface TuneSettings extends Partial<Values>, PrometheusSettings, SidecarSettings, OutputSettings {
+interface TuneSettings extends InputSettings, PrometheusSettings, SidecarSettings, OutputSettings {
+  readonly clusterLabel?: string;
+  readonly callsQuery?: string;
   readonly details: boolean;
   readonly explain: boolean;
 }
 
+const queryFlags: Flags<Pick<TuneSettings, "clusterLabel" | "callsQuery">> = {
+  clusterLabel: flag("--cluster-label LABEL", "Prometheus label that holds the cluster name", labelName, {
+    defaultHelp: "cluster, and labels such as k8s_cluster_name",
+  }),
+  callsQuery: flag(
+    "--calls-query PROMQL",
+    "PromQL expression for the counters of the controller's calls to an external API, or for their rate()",
+    text,
+    { only: "flag", defaultHelp: "the counters of ACK, Azure Service Operator, Upjet and external-secrets" },
+  ),
+};
+
 const flags: Flags<TuneSettings> = {
   ...prometheusFlags,
+  ...queryFlags,
   details: toggle("--details", "also print the reasons, the forecast, and each input with its source"),
   explain: toggle("--explain", "also print every PromQL query with its result"),
   ...sidecarFlags(["prometheus"]),
@@ -63,6 +79,7 @@ export const command: Command<TuneSettings> = {
   examples: [
     "stalewatch tune --prometheus http://localhost:9090",
     "stalewatch tune orders --prometheus http://localhost:9090",
+    "stalewatch tune orders --prometheus http://localhost:9090 --max-wait 10s --call-budget 1200/h",
     "stalewatch tune --objects 2000 --reconcile-time 40ms --sync-period 30s",
   ],
   async run(settings, context) {
@@ -84,7 +101,8 @@ export const command: Command<TuneSettings> = {
           .filter(Boolean)
           .join("\n"),
       );
-      const isAnswered = answer.decision !== "not-enough-data" || COMPLETE_ANSWERS.has(answer.limit);
+      const missesBudget = answer.state !== null && (answer.limit === "call-budget" || answer.remedy === "limit-calls");
+      const isAnswered = answer.decision !== "not-enough-data" || COMPLETE_ANSWERS.has(answer.limit) || missesBudget;
       return isAnswered ? EXIT.success : EXIT.failure;
     } finally {
       // Also after an error, and never in the middle of JSON.
@@ -95,7 +113,14 @@ export const command: Command<TuneSettings> = {
 };
 
 function flaggedInputs(settings: TuneSettings): Inputs {
-  return inputsFrom("flag", Object.fromEntries(Object.entries(settings).filter(([name]) => name in inputFlags)));
+  const { callBudgetPerSecond: budget } = settings;
+  return inputsFrom("flag", {
+    ...Object.fromEntries(Object.entries(settings).filter(([name]) => name in inputFlags)),
+    ...(typeof budget === "object" && {
+      callBudgetPerSecond: budget.calls / budget.seconds,
+      callBudgetWindowSeconds: budget.seconds,
+    }),
+  });
 }
 
 /** A measurement knows how much history it has. */
@@ -109,6 +134,7 @@ const SHARED: ReadonlySet<string> = new Set<keyof Values>([
   "syncPeriodSeconds",
   "repairWithinSeconds",
   "externalDrift",
+  "maxWaitSeconds",
 ]);
 
 function onlyShared(given: Inputs): Inputs {
@@ -117,11 +143,12 @@ function onlyShared(given: Inputs): Inputs {
 
 function sharedInputs(settings: TuneSettings): Inputs {
   const given = givenInputs(settings);
-  const own = Object.entries(inputFlags as FlagTable).find(([name]) => name in given && !SHARED.has(name));
+  const input = Object.entries(inputFlags as FlagTable).find(([name]) => name in given && !SHARED.has(name));
+  const own = settings.callsQuery === undefined ? input?.[1] : queryFlags.callsQuery;
   if (own)
     throw new UsageError(
       "missing controller",
-      `name the controller that --${nameOf(own[1])} applies to, or omit the flag to rank all controllers`,
+      `name the controller that --${nameOf(own)} applies to, or omit the flag to rank all controllers`,
     );
   return given;
 }
@@ -134,9 +161,10 @@ async function askController(settings: TuneSettings, { argument, signal }: Conte
   if (!found) throw unknownController(argument, names);
   const given = givenInputs(settings);
   const member = withGiven(found, given);
+  const fresh = withProcessPeriod(member, [member]);
   // An older controller lacks some fields. No flag changes the advice about useless work.
   if (Object.keys(given).length === 0 || found.decision === "change-code")
-    return { ...withProcessPeriod(member, [member]), ...found };
+    return { ...fresh, ...found, goals: fresh.goals };
   const neighbors = controllers.filter((other) => other !== found).map((other) => withGiven(other, onlyShared(given)));
   return withProcessPeriod(member, [member, ...neighbors]);
 }
@@ -181,30 +209,38 @@ function commandLine(controller: string, settings: TuneSettings): string {
     ...others,
     prometheus: origin + pathname.replace(/\/$/, ""),
   };
-  const words = Object.entries({ ...prometheusFlags, ...inputFlags } as FlagTable)
+  const words = Object.entries({ ...prometheusFlags, ...queryFlags, ...inputFlags } as FlagTable)
     .filter(([name]) => shown[name] !== undefined)
-    .map(([name, flag]) => `--${nameOf(flag)}=${shellQuoted(exactText(name, shown[name]))}`);
+    .map(([name, one]) => `--${nameOf(one)}=${shellQuoted(exactText(name, shown[name]))}`);
   const headers = prometheusHeaders.map(([name]) => `--prometheus-header=${shellQuoted(name)}=VALUE`);
   return oneLine(["stalewatch tune", shellQuoted(controller), ...words, ...headers].join(" "));
 }
 
 /** The formats of the flags round their values. */
 function exactText(name: string, value: unknown): string {
-  return name.endsWith("Seconds") ? `${Number(value)}s` : String(value);
+  if (name.endsWith("Seconds")) return `${Number(value)}s`;
+  return name === "callBudgetPerSecond" && typeof value !== "number" ? formatQuota(value as Quota) : String(value);
 }
 
 /** Undefined without --prometheus. Adds the text of each query and its result to `queries`. */
 function queryOptions(settings: TuneSettings, { signal }: Context, queries: string[]): QueryOptions | undefined {
-  const { prometheus, historySeconds = WEEK_SECONDS } = settings;
+  const { prometheus, clusterLabel, callsQuery, historySeconds = WEEK_SECONDS } = settings;
+  if (prometheus === undefined && callsQuery !== undefined)
+    throw new UsageError(
+      "--calls-query needs --prometheus",
+      "set --prometheus, or give the calls per reconcile with --calls",
+    );
+  if (callsQuery !== undefined && /\b(increase|delta)\s*\(/i.test(callsQuery))
+    throw new UsageError(`invalid --calls-query '${oneLine(callsQuery)}'`, "use the counter itself, or its rate()");
   if (prometheus === undefined) return undefined;
   const query: PromQuery = async (promql, atSeconds) => {
     const at = queries.push(`  ${oneLine(promql)}\n`) - 1;
-    await using connection = await connectPrometheus({ ...settings, prometheus, signal });
+    await using connection = await connectPrometheus({ ...settings, prometheus, signal, retryClock: systemClock });
     const series = await connection.query(promql, atSeconds);
     queries[at] += series.map(describe).join("") || "    no data\n";
     return series;
   };
-  return { query, selector: settings.prometheusSelector ?? "", historySeconds };
+  return { query, selector: settings.prometheusSelector ?? "", historySeconds, clusterLabel, callsQuery };
 }
 
 const MAX_NAMES = 20;

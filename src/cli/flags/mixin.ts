@@ -39,7 +39,7 @@ function parseLabelName(name: string): string {
 }
 
 /** A label that queries group by. */
-const labelName: ValueType<string> = {
+export const labelName: ValueType<string> = {
   parse(name) {
     if (/^(?:inf|nan|without)$/i.test(name)) throw new Error("use a label name that is not a PromQL keyword");
     return parseLabelName(name);

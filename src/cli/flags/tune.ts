@@ -1,5 +1,5 @@
-import { roundedDuration } from "../../runtime/base/index.ts";
-import type { Values } from "../../runtime/tuning/index.ts";
+import { exactDuration, parseDuration, roundedDuration } from "../../runtime/base/index.ts";
+import { DEFAULT_MAX_WAIT_SECONDS, type Values } from "../../runtime/tuning/index.ts";
 import {
   duration,
   durationOrZero,
@@ -29,13 +29,43 @@ const amount = (min: number, max: number): ValueType<number> => ({
   format: (value) => `${Number(value.toPrecision(3))}`,
 });
 
+/** A budget with a unit, such as 1200/h. */
+export interface Quota {
+  readonly calls: number;
+  readonly seconds: number;
+}
+
+const perSecond = amount(0.000_001, 1e6);
+const UNITS: Readonly<Record<string, string>> = { sec: "s", second: "s", min: "m", minute: "m", hour: "h", day: "d" };
+
+/** A bare number is per second. */
+const budget: ValueType<number | Quota> = {
+  parse(text) {
+    const [, calls, count, unit = ""] = /^([^/]*)\/\s*([\d.]*)\s*(.*)$/.exec(text) ?? [];
+    if (calls === undefined) return perSecond.parse(text);
+    const window = `${count || 1}${UNITS[unit.toLowerCase()] ?? unit}`;
+    if (!/^[1-9]\d*[smhd]$/.test(window)) throw new Error("use calls per second, or a quota such as 1200/h or 500/5m");
+    return { calls: number(0.000_001, 1e12).parse(calls), seconds: parseDuration(window) / 1_000 };
+  },
+  format: (value) => (typeof value === "number" ? `${Number(value.toPrecision(3))}` : formatQuota(value)),
+};
+
+export function formatQuota({ calls, seconds: window }: Quota): string {
+  return `${Number(calls.toPrecision(12))}/${exactDuration(window).replace(/^1(?=[a-z]$)/, "")}`;
+}
+
+/** The values of the flags. A quota also sets `callBudgetWindowSeconds`. */
+export interface InputSettings extends Partial<Omit<Values, "callBudgetPerSecond" | "callBudgetWindowSeconds">> {
+  readonly callBudgetPerSecond?: number | Quota;
+}
+
 /** Not from variables: STALEWATCH_SYNC_PERIOD is the sidecar's own. */
 function input<T>(usage: string, help: string, type: ValueType<T>): Flag<T> {
   return flag(usage, help, type, { only: "flag" });
 }
 
 /** The inputs of `stalewatch tune`, in the order in which it prints them. */
-export const inputFlags: Flags<Partial<Values>> = {
+export const inputFlags: Flags<InputSettings> = {
   syncPeriodSeconds: input(
     "--sync-period DURATION",
     "the controller's current sync period; 0 if resyncs are off",
@@ -69,9 +99,14 @@ export const inputFlags: Flags<Partial<Values>> = {
   callsPerReconcile: input("--calls NUMBER", "API calls per reconcile", amount(0, 1e6)),
   callBudgetPerSecond: input(
     "--call-budget RATE",
-    "maximum calls per second that resyncs and requeues may make together, for example to a paid or throttled API",
-    amount(0.000_001, 1e6),
+    "how many calls the controller may make to a paid or throttled API: a number per second, or a quota such as " +
+      "1200/h. Without --prometheus, only resyncs and requeues count",
+    budget,
   ),
+  maxWaitSeconds: {
+    ...input("--max-wait DURATION", "longest that a change should wait for a worker", seconds),
+    defaultHelp: exactDuration(DEFAULT_MAX_WAIT_SECONDS),
+  },
   kubeApiQps: input(
     "--kube-api-qps RATE",
     "rate limit of the controller's Kubernetes client, in requests per second",

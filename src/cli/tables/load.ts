@@ -15,6 +15,8 @@ export const LIMITS: Readonly<Record<Limit, string>> = {
   events: "events",
   requeues: "requeues",
   "first-list": "first list",
+  resyncs: "resyncs",
+  "slow-reconciles": "slow reconciles",
 };
 
 /** No sentence if nothing is known. */

@@ -4,15 +4,16 @@ import { type Inputs, type Limit, type Load, shownPeriods } from "../../runtime/
 import { renderTable, titled } from "../output.ts";
 import { headroomOf, LIMITS, percent } from "./load.ts";
 import { bulleted, renderMissing, wrapped } from "./tune.ts";
-import { causeName, describeIntervals } from "./work.ts";
+import { causeName, describeIntervals, waitText } from "./work.ts";
 
 /** Renders a summary, a row for each controller that needs a change, their settings, and the rest in a few words. */
 export function renderRanking({ controllers: all, missing, leftOut }: Ranking): string {
   if (missing.length > 0) return renderMissing(missing);
   const controllers = all.filter(needsChange);
   const rest = all.filter((one) => !needsChange(one));
+  const names = [...new Set(all.flatMap((one) => Object.keys(one.labels)))];
   // A label that all have in common distinguishes nothing.
-  const labels = ["cluster", "namespace", "job"].filter((name) => new Set(all.map((one) => one.labels[name])).size > 1);
+  const labels = names.filter((name) => new Set(all.map((one) => one.labels[name])).size > 1);
   const rows = controllers.map((one) => {
     const { controller, inputs } = one;
     const load = one.load?.endedSecondsAgo === null ? one.load : undefined;
@@ -20,6 +21,7 @@ export function renderRanking({ controllers: all, missing, leftOut }: Ranking): 
       controller,
       ...labels.map((name) => one.labels[name] ?? "-"),
       one.limit ? LIMITS[one.limit] : "-",
+      load ? worstWaitOf(one) : "-",
       load ? headroomOf(load) : "-",
       typeof load?.errorShare === "number" ? percent(load.errorShare) : "-",
       largestOf(one),
@@ -32,6 +34,7 @@ export function renderRanking({ controllers: all, missing, leftOut }: Ranking): 
     "CONTROLLER",
     ...labels.map((name) => name.toUpperCase()),
     "LIMIT",
+    "WAIT",
     "HEADROOM",
     "ERRORS",
     "LOAD",
@@ -48,10 +51,13 @@ export function renderRanking({ controllers: all, missing, leftOut }: Ranking): 
     "Before you change anything, add the name of a controller to see its verdict and where its time goes.",
   );
   const settings = controllers.flatMap((one) =>
-    one.limit && one.apply ? [`${nameOf(one)}:`, ...one.apply.split("\n").map((line) => `  ${line}`)] : [],
+    (one.limit || one.remedy === "set-timeout") && one.apply
+      ? [`${nameOf(one)}:`, ...one.apply.split("\n").map((line) => `  ${line}`)]
+      : [],
   );
   const doubts = controllers.flatMap((one) => one.notRuledOut.map((text) => `${nameOf(one)}: ${text}`));
   const checks = all.flatMap((one) => one.checkFirst.map((text) => `${nameOf(one)}: ${text}`));
+  const guesses = all.filter(isSeen).flatMap((one) => one.guesses.map(({ text }) => `${nameOf(one)}: ${text}`));
   const undecided = rest
     .filter((one) => isSeen(one) && !keepsUp(one))
     .map((one) => one.verdict?.replace(one.controller, nameOf(one)) ?? "");
@@ -61,6 +67,7 @@ export function renderRanking({ controllers: all, missing, leftOut }: Ranking): 
     rows.length > 0 && renderTable(header, rows),
     bulleted("Check first", checks),
     titled("Set", settings),
+    bulleted("Only a guess", guesses),
     bulleted("No verdict yet", undecided),
     bulleted("Not ruled out", doubts),
     bulleted("Not evaluated", unseen),
@@ -96,13 +103,19 @@ function isSeen({ load }: RankedController): boolean {
   return load?.endedSecondsAgo === null;
 }
 
-function keepsUp({ state }: RankedController): boolean {
-  return state === "keeps-up" || state === "idle";
+function keepsUp({ state, guesses }: RankedController): boolean {
+  return (state === "keeps-up" || state === "idle") && guesses.length === 0;
 }
 
 function needsChange({ state, remedy, load }: RankedController): boolean {
   const isStalled = state === "catching-up" && load?.reconcilesPerSecond === 0 && load.isBacklogged;
   return state !== null && (remedy !== null || state === "overloaded" || isStalled);
+}
+
+function worstWaitOf({ wait }: RankedController): string {
+  if (wait?.isHidden) return "hidden";
+  const seconds = wait?.worstSeconds ?? wait?.nowSeconds ?? null;
+  return seconds === null ? "-" : waitText(seconds);
 }
 
 function durationOf(input: Inputs["syncPeriodSeconds"]): string {
@@ -129,11 +142,14 @@ const REMEDIES: Readonly<Partial<Record<Limit, string>>> = {
   "own-writes": "skip unchanged writes",
   events: "filter that watch",
   "first-list": "use a priority queue",
+  resyncs: "use a priority queue",
+  "slow-reconciles": "make reconciles shorter",
 };
 
 function remedyOf(answer: RankedController): string | undefined {
   const { decision, limit, staleCaches } = answer;
   if (decision === "lengthen-interval") return describeIntervals(answer);
+  if (decision === "remove-workers") return `workers: ${answer.inputs.workers?.value} -> ${answer.workers}`;
   if (staleCaches.length > 0) return `check the cache of ${staleCaches.join(", ")}: stalewatch lag`;
   return limit ? REMEDIES[limit] : undefined;
 }
@@ -174,6 +190,7 @@ function settingOf(answer: RankedController, { parts }: Load): string {
   if (decision === "keep") return `keep the period${decider}`;
   const change = `period: ${today === 0 ? "off" : exactDuration(today)} -> ${exactDuration(recommendedSeconds)}`;
   const areResyncs = parts.every(({ causes }) => !causes.includes("resyncs") || causes.length === 1);
+  if (answer.guesses.length > 0) return `${change}${decider} (a guess)`;
   return areResyncs || decider ? change + decider : `${change}, if those are resyncs`;
 }
 

@@ -1,32 +1,43 @@
 import { exactDuration, oneLine, pluralize, roundedDuration } from "../../runtime/base/index.ts";
-import { type Inputs, type Recommendation, shownPeriods } from "../../runtime/tuning/index.ts";
+import {
+  asChange,
+  DROPPED_RESYNCS,
+  type Inputs,
+  type Recommendation,
+  type SettingChange,
+  shownPeriods,
+} from "../../runtime/tuning/index.ts";
 import { type FlagTable, nameOf } from "../flags/definition.ts";
 import { inputFlags } from "../flags/tune.ts";
 import { renderTable, titled } from "../output.ts";
 import { describeLoad, describeWorkerTime, LIMITS } from "./load.ts";
+import { describeOutcomes } from "./outcomes.ts";
 import { describeIntervals, describeWait, renderLedger } from "./work.ts";
 
 const WIDTH = 80;
 
 /**
- * Renders one verdict, the table of causes and the setting to paste, for a terminal of 80 columns. Without a measured load, there is no
- * verdict, and the details are the answer.
+ * Renders one verdict, the wait and the calls, the table of causes and the setting to paste, for a terminal of 80 columns. Without a
+ * measured load, the details are the answer.
  */
 export function renderRecommendation(answer: Recommendation, showsDetails = false): string {
-  if (answer.verdict === null) return renderDetails(answer);
-  const { verdict, starvedKeys, ledger } = answer;
-  // The table of a library has the wait of each cause.
-  const wait = starvedKeys || (!ledger.isCounted && answer.state !== "keeps-up") ? describeWait(answer) : "";
+  const { verdict, starvedKeys } = answer;
+  if (verdict === null) return renderDetails(answer);
+  if (answer.state === null) return [wrapped(verdict), renderLedger(answer), renderDetails(answer)].join("\n");
+  const wait = starvedKeys ? describeWait(answer) : "";
+  const period = describePeriod(answer);
   const lacksRemedy = answer.state === "overloaded" && answer.limit === null && answer.missing.length > 0;
   return [
     wrapped(`${verdict} ${wait}`.trim()),
+    bullets(describeOutcomes(answer)),
     renderLedger(answer),
     bulleted("Check first", answer.checkFirst),
     renderSettings(answer),
+    renderGuesses(answer),
     // Any of these would make more workers useless.
     (showsDetails || answer.limit === "workers") && bulleted("Not ruled out", answer.notRuledOut),
     bulleted("Note", answer.notes),
-    lacksRemedy ? bulleted("To suggest a fix, tune still needs", answer.missing) : wrapped(describePeriod(answer)),
+    lacksRemedy ? bulleted("To suggest a fix, tune still needs", answer.missing) : period && wrapped(period),
     showsDetails ? renderDetails(answer) : wrapped("Add --details to see the reasoning and the inputs."),
   ]
     .filter(Boolean)
@@ -35,38 +46,53 @@ export function renderRecommendation(answer: Recommendation, showsDetails = fals
 
 /** The second answer, which must not read as a verdict about the load. */
 function describePeriod(answer: Recommendation): string {
-  const { syncPeriodSeconds: today, recommendedSeconds, limit, waitSeconds } = answer;
+  const { syncPeriodSeconds: today, recommendedSeconds } = answer;
   const periods = shownPeriods(answer);
-  if (!periods || recommendedSeconds === null) {
-    if (answer.intervals.some(({ cause }) => cause === "resyncs") && answer.decision === "lengthen-interval")
-      return "That is the shortest period that helps. Once the controller is keeping up, tune can work out the best one.";
-    if (limit !== null) return "The sync period can be evaluated once this is fixed.";
-    const when =
-      waitSeconds === null
-        ? "can't be evaluated from these metrics yet"
-        : `can be evaluated in ${roundedDuration(waitSeconds)}`;
-    return `Whether the sync period is right is a separate question. It ${when}.`;
-  }
+  if (answer.dropsResyncs) return answer.notes.includes(DROPPED_RESYNCS) ? "" : DROPPED_RESYNCS;
+  if (!periods || recommendedSeconds === null) return describeUnratedPeriod(answer);
   const range = `${answer.isEstimate ? "Based on an estimate, any" : "Any"} period from ${periods.range} would do.`;
   if (today === null) return `The current sync period isn't known. ${range}`;
-  if (answer.decision === "keep") return `The sync period of ${exactDuration(today)} is fine. ${range}`;
-  const why = recommendedSeconds > today && today > 0 ? "cost more than they need to" : "are too infrequent";
+  if (answer.guesses.some(({ flag }) => flag === "--sync-period")) return range;
+  if (answer.decision !== "keep") return `${describePeriodChange(answer, today, recommendedSeconds)} ${range}`;
+  const isInferred = answer.inputs.syncPeriodSeconds?.source.startsWith("workqueue_");
+  const subject = isInferred
+    ? `The sync period, which seems to be ${exactDuration(today)},`
+    : `The sync period of ${exactDuration(today)}`;
+  const isInside = today >= periods.fromSeconds && today <= periods.toSeconds;
+  return `${subject} is fine. ${isInside ? range : `It's close enough to the ideal range of ${periods.range}.`}`;
+}
+
+function describePeriodChange(answer: Recommendation, today: number, recommended: number): string {
+  const why = recommended > today && today > 0 ? "cost more than they need to" : "are too infrequent";
   const shared = "periodDecidedBy" in answer ? `${String(answer.periodDecidedBy)} shares the period` : `resyncs ${why}`;
-  const change = `sync period from ${today === 0 ? "off" : exactDuration(today)} to ${exactDuration(recommendedSeconds)}`;
-  return `${limit === null ? `Separately, ${shared}, so change` : "Change"} the ${change}. ${range}`;
+  const change = `sync period from ${today === 0 ? "off" : exactDuration(today)} to ${exactDuration(recommended)}`;
+  return `${answer.limit === null ? `Separately, ${shared}, so change` : "Change"} the ${change}.`;
+}
+
+function describeUnratedPeriod({ changes, decision, limit, waitSeconds, missing }: Recommendation): string {
+  if (changes.some(({ setting }) => setting === "sync-period") && decision === "lengthen-interval")
+    return "That is the shortest period that helps. Once the controller is keeping up, tune can work out the best one.";
+  if (limit !== null) return "The sync period can be evaluated once this is fixed.";
+  const separate = "Whether the sync period is right is a separate question.";
+  if (waitSeconds !== null) return `${separate} It can be evaluated in ${roundedDuration(waitSeconds)}.`;
+  const flags = new Set(missing.join(" ").match(/--(objects|sync-period|requeue-after|repair-within|workers)\b/g));
+  if (flags.size === 0) return `${separate} The details say what it takes to evaluate it.`;
+  return `${separate} To have it evaluated, set ${new Intl.ListFormat("en-US").format(flags)}.`;
 }
 
 /** Renders the reasons, the load and the inputs. Without a verdict, it includes the warnings and the setting. */
 export function renderDetails(answer: Recommendation): string {
-  const { verdict, reasons, missing, rangeSeconds, notKnown } = answer;
+  const { state, reasons, missing, rangeSeconds, notKnown } = answer;
   const wait = describeWait(answer);
-  const alone = (text: string): string => (verdict === null ? text : "");
+  const alone = (text: string): string => (state === null ? text : "");
   const lacking =
-    verdict === null ? renderMissing(missing) : bulleted("To evaluate the sync period, tune still needs", missing);
+    state === null ? renderMissing(missing) : bulleted("To evaluate the sync period, tune still needs", missing);
   return [
     reasons.length > 0 ? `${headline(answer)}\n${bullets(reasons)}` : lacking,
     alone(bulleted("Check first", answer.checkFirst)),
     alone(renderSettings(answer)),
+    alone(renderGuesses(answer)),
+    alone(bulleted("Wait and calls", reasons.length > 0 || answer.goals.length > 0 ? describeOutcomes(answer) : [])),
     alone(bulleted("Not ruled out", answer.notRuledOut)),
     renderCapacity(answer),
     alone(bulleted("Note", answer.notes)),
@@ -89,21 +115,56 @@ function renderLoad({ load, workerTime }: Recommendation, wait: string): string 
   return bulleted(title, [...describeLoad(load), wait, ...describeWorkerTime(workerTime)].filter(Boolean));
 }
 
-/** The headline, its reasons and the setting. */
+/** The verdict, its causes and the setting. */
 export function renderAdvice(answer: Recommendation): string {
-  return [`${headline(answer)}\n${bullets(answer.reasons)}`, renderSettings(answer)].filter(Boolean).join("\n");
+  return [wrapped(answer.verdict ?? "") + renderLedger(answer), `${headline(answer)}\n${renderSettings(answer)}`].join(
+    "\n",
+  );
 }
 
-function renderSettings({ apply, decision, intervals, checkFirst, ledger }: Recommendation): string {
+function renderSettings({ apply, decision, intervals, changes, checkFirst, ledger, isCode }: Recommendation): string {
   const isInDoubt = checkFirst.length > 0 && decision === "add-workers" && ledger.entries.length > 0;
-  const setting = titled(isInDoubt ? "Only if the work is real, set" : "Set", apply?.split("\n") ?? []);
-  const instead = decision === "add-workers" ? intervals.map((one) => one.apply) : [];
-  return [setting, titled(setting ? "Or set" : "Set", instead)].filter(Boolean).join("\n");
+  const render = (start: string, some: readonly SettingChange[], lines: readonly string[]): string => {
+    const how = isCode ? ". Look for a flag in its --help, or set this in Go" : "";
+    const title = some.length > 0 ? `${start} ${some.map(describeChange).join(", and ")}${how}` : "Set";
+    return lines.length > 0 ? titled(wrapped(title).trimEnd(), lines) : "";
+  };
+  const setting = render(isInDoubt ? "Only if the work is real, change" : "Change", changes, apply?.split("\n") ?? []);
+  const instead = decision === "add-workers" ? intervals.filter(({ isGuess }) => !isGuess).map(asChange) : [];
+  const alternative = render(
+    setting ? "Or change" : "Change",
+    instead,
+    instead.map((one) => one.apply),
+  );
+  return [setting, alternative].filter(Boolean).join("\n");
+}
+
+function describeChange({ setting, name, from, to }: SettingChange): string {
+  const subject = {
+    workers: "the number of workers",
+    "sync-period": "the sync period",
+    "requeue-interval": `the ${name ?? "requeue"} interval`,
+    "client-rate-limit": "the client's rate limit",
+  }[setting];
+  const isCount = setting === "workers" || setting === "client-rate-limit";
+  const format = (value: number): string => (isCount ? String(value) : value === 0 ? "off" : exactDuration(value));
+  return `${subject}${from === null ? "" : ` from ${format(from)}`} to ${format(to)}`;
+}
+
+function renderGuesses({ guesses }: Recommendation): string {
+  return bulleted(
+    "Only a guess",
+    guesses.map(({ text }) => text),
+  );
 }
 
 function capacityHeadline({ decision, limit, workers, inputs, shortestSafeSeconds, load }: Recommendation): string {
+  if (decision === "remove-workers")
+    return `Workers: ${inputs.workers?.value} -> ${workers}    (more workers made it slower)`;
   if (decision !== "add-workers" && limit) return `Limit: ${LIMITS[limit]}    (more workers do not help)`;
   const before = inputs.workers?.value;
+  if (load && !load.isBacklogged && shortestSafeSeconds === null && workers !== before)
+    return `Workers: ${before} -> ${workers}`;
   const why =
     shortestSafeSeconds === null && load?.isBacklogged
       ? "the queue does not drain"
@@ -123,7 +184,7 @@ function headline(answer: Recommendation): string {
   if (decision === "lengthen-interval") return intervalHeadline(answer);
   const periods = shownPeriods(answer);
   if (recommendedSeconds === null || !periods) return capacityHeadline(answer);
-  if (today === null && answer.apply === null)
+  if (today === null && answer.apply === null && answer.guesses.length === 0)
     return `--sync-period: any from ${periods.range}    (minimum: ${roundedDuration(periods.minimumSeconds)})`;
   const before = today === null ? "unknown" : today === 0 ? "off" : exactDuration(today);
   const advice = decision === "keep" ? `keep ${before}` : `${before} -> ${exactDuration(recommendedSeconds)}`;

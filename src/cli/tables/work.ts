@@ -24,7 +24,7 @@ function describeMeanWait({ changeWaitSeconds, queueWaitSeconds, work }: Recomme
   return `A key waits ${waitText(queueWaitSeconds)} for a worker, on average. ${changes}`;
 }
 
-function waitText(seconds: number): string {
+export function waitText(seconds: number): string {
   return seconds < 0.001 ? "under 1ms" : roundedDuration(seconds);
 }
 
@@ -34,11 +34,12 @@ export function causeName({ causes, name }: LedgerEntry): string {
 }
 
 /** A row for each cause. Empty if no reconcile has ended. */
-export function renderLedger({ ledger: { entries, isCounted, seconds }, load }: Recommendation): string {
+export function renderLedger({ ledger: { entries, isCounted, seconds }, load, inputs }: Recommendation): string {
   if (entries.length === 0) return "";
+  const workers = load ? load.workers : inputs.workers?.value;
   const row = (entry: LedgerEntry): readonly string[] => [
     `${causeName(entry)}${entry.intervalSeconds ? `, every ${roundedDuration(entry.intervalSeconds)}` : ""}`,
-    load?.workers ? percent(Math.min(1, entry.busyWorkers / load.workers)) : "-",
+    workers ? percent(Math.min(1, entry.busyWorkers / workers)) : "-",
     `${Number(entry.reconcilesPerSecond.toPrecision(2))}`,
     waitText(entry.busyWorkers / entry.reconcilesPerSecond),
     ...(isCounted ? [entry.waitSeconds === null ? "-" : waitText(entry.waitSeconds)] : []),
@@ -49,9 +50,9 @@ export function renderLedger({ ledger: { entries, isCounted, seconds }, load }: 
 
 /** Such as "DriftCheck: 5m -> 20m". */
 export function describeIntervals({ intervals }: Recommendation): string {
-  const changes = intervals.map(({ cause, name, seconds, recommendedSeconds }) => {
+  const changes = intervals.map(({ cause, name, seconds, recommendedSeconds, isGuess }) => {
     const before = seconds === null ? "at least" : `${roundedDuration(seconds)} ->`;
-    return `${name ?? (cause === "resyncs" ? "period" : "RequeueAfter")}: ${before} ${exactDuration(recommendedSeconds)}`;
+    return `${name ?? (cause === "resyncs" ? "period" : "RequeueAfter")}: ${before} ${exactDuration(recommendedSeconds)}${isGuess ? " (a guess)" : ""}`;
   });
   return changes.join(", ");
 }

@@ -12,7 +12,7 @@ import {
   valuesOf,
 } from "../../runtime/tuning/index.ts";
 import { measureLoad } from "./load.ts";
-import { measureCacheWaits, measurePressure, sinceRelief } from "./pressure.ts";
+import { busiestLife, firstListOf, measureCacheWaits, measurePressure, sinceRelief } from "./pressure.ts";
 import type { KeyBatch } from "./resyncs.ts";
 import { contradictions, findRhythm, type Rhythm } from "./rhythm.ts";
 import {
@@ -34,6 +34,7 @@ import {
   total,
   workersOf,
 } from "./steps.ts";
+import { measureWait } from "./waits.ts";
 import { lastWorkerIncrease } from "./worker-increase.ts";
 
 const ADDS = "workqueue_adds_total";
@@ -75,6 +76,7 @@ export function measureHistory(
   const needsEarlier = !estimate && sinceChange.length < all.length && !hasResyncs(current);
   const { rhythm, measurement } = needsEarlier ? withEarlierResyncs(current, measure(all)) : current;
   const { resyncs, requeues } = rhythm;
+  const life = busiestLife(all);
   return {
     ...measurement,
     inputs: {
@@ -88,6 +90,8 @@ export function measureHistory(
     },
     load: measureLoad(lives, processes, { ...pattern, resyncs }, known, isOverloaded),
     pressure,
+    wait: measureWait(life, known, resyncs),
+    dropsResyncs: lacksResyncs(life, { ...valuesOf(estimate ?? {}), ...known }),
     workerIncrease: lastWorkerIncrease(all),
     cacheWaits: measureCacheWaits(processes),
     notes: [...recentWorkerChange(all), ...contradictions(rhythm, known, intervalOf(lives.flat()))],
@@ -173,26 +177,33 @@ function measureInputs(
       `A single controller. Several processes use this name. Select one with --prometheus-selector 'instance="ADDRESS"'.`,
     );
   }
-  const measured = measureResyncs(history, known, leastScrapes);
+  const measured = measureResyncs(history, known, leastScrapes, estimate === undefined);
   if (measured.missing.length === 0 || !estimate) return measured;
   const expected = { ...valuesOf(estimate), ...known };
-  if (!contradictsEstimate(history, expected)) return estimateResyncs(history, expected, estimate);
-  return droppedResyncs(history, { ...known, ...valuesOf(estimate) }) ?? measured;
+  return contradictsEstimate(history, expected) ? measured : estimateResyncs(history, expected, estimate);
 }
 
-/** Undefined unless far fewer keys were added than resyncs alone would add. */
-function droppedResyncs({ lives }: History, expected: Partial<Values>): Measurement | undefined {
-  const { objects = 0, syncPeriodSeconds = Infinity } = expected;
-  const steps = lives.at(-1) ?? [];
-  const adds = total(steps, "adds");
-  const resyncs = Math.floor(total(steps, "seconds") / syncPeriodSeconds / PERIODS_UNTIL_RESYNC);
-  if (adds >= (resyncs * objects) / 2) return undefined;
-  return lacking(
-    `Resyncs. Each one should add ${objects} keys, but only ${adds} were added in ${roundedDuration(total(steps, "seconds"))}. A predicate such as GenerationChangedPredicate drops them, so the period has no effect on this controller. If it needs to recover from lost events, have it return RequeueAfter.`,
+/** Whether a resync is overdue at the given or exported period. A library counts them, and otherwise each would add all objects at once. */
+function lacksResyncs(life: readonly QueueScrape[], known: Partial<Values>): boolean {
+  const { syncPeriodSeconds, resync, objects = firstListOf(life) ?? 0 } = known;
+  const steps = stepsOf(life);
+  const isDue = total(steps, "seconds") > PERIODS_UNTIL_RESYNC * (syncPeriodSeconds || Infinity);
+  if (!isDue || resync === "spread" || objects === 0 || life.at(-1)?.countedResyncs) return false;
+  // A scrape may fall into the middle of a resync, and a key that is already waiting isn't added again.
+  const most = steps.reduce(
+    (max, step, at) => Math.max(max, step.depthBefore + step.adds + (steps[at + 1]?.adds ?? 0)),
+    0,
   );
+  const isCounted = life.at(-1)?.countedResyncs === 0 && !isAlwaysDeep(steps);
+  return isCounted || most < objects / 2;
 }
 
-function measureResyncs(history: History, known: Partial<Values>, leastScrapes: number): Measurement {
+function measureResyncs(
+  history: History,
+  known: Partial<Values>,
+  leastScrapes: number,
+  lacksEstimate: boolean,
+): Measurement {
   const { processes, lives, rhythm } = history;
   const { requeues } = rhythm;
   const steps = lives.flat();
@@ -203,9 +214,7 @@ function measureResyncs(history: History, known: Partial<Values>, leastScrapes: 
       "At least one resync. No process has been observed for a full sync period. Each restart reconciles all objects, so the period may not matter. To check a shorter one, use --objects and --reconcile-time without --prometheus.",
     );
   }
-  // Requeues show the objects and their reconciles, as a resync does.
-  const polls = requeues?.ofAll || (known.objects !== undefined && pollsWithinPeriod(known));
-  const period = reconciles > 0 && !polls ? known.syncPeriodSeconds : 0;
+  const period = reconciles > 0 && needsResyncs(requeues, known, lacksEstimate) ? known.syncPeriodSeconds : 0;
   // Reconciles of the first list don't count, but there are some.
   const isListing = steps.length === 0 && processes.some((life) => life.at(-1)?.reconciles);
   const tooShort = isListing ? lacking(STILL_LISTING) : missingHistory(scrapes * interval, reconciles, period);
@@ -217,6 +226,13 @@ function measureResyncs(history: History, known: Partial<Values>, leastScrapes: 
 
   const resyncs = known.resync === "spread" ? spreadResyncs(steps, known) : batchResyncs(lives, rhythm, known);
   return withTotals(resyncs, history, known);
+}
+
+/** Requeues show the objects and their reconciles, as a resync does. So does --objects, unless the Go package has a better estimate. */
+function needsResyncs(requeues: Rhythm["requeues"], known: Partial<Values>, lacksEstimate: boolean): boolean {
+  if (requeues?.ofAll) return false;
+  if (known.objects === undefined) return true;
+  return !pollsWithinPeriod(known) && (!lacksEstimate || known.resync === "spread");
 }
 
 /** Whether requeues come so much more often that resyncs hardly matter. */

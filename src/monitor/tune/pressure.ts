@@ -2,6 +2,7 @@ import { MAX_LOAD, type Present, type Pressure, type RecentWaits, type Values } 
 import {
   allStepsOf,
   endOf,
+  HOUR,
   isAlwaysDeep,
   MIN_BATCH,
   MIN_SCRAPES,
@@ -28,6 +29,11 @@ function busiestOf(processes: readonly (readonly QueueScrape[])[]): BusiestProce
     .filter((life) => endOf(life.slice(-1)) >= end - 2 * gapOf(life))
     .map((life) => ({ life, last: allStepsOf(life.slice(-OVERLOAD_SCRAPES)) }))
     .toSorted((a, b) => total(b.last, "workSeconds") - total(a.last, "workSeconds"))[0];
+}
+
+/** The scrapes of the busiest process that still runs. */
+export function busiestLife(processes: readonly (readonly QueueScrape[])[]): readonly QueueScrape[] {
+  return busiestOf(processes)?.life ?? [];
 }
 
 /** Returns how much the workers wait for stale caches. Uses the last scrapes only, because a lag can begin and end at any time. */
@@ -58,24 +64,18 @@ export function measurePressure(
   const longer = allStepsOf(life.slice(-MIN_SCRAPES));
   const overload = overloadOf(life, last, longer, known.workers);
   const steps = overload ?? longer;
-  const seconds = total(steps, "seconds");
-  const reconciles = total(steps, "reconciles");
-  const work = total(steps, "workSeconds");
-  if (reconciles === 0 || work === 0) return undefined;
-  const perSecond = (name: ProcessCounter): number | undefined => {
-    const measured = steps.filter((step) => step[name] !== undefined);
-    return measured.length > 0 ? total(measured, name) / total(measured, "seconds") : undefined;
-  };
+  if (total(steps, "reconciles") === 0 || total(steps, "workSeconds") === 0) return undefined;
   const adds = steps.map((step) => step.adds);
+  const mayHaveResynced = (known.syncPeriodSeconds ?? 0) <= total(longer, "seconds");
   return {
+    ...describeSteps(steps),
     isOverloaded: overload !== undefined,
-    awaitsResyncs: life.length < MIN_SCRAPES && quantile(adds, 0.5) < (0.25 * total(steps, "adds")) / steps.length,
+    awaitsResyncs:
+      mayHaveResynced &&
+      life.length < MIN_SCRAPES &&
+      quantile(adds, 0.5) < (0.25 * total(steps, "adds")) / steps.length,
     isSettled: life.length >= OVERLOAD_SCRAPES || overload !== undefined,
-    seconds,
     backlogSeconds: endOf(life) - (life[life.findLastIndex(({ depth }) => depth <= 0) + 1]?.atSeconds ?? endOf(life)),
-    requeueShare: Math.min(1, total(steps, "requestedRequeues") / reconciles),
-    depth: total(steps, "depth") / steps.length,
-    leastDepth: Math.min(...steps.map(({ depthBefore, depth }) => Math.min(depthBefore, depth))),
     // With more workers, a later process may finish its list before a scrape sees it.
     firstList:
       firstListOf(life) ??
@@ -83,7 +83,36 @@ export function measurePressure(
         .toSorted((a, b) => endOf(a) - endOf(b))
         .map(firstListOf)
         .findLast(Boolean),
-    busyWorkers: work / seconds,
+    mostObjects: processes.length > 1 ? objectsAtStart(life) : undefined,
+    now: measurePresent(life, known.workers),
+  };
+}
+
+/** By its first reconcile, a process has added every object. Two hours later, there may be many more, and this is undefined. */
+function objectsAtStart(life: readonly QueueScrape[]): number | undefined {
+  const first = life.find(({ reconciles }) => reconciles > 0);
+  return first && endOf(life) - first.atSeconds < 2 * HOUR ? first.adds : undefined;
+}
+
+/** The averages over some steps, which are taken to be a backlog. */
+export function describeSteps(steps: readonly QueueStep[]): Pressure {
+  const seconds = total(steps, "seconds");
+  const reconciles = total(steps, "reconciles");
+  const perSecond = (name: ProcessCounter): number | undefined => {
+    const measured = steps.filter((step) => step[name] !== undefined);
+    return measured.length > 0 ? total(measured, name) / total(measured, "seconds") : undefined;
+  };
+  return {
+    isOverloaded: true,
+    awaitsResyncs: false,
+    isSettled: true,
+    seconds,
+    backlogSeconds: seconds,
+    requeueShare: Math.min(1, total(steps, "requestedRequeues") / reconciles),
+    depth: total(steps, "depth") / steps.length,
+    leastDepth: Math.min(...steps.map(({ depthBefore, depth }) => Math.min(depthBefore, depth))),
+    firstList: undefined,
+    busyWorkers: total(steps, "workSeconds") / seconds,
     addsPerSecond: total(steps, "adds") / seconds,
     reconcilesPerSecond: reconciles / seconds,
     process: {
@@ -98,7 +127,7 @@ export function measurePressure(
       conflictsPerSecond: perSecond("conflicts"),
       usedCores: perSecond("cpuSeconds"),
     },
-    now: measurePresent(life, known.workers),
+    now: undefined,
   };
 }
 
@@ -184,17 +213,16 @@ function hasBacklog({ depth, depthBefore, reconciles, workSeconds, seconds }: Qu
   return (Math.min(depth, depthBefore) > 0 && isOccupied) || (depth * workSeconds) / reconciles / available > 30;
 }
 
-/** The last scrape of the busiest process, and how far back its present state reaches. Leaves out a first list that has ended. */
+/** The time of a process's last scrape, and how far back its present state reaches. Leaves out a first list that has ended. */
 export function presentOf(
-  processes: readonly (readonly QueueScrape[])[],
+  life: readonly QueueScrape[],
   known: Partial<Values>,
-): { readonly last: QueueScrape; readonly seconds: number; readonly latestSeconds: number } | undefined {
-  const life = busiestOf(processes)?.life ?? [];
+): { readonly atSeconds: number; readonly seconds: number; readonly latestSeconds: number } | undefined {
   const last = life.at(-1);
   const pressure = measurePressure([life], known);
   if (!last || !pressure) return undefined;
   const seconds = Math.min(pressure.seconds, total(stepsOf(life), "seconds") || Infinity);
-  return { last, seconds, latestSeconds: pressure.now?.seconds ?? seconds };
+  return { atSeconds: last.atSeconds, seconds, latestSeconds: pressure.now?.seconds ?? seconds };
 }
 
 /** Leaves out the time up to an overload that a restart has ended. Its settings are not today's. */
@@ -240,7 +268,7 @@ function isDraining(steps: readonly QueueStep[]): boolean {
 }
 
 /** Returns the number of keys in the first list, or undefined if the history begins after it. */
-function firstListOf(life: readonly QueueScrape[]): number | undefined {
+export function firstListOf(life: readonly QueueScrape[]): number | undefined {
   const first = life.find(({ reconciles }) => reconciles > 0);
   return first && first.reconciles < first.adds / 2 ? first.adds : undefined;
 }

@@ -7,8 +7,16 @@ import {
   type Situation,
   withProcessPeriod,
 } from "../../runtime/tuning/index.ts";
-import { findProcesses, keyOf, quietQueues } from "./processes.ts";
-import { findQueues, measureWithPrometheus, missingQueues, type QueryOptions, type ScrapedQueue } from "./queries.ts";
+import {
+  findProcesses,
+  findQueues,
+  keyOf,
+  missingQueues,
+  type QueryOptions,
+  quietQueues,
+  type ScrapedQueue,
+} from "./processes.ts";
+import { measureTogether } from "./queries.ts";
 
 export interface RankedController extends ProcessRecommendation {
   readonly labels: ScrapedQueue["labels"];
@@ -24,9 +32,6 @@ export interface Ranking {
   readonly missing: readonly string[];
 }
 
-/** Each query reads up to a week of one controller, from a server that others need too. */
-const CONCURRENT_QUERIES = 4;
-
 /** Queues that reload certificates or renew leases in every program that is built on Kubernetes' libraries. */
 const INTERNAL =
   /^(DynamicClientCertificate|DynamicServingCertificateController|Dynamic(ConfigMap)?CABundle-.*|RequestHeaderAuthRequestController|leasecandidate)$/;
@@ -37,8 +42,8 @@ const SIDECAR_METRIC = "stalewatch_check_threshold_seconds";
 export async function rankControllers(given: Inputs, options: QueryOptions): Promise<Ranking> {
   const found = await findQueues(options);
   const own = await findQueues(options, SIDECAR_METRIC);
-  const isLeftOut = ({ name, selector }: ScrapedQueue): boolean =>
-    INTERNAL.test(name) || own.some((queue) => queue.name === name && queue.selector === selector);
+  const isLeftOut = (queue: ScrapedQueue): boolean =>
+    INTERNAL.test(queue.name) || own.some((other) => keyOf(other) === keyOf(queue));
   const queues = found.filter((queue) => !isLeftOut(queue));
   const leftOut = found
     .filter(isLeftOut)
@@ -71,11 +76,12 @@ export async function recommendInProcess(
   const process = (await findProcesses(options)).find((queues) => queues.some(({ name }) => name === controller));
   const neighbors = process?.filter(({ name }) => name !== controller && !INTERNAL.test(name)) ?? [];
   if (!neighbors[0]) return answer;
-  const quiet = await quietQueues({ ...options, selector: neighbors[0].selector });
+  const ofProcess = { ...options, selector: neighbors[0].selector, callsQuery: undefined };
+  const quiet = await quietQueues(ofProcess);
   const measured = await measureAll(
     neighbors.filter(({ name }) => !quiet.has(name)),
     shared,
-    options,
+    ofProcess,
   );
   // The upper limit of a quiet controller follows from its name and the flags.
   const unmeasured = neighbors
@@ -97,20 +103,8 @@ async function measureAll(
   given: Inputs,
   options: QueryOptions,
 ): Promise<readonly MeasuredQueue[]> {
-  const waiting = [...queues];
-  const members: MeasuredQueue[] = [];
-  const work = async (): Promise<void> => {
-    for (let queue = waiting.pop(); queue; queue = waiting.pop()) {
-      const { name, selector } = queue;
-      const measurement = await measureWithPrometheus(name, given, { ...options, selector }).catch((error: unknown) => {
-        waiting.length = 0;
-        throw error;
-      });
-      members.push({ ...memberOf(name, measurement), queue });
-    }
-  };
-  await Promise.all(Array.from({ length: CONCURRENT_QUERIES }, work));
-  return members;
+  const measurements = await measureTogether(queues, given, options);
+  return [...measurements].map(([queue, measurement]) => ({ ...memberOf(queue.name, measurement), queue }));
 }
 
 function byHeadroom(a: RankedController, b: RankedController): number {

@@ -19,11 +19,13 @@ const counters = [
 type Counters = Readonly<Record<(typeof counters)[number], number>>;
 
 /**
- * Counters that are read for the latest scrapes only, and absent if the process does not export them. Those of skips belong to the
- * controller, and the others to all controllers in the process.
+ * Counters that are read for the latest scrapes only, and absent if the process does not export them. Those from `skips` on belong to
+ * the controller, and the others to all controllers in the process.
  */
 const processCounters = [
   "processWorkSeconds",
+  "processReconciles",
+  "cloudCalls",
   "limiterSeconds",
   "requestSeconds",
   "requests",
@@ -35,10 +37,17 @@ const processCounters = [
   "skips",
   "skipWaits",
   "skipWaitSeconds",
+  "waitSeconds",
+  "waits",
+  "changeWaitSeconds",
+  "changeWaits",
+  "countedResyncs",
 ] as const;
 export type ProcessCounter = (typeof processCounters)[number];
+/** Adds two gauges: the keys that don't have a low priority, and the age of the oldest running reconcile. */
+export type RecentColumn = ProcessCounter | "urgentDepth" | "longestRunning";
 
-export interface QueueScrape extends Counters, Readonly<Partial<Record<ProcessCounter, number>>> {
+export interface QueueScrape extends Counters, Readonly<Partial<Record<RecentColumn, number>>> {
   readonly atSeconds: number;
   readonly depth: number;
   /** Absent or 0 if the process does not export the number. */
@@ -60,6 +69,14 @@ export const OVERLOAD_SCRAPES = 20;
 /** The number of steps in the last three minutes. A controller's present state is judged from these. */
 export function presentSteps(interval: number): number {
   return Math.min(OVERLOAD_SCRAPES - 1, Math.max(3, Math.ceil(180 / interval)));
+}
+
+/** How far back the wait and the calls are judged. */
+export const HOUR = 3_600;
+
+export function lastHour(steps: readonly QueueStep[]): readonly QueueStep[] {
+  const end = endOf(steps);
+  return steps.filter(({ atSeconds }) => atSeconds > end - HOUR);
 }
 
 /** The fewest keys that count as a resync or a backlog. Fewer look like ordinary changes. */

@@ -10,7 +10,8 @@ import {
   type Work,
 } from "../../runtime/tuning/index.ts";
 import type { PromSeries } from "../targets/index.ts";
-import type { PromQuery, Selectors } from "./series.ts";
+import { around, type SeriesReader } from "./reader.ts";
+import { MIN_SCRAPES } from "./steps.ts";
 
 const RECONCILES = "stalewatch_work_reconciles_total";
 const SECONDS = "stalewatch_work_seconds_total";
@@ -31,20 +32,21 @@ const CAUSES: Readonly<Record<string, Work["cause"]>> = {
 };
 
 /** Returns the value of the series with these labels, or 0. */
-type Reading = (metric: string, labels?: PromSeries["labels"]) => number;
+type CounterReading = (metric: string, labels?: PromSeries["labels"]) => number;
 
 interface WorkCounters {
   readonly exists: (metric: string) => boolean;
-  readonly total: Reading;
-  readonly increase: Reading;
+  readonly total: CounterReading;
+  readonly increase: CounterReading;
   readonly seconds: number;
 }
 
 /** Compares the counters of one process at both ends of a time in which it has not restarted. */
 export async function readWork(
-  query: PromQuery,
-  { ofController, ofQueue }: Selectors,
-  { atSeconds, seconds }: { readonly atSeconds: number; readonly seconds: number },
+  reader: SeriesReader,
+  instance: string | undefined,
+  atSeconds: number,
+  seconds: number,
 ): Promise<CountedWork> {
   const names = [
     RECONCILES,
@@ -56,14 +58,20 @@ export async function readWork(
     LENGTH,
     `(${DELAY}|${LATENESS})_(sum|count)`,
   ];
-  const read = async (at: number): Promise<readonly PromSeries[]> => [
-    ...(await query(ofController("", `__name__=~"${names.join("|")}"`), at)),
-    ...(await query(ofQueue("", `__name__=~"${QUEUE_WAIT}_(sum|count)"`), at)),
-  ];
-  const series = await read(atSeconds);
+  // One window covers every time that can be asked for, so that all controllers can share the query.
+  const recent = (promql: string): string => `${promql}${reader.window(MIN_SCRAPES + 3)}`;
+  const histories = [
+    ...(await reader.instant(around(reader.ofController("", `__name__=~"${names.join("|")}"`), recent))),
+    ...(await reader.instant(around(reader.ofQueue("", `__name__=~"${QUEUE_WAIT}_(sum|count)"`), recent))),
+  ].filter(({ labels }) => labels["instance"] === instance);
+  const seriesAt = (time: number): readonly PromSeries[] =>
+    histories
+      .map(({ labels, samples }) => ({ labels, samples: samples.filter(([at]) => Math.abs(at - time) < 0.5) }))
+      .filter(({ samples }) => samples.length > 0);
+  const series = seriesAt(atSeconds);
   const total = readingOf(series);
-  const before = readingOf(await read(atSeconds - seconds));
-  const increase: Reading = (metric, labels) => Math.max(0, total(metric, labels) - before(metric, labels));
+  const before = readingOf(seriesAt(atSeconds - seconds));
+  const increase: CounterReading = (metric, labels) => Math.max(0, total(metric, labels) - before(metric, labels));
   const exists = (metric: string): boolean => series.some(({ labels }) => labels["__name__"] === metric);
   const counters = { exists, total, increase, seconds };
   const intervals = new Set(series.flatMap(({ labels }) => labels["interval"] || []));
@@ -80,7 +88,7 @@ export async function readWork(
 }
 
 /** Series that match together are copies, as from two replicas of Prometheus. */
-function readingOf(series: readonly PromSeries[]): Reading {
+function readingOf(series: readonly PromSeries[]): CounterReading {
   return (metric, wanted) => {
     const matchers = Object.entries({ __name__: metric, ...wanted });
     const copies = series.filter(({ labels }) => matchers.every(([name, value]) => (labels[name] ?? "") === value));
@@ -92,7 +100,7 @@ function ratio(sum: number, count: number): number | null {
   return count > 0 ? Number((sum / count).toPrecision(3)) : null;
 }
 
-function meanOf(reading: Reading, histogram: string, labels?: PromSeries["labels"]): number | null {
+function meanOf(reading: CounterReading, histogram: string, labels?: PromSeries["labels"]): number | null {
   return ratio(reading(`${histogram}_sum`, labels), reading(`${histogram}_count`, labels));
 }
 
@@ -135,7 +143,7 @@ const JITTER = 0.11;
 
 function workOfInterval({ exists, total, increase, seconds }: WorkCounters, name: string): readonly Work[] {
   const labels = { interval: name };
-  const ended = (reading: Reading, ...outcomes: string[]): number =>
+  const ended = (reading: CounterReading, ...outcomes: string[]): number =>
     outcomes.reduce((sum, outcome) => sum + reading(REQUEUES, { ...labels, outcome }), 0);
   const objects = Math.max(0, total(`${DELAY}_count`, labels) - ended(total, "fired", "superseded", "dropped"));
   const fired = ended(increase, "fired");
@@ -167,7 +175,7 @@ function workOfInterval({ exists, total, increase, seconds }: WorkCounters, name
 }
 
 /** The mean over a whole round, unless reconciles have clearly become slower since. */
-function durationOf(round: Reading, increase: Reading, labels: PromSeries["labels"]): number | null {
+function durationOf(round: CounterReading, increase: CounterReading, labels: PromSeries["labels"]): number | null {
   const usual = ratio(round(SECONDS, labels), round(RECONCILES, labels));
   const recent = ratio(increase(SECONDS, labels), increase(RECONCILES, labels));
   return increase(RECONCILES, labels) >= 30 && (recent ?? 0) > 2 * (usual ?? 0) ? recent : usual;

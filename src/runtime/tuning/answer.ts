@@ -5,7 +5,7 @@ import type { Load } from "./load.ts";
 import type { Work } from "./work.ts";
 
 /**
- * Whether a controller keeps up. `impaired`: its queue may drain, but it loops, fails, hangs or is late. `busy`: it has little time to
+ * Whether a controller keeps up. `impaired`: its queue may drain, but it loops, fails, hangs or misses a goal. `busy`: it has little time to
  * spare. `catching-up`: it has a backlog, which isn't known to be an overload.
  */
 export type State = "overloaded" | "impaired" | "starting" | "catching-up" | "busy" | "keeps-up" | "idle";
@@ -19,7 +19,10 @@ export type Remedy =
   | "add-workers"
   | "use-priority-queue"
   | "raise-limit"
-  | "set-timeout";
+  | "set-timeout"
+  | "remove-workers"
+  | "reduce-work"
+  | "limit-calls";
 
 /** A requeue interval, or the sync period, that is to be longer. */
 export interface IntervalAdvice {
@@ -30,16 +33,99 @@ export interface IntervalAdvice {
   /** The least that helps. */
   readonly recommendedSeconds: number;
   readonly apply: string;
+  /** The current value is only inferred, so `apply` is a comment. */
+  readonly isGuess: boolean;
+}
+
+/** One number to change. Periods and intervals are in seconds, and the rate limit is in calls per second. */
+export interface SettingChange {
+  readonly setting: "workers" | "sync-period" | "requeue-interval" | "client-rate-limit";
+  /** The name of the interval. */
+  readonly name: string | null;
+  /** Null for a rate limit that wasn't given, and for the period of a controller that is only planned. */
+  readonly from: number | null;
+  readonly to: number;
+  readonly apply: string;
+}
+
+/** Advice that depends on an inferred value. */
+export interface Guess {
+  /** The flag that confirms the value. */
+  readonly flag: "--sync-period" | "--requeue-after";
+  readonly seconds: number | null;
+  readonly text: string;
+}
+
+/** How long changes waited for a worker. */
+export interface ReportedWait {
+  /** `keys`: without a library, requeues and retries count as changes. */
+  readonly basis: "changes" | "keys";
+  /** A rate limiter can delay objects outside the queue, so the real wait may be longer. */
+  readonly isHidden: boolean;
+  /** The time covered: an hour, or less since a restart. */
+  readonly seconds: number;
+  /** The mean of the last three minutes. Null if no change reached a worker. */
+  readonly nowSeconds: number | null;
+  /** The highest mean between two scrapes, apart from the start and from resyncs. */
+  readonly worstSeconds: number | null;
+  readonly worstSecondsAgo: number | null;
+}
+
+/** What one period or interval costs, now and at other lengths. */
+export interface CallCost {
+  readonly cause: "requeues" | "resyncs";
+  readonly name: string | null;
+  readonly seconds: number;
+  readonly perHour: number;
+  readonly alternatives: readonly { readonly seconds: number; readonly perHour: number }[];
+}
+
+export interface Calls {
+  /**
+   * `measured`: a counter of external calls. `given` and `assumed`: the measured reconciles times --calls, or times one. `planned`:
+   * from flags alone. `api-server`: external calls aren't known, so these are the process's calls to the API server.
+   */
+  readonly basis: "measured" | "given" | "assumed" | "planned" | "api-server";
+  /** The metric or the expression. */
+  readonly source: string | null;
+  readonly seconds: number | null;
+  readonly perSecond: number;
+  readonly peakPerSecond: number;
+  readonly perHour: number;
+  readonly perReconcile: number | null;
+  readonly costs: readonly CallCost[];
+}
+
+export interface Goal {
+  /** The name of its flag. */
+  readonly name: "max-wait" | "call-budget" | "repair-within";
+  /** In seconds, or in calls per second. */
+  readonly target: number;
+  readonly result: "met" | "missed" | "not-checked";
+  /** Never empty for a goal that wasn't checked. */
+  readonly reason: string;
 }
 
 /** `stalewatch tune -o json`, and an entry of `/api/v1/sync-period`. Unknown values are null. It is advice for today's load only. */
 export interface Recommendation {
   readonly controller: string;
-  readonly decision: "change" | "keep" | "add-workers" | "lengthen-interval" | "change-code" | "not-enough-data";
-  /** Both are null unless Prometheus is scraping the controller. They say nothing about the sync period, unless that overloads it. */
+  readonly decision:
+    | "change"
+    | "keep"
+    | "add-workers"
+    | "remove-workers"
+    | "lengthen-interval"
+    | "change-code"
+    | "not-enough-data";
+  /** Null unless Prometheus is scraping the controller. It says nothing about the sync period, unless that overloads it. */
   readonly state: State | null;
+  /** Without a `state`, there is only a verdict if a controller that measures itself has too much work. */
   readonly verdict: string | null;
   readonly remedy: Remedy | null;
+  /** Both are null if they aren't measured. */
+  readonly wait: ReportedWait | null;
+  readonly calls: Calls | null;
+  readonly goals: readonly Goal[];
   readonly ledger: Ledger;
   /** What could make the verdict or the setting wrong, and how to find out. */
   readonly checkFirst: readonly string[];
@@ -76,6 +162,13 @@ export interface Recommendation {
   readonly reasons: readonly string[];
   /** The setting to paste. */
   readonly apply: string | null;
+  /** The numbers that `apply` changes. */
+  readonly changes: readonly SettingChange[];
+  readonly guesses: readonly Guess[];
+  /** The program isn't a well-known one, so `apply` is Go code. */
+  readonly isCode: boolean;
+  /** Whole periods have passed without a resync. */
+  readonly dropsResyncs: boolean;
   readonly inputs: Inputs;
   readonly missing: readonly string[];
   /** Until there is enough history, if that can be foreseen. */

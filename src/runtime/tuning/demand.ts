@@ -59,6 +59,11 @@ export function demandOf(situation: Situation, periodSeconds: number | undefined
   };
 }
 
+/** The requeues and resyncs that are known, however little they cost. */
+export function periodicWork(situation: Situation, periodSeconds: number | undefined): readonly Periodic[] {
+  return [...requeuesOf(situation, usablePressure(situation.measurement)), ...resyncsOf(situation, periodSeconds)];
+}
+
 /** With fewer reconciles, one slow object sets the mean duration for all. */
 const MIN_RESYNCS = 10;
 
@@ -66,11 +71,26 @@ function resyncsDominate({ largest, ledger }: Situation): boolean {
   return isOf(largest, "resyncs") && (largest?.reconcilesPerSecond ?? 0) * ledger.seconds >= MIN_RESYNCS;
 }
 
-function requeuesOf({ measurement, inputs, values }: Situation, pressure: Pressure | undefined): readonly Periodic[] {
+function requeuesOf(
+  { measurement, inputs, values, settings }: Situation,
+  pressure: Pressure | undefined,
+): readonly Periodic[] {
   const isGiven = inputs.requeueAfterSeconds?.source === "flag";
   const givenSeconds = inputs.reconcileSeconds?.source === "flag" ? values.reconcileSeconds : undefined;
   const exported = pressure && !isGiven ? exportedRequeues(measurement, pressure, givenSeconds) : [];
-  return exported.length > 0 ? exported : commonRequeue(values, pressure, isGiven);
+  // Shorter delays come from a limiter or a backoff, and the flag for the interval must never be set from one of those.
+  if (exported.length > 0)
+    return settings.hasOneInterval ? exported.toSorted((a, b) => b.seconds - a.seconds).slice(0, 1) : exported;
+  const common = commonRequeue(values, pressure, isGiven);
+  return common.length === 0 && pressure ? steadyRequeue(measurement, values, pressure) : common;
+}
+
+/** Prices the calls of a controller that keeps up, whose rate of requeues and interval give the number of objects. */
+function steadyRequeue({ calls }: Measurement, values: Partial<Values>, pressure: Pressure): readonly Periodic[] {
+  const { objects, requeueAfterSeconds: seconds, callsPerReconcile } = values;
+  const isPriced = calls?.cloud !== undefined || callsPerReconcile !== undefined;
+  if (!isPriced || !seconds || pressure.isOverloaded || pressure.requeueShare < MIN_REQUEUE_SHARE) return [];
+  return requeueOfQueue({ ...pressure, firstList: pressure.mostObjects }, objects, seconds);
 }
 
 function resyncsOf({ values, measurement, ledger }: Situation, seconds: number | undefined): readonly Periodic[] {
@@ -78,7 +98,7 @@ function resyncsOf({ values, measurement, ledger }: Situation, seconds: number |
   const listed = ledger.entries.find((entry) => isOf(entry, "resyncs"));
   const usualSeconds = measured?.reconcileSeconds ?? (listed && listed.busyWorkers / listed.reconcilesPerSecond);
   const { objects = measurement.exportedObjects, reconcileSeconds = usualSeconds } = values;
-  return seconds && objects && reconcileSeconds
+  return seconds && objects && reconcileSeconds && !measurement.dropsResyncs
     ? [{ cause: "resyncs", name: null, seconds, objects, reconcileSeconds }]
     : [];
 }
@@ -186,8 +206,11 @@ function requeueOfQueue(
 /** How many workers the work would keep busy if none of it had to wait, and where that number comes from. */
 export interface Need {
   readonly busyWorkers: number;
-  /** `period`: what the sync period requires. `hidden`: estimated from a full queue. `slow`: a few reconciles block the others. */
-  readonly basis: "period" | "counted" | "hidden" | "measured" | "slow";
+  /**
+   * `period`: what the sync period requires. `hidden`: estimated from a full queue. `wait`: what would have drained the worst burst in
+   * time. `slow`: a few reconciles block the others. `rate`: the number of workers also limits the reconciles per second.
+   */
+  readonly basis: "period" | "counted" | "hidden" | "measured" | "wait" | "slow" | "rate";
 }
 
 /** The largest demand that the evidence supports. Undefined if today's workers suffice. */
@@ -200,7 +223,6 @@ export function needOf(situation: Situation): Need | undefined {
     measurement.pressure?.isOverloaded
       ? { basis: "hidden", busyWorkers: counted >= workers ? 0 : hiddenDemand(situation, measurement.pressure) }
       : { basis: "measured", busyWorkers: counted > 0 || period ? 0 : steadyDemand(situation) },
-    { basis: "slow", busyWorkers: slowDemand(situation) },
   ];
   const needs = measured.filter(({ busyWorkers }) => busyWorkers > toleratedLoad * workers);
   const all = ofPeriod === undefined ? needs : [...needs, { basis: "period" as const, busyWorkers: ofPeriod }];
@@ -245,17 +267,6 @@ function steadyDemand({ measurement: { pressure, load }, largest }: Situation): 
   return goesOn && pressure.addsPerSecond >= 0.9 * pressure.reconcilesPerSecond ? pressure.busyWorkers : 0;
 }
 
-const SLOW_SECONDS = 10;
-/** A change that waits longer than this for a worker is late. */
-export const LATE_SECONDS = 5;
-
-/** If changes wait behind a few slow reconciles, one more worker must be free for them. */
-function slowDemand({ measurement }: Situation): number {
-  const { pressure, load, counted, latest, slowestSeconds = 0 } = measurement;
-  if (!pressure || pressure.isOverloaded || load?.hangingWorkers) return 0;
-  const waits = [counted, latest].map(
-    (some) => some?.work.find(({ cause }) => cause === "changes")?.waitSeconds ?? some?.queueWaitSeconds ?? 0,
-  );
-  const isSlow = slowestSeconds >= Math.max(SLOW_SECONDS, (3 * pressure.busyWorkers) / pressure.reconcilesPerSecond);
-  return isSlow && Math.max(...waits) >= LATE_SECONDS ? pressure.busyWorkers + 1 : 0;
+export function rateOf({ objects, seconds }: Periodic): number {
+  return objects / seconds;
 }

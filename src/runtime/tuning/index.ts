@@ -1,12 +1,17 @@
 // tuning/: why a controller is busy, what helps, and what its sync period should be (docs/sync-period.md).
-// situation.ts collects the ledger of worker time and the rated period, plan.ts decides, and recommendation.ts puts that into words.
-export type { Recommendation } from "./answer.ts";
+// wait.ts and calls.ts judge the two outcomes, and situation.ts collects the ledger of worker time and the rated period that explain them.
+// plan.ts decides, and recommendation.ts puts that into words.
+export type { CallCost, Calls, Goal, Recommendation, SettingChange, ReportedWait } from "./answer.ts";
+export type { Backlog, MeasuredCalls, MeasuredWait } from "./outcomes.ts";
+export { asChange } from "./settings.ts";
+export { DEFAULT_MAX_WAIT_SECONDS } from "./wait.ts";
 export { cacheName, type RecentWaits } from "./cache-limit.ts";
 export {
   type Inputs,
   inputsFrom,
   type Measurement,
   missingHistory,
+  type Program,
   ROUND_OF_REQUEUES,
   type Values,
   valuesOf,
@@ -22,5 +27,5 @@ export { WEEK_SECONDS } from "./period.ts";
 export { recommend } from "./recommendation.ts";
 export { type ProcessRecommendation, withProcessPeriod } from "./process-period.ts";
 export { predictOrSimulate, simulate } from "./simulation.ts";
-export { assess, type Situation } from "./situation.ts";
+export { assess, DROPPED_RESYNCS, type Situation } from "./situation.ts";
 export type { ChangeWork, CountedWork, Throughput, Work, WorkerIncrease } from "./work.ts";

@@ -3,6 +3,7 @@ import type { RecentWaits } from "./cache-limit.ts";
 import type { Pressure } from "./limit.ts";
 import type { MeasuredLoad } from "./load.ts";
 import type { Workload } from "./model.ts";
+import type { MeasuredCalls, MeasuredWait } from "./outcomes.ts";
 import type { CountedWork, WorkerIncrease } from "./work.ts";
 
 /** Everything that a recommendation depends on. */
@@ -17,6 +18,10 @@ export interface Values extends Workload {
   readonly repairWithinSeconds?: number;
   /** What resyncs and requeues may use of a paid or throttled API. */
   readonly callBudgetPerSecond?: number;
+  /** The time in which that quota is stated, such as an hour. A shorter peak may exceed it. Defaults to a second. */
+  readonly callBudgetWindowSeconds?: number;
+  /** How long a change may wait for a worker. */
+  readonly maxWaitSeconds?: number;
   /** Resyncs find changes outside of Kubernetes, which have no events. */
   readonly externalDrift: boolean;
 }
@@ -28,6 +33,9 @@ export type Inputs = {
 
 /** The source of objects that no resync has shown. */
 export const ROUND_OF_REQUEUES = "adds per requeue interval";
+
+/** The programs that are recognized by their metrics, because their queues are named after ordinary kinds such as `bucket`. */
+export type Program = "ack" | "azure-service-operator";
 
 /** The known facts about a controller. */
 export interface Measurement {
@@ -44,6 +52,12 @@ export interface Measurement {
   readonly waitSeconds?: number | undefined;
   readonly load?: MeasuredLoad | undefined;
   readonly pressure?: Pressure | undefined;
+  readonly wait?: MeasuredWait | undefined;
+  readonly calls?: MeasuredCalls | undefined;
+  /** Whole periods have passed without a resync. */
+  readonly dropsResyncs?: boolean | undefined;
+  /** Set if the process's metrics show which program it is. */
+  readonly program?: Program | undefined;
   /** Over the same time as `pressure`, and over the last minutes. */
   readonly counted?: CountedWork | undefined;
   readonly latest?: CountedWork | undefined;

@@ -1,10 +1,11 @@
 // Finds the longer intervals with which today's workers suffice.
-import { busyWorkersOf, type Demand, type Periodic, workersFor } from "./demand.ts";
+import { callsOf, findCallRate } from "./calls.ts";
+import { busyWorkersOf, type Demand, type Periodic, rateOf, workersFor } from "./demand.ts";
 import type { Measurement, Values } from "./inputs.ts";
 import type { Settings } from "./known-controllers.ts";
 import { sumOf } from "./ledger.ts";
 import { MAX_LOAD } from "./model.ts";
-import { cancelsRequeues, DAY, repairLimitSeconds } from "./period.ts";
+import { DAY, repairLimitSeconds } from "./period.ts";
 import { USUAL_PERIODS } from "./periods.ts";
 import type { Situation } from "./situation.ts";
 
@@ -18,17 +19,18 @@ export interface IntervalPlan {
 
 /** The intervals with which these workers and the budget suffice. Undefined if there are none, or if today's do. */
 export function planIntervals(
-  { measurement, values, settings }: Situation,
+  situation: Situation,
   demand: Demand | undefined,
   workers: number,
 ): IntervalPlan | undefined {
+  const { measurement, values, settings } = situation;
   const { repairWithinSeconds = Infinity } = values;
   // If nothing repairs in time today, longer intervals do not either.
   if (!demand?.periodic.some(({ seconds }) => seconds <= repairWithinSeconds)) return undefined;
-  const { callBudgetPerSecond = Infinity, workersLimitRate, changesPerSecond = 0 } = values;
+  const { workersLimitRate, changesPerSecond = 0 } = values;
   const longestOf = (one: Periodic): number => longestSeconds(one, values, settings);
   const limits: readonly (readonly [(one: Periodic) => number, number])[] = [
-    [(one) => callsOf([one], values), callBudgetPerSecond],
+    [(one) => callsOf([one], values), budgetForIntervals(situation, demand)],
     [rateOf, workersLimitRate ? MAX_LOAD * workers - changesPerSecond : Infinity],
     [rateOf, ceilingOf(measurement)],
     [workersFor, MAX_LOAD * workers - demand.otherWorkers],
@@ -64,13 +66,23 @@ function lengthened(
   return plan;
 }
 
-function rateOf({ objects, seconds }: Periodic): number {
-  return objects / seconds;
+/** The measured and the modeled calls both vary by about this share. */
+const CALL_ERROR = 0.1;
+
+/** What is left of the budget after the measured calls that no interval explains, such as those of changes. */
+function budgetForIntervals(situation: Situation, { periodic }: Demand): number {
+  const { callBudgetPerSecond: budget = Infinity } = situation.values;
+  const measured = situation.measurement.load ? (findCallRate(situation)?.perSecond ?? 0) : 0;
+  const other = measured - callsOf(periodic, situation.values);
+  if (other <= CALL_ERROR * measured) return budget;
+  // Leave a margin, or each answer would lengthen the interval a little more. Below that margin, it no longer matters.
+  return other < budget ? Math.max((1 - CALL_ERROR) * budget - other, CALL_ERROR * budget) : 0;
 }
 
 /** The periodic reconciles per second that fit through a limit elsewhere. Workers that wait for it do not show how full it is. */
 function ceilingOf({ workerIncrease }: Measurement): number {
-  return workerIncrease?.hasHelped === false ? 0.85 * workerIncrease.after.reconcilesPerSecond : Infinity;
+  if (workerIncrease?.hasHelped !== false) return Infinity;
+  return 0.85 * Math.max(workerIncrease.before.reconcilesPerSecond, workerIncrease.after.reconcilesPerSecond);
 }
 
 /** What repairs in time today must still do so. Resyncs need not, if requeues of all objects do. */
@@ -81,11 +93,4 @@ function longestSeconds({ cause, seconds }: Periodic, values: Partial<Values>, {
   if (repairWithinSeconds === undefined) return cause === "resyncs" && externalDrift ? seconds : DAY;
   if (seconds > repairWithinSeconds) return DAY;
   return cause === "resyncs" ? Math.min(DAY, Math.floor(repairLimitSeconds(values))) : repairWithinSeconds;
-}
-
-export function callsOf(periodic: readonly Periodic[], values: Partial<Values>): number {
-  const areCanceled = periodic.some(({ cause, seconds }) => cause === "resyncs" && cancelsRequeues(values, seconds));
-  // A named interval is measured, and counts only as far as it fires.
-  const firing = periodic.filter(({ cause, name }) => !areCanceled || cause === "resyncs" || name !== null);
-  return (values.callsPerReconcile ?? 0) * sumOf(firing, rateOf);
 }

@@ -1,5 +1,5 @@
 import { parseDuration, pluralize, roundedDuration } from "../base/index.ts";
-import { type Inputs, inputsFrom, type Measurement, ROUND_OF_REQUEUES, type Values } from "./inputs.ts";
+import { type Inputs, inputsFrom, type Measurement, type Program, ROUND_OF_REQUEUES, type Values } from "./inputs.ts";
 
 /** How users configure a controller. The functions return a line to paste, or a comment if there is no such setting. */
 export interface Settings {
@@ -21,6 +21,10 @@ export interface Settings {
   readonly defaults?: Partial<Values>;
   /** Each requeue ends with a write to the object, which causes a second reconcile. */
   readonly reconcilesTwice?: boolean;
+  /** One setting holds the interval of all objects. Any shorter delay is the program's own. */
+  readonly hasOneInterval?: boolean;
+  /** The lines are Go, because the program's flags aren't known. */
+  readonly isCode?: boolean;
 }
 
 function goDuration(duration: string): string {
@@ -32,6 +36,7 @@ function goDuration(duration: string): string {
 
 /** Kubebuilder generates no flag for any of these. */
 const CONTROLLER_RUNTIME: Settings = {
+  isCode: true,
   priorityQueue: "UsePriorityQueue: ptr.To(true)  // controller-runtime's controller.Options",
   generationFilter: "builder.WithPredicates(predicate.GenerationChangedPredicate{})",
   period: (duration) => `SyncPeriod: ptr.To(${goDuration(duration)})  // controller-runtime's cache.Options`,
@@ -127,6 +132,29 @@ const EXTERNAL_SECRETS: Omit<Settings, "period"> = {
   defaults: { externalDrift: true, syncPeriodSeconds: 36_000, kubeApiQps: 50, kubeApiBurst: 100 },
 };
 
+/** These drop resyncs with a predicate, and requeue each object instead. Both kinds of advice therefore set that interval. */
+function polling(interval: (duration: string) => string): Pick<Settings, "period" | "requeue"> {
+  return { period: interval, requeue: interval };
+}
+
+const PROGRAMS: Readonly<Record<Program, Settings>> = {
+  ack: {
+    ...polling(
+      (duration) =>
+        `--reconcile-default-resync-seconds=${Math.ceil(parseDuration(duration) / 1_000)}  # ACK; a kind with its own interval needs --reconcile-resource-resync-seconds`,
+    ),
+    workers: (count) => `--reconcile-default-max-concurrent-syncs=${count}  # ACK`,
+    qps: () => "# ACK has no flag for its client's rate limit.",
+    hasOneInterval: true,
+  },
+  "azure-service-operator": {
+    ...polling((duration) => `AZURE_SYNC_PERIOD=${duration}  # Azure Service Operator`),
+    workers: (count) => `MAX_CONCURRENT_RECONCILES=${count}  # Azure Service Operator, for every kind`,
+    qps: (rate) => `# Raise its Kubernetes client's rate limit to ${rate}, if your version has such a setting.`,
+    hasOneInterval: true,
+  },
+};
+
 /** By the name of the queue. Names are not unique, so each line says which program it is for. docs/reference/tune.md lists their defaults. */
 const KNOWN: readonly (readonly [RegExp, (name: string) => Settings])[] = [
   [
@@ -155,6 +183,7 @@ const KNOWN: readonly (readonly [RegExp, (name: string) => Settings])[] = [
       workers: (count) => `--max-reconcile-rate=${count}  # Crossplane provider`,
       qps: crossplaneQps,
       requeue: (duration) => `--poll=${duration}  # Crossplane provider`,
+      hasOneInterval: true,
       defaults: { externalDrift: true, workers: 10, workersLimitRate: true },
     }),
   ],
@@ -201,6 +230,23 @@ const KNOWN: readonly (readonly [RegExp, (name: string) => Settings])[] = [
       defaults: { externalDrift: true, kubeApiQps: 50, kubeApiBurst: 100 },
     }),
   ],
+  [
+    /^(kustomization|helmrelease|helmchart|(git|helm|oci)repository)$/,
+    () => ({
+      ...polling((duration) => `interval: ${duration}  # at least, in the spec of each Flux object`),
+      workers: (count) => `--concurrent=${count}  # Flux`,
+      qps: (rate, burst) => `${kubeApiFlags(rate, burst)}  # Flux`,
+    }),
+  ],
+  [
+    /^(certificates-(issuing|key-manager|readiness|request-manager|revision-manager|trigger)|certificaterequests-(approver|issuer-\w+)|(ingress|gateway)-shim)$/,
+    () => ({
+      period: () => "# cert-manager's sync period is fixed at 10h.",
+      workers: (count) => `--concurrent-workers=${count}  # cert-manager, for each of its controllers`,
+      qps: (rate, burst) => `${kubeApiFlags(rate, burst)}  # cert-manager`,
+      defaults: { workers: 5, syncPeriodSeconds: 36_000, kubeApiQps: 20, kubeApiBurst: 50 },
+    }),
+  ],
 ];
 
 /** Crossplane gives its client five calls for each reconcile that it allows. */
@@ -208,9 +254,10 @@ function crossplaneQps(rate: number): string {
   return `# The client needs a --max-reconcile-rate of at least ${Math.ceil(rate / 5)}.`;
 }
 
-export function settingsOf(controller: string, { inputs, kubernetesMinor }: Measurement): Settings {
+export function settingsOf(controller: string, { inputs, kubernetesMinor, program }: Measurement): Settings {
   const { resync, workers } = inputs;
   if (resync?.value === "spread") return LIBRARY;
+  if (program) return PROGRAMS[program];
   // Operators also name their queues after built-in kinds, but kube-controller-manager does not use controller-runtime.
   const builtIn = BUILT_IN.get(controller) ?? OTHER_BUILT_IN.get(controller);
   if (builtIn !== undefined && !workers?.source.startsWith("controller_runtime_"))

@@ -36,7 +36,8 @@ export function ledgerOf(measurement: Measurement): Ledger {
   const { counted, latest, pressure, loopingObjects } = measurement;
   const isRecent = !pressure?.isOverloaded && (Boolean(loopingObjects) || pressure?.now?.isBusy);
   const chosen = (isRecent ? latest : undefined) ?? counted;
-  if (!chosen?.work.some(({ busyWorkers }) => busyWorkers !== null)) return inferredLedger(measurement);
+  if (!measurement.load || !chosen?.work.some(({ busyWorkers }) => busyWorkers !== null))
+    return inferredLedger(measurement);
   const entries = chosen.work.flatMap((work) => entriesOf(work, chosen.changes));
   return { seconds: chosen.seconds, isCounted: true, entries: entries.toSorted(byTime) };
 }
@@ -62,9 +63,12 @@ function changeEntry({ origin, type, ...cost }: ChangeWork, waitSeconds: number 
 }
 
 function inferredLedger({ load, pressure, counted }: Measurement): Ledger {
-  // A controller that measures itself knows only the origins of its changes.
+  // A controller that measures itself knows only its first list, its resyncs and the origins of its changes.
   if (!load && counted) {
-    const entries = counted.changes.map((part) => changeEntry(part, null));
+    const entries = [
+      ...counted.work.flatMap((work) => entriesOf(work, [])),
+      ...counted.changes.map((part) => changeEntry(part, null)),
+    ];
     return { seconds: counted.seconds, isCounted: true, entries: entries.toSorted(byTime) };
   }
   const parts = pressure?.now?.isListing ? [{ causes: ["first list"] as const, share: 1 }] : (load?.parts ?? []);

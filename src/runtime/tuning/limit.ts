@@ -14,7 +14,9 @@ export type Limit =
   | "own-writes"
   | "events"
   | "requeues"
-  | "first-list";
+  | "first-list"
+  | "resyncs"
+  | "slow-reconciles";
 
 /** What a whole process uses, on average. The metrics of the client name no controller. Undefined if it is not exported. */
 export interface ProcessUse {
@@ -76,6 +78,8 @@ export interface Pressure {
   readonly leastDepth: number;
   /** The keys that the process added at its start. */
   readonly firstList: number | undefined;
+  /** An upper limit for the objects, which is only known for a while after a restart. */
+  readonly mostObjects?: number | undefined;
   readonly busyWorkers: number;
   readonly addsPerSecond: number;
   readonly reconcilesPerSecond: number;

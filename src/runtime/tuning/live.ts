@@ -7,7 +7,7 @@ import type { Pressure } from "./limit.ts";
 import { recommendedPeriod, resyncDrain, resyncObjects, resyncReconcileSeconds, syncPeriod } from "./metrics.ts";
 import { withProcessPeriod } from "./process-period.ts";
 import { assess } from "./situation.ts";
-import type { CountedWork } from "./work.ts";
+import type { CountedWork, Work } from "./work.ts";
 
 /** Recommends for the controllers of this process, from everything that they have done since their start. */
 export function recommendLive(controllers: readonly ControllerStatus[]): readonly Recommendation[] {
@@ -43,19 +43,33 @@ function measure(status: ControllerStatus, all: readonly ControllerStatus[]): Me
   // Totals do not show whether a cache is stale now, so they count only while keys wait.
   const skips = status.waitingForCache > 0 ? reconciles.skipped : 0;
   const cacheWaits = { reconciles: count, workSeconds: workSecondsOf(status), skips, caches: awaitedCaches(status) };
-  const ofChanges = { counted: countedChanges(status), loopingObjects: load.loopingObjects };
+  const ofChanges = { counted: countedWork(status), loopingObjects: load.loopingObjects };
   return { inputs, pressure, cacheWaits, ...ofChanges, ...missingHistory(historySeconds, count, syncPeriodSeconds) };
 }
 
-/** The totals don't split the other causes as the metrics do, but they show whether own writes or events dominate. */
-function countedChanges({ load: { origins = [], runningMs } }: ControllerStatus): CountedWork {
+/** The totals don't split the other causes as the metrics do, but they show whether resyncs, own writes or events dominate. */
+function countedWork({ load: { origins = [], runningMs, resyncs, firstList } }: ControllerStatus): CountedWork {
   const changes = origins.map(({ origin, resource, count, ms }) => ({
     origin,
     type: cacheName(resource),
     reconcilesPerSecond: (1_000 * count) / runningMs,
     busyWorkers: ms / runningMs,
   }));
-  return { seconds: runningMs / 1_000, work: [], changes, queueWaitSeconds: undefined };
+  const totals = [
+    { cause: "resyncs" as const, ...resyncs },
+    { cause: "first list" as const, ...firstList },
+  ];
+  const work = totals
+    .filter(({ count }) => count > 0)
+    .map(({ cause, count, ms }): Work => ({
+      cause,
+      interval: null,
+      reconcilesPerSecond: (1_000 * count) / runningMs,
+      busyWorkers: ms / runningMs,
+      reconcileSeconds: ms / count / 1_000,
+      waitSeconds: null,
+    }));
+  return { seconds: runningMs / 1_000, work, changes, queueWaitSeconds: undefined };
 }
 
 function awaitedCaches({ skips = [] }: ControllerStatus): readonly string[] {

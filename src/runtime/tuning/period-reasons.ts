@@ -1,11 +1,12 @@
 // The sentences with which the model explains a period.
 import { exactDuration, pluralize, roundedDuration } from "../base/index.ts";
+import { mostWorkersOf } from "./capacity.ts";
 import { ROUND_OF_REQUEUES, type Values } from "./inputs.ts";
 import { limitReasons } from "./known-controllers.ts";
 import { percent } from "./limit.ts";
 import { baseLoad, demandAt, predict, shortestSafeRequeueSeconds, shortestSafeSeconds, withMargin } from "./model.ts";
 import { budgetSeconds, mustNotLengthen, type RatedPeriod } from "./period.ts";
-import { mostWorkersOf, type Plan } from "./plan.ts";
+import type { Plan } from "./remedy.ts";
 import type { Situation } from "./situation.ts";
 
 export function periodReasons(situation: Situation, period: RatedPeriod, plan: Plan): readonly string[] {

@@ -1,39 +1,32 @@
 // Decides what to do. The result is numbers and names only: recommendation.ts puts it into words.
-import type { Remedy, State } from "./answer.ts";
 import { cacheObstacle } from "./cache-limit.ts";
-import { busyWorkersOf, type Demand, demandOf, LATE_SECONDS, type Need, needOf, workersFor } from "./demand.ts";
-import { callsOf, type IntervalPlan, planIntervals } from "./interval-plan.ts";
-import { isOf, type LedgerEntry } from "./ledger.ts";
-import { type Limit, type Obstacle, obstacleOf, percent, type Present } from "./limit.ts";
-import { type Load, MAX_ERROR_SHARE, withHeadroom } from "./load.ts";
-import { demandAt, withMargin } from "./model.ts";
-import { isTooShort } from "./period.ts";
+import { callsOf, findOverspending } from "./calls.ts";
+import { planCapacity, planPeriod, sizeWorkers } from "./capacity.ts";
+import { busyWorkersOf, demandOf, workersFor } from "./demand.ts";
+import { planIntervals } from "./interval-plan.ts";
+import { isOf, sumOf } from "./ledger.ts";
+import { type Obstacle, obstacleOf, percent, type Pressure } from "./limit.ts";
+import { MAX_ERROR_SHARE } from "./load.ts";
+import { MAX_LOAD } from "./model.ts";
+import type { Plan } from "./remedy.ts";
 import type { Situation } from "./situation.ts";
+import { findMissedWait, isRateBound, LATE_SECONDS, sizeForSlowReconciles, sizeForWait } from "./wait.ts";
 
-export interface Plan {
-  readonly remedy: Remedy | null;
-  readonly limit: Limit | null;
-  /** The work that the controller shouldn't do at all. */
-  readonly waste?: LedgerEntry | undefined;
-  readonly obstacle?: Obstacle | undefined;
-  /** With `waste`, these are the workers that it would take to do that work anyway. */
-  readonly sizing?: Sizing | undefined;
-  readonly qps?: number | undefined;
-  /** The sync period to run with, if the plan has an opinion about it. */
-  readonly periodSeconds?: number | undefined;
-  /** For `add-workers`, they are the alternative. */
-  readonly intervals?: IntervalPlan | undefined;
-}
-
-interface Sizing extends Need {
-  readonly needed: number;
-  /** What to set now, and why that is less than `needed`. */
-  readonly workers: number;
-  readonly bound: "objects" | "setting" | "step" | undefined;
+export function planOf(situation: Situation): Plan {
+  const plan = chooseRemedy(situation);
+  const { sizing, qps, remedy } = plan;
+  // The bounds can leave no worker to add.
+  if (remedy === "add-workers" && qps === undefined && sizing?.workers === situation.workers)
+    return { ...plan, remedy: "reduce-work" };
+  const overspending = remedy === null ? findOverspending(situation) : undefined;
+  // If flags alone exceed the budget on average, they contradict each other, and `missing` says how.
+  return overspending === "peak" || (overspending && situation.measurement.load)
+    ? { ...plan, remedy: "limit-calls" }
+    : plan;
 }
 
 /** Faults come first, because they distort every measurement of the load. */
-export function planOf(situation: Situation): Plan {
+function chooseRemedy(situation: Situation): Plan {
   const { measurement, ledger } = situation;
   const { load, cacheWaits, loopingObjects } = measurement;
   if (typeof load?.endedSecondsAgo === "number") return planCapacity(situation);
@@ -41,10 +34,57 @@ export function planOf(situation: Situation): Plan {
   if (stale) return blockedBy(stale);
   const waste = ledger.entries.find((entry) => isOf(entry, "own writes"));
   if (loopingObjects) return { remedy: "skip-own-writes", limit: "own-writes", waste };
+  const isStart = isStarting(situation);
   const plan =
     planErrors(situation) ??
-    (isStarting(situation) ? planStart(situation) : (planSpinning(situation) ?? planLoad(situation)));
-  return plan.limit === null && load?.hangingWorkers ? { ...plan, remedy: "set-timeout" } : plan;
+    (isStart ? planStart(situation) : (planRetreat(situation) ?? planSpinning(situation) ?? planLoad(situation)));
+  if (plan.limit !== null) return plan;
+  if (load?.hangingWorkers) return planHanging(situation, plan);
+  return (isStart ? undefined : planWait(situation)) ?? plan;
+}
+
+/** A rollout may rightly hold a worker for an hour, and a restart would only begin it again. So an only worker gets a second one. */
+function planHanging(situation: Situation, plan: Plan): Plan {
+  const sizing = situation.workers === 1 ? sizeWorkers(situation, { basis: "slow", busyWorkers: 1 }) : undefined;
+  return sizing?.workers === 2 ? { remedy: "set-timeout", limit: null, sizing } : { ...plan, remedy: "set-timeout" };
+}
+
+/** Throughput that differs by less can be chance. */
+const CLEARLY_LESS = 0.8;
+
+/** Workers that compete for a lock or a disk get less done together than fewer of them did. */
+function planRetreat(situation: Situation): Plan | undefined {
+  const { workerIncrease, pressure } = situation.measurement;
+  const backlog = pressure?.isOverloaded ? pressure : findMissedWait(situation)?.pressure;
+  if (!workerIncrease || !backlog) return undefined;
+  const { before, after } = workerIncrease;
+  const fewerWorkers = Math.max(1, Math.round(before.busyWorkers));
+  const capacity = (situation.workers * backlog.reconcilesPerSecond) / backlog.busyWorkers;
+  const isWorse = Math.max(after.reconcilesPerSecond, capacity) < CLEARLY_LESS * before.reconcilesPerSecond;
+  return isWorse && fewerWorkers < situation.workers
+    ? { remedy: "remove-workers", limit: "external", fewerWorkers }
+    : undefined;
+}
+
+/** For a controller whose workers suffice on average, but whose changes have waited too long. */
+function planWait(situation: Situation): Plan | undefined {
+  const { values, settings, workers } = situation;
+  // The limiter hides how much work arrives, so this doubles the rate.
+  if (isRateBound(situation)) return planCapacity(situation, { basis: "rate", busyWorkers: 2 * MAX_LOAD * workers });
+  const backlog = findMissedWait(situation);
+  if (!backlog) {
+    const need = sizeForSlowReconciles(situation);
+    const isShort = need !== undefined && need.busyWorkers > situation.toleratedLoad * workers;
+    return isShort ? withObstacle(planCapacity(situation, need), situation) : undefined;
+  }
+  if (!backlog.lackedWorkers) return { remedy: "reduce-work", limit: "slow-reconciles" };
+  if (backlog.isBehindResync && !values.priorityQueue && settings.priorityQueue)
+    return { remedy: "use-priority-queue", limit: "resyncs" };
+  const plan = planCapacity(situation, sizeForWait(situation, backlog));
+  // If no reconcile ended during the backlog, nothing shows where its time went.
+  return backlog.pressure.busyWorkers > 0 && backlog.pressure.reconcilesPerSecond > 0
+    ? withObstacle(plan, situation, backlog.pressure)
+    : plan;
 }
 
 function blockedBy(obstacle: Obstacle): Plan {
@@ -52,7 +92,10 @@ function blockedBy(obstacle: Obstacle): Plan {
   return { remedy: limit === "errors" ? "fix-errors" : "raise-limit", limit, obstacle, qps };
 }
 
-function obstacleFor({ measurement: { pressure }, values, settings }: Situation): Obstacle | undefined {
+function obstacleFor(
+  { measurement, values, settings }: Situation,
+  pressure: Pressure | undefined = measurement.pressure,
+): Obstacle | undefined {
   return pressure && obstacleOf(pressure, values.kubeApiQps, settings.clientFactors?.qps ?? 1);
 }
 
@@ -78,7 +121,7 @@ function planErrors(situation: Situation): Plan | undefined {
 }
 
 /** Whether the backlog is the first list, and nothing else is known to be too much for the workers. */
-function isStarting(situation: Situation): boolean {
+export function isStarting(situation: Situation): boolean {
   const { measurement, ledger, largest, values, workers, toleratedLoad } = situation;
   const { now, isOverloaded } = measurement.pressure ?? {};
   if (!now?.isBehind || !ledger.entries.some((entry) => isOf(entry, "first list"))) return false;
@@ -120,7 +163,9 @@ export const RESTFUL_SECONDS = 10;
 
 /** An interval below a second is a busy loop, often a number without its unit. More workers would only spin faster. */
 function planSpinning(situation: Situation): Plan | undefined {
-  const { largest, values, workers } = situation;
+  const { largest, values, workers, settings } = situation;
+  // The short delays of such a program come from its limiter or its backoff, and no flag sets them.
+  if (settings.hasOneInterval) return undefined;
   if (!largest?.intervalSeconds || largest.intervalSeconds >= 1 || largest.reconcilesPerSecond < 1) return undefined;
   const { name, intervalSeconds: seconds, busyWorkers, reconcilesPerSecond } = largest;
   const reconcileSeconds = busyWorkers / reconcilesPerSecond;
@@ -145,122 +190,32 @@ function planLoad(situation: Situation): Plan {
   const dominates = (largest?.busyWorkers ?? 0) > workers / 2;
   // Totals leave out the other causes, so there the largest one must also take most of the time.
   if (pressure?.now ? isShort || (pressure.now.isBusy && dominates) : isShort && dominates) {
-    const wasteful = { waste: largest, sizing: plan.sizing };
-    if (isOf(largest, "own writes")) return { remedy: "skip-own-writes", limit: "own-writes", ...wasteful };
-    if (isOf(largest, "events")) return { remedy: "filter-watch", limit: "events", ...wasteful };
+    const waste = planWaste(situation);
+    if (waste) return { ...waste, waste: largest, sizing: plan.sizing };
   }
   if (!isShort) return planThrottled(situation) ?? plan;
   return withObstacle(plan, situation);
 }
 
-function withObstacle(plan: Plan, situation: Situation): Plan {
-  const obstacle = obstacleFor(situation);
+function planWaste(situation: Situation): Plan | undefined {
+  if (isOf(situation.largest, "events")) return { remedy: "filter-watch", limit: "events" };
+  const isOwn = isOf(situation.largest, "own writes") && !carriesRequeues(situation);
+  return isOwn ? { remedy: "skip-own-writes", limit: "own-writes" } : undefined;
+}
+
+/** A key that a status write has queued may wait for longer than its interval. That reconcile then does the refresh, and isn't useless. */
+function carriesRequeues({ measurement, largest }: Situation): boolean {
+  const work = (measurement.counted?.work ?? []).filter(
+    ({ interval }) => interval && interval.seconds <= (largest?.waitSeconds ?? 0),
+  );
+  return sumOf(work, (one) => one.reconcilesPerSecond) >= 0.8 * (largest?.reconcilesPerSecond ?? Infinity);
+}
+
+function withObstacle(plan: Plan, situation: Situation, pressure?: Pressure): Plan {
+  const obstacle = obstacleFor(situation, pressure);
   // A higher rate limit would only exceed the budget further.
   if (!obstacle || (plan.limit === "call-budget" && obstacle.qps !== undefined)) return plan;
   if (plan.limit !== "period" || situation.measurement.pressure?.isOverloaded) return blockedBy(obstacle);
   // The longer period also spares the API server and the CPU.
   return obstacle.qps === undefined ? plan : { ...plan, limit: obstacle.limit, obstacle, qps: obstacle.qps };
-}
-
-function planPeriod({ period }: Situation): Plan {
-  if (!period) return { remedy: null, limit: null };
-  const remedy = period.seconds === period.today || period.mayShorten ? null : "change-period";
-  return { remedy, limit: isTooShort(period) ? "period" : null, periodSeconds: period.seconds };
-}
-
-/** Fits real work and the capacity to each other, with workers, intervals or the sync period. */
-function planCapacity(situation: Situation): Plan {
-  const { measurement, period, values, largest, workers } = situation;
-  const need = needOf(situation);
-  const qps = period && !period.range ? demandAt(period.values, period.seconds).qps : undefined;
-  const sizing = need && sizeWorkers(situation, need, qps);
-  const demand = demandOf(situation, values.syncPeriodSeconds);
-  if (exceedsBudget(situation)) return lessWork("call-budget", situation, demand, sizing);
-  if (!sizing) return planPeriod(situation);
-  const periodSeconds = periodWith(sizing, situation);
-  if (qps !== undefined) return { remedy: "add-workers", limit: "rate-limiter", sizing, qps, periodSeconds };
-  if (measurement.workerIncrease?.hasHelped === false) return lessWork("external", situation, demand);
-  const intervals = planIntervals(situation, demand, workers);
-  if (intervals && !period && isOf(largest, "resyncs")) return lessWork("period", situation, demand);
-  return { remedy: "add-workers", limit: "workers", sizing, periodSeconds, intervals };
-}
-
-function exceedsBudget(situation: Situation): boolean {
-  const { period, values } = situation;
-  const advised = demandOf(situation, period?.range ? period.seconds : values.syncPeriodSeconds);
-  return advised !== undefined && callsOf(advised.periodic, values) > (values.callBudgetPerSecond ?? Infinity);
-}
-
-/** A shorter period is safe only with all the workers that it needs. */
-function periodWith({ bound }: Sizing, { period }: Situation): number | undefined {
-  const isNew = period && !period.range && !period.mayShorten && period.seconds !== period.today;
-  return isNew && bound === undefined ? period.seconds : undefined;
-}
-
-/** Longer intervals, and also the workers of `sizing` if changes alone need them. */
-function lessWork(limit: Limit, situation: Situation, demand: Demand | undefined, sizing?: Sizing): Plan {
-  const alone = planIntervals(situation, demand, situation.workers);
-  const intervals = alone ?? (sizing && planIntervals(situation, demand, sizing.workers));
-  if (!intervals) return { remedy: "raise-limit", limit };
-  const periodSeconds = intervals.changes.find(({ today }) => today.cause === "resyncs")?.seconds;
-  return { remedy: "lengthen-interval", limit, intervals, periodSeconds, sizing: alone ? undefined : sizing };
-}
-
-/** Until more workers are known to help, a step multiplies them by this, or adds this many, whichever is more. */
-const STEP_FACTOR = 5;
-const STEP_WORKERS = 15;
-
-function sizeWorkers(situation: Situation, need: Need, qps: number | undefined): Sizing {
-  const { measurement, workers: today } = situation;
-  const needed = Math.max(withMargin(need.busyWorkers), qps === undefined ? today + 1 : today);
-  const isUntried = measurement.pressure?.isOverloaded && !measurement.workerIncrease;
-  const step = isUntried ? Math.max(STEP_FACTOR * today, today + STEP_WORKERS) : Infinity;
-  const most = mostWorkersOf(situation);
-  const workers = Math.max(today, Math.min(needed, most.count, step));
-  return { ...need, needed, workers, bound: workers === needed ? undefined : step < most.count ? "step" : most.bound };
-}
-
-/** An object is reconciled by one worker at a time, so workers beyond the number of objects would stay idle. */
-export function mostWorkersOf(situation: Situation): { count: number; bound: "objects" | "setting" } {
-  const { measurement, values, settings, workers } = situation;
-  const { pressure, exportedObjects, workerIncrease } = measurement;
-  const known = values.objects ?? exportedObjects;
-  // With a worker for each object that is queued or running, nothing would wait.
-  const queued = pressure?.isOverloaded ? Math.round(pressure.depth) + (known ? 0 : workers) : 0;
-  // In Crossplane, the same number also limits the reconciles per second.
-  const objects = values.workersLimitRate ? Infinity : Math.max(known ?? 0, queued) || Infinity;
-  const settable = workerIncrease?.hasHelped === false ? 0 : (settings.mostWorkers?.count ?? Infinity);
-  return objects < settable ? { count: objects, bound: "objects" } : { count: settable, bound: "setting" };
-}
-
-const FAULTS: ReadonlySet<Remedy | null> = new Set(["skip-own-writes", "filter-watch", "fix-errors", "set-timeout"]);
-
-/** Null unless the controller is scraped now. */
-export function stateOf(situation: Situation, { remedy, limit, sizing }: Plan): State | null {
-  const { load, pressure } = situation.measurement;
-  if (load?.endedSecondsAgo !== null) return null;
-  const isImpaired = FAULTS.has(remedy) || limit === "cache" || limit === "requeues" || sizing?.basis === "slow";
-  if (!isImpaired && isStarting(situation)) return "starting";
-  if (pressure?.isOverloaded) return "overloaded";
-  return isImpaired ? "impaired" : stateOfLoad(situation);
-}
-
-function stateOfLoad({ measurement, values, toleratedLoad }: Situation): State {
-  const { pressure, slowestSeconds } = measurement;
-  const load = withHeadroom(measurement.load, values.workersLimitRate);
-  if (!load) return "idle";
-  if (load.reconcilesPerSecond === 0) return load.isBacklogged || slowestSeconds ? "catching-up" : "idle";
-  const now = pressure?.now;
-  if (now?.isBehind) return "catching-up";
-  if (now?.missingSeconds) return "starting";
-  return hasLittleHeadroom(load, now, toleratedLoad) ? "busy" : "keeps-up";
-}
-
-function hasLittleHeadroom(
-  { headroom, workers, isBacklogged }: Load,
-  now: Present | undefined,
-  tolerated: number,
-): boolean {
-  if (workers === null) return isBacklogged;
-  return 1 - headroom > tolerated || (now?.busyWorkers ?? 0) > 0.9 * workers;
 }

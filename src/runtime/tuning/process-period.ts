@@ -4,7 +4,8 @@ import { exactDuration, roundedDuration } from "../base/index.ts";
 import type { Recommendation } from "./answer.ts";
 import { LONGEST_SHARE, type RatedPeriod, repairLimitSeconds } from "./period.ts";
 import { USUAL_PERIODS } from "./periods.ts";
-import { type Plan, planOf } from "./plan.ts";
+import { planOf } from "./plan.ts";
+import type { Plan } from "./remedy.ts";
 import { describePlan } from "./recommendation.ts";
 import type { Situation } from "./situation.ts";
 

@@ -1,28 +1,36 @@
 // The evidence, the forecast and the price of a plan.
 import { pluralize, roundedDuration } from "../base/index.ts";
+import { callsOf } from "./calls.ts";
 import { demandOf, type Periodic, workersFor } from "./demand.ts";
-import { callsOf, type IntervalPlan } from "./interval-plan.ts";
+import type { IntervalPlan } from "./interval-plan.ts";
 import { amount, percent, type Pressure } from "./limit.ts";
 import { periodReasons } from "./period-reasons.ts";
-import type { Plan } from "./plan.ts";
+import type { Plan } from "./remedy.ts";
 import type { Situation } from "./situation.ts";
-import { describeRemedy } from "./verdict.ts";
-import type { Throughput } from "./work.ts";
+import { describeIncrease, describeRemedy } from "./remedy-text.ts";
+import { maxWaitOf } from "./wait.ts";
 
 /** Whether the plan comes from the rating of the sync period. Any other fault distorts that rating, so it's left out. */
-export function followsPeriod({ period }: Situation, { remedy, sizing, periodSeconds }: Plan): boolean {
+export function followsPeriod({ period }: Situation, plan: Plan): boolean {
+  const { remedy, sizing, periodSeconds } = plan;
   if (!period || remedy === "lengthen-interval") return false;
-  return remedy === "add-workers" ? sizing?.basis === "period" : periodSeconds !== undefined;
+  return isAboutWorkers(plan) ? sizing?.basis === "period" : periodSeconds !== undefined;
+}
+
+/** Whether the controller needs more workers, even if it can't get them. */
+export function isAboutWorkers({ remedy, sizing }: Plan): boolean {
+  return sizing !== undefined && (remedy === "add-workers" || remedy === "reduce-work" || remedy === "set-timeout");
 }
 
 export function reasonsOf(situation: Situation, plan: Plan): readonly string[] {
   const { period, measurement } = situation;
-  const { remedy, obstacle, intervals, limit } = plan;
+  const { obstacle, intervals, limit } = plan;
   const backlog = backlogOf(measurement.pressure);
-  const ofWorkers = remedy === "add-workers" ? workerReasons(situation, plan) : [];
+  const ofWorkers = isAboutWorkers(plan) ? workerReasons(situation, plan) : [];
   if (period && followsPeriod(situation, plan))
     return [...periodReasons(situation, period, plan), ...(obstacle ? describeRemedy(situation, plan) : ofWorkers)];
-  if (remedy === "add-workers") return [...needReasons(situation, plan), ...backlog, ...ofWorkers];
+  if (plan.fewerWorkers !== undefined) return [...backlog, ...describeRemedy(situation, plan)];
+  if (isAboutWorkers(plan)) return [...needReasons(situation, plan), ...backlog, ...ofWorkers];
   if (intervals) return [forecastOf(situation, intervals), ...backlog, limitEvidence(situation, plan)];
   if (limit === "external" || limit === "call-budget") {
     const within = situation.values.repairWithinSeconds === undefined ? "" : " within --repair-within";
@@ -47,6 +55,11 @@ function needReasons(situation: Situation, { sizing }: Plan): readonly string[] 
   const { basis, busyWorkers, needed } = sizing;
   if (basis === "hidden")
     return [`A full queue hides how much work arrives, so ${needed} workers is only an estimate.`];
+  if (basis === "wait")
+    return [
+      `With ${needed} workers, the worst burst of the last hour would have drained within ${roundedDuration(maxWaitOf(situation))}.`,
+    ];
+  if (basis === "rate") return [`The limiter hides how much work arrives, so a rate of ${needed} is only an estimate.`];
   if (basis === "slow") return [`With ${needed} workers, one is usually free while the slow reconciles run.`];
   const periodic = basis === "counted" ? demandOf(situation, situation.values.syncPeriodSeconds)?.periodic : undefined;
   return [
@@ -67,7 +80,8 @@ function workerReasons(situation: Situation, { sizing, intervals, limit }: Plan)
   const bounds = {
     objects: `Only one worker can reconcile an object at a time, so any workers beyond ${sizing.workers} would sit idle.`,
     setting: settings.mostWorkers?.reason ?? "",
-    step: `Start with ${sizing.workers}, because there is no evidence yet that more workers help.`,
+    budget: `Any workers beyond ${sizing.workers} could exceed --call-budget.`,
+    step: `Start with ${sizing.workers}, because there is no evidence yet that so many workers help.`,
   };
   const bound = sizing.bound !== undefined && bounds[sizing.bound];
   if (limit !== "workers") return bound ? [bound] : [];
@@ -100,15 +114,12 @@ function limitEvidence(situation: Situation, plan: Plan): string {
   const { measurement, values } = situation;
   const increase = measurement.workerIncrease;
   if (limit === "external" && increase)
-    return `More workers do not help: ${describeThroughput(increase.before)}, and ${describeThroughput(increase.after)}. The limit is elsewhere, such as the rate limit of an external API, or a lock.`;
-  const periodic = demandOf(situation, values.syncPeriodSeconds)?.periodic ?? [];
-  return limit === "call-budget"
-    ? `Requeues and resyncs need ${amount(callsOf(periodic, values))} calls per second, but --call-budget only allows ${values.callBudgetPerSecond}.`
+    return `More workers do not help: ${describeIncrease(increase)}. The limit is elsewhere, such as the rate limit of an external API, or a lock.`;
+  const needed = callsOf(demandOf(situation, values.syncPeriodSeconds)?.periodic ?? [], values);
+  const { callBudgetPerSecond: budget = Infinity } = values;
+  return limit === "call-budget" && needed > budget
+    ? `Requeues and resyncs need ${amount(needed)} calls per second, but --call-budget only allows ${amount(budget)}.`
     : describeRemedy(situation, plan).join(" ");
-}
-
-function describeThroughput({ busyWorkers, reconcilesPerSecond }: Throughput): string {
-  return `${pluralize(Math.round(busyWorkers), "worker")} finished ${amount(reconcilesPerSecond)} reconciles per second, at ${roundedDuration(busyWorkers / reconcilesPerSecond)} each`;
 }
 
 /** Today, an object has its turn once per interval and wait. The workers are safe if that takes half as long again. */

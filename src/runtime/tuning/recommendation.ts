@@ -1,19 +1,24 @@
-// Turns a plan into the answer that people and programs read. Nothing here decides anything.
-import { exactDuration, roundedDuration } from "../base/index.ts";
+// Turns a plan into the answer that people and programs read.
+import { roundedDuration } from "../base/index.ts";
 import type { IntervalAdvice, Recommendation } from "./answer.ts";
-import { demandOf, starvedKeysOf, workersFor } from "./demand.ts";
+import { reportCalls } from "./calls.ts";
+import { checksOf } from "./checks.ts";
+import { demandOf, type Periodic, starvedKeysOf, workersFor } from "./demand.ts";
+import { judgeGoals, reportWait } from "./goals.ts";
 import type { Measurement } from "./inputs.ts";
-import { requeueSetting } from "./known-controllers.ts";
 import { sumOf } from "./ledger.ts";
 import { notRuledOut, workerTimeOf } from "./limit.ts";
 import { withHeadroom } from "./load.ts";
 import { baseLoad, demandAt, MAX_LOAD, mostObjects, predict, resyncWorkSeconds, withMargin } from "./model.ts";
 import { longerRequeueSeconds, periodGaps } from "./period-reasons.ts";
 import type { RatedPeriod } from "./period.ts";
-import { type Plan, planOf, stateOf } from "./plan.ts";
-import { followsPeriod, reasonsOf } from "./reasons.ts";
-import { assess, type Situation } from "./situation.ts";
-import { askAgainSecondsOf, checksOf, verdictOf } from "./verdict.ts";
+import { planOf } from "./plan.ts";
+import type { Plan } from "./remedy.ts";
+import { followsPeriod, isAboutWorkers, reasonsOf } from "./reasons.ts";
+import { adviseSettings } from "./settings.ts";
+import { assess, DROPPED_RESYNCS, type Situation } from "./situation.ts";
+import { stateOf } from "./state.ts";
+import { askAgainSecondsOf, describeOwnLoad, verdictOf } from "./verdict.ts";
 
 /** Says why a controller is busy and what helps, and rates its sync period. `behaviorOf` can replace the formulas with a simulation. */
 export function recommend(
@@ -31,15 +36,18 @@ export function describePlan(situation: Situation, plan: Plan): Recommendation {
   const state = stateOf(situation, plan);
   const decision = decisionOf(situation, plan);
   const reasons = reasonsOf(situation, plan);
-  const intervals = intervalsOf(situation, plan);
+  const { intervals, ...advice } = adviseSettings(situation, plan);
   const isRated = period !== undefined && followsPeriod(situation, plan);
-  const requeue = period && plan.sizing && plan.remedy === "add-workers" ? longerRequeueSeconds(period) : undefined;
+  const requeue = period && plan.sizing && decision === "add-workers" ? longerRequeueSeconds(period) : undefined;
   return {
     controller,
     decision,
     state,
-    verdict: state && verdictOf(situation, plan, state),
+    verdict: state ? verdictOf(situation, plan, state) : describeOwnLoad(situation, plan),
     remedy: plan.remedy,
+    wait: reportWait(situation),
+    calls: reportCalls(situation, (work) => advisedSeconds(plan, work)),
+    goals: judgeGoals(situation, state),
     ledger,
     checkFirst: checksOf(situation, plan),
     askAgainSeconds: rounded(askAgainSecondsOf(situation, plan, state)),
@@ -55,24 +63,38 @@ export function describePlan(situation: Situation, plan: Plan): Recommendation {
     requeueAfterSeconds: rounded(requeue) ?? requeueOf(intervals),
     intervals,
     reasons,
-    apply: settingsFor(situation, plan, intervals).join("\n") || null,
+    ...advice,
+    isCode: situation.settings.isCode === true,
+    dropsResyncs: measurement.dropsResyncs === true,
     inputs,
     ...missingOf(situation, plan, decision, reasons),
     ...measuredOf(situation, plan),
   };
 }
 
+const CODE_CHANGES: ReadonlySet<Plan["remedy"]> = new Set([
+  "skip-own-writes",
+  "filter-watch",
+  "use-priority-queue",
+  "reduce-work",
+]);
+
 function decisionOf(situation: Situation, plan: Plan): Recommendation["decision"] {
   const { remedy, qps } = plan;
-  if (remedy === "add-workers" || remedy === "lengthen-interval") return remedy;
-  if (remedy === "skip-own-writes" || remedy === "filter-watch" || remedy === "use-priority-queue")
-    return "change-code";
+  if (remedy === "remove-workers" || remedy === "lengthen-interval") return remedy;
+  if (isAboutWorkers(plan)) return "add-workers";
+  if (CODE_CHANGES.has(remedy)) return "change-code";
   if (situation.period && followsPeriod(situation, plan))
     return situation.period.seconds === situation.period.today ? "keep" : "change";
   return qps === undefined ? "not-enough-data" : "add-workers";
 }
 
-function workersOf({ workers }: Situation, { sizing }: Plan, decision: Recommendation["decision"]): number | null {
+function workersOf(
+  { workers }: Situation,
+  { sizing, fewerWorkers }: Plan,
+  decision: Recommendation["decision"],
+): number | null {
+  if (fewerWorkers !== undefined) return fewerWorkers;
   if (decision === "add-workers") return sizing?.workers ?? workers;
   return decision === "lengthen-interval" ? (sizing?.workers ?? null) : null;
 }
@@ -91,8 +113,9 @@ function todaysPeriod(
 
 type PeriodFields = Pick<Recommendation, "recommendedSeconds" | "rangeSeconds" | "workersNeeded" | "mostObjects">;
 
-function unratedPeriod({ sizing, remedy }: Plan): PeriodFields {
-  const workersNeeded = remedy === "add-workers" && sizing?.basis === "counted" ? sizing.needed : null;
+function unratedPeriod(plan: Plan): PeriodFields {
+  const { sizing } = plan;
+  const workersNeeded = isAboutWorkers(plan) && sizing?.basis === "counted" ? sizing.needed : null;
   return { recommendedSeconds: null, rangeSeconds: null, workersNeeded, mostObjects: null };
 }
 
@@ -117,61 +140,30 @@ function mostObjectsOf(situation: Situation, { values, seconds }: RatedPeriod): 
   return Math.min(modeled, Math.floor(Math.max(1, growth) * values.objects));
 }
 
-function intervalsOf({ settings }: Situation, { intervals }: Plan): readonly IntervalAdvice[] {
-  return (intervals?.changes ?? []).map(({ today: { cause, name, seconds, isDerived, isOverridden }, ...next }) => {
-    const duration = exactDuration(next.seconds);
-    const overridden = `// Raise the ${name} interval to at least ${duration} where its delay is set, such as in each object. Its declared duration isn't used.`;
-    const ofRequeue = isOverridden ? overridden : requeueSetting(duration, name, settings);
-    const apply = cause === "resyncs" ? settings.period(duration) : ofRequeue;
-    return { cause, name, seconds: isDerived ? null : seconds, recommendedSeconds: next.seconds, apply };
-  });
+function advisedSeconds({ intervals, periodSeconds }: Plan, { cause, name }: Periodic): number | undefined {
+  const change = intervals?.changes.find(({ today }) => today.cause === cause && today.name === name);
+  return change?.seconds ?? (cause === "resyncs" ? periodSeconds : undefined);
 }
 
 function requeueOf(intervals: readonly IntervalAdvice[]): number | null {
   return intervals.find(({ cause }) => cause === "requeues")?.recommendedSeconds ?? null;
 }
 
-/** The lines to paste. */
-function settingsFor(situation: Situation, plan: Plan, intervals: readonly IntervalAdvice[]): readonly string[] {
-  const { settings, workers, period } = situation;
-  const { remedy, sizing, qps, obstacle, periodSeconds } = plan;
-  if (remedy === "skip-own-writes" || remedy === "filter-watch") return filtersFor(situation, plan);
-  if (remedy === "use-priority-queue") return [settings.priorityQueue].filter((line) => line !== undefined);
-  const isOfIntervals = remedy === "lengthen-interval";
-  const setsPeriod = !isOfIntervals && period && periodSeconds !== period.today && !period.mayShorten;
-  return [
-    ...(isOfIntervals ? intervals.map(({ apply }) => apply) : []),
-    sizing && sizing.workers > workers && settings.workers(sizing.workers),
-    qps && settings.qps(qps, obstacle && 2 * qps),
-    setsPeriod && periodSeconds && settings.period(exactDuration(periodSeconds)),
-  ].filter((line) => typeof line === "string");
-}
-
-function filtersFor({ settings, measurement }: Situation, { remedy, waste }: Plan): readonly string[] {
-  const type = waste?.name ?? "its objects";
-  if (remedy === "filter-watch")
-    return [`// Add a predicate to the watch of ${type} that only passes changes to fields that the controller reads.`];
-  // On a core type, which has no generation, the filter drops nothing or everything. It would also stop a controller that takes steps.
-  const filter = measurement.loopingObjects && type.includes(".") ? settings.generationFilter : undefined;
-  return [
-    `// Write ${type} only when something other than a timestamp has changed.`,
-    ...(filter ? [`${filter}  // or use this on the watch of ${type}, if only the status changes`] : []),
-  ];
-}
-
-function doubtsOf(
-  { measurement: { pressure, load } }: Situation,
-  { limit, obstacle, sizing }: Plan,
-): readonly string[] {
-  if (!pressure) return [];
+function doubtsOf({ measurement }: Situation, { limit, obstacle, sizing }: Plan): readonly string[] {
+  const { load, wait } = measurement;
+  const pressure = sizing?.basis === "wait" ? wait?.worst?.pressure : measurement.pressure;
+  if (!pressure || sizing?.basis === "rate") return [];
   if (limit !== "workers")
     return obstacle?.qps && pressure.process.inLimiter === undefined ? notRuledOut(pressure) : [];
-  const mayBeResyncs =
-    sizing?.basis === "hidden" && load?.parts.some(({ causes, share }) => share >= 0.5 && causes.includes("resyncs"));
+  const mayBeResyncs = sizing?.basis === "hidden" && mayMostlyResync(load);
   const ofPeriod = mayBeResyncs
     ? ["A sync period that is too short. To check it, set --sync-period and --objects."]
     : [];
   return [...notRuledOut(pressure), ...ofPeriod];
+}
+
+function mayMostlyResync(load: Measurement["load"]): boolean {
+  return load?.parts.some(({ causes, share }) => share >= 0.5 && causes.includes("resyncs")) === true;
 }
 
 function missingOf(
@@ -230,6 +222,7 @@ function notesOn(situation: Situation): readonly string[] {
       pressure.requeueShare >= 0.5 &&
       !demandOf(situation, period.seconds) &&
       "Most reconciles requeue. Set --requeue-after, or the forecast will treat the requeues as changes, which do not grow with the number of objects.",
+    measurement.dropsResyncs === true && pressure.requeueShare < 0.5 && period !== undefined && DROPPED_RESYNCS,
     hangs && `A worker has been stuck in one reconcile for ${roundedDuration(slowestSeconds)}.`,
   ].filter((note) => note !== false);
 }

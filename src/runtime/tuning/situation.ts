@@ -27,17 +27,30 @@ export interface Situation {
 export function assess(controller: string, measurement: Measurement, behaviorOf: typeof predict = predict): Situation {
   const settings = settingsOf(controller, measurement);
   const known = perObject(measurement.inputs, settings);
-  const inputs = { ...known, ...assumptions(known, settings), ...known };
+  const inputs = { ...known, ...assumptions(known, settings), ...measuredCalls(measurement), ...known };
   const values = valuesOf(inputs);
-  const missing = measurement.missing.length > 0 ? measurement.missing : missingForPeriod(values);
+  const lacking = measurement.missing.length > 0 ? measurement.missing : missingForPeriod(values);
   const toleratedLoad = toleratedLoadOf(measurement, values);
   const ledger = ledgerOf(measurement);
-  const period =
-    missing.length > 0
+  const rated =
+    lacking.length > 0
       ? undefined
       : ratePeriod(withClientLimit(values as Values, settings), measurement, toleratedLoad, behaviorOf);
+  // No period helps a controller that never sees a resync, so only the advice to keep it stands.
+  const isMoot = measurement.dropsResyncs && (!rated?.range || rated.seconds !== rated.today);
+  const period = isMoot ? undefined : rated;
+  const missing = isMoot ? [`Resyncs. ${DROPPED_RESYNCS}`] : lacking;
   const facts = { inputs, values, workers: values.workers ?? 1, toleratedLoad, ledger, largest: largestOf(ledger) };
   return { controller, measurement, settings, ...facts, period, missing };
+}
+
+export const DROPPED_RESYNCS =
+  "More than two sync periods have passed without a resync. A predicate such as GenerationChangedPredicate probably drops them, in which case the period has no effect on this controller. It then has to return RequeueAfter to recover from lost events or drift.";
+
+/** With a budget, the model's calls are the ones that count against it. */
+function measuredCalls({ calls, inputs }: Measurement): Inputs {
+  const cloud = inputs.callBudgetPerSecond && calls?.cloud;
+  return cloud ? inputsFrom(cloud.source, { callsPerReconcile: cloud.perReconcile }) : {};
 }
 
 /** Advice aims at MAX_LOAD, from inputs that are never exact. A near miss is not worth another restart. */

@@ -62,7 +62,7 @@ describeReal("stalewatch tune names the limit", TOOLS, () => {
     await using changes = keepChanging(cluster, collection, names, overload.changesPerSecond);
     await eventually("Prometheus has the queue", async () => (await depth(1)) >= 0, { ...PATIENCE, everyMs: 500 });
     await pause(OVERLOADED_SECONDS * 1_000);
-    const { limit, output } = await adviceFor(prometheus, program.controller);
+    const { limit, output } = await adviceFor(prometheus, program.controller, overload.given);
     const [before, settings] = [await depth(DRAINED_SECONDS), program.flagsIn(output)];
     console.log(`${overload.name}: ${before} keys wait\n${output}`);
     expect(before).toBeGreaterThan(DEPTH.overloaded);
@@ -124,9 +124,13 @@ describeReal("stalewatch tune names the limit", TOOLS, () => {
 });
 
 /** Returns the first output that names any limit, which is in the second column. */
-function adviceFor({ url }: Prometheus, controller: string): Promise<{ limit: string; output: string }> {
+function adviceFor(
+  { url }: Prometheus,
+  controller: string,
+  given: readonly string[] = [],
+): Promise<{ limit: string; output: string }> {
   const ask = async (): Promise<{ limit: string; output: string }> => {
-    const { code, stdout, stderr } = await stalewatch("tune", "--prometheus", url);
+    const { code, stdout, stderr } = await stalewatch("tune", "--prometheus", url, ...given);
     const rows = stdout.split("\n").map((line) => line.split(/ {2,}/));
     const [, limit = "-"] = rows.find(([name]) => name === controller) ?? [];
     if (code !== 0 || limit === "-") throw new Error(stdout + stderr);
@@ -135,11 +139,11 @@ function adviceFor({ url }: Prometheus, controller: string): Promise<{ limit: st
   return eventually(`a limit of ${controller}`, ask, PATIENCE);
 }
 
-/** Returns the rows of the first table of the dashboard Sync period. */
+/** Returns the rows of the Controllers table of the Sync period dashboard. */
 async function syncPeriodRows(prometheus: Prometheus): Promise<readonly string[]> {
   const table = dashboards
     .find(({ title }) => title.endsWith("Sync period"))
-    ?.panels.find(({ type }) => type === "table");
+    ?.panels.find(({ title }) => title === "Controllers");
   return table ? (await computePanel(table, answersOf(prometheus))).map(lineOf) : [];
 }
 

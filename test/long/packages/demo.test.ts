@@ -119,7 +119,7 @@ describeReal("stalewatch demo, in real time", ["prometheus", "prometheus-alertma
     expect(unanswered).toMatch(/^job-runner +critical +3 .* No response since /m);
 
     expect(period).toMatch(
-      /Queue depth at 1s:( [1-9]\d*)+\.[^]*--sync-period: 1s -> (\w+) [^]*Queue depth at \2:[ \d]* 0\./,
+      /Queue depth at 1s:( [1-9]\d*)+\.[^]*too much work[^]*\nresyncs +\d+%[^]*--sync-period: 1s -> (\w+) [^]*Queue depth at \2:[ \d]* 0\./,
     );
     for (const url of urls) await expect(fetch(url)).rejects.toThrow("fetch failed");
     expect(existsSync(kubeconfigIn(output))).toBe(false);

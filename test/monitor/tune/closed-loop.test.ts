@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { parseDuration, seededRandom } from "../../../src/runtime/base/index.ts";
 import { trials } from "../../trials.ts";
+import { expectAgreement } from "./agreement.ts";
 import { objectsOf, SimulatedController, withIntervals } from "./simulated-controller.ts";
 
 function randomSetup(random) {
@@ -27,7 +28,8 @@ function randomSetup(random) {
 /** Does what the answer says. Undefined if it says nothing that can be set. */
 function followed(setup, answer) {
   if (answer.decision === "lengthen-interval") return withIntervals(setup, answer);
-  if (answer.decision === "add-workers") return { ...setup, workers: answer.workers };
+  if (answer.workers !== null) return { ...setup, workers: answer.workers };
+  if (answer.remedy === "use-priority-queue") return { ...setup, hasPriorities: true };
   if (answer.apply) return { ...setup, period: answer.recommendedSeconds };
   const added = /lengthen it: add (\S+), and multiply by 1\.5/.exec(answer.missing[0])?.[1];
   if (!added) return undefined;
@@ -38,6 +40,8 @@ function followed(setup, answer) {
 /** Plain controller-runtime does not export these, so the answer may ask for them. */
 async function answerFor(controller, setup) {
   const answer = await controller.tune();
+  if (answer.decision === "change" && answer.guesses.length > 0)
+    return controller.tune({ syncPeriodSeconds: setup.period });
   const asks = /--sync-period|--objects/.test([...answer.missing, ...answer.notRuledOut].join());
   const isStuck = answer.limit === "external" || !followed(setup, answer);
   return asks && isStuck ? controller.tune({ syncPeriodSeconds: setup.period, objects: setup.objects.length }) : answer;
@@ -58,6 +62,7 @@ test.each(SEEDS)("the queue of controller %i drains within three changes, and no
     story.push(
       `${settingsOf(setup).join()} busy ${state.busy.toFixed(2)}: ${answer.limit} ${answer.reasons[0] ?? answer.missing[0]}`,
     );
+    expectAgreement(answer);
     if (answer.limit === "external") expect(setup.limit, story.join("\n")).toBeDefined();
     const before = settingsOf(setup);
     setup = followed(setup, answer);
@@ -66,6 +71,91 @@ test.each(SEEDS)("the queue of controller %i drains within three changes, and no
   }
   expect(state.drains, story.join("\n")).toBe(true);
 });
+
+/** Bursts, call budgets, dropped resyncs, and workers that get in each other's way. */
+function demandingSetup(random, hasPackage) {
+  const pick = (...values) => values[Math.floor(random() * values.length)];
+  return {
+    objects: objectsOf(pick(40, 120, 250), pick(0.3, 1, 4), "Drift"),
+    intervals: { Drift: pick(0, 0, 60, 300) },
+    workers: pick(1, 2, 4),
+    period: pick(600, 36_000),
+    changesPerSecond: pick(0.02, 0.1),
+    pushes: pick([], [14, 27, 55], [22, 31, 47, 64]),
+    dropsResyncs: pick(true, false),
+    contendsFrom: pick(undefined, undefined, 4),
+    cloudCalls: pick(1, 3),
+    budget: pick(undefined, undefined, 0.5, 4),
+    hasPriorities: pick(true, false),
+    hasPackage,
+  };
+}
+
+/** Confirms what the answer has guessed or asks for, as a user would. */
+async function confirmedAnswer(controller, { budget, period, intervals }) {
+  const goals = budget
+    ? { callsQuery: "cloud_calls_total{}", callBudgetPerSecond: budget, callBudgetWindowSeconds: 3_600 }
+    : {};
+  const answer = await controller.tune(goals);
+  expectAgreement(answer);
+  if (answer.guesses.length === 0 && !answer.verdict.includes("--requeue-after")) return answer;
+  return controller.tune({ ...goals, syncPeriodSeconds: period, requeueAfterSeconds: intervals.Drift || undefined });
+}
+
+/** Applies only what the answer offers to paste. */
+function pasted(setup, { changes, remedy }) {
+  if (remedy === "use-priority-queue") return { ...setup, hasPriorities: true };
+  const next = { ...setup };
+  for (const { setting, from, to } of changes) {
+    expect(from).toBeCloseTo(
+      { workers: setup.workers, "sync-period": setup.period, "requeue-interval": setup.intervals.Drift }[setting],
+    );
+    if (setting === "workers") next.workers = to;
+    if (setting === "sync-period") next.period = to;
+    if (setting === "requeue-interval") next.intervals = { Drift: to };
+  }
+  return changes.length > 0 ? next : undefined;
+}
+
+function expectNoFalseAllClear(answer, state, budget, story) {
+  const results = Object.fromEntries(answer.goals.map(({ name, result }) => [name, result]));
+  if (state.worstWait > 120) expect(results["max-wait"], story.join("\n")).not.toBe("met");
+  if (state.calls > 1.3 * budget) expect(results["call-budget"], story.join("\n")).toBe("missed");
+}
+
+const DEMANDING = SEEDS.flatMap((seed) => [true, false].map((hasPackage) => [seed, hasPackage]));
+
+test.each(DEMANDING)(
+  "no setting for controller %i (package: %s) does harm without being taken back",
+  async (seed, hasPackage) => {
+    const random = seededRandom(1_000 + seed);
+    const controller = new SimulatedController(random);
+    let setup = demandingSetup(random, hasPackage);
+    const { budget = Infinity } = setup;
+    const story = [JSON.stringify({ ...setup, objects: [setup.objects.length, setup.objects[0].seconds] })];
+    let previous;
+    for (let changes = 0; setup; changes += 1) {
+      const state = controller.run(setup, 70);
+      const answer = await confirmedAnswer(controller, setup);
+      story.push(`${settingsOf(setup).join()} ${JSON.stringify(state)}: ${answer.verdict}`);
+      expectAgreement(answer);
+      const next = pasted(setup, answer);
+      const waitsLonger = previous && state.worstWait > Math.max(60, 1.5 * previous.state.worstWait);
+      const spendsMore = previous && state.calls > 1.2 * Math.max(budget, previous.state.calls);
+      if (waitsLonger || spendsMore) {
+        const isTakenBack = answer.changes.some(({ from, to }) => to < from);
+        expect(isTakenBack, story.join("\n")).toBe(true);
+      }
+      expectNoFalseAllClear(answer, state, budget, story);
+      // A full queue hides whether resyncs arrive. So do other bursts, unless a library counts the causes.
+      const showsResyncs = state.drains && (hasPackage || (setup.pushes.length === 0 && !setup.intervals.Drift));
+      if (setup.dropsResyncs && showsResyncs) expect(next?.period ?? setup.period, story.join("\n")).toBe(setup.period);
+      expect(changes, story.join("\n")).toBeLessThanOrEqual(7);
+      previous = { setup, state };
+      setup = next;
+    }
+  },
+);
 
 const FAULTS = {
   "a hot loop": (pick) => ({

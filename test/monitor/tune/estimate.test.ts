@@ -29,7 +29,7 @@ function restarted(reconciles: number): readonly QueueScrape[] {
 async function tune(history: readonly QueueScrape[], gauges: Gauges = {}, given: Inputs = {}): Promise<Recommendation> {
   const now = history.at(-1)?.atSeconds ?? 0;
   const query: QueryOptions["query"] = (promql, at = now) => {
-    const gauge = { ...GO_PACKAGE, ...gauges }[/^max\((\w+)\{/.exec(promql)?.[1] ?? ""];
+    const gauge = { ...GO_PACKAGE, ...gauges }[/^(\w+)\{/.exec(promql)?.[1] ?? ""];
     const samples = gauge === undefined ? samplesOf(promql, at, history) : [[at, gauge] as const];
     return Promise.resolve(samples.length > 0 ? [{ labels: { name: "orders", job: "shop" }, samples }] : []);
   };

@@ -21,10 +21,14 @@ export function samplesOf(
   history: readonly QueueScrape[],
 ): readonly (readonly [number, number])[] {
   const last = history.findLast(({ atSeconds }) => atSeconds <= at)?.atSeconds ?? -Infinity;
-  if (query.includes("stalewatch_")) return [];
+  if (/stalewatch_|__name__=~/.test(query)) return [];
+  if (/^workqueue_adds_total\{.*\]$/.test(query))
+    return history.filter(({ atSeconds }) => atSeconds <= at).map(({ atSeconds, adds }) => [atSeconds, adds]);
+  if (query.includes("longest_running")) return [];
   if (query.includes("_over_time")) return [[at, last]];
   if (/^(timestamp|count)/.test(query)) return at - last < 300 ? [[at, last]] : [];
   if (query.includes("max_concurrent_reconciles")) return [[at, 1]];
+  if (query.includes("priority!")) return [];
   const counter = METRICS[/^sum .*\((\w+)\{/.exec(query)?.[1] ?? ""];
   return counter ? history.map((scrape) => [scrape.atSeconds, scrape[counter] ?? 0]) : [];
 }
@@ -39,7 +43,7 @@ export function fakePrometheus(queues: readonly Queue[]): RequestListener {
     const result = queues
       .filter(([name, job]) => matches("name|controller", name) && matches("job", job))
       .map(([name, job, history]) => ({
-        metric: { name, job },
+        metric: { name, job, ...(query.includes("controller") && { controller: name }) },
         values: samplesOf(query, Number(parameters.get("time") ?? NOW), history),
       }))
       .filter(({ values }) => values.length > 0);

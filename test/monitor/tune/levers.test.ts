@@ -118,7 +118,7 @@ it.each([true, false])("names a predicate if it drops the resyncs (%s)", async (
     changesPerSecond: 0.01,
     dropsResyncs,
   }).tune();
-  expect(missing.join().includes("GenerationChangedPredicate drops them")).toBe(dropsResyncs);
+  expect(missing.join().includes("GenerationChangedPredicate probably drops them")).toBe(dropsResyncs);
 });
 
 describe("a period that is not exported", () => {
@@ -133,16 +133,18 @@ describe("a period that is not exported", () => {
     expect(answer).toMatchObject({ syncPeriodSeconds: 420, limit: "period" });
   });
 
-  it("is replaced only if a requirement asks for it", async () => {
+  it("is replaced only if a requirement asks for it, and once it has been given", async () => {
     const controller = after({ intervals: {}, hasPackage: false, minutes: 90 });
     expect(await controller.tune({ objects: 300 })).toMatchObject({ missing: [], apply: null });
-    expect((await controller.tune({ objects: 300, repairWithinSeconds: 3_600 })).apply).toMatch(/^SyncPeriod/);
+    const required = { objects: 300, repairWithinSeconds: 3_600 };
+    expect(await controller.tune(required)).toMatchObject({ apply: null, guesses: [{ flag: "--sync-period" }] });
+    expect((await controller.tune({ ...required, syncPeriodSeconds: 36_000 })).apply).toMatch(/^SyncPeriod/);
   });
 });
 
 it("tells a calm plain controller that it keeps up, and takes no wait of a resync for that of a change", async () => {
   const calm = { intervals: {}, period: 300, workers: 10, hasPackage: false, hasPriorities: false, minutes: 15 };
-  expect(renderRecommendation(await after(calm).tune(), true)).toMatch(/has kept up[^]*A key waits/);
+  expect(await after(calm).tune()).toMatchObject({ state: "keeps-up", remedy: null, changeWaitSeconds: null });
   expect(renderRecommendation(await after({ ...calm, workers: 1 }).tune())).not.toContain("has kept up");
 });
 

@@ -32,13 +32,13 @@ const OVERLOADED: Metrics = {
 const THROTTLED: Metrics = { [LIMITER]: 4.46, [CALLS]: 4.76 };
 
 const one = (samples: [number, number][], name = "orders"): Awaited<ReturnType<PromQuery>>[number] => ({
-  labels: { name, job: "shop", pod: "shop-0" },
+  labels: { name, controller: name, job: "shop", pod: "shop-0" },
   samples,
 });
 
 function metricOf(promql: string, metrics: Metrics): readonly [string, Metrics[string]] {
-  const name = /code="(\d+)"/.exec(promql)?.[1] ?? /(\w+)\{/.exec(promql)?.[1] ?? "";
-  return [name, (promql.includes("name=") ? undefined : metrics[`process ${name}`]) ?? metrics[name]];
+  const name = /code="(\d+)"/.exec(promql)?.[1] ?? /(\w+)[{[]/.exec(promql)?.[1] ?? "";
+  return [name, (/name=|instance, name\)/.test(promql) ? undefined : metrics[`process ${name}`]) ?? metrics[name]];
 }
 
 /** Scrapes 30 s apart. `"process METRIC"` is a sum over all queues, and a status code selects among the requests. */
@@ -48,20 +48,26 @@ function prometheus(changes: Metrics, scrapes = 20, names = ["orders"]): PromQue
   return (promql, time = now) => {
     if (promql.includes("stalewatch_check"))
       return Promise.resolve(names.includes("jobs") ? [one([[time, 1]], "jobs")] : []);
-    if (promql.startsWith("count")) return Promise.resolve(names.map((name) => one([[time, 1]], name)));
-    if (promql.startsWith("timestamp")) return Promise.resolve([one([[time, time - (time % 30)]])]);
+    const all = (samples: [number, number][]) => Promise.resolve(names.map((name) => one(samples, name)));
+    if (promql.startsWith("last_over_time")) return all([[time, 1]]);
+    if (promql.startsWith("timestamp")) return all([[time, time - (time % 30)]]);
+    if (promql.endsWith("[1200s]"))
+      return all([
+        [time - 30, 1],
+        [time, 1],
+      ]);
     const [name, metric] = metricOf(promql, metrics);
-    if (metric === undefined || promql.includes("priority!=")) return Promise.resolve([]);
+    if (metric === undefined || promql.includes("priority!")) return Promise.resolve([]);
     const valueAt = (at: number): number => (typeof metric === "number" ? metric : metric(at));
     const window = Number(/\[(\d+)s:30s\]/.exec(promql)?.[1]);
-    if (!window) return Promise.resolve([one([[time, valueAt(scrapes - 1)]])]);
+    if (!window) return all([[time, valueAt(scrapes - 1)]]);
     if (window / 30 > 30_000) return Promise.reject(new Error("too many points"));
     let sum = 0;
     const samples = Array.from({ length: scrapes }, (_, at): [number, number] => {
       sum += 30 * valueAt(at);
       return [at * 30, name === "workqueue_depth" || name === WORKERS ? valueAt(at) : sum];
     }).filter(([at]) => at <= time && at >= time - window);
-    return Promise.resolve(samples.length > 0 ? [one(samples)] : []);
+    return samples.length > 0 ? all(samples) : Promise.resolve([]);
   };
 }
 
@@ -155,12 +161,12 @@ describe("a controller whose cache is 45 s late", () => {
     ["of kube-controller-manager", "job_controller_stale_sync_skips_total", 0, ["jobs.batch"]],
   ])("names the cache %s", async (_, metric, ofPods, staleCaches) => {
     const byType = [
-      { labels: { resource: "pods" }, samples: [[0, ofPods] as const] },
-      { labels: { group: "batch", resource: "jobs" }, samples: [[0, 900] as const] },
+      { labels: { job: "shop", controller: "job", resource: "pods" }, samples: [[0, ofPods] as const] },
+      { labels: { job: "shop", controller: "job", group: "batch", resource: "jobs" }, samples: [[0, 900] as const] },
     ];
     const others = prometheus(skipping, 20, ["job"]);
     const query: PromQuery = (promql, at) =>
-      promql.includes("by (group, resource)")
+      promql.includes("controller, group, resource)")
         ? Promise.resolve(promql.includes(`${metric}{`) ? byType : [])
         : others(promql, at);
     const ranking = await rankControllers({}, { query, selector: "", historySeconds: 600 });
@@ -239,7 +245,7 @@ describe("an overloaded controller", () => {
     const others = prometheus({ [WORKERS]: undefined, [WORK]: 2, rest_client_requests_total: 1, [CALLS]: 0 }, 20, [
       "daemonset",
     ]);
-    const builds = versions.map((version) => ({ labels: { git_version: version }, samples: [] }));
+    const builds = versions.map((version) => ({ labels: { job: "shop", git_version: version }, samples: [] }));
     const query: PromQuery = (promql, at) =>
       promql.startsWith("kubernetes_build_info") ? Promise.resolve(builds) : others(promql, at);
     const ranking = await rankControllers({}, { query, selector: "", historySeconds: 3_600 });
@@ -251,19 +257,30 @@ describe("an overloaded controller", () => {
   });
 
   it.each([
-    ["manager", /container="manager"\}[^ ]* > 0\)\)$/],
-    ["proxy-operator", /container="proxy-operator"/],
-    ["kube-rbac-proxy", /container!="kube-rbac-proxy".* unless .*usage_seconds.* < 0\.025\)\)$/],
-    ["oauth-proxy", /container!="oauth-proxy"/],
-  ])("that is scraped through the container %s gets the CPU limit of %s", async (container, wanted) => {
-    const others = prometheus({});
-    const query: PromQuery = async (promql, at) => {
-      if (promql.includes("container_cpu_")) return [one([[0, wanted.test(promql) ? 0.95 : 0]])];
-      return (await others(promql, at)).map(({ labels, samples }) => ({ labels: { ...labels, container }, samples }));
-    };
-    const measurement = await measureWithPrometheus("orders", {}, { query, selector: "", historySeconds: 3_600 });
-    expect(recommend("orders", measurement).limit).toBe("cpu");
-  });
+    ["manager", "manager", "cpu"],
+    ["manager", "exporter", "workers"],
+    ["proxy-operator", "proxy-operator", "cpu"],
+    ["kube-rbac-proxy", "manager", "cpu"],
+    ["kube-rbac-proxy", "kube-rbac-proxy", "workers"],
+    ["kube-rbac-proxy", "idle", "workers"],
+    ["oauth-proxy", "manager", "cpu"],
+  ])(
+    "that is scraped through the container %s, while %s is throttled, has the limit %s",
+    async (container, throttled, limit) => {
+      const others = prometheus({});
+      const kubelet = (value: number, pod = "shop-0") => ({
+        labels: { pod, container: throttled },
+        samples: [[0, value] as const],
+      });
+      const query: PromQuery = async (promql, at) => {
+        if (promql.includes("container_cpu_usage")) return [kubelet(throttled === "idle" ? 0.001 : 0.05)];
+        if (promql.includes("container_cpu_")) return [kubelet(0.95), kubelet(0.95, "other-0")];
+        return (await others(promql, at)).map(({ labels, samples }) => ({ labels: { ...labels, container }, samples }));
+      };
+      const measurement = await measureWithPrometheus("orders", {}, { query, selector: "", historySeconds: 3_600 });
+      expect(recommend("orders", measurement).limit).toBe(limit);
+    },
+  );
 
   it("gets no higher rate limit if the API server rejects calls", async () => {
     expect(await tune({ ...THROTTLED, 429: 2 })).toMatchObject({ limit: "api-server", apply: null });
@@ -317,9 +334,9 @@ describe("an overloaded controller", () => {
   });
 
   it.each([
-    [true, "period", /^SyncPeriod: /],
-    [false, "workers", /^MaxConcurrentReconciles: /],
-  ])("with jumps of the adds (%s) is limited by its %s", async (jumps, limit, apply) => {
+    [true, "period", { apply: null, recommendedSeconds: 600, guesses: [{ seconds: 120 }] }],
+    [false, "workers", { apply: expect.stringMatching(/^MaxConcurrentReconciles: /) }],
+  ])("with jumps of the adds (%s) is limited by its %s", async (jumps, limit, advice) => {
     const answer = await tune(
       {
         workqueue_adds_total: (at) => (at === 0 ? 54 : !jumps ? 12 : at % 4 ? 0 : 48),
@@ -327,7 +344,7 @@ describe("an overloaded controller", () => {
       },
       24,
     );
-    expect(answer).toMatchObject({ limit, apply: expect.stringMatching(apply) });
+    expect(answer).toMatchObject({ limit, ...advice });
   });
 });
 

@@ -14,6 +14,8 @@ const NOISE = "origin=event group= resource=configmaps";
  * of an external API in calls per second, `hasPriorities`, `prefersRequeues`, `dropsResyncs` and `hasPackage`.
  * An object that `loops` writes its status in each reconcile, and one that `fails` counts an error.
  * Every `noiseSeconds`, an unrelated ConfigMap enqueues all objects.
+ * At each of the minutes in `pushes`, all objects change. Beyond `contendsFrom` running reconciles, each further one slows all of them down.
+ * With `cloudCalls`, each reconcile makes that many calls, which the counter of ACK counts if the process `isAck`, and cloud_calls_total otherwise.
  * With `countsCalls`, each reconcile counts as one call to the API server, and the process exports its CPU time.
  */
 class Process {
@@ -34,6 +36,8 @@ class Process {
     if (!setup.dropsResyncs) this.after(2 * setup.period, () => this.resync());
     if (setup.changesPerSecond) this.change();
     if (setup.noiseSeconds) this.noise();
+    for (const minute of setup.pushes ?? [])
+      this.after(60 * minute, () => this.objects.forEach((object) => this.add(object, "change", SPEC)));
   }
 
   after(seconds, run) {
@@ -99,7 +103,10 @@ class Process {
     });
     this.running += 1;
     this.nextCall = Math.max(this.now, this.nextCall + 1 / (this.setup.limit ?? Infinity));
-    const seconds = this.nextCall - this.now + object.seconds * (0.8 + 0.4 * this.random());
+    const contention = Math.max(1, this.running / (this.setup.contendsFrom ?? Infinity)) ** 1.6;
+    if (this.setup.cloudCalls)
+      this.count(this.setup.isAck ? "ack_outbound_api_requests_total" : "cloud_calls_total", this.setup.cloudCalls);
+    const seconds = this.nextCall - this.now + contention * object.seconds * (0.8 + 0.4 * this.random());
     const wait = this.now - since;
     this.observe("workqueue_queue_duration_seconds", wait);
     this.after(seconds, () => {
@@ -115,6 +122,8 @@ class Process {
       if (origin === OWN_WRITE || origin === NOISE) this.useless += 1;
       if (origin === OWN_WRITE) object.streak = (object.streak ?? 0) + 1;
       if (cause === "change") this.changeWaits.push(wait);
+      if (cause === "first_list") this.listedAt = this.now;
+      if (since <= this.listedAt) this.changeWaitsOfStart = this.changeWaits.length;
       if (object.loops) this.write(object);
       this.end(Object.assign(object, { isRunning: false, took: seconds }));
     });
@@ -159,7 +168,13 @@ class Process {
     const all = Object.entries({
       workqueue_work_duration_seconds_sum: 0,
       workqueue_work_duration_seconds_count: 0,
+      workqueue_queue_duration_seconds_sum: 0,
+      workqueue_queue_duration_seconds_count: 0,
+      "stalewatch_work_reconciles_total cause=change interval=": 0,
+      "stalewatch_work_wait_seconds_total cause=change interval=": 0,
+      "stalewatch_work_reconciles_total cause=resync interval=": 0,
       writes: 0,
+      urgent: this.queues[0].size,
       controller_runtime_reconcile_errors_total: 0,
       ...(this.setup.countsCalls && { process_cpu_seconds_total: 0 }),
       ...Object.fromEntries(this.counters),
@@ -203,15 +218,18 @@ export class SimulatedController {
     const busy = work / (minutes * SCRAPE_SECONDS * setup.workers);
     const drains = busy < 0.95 && half.some((scrape) => scrape.workqueue_depth === 0);
     const changeWait = process.changeWaits.reduce((sum, wait) => sum + wait, 0) / process.changeWaits.length;
-    return { busy, drains, useless: process.useless / (minutes * 60), changeWait };
+    const calls = (half.at(-1).cloud_calls_total - half[0].cloud_calls_total) / (minutes * SCRAPE_SECONDS);
+    const worstWait = Math.max(0, ...process.changeWaits.slice(process.changeWaitsOfStart));
+    return { busy, drains, useless: process.useless / (minutes * 60), changeWait, worstWait, calls };
   }
 
   /** Prometheus lacks the metrics that match `dropped`. */
   async tune(flags = {}, dropped = /^$/, historySeconds = 604_800) {
+    const { callsQuery, name = "orders", ...values } = flags;
     const query = (promql, at) =>
       Promise.resolve(this.answer(promql, at).filter(({ labels }) => !dropped.test(labels["__name__"] ?? promql)));
-    const options = { query, selector: "", historySeconds };
-    return recommend("orders", await measureWithPrometheus("orders", inputsFrom("flag", flags), options));
+    const options = { query, selector: "", historySeconds, callsQuery };
+    return recommend(name, await measureWithPrometheus(name, inputsFrom("flag", values), options));
   }
 
   answer(promql, at = (this.scrapes.length - 1) * SCRAPE_SECONDS) {
@@ -221,13 +239,15 @@ export class SimulatedController {
       return index < 0 ? [] : [{ labels: {}, samples: [[at, index * SCRAPE_SECONDS]] }];
     const names = /__name__=~"(.*?)"/.exec(promql)?.[1];
     if (names) {
-      const series = Object.entries(scrape).map(([key, value]) => ({
-        labels: Object.fromEntries(`__name__=${key}`.split(" ").map((label) => label.split("="))),
-        samples: [[at, value]],
-      }));
-      return series.filter(({ labels }) => new RegExp(`^(${names})$`).test(labels["__name__"]));
+      const pattern = new RegExp(`^(${names})( |$)`);
+      return Object.keys(scrape)
+        .filter((key) => pattern.test(key))
+        .map((key) => ({
+          labels: Object.fromEntries(`__name__=${key}`.split(" ").map((label) => label.split("="))),
+          samples: this.scrapes.flatMap((one, nth) => (key in one ? [[nth * SCRAPE_SECONDS, one[key]]] : [])),
+        }));
     }
-    const metric = promql.includes("PATCH") ? "writes" : /(\w+)\{/.exec(promql)[1];
+    const metric = seriesIn(promql);
     if (promql.includes("code=")) return [];
     if (!(metric in scrape) || (promql.includes("priority!=") && !this.setup.hasPriorities)) return [];
     const history = this.scrapes.map((one, nth) => [nth * SCRAPE_SECONDS, one[metric] ?? 0]);
@@ -235,6 +255,14 @@ export class SimulatedController {
       return [{ labels: {}, samples: [[at, Math.max(...history.slice(-20).map(([, value]) => value))]] }];
     return [{ labels: {}, samples: promql.endsWith("]") ? history : [history[index]] }];
   }
+}
+
+function seriesIn(promql) {
+  if (promql.includes("PATCH")) return "writes";
+  if (promql.includes("priority!~")) return "urgent";
+  const metric = /(\w+)\{/.exec(promql)[1];
+  const cause = /cause="(\w+)"/.exec(promql)?.[1];
+  return cause ? `${metric} cause=${cause} interval=` : metric;
 }
 
 export function objectsOf(count, seconds, interval) {

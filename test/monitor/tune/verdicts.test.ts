@@ -45,7 +45,13 @@ it.each([
     "add-workers",
     /Changes to orders/,
   ],
-  ["polling", polling(100, 0.9, 30), "overloaded", "add-workers", /Or set: RequeueAfter/],
+  [
+    "polling",
+    polling(100, 0.9, 30),
+    "overloaded",
+    "add-workers",
+    /Or change the Poll interval from 30s to .* RequeueAfter/,
+  ],
   ["a requeue after 5 ms", { ...polling(2, 0.05, 0.005), workers: 4 }, "impaired", "lengthen-interval", /busy loop/],
   ["a short period", { objects: objectsOf(60, 1), period: 30 }, "overloaded", "lengthen-interval", /SyncPeriod/],
   [
@@ -77,7 +83,9 @@ it.each([
   expect(renderRecommendation(answer, true)).not.toMatch(/NaN|undefined|Infinity|null/);
   // The JSON has each warning of the text.
   const [, warnings = ""] =
-    /Check first: (.*?) (Set:|Only if|Not ruled out|Whether the sync|The sync period)/.exec(textOf(answer)) ?? [];
+    /Check first: (.*?) (Set:|Change the|Only if|Not ruled out|Whether the sync|The sync period)/.exec(
+      textOf(answer),
+    ) ?? [];
   expect(warnings).toBe(answer.checkFirst.map((check) => `- ${check}`).join(" "));
 });
 
@@ -88,7 +96,7 @@ describe.each([
   it("a hot loop gets the way to tell it from real changes, and no more workers than objects", async () => {
     const answer = await after({ objects: looping(12), workers: 4, ...setup }, 15, dropped);
     expect(answer.workers).toBe(12);
-    expect(textOf(answer)).toMatch(/just like a hot loop.*"kubectl get .* Only if the work is real, set/);
+    expect(textOf(answer)).toMatch(/just like a hot loop.*"kubectl get .* Only if the work is real, change/);
   });
 
   it("a calm controller gets no such warning", async () => {

@@ -43,11 +43,22 @@ test.each([
   ["cronjob", "--concurrent-cron-job-syncs=8", "--kube-api-qps=73"],
   ["machineset", "--machineset-concurrency=8", "--kube-api-qps=73"],
   ["externalsecret", "--concurrent=8", "--client-qps=73"],
+  ["kustomization", "--concurrent=8", "--kube-api-qps=73"],
   ["app_reconciliation_queue", "--status-processors=8", "ARGOCD_K8S_CLIENT_QPS=73"],
   ["composite/xbuckets", "--max-reconcile-rate=8", "# The client needs a --max-reconcile-rate of at least 15."],
 ])("%s gets its own settings for workers and the client", (controller, ...lines) => {
   const { apply } = advice(controller, { ...POLLS, objects: 3_000, reconcileSeconds: 0.1, kubeApiQps: 10 });
   expect(apply?.replaceAll(/ {2}.*/g, "").split("\n")).toEqual(lines);
+});
+
+test.each([
+  ["certificates-issuing", undefined, /^--concurrent-workers=8 /],
+  ["bucket", "ack", /^--reconcile-default-max-concurrent-syncs=8 /],
+  ["ResourceGroupController", "azure-service-operator", /^MAX_CONCURRENT_RECONCILES=8 /],
+  ["bucket", undefined, /^MaxConcurrentReconciles: 8 /],
+] as const)("%s of the program %s gets %s", (controller, program, line) => {
+  const inputs = inputsFrom("flag", { ...POLLS, objects: 3_000, reconcileSeconds: 0.1 });
+  expect(recommend(controller, { inputs, missing: [], program }).apply).toMatch(line);
 });
 
 test("a Crossplane provider handles no more objects than its --max-reconcile-rate allows", () => {

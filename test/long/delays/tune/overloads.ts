@@ -35,6 +35,8 @@ export interface Overload {
   readonly changesPerSecond: number;
   /** By how much the API server's answers are late. */
   readonly answerDelayMs?: number;
+  /** The settings that `tune` can only guess. */
+  readonly given?: readonly string[];
   /** What `tune` must find. */
   readonly limit: string;
   /** The flag that it must change, if a flag helps. */
@@ -127,6 +129,7 @@ export const PERIOD: Overload = {
   flags: ["--workers=10", "--reconcile-time=0.5s", "--sync-period=7s"],
   objects: 210,
   changesPerSecond: 0,
+  given: ["--sync-period=7s"],
   limit: "period",
   remedy: "--sync-period",
   drainedSeconds: 150,

@@ -33,6 +33,7 @@ function advice(answer: Recommendation): Html {
       answer.limit === "rate-limiter"
         ? html`Raise the <b>rate limit</b>`
         : html`Use <b>${answer.workers ?? "more"} workers</b>`,
+    "remove-workers": html`Go back to <b>${answer.workers ?? "fewer"} workers</b>`,
     "lengthen-interval": html`Requeue <b>less often</b>`,
     "change-code": html`Remove <b>useless work</b>`,
     "not-enough-data":

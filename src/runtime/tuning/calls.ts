@@ -1,0 +1,132 @@
+// The second outcome: how many calls a controller makes, and what they would be at another period or interval.
+import type { CallCost, Calls } from "./answer.ts";
+import { type Periodic, periodicWork, rateOf } from "./demand.ts";
+import type { Values } from "./inputs.ts";
+import { sumOf } from "./ledger.ts";
+import { amount } from "./limit.ts";
+import { cancelsRequeues } from "./period.ts";
+import type { Situation } from "./situation.ts";
+
+/** The calls that count against --call-budget. */
+export interface CallRate {
+  /** `assumed`: nothing says how many calls a reconcile makes. `planned`: there are only flags. */
+  readonly basis: "measured" | "given" | "assumed" | "planned";
+  readonly perSecond: number;
+  readonly peakPerSecond: number;
+  /** The highest mean over the time in which the budget is stated, such as an hour. */
+  readonly windowPerSecond: number;
+}
+
+/** Undefined if nothing counts the calls, and the user has neither given their number nor a budget. */
+export function findCallRate(situation: Situation): CallRate | undefined {
+  const { measurement, inputs, values, settings } = situation;
+  const { calls, load } = measurement;
+  const { callsPerReconcile, callBudgetWindowSeconds: window = 1 } = values;
+  if (calls?.cloud) return { basis: "measured", ...summarize(calls.cloud.counts, calls.stepSeconds, window) };
+  const isGiven = inputs.callsPerReconcile?.source === "flag";
+  if (callsPerReconcile === undefined || (!isGiven && values.callBudgetPerSecond === undefined)) return undefined;
+  if (!load) return planCallRate(situation, window);
+  if (!calls) return undefined;
+  // Crossplane counts a reconcile that its limiter turns away, and external-secrets one that only follows a status write.
+  const most = values.workersLimitRate && load.workers ? load.workers * calls.stepSeconds : Infinity;
+  const share = settings.reconcilesTwice ? 0.5 : 1;
+  const counts = calls.reconciles.map((count) => Math.min(count * share, most) * callsPerReconcile);
+  return { basis: isGiven ? "given" : "assumed", ...summarize(counts, calls.stepSeconds, window) };
+}
+
+function summarize(counts: readonly number[], stepSeconds: number, windowSeconds = 1): Omit<CallRate, "basis"> {
+  const highestMean = (length: number): number => {
+    const sums = counts.slice(length - 1).map((_, at) => sumOf(counts.slice(at, at + length), (count) => count));
+    return Math.max(...sums) / (length * stepSeconds);
+  };
+  return {
+    perSecond: highestMean(counts.length),
+    peakPerSecond: highestMean(1),
+    windowPerSecond: highestMean(Math.min(counts.length, Math.ceil(windowSeconds / stepSeconds))),
+  };
+}
+
+/** A batch resync keeps every worker calling until it ends. */
+function planCallRate(situation: Situation, windowSeconds: number): CallRate | undefined {
+  const { values, workers } = situation;
+  const periodic = periodicWork(situation, values.syncPeriodSeconds);
+  if (periodic.length === 0) return undefined;
+  const perSecond = callsOf(periodic, values);
+  const resync = values.resync === "batch" ? periodic.find(({ cause }) => cause === "resyncs") : undefined;
+  const calls = values.callsPerReconcile ?? 0;
+  const flatOut = resync ? (calls * Math.min(workers, resync.objects)) / resync.reconcileSeconds : 0;
+  const inWindow = Math.min(flatOut, (calls * (resync?.objects ?? 0)) / windowSeconds);
+  return {
+    basis: "planned",
+    perSecond,
+    peakPerSecond: Math.max(perSecond, flatOut),
+    windowPerSecond: Math.max(perSecond, inWindow),
+  };
+}
+
+/** Says whether the average exceeds the budget, or only the peak. Undefined if neither does, or if that isn't known. */
+export function findOverspending(situation: Situation): "average" | "peak" | undefined {
+  const { callBudgetPerSecond: budget } = situation.values;
+  const rate = budget === undefined ? undefined : findCallRate(situation);
+  if (!rate || budget === undefined) return undefined;
+  if (rate.perSecond > budget) return "average";
+  // Unless the calls are counted, a peak of reconciles is too little evidence.
+  return rate.windowPerSecond > budget && rate.basis !== "assumed" ? "peak" : undefined;
+}
+
+/** Falls back on the calls to the API server. `advised` has the lengths that the plan proposes. */
+export function reportCalls(situation: Situation, advised: (work: Periodic) => number | undefined): Calls | null {
+  const { calls } = situation.measurement;
+  const seconds = calls ? calls.reconciles.length * calls.stepSeconds : null;
+  const rate = findCallRate(situation);
+  if (!rate) {
+    if (!calls?.apiServer.length) return null;
+    const rates = roundRates(summarize(calls.apiServer, calls.stepSeconds));
+    return {
+      basis: "api-server",
+      source: "rest_client_requests_total",
+      seconds,
+      ...rates,
+      perReconcile: null,
+      costs: [],
+    };
+  }
+  const perReconcile = calls?.cloud ? calls.cloud.perReconcile : situation.values.callsPerReconcile;
+  return {
+    basis: rate.basis,
+    source: calls?.cloud?.source ?? null,
+    seconds,
+    ...roundRates(rate),
+    perReconcile: perReconcile === undefined ? null : amount(perReconcile),
+    costs: perReconcile ? priceIntervals(situation, perReconcile, advised) : [],
+  };
+}
+
+function roundRates({
+  perSecond,
+  peakPerSecond,
+}: Omit<CallRate, "basis">): Pick<Calls, "perSecond" | "peakPerSecond" | "perHour"> {
+  return { perSecond: amount(perSecond), peakPerSecond: amount(peakPerSecond), perHour: amount(3_600 * perSecond) };
+}
+
+function priceIntervals(
+  situation: Situation,
+  perReconcile: number,
+  advised: (work: Periodic) => number | undefined,
+): readonly CallCost[] {
+  const known = periodicWork(situation, situation.values.syncPeriodSeconds).filter(({ isDerived }) => !isDerived);
+  return known.map((work) => {
+    const { cause, name, seconds, objects } = work;
+    const perHourAt = (length: number): number => amount((3_600 * objects * perReconcile) / length);
+    const lengths = [...new Set([seconds / 2, 2 * seconds, advised(work) ?? seconds])].filter((one) => one !== seconds);
+    const alternatives = lengths.toSorted((a, b) => a - b).map((one) => ({ seconds: one, perHour: perHourAt(one) }));
+    return { cause, name, seconds, perHour: perHourAt(seconds), alternatives };
+  });
+}
+
+export function callsOf(periodic: readonly Periodic[], values: Partial<Values>): number {
+  const areCanceled = periodic.some(({ cause, seconds }) => cause === "resyncs" && cancelsRequeues(values, seconds));
+  // A named interval is measured, and counts only as far as it fires.
+  const firing = periodic.filter(({ cause, name }) => !areCanceled || cause === "resyncs" || name !== null);
+  return (values.callsPerReconcile ?? 0) * sumOf(firing, rateOf);
+}

@@ -1,0 +1,97 @@
+// What to check before changing anything, because it could make the verdict or the setting wrong.
+import { pluralize, roundedDuration } from "../base/index.ts";
+import { isOf, sumOf } from "./ledger.ts";
+import { amount } from "./limit.ts";
+import { RESTFUL_SECONDS } from "./plan.ts";
+import type { Plan } from "./remedy.ts";
+import type { Situation } from "./situation.ts";
+import { findMissedWait } from "./wait.ts";
+
+export function checksOf(situation: Situation, plan: Plan): readonly string[] {
+  const { remedy, limit, waste, sizing } = plan;
+  const { loopingObjects } = situation.measurement;
+  const instead = sizing
+    ? `it needs about ${pluralize(sizing.workers, "worker")} instead`
+    : "add workers instead, but only if objects keep waiting";
+  return [
+    hiddenCause(situation, plan),
+    unclearChanges(situation, plan),
+    sizing?.basis === "wait" &&
+      isOf(situation.largest, "events") &&
+      `Most of its work is triggered by events from ${situation.largest?.name}. If those don't matter, filter that watch instead.`,
+    remedy === "filter-watch" && `If every event from ${waste?.name} really needs a reconcile, ${instead}.`,
+    remedy === "skip-own-writes" &&
+      !loopingObjects &&
+      `No write loop has been detected yet. If the controller relies on its writes to move from step to step, don't filter them: ${instead}.`,
+    (limit === null || limit === "workers") && needlessWork(situation),
+    ...risksOfPeriod(situation, plan),
+  ].filter((text) => text !== false);
+}
+
+function risksOfPeriod({ inputs }: Situation, { remedy, periodSeconds = 0 }: Plan): readonly (string | false)[] {
+  if (remedy === null || periodSeconds <= (inputs.syncPeriodSeconds?.value ?? 0)) return [];
+  return [
+    !inputs.repairWithinSeconds &&
+      inputs.externalDrift?.source === "assumed" &&
+      "If resyncs find drift in an external system, don't lengthen the period yet: set --repair-within or --external-drift.",
+  ];
+}
+
+function addsCapacity({ remedy, qps }: Plan): boolean {
+  return remedy === "add-workers" || qps !== undefined;
+}
+
+/** Changes that even a library can't vouch for. */
+function unclearChanges({ largest }: Situation, plan: Plan): string | false {
+  return (
+    isOf(largest, "changes") &&
+    addsCapacity(plan) &&
+    largest?.name?.includes(".") === false &&
+    `Most core types have no generation, so any update of ${largest?.name} counts as a change. If most of them don't matter, filter them instead.`
+  );
+}
+
+/** Work that the workers can do, but that is often a mistake. */
+function needlessWork({ largest, ledger }: Situation): string | false {
+  if (!largest || largest.reconcilesPerSecond < 1) return false;
+  const { intervalSeconds, reconcilesPerSecond, name } = largest;
+  const rate = `${amount(reconcilesPerSecond)} reconciles per second`;
+  if (intervalSeconds !== null && intervalSeconds < RESTFUL_SECONDS)
+    return `The ${name} interval requeues every ${roundedDuration(intervalSeconds)}, which adds up to ${rate}. If it retries a failure or waits for something, back off instead.`;
+  const isMost = reconcilesPerSecond > 0.8 * sumOf(ledger.entries, (entry) => entry.reconcilesPerSecond);
+  return (
+    isMost &&
+    isOf(largest, "events") &&
+    `Nearly all of its work is triggered by events from ${name}, at ${rate}. If most of them don't matter, filter that watch.`
+  );
+}
+
+/** A loop or a noisy watch is a steady load, unlike a burst that is over or a limiter that leaves the workers idle. */
+function isSteady(situation: Situation, { sizing }: Plan): boolean {
+  const { pressure } = situation.measurement;
+  const isBusy = pressure?.isOverloaded === true || pressure?.now?.isBusy === true;
+  return sizing?.basis !== "rate" && (isBusy || !findMissedWait(situation));
+}
+
+const WATCH = 'run "kubectl get TYPE -A --watch-only"';
+
+/** Useless work and real changes look alike unless a library tells them apart, and more capacity makes useless work worse. */
+export function hiddenCause(situation: Situation, plan: Plan): string | false {
+  const { measurement, largest } = situation;
+  const { pressure, loopingObjects } = measurement;
+  if (!pressure || !isSteady(situation, plan) || !largest?.causes.includes("changes") || largest.name !== null)
+    return false;
+  const { writesPerSecond } = pressure.process;
+  const writes = (writesPerSecond ?? Number.NaN) / pressure.reconcilesPerSecond;
+  const lacking = loopingObjects === undefined ? "a current Stalewatch library" : "the events behind them";
+  const start = `Without ${lacking}, real changes look just like`;
+  const loop = `${start} a hot loop, in which the controller's own writes trigger it. To tell them apart, ${WATCH}. If objects keep being updated while nobody edits them, skip unchanged writes`;
+  if (!addsCapacity(plan)) {
+    // Leader election alone writes every two seconds.
+    const isSuspect = plan.remedy === null && writes >= 0.8 && pressure.reconcilesPerSecond >= 0.75;
+    return isSuspect && `Nearly every reconcile writes. ${loop}.`;
+  }
+  return writes < 0.5
+    ? `${start} a noisy watch. To tell them apart, ${WATCH} for each watched type. If one changes far more often than it needs reconciling, filter that watch instead.`
+    : `${loop} instead, because more capacity would only write more.`;
+}

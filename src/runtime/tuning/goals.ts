@@ -1,0 +1,112 @@
+// Reports each goal as met, missed or not checked, so that no flag is ever ignored without a word.
+import { pluralize, roundedDuration } from "../base/index.ts";
+import type { Goal, State, ReportedWait } from "./answer.ts";
+import { findCallRate, findOverspending } from "./calls.ts";
+import { periodicWork } from "./demand.ts";
+import { amount } from "./limit.ts";
+import { LONGEST_SHARE } from "./period.ts";
+import type { Situation } from "./situation.ts";
+import { findMissedWait, findUnclearWait, isRateBound, maxWaitOf } from "./wait.ts";
+
+type Judgement = Pick<Goal, "result" | "reason">;
+
+const met = (reason = ""): Judgement => ({ result: "met", reason });
+const missed = (reason = ""): Judgement => ({ result: "missed", reason });
+const notChecked = (reason: string): Judgement => ({ result: "not-checked", reason });
+
+/** The wait has a default goal, which applies whenever Prometheus measures the controller. */
+export function judgeGoals(situation: Situation, state: State | null): readonly Goal[] {
+  const { maxWaitSeconds, callBudgetPerSecond: budget, repairWithinSeconds: repair } = situation.values;
+  const goals: Goal[] = [];
+  if (maxWaitSeconds !== undefined || situation.measurement.load)
+    goals.push({ name: "max-wait", target: maxWaitOf(situation), ...judgeWait(situation, state) });
+  if (budget !== undefined) goals.push({ name: "call-budget", target: budget, ...judgeCalls(situation) });
+  if (repair !== undefined) goals.push({ name: "repair-within", target: repair, ...judgeRepair(situation, repair) });
+  return goals;
+}
+
+export function reportWait({ measurement: { wait }, values }: Situation): ReportedWait | null {
+  if (!wait) return null;
+  return {
+    basis: wait.isCounted ? "changes" : "keys",
+    isHidden: values.workersLimitRate === true,
+    seconds: wait.seconds,
+    nowSeconds: rounded(wait.nowSeconds),
+    worstSeconds: rounded(wait.worst?.waitSeconds),
+    worstSecondsAgo: wait.worst?.secondsAgo ?? null,
+  };
+}
+
+function judgeWait(situation: Situation, state: State | null): Judgement {
+  const { measurement, values } = situation;
+  const { wait, load } = measurement;
+  if (!load) return notChecked("It takes two scrapes from --prometheus to measure the wait.");
+  if (state === null) return notChecked("The controller is no longer scraped.");
+  if (state === "starting") return notChecked("The controller has only just started.");
+  if (findMissedWait(situation)) return missed();
+  if (isRateBound(situation)) return notChecked("The limiter is holding objects back, so it's probably missed.");
+  if (!wait) return notChecked("Prometheus doesn't have workqueue_queue_duration_seconds.");
+  const unclear = findUnclearWait(situation);
+  if (unclear)
+    return notChecked(
+      `Keys waited up to ${roundedDuration(unclear.waitSeconds)} in a burst that may have been a resync.`,
+    );
+  if (values.workersLimitRate) return notChecked("The limiter isn't saturated now, but it can still delay a burst.");
+  // An overload that began with the first list has no wait that began after it.
+  if (state === "overloaded" && (wait.nowSeconds ?? 0) > maxWaitOf(situation)) return missed();
+  return wait.worst ? met() : notChecked("No change has reached a worker.");
+}
+
+function judgeCalls(situation: Situation): Judgement {
+  const { measurement, values, workers } = situation;
+  const { callBudgetPerSecond: budget = Infinity, callBudgetWindowSeconds: window = 1 } = values;
+  const rate = findCallRate(situation);
+  if (!rate) {
+    return notChecked(
+      measurement.load
+        ? "The calls are measured from three minutes after the first list."
+        : "Set --objects, --reconcile-time, and --sync-period or --requeue-after, or measure the calls with --prometheus.",
+    );
+  }
+  const assumption = "A reconcile is assumed to make one call. Set --calls-query to measure that, or --calls.";
+  const overspending = findOverspending(situation);
+  if (overspending === "average") {
+    const excess = `It makes ${amount(rate.perSecond / budget)} times as many calls.`;
+    return missed(rate.basis === "assumed" ? `${excess} ${assumption}` : excess);
+  }
+  if (overspending === undefined) return rate.basis === "assumed" ? notChecked(assumption) : met();
+  const most = Math.floor((workers * budget) / rate.peakPerSecond);
+  const fewer = most >= 1 ? `, or run at most ${pluralize(most, "worker")} and accept a longer wait` : "";
+  const unit = window === 1 ? " If the quota is per minute or per hour, give it that way, as in 1200/h." : "";
+  return missed(
+    `The average fits, but the peak is ${amount(rate.windowPerSecond / budget)} times the budget. Put a rate limiter in front of those calls${fewer}.${unit}`,
+  );
+}
+
+function mayPollWithin(situation: Situation, limit: number): boolean {
+  const { measurement, values } = situation;
+  if (periodicWork(situation, undefined).some(({ seconds }) => seconds <= limit)) return true;
+  return values.requeueAfterSeconds === undefined && (measurement.pressure?.requeueShare ?? 0) >= 0.5;
+}
+
+function judgeRepair(situation: Situation, limit: number): Judgement {
+  const { measurement, values, inputs } = situation;
+  const { syncPeriodSeconds: period, requeueAfterSeconds: interval = Infinity } = values;
+  if (measurement.pressure?.isOverloaded)
+    return notChecked("The queue doesn't drain, so every repair is late by an unknown time.");
+  if (interval <= limit) return met(`Every object is requeued after ${roundedDuration(interval)}.`);
+  if (period && !measurement.dropsResyncs && period * LONGEST_SHARE <= limit) {
+    const isInferred = inputs.syncPeriodSeconds?.source === "workqueue_adds_total";
+    return isInferred ? notChecked("The sync period is only inferred. Set --sync-period.") : met();
+  }
+  if (mayPollWithin(situation, limit))
+    return notChecked("Requeues may repair in time. If every reconcile requeues, set --requeue-after.");
+  if (period === undefined) return notChecked("The sync period isn't known. Set --sync-period.");
+  return period === 0 || measurement.dropsResyncs
+    ? missed("No resyncs arrive.")
+    : missed(`A resync can take up to ${roundedDuration(period * LONGEST_SHARE)} to arrive.`);
+}
+
+function rounded(seconds: number | undefined): number | null {
+  return seconds === undefined ? null : amount(seconds);
+}

@@ -1,0 +1,159 @@
+// The sentences that name the cause and say what helps.
+import { pluralize, roundedDuration } from "../base/index.ts";
+import { findCallRate, findOverspending } from "./calls.ts";
+import { hiddenCause } from "./checks.ts";
+import { periodicWork } from "./demand.ts";
+import type { LedgerEntry } from "./ledger.ts";
+import { amount, percent } from "./limit.ts";
+import type { Plan } from "./remedy.ts";
+import { isPeriodGuessed } from "./settings.ts";
+import type { Situation } from "./situation.ts";
+import { findMissedWait } from "./wait.ts";
+import type { Throughput, WorkerIncrease } from "./work.ts";
+
+/** Returns the cause and its remedy. */
+export function describeRemedy(situation: Situation, plan: Plan): readonly string[] {
+  const { measurement, largest } = situation;
+  const { remedy, limit, obstacle, waste } = plan;
+  if (obstacle) return [obstacle.evidence, obstacle.remedy];
+  const cause = describeCause(situation, waste ?? largest);
+  const looping = measurement.loopingObjects;
+  switch (remedy) {
+    case "skip-own-writes":
+      return [
+        looping
+          ? `It's in a write loop: its own writes keep triggering ${pluralize(looping, "object")}, which its log names.`
+          : cause,
+        "Skip writes that only update a timestamp or undo an earlier write, or filter on generation. More workers would only write more.",
+      ];
+    case "filter-watch":
+      return [cause, "Filter that watch. More workers would only do more of the same work."];
+    case "use-priority-queue":
+      return [
+        limit === "resyncs" ? "They wait behind resyncs." : "Changes wait behind that list on every startup.",
+        "A priority queue lets them go first.",
+      ];
+    case "set-timeout":
+      return describeHanging(situation, plan);
+    case "remove-workers":
+      return describeRetreat(situation, plan);
+    case "limit-calls":
+      return ["Its calls come in bursts, so spread them out."];
+    case "fix-errors":
+      return ["Many reconciles fail. Fix the errors in its log."];
+    default:
+      return describeLimit(situation, plan, cause);
+  }
+}
+
+function describeHanging({ measurement }: Situation, { sizing }: Plan): readonly string[] {
+  return [
+    `A reconcile has been stuck for ${roundedDuration(measurement.slowestSeconds ?? 0)}.`,
+    sizing
+      ? "It blocks the only worker, so go from 1 to 2 workers. If it shouldn't take that long, also give its calls a timeout."
+      : "Restart the controller, and give its calls a timeout.",
+    "Both Stalewatch libraries log which object it is.",
+  ];
+}
+
+function describeRetreat(
+  { measurement: { workerIncrease }, workers }: Situation,
+  { fewerWorkers = 1 }: Plan,
+): readonly string[] {
+  return [
+    workerIncrease ? `More workers made it slower: ${describeIncrease(workerIncrease)}.` : "",
+    `Go back from ${workers} to ${pluralize(fewerWorkers, "worker")}.`,
+  ];
+}
+
+export function describeIncrease({ before, after }: WorkerIncrease): string {
+  return `${describeThroughput(before)}, and ${describeThroughput(after)}`;
+}
+
+function describeThroughput({ busyWorkers, reconcilesPerSecond }: Throughput): string {
+  return `${pluralize(Math.round(busyWorkers), "worker")} finished ${amount(reconcilesPerSecond)} reconciles per second, at ${roundedDuration(busyWorkers / reconcilesPerSecond)} each`;
+}
+
+function describeBudget(situation: Situation, { intervals }: Plan): readonly string[] {
+  const { measurement, values } = situation;
+  const isOver = findOverspending(situation) === "average";
+  const excess = isOver
+    ? "It makes more calls than --call-budget allows."
+    : "Doing all of its work sooner would exceed --call-budget.";
+  if (intervals) return [excess, "Reconcile less often."];
+  const mayPoll = (measurement.pressure?.requeueShare ?? 0) >= 0.5 && periodicWork(situation, undefined).length === 0;
+  if (!mayPoll || !isOver) return [excess, "Raise that limit, or make fewer calls."];
+  const factor = (findCallRate(situation)?.perSecond ?? 0) / (values.callBudgetPerSecond ?? Infinity);
+  return [
+    excess,
+    `Most reconciles requeue, so make that interval at least ${Math.ceil(factor)} times as long. Set --requeue-after to the current interval to get the setting.`,
+  ];
+}
+
+function describeLimit(situation: Situation, plan: Plan, cause: string): readonly string[] {
+  const { remedy, limit, intervals } = plan;
+  const longer = intervals ? "Reconcile less often." : "Raise that limit, or make fewer calls.";
+  switch (limit) {
+    case null:
+      return remedy === "change-period" && findOverspending(situation) === "average"
+        ? ["Resyncs make many of those calls, so lengthen the sync period."]
+        : [];
+    case "requeues":
+      return [cause, "An interval that short is a busy loop, so lengthen it."];
+    case "period":
+      return isPeriodGuessed(situation)
+        ? ["Regular bursts that look like resyncs come too often for these workers."]
+        : [cause, "The sync period is too short for these workers, so lengthen it."];
+    case "external":
+      return [cause, "More workers haven't helped, so the limit is elsewhere.", longer];
+    case "call-budget":
+      return describeBudget(situation, plan);
+    case "rate-limiter":
+      return [cause, "Its client's rate limit is too low for that work, so raise it."];
+    case "slow-reconciles":
+      return [
+        "Workers were free, but each change had to wait for the running reconcile of its own object.",
+        "Make reconciles shorter, for example by returning RequeueAfter instead of waiting in one, or raise --max-wait.",
+      ];
+    default:
+      return describeShortage(situation, plan, cause);
+  }
+}
+
+function describeShortage(situation: Situation, plan: Plan, cause: string): readonly string[] {
+  const { sizing } = plan;
+  if (sizing?.basis === "rate")
+    return [
+      "It reconciles as often as --max-reconcile-rate allows, so new objects wait although the queue is empty.",
+      `Raise that rate from ${situation.workers} to ${sizing.workers} if the external API can take the calls, or lengthen --poll.`,
+    ];
+  const longest = findMissedWait(situation)?.longestReconcileSeconds ?? situation.measurement.slowestSeconds ?? 0;
+  const slow = `A few slow reconciles, which take ${roundedDuration(longest)} or more, hold up the others.`;
+  if (sizing?.basis === "wait") return ["Its work arrives in bursts.", describeWorkers(situation, plan)];
+  return [sizing?.basis === "slow" ? slow : cause, describeWorkers(situation, plan)];
+}
+
+function describeWorkers(situation: Situation, plan: Plan): string {
+  const { workers, settings } = situation;
+  const { sizing, intervals } = plan;
+  const go = hiddenCause(situation, plan) ? "If the work turns out to be real, go" : "Go";
+  if (sizing && sizing.workers > workers)
+    return `${go} from ${workers} to ${sizing.workers} workers${intervals ? ", or reconcile less often" : ""}.`;
+  const bound = sizing?.bound === "setting" ? settings.mostWorkers?.reason : "There is already one worker per object.";
+  return `${bound} Reduce its load, or make its reconciles faster.`;
+}
+
+function describeCause({ ledger, workers }: Situation, entry: LedgerEntry | undefined): string {
+  const [cause] = entry?.causes ?? [];
+  if (!entry || !cause || !ledger.isCounted) return "";
+  const subject = {
+    "own writes": `Reconciles after its own writes to ${entry.name}`,
+    events: `Events from ${entry.name}`,
+    changes: entry.name === null ? "Changes" : `Changes to ${entry.name}`,
+    requeues: `Requeues for the ${entry.name} interval`,
+    retries: "Retries",
+    resyncs: "Resyncs",
+    "first list": "Objects from its first list",
+  }[cause];
+  return `${subject} take ${percent(Math.min(1, entry.busyWorkers / workers))} of its workers' time, at ${roundedDuration(entry.busyWorkers / entry.reconcilesPerSecond)} each.`;
+}

@@ -1,0 +1,42 @@
+// Names the state of a controller, once its plan is known.
+import type { Remedy, State } from "./answer.ts";
+import { findOverspending } from "./calls.ts";
+import type { Present } from "./limit.ts";
+import { type Load, withHeadroom } from "./load.ts";
+import { isStarting } from "./plan.ts";
+import type { Plan } from "./remedy.ts";
+import type { Situation } from "./situation.ts";
+import { findMissedWait, isRateBound } from "./wait.ts";
+
+const FAULTS: ReadonlySet<Remedy | null> = new Set(["skip-own-writes", "filter-watch", "fix-errors", "set-timeout"]);
+
+/** Null unless the controller is scraped now. */
+export function stateOf(situation: Situation, { remedy, limit, sizing }: Plan): State | null {
+  const { load, pressure } = situation.measurement;
+  if (load?.endedSecondsAgo !== null) return null;
+  const isImpaired = FAULTS.has(remedy) || limit === "cache" || limit === "requeues" || sizing?.basis === "slow";
+  if (!isImpaired && isStarting(situation)) return "starting";
+  if (pressure?.isOverloaded) return "overloaded";
+  const missesGoal = findMissedWait(situation) || isRateBound(situation) || findOverspending(situation);
+  return isImpaired || missesGoal ? "impaired" : stateOfLoad(situation);
+}
+
+function stateOfLoad({ measurement, values, toleratedLoad }: Situation): State {
+  const { pressure, slowestSeconds } = measurement;
+  const load = withHeadroom(measurement.load, values.workersLimitRate);
+  if (!load) return "idle";
+  if (load.reconcilesPerSecond === 0) return load.isBacklogged || slowestSeconds ? "catching-up" : "idle";
+  const now = pressure?.now;
+  if (now?.isBehind) return "catching-up";
+  if (now?.missingSeconds) return "starting";
+  return hasLittleHeadroom(load, now, toleratedLoad) ? "busy" : "keeps-up";
+}
+
+function hasLittleHeadroom(
+  { headroom, workers, isBacklogged }: Load,
+  now: Present | undefined,
+  tolerated: number,
+): boolean {
+  if (workers === null) return isBacklogged;
+  return 1 - headroom > tolerated || (now?.busyWorkers ?? 0) > 0.9 * workers;
+}
