@@ -17,7 +17,7 @@ function steady(labels: Labels, values: Readonly<Record<string, number>>): Serie
 function queue(job: string, depth: number, more: Readonly<Record<string, number>> = {}): Series[] {
   return [
     ...steady(
-      { job, name: "orders" },
+      { job, name: "orders", ...(job === "program" && { controller: "orders" }) },
       {
         workqueue_depth: depth,
         workqueue_adds_total: 600,
@@ -103,7 +103,7 @@ describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
       { Program: "program", Cause: "change", Busy: 0.25, "Late by": 2 },
       { Program: "plain", Cause: "asked to requeue", Reconciles: 540 },
     ]);
-    expect(graph("Wait for a worker", series)).toEqual([[7, 7]]);
+    expect(graph("Wait for a worker", series)).toEqual([[2], [7]]);
   });
 
   it.each([

@@ -2497,6 +2497,146 @@ generated: {
     {{- end }}
     "panels": [
       {
+        "type": "timeseries",
+        "options": {"legend":{"displayMode":"table","placement":"bottom","showLegend":true,"calcs":["lastNotNull"],"sortBy":"Last *","sortDesc":true},"tooltip":{"mode":"multi","sort":"desc"}},
+        "fieldConfig": {
+          "defaults": {
+            "custom": {"axisSoftMax":1,"lineWidth":2,"thresholdsStyle":{"mode":"dashed"}},
+            "unit": "s",
+            "thresholds": {"mode":"absolute","steps":[{"value":null,"color":"text"},{"value":30,"color":"red"}]},
+            "noValue": "Nothing was reconciled, or Prometheus has no work queue metrics",
+            "min": 0,
+          },
+          "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
+        },
+        "gridPos": {"h":10,"w":8,"x":0,"y":0},
+        "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
+        "title": "Wait for a worker",
+        "description": "How long a change waits for a worker, on average, in the slowest controllers. stalewatch tune judges the same wait, and aims at 30 seconds. Without a Stalewatch library, the line includes resyncs and requeues. A rate limiter that requeues objects, as Crossplane's does, hides their wait.",
+        "datasource": {"type":"prometheus","uid":"${datasource}"},
+        "targets": [
+          {
+            "expr": "max by({{ $.clusterLabel }},namespace,program,controller) (((rate(stalewatch_work_wait_seconds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", controller=~\"$controller\", cause=\"change\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval]) / clamp_min(rate(stalewatch_work_reconciles_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", cause=\"change\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval]), 1e-9)) and on({{ $.clusterLabel }},namespace,job,controller) topk(10, max by({{ $.clusterLabel }},namespace,job,controller) ((max_over_time((rate(stalewatch_work_wait_seconds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", controller=~\"$controller\", cause=\"change\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval]) / clamp_min(rate(stalewatch_work_reconciles_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", cause=\"change\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval]), 1e-9))[$__range:$__interval] @ end())) unless on({{ $.clusterLabel }},job,instance) last_over_time(stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", check=\"job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}[$__range] @ end())))) * on({{ $.clusterLabel }},namespace,job,instance) group_left(program) topk by({{ $.clusterLabel }},namespace,job,instance) (1, label_replace(last_over_time(stalewatch_program_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__range] @ end()),'program','$1','exported_program','(.+)') or label_replace(0 * last_over_time(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__range] @ end()) unless on({{ $.clusterLabel }},job,instance) last_over_time(stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", check=\"job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}[$__range] @ end()),'program','$1','job','(.*)')) ^ 0)",
+            "refId": "A",
+            "range": true,
+            "interval": "1m",
+            "legendFormat": "{{ "{{" }}controller}} {{ "{{" }}program}} {{ "{{" }}{{ $.clusterLabel }}}} {{ "{{" }}namespace}}",
+          },
+          {
+            "expr": "max by({{ $.clusterLabel }},namespace,program,name) (((rate(workqueue_queue_duration_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval]) / (rate(workqueue_queue_duration_seconds_count{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval]) > 0)) and on({{ $.clusterLabel }},namespace,job,name) topk(10, max by({{ $.clusterLabel }},namespace,job,name) ((max_over_time((rate(workqueue_queue_duration_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval]) / (rate(workqueue_queue_duration_seconds_count{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval]) > 0))[$__range:$__interval] @ end()) unless on({{ $.clusterLabel }},job,instance) workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"autoregister\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} @ end() unless on({{ $.clusterLabel }},job,controller) stalewatch_work_reconciles_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} @ end()) unless on({{ $.clusterLabel }},job,instance) last_over_time(stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", check=\"job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}[$__range] @ end())))) * on({{ $.clusterLabel }},namespace,job,instance) group_left(program) topk by({{ $.clusterLabel }},namespace,job,instance) (1, label_replace(last_over_time(stalewatch_program_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__range] @ end()),'program','$1','exported_program','(.+)') or label_replace(0 * last_over_time(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__range] @ end()) unless on({{ $.clusterLabel }},job,instance) last_over_time(stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", check=\"job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}[$__range] @ end()),'program','$1','job','(.*)')) ^ 0)",
+            "refId": "B",
+            "range": true,
+            "interval": "1m",
+            "legendFormat": "{{ "{{" }}name}} {{ "{{" }}program}} {{ "{{" }}{{ $.clusterLabel }}}} {{ "{{" }}namespace}}",
+          },
+        ],
+        "id": 1,
+      },
+      {
+        "type": "table",
+        "options": {"frameIndex":0,"showHeader":true,"showTypeIcons":false,"footer":{"show":false,"reducer":[],"countRows":false},"cellHeight":"sm","sortBy":[{"displayName":"Busy","desc":true}]},
+        "fieldConfig": {
+          "defaults": {"custom":{"align":"auto","inspect":false},"noValue":"No reconciles have finished in the last 5 minutes, or Prometheus has no work queue metrics","min":0},
+          "overrides": [
+            {
+              "matcher": {"id":"byName","options":"Cluster"},
+              "properties": [{"id":"custom.width","value":106},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+            },
+            {
+              "matcher": {"id":"byName","options":"Program"},
+              "properties": [{"id":"custom.minWidth","value":205},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+            },
+            {
+              "matcher": {"id":"byName","options":"Controller"},
+              "properties": [{"id":"custom.minWidth","value":205},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+            },
+            {
+              "matcher": {"id":"byName","options":"Cause"},
+              "properties": [{"id":"custom.width","value":160},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+            },
+            {
+              "matcher": {"id":"byName","options":"Busy"},
+              "properties": [{"id":"custom.width","value":68},{"id":"unit","value":"percentunit"},{"id":"decimals","value":0},{"id":"mappings","value":[{"type":"special","options":{"match":"nan","result":{"text":"none"}}}]}],
+            },
+            {"matcher":{"id":"byName","options":"Reconciles"},"properties":[{"id":"custom.width","value":100},{"id":"unit","value":"suffix:/min"}]},
+            {
+              "matcher": {"id":"byName","options":"Late by"},
+              "properties": [
+                {"id":"custom.width","value":90},
+                {"id":"custom.cellOptions","value":{"type":"color-text"}},
+                {"id":"unit","value":"s"},
+                {"id":"mappings","value":[{"type":"special","options":{"match":"nan","result":{"text":"none"}}}]},
+                {"id":"thresholds","value":{"mode":"absolute","steps":[{"value":null,"color":"text"},{"value":30,"color":"red"}]}},
+              ],
+            },
+            {"matcher":{"id":"byName","options":"namespace"},"properties":[{"id":"custom.hidden","value":true},{"id":"custom.hideFrom.viz","value":true}]},
+            {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
+          ],
+        },
+        "gridPos": {"h":10,"w":16,"x":8,"y":0},
+        "transformations": [
+          {"id":"merge","options":{}},
+          {"id":"calculateField","options":{"mode":"reduceRow","reduce":{"reducer":"max","include":["Value","Value #A","Value #B","Value #C"]},"alias":"Busy","timeSeries":false}},
+          {"id":"calculateField","options":{"mode":"reduceRow","reduce":{"reducer":"max","include":["Value #D","Value #E","Value #F"]},"alias":"Reconciles","timeSeries":false}},
+          {
+            "id": "organize",
+            "options": {
+              "excludeByName": {"Time":true,"Value":true,"Value #A":true,"Value #B":true,"Value #C":true,"Value #D":true,"Value #E":true,"Value #F":true},
+              "indexByName": {"{{ $.clusterLabel }}":0,"program":1,"controller":2,"cause":3,"Busy":4,"Reconciles":5,"Value #G":6},
+              "renameByName": {"{{ $.clusterLabel }}":"Cluster","program":"Program","controller":"Controller","cause":"Cause","Busy":"Busy","Reconciles":"Reconciles","Value #G":"Late by"},
+            },
+          },
+        ],
+        "title": "Work by cause",
+        "description": "Five-minute averages. 'Busy' is the share of worker time spent on each cause, and 'Late by' is the time spent waiting for a worker. The change row includes the controller's own writes. Operators without a Stalewatch library have one row for all causes, plus a row for each reconcile result.",
+        "datasource": {"type":"prometheus","uid":"${datasource}"},
+        "targets": [
+          {
+            "expr": "label_replace(label_join(max by({{ $.clusterLabel }},namespace,program,controller,cause) ((label_replace((rate(stalewatch_work_seconds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]) > 0) / on({{ $.clusterLabel }},namespace,job,instance,controller) group_left () max by({{ $.clusterLabel }},namespace,job,instance,controller) (controller_runtime_max_concurrent_reconciles{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}},'controller','$1','name','(.+)') ^ 0),'cause','requeue $1','interval','(.+)')) * on({{ $.clusterLabel }},namespace,job,instance) group_left(program) topk by({{ $.clusterLabel }},namespace,job,instance) (1, label_replace(last_over_time(stalewatch_program_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]),'program','$1','exported_program','(.+)') or label_replace(0 * (workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", name!~\"(Dynamic(CA|Client|Serving)|RequestHeaderAuth|kubelet_).+\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) (stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", check=\"job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"autoregister\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} unless ignoring(name) workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"deployment\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}})),'program','$1','job','(.*)')) ^ 0),'program',' ','program','namespace'),'program','$1','program','(.+) ')",
+            "refId": "A",
+            "instant": true,
+            "format": "table",
+          },
+          {
+            "expr": "label_replace(label_join(max by({{ $.clusterLabel }},namespace,program,controller,cause) ((label_replace((label_replace(sum without(group,resource) (rate(stalewatch_change_seconds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", controller=~\"$controller\", origin=\"own_write\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m])) > 0,'cause','change: own writes','','')) / on({{ $.clusterLabel }},namespace,job,instance,controller) group_left () max by({{ $.clusterLabel }},namespace,job,instance,controller) (controller_runtime_max_concurrent_reconciles{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}},'controller','$1','name','(.+)') ^ 0),'cause','requeue $1','interval','(.+)')) * on({{ $.clusterLabel }},namespace,job,instance) group_left(program) topk by({{ $.clusterLabel }},namespace,job,instance) (1, label_replace(last_over_time(stalewatch_program_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]),'program','$1','exported_program','(.+)') or label_replace(0 * (workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", name!~\"(Dynamic(CA|Client|Serving)|RequestHeaderAuth|kubelet_).+\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) (stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", check=\"job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"autoregister\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} unless ignoring(name) workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"deployment\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}})),'program','$1','job','(.*)')) ^ 0),'program',' ','program','namespace'),'program','$1','program','(.+) ')",
+            "refId": "B",
+            "instant": true,
+            "format": "table",
+          },
+          {
+            "expr": "label_replace(label_join(max by({{ $.clusterLabel }},namespace,program,controller,cause) ((label_replace(((label_replace(label_replace(rate(workqueue_work_duration_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]) > 0,'controller','$1','name','(.+)'),'cause','all causes','','')) unless on({{ $.clusterLabel }},namespace,job,instance,controller) stalewatch_work_reconciles_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}) / on({{ $.clusterLabel }},namespace,job,instance,controller) group_left () max by({{ $.clusterLabel }},namespace,job,instance,controller) (controller_runtime_max_concurrent_reconciles{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}},'controller','$1','name','(.+)') ^ 0),'cause','requeue $1','interval','(.+)')) * on({{ $.clusterLabel }},namespace,job,instance) group_left(program) topk by({{ $.clusterLabel }},namespace,job,instance) (1, label_replace(last_over_time(stalewatch_program_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]),'program','$1','exported_program','(.+)') or label_replace(0 * (workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", name!~\"(Dynamic(CA|Client|Serving)|RequestHeaderAuth|kubelet_).+\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) (stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", check=\"job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"autoregister\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} unless ignoring(name) workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"deployment\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}})),'program','$1','job','(.*)')) ^ 0),'program',' ','program','namespace'),'program','$1','program','(.+) ')",
+            "refId": "C",
+            "instant": true,
+            "format": "table",
+          },
+          {
+            "expr": "label_replace(label_join(60 * max by({{ $.clusterLabel }},namespace,program,controller,cause) ((label_replace(rate(stalewatch_work_reconciles_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]) > 0,'cause','requeue $1','interval','(.+)')) * on({{ $.clusterLabel }},namespace,job,instance) group_left(program) topk by({{ $.clusterLabel }},namespace,job,instance) (1, label_replace(last_over_time(stalewatch_program_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]),'program','$1','exported_program','(.+)') or label_replace(0 * (workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", name!~\"(Dynamic(CA|Client|Serving)|RequestHeaderAuth|kubelet_).+\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) (stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", check=\"job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"autoregister\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} unless ignoring(name) workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"deployment\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}})),'program','$1','job','(.*)')) ^ 0),'program',' ','program','namespace'),'program','$1','program','(.+) ')",
+            "refId": "D",
+            "instant": true,
+            "format": "table",
+          },
+          {
+            "expr": "label_replace(label_join(60 * max by({{ $.clusterLabel }},namespace,program,controller,cause) ((label_replace(label_replace(sum without(group,resource) (rate(stalewatch_change_reconciles_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", controller=~\"$controller\", origin=\"own_write\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m])) > 0,'cause','change: own writes','',''),'cause','requeue $1','interval','(.+)')) * on({{ $.clusterLabel }},namespace,job,instance) group_left(program) topk by({{ $.clusterLabel }},namespace,job,instance) (1, label_replace(last_over_time(stalewatch_program_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]),'program','$1','exported_program','(.+)') or label_replace(0 * (workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", name!~\"(Dynamic(CA|Client|Serving)|RequestHeaderAuth|kubelet_).+\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) (stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", check=\"job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"autoregister\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} unless ignoring(name) workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"deployment\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}})),'program','$1','job','(.*)')) ^ 0),'program',' ','program','namespace'),'program','$1','program','(.+) ')",
+            "refId": "E",
+            "instant": true,
+            "format": "table",
+          },
+          {
+            "expr": "label_replace(label_join(60 * max by({{ $.clusterLabel }},namespace,program,controller,cause) ((label_replace((label_replace(rate(controller_runtime_reconcile_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", controller=~\"$controller\", result=\"error\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]) > 0,'cause','ended in an error','','')\nor label_replace(rate(controller_runtime_reconcile_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", controller=~\"$controller\", result=\"requeue_after\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]) > 0,'cause','asked to requeue','','')) unless on({{ $.clusterLabel }},namespace,job,instance,controller) stalewatch_work_reconciles_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}},'cause','requeue $1','interval','(.+)')) * on({{ $.clusterLabel }},namespace,job,instance) group_left(program) topk by({{ $.clusterLabel }},namespace,job,instance) (1, label_replace(last_over_time(stalewatch_program_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]),'program','$1','exported_program','(.+)') or label_replace(0 * (workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", name!~\"(Dynamic(CA|Client|Serving)|RequestHeaderAuth|kubelet_).+\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) (stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", check=\"job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"autoregister\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} unless ignoring(name) workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"deployment\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}})),'program','$1','job','(.*)')) ^ 0),'program',' ','program','namespace'),'program','$1','program','(.+) ')",
+            "refId": "F",
+            "instant": true,
+            "format": "table",
+          },
+          {
+            "expr": "label_replace(label_join(max by({{ $.clusterLabel }},namespace,program,controller,cause) ((label_replace(rate(stalewatch_work_wait_seconds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]) / (rate(stalewatch_work_reconciles_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]) > 0),'cause','requeue $1','interval','(.+)')) * on({{ $.clusterLabel }},namespace,job,instance) group_left(program) topk by({{ $.clusterLabel }},namespace,job,instance) (1, label_replace(last_over_time(stalewatch_program_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]),'program','$1','exported_program','(.+)') or label_replace(0 * (workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", name!~\"(Dynamic(CA|Client|Serving)|RequestHeaderAuth|kubelet_).+\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) (stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", check=\"job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"autoregister\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} unless ignoring(name) workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"deployment\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}})),'program','$1','job','(.*)')) ^ 0),'program',' ','program','namespace'),'program','$1','program','(.+) ')",
+            "refId": "G",
+            "instant": true,
+            "format": "table",
+          },
+        ],
+        "id": 2,
+      },
+      {
         "type": "table",
         "options": {
           "frameIndex": 0,
@@ -2574,7 +2714,7 @@ generated: {
             {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
           ],
         },
-        "gridPos": {"h":7,"w":24,"x":0,"y":0},
+        "gridPos": {"h":7,"w":24,"x":0,"y":10},
         "transformations": [
           {"id":"merge","options":{}},
           {
@@ -2643,133 +2783,6 @@ generated: {
             "refId": "G",
             "instant": true,
             "format": "table",
-          },
-        ],
-        "id": 1,
-      },
-      {
-        "type": "table",
-        "options": {"frameIndex":0,"showHeader":true,"showTypeIcons":false,"footer":{"show":false,"reducer":[],"countRows":false},"cellHeight":"sm","sortBy":[{"displayName":"Busy","desc":true}]},
-        "fieldConfig": {
-          "defaults": {"custom":{"align":"auto","inspect":false},"noValue":"No reconciles have finished in the last 5 minutes, or Prometheus has no work queue metrics","min":0},
-          "overrides": [
-            {
-              "matcher": {"id":"byName","options":"Cluster"},
-              "properties": [{"id":"custom.width","value":106},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
-            },
-            {
-              "matcher": {"id":"byName","options":"Program"},
-              "properties": [{"id":"custom.minWidth","value":205},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
-            },
-            {
-              "matcher": {"id":"byName","options":"Controller"},
-              "properties": [{"id":"custom.minWidth","value":205},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
-            },
-            {
-              "matcher": {"id":"byName","options":"Cause"},
-              "properties": [{"id":"custom.width","value":160},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
-            },
-            {
-              "matcher": {"id":"byName","options":"Busy"},
-              "properties": [{"id":"custom.width","value":68},{"id":"unit","value":"percentunit"},{"id":"decimals","value":0},{"id":"mappings","value":[{"type":"special","options":{"match":"nan","result":{"text":"none"}}}]}],
-            },
-            {"matcher":{"id":"byName","options":"Reconciles"},"properties":[{"id":"custom.width","value":100},{"id":"unit","value":"suffix:/min"}]},
-            {
-              "matcher": {"id":"byName","options":"Late by"},
-              "properties": [
-                {"id":"custom.width","value":90},
-                {"id":"custom.cellOptions","value":{"type":"color-text"}},
-                {"id":"unit","value":"s"},
-                {"id":"mappings","value":[{"type":"special","options":{"match":"nan","result":{"text":"none"}}}]},
-                {"id":"thresholds","value":{"mode":"absolute","steps":[{"value":null,"color":"text"},{"value":30,"color":"red"}]}},
-              ],
-            },
-            {"matcher":{"id":"byName","options":"namespace"},"properties":[{"id":"custom.hidden","value":true},{"id":"custom.hideFrom.viz","value":true}]},
-            {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
-          ],
-        },
-        "gridPos": {"h":10,"w":16,"x":0,"y":7},
-        "transformations": [
-          {"id":"merge","options":{}},
-          {"id":"calculateField","options":{"mode":"reduceRow","reduce":{"reducer":"max","include":["Value","Value #A","Value #B","Value #C"]},"alias":"Busy","timeSeries":false}},
-          {"id":"calculateField","options":{"mode":"reduceRow","reduce":{"reducer":"max","include":["Value #D","Value #E","Value #F"]},"alias":"Reconciles","timeSeries":false}},
-          {
-            "id": "organize",
-            "options": {
-              "excludeByName": {"Time":true,"Value":true,"Value #A":true,"Value #B":true,"Value #C":true,"Value #D":true,"Value #E":true,"Value #F":true},
-              "indexByName": {"{{ $.clusterLabel }}":0,"program":1,"controller":2,"cause":3,"Busy":4,"Reconciles":5,"Value #G":6},
-              "renameByName": {"{{ $.clusterLabel }}":"Cluster","program":"Program","controller":"Controller","cause":"Cause","Busy":"Busy","Reconciles":"Reconciles","Value #G":"Late by"},
-            },
-          },
-        ],
-        "title": "Work by cause",
-        "description": "Five-minute averages. 'Busy' is the share of worker time spent on each cause, and 'Late by' is the time spent waiting for a worker. The change row includes the controller's own writes. Operators without a Stalewatch library have one row for all causes, plus a row for each reconcile result.",
-        "datasource": {"type":"prometheus","uid":"${datasource}"},
-        "targets": [
-          {
-            "expr": "label_replace(label_join(max by({{ $.clusterLabel }},namespace,program,controller,cause) ((label_replace((rate(stalewatch_work_seconds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]) > 0) / on({{ $.clusterLabel }},namespace,job,instance,controller) group_left () max by({{ $.clusterLabel }},namespace,job,instance,controller) (controller_runtime_max_concurrent_reconciles{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}},'controller','$1','name','(.+)') ^ 0),'cause','requeue $1','interval','(.+)')) * on({{ $.clusterLabel }},namespace,job,instance) group_left(program) topk by({{ $.clusterLabel }},namespace,job,instance) (1, label_replace(last_over_time(stalewatch_program_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]),'program','$1','exported_program','(.+)') or label_replace(0 * (workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", name!~\"(Dynamic(CA|Client|Serving)|RequestHeaderAuth|kubelet_).+\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) (stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", check=\"job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"autoregister\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} unless ignoring(name) workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"deployment\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}})),'program','$1','job','(.*)')) ^ 0),'program',' ','program','namespace'),'program','$1','program','(.+) ')",
-            "refId": "A",
-            "instant": true,
-            "format": "table",
-          },
-          {
-            "expr": "label_replace(label_join(max by({{ $.clusterLabel }},namespace,program,controller,cause) ((label_replace((label_replace(sum without(group,resource) (rate(stalewatch_change_seconds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", controller=~\"$controller\", origin=\"own_write\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m])) > 0,'cause','change: own writes','','')) / on({{ $.clusterLabel }},namespace,job,instance,controller) group_left () max by({{ $.clusterLabel }},namespace,job,instance,controller) (controller_runtime_max_concurrent_reconciles{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}},'controller','$1','name','(.+)') ^ 0),'cause','requeue $1','interval','(.+)')) * on({{ $.clusterLabel }},namespace,job,instance) group_left(program) topk by({{ $.clusterLabel }},namespace,job,instance) (1, label_replace(last_over_time(stalewatch_program_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]),'program','$1','exported_program','(.+)') or label_replace(0 * (workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", name!~\"(Dynamic(CA|Client|Serving)|RequestHeaderAuth|kubelet_).+\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) (stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", check=\"job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"autoregister\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} unless ignoring(name) workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"deployment\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}})),'program','$1','job','(.*)')) ^ 0),'program',' ','program','namespace'),'program','$1','program','(.+) ')",
-            "refId": "B",
-            "instant": true,
-            "format": "table",
-          },
-          {
-            "expr": "label_replace(label_join(max by({{ $.clusterLabel }},namespace,program,controller,cause) ((label_replace(((label_replace(label_replace(rate(workqueue_work_duration_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]) > 0,'controller','$1','name','(.+)'),'cause','all causes','','')) unless on({{ $.clusterLabel }},namespace,job,instance,controller) stalewatch_work_reconciles_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}) / on({{ $.clusterLabel }},namespace,job,instance,controller) group_left () max by({{ $.clusterLabel }},namespace,job,instance,controller) (controller_runtime_max_concurrent_reconciles{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} or label_replace(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}},'controller','$1','name','(.+)') ^ 0),'cause','requeue $1','interval','(.+)')) * on({{ $.clusterLabel }},namespace,job,instance) group_left(program) topk by({{ $.clusterLabel }},namespace,job,instance) (1, label_replace(last_over_time(stalewatch_program_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]),'program','$1','exported_program','(.+)') or label_replace(0 * (workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", name!~\"(Dynamic(CA|Client|Serving)|RequestHeaderAuth|kubelet_).+\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) (stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", check=\"job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"autoregister\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} unless ignoring(name) workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"deployment\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}})),'program','$1','job','(.*)')) ^ 0),'program',' ','program','namespace'),'program','$1','program','(.+) ')",
-            "refId": "C",
-            "instant": true,
-            "format": "table",
-          },
-          {
-            "expr": "label_replace(label_join(60 * max by({{ $.clusterLabel }},namespace,program,controller,cause) ((label_replace(rate(stalewatch_work_reconciles_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]) > 0,'cause','requeue $1','interval','(.+)')) * on({{ $.clusterLabel }},namespace,job,instance) group_left(program) topk by({{ $.clusterLabel }},namespace,job,instance) (1, label_replace(last_over_time(stalewatch_program_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]),'program','$1','exported_program','(.+)') or label_replace(0 * (workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", name!~\"(Dynamic(CA|Client|Serving)|RequestHeaderAuth|kubelet_).+\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) (stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", check=\"job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"autoregister\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} unless ignoring(name) workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"deployment\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}})),'program','$1','job','(.*)')) ^ 0),'program',' ','program','namespace'),'program','$1','program','(.+) ')",
-            "refId": "D",
-            "instant": true,
-            "format": "table",
-          },
-          {
-            "expr": "label_replace(label_join(60 * max by({{ $.clusterLabel }},namespace,program,controller,cause) ((label_replace(label_replace(sum without(group,resource) (rate(stalewatch_change_reconciles_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", controller=~\"$controller\", origin=\"own_write\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m])) > 0,'cause','change: own writes','',''),'cause','requeue $1','interval','(.+)')) * on({{ $.clusterLabel }},namespace,job,instance) group_left(program) topk by({{ $.clusterLabel }},namespace,job,instance) (1, label_replace(last_over_time(stalewatch_program_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]),'program','$1','exported_program','(.+)') or label_replace(0 * (workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", name!~\"(Dynamic(CA|Client|Serving)|RequestHeaderAuth|kubelet_).+\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) (stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", check=\"job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"autoregister\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} unless ignoring(name) workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"deployment\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}})),'program','$1','job','(.*)')) ^ 0),'program',' ','program','namespace'),'program','$1','program','(.+) ')",
-            "refId": "E",
-            "instant": true,
-            "format": "table",
-          },
-          {
-            "expr": "label_replace(label_join(60 * max by({{ $.clusterLabel }},namespace,program,controller,cause) ((label_replace((label_replace(rate(controller_runtime_reconcile_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", controller=~\"$controller\", result=\"error\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]) > 0,'cause','ended in an error','','')\nor label_replace(rate(controller_runtime_reconcile_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", controller=~\"$controller\", result=\"requeue_after\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]) > 0,'cause','asked to requeue','','')) unless on({{ $.clusterLabel }},namespace,job,instance,controller) stalewatch_work_reconciles_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}},'cause','requeue $1','interval','(.+)')) * on({{ $.clusterLabel }},namespace,job,instance) group_left(program) topk by({{ $.clusterLabel }},namespace,job,instance) (1, label_replace(last_over_time(stalewatch_program_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]),'program','$1','exported_program','(.+)') or label_replace(0 * (workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", name!~\"(Dynamic(CA|Client|Serving)|RequestHeaderAuth|kubelet_).+\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) (stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", check=\"job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"autoregister\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} unless ignoring(name) workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"deployment\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}})),'program','$1','job','(.*)')) ^ 0),'program',' ','program','namespace'),'program','$1','program','(.+) ')",
-            "refId": "F",
-            "instant": true,
-            "format": "table",
-          },
-          {
-            "expr": "label_replace(label_join(max by({{ $.clusterLabel }},namespace,program,controller,cause) ((label_replace(rate(stalewatch_work_wait_seconds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", controller=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]) / (rate(stalewatch_work_reconciles_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]) > 0),'cause','requeue $1','interval','(.+)')) * on({{ $.clusterLabel }},namespace,job,instance) group_left(program) topk by({{ $.clusterLabel }},namespace,job,instance) (1, label_replace(last_over_time(stalewatch_program_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[5m]),'program','$1','exported_program','(.+)') or label_replace(0 * (workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", name!~\"(Dynamic(CA|Client|Serving)|RequestHeaderAuth|kubelet_).+\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) (stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", check=\"job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"autoregister\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} unless ignoring(name) workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"deployment\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}})),'program','$1','job','(.*)')) ^ 0),'program',' ','program','namespace'),'program','$1','program','(.+) ')",
-            "refId": "G",
-            "instant": true,
-            "format": "table",
-          },
-        ],
-        "id": 2,
-      },
-      {
-        "type": "timeseries",
-        "options": {"legend":{"displayMode":"table","placement":"bottom","showLegend":true,"calcs":["lastNotNull"],"sortBy":"Last *","sortDesc":true},"tooltip":{"mode":"multi","sort":"desc"}},
-        "fieldConfig": {
-          "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"Nothing was reconciled, or Prometheus has no work queue metrics","min":0},
-          "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
-        },
-        "gridPos": {"h":10,"w":8,"x":16,"y":7},
-        "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
-        "title": "Wait for a worker",
-        "description": "The average time that an object waits for a worker, in the ten slowest queues. With a priority queue, changes wait less than this, and resyncs wait longer. The table shows the wait for each cause.",
-        "datasource": {"type":"prometheus","uid":"${datasource}"},
-        "targets": [
-          {
-            "expr": "max by({{ $.clusterLabel }},namespace,program,name) (((rate(workqueue_queue_duration_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval]) / (rate(workqueue_queue_duration_seconds_count{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval]) > 0)) and on({{ $.clusterLabel }},namespace,job,name) topk(10, max by({{ $.clusterLabel }},namespace,job,name) ((max_over_time((rate(workqueue_queue_duration_seconds_sum{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", namespace=~\"$namespace\", job=~\"$job\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval]) / (rate(workqueue_queue_duration_seconds_count{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__rate_interval]) > 0))[$__range:$__interval] @ end()) unless on({{ $.clusterLabel }},namespace,job,instance) workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", name=\"autoregister\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}} @ end()) unless on({{ $.clusterLabel }},job,instance) last_over_time(stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", check=\"job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}[$__range] @ end())))) * on({{ $.clusterLabel }},namespace,job,instance) group_left(program) topk by({{ $.clusterLabel }},namespace,job,instance) (1, label_replace(last_over_time(stalewatch_program_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__range] @ end()),'program','$1','exported_program','(.+)') or label_replace(0 * last_over_time(workqueue_adds_total{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}[$__range] @ end()) unless on({{ $.clusterLabel }},job,instance) last_over_time(stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", check=\"job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}[$__range] @ end()),'program','$1','job','(.*)')) ^ 0)",
-            "refId": "A",
-            "range": true,
-            "interval": "1m",
-            "legendFormat": "{{ "{{" }}name}} {{ "{{" }}program}} {{ "{{" }}{{ $.clusterLabel }}}} {{ "{{" }}namespace}}",
           },
         ],
         "id": 3,

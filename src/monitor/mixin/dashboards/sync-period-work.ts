@@ -1,4 +1,5 @@
 // Where the time of the workers goes, and how long a change waits for them.
+import { DEFAULT_MAX_WAIT_SECONDS } from "../../../runtime/tuning/index.ts";
 import { INSTANCE, queueAsController } from "../definitions.ts";
 import { withLabel } from "../promql.ts";
 import { CLUSTER, CONTROLLER, type PanelSpec, PER_MINUTE, PROCESS } from "./panels.ts";
@@ -81,21 +82,29 @@ export const workByCause: PanelSpec = {
     { heading: "Cause", label: "cause", width: 160 },
     { heading: "Busy", width: 68, unit: "percentunit" },
     { heading: "Reconciles", width: 100, unit: PER_MINUTE },
-    { heading: "Late by", width: 90, redFrom: 30 },
+    { heading: "Late by", width: 90, redFrom: DEFAULT_MAX_WAIT_SECONDS },
   ],
   sortBy: { Busy: "descending" },
 };
 
-const WAITS = meanOf("workqueue_queue_duration_seconds", `${PROCESS}, name=~"$controller"`);
-const WORST_WAITS = `${highestEver(WAITS)} unless on (${INSTANCE}) workqueue_adds_total{${CLUSTER}, name="autoregister"} @ end()`;
+const CHANGES = 'cause="change"';
+/** 0 while no change arrives. */
+const CHANGE_WAITS = `${rateOf("stalewatch_work_wait_seconds_total", `${CONTROLLER}, ${CHANGES}`)} / clamp_min(${rateOf(RECONCILES, `${CLUSTER}, ${CHANGES}`)}, 1e-9)`;
+const KEY_WAITS = meanOf("workqueue_queue_duration_seconds", `${PROCESS}, name=~"$controller"`);
+/** Leaves out the API server's own queues, and the controllers that count the wait of changes. */
+const WORST_KEY_WAITS = `${highestEver(KEY_WAITS)} unless on (cluster, job, instance) workqueue_adds_total{${CLUSTER}, name="autoregister"} @ end() unless on (cluster, job, controller) ${RECONCILES}{${CLUSTER}} @ end()`;
 
 export const waitForWorker: PanelSpec = {
   type: "graph",
   title: "Wait for a worker",
   description:
-    "The average time that an object waits for a worker, in the ten slowest queues. With a priority queue, changes wait less than this, and resyncs wait longer. The table shows the wait for each cause.",
+    "How long a change waits for a worker, on average, in the slowest controllers. stalewatch tune judges the same wait, and aims at 30 seconds. Without a Stalewatch library, the line includes resyncs and requeues. A rate limiter that requeues objects, as Crossplane's does, hides their wait.",
   unit: "s",
+  redFrom: DEFAULT_MAX_WAIT_SECONDS,
   height: 10,
   noValue: "Nothing was reconciled, or Prometheus has no work queue metrics",
-  queries: [worstLines({ series: WAITS, by: "name", replicas: "max", scores: WORST_WAITS })],
+  queries: [
+    worstLines({ series: CHANGE_WAITS, by: "controller", replicas: "max" }),
+    worstLines({ series: KEY_WAITS, by: "name", replicas: "max", scores: WORST_KEY_WAITS }),
+  ],
 };
