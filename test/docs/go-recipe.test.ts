@@ -28,7 +28,7 @@ test("fleet-operator contains every Go line of the guide to the package", () => 
   const source = `${read(`${folder}/main.go`)}${read(`${folder}/tracing.go`)}`;
   const blocks = codeBlocks(read("docs/go.md")).filter(({ language }) => language === "go");
   const lines = blocks.flatMap(({ text }) => text.split("\n").map((line) => line.trim()));
-  expect(blocks).toHaveLength(2);
+  expect(blocks).toHaveLength(3);
   expect(lines.filter((line) => !source.includes(line))).toEqual([]);
 });
 

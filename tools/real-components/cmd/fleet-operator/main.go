@@ -34,16 +34,18 @@ func main() {
 	must(err)
 	defer provider.Shutdown(context.Background())
 
-	manager, err := stalewatch.NewManager(name, ctrl.GetConfigOrDie(), ctrl.Options{
+	mgr, err := stalewatch.NewManager(name, ctrl.GetConfigOrDie(), ctrl.Options{
 		Cache:   cache.Options{SyncPeriod: new(2 * time.Minute), DefaultNamespaces: map[string]cache.Config{name: {}}},
 		Client:  client.Options{Cache: &client.CacheOptions{Unstructured: true}},
 		Metrics: server.Options{BindAddress: *address},
 	})
 	must(err)
-	gate := stalewatch.NewGate(name, reconciler{manager.GetClient()})
-	builder := ctrl.NewControllerManagedBy(manager).Named(name).For(newMachine()).Owns(&batchv1.Job{})
-	must(builder.WithOptions(gate.Options(manager)).Complete(gate))
-	must(manager.Start(ctx))
+	err = mgr.AddHealthzCheck("stalewatch", stalewatch.LivenessCheck(mgr, 30*time.Minute))
+	must(err)
+	gate := stalewatch.NewGate(name, reconciler{mgr.GetClient()})
+	builder := ctrl.NewControllerManagedBy(mgr).Named(name).For(newMachine()).Owns(&batchv1.Job{})
+	must(builder.WithOptions(gate.Options(mgr)).Complete(gate))
+	must(mgr.Start(ctx))
 }
 
 func newMachine() *unstructured.Unstructured {
