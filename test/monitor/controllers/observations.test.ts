@@ -46,10 +46,10 @@ describe("an owner whose pods have ended", () => {
   });
 });
 
-describe("objects in a failed state", () => {
-  const failed = (name: string, age: string, more = {}) =>
-    widget(name, { created: "9d", written: age, status: { phase: "Failed", ...more } });
+const failed = (name: string, age: string, more = {}) =>
+  widget(name, { created: "9d", written: age, status: { phase: "Failed", ...more } });
 
+describe("objects in a failed state", () => {
   it("are mentioned after a day, without a finding", async () => {
     expect(await observed(failed("a", "5d"), failed("b", "3d"))).toEqual([
       "Widget shop/b and 1 more have been in a failed state for at least 3 days",

@@ -202,6 +202,15 @@ export class Processes {
     if (lease && isHeld(lease, this.#evidence.now)) return { state: "leading", lease, workload };
     if (!workload && existing[0]) return { state: "scaled-to-zero", lease, workload: existing[0] };
     if (!workload && all.length > 0) return { state: "uninstalled", lease };
+    return this.#judgeWithoutHeldLease(lease, workload, wanted);
+  }
+
+  /** An expired Lease only proves that there's no leader while we can still list Leases. */
+  #judgeWithoutHeldLease(
+    lease: DeepReadonly<Lease> | undefined,
+    workload: AppsWorkload | undefined,
+    wanted: ProcessQuery,
+  ): ProcessState {
     const withoutLeader = lease && this.#withoutLeader(lease, workload, wanted);
     const isLeaderUnknown =
       withoutLeader !== undefined && this.#evidence.unconfirmedLeases?.some((one) => one === lease) === true;

@@ -96,7 +96,7 @@ export class ReconcileRunner {
     failures: number,
     stop: AbortSignal,
   ): Promise<{ completion: ReconcileCompletion; span: SpanContext | undefined }> {
-    const { controller, resource, caches, gate, lostTriggers, triggerLinks, writeSpans, metrics, env } = this.#options;
+    const { controller, resource, caches, gate, triggerLinks, writeSpans, metrics, env } = this.#options;
     const { key } = entry;
     const startedAt = env.clock.monotonic();
     const failed = gate.hasUnconfirmedWrites(key) ? await this.#resolveWrites(key, stop) : undefined;
@@ -105,9 +105,7 @@ export class ReconcileRunner {
     const waits = failed ? undefined : this.#awaitOtherWriters(entry, cached, readWait, stop);
     const endedWaits = waits && (await waits);
     const object = cached.cache.lister.get(key);
-    // With `onWatchEvent`, a change without a reconcile is normal.
-    const fallback = this.#options.options.onWatchEvent ? undefined : lostTriggers.start(entry);
-    if (object) fallback?.read(cached, object);
+    const fallback = this.#watchForLostTriggers(entry, cached, object);
     const stale = failed ? [] : gate.staleFor(key, object?.metadata.uid);
     const isReady = !failed && stale.length === 0;
     const events = triggerLinks.take(key);
@@ -139,6 +137,18 @@ export class ReconcileRunner {
     // The span has a context only if it is exported, which is decided at its end.
     metrics.took(tookMs, trace.span.context);
     return { completion, span: trace.span.context };
+  }
+
+  #watchForLostTriggers(
+    entry: QueueEntry,
+    cached: CachedResource,
+    object: DeepReadonly<KubeObject> | undefined,
+  ): FallbackReconcile | undefined {
+    const { options, lostTriggers } = this.#options;
+    // With `onWatchEvent`, a change without a reconcile is normal.
+    const fallback = options.onWatchEvent ? undefined : lostTriggers.start(entry);
+    if (object) fallback?.read(cached, object);
+    return fallback;
   }
 
   /**

@@ -22,7 +22,6 @@ import {
 } from "../../kube/index.ts";
 import type { ApplyOptions, CreateOptions, ReconcileWriter, StatusPatch } from "../api.ts";
 import type { ControllerCaches } from "../caches.ts";
-import type { ConsistencyGate } from "../consistency/gate.ts";
 import type { DeletionStage } from "../consistency/own-writes.ts";
 import type { ProcessWrites } from "../consistency/process-writes.ts";
 import { defaultFieldManager, type FieldManagerNames } from "../field-manager.ts";
@@ -30,6 +29,7 @@ import { ReconcileCalls } from "./api-calls.ts";
 import { draftToApply, draftToCreate } from "./drafts.ts";
 import type { ForeignWrite } from "./foreign-write.ts";
 import type { ChangeOrigins } from "./origins.ts";
+import { reportWhileRunning, type WriteReports } from "./reported-writes.ts";
 import { Revisions, type Sent, writtenKey } from "./revisions.ts";
 import type { WriteSpans } from "./tracing.ts";
 
@@ -40,7 +40,7 @@ export interface RecordingWriterOptions<T extends KubeObject> extends FieldManag
   readonly resource: Resource<T>;
   readonly object: DeepReadonly<T>;
   readonly caches: ControllerCaches;
-  readonly gate: Pick<ConsistencyGate, "wrote" | "deleted" | "lostResponse">;
+  readonly gate: WriteReports;
   readonly processWrites: Pick<ProcessWrites, "cachedUid">;
   readonly origins: Pick<ChangeOrigins, "wrote">;
   /** Undefined if tracing is off. */
@@ -89,11 +89,6 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
    */
   asBystander(): RecordingWriter<T> {
     const { controller, calls, gate } = this.#options;
-    const whileRunning =
-      <A extends unknown[]>(report: (...values: A) => void) =>
-      (...values: A): void => {
-        if (!calls.hasEnded) report(...values);
-      };
     return new RecordingWriter({
       ...this.#options,
       calls: new ReconcileCalls({
@@ -103,11 +98,7 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
         signal: calls.signal,
         rejections: calls.rejections,
       }),
-      gate: {
-        wrote: whileRunning(gate.wrote.bind(gate)),
-        deleted: whileRunning(gate.deleted.bind(gate)),
-        lostResponse: whileRunning(gate.lostResponse.bind(gate)),
-      },
+      gate: reportWhileRunning(gate, calls),
       writeSpans: undefined,
     });
   }
