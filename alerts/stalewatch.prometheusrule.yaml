@@ -159,7 +159,7 @@ spec:
         - record: owner:stalewatch_internal_alert_since:min
           expr: |-
             label_replace(
-              min by (cluster, namespace, owner_kind, owner_name, alert, alert_namespace, check, severity, cause, covered_by) (
+              min by (cluster, namespace, owner_kind, owner_name, work_name, alert, alert_namespace, check, severity, cause, covered_by) (
                 (
                   stalewatch_finding_alert_since_timestamp_seconds
                   or last_over_time(stalewatch_finding_alert_since_timestamp_seconds[150s])
@@ -175,7 +175,7 @@ spec:
         # The workloads whose trouble began before the installation.
         - record: owner:stalewatch_internal_old:group
           expr: |-
-            group by (cluster, namespace, owner_kind, owner_name) (
+            group by (cluster, namespace, owner_kind, owner_name, work_name) (
               (last_over_time(stalewatch_finding_alert_since_timestamp_seconds[150s]) or last_over_time(owner:stalewatch_internal_older_sidecar_since:min[150s]))
               < on (cluster) group_left () cluster:stalewatch_installed:timestamp
             )
@@ -193,11 +193,11 @@ spec:
               "program", "kube-scheduler", "cause", "scheduler default-scheduler"),
               "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller"),
               "program", "kueue", "cause", "manager Kueue")
-        # Fires if a Job isn't making progress. A workload's original alert keeps firing until a run succeeds, even
-        # if the Job then fails or is replaced.
+        # Fires if a Job isn't making progress. It keeps firing if the Job hits its deadline, or if its replacement
+        # has the same problem.
         - alert: StalewatchJobStuck
           expr: |-
-            time() - min by (cluster, namespace, owner_kind, owner_name, check, severity) (
+            time() - min by (cluster, namespace, owner_kind, owner_name, work_name, check, severity) (
               owner:stalewatch_internal_alert_since:min{alert="StalewatchJobStuck", covered_by=""}
             )
           for: 2m
@@ -207,28 +207,28 @@ spec:
           annotations:
             summary: >-
               {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ .
-              }}/{{ end }}{{ $labels.owner_name }} {{ with printf `time() *
-              owner:stalewatch_internal_text:info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q}` (or
-              $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name $labels.check | query
-              }}{{ with sortByLabel "owner_name" . | first }}{{ with .Labels }}{{ or .state "is stuck" }}: {{ .message
-              }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with .first_message }}. First cause: {{ . }}{{
-              end }}{{ end }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}is stuck:
-              {{ $labels.check }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf
-              "%.16s" }} UTC){{ end }}{{ end }}
+              }}/{{ end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ . }}){{ end }} {{ with printf `time()
+              * owner:stalewatch_internal_text:info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q,
+              work_name=%q, check=%q}` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind
+              $labels.owner_name (or $labels.work_name "") $labels.check | query }}{{ with sortByLabel "owner_name" . |
+              first }}{{ with .Labels }}{{ or .state "is stuck" }}: {{ .message }}{{ with .log_line }}. Its log says: {{
+              . }}{{ end }}{{ with .first_message }}. First cause: {{ . }}{{ end }}{{ end }} (as of {{ .Value |
+              humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}is stuck: {{ $labels.check }}{{ range query
+              "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
             description: >-
               This began {{ $value | humanizeDuration }} ago. Next: {{ range printf `topk(1,
               stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
-              owner:stalewatch_internal_text:info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q})`
-              (or $labels.cluster "") (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind
-              $labels.owner_name $labels.check | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec deploy/{{
-              .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}
-              --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{
-              end }}{{ end }}
-        # Fires if the last run of a CronJob or another Job has failed, or keeps failing. There is one alert per
-        # workload, so retrying, failing again or deleting a run doesn't raise a new one.
+              owner:stalewatch_internal_text:info{cluster=%q, namespace=%q, owner_name=%q})` (or $labels.cluster "") (or
+              $labels.cluster "") (or $labels.namespace "") $labels.owner_name | query }}kubectl -n {{
+              .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{
+              with $labels.namespace }} -n {{ . }}{{ end }} --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch
+              jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}{{ end }}
+        # Fires if the last run of a CronJob or another Job has failed, or keeps failing. Work that runs again
+        # within half an hour only alerts once it keeps failing. Retrying or failing again doesn't raise a new
+        # alert.
         - alert: StalewatchJobFailed
           expr: |-
-            time() - min by (cluster, namespace, owner_kind, owner_name, check, severity) (
+            time() - min by (cluster, namespace, owner_kind, owner_name, work_name, check, severity) (
               owner:stalewatch_internal_alert_since:min{alert="StalewatchJobFailed", covered_by=""}
             )
           for: 2m
@@ -238,28 +238,27 @@ spec:
           annotations:
             summary: >-
               {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ .
-              }}/{{ end }}{{ $labels.owner_name }} {{ with printf `time() *
-              owner:stalewatch_internal_text:info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q}` (or
-              $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name $labels.check | query
-              }}{{ with sortByLabel "owner_name" . | first }}{{ with .Labels }}{{ or .state "has failed" }}: {{ .message
-              }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with .first_message }}. First cause: {{ . }}{{
-              end }}{{ end }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}has
-              failed: {{ $labels.check }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp |
-              printf "%.16s" }} UTC){{ end }}{{ end }}
+              }}/{{ end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ . }}){{ end }} {{ with printf `time()
+              * owner:stalewatch_internal_text:info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q,
+              work_name=%q, check=%q}` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind
+              $labels.owner_name (or $labels.work_name "") $labels.check | query }}{{ with sortByLabel "owner_name" . |
+              first }}{{ with .Labels }}{{ or .state "has failed" }}: {{ .message }}{{ with .log_line }}. Its log says:
+              {{ . }}{{ end }}{{ with .first_message }}. First cause: {{ . }}{{ end }}{{ end }} (as of {{ .Value |
+              humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}has failed: {{ $labels.check }}{{ range query
+              "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
             description: >-
-              This began {{ $value | humanizeDuration }} ago. The sidecar remembers deleted Jobs. Next: {{ range printf
-              `topk(1, stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
-              owner:stalewatch_internal_text:info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q})`
-              (or $labels.cluster "") (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind
-              $labels.owner_name $labels.check | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec deploy/{{
-              .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}
-              --logs --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ with $labels.namespace }} -n {{
-              . }}{{ end }} --logs{{ end }}
+              This began {{ $value | humanizeDuration }} ago. Next: {{ range printf `topk(1,
+              stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
+              owner:stalewatch_internal_text:info{cluster=%q, namespace=%q, owner_name=%q})` (or $labels.cluster "") (or
+              $labels.cluster "") (or $labels.namespace "") $labels.owner_name | query }}kubectl -n {{
+              .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{
+              with $labels.namespace }} -n {{ . }}{{ end }} --logs --sidecar {{ .Labels.sidecar_address }}{{ else
+              }}stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }} --logs{{ end }}
         # Fires if a CronJob or another object that owns Jobs is overdue or blocked. StalewatchJobsBlocked covers
         # causes that several owners share.
         - alert: StalewatchJobOwnerStuck
           expr: |-
-            time() - min by (cluster, namespace, owner_kind, owner_name, check, severity) (
+            time() - min by (cluster, namespace, owner_kind, owner_name, work_name, check, severity) (
               owner:stalewatch_internal_alert_since:min{alert="StalewatchJobOwnerStuck", covered_by=""}
             )
           for: 2m
@@ -269,23 +268,22 @@ spec:
           annotations:
             summary: >-
               {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ .
-              }}/{{ end }}{{ $labels.owner_name }} {{ with printf `time() *
-              owner:stalewatch_internal_text:info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q}` (or
-              $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name $labels.check | query
-              }}{{ with sortByLabel "owner_name" . | first }}{{ with .Labels }}{{ or .state "is stuck" }}: {{ .message
-              }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with .first_message }}. First cause: {{ . }}{{
-              end }}{{ end }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}is stuck:
-              {{ $labels.check }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf
-              "%.16s" }} UTC){{ end }}{{ end }}
+              }}/{{ end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ . }}){{ end }} {{ with printf `time()
+              * owner:stalewatch_internal_text:info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q,
+              work_name=%q, check=%q}` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind
+              $labels.owner_name (or $labels.work_name "") $labels.check | query }}{{ with sortByLabel "owner_name" . |
+              first }}{{ with .Labels }}{{ or .state "is stuck" }}: {{ .message }}{{ with .log_line }}. Its log says: {{
+              . }}{{ end }}{{ with .first_message }}. First cause: {{ . }}{{ end }}{{ end }} (as of {{ .Value |
+              humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ else }}is stuck: {{ $labels.check }}{{ range query
+              "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}{{ end }}
             description: >-
-              This began {{ $value | humanizeDuration }} ago. Its Jobs aren't starting or finishing. Next: {{ range
-              printf `topk(1, stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
-              owner:stalewatch_internal_text:info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q})`
-              (or $labels.cluster "") (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind
-              $labels.owner_name $labels.check | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec deploy/{{
-              .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}
-              --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{
-              end }}{{ end }}
+              This began {{ $value | humanizeDuration }} ago. Next: {{ range printf `topk(1,
+              stalewatch_check_sidecar_info{cluster=%q} and on (job, instance)
+              owner:stalewatch_internal_text:info{cluster=%q, namespace=%q, owner_name=%q})` (or $labels.cluster "") (or
+              $labels.cluster "") (or $labels.namespace "") $labels.owner_name | query }}kubectl -n {{
+              .Labels.sidecar_namespace }} exec deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs{{
+              with $labels.namespace }} -n {{ . }}{{ end }} --sidecar {{ .Labels.sidecar_address }}{{ else }}stalewatch
+              jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}{{ end }}
         # Fires if a quota, a webhook, a node, a scheduler or a stopped controller is blocking Jobs. If the cause is
         # a controller or a scheduler, the alert carries that component's program_id label.
         - alert: StalewatchJobsBlocked

@@ -7,7 +7,7 @@ import * as names from "../../src/monitor/controllers/process/names.ts";
 import { cronRunOf } from "../../src/monitor/jobs/evaluation/single-pods.ts";
 import { scheduledMs } from "../../src/monitor/objects/cronjob/cronjob-run.ts";
 import { indexOfPod } from "../../src/monitor/objects/job/indexes.ts";
-import { hasOnlyRandomName, namePrefixOf } from "../../src/monitor/objects/job/series.ts";
+import { isGuessedWorkload, namePatternOf } from "../../src/monitor/objects/job/workload.ts";
 import { mainContainerOf } from "../../src/monitor/objects/pod/logs.ts";
 import { nextTimeIn, unhandledRequestIn } from "../../src/monitor/profiles/conventions.ts";
 import * as lastRun from "../../src/monitor/profiles/last-run.ts";
@@ -62,11 +62,11 @@ const RULES: readonly NameRule[] = [
     [`import-${MINUTE + 60}`, `import-${MINUTE + 61}`],
     [`import-${MINUTE}`, `import${MINUTE}`]],
   [scheduledMs, (name) => scheduledMs(name, cronJob("import")), [`import-${MINUTE}`, `import-eu-${MINUTE}`]],
-  [namePrefixOf, (name) => namePrefixOf(job(name)),
+  [namePatternOf, (name) => namePatternOf(job(name)) && !isGuessedWorkload(job(name)),
     ["import-20260915-1100", "import-20250915-1100"],
     [`import-${MINUTE * 60}`, "import-4915112345"]],
-  [namePrefixOf, (name) => namePrefixOf(job(name, ofHelm)), ["migrate-7", "migrate-users"]],
-  [hasOnlyRandomName, (name) => hasOnlyRandomName(job(name)),
+  [namePatternOf, (name) => namePatternOf(job(name, ofHelm)), ["migrate-7", "migrate-users"], ["migrate-kqeua", "migrate-roles"]],
+  [isGuessedWorkload, (name) => isGuessedWorkload(job(name)),
     ["backup-x7k2p", "backup-pgsql"],
     ["a-3fa9c1d", "a-defaced"]],
   [indexOfPod, (name) => indexOfPod(pod(name)), ["import-3-x7k2p", "import-v3-x7k2p"]],

@@ -1,4 +1,10 @@
-import { type ClusterView, ClusterSnapshot } from "../../src/monitor/objects/index.ts";
+import {
+  type ClusterView,
+  ClusterSnapshot,
+  jobsOfWorkload,
+  RecordOfRuns,
+  workloadOf,
+} from "../../src/monitor/objects/index.ts";
 import type { FailureEvent } from "../../src/monitor/objects/cluster/cluster-view.ts";
 import { findFailureEvent } from "../../src/monitor/objects/job/run-events.ts";
 import type { DeepReadonly, Job, KubeObject } from "../../src/runtime/kube/index.ts";
@@ -32,8 +38,13 @@ export class TestCluster extends ClusterSnapshot implements ClusterView {
     return false;
   }
 
-  newestRunOf(): undefined {
-    return undefined;
+  recordOf(job: DeepReadonly<Job>, key: string): RecordOfRuns {
+    const record = new RecordOfRuns(key);
+    for (const other of [job, ...jobsOfWorkload(job, this)]) {
+      const workload = workloadOf(other);
+      if (workload.key === key || workload.provenKey === key) record.add(other);
+    }
+    return record;
   }
 
   unchangedSince({ metadata }: DeepReadonly<KubeObject>, what: string, token: string, now: number): Since {

@@ -4,7 +4,7 @@
 // running/, ending/); cronjobs/ checks CronJobs, and owners/ custom resources that create Jobs ("owners") and Leases.
 // `cluster` reads other objects. Undefined means "not known", null "does not exist". Reading an uncached one, such as an event, is a
 // "lookup", which checks avoid for young problems. Without an API timestamp, `cluster.unchangedSince` returns when a state was first seen.
-// A "run" is a Job of a CronJob or owner, and a "series" all runs of the same work. A "dump" is `kubectl get` output in a file.
+// A "run" is a Job of a CronJob or owner, and a "workload" all runs of the same work. A "dump" is `kubectl get` output in a file.
 // Times are wall time in milliseconds. `quoted` masks and shortens text from the cluster. `changes` are suggested commands: none is run.
 export { podNotTerminating } from "./ending/pod-not-terminating.ts";
 export { jobNotCreated, rejectedJobName } from "./owners/job-not-created.ts";

@@ -30,6 +30,8 @@ export interface RawFinding
       | "failedInARow"
       | "endsSoon"
       | "mayBeHealthy"
+      | "laterSuccess"
+      | "hitDeadline"
     > {
   /** A key of the check's `reasons`; a label of metrics. */
   readonly reason: string;
@@ -46,6 +48,8 @@ export interface RawFinding
   readonly state?: "queued" | "failed";
   /** When the finding is no longer urgent, wall time in milliseconds. */
   readonly infoFromMs?: number;
+  /** Frequent work raises no alert before then, unless the user has set a threshold. Wall time in milliseconds. */
+  readonly alertsFromMs?: number;
   /** Replaces the check's thresholds if they follow from the object, such as from its schedule. */
   readonly thresholds?: AgeThresholds;
   /** Thresholds that an annotation of the object sets. The user's rules do not change them. */
@@ -124,6 +128,8 @@ export interface Finding extends FindingCore {
   readonly sharedText?: string;
   /** Of a failed Job, if the runs before it have failed too. `since` is then the time of the first failure. */
   readonly failedInARow?: number;
+  /** The Job failed because of its `activeDeadlineSeconds`, even if `reason` says how its pod ended. */
+  readonly hitDeadline?: true;
   /** Kubernetes will soon end these retries, so they raise no alert. The Job then succeeds, or its failure raises one. */
   readonly endsSoon?: true;
   /** The Job only runs for a long time, and there is no earlier run to compare it with. So it explains no other finding. */
@@ -138,8 +144,14 @@ export interface Finding extends FindingCore {
   readonly deleted?: true;
   /** What has deleted it: its TTL, or a program right after the failure, such as Helm or a history limit. */
   readonly deletedBy?: "ttl" | "program";
-  /** The prefix of a generated name, such as `backup-*`, if `owner` has the whole name. Jobs with that prefix share their alert. */
+  /** The name of the workload, such as `backup-*`, if `owner` has another one. */
   readonly workload?: string;
+  /** Identifies the workload, if its owner and its name don't: `NAMESPACE/KIND/NAME`, and `/WORK` if that has several works. */
+  readonly workloadKey?: string;
+  /** The work usually runs again soon, so this failure raises no alert before then (RFC 3339). */
+  readonly alertsFrom?: string;
+  /** A later Job that seems to do the same work, and has succeeded. The failure is still listed, but raises no alert. */
+  readonly laterSuccess?: string;
   /** The last message of a failed container. May contain secrets: never put it into metrics, alerts or logs. */
   readonly terminationMessage?: string;
   /** The log that matters. Its text is read only on request. */

@@ -42,3 +42,4 @@ export {
 } from "./summary.ts";
 export * from "./text.ts";
 export * from "./thresholds.ts";
+export { parseWorkloadKey, workloadKeyOf } from "./workload-key.ts";

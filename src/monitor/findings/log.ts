@@ -48,6 +48,8 @@ export const WHY_NO_LOG: Readonly<Record<NoLog, string>> = {
 
 interface FindingTexts {
   readonly message: string;
+  readonly sharedText?: string;
+  readonly failedInARow?: number;
   readonly terminationMessage?: string;
   readonly log?: ContainerLog;
 }
@@ -60,6 +62,23 @@ export function withOutput({ message, terminationMessage, log }: FindingTexts): 
   // With the policy FallbackToLogsOnError, the message is the end of the log.
   const said = terminationMessage.includes(line.text) ? message : `${message}: ${terminationMessage}`;
   return withLogLine(said, line);
+}
+
+/** A streak's message begins with how many runs have failed. This moves that to the end, where it matters less if the text is cut off. */
+export function causeFirst({ message, sharedText, failedInARow }: FindingTexts): string {
+  if (failedInARow === undefined || !sharedText || !message.endsWith(`: ${sharedText}`)) return message;
+  return `${sharedText.replace(/\.$/, "")}. ${message.slice(0, -sharedText.length - 2)}`;
+}
+
+/** Like `withOutput`, but begins with the container's own error, for a row that may be cut off. Not safe to print. */
+export function errorFirst(finding: FindingTexts): string {
+  const { terminationMessage, log } = finding;
+  const message = causeFirst(finding);
+  const line = log?.line?.isCause ? log.line.text : undefined;
+  // With the policy FallbackToLogsOnError, the termination message is the end of the log.
+  const isRepeated = line !== undefined && terminationMessage?.includes(line) === true;
+  const errors = [isRepeated ? undefined : terminationMessage, line].flatMap((text) => text?.trim() || []);
+  return errors.length > 0 ? [...errors, message].join(" – ") : withLogLine(message, log?.line);
 }
 
 /** Appends the log line as a sentence. The message may end with a full stop if it quotes Kubernetes. */

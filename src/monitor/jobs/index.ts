@@ -4,7 +4,7 @@
 // page/ renders the status page. A source supplies the objects: a cluster, a dump (`kubectl get -o yaml`) or a recording of watch events.
 // - finding: what a check reports about an object. It is pending (young), and raises no alert, until its age reaches a threshold.
 // - lookup: an uncached list that a check needs, such as of Events. A gap says why its result is missing. Unread: could not be read.
-// - run: a Job of an owner. A series is the Jobs of one owner or generated name. A stem is what a Job's name shares with those of its pods.
+// - run: a Job of an owner. A workload is the Jobs that do the same work. A stem is what a Job's name shares with those of its pods.
 // - observed state: a state without an API timestamp. Its age counts from when Stalewatch first saw it.
 export { CachedCounts } from "./cached-counts.ts";
 export type { CronJobView, JobsAnswer, JobsQuery, JobView, PodView, YoungProblem } from "./answer.ts";

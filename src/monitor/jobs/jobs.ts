@@ -10,6 +10,9 @@ import { pageFindings } from "./page-state.ts";
 import type { JobsState } from "./page/state.ts";
 import { countObjects, select } from "./selection.ts";
 
+/** A mistake in a template repeats in each of its Jobs. */
+const MAX_WARNINGS = 5;
+
 /** Builds the report about stuck and failed Jobs from the findings of an evaluation, and adds what could not be read. */
 export class Jobs {
   readonly #source: ObjectSource;
@@ -103,6 +106,7 @@ export class Jobs {
   }
 
   #notes(): readonly string[] {
-    return [...this.#source.notes(), ...(this.#evaluation.notes?.() ?? [])];
+    const warnings = [...this.#evaluation.findings.annotationWarnings.values()].toSorted().slice(0, MAX_WARNINGS);
+    return [...this.#source.notes(), ...(this.#evaluation.notes?.() ?? []), ...warnings];
   }
 }

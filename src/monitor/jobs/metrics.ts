@@ -35,7 +35,7 @@ export const stuckSince: MetricDefinition<FindingLabel | "reason" | "severity" |
 export const failedSince: typeof stuckSince = {
   ...stuckSince,
   name: "stalewatch_failed_since_timestamp_seconds",
-  help: "Unix time at which the Job failed. Present until a later run of its owner finishes or a user deletes the Job.",
+  help: "Unix time at which the Job failed. Present until a later run of its workload finishes or a user deletes the Job.",
   labels: {
     ...stuckSince.labels,
     check: [jobFailed.id],
@@ -98,6 +98,7 @@ const alertLabels = {
   namespace: "open",
   owner_kind: "open",
   owner_name: "open",
+  work_name: "open",
   cause: "open",
 } as const;
 
@@ -106,7 +107,7 @@ export function alertSinceWith(names: readonly string[]): MetricDefinition {
   return {
     name: "stalewatch_finding_alert_since_timestamp_seconds",
     type: "gauge",
-    help: "Unix time at which the problem behind an alert began. Present until a run of the workload succeeds or the problem ends. If covered_by is set, it names another alert that reports the same problem. alert_namespace is empty for an alert about the whole cluster. Also has the labels listed in --owner-labels.",
+    help: "Unix time at which the problem behind an alert began. Present until a run of the workload succeeds or the problem ends. work_name tells apart the works of one owner or name. If covered_by is set, it names another alert that reports the same problem. alert_namespace is empty for an alert about the whole cluster. Also has the labels listed in --owner-labels.",
     labels: {
       ...alertLabels,
       severity: ["warning", "critical"],
@@ -130,7 +131,7 @@ export const installed: MetricDefinition<never> = {
 export const alertInfo: MetricDefinition = {
   name: "stalewatch_finding_alert_info",
   type: "gauge",
-  help: "Always 1. Carries the text for an alert: the latest cause, the original cause if it was different, and a container log line if --alert-log-line is set.",
+  help: "Always 1. Carries the text for an alert: the latest message, the original one if the problem has reached another phase, and a container log line if --alert-log-line is set.",
   labels: { ...alertLabels, state: "open", message: "open", first_message: "open", log_line: "open" },
   stability: "ALPHA",
   perObject: true,
@@ -172,6 +173,15 @@ export const finishedJobs: MetricDefinition<"namespace" | "result"> = {
   perObject: true,
 };
 
+export const recentRuns: MetricDefinition = {
+  name: "stalewatch_workload_recent_runs",
+  type: "gauge",
+  help: "Number of a workload's last 20 runs, by result. Present only for work that usually runs again within half an hour, if one of those runs failed in the last day.",
+  labels: { namespace: "open", owner_kind: "open", owner_name: "open", work_name: "open", result: jobResults },
+  stability: "ALPHA",
+  perObject: true,
+};
+
 export const checkThreshold: MetricDefinition<"check" | "severity"> = {
   name: "stalewatch_check_threshold_seconds",
   type: "gauge",
@@ -209,6 +219,7 @@ export const jobsMetrics: readonly MetricDefinition[] = [
   silencedObjects,
   runningJobs,
   finishedJobs,
+  recentRuns,
   checkThreshold,
   checkStart,
   lookupsTotal,

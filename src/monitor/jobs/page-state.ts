@@ -1,6 +1,16 @@
 import { getOrCreate } from "../../runtime/base/index.ts";
 import { checks, isAboutRun } from "../checks/index.ts";
-import { byAge, causeLabel, type Finding, raisesAlert, rfc3339 } from "../findings/index.ts";
+import {
+  alertedCause,
+  byAge,
+  causeLabel,
+  type Finding,
+  kubectl,
+  parseWorkloadKey,
+  raisesAlert,
+  rfc3339,
+  workloadKeyOf,
+} from "../findings/index.ts";
 import {
   type ObjectName,
   ownerIdOf,
@@ -8,15 +18,18 @@ import {
   type PageProblem,
   type ProblemList,
 } from "../findings/page/index.ts";
-import type { WorkloadAlert } from "./alerts/decide.ts";
-import { workloadKeyOf } from "./evaluation/workloads.ts";
+import type { WorkloadAlert } from "./alerts/workload-alert.ts";
 
 const MAX_PROBLEMS: Readonly<Record<ProblemList, number>> = { stuck: 500, failed: 100, queued: 50, muted: 50 };
 const MAX_MEMBERS = 50;
 
-/** Groups findings by root cause into the rows (problems) of the status page. Expects the worst first, then the oldest. */
-export function pageFindings(findings: readonly Finding[], alerts: readonly WorkloadAlert[] = []): PageFindings {
+/**
+ * Groups findings into the rows (problems) of the status page: one for each workload, or for each cause that several share. Every alert has
+ * a row. Expects the worst first, then the oldest.
+ */
+export function pageFindings(listed: readonly Finding[], alerts: readonly WorkloadAlert[] = []): PageFindings {
   const byWorkload = Map.groupBy(alerts, ({ workload }) => workload);
+  const findings = withoutLoneCauses([...listed, ...standInsFor(byWorkload, listed)]);
   const names = new Set(findings.map(({ causedBy }) => causedBy?.name));
   const byObject = new Map(
     findings.filter(({ object }) => names.has(object.name)).map((one) => [objectKey(one.object), one]),
@@ -26,13 +39,16 @@ export function pageFindings(findings: readonly Finding[], alerts: readonly Work
     return cause ? rootOf(cause) : finding;
   };
   const groups = Array.from(
-    Map.groupBy(findings, (finding) => groupId(rootOf(finding))),
-    ([id, members]) => {
-      const root = rootOf(members[0] as Finding);
-      const own = alertsAbout(root, byWorkload.get(workloadKeyOf(root)) ?? []);
+    Map.groupBy(findings, (finding) => groupKey(rootOf(finding))).values(),
+    (members): ProblemGroup => {
+      const worst = rootOf(members[0] as Finding);
+      const ofWorkload = listFor(worst) === "muted" ? [] : (byWorkload.get(workloadKeyOf(worst)) ?? []);
+      const own = ofWorkload.filter(({ cause }) => cause === alertedCause(worst));
+      const root = describeLikeAlert(worst, members, own);
       // A missing leader has a rule of its own.
-      const hasAlert = root.reason === "LeaseNotRenewed" ? raisesAlert(root) : own.length > 0;
-      return { id, members, root: withStartOf(own, root), raisesAlert: hasAlert };
+      const hasAlert =
+        root.reason === "LeaseNotRenewed" ? raisesAlert(root) : own.length > 0 && root.state !== "queued";
+      return { id: rowId(root), members, root, raisesAlert: hasAlert };
     },
   );
   groups.sort(worstAndNewestFirst);
@@ -60,18 +76,69 @@ interface ProblemGroup extends Pick<PageProblem, "id" | "raisesAlert"> {
   readonly members: readonly Finding[];
 }
 
-function alertsAbout(root: Finding, ofWorkload: readonly WorkloadAlert[]): readonly WorkloadAlert[] {
-  if (listFor(root) === "muted") return [];
-  return ofWorkload.filter(({ finding }) =>
-    finding && isAboutRun(root) ? isAboutRun(finding) : finding?.check === root.check,
+/** A cause such as an image belongs in its workload's row, unless it affects other workloads too, or has an alert of its own. */
+function withoutLoneCauses(findings: readonly Finding[]): readonly Finding[] {
+  const byCause = Map.groupBy(
+    findings.filter((one) => one.cause !== undefined && alertedCause(one) === ""),
+    ({ cause }) => cause,
   );
+  const lone = new Set([...byCause.values()].filter((all) => new Set(all.map(workloadKeyOf)).size === 1).flat());
+  return findings.map((finding) => {
+    if (!lone.has(finding)) return finding;
+    const { cause: _, ...own } = finding;
+    return own;
+  });
 }
 
-/** Dates a row like its alert, from the start of the workload's trouble instead of that of its latest Job. */
-function withStartOf(alerts: readonly WorkloadAlert[], root: Finding): Finding {
-  const sinceMs = Math.min(...alerts.flatMap(({ finding, sinceMs: ms }) => (finding && isAboutRun(finding) ? ms : [])));
-  if (!(sinceMs < Date.parse(root.since ?? ""))) return root;
-  return { ...root, since: rfc3339(sinceMs), sinceSource: "the first sign of this workload's problem" };
+/** Returns a finding for each workload whose alert goes on although nothing is listed, because a new Job has replaced the troubled one. */
+function standInsFor(
+  alerts: ReadonlyMap<string, readonly WorkloadAlert[]>,
+  listed: readonly Finding[],
+): readonly Finding[] {
+  const shown = new Set(listed.filter((one) => listFor(one) !== "muted" && one.state !== "queued").map(workloadKeyOf));
+  return [...alerts].flatMap(([key, [alert]]) => {
+    if (!alert || shown.has(key)) return [];
+    return alert.finding ? { ...alert.finding, state: "stuck" } : retryFinding(alert);
+  });
+}
+
+function retryFinding({ workload, check, message, sinceMs, retriedBy = "" }: WorkloadAlert): Finding {
+  const { namespace, kind, name } = parseWorkloadKey(workload);
+  const object = { apiVersion: "batch/v1", kind: "Job", namespace, name: retriedBy, uid: "" };
+  return {
+    check,
+    reason: "Failed",
+    severity: "warning",
+    state: "failed",
+    headline: "",
+    object,
+    owner: { kind, name },
+    workloadKey: workload,
+    since: rfc3339(sinceMs),
+    sinceSource: "an earlier Job that this one replaces",
+    ageSeconds: null,
+    timeline: [],
+    message,
+    evidence: [],
+    next: [
+      {
+        text: "Follow the new Job's log.",
+        command: kubectl({ metadata: object })`logs job/${retriedBy} --all-containers --tail=50`,
+      },
+    ],
+  };
+}
+
+/** Of a workload's runs, shows the one that its alert describes, dated from the start of the trouble instead of from its latest Job. */
+function describeLikeAlert(worst: Finding, members: readonly Finding[], alerts: readonly WorkloadAlert[]): Finding {
+  const alert = alerts.findLast(({ finding, coveredBy }) => coveredBy === "" && (!finding || isAboutRun(finding)));
+  if (!alert || !isAboutRun(worst) || worst.severity === "critical" || worst.cause !== undefined) return worst;
+  const described =
+    members.find(({ object, causedBy }) => object.uid === alert.finding?.object.uid && !causedBy) ?? worst;
+  const root =
+    alert.retriedBy === undefined ? described : { ...described, headline: `Job ${alert.retriedBy} ${alert.state}` };
+  if (!(alert.sinceMs < Date.parse(root.since ?? ""))) return root;
+  return { ...root, since: rfc3339(alert.sinceMs), sinceSource: "the first sign of this workload's problem" };
 }
 
 function worstAndNewestFirst(a: ProblemGroup, b: ProblemGroup): number {
@@ -91,7 +158,13 @@ function buildProblem(group: ProblemGroup): PageProblem {
   // The page names only a cause that several findings share.
   const finding = all.length > 1 && cause !== undefined ? { ...others, cause } : others;
   const members = (all.length > 1 ? all : []).slice(0, MAX_MEMBERS).map((member) => {
-    return { ...objectName(member), id: ownerIdOf(member), since: member.since };
+    const isOther = member.check !== root.check && !member.causedBy && member.cause === undefined;
+    return {
+      ...objectName(member),
+      id: ownerIdOf(member),
+      since: member.since,
+      ...(isOther && { problem: member.message }),
+    };
   });
   return {
     id,
@@ -103,21 +176,28 @@ function buildProblem(group: ProblemGroup): PageProblem {
   };
 }
 
-function listFor({ state, severity, silencedUntil }: Finding): ProblemList {
+function listFor({ state, severity, silencedUntil, laterSuccess }: Finding): ProblemList {
   if (state === "queued") return state;
-  if (severity === "info" || silencedUntil !== undefined) return "muted";
+  if (severity === "info" || silencedUntil !== undefined || laterSuccess !== undefined) return "muted";
   return state === "failed" ? state : "stuck";
 }
 
 /** Caches the group of each finding. Most findings are the same objects in the next update. */
-const ids: WeakMap<Finding, string> = new WeakMap();
+const keys: WeakMap<Finding, string> = new WeakMap();
 
-function groupId(finding: Finding): string {
-  return getOrCreate(ids, finding, () => {
-    const list = listFor(finding);
-    const name = finding.cause === undefined ? ownerIdOf(finding) : `cause/${causeLabel(finding.cause)}`;
-    return list === "muted" || list === "queued" ? `${name}/${list}` : name;
-  });
+function groupKey(finding: Finding): string {
+  return getOrCreate(keys, finding, () => nameRow(finding, workloadKeyOf(finding)));
+}
+
+function rowId(root: Finding): string {
+  return nameRow(root, `${workloadKeyOf(root)}/${root.check}`);
+}
+
+/** What isn't urgent has a row of its own, in another list. */
+function nameRow(finding: Finding, ownName: string): string {
+  const list = listFor(finding);
+  const name = finding.cause === undefined ? ownName : `cause/${causeLabel(finding.cause)}`;
+  return list === "muted" || list === "queued" ? `${name}/${list}` : name;
 }
 
 function objectName({ object: { kind, namespace, name } }: Finding): ObjectName {

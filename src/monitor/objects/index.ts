@@ -52,7 +52,7 @@ export {
   presentFacts,
   DEFAULT_HISTORY_LIMITS,
 } from "./cronjob/cronjob.ts";
-export { failureStreak, ownerFailureStreak } from "./cronjob/failure-streak.ts";
+export { type FailureStreak, failureStreak, recordedStreak } from "./cronjob/failure-streak.ts";
 export {
   conditionText,
   describeFailure,
@@ -155,8 +155,19 @@ export {
   stemOf,
   stemOfEvent,
 } from "./job/run-events.ts";
-export { comparableDurations, historyAround, historyOf, runsOf } from "./job/run-history.ts";
-export { hasOnlyRandomName, isOwnerless, namePrefixOf, ownerByPrefix, seriesOf } from "./job/series.ts";
+export { comparableDurations, historyAround, historyOf, jobsOfWorkload, runsOf } from "./job/run-history.ts";
+export { graceByRecord, graceBySchedule, isFrequent } from "./job/rhythm.ts";
+export { type FinishedRun, RecordOfRuns, type SavedRuns, toFinishedRun } from "./job/run-record.ts";
+export {
+  annotatedWorkload,
+  checkWorkloadAnnotation,
+  isOwnerless,
+  listKeyOf,
+  namePatternOf,
+  ownerByPattern,
+  workloadOf,
+} from "./job/workload.ts";
+export { latestMs } from "./cronjob/cronjob-run.ts";
 export { ClusterSnapshot } from "./cluster/snapshot.ts";
 export { describeStep } from "./pod/waiting-text.ts";
 export { ttlOf, type UnsuccessfulRuns, unsuccessfulRuns } from "./cronjob/unsuccessful-runs.ts";

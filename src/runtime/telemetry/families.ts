@@ -62,11 +62,13 @@ export class SeriesFamily implements Family<string, Series> {
     return created;
   }
 
-  /** Returns exactly the declared labels, with allowed values. */
+  /** Returns only the declared labels, with allowed values. */
   #closed(values: LabelSet): LabelSet {
     const closed: Record<string, string> = {};
     for (const name of this.#names) {
       const allowed = this.definition.labels[name];
+      // To Prometheus, a missing label is an empty one, and leaving it out of thousands of series shortens the scrape.
+      if (this.definition.perObject && allowed === "open" && values[name] === undefined) continue;
       const value = values[name] ?? "";
       const known = allowed === "open" || allowed?.includes(value);
       if (!known) this.#options.report(`label ${name} has no value "${value}": counting it as "${OTHER}"`);

@@ -121,7 +121,7 @@ describe("Jobs without an owner", () => {
       ["m-*"],
     ],
     ["dates and times", [run("m-20260102-0304", 0, "Failed"), run("m-20260102-0305", 60, "Complete")], []],
-    ["ids", [run("m-1000000001", 0, "Failed"), run("m-1000000002", 60, "Complete")], ["m-1000000001"]],
+    ["ids", [run("m-1000000001", 0, "Failed"), run("m-1000000002", 60, "Complete")], ["m-*"]],
     ["revisions of a chart", [run("m-7", 0, "Failed", chart("1")), run("m-8", 60, "Complete", chart("2"))], []],
     ["random names", [run("m-btf7q", 0, "Failed"), run("m-nmnxq", 60, "Failed")], ["m-*", "m-*"]],
     ["random names and a success", [run("m-btf7q", 0, "Failed"), run("m-nmnxq", 60, "Complete")], ["m-*"]],

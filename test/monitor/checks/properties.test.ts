@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { checks, jobOrder } from "../../../src/monitor/checks/index.ts";
-import type { ClusterView } from "../../../src/monitor/objects/index.ts";
+import { type ClusterView, RecordOfRuns } from "../../../src/monitor/objects/index.ts";
 import type { ObjectResult } from "../../../src/monitor/jobs/evaluation/evaluate-object.ts";
 import type { Finding } from "../../../src/monitor/findings/index.ts";
 import { at, CREATED, job } from "../builders.ts";
@@ -119,7 +119,7 @@ test("a healthy Job needs no lookup", () => {
     podsOf: (uid) => cluster.podsOf(uid),
     lastFailureOf: () => undefined,
     hasScheduledAfter: () => false,
-    newestRunOf: () => undefined,
+    recordOf: (_, key) => new RecordOfRuns(key),
     failureEventOf: () => void lookups.push("lastWordsAbout"),
     eventsOfRun: () => void lookups.push("eventsOfRun"),
     jobsOf: (uid) => cluster.jobsOf(uid),

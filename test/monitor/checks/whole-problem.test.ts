@@ -97,11 +97,11 @@ it.each([
 it.each([
   ["one after the other", 100, /^No success in 2 runs: /, 50],
   ["side by side", 10, /^A container kept crashing/, 150],
-])("two failed Jobs of any owner that have run %s", (_, created, message, since) => {
+])("two failed Jobs of one workload that have run %s", (_, created, message, since) => {
   const ownerReferences = [{ apiVersion: "example.com/v1", kind: "Backup", name: "b", uid: "b", controller: true }];
   const failed = (name: string, from: number, until: number): Job =>
     job({
-      metadata: { name, uid: name, ownerReferences, creationTimestamp: time(from) },
+      metadata: { name: `b-${name}`, generateName: "b-", uid: name, ownerReferences, creationTimestamp: time(from) },
       status: { startTime: time(from), conditions: [condition("Failed", until, { reason: "BackoffLimitExceeded" })] },
     });
   const finding = findingAt({ job: failed("second", created, 150), jobs: [failed("first", 0, 50)], events: [] }, 200);

@@ -1,7 +1,7 @@
 // Each test of a name has real names that must match, and real names that only look alike.
 import { describe, expect, it } from "vitest";
 import { namedAfter, parseName, spellsGroup, spellsKind } from "../../../src/monitor/controllers/process/names.ts";
-import { namePrefixOf } from "../../../src/monitor/objects/index.ts";
+import { namePatternOf } from "../../../src/monitor/objects/index.ts";
 import {
   isErrorType,
   isPauseKey,
@@ -15,7 +15,7 @@ import type { Job } from "../../../src/runtime/kube/index.ts";
 import { answerOf, deployment, lease } from "./small-dumps.ts";
 
 const fits = (test: ReturnType<typeof namedAfter>) => (name: string) => test.fits(parseName(name));
-const isRandom = (name: string): boolean => namePrefixOf({ metadata: { name } } as Job) !== undefined;
+const isRandom = (name: string): boolean => namePatternOf({ metadata: { name } } as Job) !== undefined;
 
 describe.each<[string, (name: string) => boolean, string, string]>([
   [

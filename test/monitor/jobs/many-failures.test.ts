@@ -30,7 +30,7 @@ it("memory stays bounded when 100,000 Jobs with unique names fail and are delete
   for (let index = 1; index <= 100_000; index++) {
     // All fail within a day, so that none expires. A program deletes every second one at once, and a person the others.
     const second = Math.floor(index / 2);
-    const metadata = { name: `task-${index}`, uid: `uid-${index}`, creationTimestamp: time(second - 60) };
+    const metadata = { name: `task-0${index}`, uid: `uid-${index}`, creationTimestamp: time(second - 60) };
     const conditions = [
       condition("Failed", index % 2 === 0 ? second : second - 30, { reason: "BackoffLimitExceeded" }),
     ];
@@ -44,6 +44,7 @@ it("memory stays bounded when 100,000 Jobs with unique names fail and are delete
   }
   expect(findings.list(undefined)).toHaveLength(2_000);
   expect(findings.workloads.all().length).toBeLessThanOrEqual(10_000);
+  expect(findings.workloads.allRuns().length).toBeLessThanOrEqual(10_000);
   const [halfway = 0, atEnd = 0] = heaps;
   // 40 bytes for each further Job would exceed this.
   expect(atEnd - halfway).toBeLessThan(2_000_000);

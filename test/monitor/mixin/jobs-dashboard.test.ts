@@ -99,6 +99,34 @@ describe.skipIf(promtoolMissing)('the table "Stuck or failed"', () => {
     expect(rowsOf(table, series).map((row) => row.Severity)).toEqual(severities);
   });
 
+  it("has a row for each workload with an alert, and none for a failure that raises none", () => {
+    const alert = (work_name: string, check: string, alertName: string, covered_by = ""): Series[] => {
+      const labels = {
+        alert: alertName,
+        check,
+        namespace: "shop",
+        owner_kind: "Job",
+        owner_name: "maintain-*",
+        work_name,
+      };
+      return [
+        steady("finding_alert_since_timestamp_seconds", { ...labels, severity: "warning", covered_by }, ago(300)),
+        steady("finding_alert_info", { ...labels, message: `about ${work_name}` }, 1),
+      ];
+    };
+    const quiet = [SIDECAR, steady("installed_timestamp_seconds", {}, 0), ...finding("failed", "sync", 60, "Error")];
+    const alerts = [
+      ...alert("wiki", "job-failed", "StalewatchJobFailed"),
+      ...alert("mail", "image-pull", "StalewatchJobStuck"),
+      ...alert("mail", "job-failed", "StalewatchJobFailed", "StalewatchJobStuck"),
+    ];
+    expect(rowsOf(table, quiet).map((row) => row.Severity)).toEqual(["Healthy"]);
+    expect(rowsOf(table, [...quiet, ...alerts]).map((row) => [row.State, row.Work, row.Reason])).toEqual([
+      ["Stuck", "mail", "about mail"],
+      ["Failed", "wiki", "about wiki"],
+    ]);
+  });
+
   it("does not call a namespace healthy whose Jobs are stuck because of another one", () => {
     const series = [
       SIDECAR,
@@ -118,6 +146,17 @@ describe.skipIf(promtoolMissing)("the dashboard Jobs", () => {
     expect(rowsOf(panelNamed("jobs", "CronJobs"), series)).toEqual([
       { ...both, Name: "report", State: "Failing", "Last result": "Failed 3 in a row" },
       { ...both, Name: "backup", State: "Scheduled", "Last result": "Succeeded" },
+    ]);
+  });
+
+  it("shows the share of failed runs of frequent work", () => {
+    const labels = { namespace: "shop", owner_kind: "CronJob", owner_name: "sync" };
+    const series = ["a", "b"].flatMap((instance) => [
+      steady("workload_recent_runs", { ...labels, instance, result: "failed" }, 5),
+      steady("workload_recent_runs", { ...labels, instance, result: "succeeded" }, 15),
+    ]);
+    expect(rowsOf(panelNamed("jobs", "Failed runs of frequent work"), series)).toEqual([
+      { Namespace: "shop", Kind: "CronJob", Name: "sync", Share: 0.25, Failed: 5, Runs: 20 },
     ]);
   });
 

@@ -142,15 +142,17 @@ describe("a failed Job", () => {
     expect(await reported()).toEqual([]);
   });
 
-  it("of another owner is ended by a Job that was created after the failure, but not by one that ran at the same time", async () => {
+  it("of another owner is ended by a later run, but not by one that ran at the same time, or by other work", async () => {
     const { name, uid } = cluster.objects.create(resources.configMaps, { metadata: { name: "training" } }).metadata;
     ownerReferences = [{ apiVersion: "v1", kind: "ConfigMap", name, uid, controller: true }];
-    for (const job of ["a", "beside"]) await start(job);
-    await finish("a");
-    await finish("beside", "Complete");
-    expect(await reported()).toEqual(["a failed warning"]);
-    await start("after");
-    await finish("after", "Complete");
+    for (const job of ["run-1", "run-2"]) await start(job);
+    await finish("run-1");
+    await finish("run-2", "Complete");
+    await start("other-work");
+    await finish("other-work", "Complete");
+    expect(await reported()).toEqual(["run-1 failed warning"]);
+    await start("run-3");
+    await finish("run-3", "Complete");
     expect(await reported()).toEqual([]);
   });
 

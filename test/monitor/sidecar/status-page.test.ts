@@ -443,6 +443,7 @@ describe("a link to a finding", () => {
     expect(templates).toHaveLength(3); // alerts per owner, alerts per cause, and tables
     for (const template of templates) {
       const url = template
+        .replace(/\{\{ with \$labels\.work_name \}\}.*?\{\{ end \}\}/, "")
         .replaceAll(/\{\{ \$labels\.(\w+) \| urlquery \}\}/g, labelOf)
         .replaceAll(/\$\{__data\.fields\.(\w+):percentencode\}/g, labelOf);
       expect(await (await fetch(url)).text()).toContain("<h2>Objects with this cause</h2>");

@@ -13,6 +13,7 @@ import { type Rig, startSidecar } from "./rig.ts";
 import { createJob, type Limits, MINUTE } from "./stories/workloads.ts";
 
 const FAST_PULL = [{ check: "image-pull", ages: { warningMs: 2 * MINUTE } }];
+const EVERY_FAILURE = { thresholds: [...FAST_PULL, { check: "job-failed", ages: { warningMs: 0 } }] };
 
 let cluster: EmbeddedCluster;
 beforeEach(async () => {
@@ -102,6 +103,19 @@ describe("a failed Job that is deleted", () => {
     expect(await alertsOf(sidecar)).toEqual(expected);
   });
 
+  it.each([
+    ["job-failed", []],
+    ["image-pull", [FAILED]],
+  ])("in a namespace that silences %s", async (check, expected) => {
+    const annotations = { "stalewatch.dev/silence": `${check}=2030-01-01` };
+    cluster.objects.create(lookupResources.namespaces, { metadata: { name: "preview", annotations } });
+    await using sidecar = await start();
+    await run("fails 1s", 5, {}, { namespace: "preview" });
+    await remove("preview");
+    await wait(70);
+    expect(await alertsOf(sidecar)).toEqual(expected);
+  });
+
   it("keeps its alert across a restart, in a file that has no new value in an old field", async () => {
     const stateDir = folderOf({});
     await using first = await start({ stateDir });
@@ -110,7 +124,14 @@ describe("a failed Job that is deleted", () => {
     await alertsOf(first);
     await first.stop();
     const saved = JSON.parse(readFileSync(join(stateDir, "observed-states.json"), "utf8")) as { failedJobs: object[] };
-    expect(Object.keys(saved).toSorted()).toEqual(["failedJobs", "installedMs", "states", "version", "workloads"]);
+    expect(Object.keys(saved).toSorted()).toEqual([
+      "failedJobs",
+      "installedMs",
+      "runs",
+      "states",
+      "version",
+      "workloads",
+    ]);
     expect(saved.failedJobs.map(Object.keys)).toEqual([["job", "failure", "sawOwner"]]);
     await using second = await start({ stateDir });
     expect(await alertsOf(second)).toEqual([FAILED]);
@@ -160,10 +181,29 @@ it("the replacement of a failing Job keeps the alert until it succeeds", async (
   expect(await alertsOf(sidecar)).toEqual([FAILED]);
   await remove();
   await run("succeeds 100s", 60);
-  expect(await seriesOf(sidecar, "info")).toMatchObject([{ state: "is failing" }]);
+  expect(await seriesOf(sidecar, "info")).toMatchObject([{ state: "is being retried" }]);
+  expect((await sidecar.get("status", "/")).body).toContain("Job migrate is being retried");
   await wait(60);
   expect(await alertsOf(sidecar)).toEqual([]);
 });
+
+it.each([
+  { failure: "fails 1s", deletedAfter: 60, repairedAfter: 600 },
+  { failure: "fails 1s", deletedAfter: 5, repairedAfter: 600 },
+  { failure: "fails 400s", deletedAfter: 460, repairedAfter: 800 },
+])(
+  "a replacement stops inheriting the alert after $repairedAfter s: $failure, deleted after $deletedAfter s",
+  async (times) => {
+    await using sidecar = await start();
+    await run(times.failure, times.deletedAfter);
+    expect(await alertsOf(sidecar)).toEqual([FAILED]);
+    await remove();
+    await run("runs-on", times.repairedAfter - 10);
+    expect(await alertsOf(sidecar)).toEqual([FAILED]);
+    await wait(20);
+    expect(await alertsOf(sidecar)).toEqual([]);
+  },
+);
 
 it.each([
   ["job-failed", []],
@@ -180,25 +220,25 @@ it.each([
   expect(await alertsOf(sidecar)).toEqual(expected);
 });
 
-it("a Job that fails after it has only been running long raises a second alert", async () => {
+it("a Job that fails after it has only been running long gets the alert for that instead", async () => {
   await using sidecar = await start({ thresholds: [{ check: "long-running", ages: { warningMs: MINUTE } }] });
   await run("fails 150s", 100);
   expect(await alertsOf(sidecar)).toEqual(["StalewatchJobStuck long-running"]);
   await wait(60);
-  expect(await alertsOf(sidecar)).toEqual([FAILED, "StalewatchJobStuck long-running"]);
+  expect(await alertsOf(sidecar)).toEqual([FAILED]);
 });
 
 describe("while an earlier run stays stuck", () => {
-  it("a failure shares its alert", async () => {
+  it("a crash raises an alert of its own", async () => {
     await using sidecar = await start();
     await runAs("a", "image-pull-fails", 130);
     expect(await alertsOf(sidecar)).toEqual([STUCK]);
     await runAs("b", "fails 1s", 15);
-    expect(await alertsOf(sidecar)).toEqual([STUCK]);
+    expect(await alertsOf(sidecar)).toEqual([FAILED, STUCK]);
   });
 
   it("each failure after a success raises an alert, which the next success ends", async () => {
-    await using sidecar = await start();
+    await using sidecar = await start(EVERY_FAILURE);
     await runAs("a", "image-pull-fails", 130);
     for (const round of [1, 2]) {
       await runAs(`good${round}`, "succeeds 1s", 15);
@@ -233,7 +273,7 @@ describe("a Job that is stuck until its deadline", () => {
     const stateDir = folderOf({});
     await using first = await start({ stateDir });
     await run("image-pull-fails", 130, { activeDeadlineSeconds: 180 });
-    expect(await seriesOf(first, "info")).toMatchObject([{ state: "is stuck", first_message: "" }]);
+    expect(await seriesOf(first, "info")).toMatchObject([{ state: "is stuck" }]);
     await first.stop();
     await wait(90);
     await using second = await start({ stateDir });
@@ -244,6 +284,17 @@ describe("a Job that is stuck until its deadline", () => {
     ]);
     const [, texts] = await seriesOf(second, "info");
     expect(texts).toMatchObject({ state: "has failed", first_message: expect.stringContaining("work") as string });
+  });
+
+  it("gives way to the crash of its replacement", async () => {
+    await using sidecar = await start();
+    await run("image-pull-fails", 130, { activeDeadlineSeconds: 180 });
+    await alertsOf(sidecar);
+    await wait(120);
+    expect(await alertsOf(sidecar)).toEqual([STUCK]);
+    await remove();
+    await run("fails 1s", 30);
+    expect(await alertsOf(sidecar)).toEqual([FAILED]);
   });
 
   it("has no alert while it is silenced", async () => {
@@ -282,10 +333,131 @@ describe("a Job that keeps crashing", () => {
   });
 });
 
+/** Runs Jobs with these outcomes one after the other. Like a history limit, it then deletes all but the last. */
+async function runEvery(
+  minutes: number,
+  outcomes: readonly string[],
+  metadata: Partial<ObjectMeta> = {},
+): Promise<void> {
+  for (const outcome of outcomes) {
+    const earlier = cluster.objects.list(resources.jobs);
+    await run(outcome, 30, {}, { name: `task-${cluster.clock.now()}`, ...metadata });
+    for (const job of earlier)
+      cluster.objects.delete(resources.jobs, job.metadata, { propagationPolicy: "Background" });
+    await wait(minutes * 60 - 30);
+  }
+}
+
+describe("frequent work", () => {
+  const [GOOD, BAD] = ["succeeds 1s", "fails 1s"] as const;
+
+  it("alerts after 25 minutes without a success, and counts the runs that were deleted", async () => {
+    await using sidecar = await start();
+    await runEvery(6, [GOOD, GOOD, BAD, BAD, BAD, BAD]);
+    expect(await alertsOf(sidecar)).toEqual([]);
+    const { findings } = await sidecar.json<JobsAnswer>("/api/v1/jobs");
+    expect(findings).toMatchObject([
+      { severity: "warning", failedInARow: 4, ageSeconds: expect.closeTo(24 * 60, -1.5) },
+    ]);
+    const { body } = await sidecar.get("metrics", "/metrics");
+    expect(body.match(/(?<=^stalewatch_workload_recent_runs.*)result.*/gm)?.toSorted()).toEqual([
+      'result="failed"} 4',
+      'result="succeeded"} 2',
+    ]);
+    await wait(80);
+    expect(await alertsOf(sidecar)).toEqual([FAILED]);
+  });
+
+  const HOOK = { annotations: { "helm.sh/hook": "pre-upgrade" } };
+  it.each<[string, number, readonly string[], Partial<ObjectMeta>, Partial<SidecarOptions>, readonly string[]]>([
+    ["runs every 30 minutes", 30, [GOOD, GOOD], {}, {}, []],
+    ["runs every 32 minutes", 32, [GOOD, GOOD], {}, {}, [FAILED]],
+    ["has never succeeded", 1, [BAD, BAD], {}, {}, [FAILED]],
+    ["is a hook", 1, [GOOD, GOOD], HOOK, {}, [FAILED]],
+    ["has a threshold of 0s", 1, [GOOD, GOOD], {}, EVERY_FAILURE, [FAILED]],
+  ])("fails once, and %s", async (...[, minutes, before, metadata, options, expected]) => {
+    await using sidecar = await start(options);
+    await runEvery(minutes, before, metadata);
+    await runEvery(1, [BAD], metadata);
+    expect(await alertsOf(sidecar)).toEqual(expected);
+  });
+
+  it("includes hourly work whose failures are retried soon, also after a restart", async () => {
+    const stateDir = folderOf({});
+    await using first = await start({ stateDir });
+    await runEvery(5, [BAD]);
+    await runEvery(40, [GOOD, GOOD]);
+    await first.stop();
+    await using second = await start({ stateDir });
+    await runEvery(1, [BAD]);
+    expect(await alertsOf(second)).toEqual([]);
+  });
+});
+
+describe("a later success", () => {
+  it("under another random name ends the alert, but not the finding", async () => {
+    await using sidecar = await start();
+    await run("fails 1s", 30, {}, { name: "migrate-3f9a2c1" });
+    expect(await alertsOf(sidecar)).toEqual([FAILED]);
+    await run("succeeds 1s", 30, {}, { name: "migrate-8be41d7" });
+    expect(await alertsOf(sidecar)).toEqual([]);
+    const { findings } = await sidecar.json<JobsAnswer>("/api/v1/jobs");
+    expect(findings).toMatchObject([{ severity: "warning", laterSuccess: "migrate-8be41d7" }]);
+  });
+
+  it("of another task leaves the alert, which names its task and team", async () => {
+    await using sidecar = await start({ ownerLabels: ["team"] });
+    await run("fails 1s", 30, {}, { name: "run-a", generateName: "run-", labels: { team: "a" } });
+    await run("succeeds 1s", 30, {}, { name: "run-b", generateName: "run-", labels: { team: "b" } });
+    expect(await seriesOf(sidecar, "since")).toMatchObject([
+      { owner_name: "run-*", work_name: "team=a", label_team: "a" },
+    ]);
+  });
+
+  it.each([
+    [1, []],
+    [2, [FAILED]],
+  ])("of an owner's other Job, if a random-looking name has failed %i times", async (times, expected) => {
+    const { uid } = cluster.objects.create(resources.configMaps, { metadata: { name: "ceph" } }).metadata;
+    const ownerReferences = [{ apiVersion: "v1", kind: "ConfigMap", name: "ceph", uid, controller: true }];
+    await using sidecar = await start();
+    for (let round = 0; round < times; round++) {
+      if (round > 0) cluster.objects.delete(resources.jobs, "prepare-x7k2p");
+      await wait(1);
+      await run("fails 1s", 30, {}, { name: "prepare-x7k2p", ownerReferences });
+    }
+    await alertsOf(sidecar);
+    await run("succeeds 1s", 30, {}, { name: "prepare-b4n9q", ownerReferences });
+    expect(await alertsOf(sidecar)).toEqual(expected);
+  });
+
+  it.each([
+    ["etl", [], []],
+    ["e t l", [FAILED], [expect.stringContaining("default/first"), expect.stringContaining("default/second")]],
+  ])("of a Job with the same annotation %j", async (value, expected, notes) => {
+    const annotations = { "stalewatch.dev/workload": value };
+    await using sidecar = await start();
+    await run("fails 1s", 30, {}, { name: "first", annotations });
+    await run("succeeds 1s", 30, {}, { name: "second", annotations });
+    expect(await alertsOf(sidecar)).toEqual(expected);
+    expect((await sidecar.json<JobsAnswer>("/api/v1/jobs")).notes).toEqual(notes);
+  });
+});
+
 describe("a failure from before the installation", () => {
-  it("is old until a run succeeds", async () => {
+  it("doesn't make a later one old once it has been cleaned up", async () => {
     await run("fails 1s", 60);
     await using sidecar = await start();
+    await remove();
+    await wait(360);
+    expect(await areOld(sidecar)).toEqual([]);
+    await run("fails 1s", 60);
+    expect(await areOld(sidecar)).toEqual([false]);
+  });
+
+  it("is old until a run succeeds", async () => {
+    await run("fails 1s", 60);
+    await using sidecar = await start(EVERY_FAILURE);
     expect(await areOld(sidecar)).toEqual([true]);
     for (const [outcome, expected] of [
       ["fails 1s", [true]],
@@ -315,7 +487,7 @@ describe("a failure from before the installation", () => {
 
 it.each([
   [{ alertLogLine: true }, "FATAL: cannot connect to postgres://app:***@db/shop"],
-  [{ keepLogs: true }, ""],
+  [{ keepLogs: true }, undefined],
 ])("with %j, an alert has the log line %j", async (options, expected) => {
   await using sidecar = await start(options);
   const annotations = {
@@ -323,7 +495,7 @@ it.each([
   };
   await run("fails 1s", 5, {}, { annotations });
   await remove();
-  expect(await seriesOf(sidecar, "info")).toMatchObject([{ log_line: expected }]);
+  expect((await seriesOf(sidecar, "info")).map(({ log_line }) => log_line)).toEqual([expected]);
   expect((await sidecar.get("metrics", "/metrics")).body).not.toContain("hunter2");
 });
 

@@ -131,11 +131,11 @@ generated: {
           "overrides": [],
         },
         "title": "Stuck",
-        "description": "Jobs, CronJobs and other objects that can't make progress without help, including those that are stuck only because of another problem.",
+        "description": "Workloads and other objects that can't make progress without help, including those that are stuck only because of another problem.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
-            "expr": "count(group by({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by!=\"job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}})) or 0 * group(stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}})",
+            "expr": "count(group by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name) ((stalewatch_finding_alert_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", covered_by=\"\", alert!=\"StalewatchJobFailed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\", reason=\"LeaseNotRenewed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) stalewatch_installed_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}})) or stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by!~\"|job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}})) or 0 * group(stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}})",
             "refId": "A",
             "instant": true,
           },
@@ -162,11 +162,11 @@ generated: {
           "overrides": [],
         },
         "title": "Failed",
-        "description": "Jobs that failed in the last day and haven't been followed by a successful run.",
+        "description": "Workloads whose failure raises an alert. Work that runs again within half an hour only counts once it keeps failing.",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
-            "expr": "count(group by({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) (stalewatch_failed_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}})) or 0 * group(stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}})",
+            "expr": "count(group by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name) (stalewatch_finding_alert_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", covered_by=\"\", alert=\"StalewatchJobFailed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or (stalewatch_failed_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) stalewatch_installed_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}))) or 0 * group(stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}})",
             "refId": "A",
             "instant": true,
           },
@@ -373,6 +373,10 @@ generated: {
               ],
             },
             {
+              "matcher": {"id":"byName","options":"Work"},
+              "properties": [{"id":"custom.width","value":130},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+            },
+            {
               "matcher": {"id":"byName","options":"For"},
               "properties": [
                 {"id":"custom.width","value":95},
@@ -384,7 +388,7 @@ generated: {
             },
             {
               "matcher": {"id":"byName","options":"Reason"},
-              "properties": [{"id":"custom.minWidth","value":330},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+              "properties": [{"id":"custom.minWidth","value":200},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
             },
             {
               "matcher": {"id":"byName","options":"Same reason"},
@@ -405,13 +409,18 @@ generated: {
           {"id":"merge","options":{}},
           {
             "id": "calculateField",
-            "options": {"mode":"reduceRow","reduce":{"reducer":"max","include":["Value","Value #A","Value #B","Value #C","Value #D","Value #G","Value #H","Value #I"]},"alias":"For","timeSeries":false},
+            "options": {
+              "mode": "reduceRow",
+              "reduce": {"reducer":"max","include":["Value","Value #A","Value #B","Value #C","Value #D","Value #E","Value #F","Value #G","Value #J","Value #K","Value #L"]},
+              "alias": "For",
+              "timeSeries": false,
+            },
           },
           {
             "id": "organize",
             "options": {
-              "excludeByName": {"Time":true,"Value":true,"Value #A":true,"Value #B":true,"Value #C":true,"Value #D":true,"Value #G":true,"Value #H":true,"Value #I":true},
-              "indexByName": {"{{ $.clusterLabel }}":0,"severity":1,"state":2,"{{ $.namespaceLabel }}":3,"owner_kind":4,"owner_name":5,"For":6,"message":7,"Value #E":8,"Value #F":9},
+              "excludeByName": {"Time":true,"Value":true,"Value #A":true,"Value #B":true,"Value #C":true,"Value #D":true,"Value #E":true,"Value #F":true,"Value #G":true,"Value #J":true,"Value #K":true,"Value #L":true},
+              "indexByName": {"{{ $.clusterLabel }}":0,"severity":1,"state":2,"{{ $.namespaceLabel }}":3,"owner_kind":4,"owner_name":5,"work_name":6,"For":7,"message":8,"Value #H":9,"Value #I":10},
               "renameByName": {
                 "{{ $.clusterLabel }}": "Cluster",
                 "severity": "Severity",
@@ -419,69 +428,88 @@ generated: {
                 "{{ $.namespaceLabel }}": "Namespace",
                 "owner_kind": "Kind",
                 "owner_name": "Name",
+                "work_name": "Work",
                 "For": "For",
                 "message": "Reason",
-                "Value #E": "Same reason",
-                "Value #F": "Spread over",
+                "Value #H": "Same reason",
+                "Value #I": "Spread over",
               },
             },
           },
         ],
         "title": "Stuck or failed",
-        "description": "Root causes, worst first. If more than 3 have the same reason, only the oldest is shown. Expand the row below to see them all. For the next steps and the logs, run: stalewatch jobs -n NAMESPACE --logs",
+        "description": "One row per workload and cause, worst first. Frequent work is only listed once it keeps failing. If more than 3 have the same reason, only the oldest is shown. Expand the row below to see them all. For the next steps and the logs, run: stalewatch jobs -n NAMESPACE --logs",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
-            "expr": "label_replace(time() - min by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,severity,check,message) (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} * on({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) group_left(message) topk by({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) (1, stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) or stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) unless on({{ $.clusterLabel }},check,message) count by({{ $.clusterLabel }},check,message) (group by({{ $.namespaceLabel }},owner_kind,owner_name,{{ $.clusterLabel }},check,message) (stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}})) > 3,'state','stuck','','')",
+            "expr": "label_replace(label_replace(time() - min by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,severity,check,message) (stalewatch_finding_alert_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", covered_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} * on({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,check) group_left(message) topk by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,check) (1, stalewatch_finding_alert_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) or stalewatch_finding_alert_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", covered_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,check) stalewatch_finding_alert_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) unless on({{ $.clusterLabel }},check,message) count by({{ $.clusterLabel }},check,message) (group by({{ $.namespaceLabel }},owner_kind,owner_name,work_name,{{ $.clusterLabel }},check,message) (stalewatch_finding_alert_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} and on({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,check) stalewatch_finding_alert_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", covered_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}})) > 3,'state','stuck','',''),'state','failed','check','job-failed')",
             "refId": "A",
             "instant": true,
             "format": "table",
           },
           {
-            "expr": "label_replace(time() - min by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,severity,check,message) (stalewatch_failed_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} * on({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) group_left(message) topk by({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) (1, stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) or stalewatch_failed_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) unless on({{ $.clusterLabel }},check,message) count by({{ $.clusterLabel }},check,message) (group by({{ $.namespaceLabel }},owner_kind,owner_name,{{ $.clusterLabel }},check,message) (stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}})) > 3,'state','failed','','')",
+            "expr": "label_replace(time() - min by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,severity,check,message) ((stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) stalewatch_installed_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) * on({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) group_left(message) topk by({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) (1, stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) or (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) stalewatch_installed_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) unless on({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) unless on({{ $.clusterLabel }},check,message) count by({{ $.clusterLabel }},check,message) (group by({{ $.namespaceLabel }},owner_kind,owner_name,work_name,{{ $.clusterLabel }},check,message) ((stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) stalewatch_installed_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}))) > 3,'state','stuck','','')",
             "refId": "B",
             "instant": true,
             "format": "table",
           },
           {
-            "expr": "label_replace(max by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,severity,check,message) (topk by(severity,{{ $.clusterLabel }},check,message) (1, time() - min by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,severity,check,message) (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} * on({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) group_left(message) topk by({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) (1, stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) or stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}))),'state','stuck','','')",
+            "expr": "label_replace(time() - min by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,severity,check,message) ((stalewatch_failed_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) stalewatch_installed_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) * on({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) group_left(message) topk by({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) (1, stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) or (stalewatch_failed_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) stalewatch_installed_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) unless on({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) unless on({{ $.clusterLabel }},check,message) count by({{ $.clusterLabel }},check,message) (group by({{ $.namespaceLabel }},owner_kind,owner_name,work_name,{{ $.clusterLabel }},check,message) ((stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) stalewatch_installed_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}))) > 3,'state','failed','','')",
             "refId": "C",
             "instant": true,
             "format": "table",
           },
           {
-            "expr": "label_replace(max by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,severity,check,message) (topk by(severity,{{ $.clusterLabel }},check,message) (1, time() - min by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,severity,check,message) (stalewatch_failed_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} * on({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) group_left(message) topk by({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) (1, stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) or stalewatch_failed_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}))),'state','failed','','')",
+            "expr": "label_replace(label_replace(max by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,severity,check,message) (topk by(severity,{{ $.clusterLabel }},check,message) (1, time() - min by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,severity,check,message) (stalewatch_finding_alert_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", covered_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} * on({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,check) group_left(message) topk by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,check) (1, stalewatch_finding_alert_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) or stalewatch_finding_alert_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", covered_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,check) stalewatch_finding_alert_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}))),'state','stuck','',''),'state','failed','check','job-failed')",
             "refId": "D",
             "instant": true,
             "format": "table",
           },
           {
-            "expr": "count by({{ $.clusterLabel }},check,message) (group by({{ $.namespaceLabel }},owner_kind,owner_name,{{ $.clusterLabel }},check,message) (stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}})) > 1",
+            "expr": "label_replace(max by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,severity,check,message) (topk by(severity,{{ $.clusterLabel }},check,message) (1, time() - min by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,severity,check,message) ((stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) stalewatch_installed_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) * on({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) group_left(message) topk by({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) (1, stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) or (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) stalewatch_installed_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) unless on({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}))),'state','stuck','','')",
             "refId": "E",
             "instant": true,
             "format": "table",
           },
           {
-            "expr": "count by({{ $.clusterLabel }},check,message) (group by({{ $.namespaceLabel }},{{ $.clusterLabel }},check,message) (stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}})) > 1",
+            "expr": "label_replace(max by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,severity,check,message) (topk by(severity,{{ $.clusterLabel }},check,message) (1, time() - min by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,severity,check,message) ((stalewatch_failed_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) stalewatch_installed_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) * on({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) group_left(message) topk by({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) (1, stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) or (stalewatch_failed_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) stalewatch_installed_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) unless on({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}))),'state','failed','','')",
             "refId": "F",
             "instant": true,
             "format": "table",
           },
           {
-            "expr": "label_replace(label_replace(-1 * group by({{ $.clusterLabel }}) (stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", check=\"job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on () (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by!=\"job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or stalewatch_failed_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) unless on({{ $.clusterLabel }}) (stalewatch_api_server_unreachable_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} > 0 or stalewatch_cache_state{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", target=\"self\", resource=~\"jobs|cronjobs|pods\", state=~\"lagging|stalled|never_synced\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} == 1 or stalewatch_scrape_collector_success{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", collector=~\"findings|jobs|cronjobs\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} == 0)),'message','Nothing is stuck, and no recent failure needs attention.','',''),'severity','ok','','')",
+            "expr": "label_replace(time() - min by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,severity,check,message) (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\", reason=\"LeaseNotRenewed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} * on({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) group_left(message) topk by({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) (1, stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) or stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\", reason=\"LeaseNotRenewed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}),'state','stuck','','')",
             "refId": "G",
             "instant": true,
             "format": "table",
           },
           {
-            "expr": "label_replace(label_replace(-1 * group by({{ $.clusterLabel }}) (stalewatch_api_server_unreachable_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} > 0 or stalewatch_cache_state{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", target=\"self\", resource=~\"jobs|cronjobs|pods\", state=~\"lagging|stalled|never_synced\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} == 1 or stalewatch_scrape_collector_success{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", collector=~\"findings|jobs|cronjobs\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} == 0),'message', \"The sidecar can't get up-to-date Jobs, so problems may be missing. Run: stalewatch doctor\",'',''),'severity','unknown','','')",
+            "expr": "count by({{ $.clusterLabel }},check,message) (group by({{ $.namespaceLabel }},owner_kind,owner_name,work_name,{{ $.clusterLabel }},check,message) (stalewatch_finding_alert_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} and on({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,check) stalewatch_finding_alert_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", covered_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or (stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) stalewatch_installed_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}))) > 1",
             "refId": "H",
             "instant": true,
             "format": "table",
           },
           {
-            "expr": "label_replace(label_replace(-1 * group by({{ $.clusterLabel }}) (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by!~\"|job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }}) stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}),'message','Objects are stuck because of something outside this namespace. Select all namespaces to see the cause.','',''),'severity','warning','','')",
+            "expr": "count by({{ $.clusterLabel }},check,message) (group by({{ $.namespaceLabel }},{{ $.clusterLabel }},check,message) (stalewatch_finding_alert_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} and on({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,check) stalewatch_finding_alert_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", covered_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or (stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) stalewatch_installed_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}))) > 1",
             "refId": "I",
+            "instant": true,
+            "format": "table",
+          },
+          {
+            "expr": "label_replace(label_replace(-1 * group by({{ $.clusterLabel }}) (stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", check=\"job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on () (stalewatch_finding_alert_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", covered_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\", reason=\"LeaseNotRenewed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by!~\"|job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) stalewatch_installed_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) or (stalewatch_failed_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) stalewatch_installed_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}})) unless on({{ $.clusterLabel }}) (stalewatch_api_server_unreachable_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} > 0 or stalewatch_cache_state{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", target=\"self\", resource=~\"jobs|cronjobs|pods\", state=~\"lagging|stalled|never_synced\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} == 1 or stalewatch_scrape_collector_success{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", collector=~\"findings|jobs|cronjobs\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} == 0)),'message','Nothing is stuck, and no recent failure needs attention.','',''),'severity','ok','','')",
+            "refId": "J",
+            "instant": true,
+            "format": "table",
+          },
+          {
+            "expr": "label_replace(label_replace(-1 * group by({{ $.clusterLabel }}) (stalewatch_api_server_unreachable_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} > 0 or stalewatch_cache_state{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", target=\"self\", resource=~\"jobs|cronjobs|pods\", state=~\"lagging|stalled|never_synced\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} == 1 or stalewatch_scrape_collector_success{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", collector=~\"findings|jobs|cronjobs\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} == 0),'message', \"The sidecar can't get up-to-date Jobs, so problems may be missing. Run: stalewatch doctor\",'',''),'severity','unknown','','')",
+            "refId": "K",
+            "instant": true,
+            "format": "table",
+          },
+          {
+            "expr": "label_replace(label_replace(-1 * group by({{ $.clusterLabel }}) (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by!~\"|job-failed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }}) (stalewatch_finding_alert_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", covered_by=\"\", alert!=\"StalewatchJobFailed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\", reason=\"LeaseNotRenewed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} or (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) stalewatch_installed_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}))),'message','Objects are stuck because of something outside this namespace. Select all namespaces to see the cause.','',''),'severity','warning','','')",
+            "refId": "L",
             "instant": true,
             "format": "table",
           },
@@ -722,6 +750,115 @@ generated: {
         "panels": [
           {
             "type": "table",
+            "options": {"frameIndex":0,"showHeader":true,"showTypeIcons":false,"footer":{"show":false,"reducer":[],"countRows":false},"cellHeight":"sm","sortBy":[{"displayName":"Share","desc":true}]},
+            "fieldConfig": {
+              "defaults": {"custom":{"align":"auto","inspect":false},"noValue":"No frequent work has failed lately, or the sidecar is older than the dashboard","min":0},
+              "overrides": [
+                {
+                  "matcher": {"id":"byName","options":"Cluster"},
+                  "properties": [{"id":"custom.width","value":140},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                },
+                {
+                  "matcher": {"id":"byName","options":"Namespace"},
+                  "properties": [{"id":"custom.width","value":140},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                },
+                {
+                  "matcher": {"id":"byName","options":"Kind"},
+                  "properties": [{"id":"custom.width","value":100},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                },
+                {
+                  "matcher": {"id":"byName","options":"Name"},
+                  "properties": [
+                    {"id":"custom.minWidth","value":180},
+                    {"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},
+                    {"id":"custom.wrapText","value":true},
+                    {"id":"unit","value":"string"},
+                    {
+                      "id": "links",
+                      "value": [
+                        {"title":"Show only its namespace","url":"/d/stalewatch-jobs?${__url_time_range}&${datasource:queryparam}&${cluster:queryparam}&var-namespace=${__data.fields.{{ $.namespaceLabel }}:percentencode}"},
+                      ],
+                    },
+                  ],
+                },
+                {
+                  "matcher": {"id":"byName","options":"Work"},
+                  "properties": [{"id":"custom.minWidth","value":130},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                },
+                {
+                  "matcher": {"id":"byName","options":"Share"},
+                  "properties": [
+                    {"id":"custom.width","value":90},
+                    {"id":"custom.cellOptions","value":{"type":"color-text"}},
+                    {"id":"unit","value":"percentunit"},
+                    {"id":"decimals","value":0},
+                    {"id":"mappings","value":[{"type":"special","options":{"match":"nan","result":{"text":"none"}}}]},
+                    {"id":"thresholds","value":{"mode":"absolute","steps":[{"value":null,"color":"text"},{"value":0.5,"color":"red"}]}},
+                  ],
+                },
+                {"matcher":{"id":"byName","options":"Failed"},"properties":[{"id":"custom.width","value":80},{"id":"unit","value":"none"}]},
+                {"matcher":{"id":"byName","options":"Runs"},"properties":[{"id":"custom.width","value":80},{"id":"unit","value":"none"}]},
+                {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
+              ],
+            },
+            "gridPos": {"h":8,"w":24,"x":0,"y":18},
+            "transformations": [
+              {"id":"merge","options":{}},
+              {
+                "id": "organize",
+                "options": {
+                  "excludeByName": {"Time":true},
+                  "indexByName": {"{{ $.clusterLabel }}":0,"{{ $.namespaceLabel }}":1,"owner_kind":2,"owner_name":3,"work_name":4,"Value":5,"Value #A":5,"Value #B":6,"Value #C":7},
+                  "renameByName": {
+                    "{{ $.clusterLabel }}": "Cluster",
+                    "{{ $.namespaceLabel }}": "Namespace",
+                    "owner_kind": "Kind",
+                    "owner_name": "Name",
+                    "work_name": "Work",
+                    "Value": "Share",
+                    "Value #A": "Share",
+                    "Value #B": "Failed",
+                    "Value #C": "Runs",
+                  },
+                },
+              },
+            ],
+            "title": "Failed runs of frequent work",
+            "description": "Work that runs again within half an hour only alerts once it keeps failing, so its occasional failures show up here. Counts up to the last 20 runs that the sidecar has seen.",
+            "datasource": {"type":"prometheus","uid":"${datasource}"},
+            "targets": [
+              {
+                "expr": "sum by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name) (max by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,result) (stalewatch_workload_recent_runs{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", result=\"failed\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}})) / sum by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name) (max by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,result) (stalewatch_workload_recent_runs{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}))",
+                "refId": "A",
+                "instant": true,
+                "format": "table",
+              },
+              {
+                "expr": "sum by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name) (max by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,result) (stalewatch_workload_recent_runs{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", result=\"failed\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}))",
+                "refId": "B",
+                "instant": true,
+                "format": "table",
+              },
+              {
+                "expr": "sum by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name) (max by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,result) (stalewatch_workload_recent_runs{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.controllerSelector }}, {{ ternary . "${programs:raw}" (regexMatch `\$[\w{]` $.controllerSelector) }}{{ end }}}))",
+                "refId": "C",
+                "instant": true,
+                "format": "table",
+              },
+            ],
+            "id": 11,
+          },
+        ],
+        "title": "How often does frequent work fail?",
+        "gridPos": {"x":0,"y":17,"h":1,"w":24},
+      },
+      {
+        "type": "row",
+        "collapsed": true,
+        "id": 12,
+        "panels": [
+          {
+            "type": "table",
             "options": {
               "frameIndex": 0,
               "showHeader": true,
@@ -802,6 +939,10 @@ generated: {
                   ],
                 },
                 {
+                  "matcher": {"id":"byName","options":"Work"},
+                  "properties": [{"id":"custom.width","value":130},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                },
+                {
                   "matcher": {"id":"byName","options":"For"},
                   "properties": [
                     {"id":"custom.width","value":95},
@@ -813,7 +954,7 @@ generated: {
                 },
                 {
                   "matcher": {"id":"byName","options":"Reason"},
-                  "properties": [{"id":"custom.minWidth","value":330},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
+                  "properties": [{"id":"custom.minWidth","value":200},{"id":"custom.cellOptions","value":{"type":"auto","wrapText":true}},{"id":"custom.wrapText","value":true},{"id":"unit","value":"string"}],
                 },
                 {
                   "matcher": {"id":"byName","options":"Check"},
@@ -822,15 +963,15 @@ generated: {
                 {"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]},
               ],
             },
-            "gridPos": {"h":14,"w":24,"x":0,"y":18},
+            "gridPos": {"h":14,"w":24,"x":0,"y":27},
             "transformations": [
               {"id":"merge","options":{}},
-              {"id":"calculateField","options":{"mode":"reduceRow","reduce":{"reducer":"max","include":["Value","Value #A","Value #B"]},"alias":"For","timeSeries":false}},
+              {"id":"calculateField","options":{"mode":"reduceRow","reduce":{"reducer":"max","include":["Value","Value #A","Value #B","Value #C","Value #D"]},"alias":"For","timeSeries":false}},
               {
                 "id": "organize",
                 "options": {
-                  "excludeByName": {"Time":true,"Value":true,"Value #A":true,"Value #B":true},
-                  "indexByName": {"{{ $.clusterLabel }}":0,"severity":1,"state":2,"{{ $.namespaceLabel }}":3,"owner_kind":4,"owner_name":5,"For":6,"message":7,"check":8},
+                  "excludeByName": {"Time":true,"Value":true,"Value #A":true,"Value #B":true,"Value #C":true,"Value #D":true},
+                  "indexByName": {"{{ $.clusterLabel }}":0,"severity":1,"state":2,"{{ $.namespaceLabel }}":3,"owner_kind":4,"owner_name":5,"work_name":6,"For":7,"message":8,"check":9},
                   "renameByName": {
                     "{{ $.clusterLabel }}": "Cluster",
                     "severity": "Severity",
@@ -838,6 +979,7 @@ generated: {
                     "{{ $.namespaceLabel }}": "Namespace",
                     "owner_kind": "Kind",
                     "owner_name": "Name",
+                    "work_name": "Work",
                     "For": "For",
                     "message": "Reason",
                     "check": "Check",
@@ -850,19 +992,31 @@ generated: {
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
-                "expr": "label_replace(time() - min by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,severity,check,message) (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} * on({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) group_left(message) topk by({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) (1, stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) or stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}),'state','stuck','','')",
+                "expr": "label_replace(label_replace(time() - min by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,severity,check,message) (stalewatch_finding_alert_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", covered_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} * on({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,check) group_left(message) topk by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,check) (1, stalewatch_finding_alert_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) or stalewatch_finding_alert_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", covered_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,check) stalewatch_finding_alert_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}),'state','stuck','',''),'state','failed','check','job-failed')",
                 "refId": "A",
                 "instant": true,
                 "format": "table",
               },
               {
-                "expr": "label_replace(time() - min by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,severity,check,message) (stalewatch_failed_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} * on({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) group_left(message) topk by({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) (1, stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) or stalewatch_failed_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}),'state','failed','','')",
+                "expr": "label_replace(time() - min by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,severity,check,message) ((stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) stalewatch_installed_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) * on({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) group_left(message) topk by({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) (1, stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) or (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) stalewatch_installed_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) unless on({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}),'state','stuck','','')",
                 "refId": "B",
                 "instant": true,
                 "format": "table",
               },
+              {
+                "expr": "label_replace(time() - min by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,severity,check,message) ((stalewatch_failed_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) stalewatch_installed_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) * on({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) group_left(message) topk by({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) (1, stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) or (stalewatch_failed_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},job,instance) stalewatch_installed_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) unless on({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}),'state','failed','','')",
+                "refId": "C",
+                "instant": true,
+                "format": "table",
+              },
+              {
+                "expr": "label_replace(time() - min by({{ $.clusterLabel }},{{ $.namespaceLabel }},owner_kind,owner_name,work_name,severity,check,message) (stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\", reason=\"LeaseNotRenewed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} * on({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) group_left(message) topk by({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) (1, stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}) or stalewatch_stuck_since_timestamp_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\", severity!=\"info\", caused_by=\"\", reason=\"LeaseNotRenewed\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}} unless on({{ $.clusterLabel }},{{ $.namespaceLabel }},resource,name) stalewatch_finding_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", {{ $.namespaceLabel }}=~\"$namespace\"{{ with $.selector }}, {{ ternary . "${sidecars:raw}" (regexMatch `\$[\w{]` $.selector) }}{{ end }}}),'state','stuck','','')",
+                "refId": "D",
+                "instant": true,
+                "format": "table",
+              },
             ],
-            "id": 11,
+            "id": 13,
           },
           {
             "type": "timeseries",
@@ -871,7 +1025,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"short","noValue":"Nothing was stuck in this time range, or no sidecar is scraped","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"h":9,"w":24,"x":0,"y":32},
+            "gridPos": {"h":9,"w":24,"x":0,"y":41},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Stuck objects",
             "description": "Grouped by check. Includes objects that are stuck because of another problem.",
@@ -885,16 +1039,16 @@ generated: {
                 "legendFormat": "{{ "{{" }}check}} {{ "{{" }}{{ $.clusterLabel }}}}",
               },
             ],
-            "id": 12,
+            "id": 14,
           },
         ],
         "title": "What else has the same reason, and when did it begin?",
-        "gridPos": {"x":0,"y":17,"h":1,"w":24},
+        "gridPos": {"x":0,"y":26,"h":1,"w":24},
       },
       {
         "type": "row",
         "collapsed": true,
-        "id": 13,
+        "id": 15,
         "panels": [
           {
             "type": "timeseries",
@@ -903,7 +1057,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No sidecar has reported a successful run","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"h":9,"w":8,"x":0,"y":42},
+            "gridPos": {"h":9,"w":8,"x":0,"y":51},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Duration of successful runs",
             "description": "The ten slowest CronJobs. As the duration approaches the schedule's interval, the CronJob starts missing runs.",
@@ -917,7 +1071,7 @@ generated: {
                 "legendFormat": "{{ "{{" }}{{ $.namespaceLabel }}}}/{{ "{{" }}name}} {{ "{{" }}{{ $.clusterLabel }}}}",
               },
             ],
-            "id": 14,
+            "id": 16,
           },
           {
             "type": "timeseries",
@@ -926,7 +1080,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No sidecar has seen a run start","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"h":9,"w":8,"x":8,"y":42},
+            "gridPos": {"h":9,"w":8,"x":8,"y":51},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Delay of scheduled runs",
             "description": "Time from when a run was due until its Job was created, across all namespaces. A few seconds is normal.",
@@ -948,7 +1102,7 @@ generated: {
                 "legendFormat": "p50 {{ "{{" }}{{ $.clusterLabel }}}}",
               },
             ],
-            "id": 15,
+            "id": 17,
           },
           {
             "type": "timeseries",
@@ -957,7 +1111,7 @@ generated: {
               "defaults": {"custom":{"axisSoftMax":1,"lineWidth":2},"unit":"s","noValue":"No sidecar has seen a Job start","min":0},
               "overrides": [{"matcher":{"id":"byRegexp","options":"/.*/"},"properties":[{"id":"noValue","value":""}]}],
             },
-            "gridPos": {"h":9,"w":8,"x":16,"y":42},
+            "gridPos": {"h":9,"w":8,"x":16,"y":51},
             "transformations": [{"id":"renameByRegex","options":{"regex":"/(^| )(\\S+)((?: +\\S+)*?)(?: +\\2)+(?= |$)/","renamePattern":"$1$2$3"}}],
             "title": "Delay of the Job controller",
             "description": "Time from Job creation to start, across all namespaces. About one second is normal.",
@@ -979,11 +1133,11 @@ generated: {
                 "legendFormat": "p50 {{ "{{" }}{{ $.clusterLabel }}}}",
               },
             ],
-            "id": 16,
+            "id": 18,
           },
         ],
         "title": "Do Jobs start and end on time?",
-        "gridPos": {"x":0,"y":41,"h":1,"w":24},
+        "gridPos": {"x":0,"y":50,"h":1,"w":24},
       },
     ],
   },

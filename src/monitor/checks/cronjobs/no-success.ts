@@ -13,6 +13,7 @@ import {
 import {
   activeRuns,
   type ClusterView,
+  graceBySchedule,
   observedFacts,
   ttlOf,
   type UnsuccessfulRuns,
@@ -43,12 +44,15 @@ export const noSuccess: Check<CronJob> = {
     RunsDeleted: "its runs do not succeed, and their Jobs are deleted",
   },
   evaluate(cronJob, cluster, now) {
-    const runs = unsuccessfulRuns(observedFacts(cronJob, cluster, now));
+    const facts = observedFacts(cronJob, cluster, now);
+    const runs = unsuccessfulRuns(facts);
     if (!runs || !cluster.knowsJobsOf(cronJob.metadata.uid)) return undefined;
     const { since, count, successMs, deletedBy } = runs;
     const { why, steps } = explainDeletion(cronJob, deletedBy, cluster);
     const { lastScheduleTime, lastSuccessfulTime } = cronJob.status;
+    const graceMs = graceBySchedule(facts, since.sinceMs);
     return {
+      ...(graceMs !== undefined && { alertsFromMs: since.sinceMs + graceMs }),
       reason: deletedBy === "replace" ? "RunsReplaced" : "RunsDeleted",
       ...since,
       message: `Runs are starting, but none has succeeded${successMs === undefined ? "" : ` since ${rfc3339(successMs)}`}: ${why}`,

@@ -16,7 +16,7 @@ import {
   describePodFailure,
   explainExit,
   isDeleting,
-  ownerByPrefix,
+  ownerByPattern,
   podStart,
   removedLast,
   type RestartingContainer,
@@ -88,7 +88,7 @@ export const crashLoop: Check<Job> = {
   kubectlReasons: ["CrashLoopBackOff", "BackOff", "Error", "OOMKilled", "RunContainerError", "StartError", "Evicted"],
   evaluate(job, cluster, now) {
     const finding = worstRetries(job, cluster, now);
-    return finding && { ...finding, ...ownerByPrefix(job) };
+    return finding && { ...finding, ...ownerByPattern(job) };
   },
 };
 

@@ -18,8 +18,9 @@ import {
   isHook,
   lastCrashIn,
   podStart,
-  namePrefixOf,
+  listKeyOf,
   runningLogIn,
+  workloadOf,
 } from "../../objects/index.ts";
 import type { Check } from "../definition.ts";
 
@@ -50,9 +51,8 @@ export const longRunning: Check<Job> = {
     "as long as the usual duration. The usual duration is the 95th percentile of earlier successful runs. For " +
     "example, if runs usually take 10 minutes, the Job is reported after 30 minutes. If only one or two runs have " +
     "succeeded, or the Job has no owner, the limits are an hour and ten times the usual duration. Earlier runs " +
-    "are Jobs with the same owner. For a Job without an owner, they are Jobs in its namespace whose names differ only " +
-    "in a generated suffix, and whose labels differ only in versions. If that suffix only looks random, and does " +
-    "not come from `generateName` or Helm, the Jobs must also have the same images. If no run " +
+    "are Jobs of the same workload, or else of the same owner. If the Jobs have no owner, and their names only look " +
+    "generated, they must also have the same images. If no run " +
     "has succeeded yet, the limit is 12 hours, or one hour for a Helm or Argo CD hook. The clock restarts whenever a pod " +
     "succeeds, and a threshold that you set overrides the limit. With no run to compare against, the finding only affects `--exit-code` if the Job is a hook or the finding is critical.",
   healthyCase: "This run has more work than usual, or the Job is meant to run that long.",
@@ -81,7 +81,7 @@ export const longRunning: Check<Job> = {
     const byHistory = (): number =>
       since.sinceMs + (usualDuration(job, cluster)?.thresholds.warningMs ?? Number.POSITIVE_INFINITY);
     if (controllerOf(job)) return byHistory();
-    if (namePrefixOf(job) === undefined) return undefined;
+    if (listKeyOf(job) === undefined) return undefined;
     // A tool may start thousands of such Jobs. Their changes trigger no evaluation of a healthy one, so compare it once per hour.
     const hours = Math.max(0, Math.floor((now - since.sinceMs) / MIN_WIDE_WARNING_MS));
     const nextMs = since.sinceMs + (hours + 1) * MIN_WIDE_WARNING_MS;
@@ -101,7 +101,7 @@ export const longRunning: Check<Job> = {
       ...since,
       thresholds: history.thresholds,
       headline: `Job ${oneLine(job.metadata.name)} is taking much longer than earlier runs`,
-      message: `The Job is still running, but earlier runs of ${oneLine(owner ? `${owner.kind} ${owner.name}` : `${namePrefixOf(job)}*`)} finished within ${usual}${crash ? `. It has started over, because ${crash.what}` : ""}`,
+      message: `The Job is still running, but earlier runs of ${oneLine(owner ? `${owner.kind} ${owner.name}` : workloadOf(job).name)} finished within ${usual}${crash ? `. It has started over, because ${crash.what}` : ""}`,
       evidence: [
         `${nameOf("Job", job)}: startTime ${oneLine(startTime)}, active ${active}, ready ${ready}`,
         `${pluralize(history.runs, "earlier run")}: 95th percentile ${usual}`,
@@ -190,7 +190,7 @@ interface UsualDuration {
   readonly thresholds: AgeThresholds;
 }
 
-/** Returns undefined if no run of the Job's series has succeeded. */
+/** Returns undefined if no run of the Job's workload has succeeded. */
 function usualDuration(job: DeepReadonly<Job>, cluster: ClusterView): UsualDuration | undefined {
   const durations = comparableDurations(job, cluster);
   if (!durations) return undefined;

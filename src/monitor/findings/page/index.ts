@@ -1,5 +1,5 @@
 // Exports for the status page. Unlike the folder's own index, they also work in a browser.
-export { logSentence, WHY_NO_LOG, withLogLine, withOutput } from "../log.ts";
+export { errorFirst, logSentence, WHY_NO_LOG, withLogLine } from "../log.ts";
 export { logLines } from "./log-lines.ts";
 export { packFindings, unpackFindings } from "./packing.ts";
 export {
@@ -11,3 +11,4 @@ export {
   type PageProblem,
   type ProblemList,
 } from "./problems.ts";
+export { parseWorkloadKey, workloadKeyOf } from "../workload-key.ts";

@@ -1,5 +1,6 @@
 import type { Page, PageState } from "../../../runtime/status/page/index.ts";
 import type { Finding } from "../finding.ts";
+import { workloadKeyOf } from "../workload-key.ts";
 
 /** What the page knows about the findings of objects. */
 export interface FindingsState {
@@ -19,17 +20,24 @@ export interface PageFindings {
   readonly checks: Readonly<Record<string, { readonly explanation: string; readonly healthyCase: string }>>;
 }
 
-/** One entry of the status page: a root cause with all its findings. */
+/** One row of the status page: a workload, or a cause that several share, with all its findings. */
 export interface PageProblem {
-  /** `cause/CAUSE` or `NAMESPACE/OWNER_KIND/OWNER_NAME/CHECK`. Alerts build it from their labels. */
+  /** `cause/CAUSE`, or the workload's key and `/CHECK`. Alerts build it from their labels. */
   readonly id: string;
   readonly list: ProblemList;
-  /** The worst and oldest of its findings. */
+  /** The finding that its alert describes, or else the worst and oldest one. */
   readonly finding: Omit<Finding, "ageSeconds" | "object"> & { readonly object: ObjectName };
   readonly size: number;
   readonly raisesAlert: boolean;
   /** The objects of its findings, each with its `ownerIdOf`. Empty if there is only one finding. */
-  readonly members: readonly (ObjectName & { readonly id: string; readonly since: string | null })[];
+  readonly members: readonly PageMember[];
+}
+
+interface PageMember extends ObjectName {
+  readonly id: string;
+  readonly since: string | null;
+  /** The message of a finding that is a second problem of the workload. */
+  readonly problem?: string;
 }
 
 export type ObjectName = Pick<Finding["object"], "kind" | "namespace" | "name">;
@@ -38,20 +46,22 @@ export function ownerIdOf({ object, owner, check }: PageProblem["finding"]): str
   return `${object.namespace}/${owner.kind}/${owner.name}/${check}`;
 }
 
-/** Returns the problem that the user has opened. The view names it by its id, the `ownerIdOf` of one of its findings, or its alert. */
+/** Returns the problem that the user has opened. The view names it by its id, the `ownerIdOf` of one of its findings, or its alert.
+ * An alert keeps its check through the phases of a problem, so its link opens the workload's row whatever that shows now. */
 export function openProblem({
   state,
   view: { finding: id },
 }: Pick<Page<PageState & FindingsState>, "state" | "view">): PageProblem | undefined {
   const problems = id === "" ? [] : state.findings.problems;
+  const workload = id.slice(0, id.lastIndexOf("/"));
+  const check = id.slice(workload.length + 1);
+  // The links of dashboards and of earlier releases' rules lack the work.
+  const ofOwner = problems.filter(({ finding }) => workloadKeyOf(finding).split("/", 3).join("/") === workload);
   return (
     problems.find((problem) => problem.id === id) ??
     problems.find(({ finding, members }) => ownerIdOf(finding) === id || members.some((member) => member.id === id)) ??
-    problems.find(({ finding }) => isOfWorkload(id, finding))
+    problems.find(({ finding }) => workloadKeyOf(finding) === workload) ??
+    ofOwner.find(({ finding }) => finding.check === check) ??
+    ofOwner[0]
   );
-}
-
-/** An alert keeps the check with which the trouble of its workload began, so its link must open whatever the problem is now. */
-function isOfWorkload(id: string, { object, owner, workload = owner.name }: PageProblem["finding"]): boolean {
-  return id.startsWith(`${object.namespace}/${owner.kind}/${workload}/`);
 }

@@ -5,12 +5,13 @@ import {
   type Finding,
   JOB_ALERTS,
   messageLabel,
+  parseWorkloadKey,
   schedulerCause,
 } from "../../findings/index.ts";
 import type { OwnerLabels } from "../evaluation/owner-labels.ts";
 import { alertInfo, alertSinceWith } from "../metrics.ts";
 import { ReplacedSeries, type SeriesLabels } from "../replaced-series.ts";
-import type { WorkloadAlert } from "./decide.ts";
+import type { WorkloadAlert } from "./workload-alert.ts";
 
 export interface AlertSeriesOptions {
   readonly ownerLabels: OwnerLabels | undefined;
@@ -54,18 +55,23 @@ export class AlertSeries {
   }
 
   #textsOf({ state, message, firstMessage, finding }: WorkloadAlert): SeriesLabels {
+    const logLine = finding && this.#options.logLineOf?.(finding);
     return {
       state,
       message: messageLabel(message),
-      first_message: messageLabel(firstMessage),
-      log_line: messageLabel((finding && this.#options.logLineOf?.(finding)) ?? ""),
+      ...(firstMessage && { first_message: messageLabel(firstMessage) }),
+      ...(logLine && { log_line: messageLabel(logLine) }),
     };
   }
 }
 
+export function workloadLabels(key: string): SeriesLabels {
+  const { namespace, kind, name, work } = parseWorkloadKey(key);
+  return { namespace, owner_kind: kind, owner_name: name, ...(work && { work_name: messageLabel(work) }) };
+}
+
 function identityOf({ name, check, workload, cause }: WorkloadAlert): SeriesLabels {
-  const [namespace = "", kind = "", ...rest] = workload.split("/");
-  return { alert: name, check, namespace, owner_kind: kind, owner_name: rest.join("/"), cause };
+  return { alert: name, check, ...workloadLabels(workload), cause };
 }
 
 function routingOf(alert: WorkloadAlert): SeriesLabels {

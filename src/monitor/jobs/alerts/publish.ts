@@ -4,7 +4,9 @@ import type { SavedStates } from "../evaluation/saved-states.ts";
 import type { JobFinder } from "../evaluation/workloads.ts";
 import { installed } from "../metrics.ts";
 import { AlertSeries, type AlertSeriesOptions } from "./alert-series.ts";
-import { AlertDecider, type WorkloadAlert } from "./decide.ts";
+import { AlertDecider } from "./decide.ts";
+import type { WorkloadAlert } from "./workload-alert.ts";
+import { publishRecentRuns } from "./recent-runs.ts";
 
 export interface PublishOptions extends Omit<AlertSeriesOptions, "meter"> {
   readonly findings: Findings;
@@ -22,6 +24,7 @@ export function publishAlerts(options: PublishOptions): () => readonly WorkloadA
   const { workloads } = findings;
   const saved = savedStates?.earlierHistory;
   for (const record of saved?.workloads ?? []) workloads.set(record);
+  for (const runs of saved?.runs ?? []) workloads.runsOf(runs.key).restore(runs);
   // The timestamps of the API have whole seconds.
   const installedMs = saved?.installedMs ?? Math.floor(env.clock.now() / 1_000) * 1_000;
   env.meter
@@ -31,6 +34,7 @@ export function publishAlerts(options: PublishOptions): () => readonly WorkloadA
   savedStates?.followHistory(() => ({
     installedMs,
     workloads: workloads.all().filter(({ alerts, latest, inherited }) => alerts.length > 0 || latest || inherited),
+    runs: workloads.allRuns(),
   }));
   const sinceMsOf = findings.sinceMsOf.bind(findings);
   const decider = new AlertDecider({ workloads, findJob, sinceMsOf, installedMs });
@@ -41,5 +45,6 @@ export function publishAlerts(options: PublishOptions): () => readonly WorkloadA
       env.clock.now(),
     );
   env.meter.onCollect(() => series.publish(current()), "job_alerts");
+  publishRecentRuns(workloads, env);
   return current;
 }

@@ -3,6 +3,7 @@ import {
   controllerOf,
   type DeepReadonly,
   type Event,
+  isFinishedJob,
   isUndecodable,
   type Job,
   keyOf,
@@ -12,7 +13,15 @@ import {
   type Resource,
   resources,
 } from "../../../runtime/kube/index.ts";
-import { hasStarted, type LabelRef, lookupResources, seriesOf, stemOfEvent, typeKey } from "../../objects/index.ts";
+import {
+  hasStarted,
+  type LabelRef,
+  listKeyOf,
+  lookupResources,
+  stemOfEvent,
+  typeKey,
+  workloadOf,
+} from "../../objects/index.ts";
 
 /**
  * A key for other objects that a check has read: those of one type with a name, an owner or a label, or the Events about one object. Equal
@@ -58,17 +67,19 @@ export function isAboutSuspect(dependency: Dependency): boolean {
 
 const JOB = typeKey(resources.jobs);
 
-/** Jobs that have not started never change the findings of other Jobs of their series. */
-function startedSeriesOf(job: DeepReadonly<Job>): string | undefined {
-  return !isUndecodable(job) && hasStarted(job) ? seriesOf(job) : undefined;
+/** Returns the keys under which other Jobs read this one. A Job that hasn't started never changes their findings. */
+function siblingKeysOf(job: DeepReadonly<Job>): readonly (string | undefined)[] {
+  if (isUndecodable(job) || !hasStarted(job)) return [];
+  const { key, provenKey } = workloadOf(job);
+  return [...new Set([listKeyOf(job), ...(isFinishedJob(job) ? [key, provenKey] : [])])];
 }
 
 function dependenciesOn(resource: Resource, object: DeepReadonly<KubeObject>, withLabels: boolean): Dependency[] {
   const { namespace = "", labels = {} } = object.metadata;
   const all = [nameDependency(resource, object.metadata)];
   if (resource === lookupResources.nodes || resource === resources.cronJobs) all.push(byType(resource));
-  const owner = typeKey(resource) === JOB ? startedSeriesOf(object as DeepReadonly<Job>) : controllerOf(object)?.uid;
-  if (owner !== undefined) all.push(byOwner(resource, owner));
+  const owners = typeKey(resource) === JOB ? siblingKeysOf(object as DeepReadonly<Job>) : [controllerOf(object)?.uid];
+  for (const owner of owners) if (owner !== undefined) all.push(byOwner(resource, owner));
   if (withLabels)
     for (const [label, value] of Object.entries(labels)) all.push(byLabel(resource, { namespace, label, value }));
   const about = (object as DeepReadonly<Event>).involvedObject?.uid;

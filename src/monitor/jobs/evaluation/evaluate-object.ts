@@ -21,6 +21,7 @@ import {
 import {
   ageSeconds,
   type AgeThresholds,
+  type CheckId,
   type Finding,
   type FindingState,
   nextAfter,
@@ -34,6 +35,7 @@ import {
   warningAfter,
 } from "../../findings/index.ts";
 import {
+  annotatedWorkload,
   type ClusterView,
   conditionOf,
   createdMs,
@@ -41,7 +43,7 @@ import {
   historyAround,
   isDeleting,
   isRunOfCronJob,
-  ownerByPrefix,
+  workloadOf,
 } from "../../objects/index.ts";
 import { isSecondProblem, type JobProblem, joinProblems, withPodFailures } from "./two-problems.ts";
 import { MIN_CAUSE_MS, type JobTrouble } from "./workloads.ts";
@@ -183,6 +185,7 @@ function withInheritedAge<T extends KubeObject>(
   const { inherited } = context.subject;
   // A streak has its own start.
   if (inherited?.check !== alertedCheckOf({ check: id }) || raw.failedInARow !== undefined) return raw;
+  if (raw.sinceMs >= (inherited.repairedMs ?? Number.POSITIVE_INFINITY)) return raw;
   const lastsMs = raw.state === "failed" ? raw.sinceMs : raw.sinceMs + MIN_CAUSE_MS;
   context.times.push(lastsMs);
   if (context.now < lastsMs || raw.sinceMs <= inherited.sinceMs) return raw;
@@ -266,8 +269,9 @@ function headlineOf(
 function toFinding<T extends KubeObject>(
   { check, raw, thresholds }: Pick<CheckMatch, "check" | "raw" | "thresholds">,
   silence: Silence,
-  { subject, cluster, now }: CheckContext<T>,
+  context: CheckContext<T>,
 ): Finding {
+  const { subject, cluster, now } = context;
   const { resource, object } = subject;
   const { namespace = "", name, uid } = object.metadata;
   const { kind } = resource;
@@ -303,21 +307,44 @@ function toFinding<T extends KubeObject>(
       activeJobs: raw.activeJobs,
       failedInARow: raw.failedInARow,
       mayBeHealthy: raw.mayBeHealthy,
+      hitDeadline: raw.hitDeadline,
+      laterSuccess: raw.laterSuccess,
     }),
     ...omitUndefined({ terminationMessage: raw.terminationMessage, log: raw.log, noLog: raw.noLog }),
     ...(now < briefUntil(raw, thresholds) && { endsSoon: true }),
     ...silenceFields(silence),
-    ...workloadField(resource, object, owner),
+    ...workloadFields(resource, object, owner),
+    ...alertsFromField(raw, context, check.id),
   };
 }
 
-function workloadField(
+function workloadFields(
   resource: Pick<Resource, "group" | "kind">,
   object: DeepReadonly<KubeObject>,
   owner: Finding["owner"],
-): Pick<Finding, "workload"> {
-  const workload = isJobType(resource) ? ownerByPrefix(object as DeepReadonly<Job>).owner?.name : undefined;
-  return workload === undefined || workload === owner.name ? {} : { workload };
+): Pick<Finding, "workload" | "workloadKey"> {
+  const isCronJob = resource.kind === resources.cronJobs.kind && resource.group === resources.cronJobs.group;
+  const workload = isJobType(resource)
+    ? workloadOf(object as DeepReadonly<Job>)
+    : isCronJob && annotatedWorkload(object);
+  if (!workload) return {};
+  const { key, name } = workload;
+  const isPlain = key === `${object.metadata.namespace ?? ""}/${owner.kind}/${name}`;
+  return { ...(name !== owner.name && { workload: name }), ...(!isPlain && { workloadKey: key }) };
+}
+
+/** Frequent work waits before it alerts, unless the user has set how long a failure may last. */
+function alertsFromField<T extends KubeObject>(
+  { alertsFromMs }: RawFinding,
+  { subject, cluster, rules }: CheckContext<T>,
+  id: CheckId,
+): Pick<Finding, "alertsFrom"> {
+  if (alertsFromMs === undefined) return {};
+  const isSet = [id, alertedCheckOf({ check: id })].some((check) => {
+    const unset = { id: check, thresholds: warningAfter(Number.NaN) };
+    return !Number.isNaN(thresholdsFor(subject.object, unset, cluster, rules).warningMs);
+  });
+  return isSet ? {} : { alertsFrom: rfc3339(alertsFromMs) };
 }
 
 function silenceFields({ untilMs, mistakes }: Silence): Pick<Finding, "silencedUntil" | "silenceMistakes"> {

@@ -14,6 +14,7 @@ import {
   type ClusterView,
   type ReadGap,
   isExplainedByStatus,
+  jobsOfWorkload,
   type LabelRef,
   type FailureEvent,
   lookupResources,
@@ -21,8 +22,10 @@ import {
   type ObjectReader,
   type PodFailure,
   podLabelOf,
+  type RecordOfRuns,
   stemOf,
   typeOfOwner,
+  workloadOf,
 } from "../../objects/index.ts";
 import {
   byLabel,
@@ -36,11 +39,13 @@ import {
 import { newestTimeIn, type ObservedStates, type StateObservation } from "./observed-states.ts";
 import type { RememberedEvents } from "./remembered-events.ts";
 import type { RunMemory } from "./run-memory.ts";
+import type { WorkloadRecords } from "./workloads.ts";
 
 interface ViewParts {
   readonly cronTimeZone: string | undefined;
   readonly objects: ObjectReader;
   readonly runs: RunMemory;
+  readonly workloads: WorkloadRecords;
   readonly events: RememberedEvents;
   /** When the newest run of any CronJob was due, wall time in milliseconds. */
   readonly lastScheduledMs?: number;
@@ -58,7 +63,7 @@ export class EvaluationView implements ClusterView {
   readonly #object: DeepReadonly<KubeObject>;
   readonly #parts: ViewParts;
   readonly #dependencies: Set<Dependency> = new Set();
-  /** The other Jobs of the series, and their pods. */
+  /** The other Jobs of its owner or workload, and their pods. */
   readonly #siblings: Set<Dependency> = new Set();
   #pods: OwnedList<Pod> | undefined;
   #jobs: OwnedList<Job> | undefined;
@@ -73,11 +78,11 @@ export class EvaluationView implements ClusterView {
   }
 
   /**
-   * Returns what the checks have read, except objects that the evaluated one owns, which always affect it. `withSeries` adds the other Jobs
-   * of its series: they change how severe a finding is, but a healthy Job need not be evaluated when they change.
+   * Returns what the checks have read, except objects that the evaluated one owns, which always affect it. `withSiblings` adds the other Jobs
+   * of its owner or workload: they change how severe a finding is, but a healthy Job need not be evaluated when they change.
    */
-  dependencies(withSeries: boolean): ReadonlySet<Dependency> {
-    return withSeries && this.#siblings.size > 0
+  dependencies(withSiblings: boolean): ReadonlySet<Dependency> {
+    return withSiblings && this.#siblings.size > 0
       ? new Set([...this.#dependencies, ...this.#siblings])
       : this.#dependencies;
   }
@@ -130,9 +135,15 @@ export class EvaluationView implements ClusterView {
     return runs.causeOf(job, read?.words);
   }
 
-  newestRunOf(series: string): number | undefined {
-    this.#siblings.add(byOwner(resources.jobs, series));
-    return this.#parts.runs.newestRunOf(series);
+  recordOf(job: DeepReadonly<Job>, key: string): RecordOfRuns {
+    const { provenKey } = workloadOf(job);
+    (key === provenKey ? this.#dependencies : this.#siblings).add(byOwner(resources.jobs, key));
+    return this.#parts.workloads.completeRunsOf(key, () => {
+      // A name without a generated part belongs to this Job alone.
+      const isAlone = key !== workloadOf(job).key && !key.includes("*");
+      const others = isAlone ? [] : jobsOfWorkload(job, this);
+      return [job, ...others.filter((other) => key !== provenKey || workloadOf(other).provenKey === key)];
+    });
   }
 
   hasScheduledAfter(ms: number): boolean {
@@ -170,7 +181,7 @@ export class EvaluationView implements ClusterView {
   }
 
   mayBeRecreated(job: DeepReadonly<Job>): boolean {
-    return this.isOnce || this.#parts.runs.hasReplacedAnother(job);
+    return this.isOnce || this.#parts.workloads.isRecreated(job);
   }
 
   eventsAbout(object: DeepReadonly<KubeObject>): readonly DeepReadonly<Event>[] | undefined {

@@ -1,11 +1,11 @@
 import type { DeepReadonly, Job, KubeObject } from "../../../runtime/kube/index.ts";
 import type { UnreadParts } from "../../sources/index.ts";
-import type { WorkloadAlert } from "../alerts/decide.ts";
+import type { WorkloadAlert } from "../alerts/workload-alert.ts";
 import type { Findings } from "./open-findings.ts";
 
 /** The results of the checks on a source. `LiveEvaluation` implements it for watches, `OfflineEvaluation` for lists and files. */
 export interface JobsEvaluation {
-  readonly findings: Pick<Findings, "list" | "filter">;
+  readonly findings: Pick<Findings, "list" | "filter" | "annotationWarnings">;
   /** Returns the last states of failed Jobs whose findings may outlast their deletion. */
   keptJobs(): readonly DeepReadonly<Job>[];
   /** Whether some objects still wait for their first evaluation. */

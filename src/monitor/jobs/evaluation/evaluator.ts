@@ -16,6 +16,7 @@ import {
 import { removedJobOrder, silenceOfJob } from "../../checks/index.ts";
 import { type Finding, nextAfter, OBSERVED, type ThresholdRules } from "../../findings/index.ts";
 import {
+  checkWorkloadAnnotation,
   type ClusterView,
   createdMs,
   isDeleting,
@@ -101,13 +102,14 @@ export class Evaluator {
     const events = new RememberedEvents(this.#warnings.get(key));
     const states = once ? undefined : new StateObservation(object, before, seenAt);
     const lastScheduledMs = this.#lastScheduledMs;
-    const parts = { objects, runs: this.runs, events, states, now, cronTimeZone, lastScheduledMs };
+    const { workloads } = this.#options.findings;
+    const parts = { objects, runs: this.runs, workloads, events, states, now, cronTimeZone, lastScheduledMs };
     const view = new EvaluationView(object, parts);
     const job = resource === resources.jobs ? (object as DeepReadonly<Job>) : undefined;
     const inherited = job && this.#inherit(job, view, now);
     const own = evaluateObject({ resource, object, order, inherited }, view, now, thresholds);
     const { finding, dueAt, isWhole } = this.#withPredecessor(object, own, view, now);
-    this.dependencies.set(key, view.dependencies(followsSeries(finding)));
+    this.dependencies.set(key, view.dependencies(followsSiblings(finding)));
     setOrDelete(this.#observed, key, view.observed(isWhole));
     setOrDelete(this.#warnings, key, events.result());
     this.#heldBack.delete(key);
@@ -140,8 +142,9 @@ export class Evaluator {
   }
 
   #remember(job: DeepReadonly<Job>, finding: Finding | undefined, now: number): void {
-    const { workloads } = this.#options.findings;
+    const { workloads, annotationWarnings } = this.#options.findings;
     this.runs.observeFinding(job, finding, now);
+    setOrDelete(annotationWarnings, keyOf(job.metadata), checkWorkloadAnnotation(job));
     if (!this.#followsWorkloads) return;
     if (finding) workloads.noteFinding(finding, now);
     else workloads.noteHealthy(job);
@@ -252,12 +255,14 @@ export class Evaluator {
     this.#observed.delete(key);
     this.#warnings.delete(key);
     this.#heldBack.delete(key);
+    if (this.type.resource === resources.jobs) this.#options.findings.annotationWarnings.delete(key);
     const job = this.runs.keptJob(key);
     const { objects, cronTimeZone } = this.#options;
     const events = new RememberedEvents(undefined);
-    const view = job && new EvaluationView(job, { objects, runs: this.runs, events, now, cronTimeZone });
+    const { workloads } = this.#options.findings;
+    const view = job && new EvaluationView(job, { objects, runs: this.runs, workloads, events, now, cronTimeZone });
     const removed = view && this.#evaluateRemoved(key, view, now);
-    this.dependencies.set(key, removed ? view.dependencies(true) : new Set());
+    this.dependencies.set(key, removed ? view.dependencies(followsSiblings(removed.finding)) : new Set());
     if (removed) return this.#publish(key, removed, view.gaps);
     this.#set(key, undefined);
     return undefined;
@@ -301,7 +306,8 @@ function setOrDelete<V>(map: Map<string, V>, key: string, value: V | undefined):
 }
 
 /** A pending finding reads its series again when it is due, so a long line costs nothing while it moves. A failure may end before that. */
-function followsSeries(finding: Finding | undefined): boolean {
+function followsSiblings(finding: Finding | undefined): boolean {
+  if (finding?.laterSuccess !== undefined) return false;
   return finding !== undefined && (finding.state !== "pending" || finding.check === "job-failed");
 }
 

@@ -11,7 +11,7 @@ import {
   type Resource,
   resources,
 } from "../../../runtime/kube/index.ts";
-import { type RoutineEvent, scanRoutineEvent, statusDigest } from "../../checks/index.ts";
+import { jobFailed, type RoutineEvent, scanRoutineEvent, statusDigest } from "../../checks/index.ts";
 import type { ThresholdRules } from "../../findings/index.ts";
 import { conditionOf, hasFixedName, leaseClassOf } from "../../objects/index.ts";
 
@@ -38,7 +38,9 @@ export function holdPolicyOf(
   options: HoldingOptions,
 ): HoldPolicy<KubeObject, RoutineEvent> | undefined {
   const { thresholds, affectsSuspect, clock } = options;
-  const isShort = thresholds.some(({ ages }) => Object.values(ages).some((ms) => ms < MIN_THRESHOLD_MS));
+  // A failure is never a routine event.
+  const ofSteps = thresholds.filter(({ check }) => check !== jobFailed.id);
+  const isShort = ofSteps.some(({ ages }) => Object.values(ages).some((ms) => ms < MIN_THRESHOLD_MS));
   const continues = continuationOf(resource, options);
   if (isShort || !continues) return undefined;
   return {
@@ -79,7 +81,7 @@ function jobContinues(job: DeepReadonly<Job>, { isDeletion, resourceVersion }: R
   if (isDeletion) return conditionOf(job, "Complete") !== undefined;
   // Such a Job may be the next of many that were created again.
   if (hasFixedName(job) && resourceVersion === job.metadata.resourceVersion) return false;
-  // Evaluations find the series of a Job without an owner by an index, which would release all Jobs.
+  // Evaluations find the workload of a Job without an owner by an index, which would release all Jobs.
   return controllerOf(job) !== undefined;
 }
 

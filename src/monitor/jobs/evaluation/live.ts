@@ -2,8 +2,9 @@ import { type Env, pauseUntilTick, Supervisor } from "../../../runtime/base/inde
 import type { ControllerStatus } from "../../../runtime/controller/index.ts";
 import type { DeepReadonly, Job, KubeObject } from "../../../runtime/kube/index.ts";
 import type { OwnerDiscovery, SourceTask, UnreadParts, WatchedSource } from "../../sources/index.ts";
+import { jobFailed, silenceOf } from "../../checks/index.ts";
 import { isDeleting } from "../../objects/index.ts";
-import type { WorkloadAlert } from "../alerts/decide.ts";
+import type { WorkloadAlert } from "../alerts/workload-alert.ts";
 import { publishAlerts } from "../alerts/publish.ts";
 import type { JobsEvaluation } from "./evaluation.ts";
 import type { Evaluator } from "./evaluator.ts";
@@ -67,18 +68,20 @@ export class LiveEvaluation implements JobsEvaluation {
     const findJob: JobFinder = (ref) => this.#evaluators.flatMap(({ evaluation }) => evaluation.findJob(ref) ?? [])[0];
     this.alerts = publishAlerts({ findings, findJob, ownerLabels, savedStates, logLineOf: options.logLineOf, env });
     const followNamespaces: SourceTask["run"] = async ({ signal }) => {
-      while (await pauseUntilTick(env.clock, NAMESPACE_CHECK_MS, signal)) this.#forgetDeleted(namespaceReader);
+      while (await pauseUntilTick(env.clock, NAMESPACE_CHECK_MS, signal))
+        this.#forgetDeleted(namespaceReader, env.clock.now());
     };
     const readers = [...this.#discoveries(), lookups, namespaceReader];
     this.tasks = [{ run: evaluate }, ...readers, { run: followNamespaces }, ...(savedStates ? [savedStates] : [])];
   }
 
-  /** A deleted Job has no object that could end its failure, so the deletion of its namespace ends it. */
-  #forgetDeleted(reader: NamespaceReader): void {
+  /** A deleted Job has no object to delete or to annotate, so deleting or silencing its namespace ends its failure. */
+  #forgetDeleted(reader: NamespaceReader, now: number): void {
     const deleted = this.findings.filter((finding) => finding.deleted === true, undefined);
     for (const name of new Set(deleted.map(({ object }) => object.namespace))) {
       const found = reader.read(name);
-      if (typeof found === "string" || (found && !isDeleting(found))) continue;
+      if (typeof found === "string") continue;
+      if (found && !isDeleting(found) && silenceOf(found, jobFailed.id, now).untilMs === undefined) continue;
       for (const { evaluation } of this.#evaluators) evaluation.forgetNamespace(name);
     }
   }

@@ -42,6 +42,8 @@ export class Findings {
   /** Undefined except in a sidecar. */
   readonly startupProblems: StartupProblems | undefined;
   readonly workloads: WorkloadRecords = new WorkloadRecords();
+  /** What is wrong with the annotations of Jobs, by the Job's key. A healthy Job has no finding that could say so. */
+  readonly annotationWarnings: Map<string, string> = new Map();
   readonly #byType: Map<string, TypeFindings> = new Map();
   readonly #since: Readonly<Record<"stuck" | "failed", Family<keyof typeof stuckSince.labels, Gauge>>>;
   readonly #info: Family<keyof typeof findingInfo.labels, Gauge>;

@@ -1,10 +1,9 @@
 import type { Env, LabelValues } from "../../../runtime/base/index.ts";
 import type { DeepReadonly, KubeObject } from "../../../runtime/kube/index.ts";
-import { exportedLabelName, type Finding, ownerLabelValue, raisesAlert } from "../../findings/index.ts";
+import { exportedLabelName, type Finding, ownerLabelValue, raisesAlert, workloadKeyOf } from "../../findings/index.ts";
 import { findingLabelsWith } from "../metrics.ts";
 import { ReplacedSeries } from "../replaced-series.ts";
 import type { NamespaceReader } from "./namespace-reader.ts";
-import { workloadKeyOf } from "./workloads.ts";
 
 /** A finding, with its object and then the cached owners above that, the nearest first. */
 export type OwnerChain = readonly [Finding, readonly DeepReadonly<KubeObject>[]];

@@ -121,7 +121,7 @@ export class EvaluationControllers {
     return this.#cached.find(resources.jobs, ref) ?? undefined;
   }
 
-  /** Ends the failures of the deleted Jobs in a namespace that was deleted too. */
+  /** Ends the failures of the deleted Jobs in a namespace that was deleted too, or silenced. */
   forgetNamespace(namespace: string): void {
     for (const { evaluator, controller } of this.#running) {
       for (const key of evaluator.runs.forgetNamespace(namespace)) controller.enqueue(key);
@@ -155,10 +155,10 @@ export class EvaluationControllers {
   }
 
   #affectsSuspect(resource: Resource, object: DeepReadonly<KubeObject>): boolean {
-    // A Job affects the others of its series only once it has started, which a later event may show.
-    const series = resource === resources.jobs ? controllerOf(object)?.uid : undefined;
+    // A Job affects the others of its owner only once it has started, which a later event may show.
+    const owner = resource === resources.jobs ? controllerOf(object)?.uid : undefined;
     return this.#running.some(({ evaluator }) => {
-      if (series !== undefined && evaluator.hasSuspect(byOwner(resource, series))) return true;
+      if (owner !== undefined && evaluator.hasSuspect(byOwner(resource, owner))) return true;
       if (evaluator.type.resource === resource && evaluator.isSuspect(keyOf(object.metadata))) return true;
       return evaluator.affectedBy(resource, object).some((ref) => evaluator.isSuspect(keyOf(ref)));
     });

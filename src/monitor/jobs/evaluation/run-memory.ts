@@ -20,7 +20,6 @@ import {
   EVENTS_SETTLE_MS,
   failureOf,
   finishedSince,
-  hasFixedName,
   isDeleting,
   isRemovedByTtl,
   isRunOfCronJob,
@@ -28,13 +27,11 @@ import {
   findFailureEvent,
   MAX_EVENTS_AGE_MS,
   type PodFailure,
-  seriesOf,
 } from "../../objects/index.ts";
 import { MIN_CAUSE_MS } from "./workloads.ts";
 
 /** Limits of the maps, a few megabytes each. What was used longest ago is forgotten first. */
 const MAX_FAILURES = 5_000;
-const MAX_SERIES = 20_000;
 const MAX_KEPT = 2_000;
 
 /** How long the failure of a removed Job counts if no owner can end it. */
@@ -88,15 +85,8 @@ export interface RemovedJob {
 export class RunMemory {
   /** By the UID of the Job. */
   readonly #evidence: BoundedMap<string, JobEvidence> = new BoundedMap(MAX_FAILURES);
-  /** When the newest finished run was created, by series. */
-  readonly #newestRuns: BoundedMap<string, number> = new BoundedMap(MAX_SERIES);
   /** Failed Jobs that are or may soon be removed, by their keys, the oldest first. */
   readonly #kept: Map<string, KeptJob> = new Map();
-  /** The last Job with each key that has not succeeded, and whether it has replaced another such Job. */
-  readonly #names: BoundedMap<string, { readonly uid: string; readonly isReplacement: boolean }> = new BoundedMap(
-    MAX_KEPT,
-  );
-
   readonly #keepsDeleted: boolean;
 
   /** With `keepsDeleted`, it treats each deletion of a failed Job like one by its TTL. */
@@ -137,24 +127,9 @@ export class RunMemory {
     return this.#evidence.get(job.metadata.uid)?.lastFinding ?? words;
   }
 
-  hasReplacedAnother({ metadata }: DeepReadonly<Job>): boolean {
-    return this.#names.get(keyOf(metadata))?.isReplacement === true;
-  }
-
-  #noteName(job: DeepReadonly<Job>): void {
-    if (job.status.ready || !hasFixedName(job)) return;
-    const key = keyOf(job.metadata);
-    const { uid } = job.metadata;
-    if (conditionOf(job, "Complete")) return this.#names.delete(key);
-    const before = this.#names.get(key);
-    if (before?.uid !== uid) this.#names.set(key, { uid, isReplacement: before !== undefined });
-  }
-
   /** Records a state of a Job; states may come in any order. Returns the key of a failed Job that was forgotten to make room. */
   observeJob(job: DeepReadonly<Job>, now: number): string | undefined {
-    this.#noteName(job);
     if (!isFinishedJob(job)) return undefined;
-    this.#noteRun(job);
     const key = keyOf(job.metadata);
     const kept = this.#kept.get(key);
     if (kept?.job.metadata.uid === job.metadata.uid) {
@@ -174,21 +149,9 @@ export class RunMemory {
     return oldest;
   }
 
-  #noteRun(job: DeepReadonly<Job>): void {
-    const series = job.spec.ttlSecondsAfterFinished === undefined && controllerOf(job) ? undefined : seriesOf(job);
-    if (series !== undefined && createdMs(job) > (this.#newestRuns.get(series) ?? 0)) {
-      this.#newestRuns.set(series, createdMs(job));
-    }
-  }
-
   /** Returns the failure of a pod that best explains the Job with this UID, even if the pod is deleted. */
   lastFailureOf(uid: string): PodFailure | undefined {
     return this.#evidence.get(uid)?.failure;
-  }
-
-  /** Returns when the newest finished Job of a series was created. Only Jobs with a TTL or without an owner are recorded. */
-  newestRunOf(series: string): number | undefined {
-    return this.#newestRuns.get(series);
   }
 
   /** Returns what Events say about the end of a failed Job's pod. Calls `read` until they are complete, and never again. */
@@ -228,7 +191,7 @@ export class RunMemory {
     return owner && !isDeleting(owner) ? { job, untilMs: undefined } : undefined;
   }
 
-  /** Forgets the failed Jobs of a deleted namespace, and returns their keys. */
+  /** Forgets the failed Jobs of a namespace that was deleted or silenced, and returns their keys. */
   forgetNamespace(namespace: string): readonly string[] {
     const keys = [...this.#kept].flatMap(([key, { job }]) => (job.metadata.namespace === namespace ? [key] : []));
     for (const key of keys) this.#kept.delete(key);

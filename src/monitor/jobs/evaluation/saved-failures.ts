@@ -6,6 +6,7 @@ import type { KeptFailure } from "./run-memory.ts";
 
 const READ_AFTER_FAILURE: ReadonlySet<string> = new Set([
   annotationNames.silence,
+  annotationNames.workload,
   annotationNames.helmHook,
   annotationNames.argoHook,
 ]);

@@ -10,10 +10,11 @@ import {
   readTextSync,
 } from "../../../runtime/base/index.ts";
 import type { ObservedState } from "../../findings/index.ts";
+import type { SavedRuns } from "../../objects/index.ts";
 import type { ObservedStates } from "./observed-states.ts";
 import type { KeptFailure } from "./run-memory.ts";
 import { failuresIn, withoutSecrets } from "./saved-failures.ts";
-import { savedWorkload, workloadsIn } from "./saved-workloads.ts";
+import { runsIn, savedRuns, savedWorkload, workloadsIn } from "./saved-workloads.ts";
 import type { WorkloadRecord } from "./workloads.ts";
 
 const FILE = "observed-states.json";
@@ -33,9 +34,10 @@ type SavedState = readonly [uid: string, name: string, token: string, sinceMs: n
 export interface SavedHistory {
   readonly installedMs: number | undefined;
   readonly workloads: readonly WorkloadRecord[];
+  readonly runs: readonly SavedRuns[];
 }
 
-const NO_HISTORY: SavedHistory = { installedMs: undefined, workloads: [] };
+const NO_HISTORY: SavedHistory = { installedMs: undefined, workloads: [], runs: [] };
 
 interface StateFile {
   readonly states: Map<string, ObservedStates>;
@@ -52,7 +54,7 @@ export interface SavedStatesOptions {
 /**
  * Saves in a file when each state without an API timestamp was first observed, so that its age survives a restart. A state is saved as a
  * UID, a time, and hashes of its name and its value (token). The file also has the failed Jobs that a TTL or a program removes, without
- * termination messages, the records of workloads in trouble, and the time of the installation.
+ * termination messages, the records of workloads, and the time of the installation.
  *
  * A saved time counts only if the first evaluation after the restart finds the same state of the same object. A state that ended in the
  * meantime has another token when it begins again, and starts at zero. Up to 10 seconds before a crash are lost.
@@ -150,12 +152,13 @@ export class SavedStates {
     // Above the limit, the states of objects that no longer exist are dropped first.
     const lines = [...current, ...this.#earlier.values()].flatMap(linesOf).slice(0, MAX_SAVED);
     const failedJobs = this.#failureSources.flatMap((source) => Array.from(source(), withoutSecrets));
-    const { installedMs, workloads } = this.#history();
+    const { installedMs, workloads, runs } = this.#history();
     const text = JSON.stringify({
       version: VERSION,
       states: lines,
       ...(failedJobs.length > 0 && { failedJobs }),
       ...(workloads.length > 0 && { workloads: workloads.map(savedWorkload) }),
+      ...(runs.length > 0 && { runs: savedRuns(runs) }),
       installedMs,
     });
     if (text === this.#saved) return;
@@ -190,10 +193,11 @@ function savedIn(text: string, now: number): StateFile {
     const { states } = byUid.get(uid) ?? { states: new Map<string, ObservedState>() };
     byUid.set(uid, { uid, states: states.set(name, { token, sinceMs }) });
   }
-  const { installedMs, failedJobs = [], workloads = [] } = saved;
+  const { installedMs, failedJobs = [], workloads = [], runs = [] } = saved;
   const history = {
     installedMs: typeof installedMs === "number" ? installedMs : undefined,
     workloads: workloadsIn(workloads, now),
+    runs: runsIn(runs),
   };
   return { states: byUid, failures: failuresIn(failedJobs), history };
 }

@@ -180,7 +180,7 @@ function viewOf(pod: DeepReadonly<Pod>, cluster: ClusterView): ClusterView {
     lastFailureOf: () => undefined,
     failureEventOf: () => undefined,
     hasScheduledAfter: () => false,
-    newestRunOf: () => undefined,
+    recordOf: (job, key) => cluster.recordOf(job, key),
     eventsOfRun: () => undefined,
     jobsOf: (uid) => cluster.jobsOf(uid),
     knowsJobsOf: (uid) => cluster.knowsJobsOf(uid),

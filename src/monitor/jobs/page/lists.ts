@@ -19,10 +19,12 @@ import {
 import {
   logLines,
   type PageProblem,
+  parseWorkloadKey,
   type ProblemList,
+  workloadKeyOf,
   WHY_NO_LOG,
   withLogLine,
-  withOutput,
+  errorFirst,
 } from "../../findings/page/index.ts";
 import type { JobsPage as Page } from "./state.ts";
 
@@ -35,7 +37,16 @@ function problemsIn(page: Page, ...lists: readonly ProblemList[]): readonly Page
     const names = [finding.object, ...members].map(({ namespace, name }) => `${namespace}/${name}`);
     return (
       lists.includes(problem.list) &&
-      matches(page, ...names, finding.owner.name, finding.check, finding.reason, finding.severity, finding.message)
+      matches(
+        page,
+        ...names,
+        finding.owner.name,
+        workloadKeyOf(finding),
+        finding.check,
+        finding.reason,
+        finding.severity,
+        finding.message,
+      )
     );
   });
 }
@@ -56,8 +67,9 @@ function isShared({ size, finding }: PageProblem): boolean {
 
 /** Names the workload, or the cause that several share. */
 function rowTitle(problem: PageProblem): string {
-  const { owner, cause } = problem.finding;
-  return isShared(problem) ? `${cause}: ${countOf(problem)}` : owner.name;
+  if (isShared(problem)) return `${problem.finding.cause}: ${countOf(problem)}`;
+  const { name, work } = parseWorkloadKey(workloadKeyOf(problem.finding));
+  return work ? `${name} (${work})` : name;
 }
 
 export function problemHeadline(problem: PageProblem): string {
@@ -78,7 +90,9 @@ export function whereOf(problem: PageProblem): string {
 
 export function alertText({ raisesAlert, finding }: PageProblem): string {
   if (finding.silencedUntil !== undefined) return "silenced";
-  return raisesAlert ? "raises an alert" : "no alert";
+  if (raisesAlert) return "raises an alert";
+  if (finding.laterSuccess !== undefined) return "no alert, because a later run succeeded";
+  return finding.alertsFrom === undefined ? "no alert" : "no alert unless it keeps failing";
 }
 
 /** Renders a link to the details of a problem. Its id lets the focus return to it. */
@@ -92,7 +106,7 @@ function problemRow(page: Page, problem: PageProblem): Html {
   return html`<li class="row">${icon(toneOf(problem), toneOf(problem))}
     <div class="main"><p class="title"><span class="vh">${severity}: </span>${openLink(page.view, problem, rowTitle(problem))}
       <span class="where">${whereOf(problem)}, ${alertText(problem)}</span>${page.added?.has(problem.id) === true && html` <span class="new">new</span>`}</p>
-      <p class="what">${withOutput(problem.finding)}</p>${first && html`<div class="command"><code>${first}</code></div>`}</div>
+      <p class="what">${errorFirst(problem.finding)}</p>${first && html`<div class="command"><code>${first}</code></div>`}</div>
     <a class="check" href="${linkTo(page.view, { q: check })}" title="Only ${check}">${check}</a><span class="age">${age(since, page.now)}</span>
     ${first && html`<button class="button quiet only-icon copy needs-js" type="button" data-copy="${first}" aria-label="Copy the next command for ${rowTitle(problem)}">${icon("copy")}</button>`}</li>`;
 }
@@ -183,12 +197,13 @@ function explanation(page: Page, problem: PageProblem): Html {
   const facts = {
     Namespace: namespacesText(problem),
     Owner: `${owner.kind} ${owner.name}`,
+    Work: !isShared(problem) && parseWorkloadKey(workloadKeyOf(problem.finding)).work,
     Check: check,
     Alert: alertText(problem),
     "Silenced until": silencedUntil,
   };
-  const members = problem.members.map(({ kind, namespace, name, since }) => {
-    return html`<li><span>${name} <span class="soft">${kind} in ${namespace}</span></span><span class="nowrap">${age(since, page.now)}</span></li>`;
+  const members = problem.members.map(({ kind, namespace, name, since, problem: other }) => {
+    return html`<li><span>${name} <span class="soft">${kind} in ${namespace}</span>${other && `: ${other}`}</span><span class="nowrap">${age(since, page.now)}</span></li>`;
   });
   const unlisted = problem.size - members.length;
   const parts = {
@@ -196,10 +211,12 @@ function explanation(page: Page, problem: PageProblem): Html {
     "Termination message": terminationMessage && html`<code>${terminationMessage}</code>`,
     Log: logSection(problem),
     Timeline: timeline(page, problem),
-    "Objects with this cause":
+    [isShared(problem) ? "Objects with this cause" : "Affected objects"]:
       members.length > 0 &&
       html`<ul class="members">${members}</ul>${unlisted > 0 && html`<p class="after">And ${unlisted} more.</p>`}`,
-    Evidence: html`<ul class="quotes">${evidence.map((line) => html`<li><code>${line}</code></li>`)}</ul>`,
+    Evidence:
+      evidence.length > 0 &&
+      html`<ul class="quotes">${evidence.map((line) => html`<li><code>${line}</code></li>`)}</ul>`,
     "Why it happens": html`<p>${withCode(info?.explanation)}</p><p class="after">Healthy case: ${withCode(info?.healthyCase)}</p>
       <div class="next"><p>Read how to fix it.</p>${command(`stalewatch explain ${check}`)}</div>`,
   };

@@ -1,5 +1,5 @@
 import { type Answer, html, type PageState, pluralize, type Section } from "../../../runtime/status/page/index.ts";
-import { logLines, type PageProblem, type ProblemList, withOutput } from "../../findings/page/index.ts";
+import { logLines, type PageProblem, type ProblemList, errorFirst } from "../../findings/page/index.ts";
 import {
   alertText,
   failedList,
@@ -56,7 +56,7 @@ function worstOf({ findings }: JobsState, list: ProblemList): readonly Answer[] 
   const problem = findings.problems.find((one) => one.list === list);
   if (!problem) return [];
   const { next, since, check, log } = problem.finding;
-  const why = withOutput(problem.finding);
+  const why = errorFirst(problem.finding);
   // An excerpt of one line is in `why` already.
   const hasRoom = findings.totals.stuck + findings.totals.failed <= FEW_PROBLEMS;
   const quote = hasRoom && log?.excerpt && log.excerpt.length > 1 && logLines(log.excerpt);

@@ -1,13 +1,16 @@
 // The tables of what is stuck or has failed.
-import { withLabel } from "../promql.ts";
+import { JOB_ALERTS } from "../../findings/index.ts";
+import { relabel, withLabel } from "../promql.ts";
 import { CLUSTER, type ColumnSpec, type Link, type PanelQuery, type PanelSpec, SIDECAR } from "./panels.ts";
 
 /** Matchers for the objects that the user has selected. */
 export const OBJECTS: string = `${CLUSTER}, object_namespace=~"$namespace"`;
-export const OBJECT = "cluster, object_namespace, resource, name";
+export const WORKLOAD = "cluster, object_namespace, owner_kind, owner_name, work_name";
+const OBJECT = "cluster, object_namespace, resource, name";
+const ALERT = `${WORKLOAD}, check`;
 
 /** The labels of a row, and those that rows with the same reason share. */
-const ROW = "cluster, object_namespace, owner_kind, owner_name, severity, check, message";
+const ROW = `${WORKLOAD}, severity, check, message`;
 const REASON = "cluster, check, message";
 
 /** One fault can stop hundreds of Jobs, which must not push another fault off the screen. */
@@ -17,31 +20,65 @@ function stuck(moreMatchers: string = ""): string {
   return `stalewatch_stuck_since_timestamp_seconds{${OBJECTS}, severity!="info"${moreMatchers}}`;
 }
 
-export const STUCK: string = stuck(', caused_by!="job-failed"');
-export const FAILED: string = `stalewatch_failed_since_timestamp_seconds{${OBJECTS}, severity!="info"}`;
-const CAUSES = stuck(', caused_by=""');
-const FAILED_CAUSES = `stalewatch_failed_since_timestamp_seconds{${OBJECTS}, severity!="info", caused_by=""}`;
-const MESSAGES = `stalewatch_finding_info{${OBJECTS}}`;
+/** A sidecar up to 0.7.0 knows no workloads, so each of its findings that is a root cause takes their place. */
+function ofOlderSidecars(findings: string): string {
+  return `(${findings} unless on (cluster, job, instance) stalewatch_installed_timestamp_seconds{${CLUSTER}})`;
+}
+
+function alerts(moreMatchers: string = ""): string {
+  return `stalewatch_finding_alert_since_timestamp_seconds{${OBJECTS}, covered_by=""${moreMatchers}}`;
+}
+
+const ALERT_MESSAGES = `stalewatch_finding_alert_info{${OBJECTS}}`;
+const FINDING_MESSAGES = `stalewatch_finding_info{${OBJECTS}}`;
+const OLDER_STUCK = ofOlderSidecars(stuck(', caused_by=""'));
+const OLDER_FAILED = ofOlderSidecars(
+  `stalewatch_failed_since_timestamp_seconds{${OBJECTS}, severity!="info", caused_by=""}`,
+);
+
+/** A missing leader has a rule of its own, and so isn't among the workloads. */
+const LEADERS = stuck(', caused_by="", reason="LeaseNotRenewed"');
+const SYMPTOMS = stuck(', caused_by!~"|job-failed"');
+const STUCK_CAUSES = `(${alerts(`, alert!="${JOB_ALERTS.failed}"`)} or ${LEADERS} or ${OLDER_STUCK})`;
+
+export const STUCK: string = `${STUCK_CAUSES} or ${SYMPTOMS}`;
+export const FAILED: string = `${alerts(`, alert="${JOB_ALERTS.failed}"`)} or ${OLDER_FAILED}`;
+
+const ANY_PROBLEM = [alerts(), LEADERS, SYMPTOMS, OLDER_STUCK, OLDER_FAILED].join(" or ");
+
+const SHOWN_ALERTS = `${ALERT_MESSAGES} and on (${ALERT}) ${alerts()}`;
+const SHOWN_FINDINGS = ofOlderSidecars(FINDING_MESSAGES);
 
 /** Counts the different values of some labels for each reason. */
-function countOf(labels: string): string {
-  return `count by (${REASON}) (group by (${labels}, ${REASON}) (${MESSAGES}))`;
+function countOf(labels: string, messages: string = `${SHOWN_ALERTS} or ${SHOWN_FINDINGS}`): string {
+  return `count by (${REASON}) (group by (${labels}, ${REASON}) (${messages}))`;
 }
 
-const OWNERS = countOf("object_namespace, owner_kind, owner_name");
-
-/** Returns the age of the oldest finding of each owner and check, with its message unless the user drops those. */
-function ages(findings: string): string {
-  const explained = `${findings} * on (${OBJECT}) group_left (message) topk by (${OBJECT}) (1, ${MESSAGES})`;
-  return `time() - min by (${ROW}) (${explained} or ${findings} unless on (${OBJECT}) ${MESSAGES})`;
+function countWorkloads(messages?: string): string {
+  return countOf("object_namespace, owner_kind, owner_name, work_name", messages);
 }
 
-function agesOfEachState(select: (ages: string) => string): readonly PanelQuery[] {
+/** Returns the age of the oldest problem of each workload and check, with its message unless the user drops those. */
+function ages(problems: string, messages: string, on: string): string {
+  const explained = `${problems} * on (${on}) group_left (message) topk by (${on}) (1, ${messages})`;
+  return `time() - min by (${ROW}) (${explained} or ${problems} unless on (${on}) ${messages})`;
+}
+
+/** `select` gets the ages of one kind of row, and the messages of all rows from the same kind of sidecar. */
+function agesOfEachState(select: (ages: string, messages: string) => string): readonly PanelQuery[] {
+  const ofAlerts = withLabel("state", "stuck", select(ages(alerts(), ALERT_MESSAGES, ALERT), SHOWN_ALERTS));
+  const ofFindings = (findings: string): string => select(ages(findings, FINDING_MESSAGES, OBJECT), SHOWN_FINDINGS);
   return [
-    { name: "For", expr: withLabel("state", "stuck", select(ages(CAUSES))) },
-    { name: "For", expr: withLabel("state", "failed", select(ages(FAILED_CAUSES))) },
-  ];
+    relabel(ofAlerts, ["state", "failed", "check", "job-failed"]),
+    withLabel("state", "stuck", ofFindings(OLDER_STUCK)),
+    withLabel("state", "failed", ofFindings(OLDER_FAILED)),
+  ].map((expr) => ({ name: "For", expr }));
 }
+
+const leaderAges: PanelQuery = {
+  name: "For",
+  expr: withLabel("state", "stuck", ages(LEADERS, FINDING_MESSAGES, OBJECT)),
+};
 
 /** A row that is about no object, and so has no age. Its value is not NaN, because VictoriaMetrics drops that. */
 function remark(severity: string, message: string, condition: string): string {
@@ -59,13 +96,13 @@ const remarks: readonly PanelQuery[] = [
   remark(
     "ok",
     "Nothing is stuck, and no recent failure needs attention.",
-    `${SIDECAR} unless on () (${STUCK} or ${FAILED}) unless on (cluster) (${BLIND})`,
+    `${SIDECAR} unless on () (${ANY_PROBLEM}) unless on (cluster) (${BLIND})`,
   ),
   remark("unknown", "The sidecar can't get up-to-date Jobs, so problems may be missing. Run: stalewatch doctor", BLIND),
   remark(
     "warning",
     "Objects are stuck because of something outside this namespace. Select all namespaces to see the cause.",
-    `${stuck(', caused_by!~"|job-failed"')} unless on (cluster) ${CAUSES}`,
+    `${SYMPTOMS} unless on (cluster) ${STUCK_CAUSES}`,
   ),
 ].map((expr) => ({ name: "For", expr }));
 
@@ -76,6 +113,9 @@ export const namespaceLink: Link = {
   dashboard: "jobs",
   variables: { namespace: "object_namespace" },
 };
+
+/** What tells a workload from others with its name, such as a repository or a node. */
+export const workColumn: ColumnSpec = { heading: "Work", label: "work_name", width: 130 };
 
 const columns: readonly ColumnSpec[] = [
   {
@@ -109,8 +149,9 @@ const columns: readonly ColumnSpec[] = [
       },
     ],
   },
+  workColumn,
   { heading: "For", width: 95, verdicts: { "-1": { color: "text", text: "–" } } },
-  { heading: "Reason", label: "message", width: 330, grows: true },
+  { heading: "Reason", label: "message", width: 200, grows: true },
 ];
 
 const sortBy = { Severity: "ascending", State: "descending", For: "descending" } as const;
@@ -119,14 +160,17 @@ const NEXT_STEPS = "For the next steps and the logs, run: stalewatch jobs -n NAM
 export const worstProblems: PanelSpec = {
   type: "table",
   title: "Stuck or failed",
-  description: `Root causes, worst first. If more than ${ROWS_PER_REASON} have the same reason, only the oldest is shown. Expand the row below to see them all. ${NEXT_STEPS}`,
+  description: `One row per workload and cause, worst first. Frequent work is only listed once it keeps failing. If more than ${ROWS_PER_REASON} have the same reason, only the oldest is shown. Expand the row below to see them all. ${NEXT_STEPS}`,
   unit: "dtdurations",
   noValue: "Unknown: Prometheus isn't scraping a Stalewatch sidecar",
   queries: [
-    ...agesOfEachState((all) => `${all} unless on (${REASON}) ${OWNERS} > ${ROWS_PER_REASON}`),
+    ...agesOfEachState(
+      (all, messages) => `${all} unless on (${REASON}) ${countWorkloads(messages)} > ${ROWS_PER_REASON}`,
+    ),
     ...agesOfEachState((all) => `max by (${ROW}) (topk by (severity, ${REASON}) (1, ${all}))`),
+    leaderAges,
     // Grafana copies each count into all rows with its labels.
-    { name: "Same reason", expr: `${OWNERS} > 1` },
+    { name: "Same reason", expr: `${countWorkloads()} > 1` },
     { name: "Spread over", expr: `${countOf("object_namespace")} > 1` },
     ...remarks,
   ],
@@ -145,7 +189,7 @@ export const allProblems: PanelSpec = {
   unit: "dtdurations",
   height: 14,
   noValue: 'Nothing to list. See "Stuck or failed" to confirm that all is well',
-  queries: agesOfEachState((all) => all),
+  queries: [...agesOfEachState((all) => all), leaderAges],
   columns: [...columns, { heading: "Check", label: "check", width: 115 }],
   sortBy,
 };

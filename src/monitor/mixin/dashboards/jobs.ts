@@ -3,9 +3,10 @@ import {
   FAILED,
   namespaceColumn,
   namespaceLink,
-  OBJECT,
   OBJECTS,
   STUCK,
+  workColumn,
+  WORKLOAD,
   worstProblems,
 } from "./jobs-problems.ts";
 import {
@@ -106,6 +107,36 @@ const cronJobs: PanelSpec = {
   sortBy: { Missed: "descending", "Last result": "descending" },
 };
 
+function recentRuns(matchers: string = ""): string {
+  return `sum by (${WORKLOAD}) (max by (${WORKLOAD}, result) (stalewatch_workload_recent_runs{${OBJECTS}${matchers}}))`;
+}
+
+const FAILED_RUNS = recentRuns(', result="failed"');
+
+const frequentWork: PanelSpec = {
+  type: "table",
+  title: "Failed runs of frequent work",
+  description:
+    "Work that runs again within half an hour only alerts once it keeps failing, so its occasional failures show up here. Counts up to the last 20 runs that the sidecar has seen.",
+  unit: "none",
+  noValue: "No frequent work has failed lately, or the sidecar is older than the dashboard",
+  queries: [
+    { name: "Share", expr: `${FAILED_RUNS} / ${recentRuns()}` },
+    { name: "Failed", expr: FAILED_RUNS },
+    { name: "Runs", expr: recentRuns() },
+  ],
+  columns: [
+    namespaceColumn,
+    { heading: "Kind", label: "owner_kind", width: 100 },
+    { heading: "Name", label: "owner_name", width: 180, grows: true, links: [namespaceLink] },
+    { ...workColumn, grows: true },
+    { heading: "Share", width: 90, unit: "percentunit", redFrom: 0.5 },
+    { heading: "Failed", width: 80 },
+    { heading: "Runs", width: 80 },
+  ],
+  sortBy: { Share: "descending" },
+};
+
 /** A graph of a histogram without labels. Its quantiles are NaN while nothing happens. */
 function delays(histogram: string): Pick<PanelSpec, "type" | "unit" | "queries"> {
   return durationGraph(histogram, CLUSTER, (quantiles) => `max by (cluster) (${quantiles}) >= 0`);
@@ -129,15 +160,16 @@ export const jobsDashboard: DashboardSpec = {
     {
       title: "Stuck",
       description:
-        "Jobs, CronJobs and other objects that can't make progress without help, including those that are stuck only because of another problem.",
+        "Workloads and other objects that can't make progress without help, including those that are stuck only because of another problem.",
       noValue: "no sidecar",
-      ...problemCount(`group by (${OBJECT}) (${STUCK})`),
+      ...problemCount(`group by (${WORKLOAD}) (${STUCK})`),
     },
     {
       title: "Failed",
-      description: "Jobs that failed in the last day and haven't been followed by a successful run.",
+      description:
+        "Workloads whose failure raises an alert. Work that runs again within half an hour only counts once it keeps failing.",
       noValue: "no sidecar",
-      ...problemCount(`group by (${OBJECT}) (${FAILED})`),
+      ...problemCount(`group by (${WORKLOAD}) (${FAILED})`),
     },
     {
       title: "Late CronJobs",
@@ -181,6 +213,7 @@ export const jobsDashboard: DashboardSpec = {
     },
   ],
   rows: {
+    "How often does frequent work fail?": [frequentWork],
     "What else has the same reason, and when did it begin?": [
       allProblems,
       {

@@ -45,9 +45,12 @@ export const PROGRAM_OF_CAUSE: readonly Relabeling[] = [
 
 const OF_PROGRAMS: string = PROGRAM_OF_CAUSE.map(([, , , pattern]) => pattern).join("|");
 
-const OWNER_NAME = "{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }}";
+const OWNER_NAME =
+  "{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ . }}){{ end }}";
 const LIST_JOBS = "stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}";
-const OF_OWNER = "object_namespace=%q, owner_kind=%q, owner_name=%q, check=%q";
+const OF_WORK = "object_namespace=%q, owner_kind=%q, owner_name=%q, work_name=%q, check=%q";
+/** Enough to find the sidecar that has raised an alert. */
+const OF_NAME = "object_namespace=%q, owner_name=%q";
 const OF_CAUSE = "cause=%q, object_namespace=~%q";
 
 const textsOf = (matchers: string): string => `${TEXTS}{cluster=%q, ${matchers}}`;
@@ -80,7 +83,7 @@ function withOwnerNames(expr: string, keys: readonly string[] = []): string {
 /** Returns the recording rules that carry the labels of `--owner-labels`. */
 export function jobRecords(keys: readonly string[] = []): Records {
   const scraped =
-    "cluster, object_namespace, owner_kind, owner_name, alert, alert_namespace, check, severity, cause, covered_by";
+    "cluster, object_namespace, owner_kind, owner_name, work_name, alert, alert_namespace, check, severity, cause, covered_by";
   const chosen = promql`min by (${[scraped, ...keys.map(exportedLabelName)].join(", ")}) (
   ${fromSidecar(SINCE)}
   or ${FROM_OLDER_SIDECARS}
@@ -99,7 +102,7 @@ ${relabel(chosen, ["namespace", "$1", "object_namespace", "(.+)"])}
 >= on (cluster) group_left () ${INSTALLED}
 unless on (cluster, check, cause) ${EXPLAINED}`,
     [OLD]: `# The workloads whose trouble began before the installation.
-group by (cluster, object_namespace, owner_kind, owner_name) (
+group by (cluster, object_namespace, owner_kind, owner_name, work_name) (
   (${recent(SINCE)} or ${recent(FROM_OLDER_SIDECARS)})
   < on (cluster) group_left () ${INSTALLED}
 )`,
@@ -132,7 +135,7 @@ function perWorkload(
   command: string = LIST_JOBS,
 ): Omit<AlertRule, "when" | "why" | "description"> {
   const exprWith = (overrides: Overrides): string => {
-    const labels = "cluster, namespace, owner_kind, owner_name, check, severity";
+    const labels = "cluster, namespace, owner_kind, owner_name, work_name, check, severity";
     const since = aggregated("min", labels, selectorOf(name, overrides), overrides.ownerLabels);
     return `time() - ${withOwnerNames(since, overrides.ownerLabels)}`;
   };
@@ -141,10 +144,10 @@ function perWorkload(
     expr: exprWith({}),
     exprWith,
     for: WORKLOAD_WAIT,
-    summary: `${OWNER_NAME} ${withTexts(OF_OWNER, `{{ or .state "${state}" }}: ${CAUSES}`, `${state}: {{ $labels.check }}`)}`,
-    next: askSidecar(command, textsOf(OF_OWNER)),
+    summary: `${OWNER_NAME} ${withTexts(OF_WORK, `{{ or .state "${state}" }}: ${CAUSES}`, `${state}: {{ $labels.check }}`)}`,
+    next: askSidecar(command, textsOf(OF_NAME)),
     dashboard: "jobs",
-    page: `finding=${["namespace", "owner_kind", "owner_name", "check"].map((label) => `{{ $labels.${label} | urlquery }}`).join("/")}`,
+    page: `finding=${["namespace", "owner_kind", "owner_name"].map((label) => `{{ $labels.${label} | urlquery }}/`).join("")}{{ with $labels.work_name }}{{ . | urlquery }}/{{ end }}{{ $labels.check | urlquery }}`,
   };
 }
 
@@ -186,20 +189,20 @@ group by (cluster, check, cause) (
     {
       ...perWorkload(JOB_ALERTS.stuck, "is stuck"),
       when: "a Job isn't making progress",
-      why: "A workload's original alert keeps firing until a run succeeds, even if the Job then fails or is replaced.",
+      why: "It keeps firing if the Job hits its deadline, or if its replacement has the same problem.",
       description: BEGAN,
     },
     {
       ...perWorkload(JOB_ALERTS.failed, "has failed", `${LIST_JOBS} --logs`),
       when: "the last run of a CronJob or another Job has failed, or keeps failing",
-      why: "There is one alert per workload, so retrying, failing again or deleting a run doesn't raise a new one.",
-      description: `${BEGAN} The sidecar remembers deleted Jobs.`,
+      why: "Work that runs again within half an hour only alerts once it keeps failing. Retrying or failing again doesn't raise a new alert.",
+      description: BEGAN,
     },
     {
       ...perWorkload(JOB_ALERTS.ownerStuck, "is stuck"),
       when: "a CronJob or another object that owns Jobs is overdue or blocked",
       why: "StalewatchJobsBlocked covers causes that several owners share.",
-      description: `${BEGAN} Its Jobs aren't starting or finishing.`,
+      description: BEGAN,
     },
     {
       name: JOB_ALERTS.blocked,

@@ -4,6 +4,8 @@ import type { CronJob, DeepReadonly, KubeObject } from "../../../runtime/kube/in
 export const annotationNames = {
   /** Mutes a check until a date: `image-pull=2026-12-31`. Separate several entries with commas. */
   silence: "stalewatch.dev/silence",
+  /** Set by users on a Job: the Jobs in a namespace that have the same value are one workload. */
+  workload: "stalewatch.dev/workload",
   /** Set by users on a CronJob: the longest time without a success, such as `26h`. */
   succeedWithin: "stalewatch.dev/succeed-within",
   /** Due time of a CronJob's run. Written by the CronJob controller since Kubernetes 1.28. */

@@ -15,6 +15,7 @@ import {
   type Time,
 } from "../../../runtime/kube/index.ts";
 import type { Since } from "../../findings/index.ts";
+import type { RecordOfRuns } from "../job/run-record.ts";
 
 interface Taint {
   key: string;
@@ -178,14 +179,11 @@ export interface ClusterView {
   lastFailureOf(uid: string): PodFailure | undefined;
   /** The event that explains the end of a failed Job, even if it has expired since. In a cluster this is a lookup. */
   failureEventOf(job: DeepReadonly<Job>): FailureEvent | undefined;
-  /**
-   * When the newest finished run of a series was created (wall time in milliseconds), even if it no longer exists. Ignores Jobs that have
-   * an owner and no TTL: see `jobsOf`.
-   */
-  newestRunOf(series: string): number | undefined;
+  /** The runs of a Job's workload that are known, even if they no longer exist. `key` is the workload's `key` or `provenKey`. */
+  recordOf(job: DeepReadonly<Job>, key: string): RecordOfRuns;
   /** Whether the CronJob controller has started a run of any CronJob that was due after this wall time, which shows that it works. */
   hasScheduledAfter(ms: number): boolean;
-  /** Jobs whose controller has this UID, or that have no owner and form this series. */
+  /** Jobs whose controller has this UID, or that have no owner and form the workload with this key. */
   jobsOf(uid: string): readonly DeepReadonly<Job>[];
   /** False if `jobsOf` lacks a Job of this controller of which only the metadata is known. */
   knowsJobsOf(uid: string): boolean;

@@ -14,7 +14,7 @@ import {
   resources,
 } from "../../../runtime/kube/index.ts";
 import { type ReadGap, type LabelRef, lookupResources, type NodeSummary, type ObjectReader } from "./cluster-view.ts";
-import { seriesOf } from "../job/series.ts";
+import { listKeyOf } from "../job/workload.ts";
 import { stemOf, stemOfEvent } from "../job/run-events.ts";
 
 type ResourceId = Pick<Resource, "group" | "version" | "resource">;
@@ -152,7 +152,7 @@ export class ClusterSnapshot implements ObjectReader {
   /** Every index that has the object, and the group in which it does. */
   *#indexesOf(resource: Resource, object: DeepReadonly<KubeObject>): Generator<readonly [ObjectIndex, string]> {
     const isJob = resource.kind === resources.jobs.kind && resource.group === resources.jobs.group;
-    const owner = isJob ? seriesOf(object as DeepReadonly<Job>) : controllerOf(object)?.uid;
+    const owner = isJob ? listKeyOf(object as DeepReadonly<Job>) : controllerOf(object)?.uid;
     if (owner !== undefined) yield [this.#byOwner, ownerGroup(resource, owner)];
     const about = (object as DeepReadonly<Event>).involvedObject?.uid;
     if (about !== undefined && resource.kind === resources.events.kind) yield [this.#eventsAbout, about];

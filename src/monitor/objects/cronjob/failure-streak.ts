@@ -1,12 +1,9 @@
-import type { Job, DeepReadonly } from "../../../runtime/kube/index.ts";
 import { type Since, sinceOf } from "../../findings/index.ts";
 import { type CronJobFacts, forbidsOverlap } from "./cronjob.ts";
-import { type CronJobRun, latestMs, toRun, scheduledMs } from "./cronjob-run.ts";
+import { type CronJobRun, latestMs, scheduledMs } from "./cronjob-run.ts";
 import { mayFollowDeletedRuns } from "./deleted-runs.ts";
-import type { ClusterView } from "../cluster/cluster-view.ts";
-import { ListMemo } from "../job/list-memo.ts";
-import { historyAround, historyOf } from "../job/run-history.ts";
-import { hasOnlyRandomName } from "../job/series.ts";
+import { historyOf } from "../job/run-history.ts";
+import type { FinishedRun, RecordOfRuns } from "../job/run-record.ts";
 
 /** Two or more runs in a row without a success. */
 export interface FailureStreak {
@@ -60,24 +57,14 @@ function hasBlockedNextRun(
   return nextMs !== undefined && nextMs < latestMs([finishedAt]);
 }
 
-/** The failed runs with their end times, the newest first. Many Jobs that have failed concurrently need the same list. */
-const ends: ListMemo<CronJobRun, readonly (readonly [CronJobRun, number])[]> = new ListMemo();
-const withEnd = (run: CronJobRun): readonly [CronJobRun, number] => [run, latestMs([run.finishedAt])];
-
-/** Like `failureStreak`, for a series without a schedule. Jobs that have run concurrently count as one run. */
-export function ownerFailureStreak(job: DeepReadonly<Job>, cluster: ClusterView): FailureStreak | undefined {
-  const { failures, lastSuccessMs } = historyAround(job, cluster);
-  let first = toRun(job);
-  let createdMs = latestMs([first.createdAt]);
-  let count = 1;
-  for (const [run, endMs] of ends.get(failures, () => failures.map(withEnd).toReversed())) {
-    if (endMs > createdMs || run.job === first.job) continue;
-    first = run;
-    createdMs = latestMs([run.createdAt]);
-    count += 1;
-  }
-  const since = sinceOf(first.finishedAt ?? undefined, "condition Failed of the first failed run");
-  return since && count > 1 && !hasOnlyRandomName(job)
-    ? { since, count, runs: `${count} runs`, lastSuccessMs }
-    : undefined;
+/** Returns the streak that ends with this failed run, as far as the record has seen it. Undefined if this is the first failure. */
+export function recordedStreak(own: FinishedRun, record: RecordOfRuns): FailureStreak | undefined {
+  const { first, count, isLonger } = record.streakUntil(own);
+  if (count < 2) return undefined;
+  return {
+    since: { sinceMs: first.endMs, sinceSource: "condition Failed of the first failed run" },
+    count,
+    runs: `${isLonger ? `over ${count - 1}` : count} runs`,
+    lastSuccessMs: record.lastSuccess?.endMs ?? Number.NEGATIVE_INFINITY,
+  };
 }

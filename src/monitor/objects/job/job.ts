@@ -1,3 +1,4 @@
+import { compareText } from "../../../runtime/base/index.ts";
 import {
   type Condition,
   controllerOf,
@@ -101,4 +102,9 @@ export function hasStarted(job: DeepReadonly<Job>): boolean {
 /** Whether the Job's name is not generated, so its creator may use it again. */
 export function hasFixedName(job: DeepReadonly<Job>): boolean {
   return job.metadata.generateName === undefined && !isRunOfCronJob(job);
+}
+
+/** Sorts the oldest first, and then by name. */
+export function byOldest({ metadata: a }: DeepReadonly<KubeObject>, { metadata: b }: DeepReadonly<KubeObject>): number {
+  return compareText(a.creationTimestamp ?? "", b.creationTimestamp ?? "") || compareText(a.name, b.name);
 }

@@ -11,7 +11,7 @@ import { type ClusterView, lookupResources, type KueueWorkload } from "../cluste
 import { bySince, type Since } from "../../findings/index.ts";
 import { conditionOf, isDeleting, isRunOfCronJob, isSuspended, startedSince, suspendedSince } from "./job.ts";
 import { byPodName, podCreated } from "../pod/pod.ts";
-import { byOldest } from "./series.ts";
+import { byOldest } from "./job.ts";
 
 /** Label of a Job, its owner or a pod with its Kueue LocalQueue. */
 const QUEUE_LABEL = "kueue.x-k8s.io/queue-name";

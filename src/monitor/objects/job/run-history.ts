@@ -1,9 +1,10 @@
 import { compareText } from "../../../runtime/base/index.ts";
-import { type CronJob, type DeepReadonly, isFinishedJob, type Job } from "../../../runtime/kube/index.ts";
+import { controllerOf, type CronJob, type DeepReadonly, isFinishedJob, type Job } from "../../../runtime/kube/index.ts";
 import type { ClusterView } from "../cluster/cluster-view.ts";
 import { type CronJobRun, latestMs, toRun } from "../cronjob/cronjob-run.ts";
+import { isRunOfCronJob } from "./job.ts";
 import { ListMemo } from "./list-memo.ts";
-import { hasOnlyRandomName, seriesOf } from "./series.ts";
+import { isGuessedWorkload, listKeyOf, workloadOf } from "./workload.ts";
 
 /** How long the successful runs took, in milliseconds. */
 interface RunDurations {
@@ -14,7 +15,7 @@ interface RunDurations {
   readonly longestMs: number;
 }
 
-/** The results and durations of the runs of one series. Times are wall time in milliseconds, and -Infinity if there is none. */
+/** The results and durations of the runs whose Jobs exist. Times are wall time in milliseconds, and -Infinity if there is none. */
 export interface RunHistory {
   /** Undefined if no run has succeeded. */
   readonly durations: RunDurations | undefined;
@@ -22,13 +23,11 @@ export interface RunHistory {
   readonly lastSuccessMs: number;
   /** The successful run that was created last. */
   readonly newestSuccess: CronJobRun | undefined;
-  /** When the newest finished run was created. */
-  readonly newestFinishedMs: number;
   /** The runs that have failed in a row, up to the newest finished one. The oldest first. */
   readonly failures: readonly CronJobRun[];
 }
 
-/** Each Job of a series is evaluated with the same list of Jobs, as long as the `ClusterView` does not change. */
+/** Each sibling is evaluated with the same list of Jobs, as long as the `ClusterView` does not change. */
 const knownRuns: ListMemo<DeepReadonly<Job>, readonly CronJobRun[]> = new ListMemo();
 const histories: ListMemo<CronJobRun | DeepReadonly<Job>, RunHistory> = new ListMemo();
 
@@ -36,24 +35,48 @@ export function runsOf(jobs: readonly DeepReadonly<Job>[]): readonly CronJobRun[
   return knownRuns.get(jobs, () => jobs.map(toRun));
 }
 
-/** The Jobs of the same series, including this one if it exists. Empty for a single Job. */
+/** The Jobs of the same owner, or without one, of the same workload. Includes this Job if it exists. Empty for a single Job. */
 export function siblingsOf(job: DeepReadonly<Job>, cluster: Pick<ClusterView, "jobsOf">): readonly DeepReadonly<Job>[] {
-  const series = seriesOf(job);
-  return series === undefined ? [] : cluster.jobsOf(series);
+  const key = listKeyOf(job);
+  return key === undefined ? [] : cluster.jobsOf(key);
 }
 
-/** The history of the series that the Job belongs to. */
+const byWorkload: ListMemo<DeepReadonly<Job>, Map<string, readonly DeepReadonly<Job>[]>> = new ListMemo();
+
+/** Those of the siblings that do the same work. */
+export function jobsOfWorkload(
+  job: DeepReadonly<Job>,
+  cluster: Pick<ClusterView, "jobsOf">,
+): readonly DeepReadonly<Job>[] {
+  const siblings = siblingsOf(job, cluster);
+  if (!controllerOf(job) || isRunOfCronJob(job)) return siblings;
+  const groups = byWorkload.get(siblings, () => Map.groupBy(siblings, (sibling) => workloadOf(sibling).key));
+  return groups.get(workloadOf(job).key) ?? [];
+}
+
+/** The history of the workload that the Job belongs to. */
 export function historyAround(job: DeepReadonly<Job>, cluster: Pick<ClusterView, "jobsOf">): RunHistory {
-  const jobs = siblingsOf(job, cluster);
+  return historyOfJobs(jobsOfWorkload(job, cluster));
+}
+
+export function historyOfSiblings(job: DeepReadonly<Job>, cluster: Pick<ClusterView, "jobsOf">): RunHistory {
+  return historyOfJobs(siblingsOf(job, cluster));
+}
+
+function historyOfJobs(jobs: readonly DeepReadonly<Job>[]): RunHistory {
   return histories.get(jobs, () => summarize(jobs.filter(isFinishedJob).map(toRun)));
 }
 
-/** Durations of the runs that did the same work. If only a random-looking name links the Jobs, their images must match too. */
+/**
+ * Durations of the runs that did the same work. If only a guess links Jobs without an owner, their images must match too. An owner that
+ * replaces its Jobs keeps no earlier run, so its other Jobs, such as those for other nodes, are the best comparison there is.
+ */
 export function comparableDurations(
   job: DeepReadonly<Job>,
   cluster: Pick<ClusterView, "jobsOf" | "podsOf">,
 ): RunDurations | undefined {
-  if (!hasOnlyRandomName(job)) return historyAround(job, cluster).durations;
+  if (controllerOf(job) || !isGuessedWorkload(job))
+    return historyAround(job, cluster).durations ?? historyOfSiblings(job, cluster).durations;
   const imagesOf = ({ metadata }: DeepReadonly<Job>): string | undefined =>
     cluster
       .podsOf(metadata.uid)[0]
@@ -86,7 +109,6 @@ function summarize(runs: readonly CronJobRun[]): RunHistory {
     durations: durationsOf(durations),
     lastSuccessMs: latestMs(successes.map(({ finishedAt }) => finishedAt)),
     newestSuccess: successes.at(-1),
-    newestFinishedMs: latestMs([finished.at(-1)?.createdAt]),
     failures: finished.slice(finished.findLastIndex(({ result }) => result === "succeeded") + 1),
   };
 }

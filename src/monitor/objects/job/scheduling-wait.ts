@@ -1,10 +1,9 @@
 import type { Condition, DeepReadonly, Job, Pod } from "../../../runtime/kube/index.ts";
 import type { RawFinding } from "../../findings/index.ts";
 import type { ClusterView } from "../cluster/cluster-view.ts";
-import { createdMs, hasStarted } from "./job.ts";
+import { byOldest, createdMs, hasStarted } from "./job.ts";
 import { ListMemo } from "./list-memo.ts";
-import { durationsOf, historyAround, siblingsOf } from "./run-history.ts";
-import { byOldest } from "./series.ts";
+import { durationsOf, historyOfSiblings, siblingsOf } from "./run-history.ts";
 
 /** Only a pod that lacks room gets its turn when another one ends. */
 const LACKS_ROOM = /Insufficient |Too many pods/;
@@ -22,7 +21,7 @@ const FACTOR = 2;
 const MAX_STANDSTILL_MS = 60 * 60_000;
 
 /**
- * Keeps the finding of an unschedulable pod pending while it only waits for its turn: earlier Jobs of its series have waited too, and got
+ * Keeps the finding of an unschedulable pod pending while it only waits for its turn: its earlier siblings have waited too, and got
  * a node. Later Jobs do not count, because they may forever overtake a pod that fits no node. `other` has the finding's times so far.
  */
 export function allowForQueue(
@@ -39,12 +38,12 @@ export function allowForQueue(
   const usual = durationsOf(waits.map(({ ms }) => ms));
   if (!usual) return other;
   const movedMs = waits.reduce((latest, { endMs }) => Math.max(latest, endMs), sinceMs);
-  const limitMs = Math.max(MAX_STANDSTILL_MS, historyAround(job, cluster).durations?.p95Ms ?? 0);
+  const limitMs = Math.max(MAX_STANDSTILL_MS, historyOfSiblings(job, cluster).durations?.p95Ms ?? 0);
   const turnMs = movedMs + Math.min(FACTOR * usual.usualMs, limitMs);
   return { ...other, pendingUntilMs: Math.max(turnMs, other.pendingUntilMs ?? turnMs) };
 }
 
-/** The started Jobs of a series, the oldest first. All its waiting Jobs need the same list. */
+/** The started siblings, the oldest first. All its waiting Jobs need the same list. */
 const started: ListMemo<DeepReadonly<Job>, readonly DeepReadonly<Job>[]> = new ListMemo();
 
 function startedBefore(job: DeepReadonly<Job>, cluster: ClusterView): readonly DeepReadonly<Job>[] {

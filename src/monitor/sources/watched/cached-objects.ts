@@ -16,7 +16,7 @@ import {
   isOwnerless,
   type LabelRef,
   type ObjectReader,
-  seriesOf,
+  listKeyOf,
   typeKey,
   typeOfOwner,
 } from "../../objects/index.ts";
@@ -27,8 +27,8 @@ export type CacheReader = Omit<ObjectReader, "nodes" | "eventsAbout" | "eventsOf
 /** Returns by how many milliseconds a cache lags because of its watch. */
 export type CacheLateness = (cache: Informer) => number;
 
-const OWNERLESS_SERIES: Index<Job> = defineIndex<Job>("ownerless series", (job) =>
-  controllerOf(job) ? undefined : seriesOf(job),
+const OWNERLESS_WORKLOAD: Index<Job> = defineIndex<Job>("ownerless workload", (job) =>
+  controllerOf(job) ? undefined : listKeyOf(job),
 );
 
 /** Reads objects for the checks from the informers that have synced. An object that no cache covers is unknown, and not absent. */
@@ -51,7 +51,7 @@ export class CachedObjects implements CacheReader {
     return lister !== undefined && hasUndecodable(lister, lister.ownedBy({ metadata }));
   }
 
-  /** Returns the Jobs of an owner or series. Calls in a row get the same array until it changes, so that its history is computed once. */
+  /** Returns the Jobs of an owner, or of a workload without one. Calls in a row get the same array until it changes, so that its history is computed once. */
   jobsOf(uid: string, namespace?: string): readonly DeepReadonly<Job>[] {
     const [jobs, last] = [this.#readJobs(uid, namespace), this.#lastJobs];
     if (jobs.length !== last.length || jobs.some((job, index) => job !== last[index])) this.#lastJobs = jobs;
@@ -66,7 +66,7 @@ export class CachedObjects implements CacheReader {
   #readJobs(uid: string, namespace?: string): readonly DeepReadonly<Job>[] {
     if (!isOwnerless(uid)) return this.#ownedBy(resources.jobs, uid, namespace);
     const lister = this.#cacheOf(resources.jobs)?.lister;
-    return decodable(lister, lister?.byIndex(OWNERLESS_SERIES, uid, namespace));
+    return decodable(lister, lister?.byIndex(OWNERLESS_WORKLOAD, uid, namespace));
   }
 
   #ownedBy<T extends KubeObject>(resource: Resource<T>, uid: string, namespace?: string): readonly DeepReadonly<T>[] {

@@ -57,16 +57,17 @@ const FINDINGS = [
 /** By the title of a dashboard, and that of its panel. */
 export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, readonly CausedValue[]>>>> = {
   "Jobs and CronJobs": {
-    Stuck: [stat("quiet", 3, "the Lease, the CronJob backup and its Job are stuck")],
+    Stuck: [stat("quiet", 2, "the Lease and the CronJob backup are stuck")],
     Failed: [stat("quiet", 1, "the Job migrate has failed")],
     "Late CronJobs": [stat("quiet", 1, "the first run of backup blocks the others")],
     "Unfinished Jobs": [value("quiet", undefined, [1, Infinity], "the Job of backup cannot pull its image")],
     "Succeeded in 1 hour": [value("quiet", undefined, [1, Infinity], "runs of invoice have succeeded")],
     "Silent clusters": [stat("no twin", 0, "the sidecar runs"), stat("no sidecar", 1, "the sidecar has stopped")],
+    "Failed runs of frequent work": [value("quiet", /poll.*Share$/, [0.33, 0.34], "one of three polls has failed")],
     "Stuck or failed": FINDINGS,
     "Everything that is stuck or failed": FINDINGS,
     CronJobs: [value("healthy", /^shop backup .*Missed$/, [1, 2], "its first run has not ended")],
-    "Running and finished Jobs": [value("quiet", /^failed/, [0, 0], "only migrate has failed, long before")],
+    "Running and finished Jobs": [value("quiet", /^failed/, [0, 0], "the only failures were long before")],
     "Duration of successful runs": [value("healthy", /^shop\/invoice$/, [12, 18], "its pod runs for 12 s")],
     "Delay of scheduled runs": [value("invoiced", /p50$/, [20, 30], LATE_INVOICES)],
     "Stuck objects": [value("quiet", /^image-pull$/, [1, 1], "the Job of backup cannot pull its image")],

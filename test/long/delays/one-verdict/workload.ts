@@ -66,14 +66,14 @@ function generationOf({ metadata }: Json): number {
 /** The name of a Job decides what its pods do. */
 function planOf({ metadata: { name } }: Json): readonly PodStep[] {
   if (name.startsWith("backup")) return [{ waiting: "ImagePullBackOff" }];
-  if (name.startsWith("migrate")) return ["running", "failed"];
+  if (name.startsWith("migrate") || /^poll-.*0$/.test(name)) return ["running", "failed"];
   return ["running", { seconds: name.startsWith("invoice") ? 12 : 2 }, "succeeded"];
 }
 
 /**
  * Eight Machines run a Job 30 s after their last one, and so do four of fleet. Every 30 s, each of the two gets a new Machine that runs one
  * Job, and reports gets a ConfigMap. Each twin runs one Job, and then only objects outside its selector change. In the namespace shop,
- * one Job fails, one CronJob is blocked, and one always starts 25 s late.
+ * one Job fails, the first of three polls does too, one CronJob is blocked, and one always starts 25 s late.
  */
 export class Workload implements AsyncDisposable {
   readonly #cluster: ClusterAccess;
@@ -94,6 +94,10 @@ export class Workload implements AsyncDisposable {
     await raw.post("/api/v1/namespaces/gold/configmaps", {
       metadata: { name: "gold", labels: { ...GOLD, operator: "gold-reports" } },
     });
+    for (const run of [0, 1, 2]) {
+      await createJob(this.#cluster, "shop", `poll-${Math.floor(Date.now() / 1_000) * 1_000 + run}`);
+      await pause(8_000);
+    }
     await createJob(this.#cluster, "shop", "migrate");
     const everyMinute = { schedule: "* * * * *", jobTemplate: { spec: jobSpec } };
     await raw.post(CRONJOBS, { metadata: { name: "backup" }, spec: { ...everyMinute, concurrencyPolicy: "Forbid" } });

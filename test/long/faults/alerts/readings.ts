@@ -42,6 +42,7 @@ const ROWS: Patterns = {
   ...each("COUNT|none seen", ["Unfinished Jobs", "Succeeded in 1 hour"]),
   [WORST]: `${FINDING}${optional({ "Same reason": "TEXT", "Spread over": "TEXT" })}|(Healthy|Not known|Warning)( | For: –)? | TEXT`,
   [FINDINGS]: String.raw`${FINDING} | \4`,
+  "Failed runs of frequent work": "WORD | WORD | TEXT | Share: SHARE | Failed: COUNT | Runs: COUNT",
   CronJobs: `WORD | WORD( | [A-Z][a-z ]+)?${optional({ "Last result": "TEXT", Missed: "COUNT", "Succeeded ago": "TIME", "Next run in": "(TIME|due now)" })}`,
   Problems: "TEXT | (Firing|Pending|–)( | WORD){0,2} | TEXT | For: (TIME|–)",
   "All stale caches": "TEXT( | WORD){2,3} | Lag: (TIME|–)",
@@ -103,6 +104,7 @@ const HEALTHY: Patterns = {
   ...each("COUNT\n", ["Unfinished Jobs", "Succeeded in 1 hour"]),
   [WORST]: "Healthy | .*\n",
   [FINDINGS]: "",
+  "Failed runs of frequent work": "ROWS",
   "All stale caches": "",
   // A resync may be in the queue.
   Problems: "(Queue backlog | Pending | shop-operator | .*\n)?",

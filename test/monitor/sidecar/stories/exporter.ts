@@ -1,4 +1,5 @@
 import type { ThresholdRules } from "../../../../src/monitor/findings/index.ts";
+import type { PageProblem } from "../../../../src/monitor/findings/page/index.ts";
 import { publishLocation } from "../../../../src/monitor/sidecar/location-metric.ts";
 import { ClusterMonitor } from "../../../../src/monitor/sidecar/monitor.ts";
 import { resolveEnv } from "../../../../src/runtime/base/index.ts";
@@ -9,6 +10,8 @@ import { optionsFor } from "../rig.ts";
 
 export interface Exporter {
   scrape(): Promise<string>;
+  /** The rows of the status page. */
+  problems(): readonly PageProblem[];
   stop(): Promise<void>;
 }
 
@@ -22,9 +25,14 @@ export function startExporter(cluster: EmbeddedCluster, thresholds: ThresholdRul
   const meter = new PrometheusMeter({ processMetrics: false, ...options.env });
   publishLocation(meter, { namespace: "ops", name: "watcher-5d8f7c9b46-x7k2p" }, "http://127.0.0.1:8083");
   const stopping = new AbortController();
-  const running = new ClusterMonitor(options, resolveEnv({ ...options.env, meter }), "jobs").run(stopping);
+  const monitor = new ClusterMonitor(options, resolveEnv({ ...options.env, meter }), "jobs");
+  const running = monitor.run(stopping);
   return {
     scrape: async () => (await meter.scrape()).body.toString(),
+    problems() {
+      const features = monitor.current();
+      return features.useJobs().pageState(features.findings({ areAged: false })).findings.problems;
+    },
     async stop() {
       stopping.abort();
       await cluster.settle({ advance: 1_000 });

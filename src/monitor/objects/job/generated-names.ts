@@ -1,0 +1,132 @@
+// Finds the parts of a name that a tool makes up for each run, and replaces them with `*`. Velero's `wiki-maintain-job-1767225600000` has
+// a timestamp that matches the Job's creation, which proves that it's generated. Buildkite's `buildkite-UUID` only looks generated: the
+// UUID could just as well name a customer. So each name has two patterns, and callers decide how much to trust the guessed one.
+
+/** What else is known about the object whose name is read. */
+export interface NameHints {
+  /** Wall time in milliseconds. */
+  readonly createdMs: number;
+  readonly generateName?: string | undefined;
+  /** An operator chose the name. It's then more likely to contain a node or a volume than a build number. */
+  readonly hasOwner?: boolean;
+  readonly isFromHelm?: boolean;
+  /** The values of the labels that name a run, an attempt or a version. */
+  readonly runValues?: readonly string[];
+}
+
+export interface NamePatterns {
+  /** Only the parts that are certainly generated are replaced. */
+  readonly proven: string;
+  /** The parts that look generated are replaced too. */
+  readonly guessed: string;
+}
+
+/** Seconds to nanoseconds since 1970, a date with a time of day, or minutes since 1970 as in a CronJob's runs. */
+const TIMESTAMP =
+  /(?<=^|[-.])(?:(\d{10})(?:\d{3}){0,3}|(\d{4})-?(\d\d)-?(\d\d)[-t]?\d\d-?\d\d(?:-?\d\d)?z?|(\d{8}))(?=$|[-.])/g;
+const DATE = /(?<=^|[-.])(\d{4})-?(\d\d)-?(\d\d)(?=$|[-.])/g;
+
+/** A time in a name counts as generated if it is this close to the creation: a day, plus any time zone. */
+const MAX_TIME_ERROR_MS = 38 * 60 * 60_000;
+
+/** Charts end the name of a Job with the revision of the release, or with a hash. */
+const HELM_SUFFIX = /(?<=-)(?:\d+|(?=[a-z]*\d)[a-z\d]{5,})$/;
+
+/** A short or whole Git commit, a version, or a number that the word before it calls a run. Such a part never names a subject. */
+const VERSION =
+  /(?<=-)(?:(?=[a-f]*\d)(?=\d*[a-f])(?:[\da-f]{7}|[\da-f]{40})|v\d+(?:[-.]\d+){1,2}|\d+\.\d+\.\d+|(?<=\b(?:attempt|build|pipeline|retry|rev|revision|run|try)-)\d+)(?=$|-)/g;
+
+/** A volume's name has a UUID too, but keeps it. */
+const UUID = /(?<=^|[-.])(?<!pvc-)[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}(?=$|[-.])/;
+const VOLUME = /pvc-[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/;
+
+/** Words that say what a Job works on, so whatever follows them in a name, or is the value of such a label, tells two works apart. */
+export const SUBJECT: RegExp =
+  /^(?:account|customer|database|disk|host|hostname|node|org|partition|port|project|pvc|repo|shard|tenant|user|volume|worker)$/;
+
+/** The characters that Kubernetes generates, and the ordinary words that have only those. */
+const KUBERNETES_SUFFIX = /^[b-df-hj-np-tv-xz24-9]{5}$/;
+const WITHOUT_VOWELS = /sql|http/;
+
+/** Syllables as English spells them. `users` and `backup` consist of these, while `kqeua` and `zoilw` don't. */
+const SYLLABLES =
+  /^(?:(?:s?[cp][hlr]?|[bfg][lr]?|[dt]r|s?t[hrw]?|s[hklmnw]?|s?qu|thr|wh|[dhjklmnrvwxz])?[aeiouy]{1,2}(?:[lmnr]?(?:[bdfgkmpv]|[cst]h?)t?|ck|tch|ll|[lnrwxz])?s?)+$/;
+
+/** Longer words aren't tested for syllables, which keeps that pattern fast. No tool that we know generates longer ones from letters. */
+const MAX_RANDOM_LETTERS = 10;
+
+/** Returns the name with `*` for each generated part. A name without any is returned as it is. */
+export function findPatterns(name: string, hints: NameHints): NamePatterns {
+  const proven = replaceProvenParts(name, hints);
+  const withoutVersions = replaceVersions(proven, hints);
+  // One generated part is enough to make a name unique, so with a proven one, other random words are more likely to name the subject.
+  const guessed = replaceRandomWord(withoutVersions, hints, withoutVersions === name);
+  return { proven, guessed: guessed.replaceAll(/\*(?:[-.]\*)+/g, "*") };
+}
+
+function replaceProvenParts(name: string, { createdMs, generateName, isFromHelm }: NameHints): string {
+  const start = generateName ? `${generateName}*` : name;
+  const pattern = start.replaceAll(TIMESTAMP, (text: string, ...groups: (string | undefined)[]) => {
+    const [seconds, year, month, day, minutes] = groups;
+    const epochMs = seconds === undefined ? Number(minutes) * 60_000 : Number(seconds) * 1_000;
+    return isNear(year === undefined ? epochMs : Date.parse(`${year}-${month}-${day}`), createdMs) ? "*" : text;
+  });
+  return isFromHelm && pattern === name ? name.replace(HELM_SUFFIX, "*") : pattern;
+}
+
+function isNear(ms: number, createdMs: number): boolean {
+  return Math.abs(ms - createdMs) < MAX_TIME_ERROR_MS;
+}
+
+/** Today's date names a run, while an earlier one, as in `backfill-20250914`, names the data. */
+function replaceVersions(pattern: string, { createdMs, runValues = [] }: NameHints): string {
+  const undated = pattern.replaceAll(DATE, (text: string, year: string, month: string, day: string) =>
+    isNear(Date.parse(`${year}-${month}-${day}`), createdMs) ? "*" : text,
+  );
+  // A single digit may equal an attempt's number by chance, as in the first try of `shard-1`.
+  const labelled = runValues.filter((value) => value.length > 1 && /\d/.test(value));
+  const unlabelled = labelled.reduce((rest, value) => `${rest}-`.replace(`-${value}-`, "-*-").slice(0, -1), undated);
+  return unlabelled.replaceAll(VERSION, "*");
+}
+
+/** Replaces the last word if it looks random. With `isAnywhere`, it goes on to the words before it. */
+function replaceRandomWord(pattern: string, hints: NameHints, isAnywhere: boolean): string {
+  const uuid = UUID.exec(pattern);
+  if (uuid && (isAnywhere || pattern.endsWith(uuid[0]))) return pattern.replace(UUID, "*");
+  const words = pattern.split("-");
+  const volume = VOLUME.exec(pattern)?.[0].split("-") ?? [];
+  const found = words.findLastIndex((word, index) => {
+    const before = words[index - 1];
+    const isLast = index === words.length - 1;
+    if (before === undefined || !(isLast || isAnywhere)) return false;
+    if (volume.includes(word) || (SUBJECT.test(before) && /^\d+$/.test(word))) return false;
+    return looksRandom(word, hints) || (isLast && (isSerialNumber(word, before, hints) || isGibberish(word, hints)));
+  });
+  return found === -1 ? pattern : words.with(found, "*").join("-");
+}
+
+/** Whether a word is a hash, a suffix that Kubernetes generates, or alternates letters and digits. */
+function looksRandom(word: string, { hasOwner }: NameHints): boolean {
+  // Operators shorten a long node name to its MD5 sum, as Rook does.
+  if (/^\d*$/.test(word) || (hasOwner && word.length === 32)) return false;
+  const isHash = /^[\da-f]{6,}$/.test(word) && /\d/.test(word);
+  const takesTurns = /^[a-z\d]{8,}$/.test(word) && /[a-z]\d/.test(word) && /\d[a-z]/.test(word);
+  return isHash || takesTurns || (KUBERNETES_SUFFIX.test(word) && !WITHOUT_VOWELS.test(word));
+}
+
+/** Whether a number counts runs, as in `e2e-48210`. Short or padded ones count shards, and addresses and dates are numbers too. */
+function isSerialNumber(word: string, before: string, { hasOwner }: NameHints): boolean {
+  const isDate = /^(?:19|20)\d\d(?:[01]\d(?:[0-3]\d)?)?$/.test(word);
+  return (hasOwner ? /^[1-9]\d{4,}$/ : /^[1-9]\d{2,}$/).test(word) && !isDate && !/^\d+$/.test(before);
+}
+
+/**
+ * Random letters are hard to tell from a product's name, such as `influxdb`. So this only applies where a random suffix is expected:
+ * Helm's `randAlphaNum 5`, and the Jobs of a tool that labels each run.
+ */
+function isGibberish(word: string, { isFromHelm, runValues = [] }: NameHints): boolean {
+  const isExpected = isFromHelm ? word.length === 5 : runValues.length > 0 && word.length >= 5;
+  if (!isExpected || word.length > MAX_RANDOM_LETTERS || !/^[a-z\d]*[a-z][a-z\d]*$/.test(word)) return false;
+  const letters = word.replace(/(?:db|mq|fs)?\d{0,2}$/, "");
+  return !WITHOUT_VOWELS.test(word) && !SYLLABLES.test(letters);
+}
