@@ -1,0 +1,93 @@
+import { LiveEvaluation } from "../../src/monitor/jobs/index.ts";
+import { ruleFile } from "../../src/monitor/mixin/index.ts";
+import { defaults } from "../../src/monitor/sidecar/options.ts";
+import { WatchedSource } from "../../src/monitor/sources/index.ts";
+import { getOrCreate, noopLog, noopMeter, resolveEnv, seededRandom } from "../../src/runtime/base/index.ts";
+import { EmbeddedCluster } from "../../src/testing/index.ts";
+import { type Condition, minutesIn } from "./notifications.ts";
+import { DAY, type Incident, MINUTE, type Run, type Scenario } from "./scenario.ts";
+import { World } from "./world.ts";
+
+export interface PlayOptions {
+  readonly days: number;
+  readonly seed: number;
+  /** Selects namespaces. */
+  readonly only: RegExp;
+}
+
+export interface PlayedMonth {
+  /** The minute after the last one. */
+  readonly end: number;
+  readonly runs: readonly Run[];
+  readonly incidents: readonly Incident[];
+  readonly conditions: readonly Condition[];
+}
+
+/** A prime that spreads the seeds of the namespaces. */
+const SEED_STEP = 7_919;
+
+/** Plays a scenario in virtual time, and asks the sidecar's own evaluation for its alerts once a minute. */
+export async function play(scenario: Scenario, { days, seed, only }: PlayOptions): Promise<PlayedMonth> {
+  await using cluster = await EmbeddedCluster.start({
+    historySize: 500,
+    progressNotifyMs: MINUTE,
+    garbageCollector: true,
+  });
+  const world = new World(cluster, days);
+  for (const [index, [namespace, setUp]] of Object.entries(scenario).entries())
+    if (only.test(namespace)) setUp(world.toolsFor(namespace, seed + index * SEED_STEP));
+  const stopping = new AbortController();
+  const { evaluation, stopped } = startEvaluation(cluster, stopping.signal);
+  const rules = ruleFile().groups.flatMap((group) => group.rules);
+  const conditions = new Map<string, Condition>();
+  const startMs = cluster.clock.now();
+  const end = (days * DAY) / MINUTE + 1;
+  for (let minute = 0; minute < end; minute++) {
+    await cluster.settle({ advance: startMs + minute * MINUTE - cluster.clock.now() });
+    for (const { workload, name, check, cause, severity, coveredBy, finding } of evaluation.alerts()) {
+      if (coveredBy !== "") continue;
+      const [namespace = ""] = workload.split("/");
+      const group = [namespace, name, check, cause, severity].join(" ");
+      const { spans, works } = getOrCreate(conditions, `${group} ${workload}`, (): Condition => {
+        const rule = rules.find(({ alert }) => alert === name);
+        const waits = { wait: minutesIn(rule?.for), keep: minutesIn(rule?.keep_firing_for) };
+        return { namespace, group, works: new Set(), spans: [], ...waits };
+      });
+      const last = spans.at(-1);
+      if (last && last.until >= minute) last.until = minute + 1;
+      else spans.push({ from: minute, until: minute + 1 });
+      const isOfCronJob = finding?.object.kind === "CronJob";
+      const work = isOfCronJob
+        ? finding.object.name
+        : world.runs.findLast(({ uid }) => uid === finding?.object.uid)?.work;
+      if (work !== undefined) works.add(work);
+    }
+  }
+  stopping.abort();
+  await cluster.settle({ advance: 1_000 });
+  await stopped;
+  return { end, runs: world.runs, incidents: world.incidents, conditions: [...conditions.values()] };
+}
+
+/** Starts only the part of the sidecar that checks Jobs. Its other measurements would take most of the time. */
+function startEvaluation(
+  cluster: EmbeddedCluster,
+  signal: AbortSignal,
+): { evaluation: LiveEvaluation; stopped: Promise<unknown> } {
+  const env = resolveEnv({ clock: cluster.clock, log: noopLog, random: seededRandom(1), meter: noopMeter });
+  const options = {
+    ...defaults,
+    cluster: { server: "embedded", transport: cluster.transport() },
+    version: "0",
+    thresholds: [],
+    probeIntervalMs: 0,
+    isOnlyControlPlane: true,
+    skipsDiscoveredTypes: true,
+  };
+  const source = new WatchedSource(options, env);
+  const evaluation = new LiveEvaluation(source, options, env);
+  return {
+    evaluation,
+    stopped: Promise.all([source.discovery, ...evaluation.tasks].map((task) => task.run({ signal }))),
+  };
+}
