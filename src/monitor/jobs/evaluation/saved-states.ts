@@ -152,13 +152,14 @@ export class SavedStates {
     // Above the limit, the states of objects that no longer exist are dropped first.
     const lines = [...current, ...this.#earlier.values()].flatMap(linesOf).slice(0, MAX_SAVED);
     const failedJobs = this.#failureSources.flatMap((source) => Array.from(source(), withoutSecrets));
-    const { installedMs, workloads, runs } = this.#history();
+    const { installedMs, workloads, runs: allRuns } = this.#history();
+    const runs = savedRuns(allRuns);
     const text = JSON.stringify({
       version: VERSION,
       states: lines,
       ...(failedJobs.length > 0 && { failedJobs }),
       ...(workloads.length > 0 && { workloads: workloads.map(savedWorkload) }),
-      ...(runs.length > 0 && { runs: savedRuns(runs) }),
+      ...(runs.length > 0 && { runs }),
       installedMs,
     });
     if (text === this.#saved) return;
