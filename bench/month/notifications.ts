@@ -4,7 +4,7 @@ import { parseDuration } from "../../src/runtime/base/index.ts";
 import { MINUTE } from "./scenario.ts";
 
 /** The minutes from `from` up to, but not including, `until`. */
-export interface Span {
+interface Span {
   readonly from: number;
   until: number;
 }
