@@ -168,7 +168,7 @@ export const jobCases: readonly RuleCase[] = [
     minutes: [7, 20, 30],
     labels: { ...OWNER, check: "job-failed" },
     summary: "CronJob shop/report has failed: container main was OOMKilled",
-    description: "This began 2m 0s ago. The sidecar remembers deleted Jobs. Next: stalewatch jobs -n shop --logs",
+    description: "This began 2m 0s ago. Next: stalewatch jobs -n shop --logs",
     silent: {
       "the severity is info": { finding: { labels: { severity: "info" } } },
     },
@@ -181,7 +181,7 @@ export const jobCases: readonly RuleCase[] = [
     minutes: [7, 20, 30],
     labels: { ...OWNER, check: "run-overdue" },
     summary: "CronJob shop/report is stuck: run-overdue",
-    description: "This began 2m 0s ago. Its Jobs aren't starting or finishing. Next: stalewatch jobs -n shop",
+    description: "This began 2m 0s ago. Next: stalewatch jobs -n shop",
     silent: { "the finding is an effect": { finding: { labels: { caused_by: "image-pull" } } } },
     others: {
       "a Job is stuck": [{ finding: { labels: { resource: "jobs" } } }, "StalewatchJobStuck"],
