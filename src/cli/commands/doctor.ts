@@ -1,7 +1,7 @@
 import { oneLine, systemClock } from "../../runtime/base/index.ts";
 import { isSecured } from "../../runtime/server/index.ts";
 import type { Cluster } from "../../runtime/kube/index.ts";
-import { type DoctorResult, examine, isFailedCheck, summarize } from "../../monitor/doctor/index.ts";
+import { type DoctorResult, examine, isFailedCheck, isNote, summarize } from "../../monitor/doctor/index.ts";
 import type { Command } from "./definition.ts";
 import { examineCollectors } from "../clients/collectors.ts";
 import { EXIT } from "../errors.ts";
@@ -79,11 +79,12 @@ function isStatusSecured({ statusBindAddress, metricsSecure }: DoctorSettings): 
   return isSecured("status", { address: statusBindAddress, setBy: "--status-bind-address" }, metricsSecure);
 }
 
-function lineOf({ ok, skipped, check, message, remedy, values }: DoctorResult, terminal: Terminal): string {
-  const passed = values === undefined ? styled(terminal, "green", "ok  ") : styled(terminal, "yellow", "note");
+function lineOf(result: DoctorResult, terminal: Terminal): string {
+  const { ok, skipped, check, message, remedy, values } = result;
+  const passed = isNote(result) ? styled(terminal, "yellow", "note") : styled(terminal, "green", "ok  ");
   const outcome = ok ? passed : styled(terminal, "red", "FAIL");
-  const result = skipped ? styled(terminal, "yellow", "skip") : outcome;
+  const status = skipped ? styled(terminal, "yellow", "skip") : outcome;
   // Not indented, so that they can be pasted.
   const block = values?.replaceAll(/(?<=^ *)\S.*/gm, oneLine) ?? "";
-  return `${result}  ${check.padEnd(11)}  ${oneLine(remedy === undefined ? message : `${message}: ${remedy}`)}\n${block}`;
+  return `${status}  ${check.padEnd(11)}  ${oneLine(remedy === undefined ? message : `${message}: ${remedy}`)}\n${block}`;
 }

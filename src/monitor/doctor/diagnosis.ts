@@ -26,6 +26,8 @@ export interface DoctorResult {
   readonly ok: boolean;
   /** The check could not run. That does not change the exit code. */
   readonly skipped?: true;
+  /** The check has passed, but the message has advice. A result with `values` counts as a note too. */
+  readonly note?: true;
   readonly message: string;
   /** How to fix the problem. Present if the check failed. */
   readonly remedy?: string;
@@ -48,4 +50,8 @@ export function skipped(check: DoctorResult["check"], message: string): DoctorRe
 
 export function isFailedCheck({ ok, skipped: isSkipped }: DoctorResult): boolean {
   return !ok && !isSkipped;
+}
+
+export function isNote({ note, values }: DoctorResult): boolean {
+  return note ?? values !== undefined;
 }

@@ -4,5 +4,5 @@
 // (or agent, or ThanosRuler) that selects a monitor or rule of Stalewatch, and a string in place of a result says why it is unknown.
 // A profile describes how the controller of a resource type shows its work. A target is another process whose metrics are scraped.
 export { type DoctorOptions, examine } from "./examine.ts";
-export { type DoctorResult, isFailedCheck } from "./diagnosis.ts";
+export { type DoctorResult, isFailedCheck, isNote } from "./diagnosis.ts";
 export { summarize } from "./summary.ts";

@@ -1,11 +1,11 @@
 import { pluralize } from "../../runtime/base/index.ts";
-import { type DoctorResult, isFailedCheck, DELIVERY_CHECKS } from "./diagnosis.ts";
+import { type DoctorResult, isFailedCheck, isNote, DELIVERY_CHECKS } from "./diagnosis.ts";
 
 /** Returns one line that says what has failed, what was not checked, and whether an alert has a way to a receiver. */
 export function summarize(diagnoses: readonly DoctorResult[]): string {
   const failed = diagnoses.filter(isFailedCheck);
   const skipped = diagnoses.filter((diagnosis) => diagnosis.skipped);
-  const notes = diagnoses.filter(({ values }) => values !== undefined);
+  const notes = diagnoses.filter(isNote);
   const parts = [
     failed.length > 0 ? `${pluralize(failed.length, "check")} failed ${checkNames(failed)}` : "No check failed",
   ];

@@ -6,7 +6,7 @@ import { systemClock, type Transport } from "../../../src/runtime/base/index.ts"
 import { Discovery, KubeClient, resources } from "../../../src/runtime/kube/index.ts";
 import { type DoctorResult, isFailedCheck, summarize } from "../../../src/monitor/doctor/index.ts";
 import { examineMonitoring } from "../../../src/monitor/doctor/monitoring/monitoring.ts";
-import { stackInhibitionValues } from "../../../src/monitor/mixin/index.ts";
+import { alertmanagerFile, stackInhibitionValues } from "../../../src/monitor/mixin/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 
 const group = "monitoring.coreos.com";
@@ -213,7 +213,7 @@ describe("the way of an alert", () => {
     [{ targets: [] }, "1 check failed (scrape). Alerts may not arrive."],
     [
       { config: { ...LOADED, inhibit_rules: [{}] } },
-      "No check failed, 1 note to read. Alerts are routed to a receiver.",
+      "No check failed, 2 notes to read. Alerts are routed to a receiver.",
     ],
   ])("with %j ends with: %s", async (change, summary) => {
     expect(summarize(await diagnoses(change))).toBe(summary);
@@ -394,5 +394,30 @@ describe("Alertmanager", () => {
     const rule = { source_matchers: ['severity="critical"'], target_matchers: ['severity="warning"'], equal };
     const found = await diagnoses({ config: { ...LOADED, inhibit_rules: [rule] } });
     expect(found.at(-1)).toEqual({ check: "inhibitions", ok: true, message: expect.stringContaining(text), values });
+  });
+
+  const SHIPPED = alertmanagerFile();
+  const receivers = SHIPPED.receivers.map((receiver) => ({ ...receiver, webhook_configs: [{ url: SECRET_URL }] }));
+  const clusterWide = { source_matchers: ['alertname="StalewatchApiServerUnreachable"'], equal: ["cluster"] };
+
+  it.each<[string, object, string[]]>([
+    ["the shipped configuration", {}, []],
+    [
+      "an inhibition for the whole cluster",
+      { inhibit_rules: [...SHIPPED.inhibit_rules, clusterWide] },
+      ["dead controller"],
+    ],
+    ["the shipped routes alone", { inhibit_rules: [] }, ["alerts/inhibitions.yaml"]],
+    [
+      "one route that groups by namespace",
+      { inhibit_rules: [], route: { receiver: "on-call", group_by: ["namespace"] } },
+      [],
+    ],
+    ["groups by alert name", { route: { receiver: "on-call", group_by: ["alertname"] } }, ["program_id"]],
+    ["no grouping", { route: { receiver: "on-call", group_by: ["..."] } }, ["program_id"]],
+  ])("has the right notes for %s", async (_, change, texts) => {
+    const found = await diagnoses({ config: { ...SHIPPED, receivers, ...change } });
+    const notes = found.filter(({ note }) => note).map(({ ok, message }) => ok && message);
+    expect(notes).toEqual(texts.map((text) => expect.stringContaining(text) as string));
   });
 });

@@ -12,12 +12,12 @@ import {
   whyFailed,
 } from "../../../runtime/kube/index.ts";
 import { shell } from "../../findings/index.ts";
-import { stackInhibitionValues } from "../../mixin/index.ts";
 import { type ObjectSelector, listAll, matchesSelector, OWN_LABEL, formatSelector } from "../../sidecar/index.ts";
 import { type DoctorResult, skipped } from "../diagnosis.ts";
 import { type AlertSender, sendsTo, type ClusterApis } from "./destinations.ts";
+import { examineInhibitions } from "./inhibitions.ts";
 import { TAKES_A_WHILE } from "./prometheus.ts";
-import { isInhibited, type LabelMap, receiversOf } from "./routing.ts";
+import { type LabelMap, receiversOf } from "./routing.ts";
 
 interface Alertmanager extends KubeObject {
   readonly spec?: {
@@ -128,7 +128,7 @@ function examineStatus(status: Json | string, found: RoutingObjects, labels: Lab
   if (typeof status === "string") return [brokenRoute(found, title) ?? [], unknown(status)].flat();
   try {
     const config = parse(String((status["config"] as Json)["original"]), { logLevel: "error" }) as Json;
-    return [...examineRoutes(config, found, labels, title), examineInhibitions(config, labels, title)];
+    return [...examineRoutes(config, found, labels, title), ...examineInhibitions(config, labels, title)];
   } catch {
     // The error would quote the configuration.
     return [unknown("its configuration cannot be evaluated")];
@@ -213,19 +213,4 @@ function remedyForReceiver(config: Json, { alertmanager, route, routeNamespace }
   const selector = formatSelector(alertmanager.spec?.alertmanagerConfigNamespaceSelector ?? {});
   const unchecked = selector && !routeNamespace ? `that namespace ${namespace} matches ${selector} and ` : "";
   return `Prometheus Operator has not loaded AlertmanagerConfig ${namespace}/${name}, so check ${unchecked}that the Secrets of monitoring.receiver are in namespace ${namespace}, and run ${events}; ${TAKES_A_WHILE}`;
-}
-
-/** Checks whether inhibit rules let one controller's alert hide those of others. Alerts still arrive, so this is only a remark. */
-function examineInhibitions(config: Json, labels: LabelMap, title: string): DoctorResult {
-  const check = "inhibitions";
-  const alert = { ...labels, alertname: "StalewatchControllerNotAnswering" };
-  const critical = { ...alert, severity: "critical", program: "one" };
-  if (!isInhibited(config, critical, { ...alert, severity: "warning", program: "another" }))
-    return {
-      check,
-      ok: true,
-      message: `in ${title}, a critical alert about one controller does not hide warnings about another`,
-    };
-  const message = `in ${title}, a critical alert about one controller would hide the warnings about all others. To prevent that, replace its inhibit_rules. In kube-prometheus-stack, set these values:`;
-  return { check, ok: true, message, values: stackInhibitionValues() };
 }

@@ -8,19 +8,41 @@ export function receiversOf(config: Json, alert: LabelMap): readonly string[] {
   const sending = recordsIn(config["receivers"]).filter((receiver) =>
     Object.keys(receiver).some((key) => key.endsWith("_configs")),
   );
-  const routed = isRecord(config["route"]) ? follow(config["route"], alert, "") : [];
+  const routed = routesTaking(config, alert).map(({ receiver }) => receiver);
   return routed.filter((name) => sending.some((receiver) => receiver["name"] === name));
 }
 
-/** Returns the receivers at the end of a route. The first child that matches takes the alert, unless it has `continue`. */
-function follow(route: Json, alert: LabelMap, inherited: string): readonly string[] {
-  const receiver = typeof route["receiver"] === "string" ? route["receiver"] : inherited;
-  const found: string[] = [];
+/** Whether each route that takes the first alert also takes the second, and puts both into one notification. */
+export function sharesGroup(config: Json, first: LabelMap, second: LabelMap): boolean {
+  const others = new Set(routesTaking(config, second).map(({ route }) => route));
+  const sending = new Set(receiversOf(config, first));
+  const ends = routesTaking(config, first).filter(({ receiver }) => sending.has(receiver));
+  return ends.every(({ route, groupBy }) => {
+    return others.has(route) && groupBy.every((label) => label !== "..." && first[label] === second[label]);
+  });
+}
+
+/** A route that takes an alert, with the settings that it inherits. */
+interface RouteEnd {
+  readonly route: Json;
+  readonly receiver: string;
+  readonly groupBy: readonly string[];
+}
+
+function routesTaking(config: Json, alert: LabelMap): readonly RouteEnd[] {
+  return isRecord(config["route"]) ? follow(config["route"], alert, { receiver: "", groupBy: [] }) : [];
+}
+
+/** Returns the ends of a route. The first child that matches takes the alert, unless it has `continue`. */
+function follow(route: Json, alert: LabelMap, inherited: Omit<RouteEnd, "route">): readonly RouteEnd[] {
+  const receiver = typeof route["receiver"] === "string" ? route["receiver"] : inherited.receiver;
+  const groupBy = Array.isArray(route["group_by"]) ? route["group_by"].map(String) : inherited.groupBy;
+  const found: RouteEnd[] = [];
   for (const child of recordsIn(route["routes"]).filter((one) => ruleMatches(one, "", alert))) {
-    found.push(...follow(child, alert, receiver));
+    found.push(...follow(child, alert, { receiver, groupBy }));
     if (child["continue"] !== true) break;
   }
-  return found.length > 0 ? found : [receiver];
+  return found.length > 0 ? found : [{ route, receiver, groupBy }];
 }
 
 export function isInhibited(config: Json, source: LabelMap, target: LabelMap): boolean {
