@@ -4,32 +4,64 @@
 groups:
   - name: stalewatch.programs
     rules:
-      # The program that each process belongs to: the name that it exports, or else its scrape job. A process is
-      # forgotten when its scrape target is removed, or when its metrics have been missing for 5 minutes.
+      # The processes that run controllers, with the time as their value, and the targets that are down, with 0.
+      # The workload comes from the pod's name. "name" is the exported name, or else the workload, or else the
+      # scrape job.
+      - record: instance:stalewatch_internal_process:time
+        expr: |-
+          label_replace(label_replace(label_replace(label_replace(
+            time() * (
+              label_replace(
+                group by (cluster, namespace, job, instance, pod, program) (label_replace(stalewatch_program_info, "program", "$1", "exported_program", "(.+)")),
+                "exported", "$1", "program", "(.+)")
+              or label_replace(group by (cluster, namespace, job, instance, pod) (
+                controller_runtime_max_concurrent_reconciles
+                or controller_runtime_reconcile_total
+                or leader_election_master_status
+                or workqueue_depth
+                or workqueue_adds_total
+                or workqueue_longest_running_processor_seconds
+                or controller_runtime_client_consistency_wait_duration_seconds_count
+                or stalewatch_own_cache_state
+                or stalewatch_longest_stale_sync_wait_seconds
+                or stalewatch_reconciles_total
+                or stalewatch_list_failures_total
+                or stalewatch_watch_restarts_total
+                or stalewatch_relists_total
+              ), "program", "$1", "job", "(.*)")
+                unless on (cluster, namespace, job, instance) stalewatch_program_info
+            )
+            or max by (cluster, namespace, job, instance, pod) (up == 0),
+            "workload", "$1$2", "pod", "(.+)-[^-aeiouy]{6,10}-[^-aeiouy]{5}|(?:kube|cloud)-(?:apiserver|controller-manager|scheduler)-.+|.+(?:-[0-9]+){3}|(.+)-(?:[0-9]+|[^-aeiouy]{5,15})"),
+            "name", "$1", "program", "(.+)"),
+            "name", "$1", "workload", "(.+)"),
+            "name", "$1", "exported", "(.+)")
+      # The scrape jobs that cover several workloads with controllers. The rule keeps its own last value, so that
+      # a program isn't renamed when its neighbor is gone. A job is forgotten after a day without any such
+      # workload.
+      - record: job:stalewatch_internal_shared:group
+        expr: |-
+          group by (cluster, namespace, job) (
+            count by (cluster, namespace, job) (group by (cluster, namespace, job, workload) (instance:stalewatch_internal_process:time{workload!=""} > 0)) > 1
+            or last_over_time(job:stalewatch_internal_shared:group[1d])
+              and on (cluster, namespace, job) instance:stalewatch_internal_process:time
+          )
+      # The program that each process belongs to: the name that it exports, or its workload in a shared job, or
+      # else its job. program_id always prefers the workload to the job, so two jobs that scrape one pod agree on
+      # it. A process is forgotten when its scrape target is removed, or when its metrics have been missing for 5
+      # minutes.
       - record: instance:stalewatch_internal_program:info
         expr: |-
-          topk by (cluster, namespace, job, instance) (1, group by (cluster, namespace, job, instance, program) (
-            label_replace(last_over_time(stalewatch_program_info[5m]), "program", "$1", "exported_program", "(.+)")
-            or label_replace(group by (cluster, namespace, job, instance) (
-              last_over_time(controller_runtime_max_concurrent_reconciles[5m])
-              or last_over_time(controller_runtime_reconcile_total[5m])
-              or last_over_time(leader_election_master_status[5m])
-              or last_over_time(workqueue_depth[5m])
-              or last_over_time(workqueue_adds_total[5m])
-              or last_over_time(workqueue_longest_running_processor_seconds[5m])
-              or last_over_time(controller_runtime_client_consistency_wait_duration_seconds_count[5m])
-              or last_over_time(stalewatch_own_cache_state[5m])
-              or last_over_time(stalewatch_longest_stale_sync_wait_seconds[5m])
-              or last_over_time(stalewatch_reconciles_total[5m])
-              or last_over_time(stalewatch_list_failures_total[5m])
-              or last_over_time(stalewatch_watch_restarts_total[5m])
-              or last_over_time(stalewatch_relists_total[5m])
-            ), "program", "$1", "job", "(.*)")
-              unless on (cluster, namespace, job, instance) last_over_time(stalewatch_program_info[5m])
-          ))
+          label_replace(label_join(
+            topk by (cluster, namespace, job, instance) (1,
+              label_replace(
+                last_over_time(instance:stalewatch_internal_process:time[5m]) > 0,
+                "program", "$1", "name", "(.+)")
+                and on (cluster, namespace, job) job:stalewatch_internal_shared:group
+              or max without (workload) (last_over_time(instance:stalewatch_internal_process:time[5m])) - 1 > 0
+            ),
+            "program_id", "/", "namespace", "name"), "program_id", "$1", "program_id", "/?(.+)") ^ 0
           unless on (cluster, namespace, job, instance) (last_over_time(up[5m]) unless on (cluster, namespace, job, instance) up)
-  - name: stalewatch.availability
-    rules:
       # The processes that use controller-runtime or a Stalewatch library, except the sidecar. The value is the
       # time.
       - record: instance:stalewatch_internal_seen:timestamp
@@ -40,72 +72,69 @@ groups:
               unless on (cluster, namespace, job, instance) stalewatch_check_threshold_seconds
           )
       # When each such process was last seen within a day, under its latest name.
-      - record: instance:stalewatch_internal_last_seen:timestamp
+      - record: instance:stalewatch_internal_seen:max1d
         expr: |-
           topk by (cluster, namespace, job, instance) (1, last_over_time(instance:stalewatch_internal_seen:timestamp[1d]))
+  - name: stalewatch.availability
+    rules:
       # The processes that have restarted twice in 20 minutes, most recently within the last 5. For a process that
       # doesn't export its start time, repeated outages count as restarts.
-      - record: instance:stalewatch_internal_crash_loop:group
+      - record: instance:stalewatch_internal_crashing:group
         expr: |-
-          group by (cluster, namespace, job, instance) (
-            changes(process_start_time_seconds[20m]) > 1 and timestamp(process_start_time_seconds) - process_start_time_seconds < 300
-            or resets(up[20m]) > 1 and avg_over_time(up[5m]) < 0.6
-              unless on (cluster, namespace, job, instance) process_start_time_seconds
-          )
-      # Each process gets the score of the first branch that fits it: 3 if its lease has a working leader, 2 if it
-      # keeps crashing, 1 if it waits for a lease that nobody holds, and 3 if it runs without an election.
+          changes(process_start_time_seconds[20m]) > 1 and timestamp(process_start_time_seconds) - process_start_time_seconds < 300
+          or resets(up[20m]) > 1 and avg_over_time(up[5m]) < 0.6
+            unless on (cluster, namespace, job, instance) process_start_time_seconds
+      # Each process gets the score of the first branch that fits it: 3 if its lease has a working leader or it
+      # runs without an election, 2 if it keeps crashing, and 1 if it waits for a lease that nobody holds.
       - record: instance:stalewatch_internal_health:score
         expr: |-
-          max by (cluster, namespace, job, instance, program) (
-            3 * instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance) (
-              leader_election_master_status and on (cluster, namespace, job, name) (
-                leader_election_master_status == 1
-                unless on (cluster, namespace, job, instance) instance:stalewatch_internal_crash_loop:group
-              )
+          3 * instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance) (
+            leader_election_master_status and on (cluster, namespace, job, name) (
+              leader_election_master_status == 1
+              unless on (cluster, namespace, job, instance) instance:stalewatch_internal_crashing:group
             )
-            or 2 * instance:stalewatch_internal_program:info
-              and on (cluster, namespace, job, instance) instance:stalewatch_internal_crash_loop:group
-            or 1 * instance:stalewatch_internal_program:info
-              and on (cluster, namespace, job, instance) leader_election_master_status
-            or 3 * instance:stalewatch_internal_program:info
-              and on (cluster, namespace, job, instance) (stalewatch_program_info or controller_runtime_max_concurrent_reconciles)
+            or (stalewatch_program_info or controller_runtime_max_concurrent_reconciles)
+              unless on (cluster, namespace, job, instance) (leader_election_master_status or instance:stalewatch_internal_crashing:group)
           )
+          or 2 * instance:stalewatch_internal_program:info
+            and on (cluster, namespace, job, instance) instance:stalewatch_internal_crashing:group
+          or instance:stalewatch_internal_program:info
+            and on (cluster, namespace, job, instance) leader_election_master_status
       # The programs that should be running. In the order of the branches: the program still has a process, one of
-      # its targets is down or crashing, or its whole scrape job is down. For an hour, a program also counts if
-      # its job has a new target that has never responded, or if it pushes its metrics and so has no target. A
-      # program that was scaled to zero doesn't count.
+      # its targets is down or crashing, or all targets of its job are down, or of its workload in a shared job.
+      # Without a workload, it also counts for an hour if its job has a new target that has never responded, or if
+      # it pushes its metrics and so has no target. A program that was scaled to zero doesn't count.
       - record: program:stalewatch_internal_expected:group
         expr: |-
-          group by (cluster, namespace, job, program) (
-            instance:stalewatch_internal_last_seen:timestamp
+          group by (cluster, namespace, job, program, program_id) (topk by (cluster, namespace, job, program) (1,
+            instance:stalewatch_internal_seen:max1d
               and on (cluster, namespace, job, program) instance:stalewatch_internal_program:info
-            or instance:stalewatch_internal_last_seen:timestamp
-              and on (cluster, namespace, job, instance) (up == 0 or instance:stalewatch_internal_crash_loop:group)
-            or instance:stalewatch_internal_last_seen:timestamp
-              and on (cluster, namespace, job) max by (cluster, namespace, job) (up) == 0
-            or (
-              instance:stalewatch_internal_last_seen:timestamp > time() - 3600 and on (cluster, namespace, job)
-                (up == 0 unless on (cluster, namespace, job, instance)
-                  (up offset 60m or instance:stalewatch_internal_last_seen:timestamp))
-              or instance:stalewatch_internal_last_seen:timestamp > time() - 3600
-                unless on (cluster, namespace, job) last_over_time(up[65m])
-            ) unless on (cluster, namespace, job, program)
-              label_replace(group by (cluster, namespace, job) (stalewatch_program_info), "program", "$1", "job", "(.*)")
-          )
+            or instance:stalewatch_internal_seen:max1d
+              and on (cluster, namespace, job, instance) (up == 0 or instance:stalewatch_internal_crashing:group)
+            or instance:stalewatch_internal_seen:max1d and on (cluster, namespace, job, workload) (
+              max by (cluster, namespace, job) (up) == 0
+              or max by (cluster, namespace, job, workload) (instance:stalewatch_internal_process:time{workload!=""}) == 0
+            )
+            or instance:stalewatch_internal_seen:max1d{workload=""} > time() - 3600
+              unless on (cluster, namespace, job) (
+                last_over_time(up[65m]) unless on (cluster, namespace, job)
+                  (up == 0 unless on (cluster, namespace, job, instance) (up offset 60m or instance:stalewatch_internal_seen:max1d))
+              )
+              unless on (cluster, namespace, job, program)
+                label_replace(stalewatch_program_info, "program", "$1", "job", "(.*)")
+          ))
       # Fires if every replica of a program is down, in a crash loop, or not the leader. The value describes the
       # healthiest replica: 2 if it keeps crashing, 1 if it isn't the leader, or 0 if Prometheus hasn't reached
       # any replica for 150 s.
       - alert: StalewatchControllerDown
         expr: |-
-          max by (cluster, namespace, job, program) (
+          program:stalewatch_internal_expected:group * on (cluster, namespace, job, program) group_left () max by (cluster, namespace, job, program) (
             last_over_time(instance:stalewatch_internal_health:score[150s])
             or 0 * program:stalewatch_internal_expected:group
           ) < 3
-          and on (cluster, namespace, job, program) program:stalewatch_internal_expected:group
         for: 10m
-        keep_firing_for: 20m
+        keep_firing_for: 6m
         labels:
-          program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
           severity: critical
         annotations:
           summary: >-
@@ -127,11 +156,6 @@ groups:
           or (histogram_quantile(1, workqueue_work_duration_seconds) * 0
             + workqueue_adds_total - sum without (priority) (workqueue_depth) >= 0)
           or (histogram_quantile(1, workqueue_work_duration_seconds) < bool 0)
-      # 1 if a queue has ever finished a reconcile, and otherwise 0.
-      - record: queue:stalewatch_internal_has_worked:bool
-        expr: |-
-          (max by (cluster, namespace, job, instance, name) (last_over_time(queue:workqueue_finished:total[5m])) > bool 0)
-            * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
       # The objects that are waiting in each queue, except in a standby, which may fill its queue without draining
       # it. A standby is a replica that doesn't hold the lease, or that has finished nothing while another replica
       # has.
@@ -140,34 +164,35 @@ groups:
           max by (cluster, namespace, job, instance, name, controller) (
             label_replace(sum without (priority) (last_over_time(workqueue_depth[5m])), "controller", "$1", "name", "(.+)")
           )
-            * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
+            * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info > 0
           unless on (cluster, namespace, job, instance)
             max by (cluster, namespace, job, instance) (last_over_time(leader_election_master_status[5m])) == 0
-          unless on (cluster, namespace, job, instance, name)
-            (queue:stalewatch_internal_has_worked:bool == 0
-            and on (cluster, namespace, program, name) queue:stalewatch_internal_has_worked:bool == 1)
-      # How many reconciles the busiest replica of each controller has finished in 10 minutes. A client-go queue
-      # only counts once it has finished something, because some never get a worker.
-      - record: controller:stalewatch_internal_finished:increase10m
-        expr: |-
-          max by (cluster, namespace, job, program, controller) (
-            (
-              increase(controller_runtime_reconcile_total[10m])
-              or label_replace(increase(queue:workqueue_finished:total[10m]), "controller", "$1", "name", "(.+)")
-                and on (cluster, namespace, job, instance, name) queue:stalewatch_internal_has_worked:bool == 1
-            )
-              * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
+          unless on (cluster, namespace, job, instance, name) (
+            last_over_time(queue:workqueue_finished:total[5m])
+              * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info == 0
+            and on (cluster, program_id, name) last_over_time(queue:workqueue_finished:total[5m])
+              * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info > 0
           )
+      # The controllers in which no replica has finished a reconcile in 10 minutes. A client-go queue only counts
+      # once it has finished something, because some never get a worker.
+      - record: controller:stalewatch_internal_idle:max
+        expr: |-
+          max by (cluster, job, program_id, controller) ((
+            increase(controller_runtime_reconcile_total[10m])
+            or label_replace(increase(queue:workqueue_finished:total[10m]), "controller", "$1", "name", "(.+)")
+              and ignoring (controller) last_over_time(queue:workqueue_finished:total[5m]) > 0
+          )
+            * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
+          ) == 0
       # Fires if objects are waiting, and no reconcile has finished for 10 minutes. By default, the alert fires 20
       # minutes after the last reconcile.
       - alert: StalewatchControllerStopped
         expr: |-
-          sum by (cluster, namespace, job, program, controller) (queue:stalewatch_internal_depth:sum) > 0
-          and on (cluster, namespace, job, program, controller) controller:stalewatch_internal_finished:increase10m == 0
+          sum by (cluster, namespace, job, program, program_id, controller) (queue:stalewatch_internal_depth:sum)
+          and on (cluster, job, program_id, controller) controller:stalewatch_internal_idle:max
         for: 10m
-        keep_firing_for: 12m
+        keep_firing_for: 6m
         labels:
-          program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
           severity: critical
         annotations:
           summary: >-
@@ -182,14 +207,13 @@ groups:
       # the reconcile began.
       - alert: StalewatchWorkerHung
         expr: |-
-          max by (cluster, namespace, job, program, controller) (
+          max by (cluster, namespace, job, program, program_id, controller) (
             label_replace(last_over_time(workqueue_longest_running_processor_seconds[5m]), "controller", "$1", "name", "(.+)")
-              * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
+              * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
           ) > 900
         for: 10m
-        keep_firing_for: 10m
+        keep_firing_for: 6m
         labels:
-          program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
           severity: warning
         annotations:
           summary: >-
@@ -207,49 +231,33 @@ groups:
       # doesn't drop after a lost scrape.
       - record: queue:stalewatch_internal_overloaded:max
         expr: |-
-          max by (cluster, namespace, job, instance, name) (
+          (
             label_replace(deriv(workqueue_work_duration_seconds_sum[6m]), "controller", "$1", "name", "(.+)")
-              / on (cluster, namespace, job, instance, controller) group_left ()
-              max by (cluster, namespace, job, instance, controller) (last_over_time(controller_runtime_max_concurrent_reconciles[5m])) > 0.8
+              / ignoring (name) group_left () last_over_time(controller_runtime_max_concurrent_reconciles[5m]) > 0.8
             or rate(workqueue_queue_duration_seconds_sum[6m]) / rate(workqueue_queue_duration_seconds_count[6m]) > 30
               unless on (cluster, namespace, job, instance) last_over_time(controller_runtime_max_concurrent_reconciles[5m])
           )
-          and on (cluster, namespace, job, instance, name) rate(workqueue_adds_total[6m]) > on (cluster, namespace, job, instance, name) group_left ()
-            0.8 * max by (cluster, namespace, job, instance, name) (rate(workqueue_work_duration_seconds_count[6m]))
+          and on (cluster, namespace, job, instance, name) rate(workqueue_adds_total[6m]) > 0.8 * rate(workqueue_work_duration_seconds_count[6m])
       # The controllers for which more objects are waiting than the threshold of the next alert. The backlog of a
       # stopped controller doesn't count, or that alert would follow its repair.
       - record: controller:stalewatch_internal_deep_queue:sum
         expr: |-
-          sum by (cluster, namespace, job, program, controller) (queue:stalewatch_internal_depth:sum) > 20
-          unless on (cluster, namespace, job, program, controller) controller:stalewatch_internal_finished:increase10m == 0
-      # The programs whose workers spend much of their time in the client's rate limiter, where more workers would
-      # only wait. The text of the next alert then names that as the cause.
-      - record: program:stalewatch_internal_throttled:ratio10m
-        expr: |-
-          sum by (cluster, namespace, job, program) (
-            rate(rest_client_rate_limiter_duration_seconds_sum[10m])
-              * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
-          )
-          / on (cluster, namespace, program, job) (sum by (cluster, namespace, job, program) (
-            rate(workqueue_work_duration_seconds_sum[10m])
-              * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
-          ) > 0)
-          >= 0.2
+          sum by (cluster, namespace, job, program, program_id, controller) (queue:stalewatch_internal_depth:sum) > 20
+          unless on (cluster, job, program_id, controller) controller:stalewatch_internal_idle:max
       # Fires if the queue keeps refilling to over a tenth of the threshold while the workers are busy, or has
       # been above the threshold for more than half of the last 2 hours. The second condition catches a long sync
       # period, which only refills the queue in bursts.
       - alert: StalewatchQueueNotDraining
         expr: |-
-          max by (cluster, namespace, job, program, controller) (
+          max by (cluster, namespace, job, program, program_id, controller) (
             queue:stalewatch_internal_depth:sum > 20 / 10
               and on (cluster, namespace, job, instance, name) queue:stalewatch_internal_overloaded:max
-            or last_over_time(controller:stalewatch_internal_deep_queue:sum[4m]) and on (cluster, namespace, job, program, controller)
-              count_over_time(controller:stalewatch_internal_deep_queue:sum[2h:1m]) > 60
+            or last_over_time(controller:stalewatch_internal_deep_queue:sum[3m])
+              and count_over_time(controller:stalewatch_internal_deep_queue:sum[2h:1m]) > 60
           )
         for: 8m
-        keep_firing_for: 5m
+        keep_firing_for: 6m
         labels:
-          program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
           severity: warning
         annotations:
           summary: >-
@@ -257,11 +265,13 @@ groups:
             with $labels.namespace }} in {{ . }}{{ end }} cannot drain its queue{{ range query "vector(time())" }} (as
             of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
-            {{ $value }} objects are waiting, and the workers can't catch up, so changes are late. {{ if printf
-            `program:stalewatch_internal_throttled:ratio10m{cluster=%q, namespace=%q, program=%q}` (or $labels.cluster
-            "") (or $labels.namespace "") (or $labels.program "") | query }}The program is throttled: raise its client's
-            rate limit.{{ else }}It may have too few workers, a short sync period or slow requests.{{ end }} Next: Run
-            stalewatch tune, or open the Sync period dashboard.
+            {{ $value }} objects are waiting, and the workers can't catch up, so changes are late. {{ if printf `sum by
+            (cluster, namespace, job, instance) (rate(rest_client_rate_limiter_duration_seconds_sum[10m])) > 0.2 * sum
+            by (cluster, namespace, job, instance) (rate(workqueue_work_duration_seconds_sum[10m])) and on (cluster,
+            namespace, job, instance) instance:stalewatch_internal_program:info{cluster=%q, namespace=%q, program=%q}`
+            (or $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query }}The program is
+            throttled: raise its client's rate limit.{{ else }}It may have too few workers, a short sync period or slow
+            requests.{{ end }} Next: Run stalewatch tune, or open the Sync period dashboard.
       # The reconciles of each process and controller, by result. A library's counter comes first, because it
       # tells terminal errors apart.
       - record: result:stalewatch_internal_reconciles:increase15m
@@ -269,32 +279,40 @@ groups:
           max by (cluster, namespace, job, instance, controller, result) (
             increase(stalewatch_reconciles_total[15m])
             or increase(controller_runtime_reconcile_total[15m])
-              unless on (cluster, namespace, job, instance, controller) increase(stalewatch_reconciles_total[15m])
+              unless ignoring (result) increase(stalewatch_reconciles_total[15m])
           )
-            * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
+            * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info > 0
+      # 1 while a controller's errors continue at a quarter of their recent rate or more, and 0 once they have
+      # stopped.
+      - record: controller:stalewatch_internal_failing:bool
+        expr: |-
+          increase(controller_runtime_reconcile_total{result="error"}[3m]) > bool (increase(controller_runtime_reconcile_total{result="error"}[15m]) > 0) / 20
       # Fires if more than five reconciles have failed in 15 minutes and their share exceeds the threshold, or
       # every reconcile is failing. The share excludes conflicts that a retry resolves. If the program doesn't
       # count those separately, all of its conflicts are excluded. Retries of a failing object can be up to 1000 s
       # apart, so the second condition looks back an extra 4 minutes.
       - alert: StalewatchReconcileErrors
         expr: |-
-          (sum by (cluster, namespace, job, program, controller) (clamp_min(
+          (sum by (cluster, namespace, job, program, program_id, controller) (clamp_min(
             result:stalewatch_internal_reconciles:increase15m{result="error"} - on (cluster, namespace, job, instance, controller) group_left ()
               max by (cluster, namespace, job, instance, controller) (increase(stalewatch_reconcile_conflicts_total[15m]))
             or result:stalewatch_internal_reconciles:increase15m{result="error"} - on (cluster, namespace, job, instance) group_left ()
               max by (cluster, namespace, job, instance) (sum without (method, host) (increase(rest_client_requests_total{code="409", method=~"PUT|PATCH"}[15m])))
-            or result:stalewatch_internal_reconciles:increase15m{result=~"error|terminal_error"},
+            or result:stalewatch_internal_reconciles:increase15m{result=~".*error"},
             0
+          ) unless on (cluster, namespace, job, instance, controller) (
+            controller:stalewatch_internal_failing:bool == 0
+            and resets(controller:stalewatch_internal_failing:bool[45m]) == 1
+            and sum_over_time(controller:stalewatch_internal_failing:bool[25m:1m]) >= 10 + 8 * max_over_time(controller:stalewatch_internal_failing:bool[3m])
           )) > 5)
-          / on (cluster, namespace, job, program, controller) sum by (cluster, namespace, job, program, controller) (result:stalewatch_internal_reconciles:increase15m) > 0.1
-          or group by (cluster, namespace, job, program, controller)
-            (max_over_time(result:stalewatch_internal_reconciles:increase15m{result=~"error|terminal_error"}[4m]) > 0)
-          unless on (cluster, namespace, job, program, controller)
-            result:stalewatch_internal_reconciles:increase15m{result!~"error|terminal_error"} > 0
-        for: 20m
-        keep_firing_for: 5m
+          / sum by (cluster, namespace, job, program, program_id, controller) (result:stalewatch_internal_reconciles:increase15m) > 0.1
+          or group by (cluster, namespace, job, program, program_id, controller)
+            (max_over_time(result:stalewatch_internal_reconciles:increase15m{result=~".*error"}[4m]))
+          unless on (cluster, job, program_id, controller)
+            result:stalewatch_internal_reconciles:increase15m{result!~".*error"}
+        for: 22m
+        keep_firing_for: 6m
         labels:
-          program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
           severity: warning
         annotations:
           summary: >-
@@ -312,15 +330,12 @@ groups:
       # per controller (or per program, if the sidecar detected the loop).
       - alert: StalewatchWriteLoop
         expr: |-
-          label_replace(label_join(
-            max by (cluster, namespace, job, program, controller) (
-              last_over_time(stalewatch_write_loop_objects[5m])
-                * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
-            ),
-            "program_id", "/", "namespace", "program"), "program_id", "$1", "program_id", "/?(.+)") > 0
-          or time() - program:stalewatch_internal_looping_since:min
+          max by (cluster, namespace, job, program, program_id, controller) (
+            last_over_time(stalewatch_write_loop_objects[5m])
+              * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
+          ) > 0
         for: 2m
-        keep_firing_for: 10m
+        keep_firing_for: 6m
         labels:
           severity: warning
         annotations:
@@ -343,27 +358,22 @@ groups:
             $labels.program }} {{ $labels.program }}{{ end }}{{ end }}{{ end }}
   - name: stalewatch.watches
     rules:
-      # The cache that the text of the next alert names, with its latest reason. If these were labels of the
+      # The caches that the text of the next alert can name, with their latest reason. If these were labels of the
       # alert, a new reason would page again.
-      - record: program:stalewatch_internal_named_cache:rank
+      - record: cache:stalewatch_internal_worst:rank
         expr: |-
-          topk by (cluster, namespace, program) (1, max by (cluster, namespace, job, program, resource, state, reason) (
-            (
-              3 * stalewatch_own_cache_stale_info{state!="lagging"}
-              or 2 * last_over_time(stalewatch_own_cache_stale_info{state!="lagging"}[2m])
-              or max_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[2m]) == 1
-              or 0 * (max_over_time(stalewatch_longest_stale_sync_wait_seconds[2m]) > 300)
-            )
-              * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
-          ))
+          3 * stalewatch_own_cache_stale_info{state!="lagging"}
+          or 2 * last_over_time(stalewatch_own_cache_stale_info{state!="lagging"}[2m])
+          or max_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[2m]) == 1
+          or 0 * (max_over_time(stalewatch_longest_stale_sync_wait_seconds[2m]) > 300)
       # Fires if a program reports a cache as stalled or never synced, or has waited for its own write for longer
       # than the threshold. To keep a brief stall from paging, each sample counts for just 57 s, and missed
       # scrapes are only tolerated once the stall has lasted 3 minutes. The alert also fires if three watches go
       # silent within 15 minutes. If the library doesn't give a reason, or gives one that often clears on its own,
-      # the state must last for several minutes (the last two branches of the expression).
+      # the state must last for several minutes (the last branch of the expression).
       - alert: StalewatchWatchStalled
         expr: |-
-          max by (cluster, namespace, job, program) (
+          max by (cluster, namespace, job, program, program_id) (
             (
               (
                 (
@@ -376,71 +386,69 @@ groups:
                 or last_over_time(stalewatch_cache_missing_write_seconds[5m]) > 300
                   and ignoring (state) last_over_time(stalewatch_own_cache_state{state="stalled"}[5m]) == 1
                 or 0 * (increase(stalewatch_watch_restarts_total{purpose="cache", reason="idle_timeout"}[15m]) > 2.5)
+                  and increase(stalewatch_watch_restarts_total{purpose="cache", reason="idle_timeout"}[5m]) > 0
                   and on (cluster, namespace, job, instance, resource) last_over_time(stalewatch_longest_stale_sync_wait_seconds[5m])
               ) unless on (cluster, namespace, job, instance, resource)
                 last_over_time(stalewatch_own_cache_stale_info{reason=~"unreachable|server_error|listing"}[3m])
-              or min_over_time(stalewatch_own_cache_state{state="stalled"}[510s]) == 1
-                and last_over_time(stalewatch_own_cache_state{state="stalled"}[150s])
-                and last_over_time(stalewatch_own_cache_state{state="stalled"}[15m] offset 4m)
-              or min_over_time(stalewatch_own_cache_state{state="never_synced"}[270s]) == 1
-                and last_over_time(stalewatch_own_cache_state{state="never_synced"}[150s])
-                and last_over_time(stalewatch_own_cache_state{state="never_synced"}[15m] offset 4m)
+              or (
+                min_over_time(stalewatch_own_cache_state{state="stalled"}[510s]) == 1
+                or min_over_time(stalewatch_own_cache_state{state="never_synced"}[270s]) == 1
+              ) and last_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[150s])
+                and last_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[15m] offset 4m)
             )
-              * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
+              * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
           )
         for: 1m
-        keep_firing_for: 27m
+        keep_firing_for: 6m
         labels:
-          program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
           severity: critical
         annotations:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ . }}{{
-            end }} has {{ range printf `program:stalewatch_internal_named_cache:rank{cluster=%q, namespace=%q,
-            program=%q}` (or $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query }}{{ if eq
-            (or .Labels.state "") "never_synced" }}never synced its cache{{ else }}a stalled watch{{ end }}{{ with
-            .Labels.resource }} of {{ . }}{{ end }}{{ with .Labels.reason }}: {{ . }}{{ end }}{{ else }}a stalled
-            watch{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }}
-            UTC){{ end }}
+            end }} has {{ range printf `topk(1, cache:stalewatch_internal_worst:rank and on (cluster, namespace, job,
+            instance) instance:stalewatch_internal_program:info{cluster=%q, namespace=%q, program=%q})` (or
+            $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query }}{{ if eq (or .Labels.state
+            "") "never_synced" }}never synced its cache{{ else }}a stalled watch{{ end }}{{ with .Labels.resource }} of
+            {{ . }}{{ end }}{{ with .Labels.reason }}: {{ . }}{{ end }}{{ else }}a stalled watch{{ end }}{{ range query
+            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
-            {{ $reason := "" }}{{ $type := "" }}{{ range printf
-            `program:stalewatch_internal_named_cache:rank{cluster=%q, namespace=%q, program=%q}` (or $labels.cluster "")
-            (or $labels.namespace "") (or $labels.program "") | query }}{{ $reason = or .Labels.reason "" }}{{ $type =
-            .Labels.resource }}{{ end }}{{ if gt $value 1.0 }}One of the controller's writes has not reached its cache
-            for {{ $value | humanizeDuration }}. The controller is waiting for it, or acting on stale objects.{{ else
-            }}The controller sees changes minutes late, or never.{{ end }} Next: {{ if eq $reason "forbidden" }}It lacks
-            a permission. Grant list and watch to its ServiceAccount.{{ else if eq $reason "unauthorized" }}It has no
-            valid token. Check that its ServiceAccount exists, then replace the pod.{{ else if eq $reason "not_served"
-            }}The type is not served. Install the CRD, or serve this version again.{{ else if eq $reason "undecodable"
-            }}It cannot decode an object. Find the error in its log, and fix that object.{{ else if eq $reason
-            "conversion" }}Objects cannot be converted. Fix the type's conversion webhook.{{ else if eq $reason
-            "throttled" }}Its requests get status 429. Raise the limit of its priority level, or of the proxy.{{ else if
-            eq $reason "server_error" }}Its requests fail. Find the error in its log, and check the API server.{{ else
-            if eq $reason "unreachable" }}Its requests get no response. Check the API server, DNS and NetworkPolicies.{{
-            else if eq $reason "silent" }}Its watches deliver nothing. Restart it, unless the API server's own cache is
-            stuck. To find out, run kubectl get {{ $type }} -A --watch and change an object. If kubectl misses the
-            change too, restart the API server instead.{{ else if eq $reason "rewound" }}The cache predates an etcd
-            restore. Restart the process.{{ else if eq $reason "stopped" }}Its informer has stopped. Save its log, and
-            restart the process.{{ else if eq $reason "listing" }}Its first list does not finish. Check the number of
-            objects, its CPU and the API server.{{ else }}Read its log. If lists or watches fail, fix that error.
-            Otherwise restart the process.{{ end }}
+            {{ $reason := "" }}{{ $type := "" }}{{ range printf `topk(1, cache:stalewatch_internal_worst:rank and on
+            (cluster, namespace, job, instance) instance:stalewatch_internal_program:info{cluster=%q, namespace=%q,
+            program=%q})` (or $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query }}{{ $reason
+            = or .Labels.reason "" }}{{ $type = .Labels.resource }}{{ end }}{{ if gt $value 1.0 }}One of the
+            controller's writes has not reached its cache for {{ $value | humanizeDuration }}. The controller is waiting
+            for it, or acting on stale objects.{{ else }}The controller sees changes minutes late, or never.{{ end }}
+            Next: {{ if eq $reason "forbidden" }}It lacks a permission. Grant list and watch to its ServiceAccount.{{
+            else if eq $reason "unauthorized" }}It has no valid token. Check that its ServiceAccount exists, then
+            replace the pod.{{ else if eq $reason "not_served" }}The type is not served. Install the CRD, or serve this
+            version again.{{ else if eq $reason "undecodable" }}It cannot decode an object. Find the error in its log,
+            and fix that object.{{ else if eq $reason "conversion" }}Objects cannot be converted. Fix the type's
+            conversion webhook.{{ else if eq $reason "throttled" }}Its requests get status 429. Raise the limit of its
+            priority level, or of the proxy.{{ else if eq $reason "server_error" }}Its requests fail. Find the error in
+            its log, and check the API server.{{ else if eq $reason "unreachable" }}Its requests get no response. Check
+            the API server, DNS and NetworkPolicies.{{ else if eq $reason "silent" }}Its watches deliver nothing.
+            Restart it, unless the API server's own cache is stuck. To find out, run kubectl get {{ $type }} -A --watch
+            and change an object. If kubectl misses the change too, restart the API server instead.{{ else if eq $reason
+            "rewound" }}The cache predates an etcd restore. Restart the process.{{ else if eq $reason "stopped" }}Its
+            informer has stopped. Save its log, and restart the process.{{ else if eq $reason "listing" }}Its first list
+            does not finish. Check the number of objects, its CPU and the API server.{{ else }}Read its log. If lists or
+            watches fail, fix that error. Otherwise restart the process.{{ end }}
       # Fires if a program reports a cache as lagging, continuously or repeatedly. The condition clears as soon as
       # the cache is ok, unless it has already recovered and lagged again within 20 minutes.
       - alert: StalewatchWatchLagging
         expr: |-
-          group by (cluster, namespace, job, program) (
+          group by (cluster, namespace, job, program, program_id) (
             (
               max_over_time(stalewatch_own_cache_state{state="lagging"}[4m]) == 1 unless ignoring (state) (
                 last_over_time(stalewatch_own_cache_state{state="ok"}[5m]) == 1
                 unless ignoring (state) resets(stalewatch_own_cache_state{state="lagging"}[20m]) > 1
               )
             )
-              * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
+              * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
           )
         for: 7m
-        keep_firing_for: 10m
+        keep_firing_for: 6m
         labels:
-          program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
           severity: warning
         annotations:
           summary: >-
@@ -457,20 +465,21 @@ groups:
             CPU, its network and the API server.
       # Fires if a cache's lists or watches fail more times in 10 minutes than the threshold allows. The alert
       # waits longer than that 10-minute window before firing, so that a single API server restart doesn't trigger
-      # it.
+      # it. Failures stop counting as soon as a stalled cache is ok again, unless it has already recovered once
+      # within 20 minutes.
       - alert: StalewatchWatchFailing
         expr: |-
-          max by (cluster, namespace, job, program) (
-            (
+          max by (cluster, namespace, job, program, program_id) (
+            ((
               sum without (reason) (increase(stalewatch_list_failures_total{purpose="cache"}[10m])) > 5
               or sum without (reason) (increase(stalewatch_watch_restarts_total{purpose="cache", reason!~"ended|relist"}[10m])) > 5
-            )
-              * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
+            ) unless on (cluster, namespace, job, instance, resource)
+              (resets(stalewatch_own_cache_state{state=~"stalled|never_synced"}[20m]) == 1 and ignoring (state) last_over_time(stalewatch_own_cache_state{state="ok"}[5m]) == 1))
+              * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
           )
         for: 15m
-        keep_firing_for: 7m
+        keep_firing_for: 6m
         labels:
-          program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
           severity: warning
         annotations:
           summary: >-
@@ -484,17 +493,16 @@ groups:
       # the cache count, because all other relists happen after a known gap in the watch.
       - alert: StalewatchEventsLost
         expr: |-
-          sum by (cluster, namespace, job, program) (
+          sum by (cluster, namespace, job, program, program_id) (
             max by (cluster, namespace, job, instance, group, version, resource, change) (
               increase(stalewatch_missed_watch_events_total[15m]) > 0
               and ignoring (change, reason) increase(stalewatch_relists_total{reason="verification"}[15m]) > 0
             )
-              * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
+              * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
           )
         for: 1m
-        keep_firing_for: 5m
+        keep_firing_for: 6m
         labels:
-          program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
           severity: warning
         annotations:
           summary: >-
@@ -531,56 +539,51 @@ groups:
       # The share of skipped reconciles in 3 minutes.
       - record: controller:stalewatch_internal_skipped:ratio3m
         expr: |-
-          (max by (cluster, namespace, job, instance, controller) (
-            sum without (group, resource, cached_kind) (increase(controller:stale_sync_skips:total[3m]))
-          ) > 0)
-          / on (cluster, namespace, job, instance, controller) (increase(controller:stalewatch_internal_attempts:total[3m]) > 0)
-      # The share in 15 minutes, if more than 10 reconciles were skipped.
+          (sum without (group, resource, cached_kind) (increase(controller:stale_sync_skips:total[3m])) > 0)
+          / on (cluster, namespace, job, instance, controller) group_left () (increase(controller:stalewatch_internal_attempts:total[3m]) > 0)
+      # The share in 15 minutes, if more than 10 reconciles were skipped. A Stalewatch library measures the lag
+      # instead.
       - record: controller:stalewatch_internal_skipped:ratio15m
         expr: |-
-          (max by (cluster, namespace, job, instance, controller) (
-            sum without (group, resource, cached_kind) (increase(controller:stale_sync_skips:total[15m]))
-          ) > 10)
-          / on (cluster, namespace, job, instance, controller) (increase(controller:stalewatch_internal_attempts:total[15m]) > 0)
+          (sum without (group, resource, cached_kind) (increase(controller:stale_sync_skips:total[15m])) > 10)
+          / on (cluster, namespace, job, instance, controller) group_left () (increase(controller:stalewatch_internal_attempts:total[15m]) > 0)
+          unless on (cluster, namespace, job, instance, controller) last_over_time(stalewatch_longest_stale_sync_wait_seconds[5m])
       # The caches that get their program's own writes over 30 s late, according to a Stalewatch library.
       # Libraries up to 0.3.0 and client-node informers don't always measure that, so there a wait of that length
       # counts instead.
       - record: cache:stalewatch_internal_late_writes:group
         expr: |-
-          group by (cluster, namespace, job, instance, resource) (
-            last_over_time(stalewatch_cache_late_write_seconds[5m]) > 30
-            or ((
-              increase(stale_sync_wait_seconds_sum[3m]) / increase(stale_sync_wait_seconds_count[3m]) > 30
-              or max_over_time(stalewatch_longest_stale_sync_wait_seconds[3m]) > 30
-            )
-              unless on (cluster, job, instance) last_over_time(stalewatch_cache_late_write_seconds{name!~"client-node-.*"}[5m])
-              unless on (cluster, job, instance) last_over_time(stalewatch_cache_scope_info{name!~"client-node-.*"}[5m]))
+          last_over_time(stalewatch_cache_late_write_seconds[5m]) > 30
+          or ((
+            increase(stale_sync_wait_seconds_sum[3m]) / increase(stale_sync_wait_seconds_count[3m]) > 30
+            or max_over_time(stalewatch_longest_stale_sync_wait_seconds[3m]) > 30
           )
+            unless on (cluster, job, instance) last_over_time(stalewatch_cache_late_write_seconds{name!~"client-node-.*"}[5m])
+            unless on (cluster, job, instance) last_over_time(stalewatch_cache_scope_info{name!~"client-node-.*"}[5m]))
       # Fires if reconciles are skipped because the program's writes reach a cache more than 30 s late, or the
       # share of skipped reconciles exceeds the threshold and the cache's lag isn't measured. Even a healthy
       # controller skips a reconcile when another event arrives before its own write does. The share is therefore
       # ignored if the controller uses a Stalewatch library, or if the sidecar reports its caches as fresh.
       - alert: StalewatchStaleSkips
         expr: |-
-          round(max by (cluster, namespace, job, program, controller) (
+          round(max by (cluster, namespace, job, program, program_id, controller) (
             (
               controller:stalewatch_internal_skipped:ratio3m and on (cluster, namespace, job, instance, controller)
                 (increase(stale_sync_skips_total[5m]) > 0
                 and on (cluster, namespace, job, instance, resource) cache:stalewatch_internal_late_writes:group)
               or (
-                controller:stalewatch_internal_skipped:ratio3m > 0.55 and on (cluster, namespace, job, instance, controller)
-                  controller:stalewatch_internal_skipped:ratio15m
-                or controller:stalewatch_internal_skipped:ratio15m > 0.55 and on (cluster, namespace, job, instance, controller)
-                  count_over_time((controller:stalewatch_internal_skipped:ratio15m > 0.55)[15m:1m]) >= 15
-              ) unless on (cluster, namespace, job, instance, controller)
-                (last_over_time(stalewatch_longest_stale_sync_wait_seconds[5m]) or controller:stalewatch_internal_fresh:group)
+                controller:stalewatch_internal_skipped:ratio3m > 0.55
+                  and controller:stalewatch_internal_skipped:ratio15m
+                or controller:stalewatch_internal_skipped:ratio15m > 0.55
+                  and count_over_time((controller:stalewatch_internal_skipped:ratio15m > 0.55)[15m:1m]) >= 15
+                  unless max_over_time(count_over_time((controller:stalewatch_internal_skipped:ratio3m > 0.55)[450s:1m])[15m:1m]) >= 8
+              )
             )
-              * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
+              * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
           ), 0.01)
         for: 6m
-        keep_firing_for: 15m
+        keep_firing_for: 6m
         labels:
-          program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
           severity: warning
         annotations:
           summary: >-
@@ -597,45 +600,37 @@ groups:
             Next: Check its CPU, its network and the API server.
       # How long controller-runtime's reads wait for the cache on average, if they have waited for over 30 s in
       # the last 4 minutes. With a native histogram, it is the median.
-      - record: instance:stalewatch_internal_read_wait_seconds:mean4m
+      - record: instance:stalewatch_internal_read_wait:mean4m
         expr: |-
-          (max by (cluster, namespace, job, instance) (sum without (operation, result) (
-            increase(controller_runtime_client_consistency_wait_duration_seconds_sum[4m])
-          )) > 30)
-          / on (cluster, namespace, job, instance) max by (cluster, namespace, job, instance) (sum without (operation, result) (
-            increase(controller_runtime_client_consistency_wait_duration_seconds_count[4m])
-          ))
-          or (histogram_quantile(0.5, sum by (cluster, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds[4m])))
-            and on (cluster, namespace, job, instance) histogram_quantile(1, sum by (cluster, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds[4m]))) > 30)
+          (sum without (operation, result) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum[4m])) > 30)
+          / sum without (operation, result) (increase(controller_runtime_client_consistency_wait_duration_seconds_count[4m]))
+          or (histogram_quantile(0.5, sum without (operation, result) (increase(controller_runtime_client_consistency_wait_duration_seconds[4m])))
+            and histogram_quantile(1, sum without (operation, result) (increase(controller_runtime_client_consistency_wait_duration_seconds[4m]))) > 30)
       # The same for 15 minutes with more than 10 reads. With a native histogram, it counts reconciles instead of
       # reads.
-      - record: instance:stalewatch_internal_read_wait_seconds:mean15m
+      - record: instance:stalewatch_internal_read_wait:mean15m
         expr: |-
-          max by (cluster, namespace, job, instance) (sum without (operation, result) (
-            increase(controller_runtime_client_consistency_wait_duration_seconds_sum[15m])
-          ))
-          / on (cluster, namespace, job, instance) (max by (cluster, namespace, job, instance) (sum without (operation, result) (
-            increase(controller_runtime_client_consistency_wait_duration_seconds_count[15m])
-          )) > 10)
-          or (histogram_quantile(0.5, sum by (cluster, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds[15m])))
-            and on (cluster, namespace, job, instance) sum without (controller, result) (increase(controller_runtime_reconcile_total[15m])) > 10)
+          sum without (operation, result) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum[15m]))
+          / (sum without (operation, result) (increase(controller_runtime_client_consistency_wait_duration_seconds_count[15m])) > 10)
+          or (histogram_quantile(0.5, sum without (operation, result) (increase(controller_runtime_client_consistency_wait_duration_seconds[15m])))
+            and sum without (controller, result) (increase(controller_runtime_reconcile_total[15m])) > 10)
       # Fires if the average time that controller-runtime's reads wait for the cache exceeds the threshold. The
       # second half of the expression catches intermittent waits. It takes 10 minutes longer to fire, so that a
       # single spike doesn't count.
       - alert: StalewatchStaleReads
         expr: |-
-          max by (cluster, namespace, job, program) (
+          max by (cluster, namespace, job, program, program_id) (
             (
-              instance:stalewatch_internal_read_wait_seconds:mean4m > 0.25
-              or instance:stalewatch_internal_read_wait_seconds:mean15m > 0.25 and on (cluster, namespace, job, instance)
-                count_over_time((instance:stalewatch_internal_read_wait_seconds:mean15m > 0.25)[10m:1m]) >= 10
+              instance:stalewatch_internal_read_wait:mean4m > 0.25
+              or instance:stalewatch_internal_read_wait:mean15m > 0.25
+                and count_over_time((instance:stalewatch_internal_read_wait:mean15m > 0.25)[10m:1m]) >= 10
+                unless max_over_time(count_over_time((instance:stalewatch_internal_read_wait:mean4m > 0.25)[450s:1m])[15m:1m]) >= 8
             )
-              * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
+              * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
           )
         for: 7m
-        keep_firing_for: 5m
+        keep_firing_for: 6m
         labels:
-          program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
           severity: warning
         annotations:
           summary: >-
@@ -653,7 +648,7 @@ groups:
         expr: |-
           min by (cluster) (last_over_time(stalewatch_scrape_collector_success[3m])) == 0
         for: 5m
-        keep_firing_for: 10m
+        keep_firing_for: 6m
         labels:
           severity: warning
         annotations:

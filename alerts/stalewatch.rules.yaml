@@ -4,41 +4,94 @@
 groups:
   - name: stalewatch.programs
     rules:
-      # The program that each process belongs to: the name that it exports, or else its scrape job. A process is
-      # forgotten when its scrape target is removed, or when its metrics have been missing for 5 minutes.
+      # The processes that run controllers, with the time as their value, and the targets that are down, with 0.
+      # The workload comes from the pod's name. "name" is the exported name, or else the workload, or else the
+      # scrape job.
+      - record: instance:stalewatch_internal_process:time
+        expr: |-
+          label_replace(label_replace(label_replace(label_replace(
+            time() * (
+              label_replace(
+                group by (cluster, namespace, job, instance, pod, program) (label_replace(stalewatch_program_info, "program", "$1", "exported_program", "(.+)")),
+                "exported", "$1", "program", "(.+)")
+              or label_replace(group by (cluster, namespace, job, instance, pod) (
+                controller_runtime_max_concurrent_reconciles
+                or controller_runtime_reconcile_total
+                or leader_election_master_status
+                or workqueue_depth
+                or workqueue_adds_total
+                or workqueue_longest_running_processor_seconds
+                or controller_runtime_client_consistency_wait_duration_seconds_count
+                or stalewatch_own_cache_state
+                or stalewatch_longest_stale_sync_wait_seconds
+                or stalewatch_reconciles_total
+                or stalewatch_list_failures_total
+                or stalewatch_watch_restarts_total
+                or stalewatch_relists_total
+              ), "program", "$1", "job", "(.*)")
+                unless on (cluster, namespace, job, instance) stalewatch_program_info
+            )
+            or max by (cluster, namespace, job, instance, pod) (up == 0),
+            "workload", "$1$2", "pod", "(.+)-[^-aeiouy]{6,10}-[^-aeiouy]{5}|(?:kube|cloud)-(?:apiserver|controller-manager|scheduler)-.+|.+(?:-[0-9]+){3}|(.+)-(?:[0-9]+|[^-aeiouy]{5,15})"),
+            "name", "$1", "program", "(.+)"),
+            "name", "$1", "workload", "(.+)"),
+            "name", "$1", "exported", "(.+)")
+      # The scrape jobs that cover several workloads with controllers. The rule keeps its own last value, so that
+      # a program isn't renamed when its neighbor is gone. A job is forgotten after a day without any such
+      # workload.
+      - record: job:stalewatch_internal_shared:group
+        expr: |-
+          group by (cluster, namespace, job) (
+            count by (cluster, namespace, job) (group by (cluster, namespace, job, workload) (instance:stalewatch_internal_process:time{workload!=""} > 0)) > 1
+            or last_over_time(job:stalewatch_internal_shared:group[1d])
+              and on (cluster, namespace, job) instance:stalewatch_internal_process:time
+          )
+      # The program that each process belongs to: the name that it exports, or its workload in a shared job, or
+      # else its job. program_id always prefers the workload to the job, so two jobs that scrape one pod agree on
+      # it. A process is forgotten when its scrape target is removed, or when its metrics have been missing for 5
+      # minutes.
       - record: instance:stalewatch_internal_program:info
         expr: |-
-          topk by (cluster, namespace, job, instance) (1, group by (cluster, namespace, job, instance, program) (
-            label_replace(last_over_time(stalewatch_program_info[5m]), "program", "$1", "exported_program", "(.+)")
-            or label_replace(group by (cluster, namespace, job, instance) (
-              last_over_time(controller_runtime_max_concurrent_reconciles[5m])
-              or last_over_time(controller_runtime_reconcile_total[5m])
-              or last_over_time(leader_election_master_status[5m])
-              or last_over_time(workqueue_depth[5m])
-              or last_over_time(workqueue_adds_total[5m])
-              or last_over_time(workqueue_longest_running_processor_seconds[5m])
-              or last_over_time(controller_runtime_client_consistency_wait_duration_seconds_count[5m])
-              or last_over_time(stalewatch_own_cache_state[5m])
-              or last_over_time(stalewatch_longest_stale_sync_wait_seconds[5m])
-              or last_over_time(stalewatch_reconciles_total[5m])
-              or last_over_time(stalewatch_list_failures_total[5m])
-              or last_over_time(stalewatch_watch_restarts_total[5m])
-              or last_over_time(stalewatch_relists_total[5m])
-            ), "program", "$1", "job", "(.*)")
-              unless on (cluster, namespace, job, instance) last_over_time(stalewatch_program_info[5m])
-          ))
+          label_replace(label_join(
+            topk by (cluster, namespace, job, instance) (1,
+              label_replace(
+                last_over_time(instance:stalewatch_internal_process:time[5m]) > 0,
+                "program", "$1", "name", "(.+)")
+                and on (cluster, namespace, job) job:stalewatch_internal_shared:group
+              or max without (workload) (last_over_time(instance:stalewatch_internal_process:time[5m])) - 1 > 0
+            ),
+            "program_id", "/", "namespace", "name"), "program_id", "$1", "program_id", "/?(.+)") ^ 0
           unless on (cluster, namespace, job, instance) (last_over_time(up[5m]) unless on (cluster, namespace, job, instance) up)
+      # The processes that use controller-runtime or a Stalewatch library, except the sidecar. The value is the
+      # time.
+      - record: instance:stalewatch_internal_seen:timestamp
+        expr: |-
+          time() * instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance) (
+            stalewatch_program_info
+            or controller_runtime_max_concurrent_reconciles
+              unless on (cluster, namespace, job, instance) stalewatch_check_threshold_seconds
+          )
+      # When each such process was last seen within a day, under its latest name.
+      - record: instance:stalewatch_internal_seen:max1d
+        expr: |-
+          topk by (cluster, namespace, job, instance) (1, last_over_time(instance:stalewatch_internal_seen:timestamp[1d]))
   - name: stalewatch.program-ids
     rules:
-      # The names that the sidecar may have for each program: its own name, its scrape job without the usual
-      # suffixes, its lease or, with a lower rank, the name of one of its controllers.
-      - record: alias:stalewatch_internal_program:rank
+      # The names that the sidecar may have for each program: its own name, its workload, its scrape job without
+      # the usual suffixes, its lease or, with a lower rank, the name of one of its controllers.
+      - record: alias:stalewatch_internal_name:rank
         expr: |-
-          max by (cluster, namespace, program, controller, alias) (
-            2 * group by (cluster, namespace, program, alias) (
+          max by (cluster, program_id, controller, alias) (
+            2 * group by (cluster, program_id, alias) (
               label_replace(
                 instance:stalewatch_internal_program:info{program=~"(.+)"},
                 "alias", "$1", "program", "(.+)")
+              or label_replace(
+                instance:stalewatch_internal_program:info{program_id=~"(?:[^/]+/)?(.+)"},
+                "alias", "$1", "program_id", "(?:[^/]+/)?(.+)")
+              or label_replace(
+                instance:stalewatch_internal_program:info{workload=~"(.+)"},
+                "alias", "$1", "workload", "(.+)")
               or label_replace(
                 instance:stalewatch_internal_program:info{job=~"(?:.+/)?(.+?)(?:-metrics(?:-service)?)?"},
                 "alias", "$1", "job", "(?:.+/)?(.+?)(?:-metrics(?:-service)?)?")
@@ -48,54 +101,167 @@ groups:
               or label_replace(
                 group by (cluster, namespace, job, instance, name) (leader_election_master_status{name!=""}),
                 "alias", "Lease $1", "name", "(.+)")
-                * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
+                * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
             )
             or label_replace(
               group by (cluster, namespace, job, instance, controller) (controller_runtime_max_concurrent_reconciles or label_replace(workqueue_depth, "controller", "$1", "name", "(.+)")),
               "alias", "$1", "controller", "(.+)")
-              * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
+              * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
           )
       # The names of the last day with their program_id, so that a dead program keeps its names.
       - record: alias:stalewatch_internal_id:rank
         expr: |-
-          max by (cluster, alias, program_id, controller) (label_replace(label_join(
-            last_over_time(alias:stalewatch_internal_program:rank[1d]),
-            "program_id", "/", "namespace", "program"), "program_id", "$1", "program_id", "/?(.+)")
+          max by (cluster, program, program_id, controller) (
+            label_replace(
+              last_over_time(alias:stalewatch_internal_name:rank[1d]),
+              "program", "$1", "alias", "(.+)")
           )
-      # The program_id for each name that fits only one program of the cluster. If an operator runs in two
-      # namespaces, the sidecar's alert can't be matched with either, and hides nothing.
-      - record: program:stalewatch_internal_id:info
+      # The names that fit several programs of a cluster. If an operator runs in two namespaces, the sidecar's
+      # alert can't be matched with either, and gets a notification of its own.
+      - record: alias:stalewatch_internal_ambiguous:count
         expr: |-
-          group by (cluster, program, program_id, controller) (label_replace(
-            topk by (cluster, alias) (1, alias:stalewatch_internal_id:rank)
-            unless on (cluster, alias) count by (cluster, alias) (group by (cluster, alias, program_id) (alias:stalewatch_internal_id:rank)) > 1,
-            "program", "$1", "alias", "(.+)"
-          ))
-      # The program_id for each target of the sidecar, by the program that the target exports, or else by its
-      # name.
+          count by (cluster, program) (group by (cluster, program, program_id) (alias:stalewatch_internal_id:rank)) > 1
+      # The program_id for each target of the sidecar that exports the name of its program.
       - record: target:stalewatch_internal_id:info
         expr: |-
-          topk by (cluster, target) (1, max by (cluster, target, program_id) (
-            2 * last_over_time(stalewatch_target_program_info[5m]) * on (cluster, program) group_left (program_id) program:stalewatch_internal_id:info
-            or label_replace(program:stalewatch_internal_id:info, "target", "$1", "program", "(.+)")
-          )) > bool 0
+          group by (cluster, target, program_id) (
+            last_over_time(stalewatch_target_program_info[5m]) * on (cluster, program) group_left (program_id) (
+              topk by (cluster, program) (1, alias:stalewatch_internal_id:rank) ^ 0
+              unless on (cluster, program) alias:stalewatch_internal_ambiguous:count
+            )
+          )
       # The program_id for each lease: that of its candidates in the same namespace or, for a lease in
       # kube-system, of the only program with a lease of that name. The value is the time, so that the latest
       # program wins.
       - record: lease:stalewatch_internal_id:timestamp
         expr: |-
           max by (cluster, namespace, owner_name, program_id) (
-            time() * label_replace(label_join(
-              label_replace(
-                group by (cluster, namespace, job, instance, name) (leader_election_master_status{name!=""}),
-                "owner_name", "$1", "name", "(.+)")
-                * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info,
-              "program_id", "/", "namespace", "program"), "program_id", "$1", "program_id", "/?(.+)")
+            time() * label_replace(
+              group by (cluster, namespace, job, instance, name) (leader_election_master_status{name!=""}),
+              "owner_name", "$1", "name", "(.+)")
+              * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
             or label_replace(label_replace(
-              program:stalewatch_internal_id:info{program=~"Lease .+"},
+              alias:stalewatch_internal_id:rank{program=~"Lease .+"} unless on (cluster, program) alias:stalewatch_internal_ambiguous:count,
               "owner_name", "$1", "program", "Lease (.+)"),
               "namespace", "kube-system", "", "")
           )
+  - name: stalewatch.apiserver
+    rules:
+      # The types for which most consistent reads gave up on the watch cache after 3 s. It counts per replica of
+      # the API server, because one can be stale while the others answer most reads.
+      - record: resource:apiserver_late_reads:group
+        expr: |-
+          group by (cluster, resource) (
+            (max by (cluster, instance, resource) (sum without (group, success, fallback) (
+              increase(apiserver_watch_cache_consistent_read_total{fallback=~"true|skipped"}[2m])
+              or 120 * rate(apiserver_watch_cache_consistent_read_total{fallback=~"true|skipped"}[5m]) and apiserver_watch_cache_consistent_read_total{fallback=~"true|skipped"}
+            )) > 5)
+            / max by (cluster, instance, resource) (sum without (group, success, fallback) (
+              increase(apiserver_watch_cache_consistent_read_total[2m])
+              or 120 * rate(apiserver_watch_cache_consistent_read_total[5m]) and apiserver_watch_cache_consistent_read_total
+            ))
+            > 0.5
+          )
+      # The types whose watch cache has failed a comparison with etcd. The counter appears with the value 1, which
+      # is not an increase, so a new series counts too.
+      - record: resource:apiserver_failed_checks:group
+        expr: |-
+          group by (cluster, resource) (
+            increase(apiserver_storage_consistency_checks_total{status="failure"}[10m]) > 0
+            or apiserver_storage_consistency_checks_total{status="failure"}
+              unless last_over_time(apiserver_storage_consistency_checks_total[1h] offset 10m)
+              and ignoring (status) apiserver_storage_consistency_checks_total offset 10m
+          )
+      # The types whose watch cache is stale, according to the sidecar or to the API server itself.
+      - record: resource:apiserver_stale_cache:group
+        expr: |-
+          group by (cluster, resource, problem) (
+            label_replace(
+              (
+                stalewatch_cache_state{name="watch-cache", state="lagging"}
+                or last_over_time(stalewatch_cache_state{name="watch-cache", state="lagging"}[150s])
+                  unless on (cluster, job, instance) stalewatch_check_threshold_seconds
+              ) == 1 or resource:apiserver_late_reads:group,
+              "problem", "lags", "", "")
+            or label_replace(resource:apiserver_failed_checks:group, "problem", "differs from etcd", "", "")
+          )
+      # The clusters whose API server has lagged for long enough to raise the next alert.
+      - record: cluster:stalewatch_internal_sustained_lag:group
+        expr: |-
+          group by (cluster) (resource:apiserver_stale_cache:group{problem="lags"})
+          and on (cluster) count_over_time((group by (cluster) (resource:apiserver_stale_cache:group{problem="lags"}))[120s:30s]) >= 4
+      # The programs that a sustained lag of the API server affects: all but those whose library reports another
+      # fault, such as a missing permission.
+      - record: program:stalewatch_internal_behind:group
+        expr: |-
+          group by (cluster, program_id) (instance:stalewatch_internal_program:info)
+          and on (cluster) cluster:stalewatch_internal_sustained_lag:group
+          unless on (cluster, program_id) (
+            instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance) stalewatch_own_cache_stale_info{reason=~"forbidden|unauthorized|not_served|undecodable|conversion|stopped|blocked_handler"}
+          )
+      # Fires if the API server's watch cache is lagging or doesn't match etcd. The watch cache feeds every other
+      # cache, so there is one alert per cluster. Its value is the lag, or 1 if the lag is unknown.
+      - alert: StalewatchApiServerStale
+        expr: |-
+          max by (cluster) (
+            stalewatch_cache_lag_lower_bound_seconds{name="watch-cache"} and on (cluster) resource:apiserver_stale_cache:group
+            or resource:apiserver_stale_cache:group
+          )
+        for: 2m
+        keep_firing_for: 6m
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}The API server has a stale cache{{ with printf
+            `max_over_time(resource:apiserver_stale_cache:group{cluster=%q}[2m])` (or $labels.cluster "") | query }} of
+            {{ range $i, $_ := sortByLabel "resource" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.resource }}{{
+            if ne .Labels.problem "lags" }} ({{ .Labels.problem }}){{ end }}{{ else if eq $i 8 }} and more{{ end }}{{
+            end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }}
+            UTC){{ end }}
+          description: >-
+            {{ if gt $value 1.0 }}Changes arrive at least {{ $value | humanizeDuration }} late. {{ end }}All controllers
+            that watch these objects are affected, and restarting them does not help. Next: stalewatch explain
+            StalewatchApiServerStale
+      # When the outage began, once it has lasted long enough to raise the next alert.
+      - record: cluster:stalewatch_internal_sustained_outage:timestamp
+        expr: |-
+          time() - (min by (cluster) (last_over_time(stalewatch_api_server_unreachable_seconds[5m])) > 0)
+          and on (cluster) count_over_time((time() - (min by (cluster) (last_over_time(stalewatch_api_server_unreachable_seconds[5m])) > 0))[300s:30s]) >= 10
+      # The programs that a sustained outage affects too: a library says so, or all of their requests fail. A
+      # program that loses its lease exits, so if nobody holds any of the cluster's leases, those that ran before
+      # the outage count too.
+      - record: program:stalewatch_internal_cut_off:group
+        expr: |-
+          group by (cluster, program_id) (
+            instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance) (
+              stalewatch_own_cache_stale_info{reason=~"unreachable|server_error"}
+              or increase(rest_client_requests_total{code=~"<error>|5.."}[3m]) > 0
+                unless on (cluster, namespace, job, instance) increase(rest_client_requests_total{code=~"2.."}[3m]) > 0
+            )
+            and on (cluster) cluster:stalewatch_internal_sustained_outage:timestamp
+            unless on (cluster, namespace, job, instance) stalewatch_api_server_unreachable_seconds
+            or instance:stalewatch_internal_seen:max1d > on (cluster) group_left () (cluster:stalewatch_internal_sustained_outage:timestamp - 180)
+              and on (cluster) count by (cluster) (group by (cluster, namespace, name) (max_over_time(leader_election_master_status[6h]) == 1)) > 1
+              unless on (cluster) leader_election_master_status == 1
+          )
+      # Fires if the API server isn't responding to the sidecar, or only returns server errors. It doesn't fire as
+      # long as at least one sidecar replica gets responses.
+      - alert: StalewatchApiServerUnreachable
+        expr: |-
+          min by (cluster) (last_over_time(stalewatch_api_server_unreachable_seconds[5m])) > 0
+        for: 5m
+        keep_firing_for: 6m
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch cannot reach the API server{{ range query
+            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            Requests have failed for {{ $value | humanizeDuration }}. If the API server is down, controllers can't work
+            and Jobs can't start. Alerts about Jobs, and about the controllers that it affects, wait until it responds.
+            Next: kubectl get --raw '/readyz?verbose'
   - name: stalewatch.jobs
     rules:
       # When the first sidecar started, for as long as one is scraped. A sidecar without a state directory forgets
@@ -281,18 +447,22 @@ groups:
       # a controller or a scheduler, the alert carries that component's program_id label.
       - alert: StalewatchJobsBlocked
         expr: |-
-          max without (program) (
-            cause:stalewatch_internal_blocked_owners:count{cause=~"scheduler (.+)|scheduler default-scheduler|Job controller|CronJob controller|TTL controller|manager Kueue"}
-            * on (cluster, program) group_left (program_id) topk by (cluster, program) (1,
-              2 * (program:stalewatch_internal_id:info)
-              or label_replace(
-                group by (cluster, program) (cause:stalewatch_internal_blocked_owners:count),
-                "program_id", "$1", "program", "(.+)")
-            ) ^ 0
-            or cause:stalewatch_internal_blocked_owners:count{cause!~"scheduler (.+)|scheduler default-scheduler|Job controller|CronJob controller|TTL controller|manager Kueue"}
+          (
+            max without (program) (
+              cause:stalewatch_internal_blocked_owners:count{cause=~"scheduler (.+)|scheduler default-scheduler|Job controller|CronJob controller|TTL controller|manager Kueue"}
+              * on (cluster, program) group_left (program_id) topk by (cluster, program) (1,
+                2 * (topk by (cluster, program) (1, alias:stalewatch_internal_id:rank) ^ 0
+                unless on (cluster, program) alias:stalewatch_internal_ambiguous:count)
+                or label_replace(
+                  group by (cluster, program) (cause:stalewatch_internal_blocked_owners:count),
+                  "program_id", "$1", "program", "(.+)")
+              ) ^ 0
+              or cause:stalewatch_internal_blocked_owners:count{cause!~"scheduler (.+)|scheduler default-scheduler|Job controller|CronJob controller|TTL controller|manager Kueue"}
+            )
           )
+          unless on (cluster, cause) (cause:stalewatch_internal_blocked_owners:count{cause=~".+ controller|scheduler .+"} and on (cluster) last_over_time(cluster:stalewatch_internal_sustained_lag:group[3m]))
         for: 2m
-        keep_firing_for: 15m
+        keep_firing_for: 10m
         labels:
           severity: "{{ $labels.severity }}"
         annotations:
@@ -327,15 +497,19 @@ groups:
       # Stalewatch was installed, because the controller is still without a leader.
       - alert: StalewatchLeaderMissing
         expr: |-
-          (time() - min by (cluster, namespace, owner_name, severity) (lease:stalewatch_internal_expired_since:min))
-          * on (cluster, namespace, owner_name) group_left (program_id) topk by (cluster, namespace, owner_name) (1,
-            2 * (topk by (cluster, namespace, owner_name) (1, last_over_time(lease:stalewatch_internal_id:timestamp[1d])) > bool 0)
-            or label_replace(
-              group by (cluster, namespace, owner_name) (lease:stalewatch_internal_expired_since:min),
-              "program_id", "$1", "owner_name", "(.+)")
-          ) ^ 0
+          (
+            (time() - min by (cluster, namespace, owner_name, severity) (lease:stalewatch_internal_expired_since:min))
+            * on (cluster, namespace, owner_name) group_left (program_id) topk by (cluster, namespace, owner_name) (1,
+              2 * (topk by (cluster, namespace, owner_name) (1, last_over_time(lease:stalewatch_internal_id:timestamp[1d])) > bool 0)
+              or label_replace(
+                group by (cluster, namespace, owner_name) (lease:stalewatch_internal_expired_since:min),
+                "program_id", "$1", "owner_name", "(.+)")
+            ) ^ 0
+          )
+          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])
+          unless on (cluster) last_over_time(cluster:stalewatch_internal_sustained_lag:group[3m])
         for: 2m
-        keep_firing_for: 22m
+        keep_firing_for: 6m
         labels:
           severity: "{{ $labels.severity }}"
         annotations:
@@ -355,7 +529,7 @@ groups:
         expr: |-
           count by (cluster) (owner:stalewatch_internal_old:group)
         for: 5m
-        keep_firing_for: 10m
+        keep_firing_for: 6m
         labels:
           severity: warning
         annotations:
@@ -372,87 +546,6 @@ groups:
             $labels.cluster "") (or $labels.cluster "") | query }}kubectl -n {{ .Labels.sidecar_namespace }} exec
             deploy/{{ .Labels.sidecar_name }} -c stalewatch -- stalewatch jobs --sidecar {{ .Labels.sidecar_address }}{{
             else }}stalewatch jobs{{ end }}
-  - name: stalewatch.apiserver
-    rules:
-      # The types for which most consistent reads gave up on the watch cache after 3 s. It counts per replica of
-      # the API server, because one can be stale while the others answer most reads.
-      - record: resource:apiserver_late_reads:group
-        expr: |-
-          group by (cluster, resource) (
-            (max by (cluster, instance, resource) (sum without (group, success, fallback) (
-              increase(apiserver_watch_cache_consistent_read_total{fallback=~"true|skipped"}[2m])
-              or 120 * rate(apiserver_watch_cache_consistent_read_total{fallback=~"true|skipped"}[5m]) and apiserver_watch_cache_consistent_read_total{fallback=~"true|skipped"}
-            )) > 5)
-            / max by (cluster, instance, resource) (sum without (group, success, fallback) (
-              increase(apiserver_watch_cache_consistent_read_total[2m])
-              or 120 * rate(apiserver_watch_cache_consistent_read_total[5m]) and apiserver_watch_cache_consistent_read_total
-            ))
-            > 0.5
-          )
-      # The types whose watch cache has failed a comparison with etcd. The counter appears with the value 1, which
-      # is not an increase, so a new series counts too.
-      - record: resource:apiserver_failed_checks:group
-        expr: |-
-          group by (cluster, resource) (
-            increase(apiserver_storage_consistency_checks_total{status="failure"}[10m]) > 0
-            or apiserver_storage_consistency_checks_total{status="failure"}
-              unless last_over_time(apiserver_storage_consistency_checks_total[1h] offset 10m)
-              and ignoring (status) apiserver_storage_consistency_checks_total offset 10m
-          )
-      # The types whose watch cache is stale, according to the sidecar or to the API server itself.
-      - record: resource:apiserver_stale_cache:group
-        expr: |-
-          group by (cluster, resource, problem) (
-            label_replace(
-              (
-                stalewatch_cache_state{name="watch-cache", state="lagging"}
-                or last_over_time(stalewatch_cache_state{name="watch-cache", state="lagging"}[150s])
-                  unless on (cluster, job, instance) stalewatch_check_threshold_seconds
-              ) == 1 or resource:apiserver_late_reads:group,
-              "problem", "lags", "", "")
-            or label_replace(resource:apiserver_failed_checks:group, "problem", "differs from etcd", "", "")
-          )
-      # Fires if the API server's watch cache is lagging or doesn't match etcd. The watch cache feeds every other
-      # cache, so there is one alert per cluster. Its value is the lag, or 1 if the lag is unknown.
-      - alert: StalewatchApiServerStale
-        expr: |-
-          max by (cluster) (
-            stalewatch_cache_lag_lower_bound_seconds{name="watch-cache"} and on (cluster) resource:apiserver_stale_cache:group
-            or resource:apiserver_stale_cache:group
-          )
-        for: 2m
-        keep_firing_for: 30m
-        labels:
-          severity: critical
-        annotations:
-          summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}The API server has a stale cache{{ with printf
-            `max_over_time(resource:apiserver_stale_cache:group{cluster=%q}[2m])` (or $labels.cluster "") | query }} of
-            {{ range $i, $_ := sortByLabel "resource" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.resource }}{{
-            if ne .Labels.problem "lags" }} ({{ .Labels.problem }}){{ end }}{{ else if eq $i 8 }} and more{{ end }}{{
-            end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }}
-            UTC){{ end }}
-          description: >-
-            {{ if gt $value 1.0 }}Changes arrive at least {{ $value | humanizeDuration }} late. {{ end }}All controllers
-            that watch these objects are affected, and restarting them does not help. Next: stalewatch explain
-            StalewatchApiServerStale
-      # Fires if the API server isn't responding to the sidecar, or only returns server errors. It doesn't fire as
-      # long as at least one sidecar replica gets responses.
-      - alert: StalewatchApiServerUnreachable
-        expr: |-
-          min by (cluster) (last_over_time(stalewatch_api_server_unreachable_seconds[5m])) > 0
-        for: 5m
-        keep_firing_for: 30m
-        labels:
-          severity: critical
-        annotations:
-          summary: >-
-            {{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch cannot reach the API server{{ range query
-            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
-          description: >-
-            Requests have failed for {{ $value | humanizeDuration }}. If the API server is down, controllers can't work
-            and Jobs can't start. You won't get alerts about Jobs or controllers until it responds. Next: kubectl get
-            --raw '/readyz?verbose'
   - name: stalewatch.skips
     rules:
       # The skipped reconciles of all known programs. kube-controller-manager has the controller in the name of
@@ -476,15 +569,20 @@ groups:
             (max_over_time(stalewatch_cache_state{state="fresh"}[5m]) or label_replace(
               max by (cluster, name, resource) (max_over_time(stalewatch_cache_state{state="fresh"}[5m])),
               "target", "$1", "name", "(.+)"))
-            * on (cluster, target) group_left (program_id) target:stalewatch_internal_id:info
+            * on (cluster, target) group_left (program_id) (topk by (cluster, target) (1,
+              2 * target:stalewatch_internal_id:info
+              or label_replace(
+                topk by (cluster, program) (1, alias:stalewatch_internal_id:rank) ^ 0
+                unless on (cluster, program) alias:stalewatch_internal_ambiguous:count,
+                "target", "$1", "program", "(.+)")
+            ) ^ 0)
           )
-      # The caches for which each controller counts skipped reconciles.
+      # The caches for which each controller counts skipped reconciles, unless a Stalewatch library measures them.
       - record: cache:stalewatch_internal_skipped:group
         expr: |-
-          label_replace(label_join(
-            group by (cluster, namespace, job, instance, controller, resource) (last_over_time(controller:stale_sync_skips:total[5m]))
-              * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info,
-            "program_id", "/", "namespace", "program"), "program_id", "$1", "program_id", "/?(.+)")
+          group by (cluster, namespace, job, instance, controller, resource) (last_over_time(controller:stale_sync_skips:total[5m]))
+            * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
+          unless on (cluster, namespace, job, instance, controller) stalewatch_longest_stale_sync_wait_seconds
       # The controllers whose skips StalewatchStaleSkips ignores: their program has a fresh cache, and the sidecar
       # doubts none of the caches that they skip for.
       - record: controller:stalewatch_internal_fresh:group
@@ -507,20 +605,30 @@ groups:
       # twice, recoveries of up to 5 minutes no longer reset the alert's timer.
       - alert: StalewatchCacheLagging
         expr: |-
-          max by (cluster, target) (floor(max_over_time(stalewatch_cache_lag_lower_bound_seconds[5m])))
-          * on (cluster, target) group_left (program_id) topk by (cluster, target) (1,
-            2 * (target:stalewatch_internal_id:info)
-            or label_replace(
-              group by (cluster, target) (target:stalewatch_cache_lagging:max),
-              "program_id", "$1", "target", "(.+)")
-          ) ^ 0
-          and on (cluster, target) (
-            target:stalewatch_cache_lagging:max == 1
-            or max_over_time(target:stalewatch_cache_lagging:max[5m]) == 1
-              and on (cluster, target) resets(target:stalewatch_cache_lagging:max[30m] offset 5m) > 1
+          (
+            max by (cluster, target) (floor(max_over_time(stalewatch_cache_lag_lower_bound_seconds[5m])))
+            * on (cluster, target) group_left (program_id) topk by (cluster, target) (1,
+              2 * (topk by (cluster, target) (1,
+                2 * target:stalewatch_internal_id:info
+                or label_replace(
+                  topk by (cluster, program) (1, alias:stalewatch_internal_id:rank) ^ 0
+                  unless on (cluster, program) alias:stalewatch_internal_ambiguous:count,
+                  "target", "$1", "program", "(.+)")
+              ) ^ 0)
+              or label_replace(
+                group by (cluster, target) (target:stalewatch_cache_lagging:max),
+                "program_id", "$1", "target", "(.+)")
+            ) ^ 0
+            and on (cluster, target) (
+              target:stalewatch_cache_lagging:max == 1
+              or max_over_time(target:stalewatch_cache_lagging:max[5m]) == 1
+                and on (cluster, target) resets(target:stalewatch_cache_lagging:max[30m] offset 5m) > 1
+            )
           )
+          unless on (cluster) last_over_time(cluster:stalewatch_internal_sustained_outage:timestamp[3m])
+          unless on (cluster) last_over_time(cluster:stalewatch_internal_sustained_lag:group[3m])
         for: 6m
-        keep_firing_for: 20m
+        keep_firing_for: 6m
         labels:
           severity: warning
         annotations:
@@ -559,27 +667,42 @@ groups:
       # Its value is the lag, or -1 after a restore.
       - alert: StalewatchCacheStalled
         expr: |-
-          max by (cluster, target) (
-            target:stalewatch_high_lag_seconds:max
-            or last_over_time(stalewatch_cache_lag_lower_bound_seconds[5m]) and ignoring (state) (
-              stalewatch_cache_state{state="stalled"}
-              or last_over_time(stalewatch_cache_state{state="stalled"}[150s])
-                unless on (cluster, job, instance) stalewatch_check_threshold_seconds
-            ) == 1
-            or -((
-              stalewatch_cache_state{target!="self", state="rewind"}
-              or last_over_time(stalewatch_cache_state{target!="self", state="rewind"}[150s])
-                unless on (cluster, job, instance) stalewatch_check_threshold_seconds
-            ) == 1)
+          (
+            max by (cluster, target) (
+              target:stalewatch_high_lag_seconds:max
+              or last_over_time(stalewatch_cache_lag_lower_bound_seconds[5m]) and ignoring (state) (
+                stalewatch_cache_state{state="stalled"}
+                or last_over_time(stalewatch_cache_state{state="stalled"}[150s])
+                  unless on (cluster, job, instance) stalewatch_check_threshold_seconds
+              ) == 1
+              or -((
+                stalewatch_cache_state{target!="self", state="rewind"}
+                or last_over_time(stalewatch_cache_state{target!="self", state="rewind"}[150s])
+                  unless on (cluster, job, instance) stalewatch_check_threshold_seconds
+              ) == 1)
+            )
+            * on (cluster, target) group_left (program_id) topk by (cluster, target) (1,
+              2 * (topk by (cluster, target) (1,
+                2 * target:stalewatch_internal_id:info
+                or label_replace(
+                  topk by (cluster, program) (1, alias:stalewatch_internal_id:rank) ^ 0
+                  unless on (cluster, program) alias:stalewatch_internal_ambiguous:count,
+                  "target", "$1", "program", "(.+)")
+              ) ^ 0)
+              or label_replace(
+                group by (cluster, target) (last_over_time(stalewatch_cache_state[5m])),
+                "program_id", "$1", "target", "(.+)")
+            ) ^ 0
           )
-          * on (cluster, target) group_left (program_id) topk by (cluster, target) (1,
-            2 * (target:stalewatch_internal_id:info)
-            or label_replace(
-              group by (cluster, target) (last_over_time(stalewatch_cache_state[5m])),
-              "program_id", "$1", "target", "(.+)")
-          ) ^ 0
+          unless on (cluster) last_over_time(cluster:stalewatch_internal_sustained_outage:timestamp[3m])
+          unless on (cluster) last_over_time(cluster:stalewatch_internal_sustained_lag:group[3m])
+          unless on (cluster) (
+            stalewatch_cache_lag_lower_bound_seconds{name="watch-cache"} > 60
+            and on (cluster) stalewatch_cache_state{name="watch-cache", state="lagging"} == 1
+            unless on (cluster) last_over_time(resource:apiserver_stale_cache:group[10m] offset 5m)
+          )
         for: 1m
-        keep_firing_for: 25m
+        keep_firing_for: 6m
         labels:
           severity: critical
         annotations:
@@ -597,19 +720,29 @@ groups:
       # instead.
       - alert: StalewatchCacheNeverSynced
         expr: |-
-          group by (cluster, target) ((
-            stalewatch_cache_state{target!="self", state="never_synced"}
-            or last_over_time(stalewatch_cache_state{target!="self", state="never_synced"}[150s])
-              unless on (cluster, job, instance) stalewatch_check_threshold_seconds
-          ) == 1)
-          * on (cluster, target) group_left (program_id) topk by (cluster, target) (1,
-            2 * (target:stalewatch_internal_id:info)
-            or label_replace(
-              group by (cluster, target) (last_over_time(stalewatch_cache_state[5m])),
-              "program_id", "$1", "target", "(.+)")
-          ) ^ 0
+          (
+            group by (cluster, target) ((
+              stalewatch_cache_state{target!="self", state="never_synced"}
+              or last_over_time(stalewatch_cache_state{target!="self", state="never_synced"}[150s])
+                unless on (cluster, job, instance) stalewatch_check_threshold_seconds
+            ) == 1)
+            * on (cluster, target) group_left (program_id) topk by (cluster, target) (1,
+              2 * (topk by (cluster, target) (1,
+                2 * target:stalewatch_internal_id:info
+                or label_replace(
+                  topk by (cluster, program) (1, alias:stalewatch_internal_id:rank) ^ 0
+                  unless on (cluster, program) alias:stalewatch_internal_ambiguous:count,
+                  "target", "$1", "program", "(.+)")
+              ) ^ 0)
+              or label_replace(
+                group by (cluster, target) (last_over_time(stalewatch_cache_state[5m])),
+                "program_id", "$1", "target", "(.+)")
+            ) ^ 0
+          )
+          unless on (cluster) last_over_time(cluster:stalewatch_internal_sustained_outage:timestamp[3m])
+          unless on (cluster) last_over_time(cluster:stalewatch_internal_sustained_lag:group[3m])
         for: 5m
-        keep_firing_for: 25m
+        keep_firing_for: 6m
         labels:
           severity: critical
         annotations:
@@ -640,7 +773,8 @@ groups:
               unless on (cluster, job, instance) stalewatch_check_threshold_seconds
           )
           * on (cluster, program) group_left (program_id) topk by (cluster, program) (1,
-            2 * (program:stalewatch_internal_id:info)
+            2 * (topk by (cluster, program) (1, alias:stalewatch_internal_id:rank) ^ 0
+            unless on (cluster, program) alias:stalewatch_internal_ambiguous:count)
             or label_replace(
               group by (cluster, program) ((
                 stalewatch_controller_finding_since_timestamp_seconds{check="write-loop", severity!="info"}
@@ -653,18 +787,23 @@ groups:
       # alert per program, at the highest severity among its controllers.
       - alert: StalewatchControllerNotAnswering
         expr: |-
-          (time() - min by (cluster, program, severity) (
-            controller:stalewatch_no_answer_since:min{severity="critical"}
-            or controller:stalewatch_no_answer_since:min unless on (cluster, program) controller:stalewatch_no_answer_since:min{severity="critical"}
-          ))
-          * on (cluster, program) group_left (program_id, controller) topk by (cluster, program) (1,
-            2 * (program:stalewatch_internal_id:info)
-            or label_replace(
-              group by (cluster, program) (controller:stalewatch_no_answer_since:min),
-              "program_id", "$1", "program", "(.+)")
-          ) ^ 0
+          (
+            (time() - min by (cluster, program, severity) (
+              controller:stalewatch_no_answer_since:min{severity="critical"}
+              or controller:stalewatch_no_answer_since:min unless on (cluster, program) controller:stalewatch_no_answer_since:min{severity="critical"}
+            ))
+            * on (cluster, program) group_left (program_id, controller) topk by (cluster, program) (1,
+              2 * (topk by (cluster, program) (1, alias:stalewatch_internal_id:rank) ^ 0
+              unless on (cluster, program) alias:stalewatch_internal_ambiguous:count)
+              or label_replace(
+                group by (cluster, program) (controller:stalewatch_no_answer_since:min),
+                "program_id", "$1", "program", "(.+)")
+            ) ^ 0
+          )
+          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])
+          unless on (cluster) last_over_time(cluster:stalewatch_internal_sustained_lag:group[3m])
         for: 1m
-        keep_firing_for: 22m
+        keep_firing_for: 6m
         labels:
           severity: "{{ $labels.severity }}"
         annotations:
@@ -685,82 +824,67 @@ groups:
             $labels.program }} {{ $labels.program }}{{ end }}{{ end }}
   - name: stalewatch.availability
     rules:
-      # The processes that use controller-runtime or a Stalewatch library, except the sidecar. The value is the
-      # time.
-      - record: instance:stalewatch_internal_seen:timestamp
-        expr: |-
-          time() * instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance) (
-            stalewatch_program_info
-            or controller_runtime_max_concurrent_reconciles
-              unless on (cluster, namespace, job, instance) stalewatch_check_threshold_seconds
-          )
-      # When each such process was last seen within a day, under its latest name.
-      - record: instance:stalewatch_internal_last_seen:timestamp
-        expr: |-
-          topk by (cluster, namespace, job, instance) (1, last_over_time(instance:stalewatch_internal_seen:timestamp[1d]))
       # The processes that have restarted twice in 20 minutes, most recently within the last 5. For a process that
       # doesn't export its start time, repeated outages count as restarts.
-      - record: instance:stalewatch_internal_crash_loop:group
+      - record: instance:stalewatch_internal_crashing:group
         expr: |-
-          group by (cluster, namespace, job, instance) (
-            changes(process_start_time_seconds[20m]) > 1 and timestamp(process_start_time_seconds) - process_start_time_seconds < 300
-            or resets(up[20m]) > 1 and avg_over_time(up[5m]) < 0.6
-              unless on (cluster, namespace, job, instance) process_start_time_seconds
-          )
-      # Each process gets the score of the first branch that fits it: 3 if its lease has a working leader, 2 if it
-      # keeps crashing, 1 if it waits for a lease that nobody holds, and 3 if it runs without an election.
+          changes(process_start_time_seconds[20m]) > 1 and timestamp(process_start_time_seconds) - process_start_time_seconds < 300
+          or resets(up[20m]) > 1 and avg_over_time(up[5m]) < 0.6
+            unless on (cluster, namespace, job, instance) process_start_time_seconds
+      # Each process gets the score of the first branch that fits it: 3 if its lease has a working leader or it
+      # runs without an election, 2 if it keeps crashing, and 1 if it waits for a lease that nobody holds.
       - record: instance:stalewatch_internal_health:score
         expr: |-
-          max by (cluster, namespace, job, instance, program) (
-            3 * instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance) (
-              leader_election_master_status and on (cluster, namespace, job, name) (
-                leader_election_master_status == 1
-                unless on (cluster, namespace, job, instance) instance:stalewatch_internal_crash_loop:group
-              )
+          3 * instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance) (
+            leader_election_master_status and on (cluster, namespace, job, name) (
+              leader_election_master_status == 1
+              unless on (cluster, namespace, job, instance) instance:stalewatch_internal_crashing:group
             )
-            or 2 * instance:stalewatch_internal_program:info
-              and on (cluster, namespace, job, instance) instance:stalewatch_internal_crash_loop:group
-            or 1 * instance:stalewatch_internal_program:info
-              and on (cluster, namespace, job, instance) leader_election_master_status
-            or 3 * instance:stalewatch_internal_program:info
-              and on (cluster, namespace, job, instance) (stalewatch_program_info or controller_runtime_max_concurrent_reconciles)
+            or (stalewatch_program_info or controller_runtime_max_concurrent_reconciles)
+              unless on (cluster, namespace, job, instance) (leader_election_master_status or instance:stalewatch_internal_crashing:group)
           )
+          or 2 * instance:stalewatch_internal_program:info
+            and on (cluster, namespace, job, instance) instance:stalewatch_internal_crashing:group
+          or instance:stalewatch_internal_program:info
+            and on (cluster, namespace, job, instance) leader_election_master_status
       # The programs that should be running. In the order of the branches: the program still has a process, one of
-      # its targets is down or crashing, or its whole scrape job is down. For an hour, a program also counts if
-      # its job has a new target that has never responded, or if it pushes its metrics and so has no target. A
-      # program that was scaled to zero doesn't count.
+      # its targets is down or crashing, or all targets of its job are down, or of its workload in a shared job.
+      # Without a workload, it also counts for an hour if its job has a new target that has never responded, or if
+      # it pushes its metrics and so has no target. A program that was scaled to zero doesn't count.
       - record: program:stalewatch_internal_expected:group
         expr: |-
-          group by (cluster, namespace, job, program) (
-            instance:stalewatch_internal_last_seen:timestamp
+          group by (cluster, namespace, job, program, program_id) (topk by (cluster, namespace, job, program) (1,
+            instance:stalewatch_internal_seen:max1d
               and on (cluster, namespace, job, program) instance:stalewatch_internal_program:info
-            or instance:stalewatch_internal_last_seen:timestamp
-              and on (cluster, namespace, job, instance) (up == 0 or instance:stalewatch_internal_crash_loop:group)
-            or instance:stalewatch_internal_last_seen:timestamp
-              and on (cluster, namespace, job) max by (cluster, namespace, job) (up) == 0
-            or (
-              instance:stalewatch_internal_last_seen:timestamp > time() - 3600 and on (cluster, namespace, job)
-                (up == 0 unless on (cluster, namespace, job, instance)
-                  (up offset 60m or instance:stalewatch_internal_last_seen:timestamp))
-              or instance:stalewatch_internal_last_seen:timestamp > time() - 3600
-                unless on (cluster, namespace, job) last_over_time(up[65m])
-            ) unless on (cluster, namespace, job, program)
-              label_replace(group by (cluster, namespace, job) (stalewatch_program_info), "program", "$1", "job", "(.*)")
-          )
+            or instance:stalewatch_internal_seen:max1d
+              and on (cluster, namespace, job, instance) (up == 0 or instance:stalewatch_internal_crashing:group)
+            or instance:stalewatch_internal_seen:max1d and on (cluster, namespace, job, workload) (
+              max by (cluster, namespace, job) (up) == 0
+              or max by (cluster, namespace, job, workload) (instance:stalewatch_internal_process:time{workload!=""}) == 0
+            )
+            or instance:stalewatch_internal_seen:max1d{workload=""} > time() - 3600
+              unless on (cluster, namespace, job) (
+                last_over_time(up[65m]) unless on (cluster, namespace, job)
+                  (up == 0 unless on (cluster, namespace, job, instance) (up offset 60m or instance:stalewatch_internal_seen:max1d))
+              )
+              unless on (cluster, namespace, job, program)
+                label_replace(stalewatch_program_info, "program", "$1", "job", "(.*)")
+          ))
       # Fires if every replica of a program is down, in a crash loop, or not the leader. The value describes the
       # healthiest replica: 2 if it keeps crashing, 1 if it isn't the leader, or 0 if Prometheus hasn't reached
       # any replica for 150 s.
       - alert: StalewatchControllerDown
         expr: |-
-          max by (cluster, namespace, job, program) (
-            last_over_time(instance:stalewatch_internal_health:score[150s])
-            or 0 * program:stalewatch_internal_expected:group
-          ) < 3
-          and on (cluster, namespace, job, program) program:stalewatch_internal_expected:group
+          (
+            program:stalewatch_internal_expected:group * on (cluster, namespace, job, program) group_left () max by (cluster, namespace, job, program) (
+              last_over_time(instance:stalewatch_internal_health:score[150s])
+              or 0 * program:stalewatch_internal_expected:group
+            ) < 3
+          )
+          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])
         for: 10m
-        keep_firing_for: 20m
+        keep_firing_for: 6m
         labels:
-          program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
           severity: critical
         annotations:
           summary: >-
@@ -782,11 +906,6 @@ groups:
           or (histogram_quantile(1, workqueue_work_duration_seconds) * 0
             + workqueue_adds_total - sum without (priority) (workqueue_depth) >= 0)
           or (histogram_quantile(1, workqueue_work_duration_seconds) < bool 0)
-      # 1 if a queue has ever finished a reconcile, and otherwise 0.
-      - record: queue:stalewatch_internal_has_worked:bool
-        expr: |-
-          (max by (cluster, namespace, job, instance, name) (last_over_time(queue:workqueue_finished:total[5m])) > bool 0)
-            * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
       # The objects that are waiting in each queue, except in a standby, which may fill its queue without draining
       # it. A standby is a replica that doesn't hold the lease, or that has finished nothing while another replica
       # has.
@@ -795,34 +914,39 @@ groups:
           max by (cluster, namespace, job, instance, name, controller) (
             label_replace(sum without (priority) (last_over_time(workqueue_depth[5m])), "controller", "$1", "name", "(.+)")
           )
-            * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
+            * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info > 0
           unless on (cluster, namespace, job, instance)
             max by (cluster, namespace, job, instance) (last_over_time(leader_election_master_status[5m])) == 0
-          unless on (cluster, namespace, job, instance, name)
-            (queue:stalewatch_internal_has_worked:bool == 0
-            and on (cluster, namespace, program, name) queue:stalewatch_internal_has_worked:bool == 1)
-      # How many reconciles the busiest replica of each controller has finished in 10 minutes. A client-go queue
-      # only counts once it has finished something, because some never get a worker.
-      - record: controller:stalewatch_internal_finished:increase10m
-        expr: |-
-          max by (cluster, namespace, job, program, controller) (
-            (
-              increase(controller_runtime_reconcile_total[10m])
-              or label_replace(increase(queue:workqueue_finished:total[10m]), "controller", "$1", "name", "(.+)")
-                and on (cluster, namespace, job, instance, name) queue:stalewatch_internal_has_worked:bool == 1
-            )
-              * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
+          unless on (cluster, namespace, job, instance, name) (
+            last_over_time(queue:workqueue_finished:total[5m])
+              * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info == 0
+            and on (cluster, program_id, name) last_over_time(queue:workqueue_finished:total[5m])
+              * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info > 0
           )
+      # The controllers in which no replica has finished a reconcile in 10 minutes. A client-go queue only counts
+      # once it has finished something, because some never get a worker.
+      - record: controller:stalewatch_internal_idle:max
+        expr: |-
+          max by (cluster, job, program_id, controller) ((
+            increase(controller_runtime_reconcile_total[10m])
+            or label_replace(increase(queue:workqueue_finished:total[10m]), "controller", "$1", "name", "(.+)")
+              and ignoring (controller) last_over_time(queue:workqueue_finished:total[5m]) > 0
+          )
+            * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
+          ) == 0
       # Fires if objects are waiting, and no reconcile has finished for 10 minutes. By default, the alert fires 20
       # minutes after the last reconcile.
       - alert: StalewatchControllerStopped
         expr: |-
-          sum by (cluster, namespace, job, program, controller) (queue:stalewatch_internal_depth:sum) > 0
-          and on (cluster, namespace, job, program, controller) controller:stalewatch_internal_finished:increase10m == 0
+          (
+            sum by (cluster, namespace, job, program, program_id, controller) (queue:stalewatch_internal_depth:sum)
+            and on (cluster, job, program_id, controller) controller:stalewatch_internal_idle:max
+          )
+          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])
+          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])
         for: 10m
-        keep_firing_for: 12m
+        keep_firing_for: 6m
         labels:
-          program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
           severity: critical
         annotations:
           summary: >-
@@ -837,14 +961,17 @@ groups:
       # the reconcile began.
       - alert: StalewatchWorkerHung
         expr: |-
-          max by (cluster, namespace, job, program, controller) (
-            label_replace(last_over_time(workqueue_longest_running_processor_seconds[5m]), "controller", "$1", "name", "(.+)")
-              * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
-          ) > 900
+          (
+            max by (cluster, namespace, job, program, program_id, controller) (
+              label_replace(last_over_time(workqueue_longest_running_processor_seconds[5m]), "controller", "$1", "name", "(.+)")
+                * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
+            ) > 900
+          )
+          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])
+          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])
         for: 10m
-        keep_firing_for: 10m
+        keep_firing_for: 6m
         labels:
-          program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
           severity: warning
         annotations:
           summary: >-
@@ -862,49 +989,37 @@ groups:
       # doesn't drop after a lost scrape.
       - record: queue:stalewatch_internal_overloaded:max
         expr: |-
-          max by (cluster, namespace, job, instance, name) (
+          (
             label_replace(deriv(workqueue_work_duration_seconds_sum[6m]), "controller", "$1", "name", "(.+)")
-              / on (cluster, namespace, job, instance, controller) group_left ()
-              max by (cluster, namespace, job, instance, controller) (last_over_time(controller_runtime_max_concurrent_reconciles[5m])) > 0.8
+              / ignoring (name) group_left () last_over_time(controller_runtime_max_concurrent_reconciles[5m]) > 0.8
             or rate(workqueue_queue_duration_seconds_sum[6m]) / rate(workqueue_queue_duration_seconds_count[6m]) > 30
               unless on (cluster, namespace, job, instance) last_over_time(controller_runtime_max_concurrent_reconciles[5m])
           )
-          and on (cluster, namespace, job, instance, name) rate(workqueue_adds_total[6m]) > on (cluster, namespace, job, instance, name) group_left ()
-            0.8 * max by (cluster, namespace, job, instance, name) (rate(workqueue_work_duration_seconds_count[6m]))
+          and on (cluster, namespace, job, instance, name) rate(workqueue_adds_total[6m]) > 0.8 * rate(workqueue_work_duration_seconds_count[6m])
       # The controllers for which more objects are waiting than the threshold of the next alert. The backlog of a
       # stopped controller doesn't count, or that alert would follow its repair.
       - record: controller:stalewatch_internal_deep_queue:sum
         expr: |-
-          sum by (cluster, namespace, job, program, controller) (queue:stalewatch_internal_depth:sum) > 20
-          unless on (cluster, namespace, job, program, controller) controller:stalewatch_internal_finished:increase10m == 0
-      # The programs whose workers spend much of their time in the client's rate limiter, where more workers would
-      # only wait. The text of the next alert then names that as the cause.
-      - record: program:stalewatch_internal_throttled:ratio10m
-        expr: |-
-          sum by (cluster, namespace, job, program) (
-            rate(rest_client_rate_limiter_duration_seconds_sum[10m])
-              * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
-          )
-          / on (cluster, namespace, program, job) (sum by (cluster, namespace, job, program) (
-            rate(workqueue_work_duration_seconds_sum[10m])
-              * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
-          ) > 0)
-          >= 0.2
+          sum by (cluster, namespace, job, program, program_id, controller) (queue:stalewatch_internal_depth:sum) > 20
+          unless on (cluster, job, program_id, controller) controller:stalewatch_internal_idle:max
       # Fires if the queue keeps refilling to over a tenth of the threshold while the workers are busy, or has
       # been above the threshold for more than half of the last 2 hours. The second condition catches a long sync
       # period, which only refills the queue in bursts.
       - alert: StalewatchQueueNotDraining
         expr: |-
-          max by (cluster, namespace, job, program, controller) (
-            queue:stalewatch_internal_depth:sum > 20 / 10
-              and on (cluster, namespace, job, instance, name) queue:stalewatch_internal_overloaded:max
-            or last_over_time(controller:stalewatch_internal_deep_queue:sum[4m]) and on (cluster, namespace, job, program, controller)
-              count_over_time(controller:stalewatch_internal_deep_queue:sum[2h:1m]) > 60
+          (
+            max by (cluster, namespace, job, program, program_id, controller) (
+              queue:stalewatch_internal_depth:sum > 20 / 10
+                and on (cluster, namespace, job, instance, name) queue:stalewatch_internal_overloaded:max
+              or last_over_time(controller:stalewatch_internal_deep_queue:sum[3m])
+                and count_over_time(controller:stalewatch_internal_deep_queue:sum[2h:1m]) > 60
+            )
           )
+          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])
+          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])
         for: 8m
-        keep_firing_for: 5m
+        keep_firing_for: 6m
         labels:
-          program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
           severity: warning
         annotations:
           summary: >-
@@ -912,11 +1027,13 @@ groups:
             with $labels.namespace }} in {{ . }}{{ end }} cannot drain its queue{{ range query "vector(time())" }} (as
             of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
-            {{ $value }} objects are waiting, and the workers can't catch up, so changes are late. {{ if printf
-            `program:stalewatch_internal_throttled:ratio10m{cluster=%q, namespace=%q, program=%q}` (or $labels.cluster
-            "") (or $labels.namespace "") (or $labels.program "") | query }}The program is throttled: raise its client's
-            rate limit.{{ else }}It may have too few workers, a short sync period or slow requests.{{ end }} Next: Run
-            stalewatch tune, or open the Sync period dashboard.
+            {{ $value }} objects are waiting, and the workers can't catch up, so changes are late. {{ if printf `sum by
+            (cluster, namespace, job, instance) (rate(rest_client_rate_limiter_duration_seconds_sum[10m])) > 0.2 * sum
+            by (cluster, namespace, job, instance) (rate(workqueue_work_duration_seconds_sum[10m])) and on (cluster,
+            namespace, job, instance) instance:stalewatch_internal_program:info{cluster=%q, namespace=%q, program=%q}`
+            (or $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query }}The program is
+            throttled: raise its client's rate limit.{{ else }}It may have too few workers, a short sync period or slow
+            requests.{{ end }} Next: Run stalewatch tune, or open the Sync period dashboard.
       # The reconciles of each process and controller, by result. A library's counter comes first, because it
       # tells terminal errors apart.
       - record: result:stalewatch_internal_reconciles:increase15m
@@ -924,32 +1041,44 @@ groups:
           max by (cluster, namespace, job, instance, controller, result) (
             increase(stalewatch_reconciles_total[15m])
             or increase(controller_runtime_reconcile_total[15m])
-              unless on (cluster, namespace, job, instance, controller) increase(stalewatch_reconciles_total[15m])
+              unless ignoring (result) increase(stalewatch_reconciles_total[15m])
           )
-            * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
+            * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info > 0
+      # 1 while a controller's errors continue at a quarter of their recent rate or more, and 0 once they have
+      # stopped.
+      - record: controller:stalewatch_internal_failing:bool
+        expr: |-
+          increase(controller_runtime_reconcile_total{result="error"}[3m]) > bool (increase(controller_runtime_reconcile_total{result="error"}[15m]) > 0) / 20
       # Fires if more than five reconciles have failed in 15 minutes and their share exceeds the threshold, or
       # every reconcile is failing. The share excludes conflicts that a retry resolves. If the program doesn't
       # count those separately, all of its conflicts are excluded. Retries of a failing object can be up to 1000 s
       # apart, so the second condition looks back an extra 4 minutes.
       - alert: StalewatchReconcileErrors
         expr: |-
-          (sum by (cluster, namespace, job, program, controller) (clamp_min(
-            result:stalewatch_internal_reconciles:increase15m{result="error"} - on (cluster, namespace, job, instance, controller) group_left ()
-              max by (cluster, namespace, job, instance, controller) (increase(stalewatch_reconcile_conflicts_total[15m]))
-            or result:stalewatch_internal_reconciles:increase15m{result="error"} - on (cluster, namespace, job, instance) group_left ()
-              max by (cluster, namespace, job, instance) (sum without (method, host) (increase(rest_client_requests_total{code="409", method=~"PUT|PATCH"}[15m])))
-            or result:stalewatch_internal_reconciles:increase15m{result=~"error|terminal_error"},
-            0
-          )) > 5)
-          / on (cluster, namespace, job, program, controller) sum by (cluster, namespace, job, program, controller) (result:stalewatch_internal_reconciles:increase15m) > 0.1
-          or group by (cluster, namespace, job, program, controller)
-            (max_over_time(result:stalewatch_internal_reconciles:increase15m{result=~"error|terminal_error"}[4m]) > 0)
-          unless on (cluster, namespace, job, program, controller)
-            result:stalewatch_internal_reconciles:increase15m{result!~"error|terminal_error"} > 0
-        for: 20m
-        keep_firing_for: 5m
+          (
+            (sum by (cluster, namespace, job, program, program_id, controller) (clamp_min(
+              result:stalewatch_internal_reconciles:increase15m{result="error"} - on (cluster, namespace, job, instance, controller) group_left ()
+                max by (cluster, namespace, job, instance, controller) (increase(stalewatch_reconcile_conflicts_total[15m]))
+              or result:stalewatch_internal_reconciles:increase15m{result="error"} - on (cluster, namespace, job, instance) group_left ()
+                max by (cluster, namespace, job, instance) (sum without (method, host) (increase(rest_client_requests_total{code="409", method=~"PUT|PATCH"}[15m])))
+              or result:stalewatch_internal_reconciles:increase15m{result=~".*error"},
+              0
+            ) unless on (cluster, namespace, job, instance, controller) (
+              controller:stalewatch_internal_failing:bool == 0
+              and resets(controller:stalewatch_internal_failing:bool[45m]) == 1
+              and sum_over_time(controller:stalewatch_internal_failing:bool[25m:1m]) >= 10 + 8 * max_over_time(controller:stalewatch_internal_failing:bool[3m])
+            )) > 5)
+            / sum by (cluster, namespace, job, program, program_id, controller) (result:stalewatch_internal_reconciles:increase15m) > 0.1
+            or group by (cluster, namespace, job, program, program_id, controller)
+              (max_over_time(result:stalewatch_internal_reconciles:increase15m{result=~".*error"}[4m]))
+            unless on (cluster, job, program_id, controller)
+              result:stalewatch_internal_reconciles:increase15m{result!~".*error"}
+          )
+          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])
+          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])
+        for: 22m
+        keep_firing_for: 6m
         labels:
-          program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
           severity: warning
         annotations:
           summary: >-
@@ -967,15 +1096,13 @@ groups:
       # per controller (or per program, if the sidecar detected the loop).
       - alert: StalewatchWriteLoop
         expr: |-
-          label_replace(label_join(
-            max by (cluster, namespace, job, program, controller) (
-              last_over_time(stalewatch_write_loop_objects[5m])
-                * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
-            ),
-            "program_id", "/", "namespace", "program"), "program_id", "$1", "program_id", "/?(.+)") > 0
+          max by (cluster, namespace, job, program, program_id, controller) (
+            last_over_time(stalewatch_write_loop_objects[5m])
+              * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
+          ) > 0
           or time() - program:stalewatch_internal_looping_since:min
         for: 2m
-        keep_firing_for: 10m
+        keep_firing_for: 6m
         labels:
           severity: warning
         annotations:
@@ -998,104 +1125,110 @@ groups:
             $labels.program }} {{ $labels.program }}{{ end }}{{ end }}{{ end }}
   - name: stalewatch.watches
     rules:
-      # The cache that the text of the next alert names, with its latest reason. If these were labels of the
+      # The caches that the text of the next alert can name, with their latest reason. If these were labels of the
       # alert, a new reason would page again.
-      - record: program:stalewatch_internal_named_cache:rank
+      - record: cache:stalewatch_internal_worst:rank
         expr: |-
-          topk by (cluster, namespace, program) (1, max by (cluster, namespace, job, program, resource, state, reason) (
-            (
-              3 * stalewatch_own_cache_stale_info{state!="lagging"}
-              or 2 * last_over_time(stalewatch_own_cache_stale_info{state!="lagging"}[2m])
-              or max_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[2m]) == 1
-              or 0 * (max_over_time(stalewatch_longest_stale_sync_wait_seconds[2m]) > 300)
-            )
-              * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
-          ))
+          3 * stalewatch_own_cache_stale_info{state!="lagging"}
+          or 2 * last_over_time(stalewatch_own_cache_stale_info{state!="lagging"}[2m])
+          or max_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[2m]) == 1
+          or 0 * (max_over_time(stalewatch_longest_stale_sync_wait_seconds[2m]) > 300)
       # Fires if a program reports a cache as stalled or never synced, or has waited for its own write for longer
       # than the threshold. To keep a brief stall from paging, each sample counts for just 57 s, and missed
       # scrapes are only tolerated once the stall has lasted 3 minutes. The alert also fires if three watches go
       # silent within 15 minutes. If the library doesn't give a reason, or gives one that often clears on its own,
-      # the state must last for several minutes (the last two branches of the expression).
+      # the state must last for several minutes (the last branch of the expression).
       - alert: StalewatchWatchStalled
         expr: |-
-          max by (cluster, namespace, job, program) (
-            (
+          (
+            max by (cluster, namespace, job, program, program_id) (
               (
                 (
-                  stalewatch_own_cache_state{state=~"stalled|never_synced"} == 1
-                  or min_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[3m]) == 1
-                    and last_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[150s])
-                ) and ignoring (reason)
-                  (last_over_time(stalewatch_own_cache_stale_info[57s]) or count_over_time(stalewatch_own_cache_stale_info[5m]) > 1)
-                or last_over_time(stalewatch_longest_stale_sync_wait_seconds[5m]) > 300
-                or last_over_time(stalewatch_cache_missing_write_seconds[5m]) > 300
-                  and ignoring (state) last_over_time(stalewatch_own_cache_state{state="stalled"}[5m]) == 1
-                or 0 * (increase(stalewatch_watch_restarts_total{purpose="cache", reason="idle_timeout"}[15m]) > 2.5)
-                  and on (cluster, namespace, job, instance, resource) last_over_time(stalewatch_longest_stale_sync_wait_seconds[5m])
-              ) unless on (cluster, namespace, job, instance, resource)
-                last_over_time(stalewatch_own_cache_stale_info{reason=~"unreachable|server_error|listing"}[3m])
-              or min_over_time(stalewatch_own_cache_state{state="stalled"}[510s]) == 1
-                and last_over_time(stalewatch_own_cache_state{state="stalled"}[150s])
-                and last_over_time(stalewatch_own_cache_state{state="stalled"}[15m] offset 4m)
-              or min_over_time(stalewatch_own_cache_state{state="never_synced"}[270s]) == 1
-                and last_over_time(stalewatch_own_cache_state{state="never_synced"}[150s])
-                and last_over_time(stalewatch_own_cache_state{state="never_synced"}[15m] offset 4m)
+                  (
+                    stalewatch_own_cache_state{state=~"stalled|never_synced"} == 1
+                    or min_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[3m]) == 1
+                      and last_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[150s])
+                  ) and ignoring (reason)
+                    (last_over_time(stalewatch_own_cache_stale_info[57s]) or count_over_time(stalewatch_own_cache_stale_info[5m]) > 1)
+                  or last_over_time(stalewatch_longest_stale_sync_wait_seconds[5m]) > 300
+                  or last_over_time(stalewatch_cache_missing_write_seconds[5m]) > 300
+                    and ignoring (state) last_over_time(stalewatch_own_cache_state{state="stalled"}[5m]) == 1
+                  or 0 * (increase(stalewatch_watch_restarts_total{purpose="cache", reason="idle_timeout"}[15m]) > 2.5)
+                    and increase(stalewatch_watch_restarts_total{purpose="cache", reason="idle_timeout"}[5m]) > 0
+                    and on (cluster, namespace, job, instance, resource) last_over_time(stalewatch_longest_stale_sync_wait_seconds[5m])
+                ) unless on (cluster, namespace, job, instance, resource)
+                  last_over_time(stalewatch_own_cache_stale_info{reason=~"unreachable|server_error|listing"}[3m])
+                or (
+                  min_over_time(stalewatch_own_cache_state{state="stalled"}[510s]) == 1
+                  or min_over_time(stalewatch_own_cache_state{state="never_synced"}[270s]) == 1
+                ) and last_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[150s])
+                  and last_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[15m] offset 4m)
+              )
+                * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
             )
-              * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
+          )
+          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])
+          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])
+          unless on (cluster) (
+            stalewatch_cache_lag_lower_bound_seconds{name="watch-cache"} > 60
+            and on (cluster) stalewatch_cache_state{name="watch-cache", state="lagging"} == 1
+            unless on (cluster) last_over_time(resource:apiserver_stale_cache:group[10m] offset 5m)
           )
         for: 1m
-        keep_firing_for: 27m
+        keep_firing_for: 6m
         labels:
-          program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
           severity: critical
         annotations:
           summary: >-
             {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }}{{ with $labels.namespace }} in {{ . }}{{
-            end }} has {{ range printf `program:stalewatch_internal_named_cache:rank{cluster=%q, namespace=%q,
-            program=%q}` (or $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query }}{{ if eq
-            (or .Labels.state "") "never_synced" }}never synced its cache{{ else }}a stalled watch{{ end }}{{ with
-            .Labels.resource }} of {{ . }}{{ end }}{{ with .Labels.reason }}: {{ . }}{{ end }}{{ else }}a stalled
-            watch{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }}
-            UTC){{ end }}
+            end }} has {{ range printf `topk(1, cache:stalewatch_internal_worst:rank and on (cluster, namespace, job,
+            instance) instance:stalewatch_internal_program:info{cluster=%q, namespace=%q, program=%q})` (or
+            $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query }}{{ if eq (or .Labels.state
+            "") "never_synced" }}never synced its cache{{ else }}a stalled watch{{ end }}{{ with .Labels.resource }} of
+            {{ . }}{{ end }}{{ with .Labels.reason }}: {{ . }}{{ end }}{{ else }}a stalled watch{{ end }}{{ range query
+            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
-            {{ $reason := "" }}{{ $type := "" }}{{ range printf
-            `program:stalewatch_internal_named_cache:rank{cluster=%q, namespace=%q, program=%q}` (or $labels.cluster "")
-            (or $labels.namespace "") (or $labels.program "") | query }}{{ $reason = or .Labels.reason "" }}{{ $type =
-            .Labels.resource }}{{ end }}{{ if gt $value 1.0 }}One of the controller's writes has not reached its cache
-            for {{ $value | humanizeDuration }}. The controller is waiting for it, or acting on stale objects.{{ else
-            }}The controller sees changes minutes late, or never.{{ end }} Next: {{ if eq $reason "forbidden" }}It lacks
-            a permission. Grant list and watch to its ServiceAccount.{{ else if eq $reason "unauthorized" }}It has no
-            valid token. Check that its ServiceAccount exists, then replace the pod.{{ else if eq $reason "not_served"
-            }}The type is not served. Install the CRD, or serve this version again.{{ else if eq $reason "undecodable"
-            }}It cannot decode an object. Find the error in its log, and fix that object.{{ else if eq $reason
-            "conversion" }}Objects cannot be converted. Fix the type's conversion webhook.{{ else if eq $reason
-            "throttled" }}Its requests get status 429. Raise the limit of its priority level, or of the proxy.{{ else if
-            eq $reason "server_error" }}Its requests fail. Find the error in its log, and check the API server.{{ else
-            if eq $reason "unreachable" }}Its requests get no response. Check the API server, DNS and NetworkPolicies.{{
-            else if eq $reason "silent" }}Its watches deliver nothing. Restart it, unless the API server's own cache is
-            stuck. To find out, run kubectl get {{ $type }} -A --watch and change an object. If kubectl misses the
-            change too, restart the API server instead.{{ else if eq $reason "rewound" }}The cache predates an etcd
-            restore. Restart the process.{{ else if eq $reason "stopped" }}Its informer has stopped. Save its log, and
-            restart the process.{{ else if eq $reason "listing" }}Its first list does not finish. Check the number of
-            objects, its CPU and the API server.{{ else }}Read its log. If lists or watches fail, fix that error.
-            Otherwise restart the process.{{ end }}
+            {{ $reason := "" }}{{ $type := "" }}{{ range printf `topk(1, cache:stalewatch_internal_worst:rank and on
+            (cluster, namespace, job, instance) instance:stalewatch_internal_program:info{cluster=%q, namespace=%q,
+            program=%q})` (or $labels.cluster "") (or $labels.namespace "") (or $labels.program "") | query }}{{ $reason
+            = or .Labels.reason "" }}{{ $type = .Labels.resource }}{{ end }}{{ if gt $value 1.0 }}One of the
+            controller's writes has not reached its cache for {{ $value | humanizeDuration }}. The controller is waiting
+            for it, or acting on stale objects.{{ else }}The controller sees changes minutes late, or never.{{ end }}
+            Next: {{ if eq $reason "forbidden" }}It lacks a permission. Grant list and watch to its ServiceAccount.{{
+            else if eq $reason "unauthorized" }}It has no valid token. Check that its ServiceAccount exists, then
+            replace the pod.{{ else if eq $reason "not_served" }}The type is not served. Install the CRD, or serve this
+            version again.{{ else if eq $reason "undecodable" }}It cannot decode an object. Find the error in its log,
+            and fix that object.{{ else if eq $reason "conversion" }}Objects cannot be converted. Fix the type's
+            conversion webhook.{{ else if eq $reason "throttled" }}Its requests get status 429. Raise the limit of its
+            priority level, or of the proxy.{{ else if eq $reason "server_error" }}Its requests fail. Find the error in
+            its log, and check the API server.{{ else if eq $reason "unreachable" }}Its requests get no response. Check
+            the API server, DNS and NetworkPolicies.{{ else if eq $reason "silent" }}Its watches deliver nothing.
+            Restart it, unless the API server's own cache is stuck. To find out, run kubectl get {{ $type }} -A --watch
+            and change an object. If kubectl misses the change too, restart the API server instead.{{ else if eq $reason
+            "rewound" }}The cache predates an etcd restore. Restart the process.{{ else if eq $reason "stopped" }}Its
+            informer has stopped. Save its log, and restart the process.{{ else if eq $reason "listing" }}Its first list
+            does not finish. Check the number of objects, its CPU and the API server.{{ else }}Read its log. If lists or
+            watches fail, fix that error. Otherwise restart the process.{{ end }}
       # Fires if a program reports a cache as lagging, continuously or repeatedly. The condition clears as soon as
       # the cache is ok, unless it has already recovered and lagged again within 20 minutes.
       - alert: StalewatchWatchLagging
         expr: |-
-          group by (cluster, namespace, job, program) (
-            (
-              max_over_time(stalewatch_own_cache_state{state="lagging"}[4m]) == 1 unless ignoring (state) (
-                last_over_time(stalewatch_own_cache_state{state="ok"}[5m]) == 1
-                unless ignoring (state) resets(stalewatch_own_cache_state{state="lagging"}[20m]) > 1
+          (
+            group by (cluster, namespace, job, program, program_id) (
+              (
+                max_over_time(stalewatch_own_cache_state{state="lagging"}[4m]) == 1 unless ignoring (state) (
+                  last_over_time(stalewatch_own_cache_state{state="ok"}[5m]) == 1
+                  unless ignoring (state) resets(stalewatch_own_cache_state{state="lagging"}[20m]) > 1
+                )
               )
+                * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
             )
-              * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
           )
+          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])
+          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])
         for: 7m
-        keep_firing_for: 10m
+        keep_firing_for: 6m
         labels:
-          program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
           severity: warning
         annotations:
           summary: >-
@@ -1112,20 +1245,26 @@ groups:
             CPU, its network and the API server.
       # Fires if a cache's lists or watches fail more times in 10 minutes than the threshold allows. The alert
       # waits longer than that 10-minute window before firing, so that a single API server restart doesn't trigger
-      # it.
+      # it. Failures stop counting as soon as a stalled cache is ok again, unless it has already recovered once
+      # within 20 minutes.
       - alert: StalewatchWatchFailing
         expr: |-
-          max by (cluster, namespace, job, program) (
-            (
-              sum without (reason) (increase(stalewatch_list_failures_total{purpose="cache"}[10m])) > 5
-              or sum without (reason) (increase(stalewatch_watch_restarts_total{purpose="cache", reason!~"ended|relist"}[10m])) > 5
+          (
+            max by (cluster, namespace, job, program, program_id) (
+              ((
+                sum without (reason) (increase(stalewatch_list_failures_total{purpose="cache"}[10m])) > 5
+                or sum without (reason) (increase(stalewatch_watch_restarts_total{purpose="cache", reason!~"ended|relist"}[10m])) > 5
+              ) unless on (cluster, namespace, job, instance, resource)
+                (resets(stalewatch_own_cache_state{state=~"stalled|never_synced"}[20m]) == 1 and ignoring (state) last_over_time(stalewatch_own_cache_state{state="ok"}[5m]) == 1))
+                * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
             )
-              * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
           )
+          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])
+          unless on (cluster, namespace, job) (stalewatch_api_server_unreachable_seconds and on (cluster) last_over_time(cluster:stalewatch_internal_sustained_outage:timestamp[3m]))
+          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])
         for: 15m
-        keep_firing_for: 7m
+        keep_firing_for: 6m
         labels:
-          program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
           severity: warning
         annotations:
           summary: >-
@@ -1139,17 +1278,19 @@ groups:
       # the cache count, because all other relists happen after a known gap in the watch.
       - alert: StalewatchEventsLost
         expr: |-
-          sum by (cluster, namespace, job, program) (
-            max by (cluster, namespace, job, instance, group, version, resource, change) (
-              increase(stalewatch_missed_watch_events_total[15m]) > 0
-              and ignoring (change, reason) increase(stalewatch_relists_total{reason="verification"}[15m]) > 0
+          (
+            sum by (cluster, namespace, job, program, program_id) (
+              max by (cluster, namespace, job, instance, group, version, resource, change) (
+                increase(stalewatch_missed_watch_events_total[15m]) > 0
+                and ignoring (change, reason) increase(stalewatch_relists_total{reason="verification"}[15m]) > 0
+              )
+                * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
             )
-              * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
           )
+          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])
         for: 1m
-        keep_firing_for: 5m
+        keep_firing_for: 6m
         labels:
-          program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
           severity: warning
         annotations:
           summary: >-
@@ -1173,56 +1314,55 @@ groups:
       # The share of skipped reconciles in 3 minutes.
       - record: controller:stalewatch_internal_skipped:ratio3m
         expr: |-
-          (max by (cluster, namespace, job, instance, controller) (
-            sum without (group, resource, cached_kind) (increase(controller:stale_sync_skips:total[3m]))
-          ) > 0)
-          / on (cluster, namespace, job, instance, controller) (increase(controller:stalewatch_internal_attempts:total[3m]) > 0)
-      # The share in 15 minutes, if more than 10 reconciles were skipped.
+          (sum without (group, resource, cached_kind) (increase(controller:stale_sync_skips:total[3m])) > 0)
+          / on (cluster, namespace, job, instance, controller) group_left () (increase(controller:stalewatch_internal_attempts:total[3m]) > 0)
+      # The share in 15 minutes, if more than 10 reconciles were skipped. A Stalewatch library measures the lag
+      # instead.
       - record: controller:stalewatch_internal_skipped:ratio15m
         expr: |-
-          (max by (cluster, namespace, job, instance, controller) (
-            sum without (group, resource, cached_kind) (increase(controller:stale_sync_skips:total[15m]))
-          ) > 10)
-          / on (cluster, namespace, job, instance, controller) (increase(controller:stalewatch_internal_attempts:total[15m]) > 0)
+          (sum without (group, resource, cached_kind) (increase(controller:stale_sync_skips:total[15m])) > 10)
+          / on (cluster, namespace, job, instance, controller) group_left () (increase(controller:stalewatch_internal_attempts:total[15m]) > 0)
+          unless on (cluster, namespace, job, instance, controller) last_over_time(stalewatch_longest_stale_sync_wait_seconds[5m])
       # The caches that get their program's own writes over 30 s late, according to a Stalewatch library.
       # Libraries up to 0.3.0 and client-node informers don't always measure that, so there a wait of that length
       # counts instead.
       - record: cache:stalewatch_internal_late_writes:group
         expr: |-
-          group by (cluster, namespace, job, instance, resource) (
-            last_over_time(stalewatch_cache_late_write_seconds[5m]) > 30
-            or ((
-              increase(stale_sync_wait_seconds_sum[3m]) / increase(stale_sync_wait_seconds_count[3m]) > 30
-              or max_over_time(stalewatch_longest_stale_sync_wait_seconds[3m]) > 30
-            )
-              unless on (cluster, job, instance) last_over_time(stalewatch_cache_late_write_seconds{name!~"client-node-.*"}[5m])
-              unless on (cluster, job, instance) last_over_time(stalewatch_cache_scope_info{name!~"client-node-.*"}[5m]))
+          last_over_time(stalewatch_cache_late_write_seconds[5m]) > 30
+          or ((
+            increase(stale_sync_wait_seconds_sum[3m]) / increase(stale_sync_wait_seconds_count[3m]) > 30
+            or max_over_time(stalewatch_longest_stale_sync_wait_seconds[3m]) > 30
           )
+            unless on (cluster, job, instance) last_over_time(stalewatch_cache_late_write_seconds{name!~"client-node-.*"}[5m])
+            unless on (cluster, job, instance) last_over_time(stalewatch_cache_scope_info{name!~"client-node-.*"}[5m]))
       # Fires if reconciles are skipped because the program's writes reach a cache more than 30 s late, or the
       # share of skipped reconciles exceeds the threshold and the cache's lag isn't measured. Even a healthy
       # controller skips a reconcile when another event arrives before its own write does. The share is therefore
       # ignored if the controller uses a Stalewatch library, or if the sidecar reports its caches as fresh.
       - alert: StalewatchStaleSkips
         expr: |-
-          round(max by (cluster, namespace, job, program, controller) (
-            (
-              controller:stalewatch_internal_skipped:ratio3m and on (cluster, namespace, job, instance, controller)
-                (increase(stale_sync_skips_total[5m]) > 0
-                and on (cluster, namespace, job, instance, resource) cache:stalewatch_internal_late_writes:group)
-              or (
-                controller:stalewatch_internal_skipped:ratio3m > 0.55 and on (cluster, namespace, job, instance, controller)
-                  controller:stalewatch_internal_skipped:ratio15m
-                or controller:stalewatch_internal_skipped:ratio15m > 0.55 and on (cluster, namespace, job, instance, controller)
-                  count_over_time((controller:stalewatch_internal_skipped:ratio15m > 0.55)[15m:1m]) >= 15
-              ) unless on (cluster, namespace, job, instance, controller)
-                (last_over_time(stalewatch_longest_stale_sync_wait_seconds[5m]) or controller:stalewatch_internal_fresh:group)
-            )
-              * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
-          ), 0.01)
+          (
+            round(max by (cluster, namespace, job, program, program_id, controller) (
+              (
+                controller:stalewatch_internal_skipped:ratio3m and on (cluster, namespace, job, instance, controller)
+                  (increase(stale_sync_skips_total[5m]) > 0
+                  and on (cluster, namespace, job, instance, resource) cache:stalewatch_internal_late_writes:group)
+                or (
+                  controller:stalewatch_internal_skipped:ratio3m > 0.55
+                    and controller:stalewatch_internal_skipped:ratio15m
+                  or controller:stalewatch_internal_skipped:ratio15m > 0.55
+                    and count_over_time((controller:stalewatch_internal_skipped:ratio15m > 0.55)[15m:1m]) >= 15
+                    unless max_over_time(count_over_time((controller:stalewatch_internal_skipped:ratio3m > 0.55)[450s:1m])[15m:1m]) >= 8
+                ) unless on (cluster, namespace, job, instance, controller) controller:stalewatch_internal_fresh:group
+              )
+                * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
+            ), 0.01)
+          )
+          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])
+          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])
         for: 6m
-        keep_firing_for: 15m
+        keep_firing_for: 6m
         labels:
-          program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
           severity: warning
         annotations:
           summary: >-
@@ -1239,45 +1379,41 @@ groups:
             Next: Check its CPU, its network and the API server.
       # How long controller-runtime's reads wait for the cache on average, if they have waited for over 30 s in
       # the last 4 minutes. With a native histogram, it is the median.
-      - record: instance:stalewatch_internal_read_wait_seconds:mean4m
+      - record: instance:stalewatch_internal_read_wait:mean4m
         expr: |-
-          (max by (cluster, namespace, job, instance) (sum without (operation, result) (
-            increase(controller_runtime_client_consistency_wait_duration_seconds_sum[4m])
-          )) > 30)
-          / on (cluster, namespace, job, instance) max by (cluster, namespace, job, instance) (sum without (operation, result) (
-            increase(controller_runtime_client_consistency_wait_duration_seconds_count[4m])
-          ))
-          or (histogram_quantile(0.5, sum by (cluster, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds[4m])))
-            and on (cluster, namespace, job, instance) histogram_quantile(1, sum by (cluster, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds[4m]))) > 30)
+          (sum without (operation, result) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum[4m])) > 30)
+          / sum without (operation, result) (increase(controller_runtime_client_consistency_wait_duration_seconds_count[4m]))
+          or (histogram_quantile(0.5, sum without (operation, result) (increase(controller_runtime_client_consistency_wait_duration_seconds[4m])))
+            and histogram_quantile(1, sum without (operation, result) (increase(controller_runtime_client_consistency_wait_duration_seconds[4m]))) > 30)
       # The same for 15 minutes with more than 10 reads. With a native histogram, it counts reconciles instead of
       # reads.
-      - record: instance:stalewatch_internal_read_wait_seconds:mean15m
+      - record: instance:stalewatch_internal_read_wait:mean15m
         expr: |-
-          max by (cluster, namespace, job, instance) (sum without (operation, result) (
-            increase(controller_runtime_client_consistency_wait_duration_seconds_sum[15m])
-          ))
-          / on (cluster, namespace, job, instance) (max by (cluster, namespace, job, instance) (sum without (operation, result) (
-            increase(controller_runtime_client_consistency_wait_duration_seconds_count[15m])
-          )) > 10)
-          or (histogram_quantile(0.5, sum by (cluster, namespace, job, instance) (increase(controller_runtime_client_consistency_wait_duration_seconds[15m])))
-            and on (cluster, namespace, job, instance) sum without (controller, result) (increase(controller_runtime_reconcile_total[15m])) > 10)
+          sum without (operation, result) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum[15m]))
+          / (sum without (operation, result) (increase(controller_runtime_client_consistency_wait_duration_seconds_count[15m])) > 10)
+          or (histogram_quantile(0.5, sum without (operation, result) (increase(controller_runtime_client_consistency_wait_duration_seconds[15m])))
+            and sum without (controller, result) (increase(controller_runtime_reconcile_total[15m])) > 10)
       # Fires if the average time that controller-runtime's reads wait for the cache exceeds the threshold. The
       # second half of the expression catches intermittent waits. It takes 10 minutes longer to fire, so that a
       # single spike doesn't count.
       - alert: StalewatchStaleReads
         expr: |-
-          max by (cluster, namespace, job, program) (
-            (
-              instance:stalewatch_internal_read_wait_seconds:mean4m > 0.25
-              or instance:stalewatch_internal_read_wait_seconds:mean15m > 0.25 and on (cluster, namespace, job, instance)
-                count_over_time((instance:stalewatch_internal_read_wait_seconds:mean15m > 0.25)[10m:1m]) >= 10
+          (
+            max by (cluster, namespace, job, program, program_id) (
+              (
+                instance:stalewatch_internal_read_wait:mean4m > 0.25
+                or instance:stalewatch_internal_read_wait:mean15m > 0.25
+                  and count_over_time((instance:stalewatch_internal_read_wait:mean15m > 0.25)[10m:1m]) >= 10
+                  unless max_over_time(count_over_time((instance:stalewatch_internal_read_wait:mean4m > 0.25)[450s:1m])[15m:1m]) >= 8
+              )
+                * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
             )
-              * on (cluster, namespace, job, instance) group_left (program) instance:stalewatch_internal_program:info
           )
+          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])
+          unless on (cluster, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])
         for: 7m
-        keep_firing_for: 5m
+        keep_firing_for: 6m
         labels:
-          program_id: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.program }}"
           severity: warning
         annotations:
           summary: >-
@@ -1305,18 +1441,22 @@ groups:
             {{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch is not running or not scraped{{ range query
             "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
-            You won't get alerts about stuck Jobs or stale caches until Prometheus receives its metrics again. Next:
-            kubectl get pods -A -l app.kubernetes.io/name=stalewatch
+            You won't get alerts about stuck Jobs or stale caches until Prometheus receives its metrics again. Those
+            that are firing will resolve even if their problems remain. Next: kubectl get pods -A -l
+            app.kubernetes.io/name=stalewatch
       # Fires if the sidecar cannot scrape a target. If the sidecar itself stops, the rule keeps using the last
       # value until StalewatchDown fires.
       - alert: StalewatchTargetDown
         expr: |-
           (
-            max by (cluster, target) (stalewatch_target_up)
-            or max by (cluster, target) (last_over_time(stalewatch_target_up[5m]))
-          ) == 0
+            (
+              max by (cluster, target) (stalewatch_target_up)
+              or max by (cluster, target) (last_over_time(stalewatch_target_up[5m]))
+            ) == 0
+          )
+          unless on (cluster) last_over_time(cluster:stalewatch_internal_sustained_outage:timestamp[3m])
         for: 15m
-        keep_firing_for: 5m
+        keep_firing_for: 6m
         labels:
           severity: warning
         annotations:
@@ -1332,7 +1472,7 @@ groups:
         expr: |-
           sum by (cluster) (increase(stalewatch_series_dropped_total[15m])) > 0
         for: 5m
-        keep_firing_for: 10m
+        keep_firing_for: 6m
         labels:
           severity: warning
         annotations:
@@ -1350,7 +1490,7 @@ groups:
         expr: |-
           min by (cluster) (last_over_time(stalewatch_scrape_collector_success[3m])) == 0
         for: 5m
-        keep_firing_for: 10m
+        keep_firing_for: 6m
         labels:
           severity: warning
         annotations:

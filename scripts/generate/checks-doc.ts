@@ -63,7 +63,7 @@ The exception is Kueue: a Kueue that is scaled to zero is a cause, although its 
 | the [API server's own cache lags](../lag.md#the-api-servers-own-cache) | findings about the controllers, schedulers and leases above, if the age of the finding is at most twice the lag |
 
 Only a sidecar measures the lag of the API server's cache. The last three causes in the table do not change the metrics of the findings that follow from them.
-Instead, Alertmanager inhibits the alerts of those findings.
+Instead, the alert rules [group or hold back](alerts.md#one-alert-per-cause) the alerts of those findings.
 
 ## Order
 

@@ -205,6 +205,16 @@ describeReal("the templates of the chart", ["helm"], () => {
     );
   });
 
+  test("say there what Alertmanager needs, even if the values describe Prometheus completely", async () => {
+    const values =
+      "monitoring.enabled=true,monitoring.labels.release=stack,prometheus.namespace=a,prometheus.serviceAccount=b";
+    const type = "--api-versions=monitoring.coreos.com/v1alpha1/AlertmanagerConfig";
+    const [monitor] = objectsOf(await template(`--set=${values}`, type, "-s", "templates/monitor.yaml"));
+    expect(monitor?.metadata.annotations?.["stalewatch.dev/notes"]).toMatch(
+      /program_id.*monitoring.alertmanagerNamespace.*alertmanagerConfigMatcherStrategy/s,
+    );
+  });
+
   test("work in an umbrella chart", async () => {
     const folder = temporaryFolder();
     cpSync(CHART, join(folder, CHART), { recursive: true });

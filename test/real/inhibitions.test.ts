@@ -199,7 +199,7 @@ describeReal("the generated configuration of Alertmanager", ["prometheus-alertma
       ]);
     });
 
-    test("a page that its cause has inhibited later is closed when that cause resolves", async () => {
+    test("two pages about one program are one incident, which closes when both resolve", async () => {
       await using receivers = await start(config);
       const { notifications } = receivers;
       const page = { severity: "critical", site: "prod", program_id: "shop/orders" };
@@ -214,20 +214,18 @@ describeReal("the generated configuration of Alertmanager", ["prometheus-alertma
       expect(new Set(notifications.map(({ groupKey }) => groupKey)).size).toBe(1);
     });
 
-    test.each(["StalewatchDown", "StalewatchApiServerUnreachable"])(
-      "%s inhibits the alerts of all teams, in its own cluster only",
-      async (alertname) => {
-        await using receivers = await start(config);
-        const faults = [silent("kube-scheduler", 5), ...stuckJobOf("shop")];
-        const effects = [...fired({ dev: faults, prod: faults }).values()].flat();
-        await send(receivers, [{ alertname, severity: "critical", site: "dev" }, ...effects]);
-        await expectActive(receivers, "site alertname", [
-          `dev ${alertname}`,
-          "prod StalewatchControllerNotAnswering",
-          "prod StalewatchJobStuck",
-        ]);
-      },
-    );
+    test("a page inhibits the warnings of its program, in its own cluster only", async () => {
+      await using receivers = await start(config);
+      const program = { namespace: "shop", program: "orders", program_id: "shop/orders" };
+      const page = { ...program, alertname: "StalewatchWatchStalled", severity: "critical" };
+      const warning = { ...program, alertname: "StalewatchStaleSkips", severity: "warning" };
+      await send(receivers, [
+        { ...page, site: "dev" },
+        { ...warning, site: "dev" },
+        { ...warning, site: "prod" },
+      ]);
+      await expectActive(receivers, "site alertname", ["dev StalewatchWatchStalled", "prod StalewatchStaleSkips"]);
+    });
   });
 
   test("a critical alert hides no warning of another cause, unlike with the defaults that it replaces", async () => {
@@ -278,32 +276,6 @@ describeReal("the generated configuration of Alertmanager", ["prometheus-alertma
     });
     await send(receivers, sent.flat());
     await expectActive(receivers, "cluster role", expected.toSorted());
-    expect(expected.length).toBeLessThan(sent.flat().length - 200);
-  });
-
-  test("a stale API server inhibits its effects, in its own cluster only", async () => {
-    await using receivers = await start(alertmanagerFile());
-    const causes = ["Job controller", "scheduler default-scheduler", "quota shop/compute"];
-    // StalewatchDown and StalewatchApiServerUnreachable would inhibit alerts themselves.
-    const sent = [
-      ...alerts
-        .filter(({ name }) => !/StalewatchDown|Unreachable|JobsBlocked/.test(name))
-        .map(({ name }): Labels => ({ alertname: name })),
-      ...causes.map((cause) => ({ alertname: "StalewatchJobsBlocked", cause })),
-    ].map((labels): Labels => ({ ...labels, cluster: "eu" }));
-    await send(receivers, [...sent, { alertname: "StalewatchCacheStalled", cluster: "us" }]);
-    await expectActive(receivers, "alertname cause cluster", [
-      "StalewatchApiServerStale eu",
-      "StalewatchCacheStalled us",
-      "StalewatchCollectorFailing eu",
-      "StalewatchJobFailed eu",
-      "StalewatchJobOwnerStuck eu",
-      "StalewatchJobStuck eu",
-      "StalewatchJobsBlocked quota shop/compute eu",
-      "StalewatchOldFindings eu",
-      "StalewatchSeriesDropped eu",
-      "StalewatchTargetDown eu",
-      "StalewatchWriteLoop eu",
-    ]);
+    expect(expected.length).toBeLessThan(sent.flat().length - 50);
   });
 });

@@ -39,10 +39,28 @@
 {{- else }}
   {{- $found = list (printf "The chart found no Alertmanager, or did not look. It put the %s into namespace %s.%s" $what $namespace $secrets) }}
   {{- if not $values.receiver }}
-    {{- $found = append $found "If your Alertmanager doesn't load them from there, set monitoring.alertmanagerNamespace, or add alerts/inhibitions.yaml to its configuration." }}
+    {{- $left = list (printf "Optional: the inhibitions keep a fault that pages from also sending a warning. To use them, set monitoring.alertmanagerNamespace to the namespace of your Alertmanager, and its alertmanagerConfigMatcherStrategy.type to %s. Or add alerts/inhibitions.yaml to its configuration, and set monitoring.inhibitions=false." $strategy) }}
   {{- else if ne .Values.mode "namespace" }}
     {{- $left = list (printf "Set monitoring.alertmanagerNamespace to the namespace of your Alertmanager, and its alertmanagerConfigMatcherStrategy.type to %s. %s" $strategy $older) }}
   {{- end }}
 {{- end }}
 {{- toJson (dict "namespace" $namespace "labels" $object.labels "found" $found "left" $left) }}
+{{- end }}
+
+{{/* What the chart has `found` out about Prometheus and Alertmanager, and what is `left` to do, as JSON. */}}
+{{- define "stalewatch.monitoringNotes" -}}
+{{- $values := .Values.monitoring }}
+{{- $monitoring := include "stalewatch.monitoring" . | fromJson }}
+{{- $hasObject := or $values.receiver (include "stalewatch.needsInhibitions" .) }}
+{{- $routing := dict }}
+{{- if $hasObject }}{{ $routing = include "stalewatch.routing" . | fromJson }}{{ end }}
+{{- $found := concat ($monitoring.found | default list) ($routing.found | default list) }}
+{{- $left := concat ($monitoring.left | default list) ($routing.left | default list) }}
+{{- if not $values.receiver }}
+  {{- $found = append $found "The chart has no route, so your own Alertmanager configuration must send the alerts, and should group them by program_id. Or set monitoring.receiver." }}
+{{- end }}
+{{- if and $values.rules (not $hasObject) }}
+  {{- $found = append $found "Without the inhibitions in alerts/inhibitions.yaml, a fault that pages can also send a warning." }}
+{{- end }}
+{{- toJson (dict "found" $found "left" $left) }}
 {{- end }}

@@ -52,11 +52,15 @@
 {{- $labels := include "stalewatch.texts" $config.label | fromJson }}
 {{- $severities := include "stalewatch.texts" $config.severity | fromJson }}
 {{- $file := include "stalewatch.mixin" (dict "root" . "name" "rules") | fromJson }}
+{{- $sustained := dict "cluster:stalewatch_internal_sustained_outage:timestamp" "StalewatchApiServerUnreachable" "cluster:stalewatch_internal_sustained_lag:group" "StalewatchApiServerStale" }}
 {{- $groups := list }}
 {{- range $group := $file.groups }}
   {{- if and (hasPrefix "stalewatch.unused-by-alerts." $group.name) (not (dig "unused-rules" true $config)) }}{{ continue }}{{ end }}
   {{- $rules := list }}
   {{- range $rule := $group.rules }}
+    {{- /* An alert that notifies nobody must not hold back its symptoms. */}}
+    {{- $cause := get $sustained ($rule.record | default "") }}
+    {{- if and $cause (has (get $severities $cause) (list "off" "false" "info")) }}{{ continue }}{{ end }}
     {{- if $rule.alert }}
       {{- $severity := get $severities $rule.alert }}
       {{- /* Without quotes, Helm reads `off` as false. */}}

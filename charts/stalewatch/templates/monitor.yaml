@@ -5,9 +5,11 @@
 {{- end }}
 {{- $monitoring := include "stalewatch.monitoring" . | fromJson }}
 {{- $metadata := set (include "stalewatch.metadata" . | fromYaml) "labels" $monitoring.monitorLabels }}
-{{- /* `helm template` and Argo CD show no notes. */}}
-{{- if and $monitoring.left .Values.prometheus.lookup }}
-{{- $_ := set $metadata "annotations" (dict "stalewatch.dev/notes" (concat $monitoring.found $monitoring.left | join "\n")) }}
+{{- /* Argo CD, Flux and `helm template` show no notes. */}}
+{{- if .Values.prometheus.lookup }}
+{{- $notes := include "stalewatch.monitoringNotes" . | fromJson }}
+{{- $lines := concat ($notes.found | default list) ($notes.left | default list) }}
+{{- $_ := set $metadata "annotations" (dict "stalewatch.dev/notes" (join "\n" $lines)) }}
 {{- end }}
 {{- $secret := include "stalewatch.text" .Values.monitoring.tokenSecret }}
 apiVersion: monitoring.coreos.com/v1

@@ -1,4 +1,5 @@
 // The PromQL that rules and dashboards share: which program a series belongs to, and what counts as a standby or a crash loop.
+import type { Relabeling } from "./promql.ts";
 
 export const PROGRAM_INFO = "stalewatch_program_info";
 export const LEADER = "leader_election_master_status";
@@ -32,6 +33,17 @@ export function withExportedName(info: string): string {
   return `label_replace(${info}, "program", "$1", "exported_program", "(.+)")`;
 }
 
+/** The random parts of a pod's name have no vowels, which tells them from words. */
+const RANDOM = "[^-aeiouy]";
+const DEPLOYMENT_POD: string = `(.+)-${RANDOM}{6,10}-${RANDOM}{5}`;
+/** A static pod ends with the name of its node, such as ip-10-0-1-23, which would look like a StatefulSet of its own. */
+const STATIC_POD = "(?:kube|cloud)-(?:apiserver|controller-manager|scheduler)-.+|.+(?:-[0-9]+){3}";
+/** A pod of a StatefulSet or a DaemonSet, or of a Deployment whose name is so long that the hash is cut short. */
+const OTHER_POD: string = `(.+)-(?:[0-9]+|${RANDOM}{5,15})`;
+
+/** Sets the `workload` label from `pod`. Static pods, and pods whose name fits no pattern, have no workload. */
+export const WORKLOAD_OF_POD: Relabeling = ["workload", "$1$2", "pod", `${DEPLOYMENT_POD}|${STATIC_POD}|${OTHER_POD}`];
+
 /** Names a program that exports no name after its scrape job. */
 export function jobAsName(expr: string): string {
   return `label_replace(${expr}, "program", "$1", "job", "(.*)")`;
@@ -51,9 +63,7 @@ export function standbys({ select }: SeriesScope): string {
 export function crashLoops({ select }: SeriesScope): string {
   const start = select("process_start_time_seconds");
   const up = select("up");
-  return `group by (${INSTANCE}) (
-  changes(${start}[20m]) > 1 and timestamp(${start}) - ${start} < 300
-  or resets(${up}[20m]) > 1 and avg_over_time(${up}[5m]) < 0.6
-    unless on (${INSTANCE}) ${start}
-)`;
+  return `changes(${start}[20m]) > 1 and timestamp(${start}) - ${start} < 300
+or resets(${up}[20m]) > 1 and avg_over_time(${up}[5m]) < 0.6
+  unless on (${INSTANCE}) ${start}`;
 }

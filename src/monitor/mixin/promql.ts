@@ -14,6 +14,11 @@ export function promql(texts: TemplateStringsArray, ...parts: readonly (string |
 /** The arguments of `label_replace`: sets `label` to `value` where the label `from` matches the pattern. */
 export type Relabeling = readonly [label: string, value: string, from: string, pattern: string];
 
+/** Sets the label `to` to the value of `from`, in the series that have it. */
+export function copyLabel(from: string, to: string): Relabeling {
+  return [to, "$1", from, "(.+)"];
+}
+
 /** Applies `label_replace` for each step in turn. What does not fit one line gets a line for each step. */
 export function relabel(expr: string, ...steps: readonly Relabeling[]): string {
   const calls = "label_replace(".repeat(steps.length);

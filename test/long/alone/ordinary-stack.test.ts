@@ -100,18 +100,22 @@ describeReal("an operator in an ordinary monitoring stack", TOOLS, () => {
     expect(new Set(page.match(/(?<=^prometheus_rule_evaluation_failures_total\{.*\} ).+/gm))).toEqual(new Set(["0"]));
   });
 
-  test.each(FAULTS)("$name sends one notification, which names its namespace", ({ namespace, alert, text }) => {
+  test.each(FAULTS)("$name opens one incident, which names its namespace", ({ namespace, alert, text }) => {
     const own = notifications.filter(({ alerts }) => alerts.some(({ labels }) => labels["namespace"] === namespace));
+    expect(new Set(own.map(({ status, groupKey }) => `${status} ${groupKey}`)).size).toBe(1);
     const labels = { alertname: alert, program: PROGRAM };
     const annotations = { summary: expect.stringContaining(namespace) };
-    expect(own).toMatchObject([{ status: "firing", alerts: [{ labels, annotations }] }]);
+    expect(own.at(-1)?.alerts.filter((one) => one.labels["alertname"] === alert)).toMatchObject([
+      { labels, annotations },
+    ]);
     expect(own.map(textOf).join()).toMatch(text);
   });
 
-  test.each(FAULTS)("$name has no second alert that could still notify", async ({ namespace, alert }) => {
+  test.each(FAULTS)("$name has no second alert that could still open another", async ({ namespace }) => {
     const active = await prometheus.query(`ALERTS{namespace="${namespace}"} @ ${ends.broken}`);
     const alerts = active.map(({ metric }) => ({ labels: metric, from: 0, until: 1, wasInterrupted: false }));
-    expect(notifiedAlerts(alerts).map(({ labels }) => labels["alertname"])).toEqual([alert]);
+    const groups = notifiedAlerts(alerts).map(({ labels }) => `${labels["severity"]} ${labels["program_id"]}`);
+    expect(new Set(groups).size).toBe(1);
   });
 
   test("no alert is ever pending elsewhere, although one healthy reconcile in six has a conflict", async () => {

@@ -61,7 +61,6 @@ const LAGS: Readonly<Record<string, readonly [alert: string, series: Series[]]>>
   "a controller of the library 0.3.0 that skips few reconciles": [SKIPS, olderLibrary(2, 31)],
   "a controller of the library with a sidecar": [LAGGING, [...library(69, 45), ...seenBySidecar("machine")]],
   "controller-runtime with read-your-writes": [READS, readYourWrites],
-  "controller-runtime with a sidecar": [LAGGING, [...readYourWrites, ...seenBySidecar("machine")]],
   "kube-controller-manager": [SKIPS, manager],
 };
 
@@ -141,6 +140,7 @@ describe.skipIf(promtoolMissing)("a cache that is 45 s late", () => {
     gone: manager.map((one) => ({ ...one, isScraped: (minute) => minute < GONE_AT })),
     ...Object.fromEntries(Object.entries(OUTAGES).map(([name, minutes]) => [name, outageOf(minutes)])),
     "another name": [...library(69, 45), ...seenBySidecar("other")],
+    "reads with a sidecar": [...readYourWrites, ...seenBySidecar("machine")],
     "now and then": nowAndThen,
   };
   let fired: FiredAlert[];
@@ -183,8 +183,8 @@ describe.skipIf(promtoolMissing)("a cache that is 45 s late", () => {
     expect(alertsOf(name)).toMatchObject([{ labels: { alertname: SKIPS } }]);
   });
 
-  it("is reported only for keep_firing_for after its program is gone", () => {
-    expect(alertsOf("gone")).toMatchObject([{ labels: { alertname: SKIPS }, until: GONE_AT + 16 }]);
+  it("resolves within ten minutes after its program is gone", () => {
+    expect(alertsOf("gone")).toMatchObject([{ labels: { alertname: SKIPS }, until: GONE_AT + 8 }]);
   });
 
   it("raises nothing for one restart of the API server", () => {
@@ -194,6 +194,11 @@ describe.skipIf(promtoolMissing)("a cache that is 45 s late", () => {
   it("raises all three alerts if the same signs last", () => {
     const names = alertsOf("no recovery").map(({ labels }) => labels["alertname"]);
     expect(new Set(names)).toEqual(new Set([LAGGING, READS, SKIPS]));
+  });
+
+  it("gives the sidecar's alert and that about reads one program_id", () => {
+    const ids = alertsOf("reads with a sidecar").map(({ labels }) => labels["program_id"]);
+    expect(ids).toEqual(["ops/machine", "ops/machine"]);
   });
 
   it("raises both alerts if the sidecar's target has another name", () => {

@@ -1,8 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { Controller, Manager, resources } from "../../../src/index.ts";
 import { type RuleFile, ruleFile } from "../../../src/monitor/mixin/index.ts";
-import { LOOPING } from "../../../src/monitor/mixin/rules/answers.ts";
-import { FRESH_CONTROLLERS } from "../../../src/monitor/mixin/rules/cache-waits.ts";
 import { noopLog } from "../../../src/runtime/base/index.ts";
 import { PrometheusMeter } from "../../../src/runtime/telemetry/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
@@ -38,7 +36,7 @@ async function idleController(): Promise<Series[]> {
 }
 
 describe("the rules for a controller without a sidecar", () => {
-  it("have these alerts, each as in the rules with a sidecar", () => {
+  it("have these alerts, and the same recording rules as with a sidecar", () => {
     expect(names.map((name) => name.replace("Stalewatch", ""))).toEqual([
       "ControllerDown",
       "ControllerStopped",
@@ -54,7 +52,9 @@ describe("the rules for a controller without a sidecar", () => {
       "StaleReads",
       "CollectorFailing",
     ]);
-    expect(ruleFile().groups.flatMap((group) => group.rules)).toEqual(expect.arrayContaining(rules));
+    expect(ruleFile().groups.flatMap((group) => group.rules)).toEqual(
+      expect.arrayContaining(rules.filter(({ record }) => record)),
+    );
   });
 
   it("record exactly the series that they read, apart from the groups that no alert uses", () => {
@@ -68,11 +68,7 @@ describe("the rules for a controller without a sidecar", () => {
     });
     const read = queries.flatMap((query) => parseQuery(query).selectors.map(({ metric }) => metric));
     const recorded = used.flatMap(({ record }) => record ?? []);
-    // StalewatchStaleSkips leaves out what the sidecar finds fresh, which is nothing if there is no sidecar.
-    // Likewise, StalewatchWriteLoop adds the loops that the sidecar finds.
-    expect(new Set([...recorded, FRESH_CONTROLLERS, LOOPING])).toEqual(
-      new Set(read.filter((metric) => metric.includes(":"))),
-    );
+    expect(new Set(recorded)).toEqual(new Set(read.filter((metric) => metric.includes(":"))));
   });
 
   it.skipIf(promtoolMissing)(

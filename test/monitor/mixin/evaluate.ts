@@ -60,6 +60,32 @@ export function firedAlerts(
   });
 }
 
+export interface FiringMinutes {
+  readonly labels: Labels;
+  /** In ascending order. */
+  readonly minutes: ReadonlySet<number>;
+}
+
+/** Returns each minute in which an alert fires. A query covers half an hour, with one bit of its result for each minute. */
+export function firingMinutes(file: RuleFile, series: readonly Series[], minutes: number): FiringMinutes[] {
+  const starts = Array.from({ length: Math.floor(minutes / 30) }, (_, index) => index * 30);
+  const bits = 'group without (alertstate) (ALERTS{alertstate="firing"}) * 2 ^ (time() / 60 % 30)';
+  const queries = starts.map((start) => ({
+    expr: `sum_over_time((${bits})[29m30s:1m]) or vector(0)`,
+    eval_time: `${start + 29}m`,
+  }));
+  const byLabels = new Map<string, number[]>();
+  for (const [index, got] of results(withoutTexts(file), series, minutes, { promql_expr_test: queries }).entries()) {
+    for (const [, labels = "", value] of got.matchAll(/\{(alertname="Stalewatch.*?)\} ([\d.E+]+)/g)) {
+      const offsets = Array.from({ length: 30 }, (_, offset) => offset).filter(
+        (offset) => Number(value) & (1 << offset),
+      );
+      byLabels.set(labels, [...(byLabels.get(labels) ?? []), ...offsets.map((offset) => index * 30 + offset)]);
+    }
+  }
+  return Array.from(byLabels, ([labels, all]) => ({ labels: parseLabels(labels), minutes: new Set(all) }));
+}
+
 /** Leaves out the annotations, whose rendering would take most of the time, and the rules that no alert needs. */
 function withoutTexts({ groups }: RuleFile): RuleFile {
   const needed = groups.filter(({ name }) => !name.includes("unused-by-alerts"));

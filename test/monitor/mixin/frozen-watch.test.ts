@@ -31,11 +31,11 @@ function alertsOf(missingAt: (seconds: number) => number, settings: RuleSettings
 
 describe.skipIf(promtoolMissing)("a watch that is frozen for 25 minutes, without a sidecar", () => {
   it("pages as soon as if a reconcile waited for the missing write", () => {
-    expect(alertsOf((seconds) => seconds)).toEqual([`${ALERT} from 6 until 52`]);
+    expect(alertsOf((seconds) => seconds)).toEqual([`${ALERT} from 6 until 31`]);
   });
 
   it("pages as late as the threshold says", () => {
-    expect(alertsOf((seconds) => seconds, { thresholds: [[ALERT, 900]] })).toEqual([`${ALERT} from 16 until 52`]);
+    expect(alertsOf((seconds) => seconds, { thresholds: [[ALERT, 900]] })).toEqual([`${ALERT} from 16 until 31`]);
   });
 
   it.each([
@@ -47,19 +47,19 @@ describe.skipIf(promtoolMissing)("a watch that is frozen for 25 minutes, without
     "pages in minute %i for the reason %s, a threshold of %i s and %i missing writes",
     (minute, reason, threshold, writes) => {
       const fired = alertsOf((seconds) => writes * seconds, { thresholds: [[ALERT, threshold]] }, reason);
-      expect(fired).toEqual([`${ALERT} from ${minute} until 52`]);
+      expect(fired).toEqual([`${ALERT} from ${minute} until 31`]);
     },
   );
 
   it.each([2, 5, 15])("waits for the user's own %i minutes, and no longer", (minutes) => {
     const settings: RuleSettings = { durations: [[ALERT, `${minutes}m`]] };
-    expect(alertsOf((seconds) => seconds, settings)).toEqual([`${ALERT} from ${5 + minutes} until 52`]);
-    expect(alertsOf(() => 0, settings)).toEqual([`${ALERT} from ${6 + minutes} until 52`]);
+    expect(alertsOf((seconds) => seconds, settings)).toEqual([`${ALERT} from ${5 + minutes} until 31`]);
+    expect(alertsOf(() => 0, settings)).toEqual([`${ALERT} from ${6 + minutes} until 31`]);
   });
 
   it.each([300, 900])("pages although a list brings the write every two minutes, with a threshold of %i s", (limit) => {
     expect(alertsOf((seconds) => seconds % 120, { thresholds: [[ALERT, limit]] })).toEqual([
-      `${ALERT} from 11 until 52`,
+      `${ALERT} from 11 until 31`,
     ]);
   });
 

@@ -1,16 +1,13 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { ruleFile } from "../../../src/monitor/mixin/index.ts";
-import { stuck } from "./cases/jobs.ts";
 import { staleCache } from "./cases/own-caches.ts";
-import { noAnswer } from "./cases/rivals.ts";
-import { type Labels, renderedAlerts, type Series } from "./evaluate.ts";
+import { renderedAlerts, type Series } from "./evaluate.ts";
 import { promtoolMissing } from "./promtool.ts";
 import { OPERATOR, series, sidecar } from "./rule-case.ts";
 import { alertsIn, type Scenario, withLabels } from "./scenarios.ts";
 
 const MINUTES = 100;
 const STAGING = { namespace: "staging" };
-const KUBEBUILDER = { job: "shop-controller-manager-metrics-service" };
 
 type When = (minute: number) => boolean;
 const always: When = () => true;
@@ -53,11 +50,6 @@ function started(minuteAt: (minute: number) => number): Series {
   return sampled("process_start_time_seconds", "orders", (minute) => minuteAt(minute) * 60);
 }
 
-function expiredLease(namespace: string): Series {
-  const labels: Labels = { check: "stale-lock", reason: "LeaseNotRenewed", owner_kind: "Lease", owner_name: "lock" };
-  return stuck({ ...labels, severity: "critical", resource: "leases", namespace });
-}
-
 const orders = pod("orders", always);
 const dead = pod("orders", before(5));
 const removed = [...pod("orders", always, before(70)), ...pod("billing", always)];
@@ -84,6 +76,7 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
       ),
     ],
     "ControllerDown ops/orders from 16",
+    "ControllerStopped ops/orders from 21",
   ],
   "crashes because lists fail": [
     [
@@ -97,7 +90,7 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
   ],
   "failed scrapes of a process that keeps running": [[...pod("orders", inCrashLoop), started(() => 0)]],
   "a crash loop of one of two replicas": [[...pod("orders", inCrashLoop), ...withLabels(orders, { instance: "b" })]],
-  "pushed metrics that end": [pushed("orders", before(5)), `${DOWN} until 84`],
+  "pushed metrics that end": [pushed("orders", before(5)), `${DOWN} until 70`],
   "pushed metrics of a new pod": [
     [...pushed("orders", before(5)), ...withLabels(pushed("orders", since(7)), { instance: "b" })],
   ],
@@ -109,7 +102,7 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
   "a standby that gains a name before its leader": [[...pod("", always), ...standbyFor("lock")]],
   "a standby beside the leader of another lease": [
     [...pod("", always), ...standbyFor("other")],
-    "ControllerDown ops/orders from 10",
+    "ControllerDown ops/orders from 11",
   ],
   "a rollout in a shared job to a pod that never answers": [
     [...removed, ...pod("new", never, since(70))],
@@ -121,39 +114,14 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[], ...ale
     DOWN,
     "WatchStalled staging/orders from 6",
   ],
-  "a death that the sidecar reports": [
-    [...dead, noAnswer("orders", "critical", 5)],
-    "ControllerNotAnswering /orders from 6",
-  ],
-  "a report of the sidecar that fits two namespaces": [
-    [...dead, ...withLabels(orders, STAGING), noAnswer("orders", "critical", 5)],
-    DOWN,
-    "ControllerNotAnswering /orders from 6",
-  ],
-  "a report under the name of Kubebuilder's project": [
-    [...withLabels(dead, KUBEBUILDER), noAnswer("shop", "critical", 5)],
-    "ControllerNotAnswering /shop from 6",
-  ],
-  "a report under a name that only begins alike": [
-    [...withLabels(dead, { job: "shop-web-metrics-service" }), noAnswer("shop", "critical", 5)],
-    DOWN,
-    "ControllerNotAnswering /shop from 6",
-  ],
-  "an expired lease in kube-system": [[...dead, expiredLease("kube-system")], "LeaderMissing kube-system/ from 7"],
-  "an expired lease in its namespace, while it also runs in staging": [
-    [...dead, ...withLabels(dead, STAGING), expiredLease("ops")],
-    "ControllerDown staging/orders from 17",
-    "LeaderMissing ops/ from 7",
-  ],
   "a crash loop in which the pod exports only its start time": [
     [...pushed("orders", before(5)), sampled("up", "orders", () => 1), started((minute) => minute - (minute % 3))],
     "ControllerDown ops/orders from 16",
   ],
-  "an expired lease in staging": [[...dead, expiredLease("staging")], DOWN, "LeaderMissing staging/ from 7"],
   "a stall in one scrape of 120 s": [stalled.map((one) => ({ ...one, samples: `_x6 ${one.value} _ stale` }))],
   "a stall in two": [
     stalled.map((one) => ({ ...one, samples: `_x6 ${one.value} _ ${one.value} _ stale` })),
-    "WatchStalled ops/operator from 9 until 38",
+    "WatchStalled ops/operator from 9 until 17",
   ],
 };
 

@@ -1,17 +1,32 @@
 // One fault often meets the conditions of two alerts. Each pair runs the cases of both in one program, and repairs both at the same moment.
 import { beforeAll, describe, expect, it } from "vitest";
 import { isInhibited } from "../../../src/monitor/doctor/monitoring/routing.ts";
-import { alertmanagerFile, alerts, ruleFile } from "../../../src/monitor/mixin/index.ts";
+import { alertmanagerFile, alerts, inhibitionsFile, ruleFile } from "../../../src/monitor/mixin/index.ts";
+import { overload } from "./cases/controllers.ts";
+import { staleCache } from "./cases/own-caches.ts";
 import { type FiredAlert, type Labels, type Series, START } from "./evaluate.ts";
 import { notifiedAlerts } from "./notifications.ts";
 import { promtoolMissing } from "./promtool.ts";
-import { OPERATOR, type RuleCase, series } from "./rule-case.ts";
-import { cases, firedIn, nameOf, seriesOf } from "./scenarios.ts";
+import { OPERATOR, type Changes, type RuleCase, series } from "./rule-case.ts";
+import { runbookOf } from "./runbooks.ts";
+import { cases, firedIn, nameOf, seriesOf, withLabels } from "./scenarios.ts";
 
 const CONFIG = { ...alertmanagerFile() };
 /** Late enough for the slowest alert to fire. */
 const REPAIR = 90;
-const MINUTES = 127;
+const MINUTES = 105;
+
+/** Changes that give a case the form in which it follows its causes. */
+const LASTING_FORMS: Readonly<Record<string, Changes>> = {
+  StalewatchQueueNotDraining: overload(),
+  // The cache is stalled in the last minute, which is too short to page.
+  StalewatchWatchFailing: withLabelsOfPods(staleCache("unreachable", { isBreak: (minute) => minute < REPAIR - 1 })),
+};
+
+function withLabelsOfPods(all: Readonly<Record<string, Series>>): Changes {
+  const entries = Object.entries(all).map(([name, one]) => [name, ...withLabels([one], { resource: "pods" })]);
+  return Object.fromEntries(entries) as Changes;
+}
 
 function labelsOf(alertname: string, more: Labels = {}): Labels {
   const { severity = "critical" } = alerts.find(({ name }) => name === alertname) ?? {};
@@ -26,46 +41,27 @@ function labelsOf(alertname: string, more: Labels = {}): Labels {
   };
 }
 
-/** The sidecar's own outage hides no symptom: it only keeps other alerts from being reported as resolved. */
-const causes = cases.filter(({ alert }) => alert !== "StalewatchDown");
-const symptoms = cases.filter(({ labels }) => labels["program_id"] !== undefined || labels["cause"] !== undefined);
-const pairs = causes.flatMap((cause) => {
-  const hidden = symptoms
+const ofPrograms = cases.filter(({ labels }) => labels["program_id"] !== undefined);
+const pairs = ofPrograms.flatMap((cause) => {
+  const hidden = ofPrograms
     .filter(({ alert }) => isInhibited(CONFIG, labelsOf(cause.alert), labelsOf(alert)))
-    // These two can't be due together, because only a controller that finishes reconciles fails to drain its queue.
-    .filter(({ alert }) => cause.alert !== "StalewatchControllerStopped" || alert !== "StalewatchQueueNotDraining")
-    // Only a library's loop explains a queue, and a variant of this case covers that.
-    .filter(() => cause.alert !== "StalewatchWriteLoop");
+    // These can't be due together, because only a controller that finishes reconciles fails to drain its queue.
+    .filter(({ alert }) => !/Controller(?:Stopped|Down)/.test(cause.alert) || alert !== "StalewatchQueueNotDraining");
   return hidden.map((symptom) => ({ name: `${cause.alert} and ${symptom.alert}`, cause, symptom }));
 });
 
 /** Moves a case into the program "operator", and lets it last from `from` until the repair. Each case gets a replica of its own. */
 function inProgram(ruleCase: RuleCase, instance: string, from: number): Series[] {
-  return seriesOf(ruleCase).map((one) => {
-    const renamed = Object.entries({
-      target: "operator",
-      program: "operator",
-      owner_name: "lock",
-      cause: "scheduler operator",
-    });
-    const own = renamed.filter(([label]) => one.labels[label] && one.labels["target"] !== "apiserver");
-    const isOfJobs = ruleCase.alert === "StalewatchJobsBlocked";
-    const severity = one.labels["severity"] && { severity: "critical", ...(!isOfJobs && { namespace: "ops" }) };
-    const labels = { ...one.labels, ...Object.fromEntries(own), ...severity, instance };
-    if (ruleCase.alert === "StalewatchLeaderMissing") delete labels["cause"];
+  return seriesOf(ruleCase, LASTING_FORMS[ruleCase.alert]).map((one) => {
+    const own = ["target", "program"].filter((label) => one.labels[label]).map((label) => [label, "operator"]);
+    const labels = { ...one.labels, ...Object.fromEntries(own), instance };
     return { ...one, labels, from, until: REPAIR, isScraped: undefined };
   });
 }
 
-/** Shows the program's name and lease. It is the replica that StalewatchControllerDown's case takes down. */
-function leader(isDown: boolean, instance: string): Series {
-  const status = series(
-    "leader_election_master_status",
-    { ...OPERATOR, instance, name: "lock" },
-    isDown ? undefined : 1,
-    1,
-  );
-  return { ...status, until: REPAIR };
+/** Shows that the replica belongs to the program, also if its case has only the sidecar's series. */
+function replica(instance: string): Series {
+  return series("workqueue_adds_total", { ...OPERATOR, instance, name: "idle" }, 0, 0);
 }
 
 describe.skipIf(promtoolMissing)("a cause and its symptom", () => {
@@ -75,11 +71,7 @@ describe.skipIf(promtoolMissing)("a cause and its symptom", () => {
     const scenarios = pairs.map(({ cause, symptom }) => {
       // The symptom must not fire first, because Alertmanager can't take back a notification.
       const later = START + Math.max(0, cause.minutes[0] - symptom.minutes[0]);
-      const lease =
-        symptom.alert === "StalewatchControllerDown"
-          ? leader(true, "b")
-          : leader(cause.alert === "StalewatchControllerDown", "a");
-      return { series: [...inProgram(cause, "a", START), ...inProgram(symptom, "b", later), lease] };
+      return { series: [...inProgram(cause, "a", START), ...inProgram(symptom, "b", later), replica("a")] };
     });
     // Two alerts fire all the time, which fills a batch of promtool twice as fast.
     const batches = Map.groupBy(scenarios, (_, index) => Math.floor(index / 12));
@@ -96,11 +88,18 @@ describe.skipIf(promtoolMissing)("a cause and its symptom", () => {
   );
 });
 
-describe("the inhibitions", () => {
-  const ofPrograms = pairs.filter(({ cause }) => !cause.alert.includes("ApiServer"));
+/** Returns the pairs in which the cause still hides the symptom if they have these labels. */
+function hiddenWith(cause: Labels, symptom: Labels): string[] {
+  const hidden = pairs.filter((pair) => {
+    return isInhibited(CONFIG, labelsOf(pair.cause.alert, cause), labelsOf(pair.symptom.alert, symptom));
+  });
+  return hidden.map(({ name }) => name);
+}
 
-  it("cover many pairs", () => {
-    expect(ofPrograms.length).toBeGreaterThan(60);
+describe("the inhibitions", () => {
+  it("are at most ten", () => {
+    expect(inhibitionsFile().inhibit_rules.length).toBeLessThanOrEqual(10);
+    expect(pairs.length).toBeGreaterThan(20);
   });
 
   it.each<[string, Labels]>([
@@ -108,46 +107,39 @@ describe("the inhibitions", () => {
     ["namespace", { namespace: "staging", program_id: "staging/operator" }],
     ["program", { program: "billing", program_id: "ops/billing" }],
   ])("hide no alert about another %s", (_, other) => {
-    const hidden = ofPrograms.filter(({ cause, symptom }) => {
-      return isInhibited(CONFIG, labelsOf(cause.alert), labelsOf(symptom.alert, other));
-    });
-    expect(hidden.map(({ name }) => name)).toEqual([]);
+    expect(hiddenWith({}, other)).toEqual([]);
   });
 
   it("hide no alert of rules that lack program_id", () => {
-    const hidden = ofPrograms.filter(({ cause, symptom }) => {
-      return isInhibited(
-        CONFIG,
-        labelsOf(cause.alert, { program_id: "" }),
-        labelsOf(symptom.alert, { program_id: "" }),
-      );
-    });
-    expect(hidden.map(({ name }) => name)).toEqual([]);
+    expect(hiddenWith({ program_id: "" }, { program_id: "" })).toEqual([]);
   });
 
   it("hide nothing behind a cause that the user has lowered to info", () => {
-    const hidden = ofPrograms.filter(({ cause, symptom }) => {
-      return isInhibited(CONFIG, labelsOf(cause.alert, { severity: "info" }), labelsOf(symptom.alert));
-    });
-    expect(hidden.map(({ name }) => name)).toEqual([]);
+    expect(hiddenWith({ severity: "info" }, {})).toEqual([]);
   });
 
-  it.each([
-    ["critical", 0],
-    ["warning", ofPrograms.length],
-  ])("let a cause that is a warning hide a symptom that is %s in %i pairs", (severity, count) => {
-    const hidden = ofPrograms.filter(({ cause, symptom }) => {
-      return isInhibited(CONFIG, labelsOf(cause.alert, { severity: "warning" }), labelsOf(symptom.alert, { severity }));
-    });
-    expect(hidden).toHaveLength(count);
+  it("hide no page, so that a wrong cluster label can't lose one", () => {
+    const pages = alerts.map(({ name }) => labelsOf(name, { severity: "critical" }));
+    expect(pages.filter((page) => pages.some((cause) => isInhibited(CONFIG, cause, page)))).toEqual([]);
   });
+});
 
-  it("never go in a circle, in which all alerts would be silent", () => {
-    let left = pairs.map(({ cause, symptom }) => [cause.alert, symptom.alert]);
-    for (const _ of cases) {
-      const hidden = new Set(left.map(([, symptom]) => symptom));
-      left = left.filter(([cause]) => hidden.has(cause));
-    }
-    expect(left).toEqual([]);
-  });
+/** The most minutes that an alert can outlast its repair, if that is more than ten. */
+const SLOW_TO_RESOLVE: Readonly<Record<string, number>> = {
+  StalewatchApiServerStale: 16,
+  StalewatchCacheLagging: 11,
+  StalewatchControllerDown: 11,
+  StalewatchEventsLost: 21,
+  StalewatchReconcileErrors: 21,
+  StalewatchSeriesDropped: 21,
+  StalewatchStaleReads: 21,
+  StalewatchStaleSkips: 21,
+  StalewatchWatchFailing: 16,
+};
+
+it.each(cases)("$alert resolves within ten minutes, or its runbook says how long it takes", ({ alert, minutes }) => {
+  const [, ends, resolves] = minutes;
+  const limit = SLOW_TO_RESOLVE[alert];
+  expect(resolves - ends).toBeLessThanOrEqual(limit ?? 10);
+  expect(limit === undefined || runbookOf(alert).includes(`${limit} minutes`)).toBe(true);
 });

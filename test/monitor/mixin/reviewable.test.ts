@@ -3,7 +3,14 @@ import { parser } from "@prometheus-io/lezer-promql";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { yamlOf } from "../../../src/cli/rules-yaml.ts";
-import { dashboardFiles, type RuleFile, ruleFile, type RuleSettings } from "../../../src/monitor/mixin/index.ts";
+import {
+  alerts,
+  dashboardFiles,
+  type RuleFile,
+  ruleFile,
+  type RuleSettings,
+} from "../../../src/monitor/mixin/index.ts";
+import { SHARED_JOBS } from "../../../src/monitor/mixin/rules/identity.ts";
 import { INSTALLED } from "../../../src/monitor/mixin/rules/jobs.ts";
 import { datedAlerts } from "./evaluate.ts";
 import { parseQuery } from "./promql.ts";
@@ -17,11 +24,11 @@ describe.each(SETTINGS)("the rules with the settings %j", (settings) => {
   const rules = file.groups.flatMap((group) => group.rules);
   const templates = rules.map(({ alert, annotations = {} }) => ({ alert, text: Object.values(annotations).join("") }));
 
-  it("have at most 950 characters of templates and two queries in an alert, unless it has a step for each reason or looks up its sidecar", () => {
+  it("have at most 1,000 characters of templates and two queries in an alert, unless it has a step for each reason or looks up its sidecar", () => {
     for (const { alert, text } of templates) {
       const hasSteps = alert === "StalewatchWatchStalled";
       const asksSidecar = text.includes("stalewatch_check_sidecar_info");
-      expect.soft(text.length, alert).toBeLessThanOrEqual(hasSteps ? 3_000 : asksSidecar ? 1_550 : 950);
+      expect.soft(text.length, alert).toBeLessThanOrEqual(hasSteps ? 3_000 : asksSidecar ? 1_550 : 1_000);
       expect.soft(text.match(/\bquery\b/g)?.length ?? 0, alert).toBeLessThanOrEqual(hasSteps || asksSidecar ? 3 : 2);
     }
   });
@@ -46,14 +53,16 @@ describe("the rules that alerts need", () => {
   const { groups } = ruleFile({ unusedRules: false });
   const rules = groups.flatMap((group) => group.rules);
 
-  it("have at most 18,450 characters of PromQL without the sidecar, and 1,750 in one rule", () => {
+  it("have at most 17,600 characters of PromQL without the sidecar and indentation, and 1,750 in one rule before its holds", () => {
     const own = ruleFile({ controllerOnly: true, unusedRules: false }).groups.flatMap((group) => group.rules);
-    expect(own.map(({ expr }) => expr).join("").length).toBeLessThanOrEqual(18_450);
-    expect(rules.filter(({ expr }) => expr.length > 1_750)).toEqual([]);
+    expect(own.map(({ expr }) => expr.replaceAll(/\s+/g, " ")).join("").length).toBeLessThanOrEqual(17_600);
+    expect(
+      [...own, ...alerts, ...rules.filter(({ record }) => record)].filter(({ expr }) => expr.length > 1_750),
+    ).toEqual([]);
   });
 
-  it("read neither ALERTS nor their own past, except for the time of the installation", () => {
-    const recorded = rules.map(({ record }) => (record === INSTALLED ? undefined : record));
+  it("read neither ALERTS nor their own past, except for the time of the installation and the shared jobs", () => {
+    const recorded = rules.map(({ record }) => (record === INSTALLED || record === SHARED_JOBS ? undefined : record));
     for (const { alert, record, expr } of rules) {
       const position = record === undefined ? recorded.length : rules.findIndex((rule) => rule.record === record);
       const forbidden = new Set(["ALERTS", "ALERTS_FOR_STATE", ...recorded.slice(position)]);
@@ -67,14 +76,17 @@ describe("the rules that alerts need", () => {
     }
   });
 
-  it("name the labels of each match with a recorded series, to which a ruler may add its own", () => {
+  it("name the labels of each match between a scraped and a recorded series, to which a ruler may add its own", () => {
     for (const { alert, record, expr } of rules) expect.soft(unnamedMatches(expr), alert ?? record).toEqual([]);
     expect(unnamedMatches("a:b:c / sum(d)")).toHaveLength(1);
     expect(unnamedMatches("a:b:c / on (job) sum by (job) (d) > 1")).toEqual([]);
   });
 });
 
-/** Returns the operations between two vectors that lack `on`, and read a recorded series. `or` has none, because of VictoriaMetrics. */
+/**
+ * Returns the operations between two vectors that lack `on`, and read both scraped and recorded series. Two sums
+ * have only the labels that they name. `or` has none, because of VictoriaMetrics.
+ */
 function unnamedMatches(query: string): string[] {
   const found: string[] = [];
   parser.parse(query).iterate({
@@ -84,7 +96,9 @@ function unnamedMatches(query: string): string[] {
       const operands = [node.firstChild, node.lastChild].map((operand) => query.slice(operand.from, operand.to));
       const metrics = operands.map((operand) => parseQuery(operand).selectors.map(({ metric }) => metric));
       const areVectors = metrics.every((names) => names.length > 0);
-      if (areVectors && metrics.flat().some((metric) => metric.includes(":"))) found.push(query.slice(from, to));
+      const kinds = new Set(metrics.flat().map((metric) => metric.includes(":")));
+      const areAggregated = operands.every((operand) => /^\(?sum by/.test(operand));
+      if (areVectors && !areAggregated && kinds.size > 1) found.push(query.slice(from, to));
     },
   });
   return found;

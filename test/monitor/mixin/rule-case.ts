@@ -7,6 +7,8 @@ export interface RuleCase {
   readonly series: Readonly<Record<string, Series>>;
   /** When the alert fires, the problem ends, and the alert resolves. */
   readonly minutes: readonly [fires: number, ends: number, resolves: number];
+  /** The longest gap in all scrapes that the alert outlasts. Defaults to 8, after which StalewatchDown fires. */
+  readonly gapMinutes?: number;
   /** All labels of the alert, and its texts when it begins to fire. */
   readonly labels: Labels;
   readonly summary: string;

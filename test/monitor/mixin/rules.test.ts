@@ -37,13 +37,6 @@ const WITH_LOST_SCRAPES: Readonly<Record<string, readonly string[]>> = {
   "StalewatchWatchFailing fires if 6 lists fail in 10 minutes": [],
   "StalewatchStaleSkips fires if one wait ends in 3 minutes": [],
   "StalewatchDown does not fire if a restart takes 8 minutes": ["StalewatchDown"],
-  // The scrape that would have shown the cause in time is lost.
-  ...Object.fromEntries(
-    ["a job", "a controller"].map((name) => [
-      `StalewatchControllerNotAnswering differs if it is due together with the queue of ${name}`,
-      ["StalewatchControllerNotAnswering", "StalewatchControllerStopped"],
-    ]),
-  ),
 };
 
 function withLosses(ruleCase: RuleCase): Scenario[] {
@@ -193,7 +186,7 @@ describe.skipIf(promtoolMissing)("notifications", () => {
   it("keep the time of the fault while they linger after the repair, and end with their links", () => {
     const file = ruleFile({ statusUrl: "https://status.test", runbookUrl: "https://wiki.test" });
     const outage = { ...seriesNamed("stalewatch_api_server_unreachable_seconds", {}, 310, 0), until: 12 };
-    const [{ summary, description = "" } = {}] = datedAlerts(file, [outage], { StalewatchApiServerUnreachable: 20 });
+    const [{ summary, description = "" } = {}] = datedAlerts(file, [outage], { StalewatchApiServerUnreachable: 16 });
     expect(summary).toBe("Stalewatch cannot reach the API server (as of 1970-01-01 00:11 UTC)");
     expect(description.slice(description.indexOf("Next")).split("\n")).toEqual([
       "Next: kubectl get --raw '/readyz?verbose'",

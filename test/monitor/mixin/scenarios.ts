@@ -117,10 +117,10 @@ export function disruptionsOf(ruleCase: RuleCase): Scenario[] {
   const instance = (name: string, isScraped: (minute: number) => boolean): Series[] =>
     withLabels(seriesOf(ruleCase), { instance: name }).map((series) => ({ ...series, isScraped }));
   const before = (minute: number): boolean => minute <= fires;
-  // After a longer outage of the sidecar, StalewatchDown fires and inhibits the alert.
-  const after = (minute: number): boolean => minute > fires + 8;
+  const { gapMinutes = 8 } = ruleCase;
+  const after = (minute: number): boolean => minute > fires + gapMinutes;
   const disruptions = {
-    "survives a scrape gap of 8 minutes": instance("a", (minute) => before(minute) || after(minute)),
+    [`survives a scrape gap of ${gapMinutes} minutes`]: instance("a", (minute) => before(minute) || after(minute)),
     "survives a restart as a new pod": [...instance("a", before), ...instance("b", after)],
     "survives a restart that resets the counters": instance("a", (minute) => minute !== fires + 1).map((series) => ({
       ...series,

@@ -25,187 +25,34 @@ generated: {
   },
   "inhibitRules": [
     {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchDown"}],
-      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(Job.+|ApiServerStale|Cache.+|ControllerNotAnswering|LeaderMissing|OldFindings|TargetDown|SeriesDropped|ApiServerUnreachable)"}],
-      "equal": ["{{ $.clusterLabel }}"],
-    },
-    {
-      "sourceMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(Down|ApiServerUnreachable)"}],
-      "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchWriteLoop"},{"name":"controller","matchType":"!~","value":".+"}],
-      "equal": ["{{ $.clusterLabel }}"],
-    },
-    {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchApiServerUnreachable"}],
-      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(Job.+|ApiServerStale|Cache.+|ControllerNotAnswering|LeaderMissing|OldFindings|TargetDown|SeriesDropped)"}],
-      "equal": ["{{ $.clusterLabel }}"],
-    },
-    {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchApiServerUnreachable"},{"name":"severity","matchType":"!~","value":"info"}],
-      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(Cache.+|Controller.+|Stale.+|Watch.+|EventsLost|LeaderMissing|WorkerHung|QueueNotDraining|ReconcileErrors)"}],
-      "equal": ["{{ $.clusterLabel }}"],
-    },
-    {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchApiServerStale"},{"name":"severity","matchType":"!~","value":"info"}],
-      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(Cache.+|Controller.+|Stale.+|Watch.+|EventsLost|LeaderMissing|WorkerHung|QueueNotDraining|ReconcileErrors)"}],
-      "equal": ["{{ $.clusterLabel }}"],
-    },
-    {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchApiServerStale"},{"name":"severity","matchType":"!~","value":"info"}],
-      "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchJobsBlocked"},{"name":"cause","matchType":"=~","value":".+ controller|scheduler .+"}],
-      "equal": ["{{ $.clusterLabel }}"],
-    },
-    {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchWatchStalled"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"=","value":"critical"}],
-      "targetMatch": [
-        {
-          "name": "alertname",
-          "matchType": "=~",
-          "value": "Stalewatch(CacheStalled|CacheNeverSynced|ControllerNotAnswering|JobsBlocked|CacheLagging|ControllerDown|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing|EventsLost)",
-        },
-      ],
-      "equal": ["{{ $.clusterLabel }}","program_id"],
-    },
-    {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchWatchStalled"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"!~","value":"info"}],
-      "targetMatch": [
-        {
-          "name": "alertname",
-          "matchType": "=~",
-          "value": "Stalewatch(CacheStalled|CacheNeverSynced|ControllerNotAnswering|JobsBlocked|CacheLagging|ControllerDown|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing|EventsLost)",
-        },
-        {"name":"severity","matchType":"=","value":"warning"},
-      ],
-      "equal": ["{{ $.clusterLabel }}","program_id"],
-    },
-    {
-      "sourceMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(CacheStalled|CacheNeverSynced)"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"=","value":"critical"}],
-      "targetMatch": [
-        {
-          "name": "alertname",
-          "matchType": "=~",
-          "value": "Stalewatch(ControllerNotAnswering|JobsBlocked|CacheLagging|ControllerDown|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing|EventsLost)",
-        },
-      ],
-      "equal": ["{{ $.clusterLabel }}","program_id"],
-    },
-    {
-      "sourceMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(CacheStalled|CacheNeverSynced)"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"!~","value":"info"}],
-      "targetMatch": [
-        {
-          "name": "alertname",
-          "matchType": "=~",
-          "value": "Stalewatch(ControllerNotAnswering|JobsBlocked|CacheLagging|ControllerDown|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing|EventsLost)",
-        },
-        {"name":"severity","matchType":"=","value":"warning"},
-      ],
-      "equal": ["{{ $.clusterLabel }}","program_id"],
-    },
-    {
       "sourceMatch": [
-        {"name":"alertname","matchType":"=~","value":"Stalewatch(LeaderMissing|ControllerNotAnswering)"},
+        {"name":"alertname","matchType":"=~","value":"Stalewatch(WatchStalled|CacheStalled|CacheNeverSynced|ControllerDown)"},
         {"name":"program_id","matchType":"=~","value":".+"},
         {"name":"severity","matchType":"=","value":"critical"},
       ],
-      "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerDown"}],
-      "equal": ["{{ $.clusterLabel }}","program_id"],
-    },
-    {
-      "sourceMatch": [
-        {"name":"alertname","matchType":"=~","value":"Stalewatch(LeaderMissing|ControllerNotAnswering)"},
-        {"name":"program_id","matchType":"=~","value":".+"},
-        {"name":"severity","matchType":"!~","value":"info"},
+      "targetMatch": [
+        {"name":"alertname","matchType":"=~","value":"Stalewatch(ControllerNotAnswering|CacheLagging|WatchLagging|WatchFailing|StaleSkips|WorkerHung|QueueNotDraining)"},
+        {"name":"severity","matchType":"=","value":"warning"},
       ],
-      "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerDown"},{"name":"severity","matchType":"=","value":"warning"}],
       "equal": ["{{ $.clusterLabel }}","program_id"],
     },
     {
       "sourceMatch": [
         {"name":"alertname","matchType":"=","value":"StalewatchControllerNotAnswering"},
         {"name":"program_id","matchType":"=~","value":".+"},
-        {"name":"controller","matchType":"!~","value":".+"},
         {"name":"severity","matchType":"=","value":"critical"},
+        {"name":"controller","matchType":"!~","value":".+"},
       ],
-      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(JobsBlocked|CacheLagging|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing)"}],
+      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(CacheLagging|WatchLagging|WatchFailing|StaleSkips|WorkerHung|QueueNotDraining)"},{"name":"severity","matchType":"=","value":"warning"}],
       "equal": ["{{ $.clusterLabel }}","program_id"],
     },
     {
       "sourceMatch": [
-        {"name":"alertname","matchType":"=","value":"StalewatchControllerNotAnswering"},
+        {"name":"alertname","matchType":"=~","value":"Stalewatch(ControllerStopped|ControllerNotAnswering)"},
         {"name":"program_id","matchType":"=~","value":".+"},
-        {"name":"controller","matchType":"!~","value":".+"},
-        {"name":"severity","matchType":"!~","value":"info"},
+        {"name":"severity","matchType":"=","value":"critical"},
       ],
-      "targetMatch": [
-        {"name":"alertname","matchType":"=~","value":"Stalewatch(JobsBlocked|CacheLagging|ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing)"},
-        {"name":"severity","matchType":"=","value":"warning"},
-      ],
-      "equal": ["{{ $.clusterLabel }}","program_id"],
-    },
-    {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerNotAnswering"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"=","value":"critical"}],
-      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining)"}],
-      "equal": ["{{ $.clusterLabel }}","program_id","controller"],
-    },
-    {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerNotAnswering"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"!~","value":"info"}],
-      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining)"},{"name":"severity","matchType":"=","value":"warning"}],
-      "equal": ["{{ $.clusterLabel }}","program_id","controller"],
-    },
-    {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchJobsBlocked"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"=","value":"critical"}],
-      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(ControllerStopped|WorkerHung|QueueNotDraining)"}],
-      "equal": ["{{ $.clusterLabel }}","program_id"],
-    },
-    {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchJobsBlocked"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"!~","value":"info"}],
-      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(ControllerStopped|WorkerHung|QueueNotDraining)"},{"name":"severity","matchType":"=","value":"warning"}],
-      "equal": ["{{ $.clusterLabel }}","program_id"],
-    },
-    {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchCacheLagging"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"!~","value":"info"}],
-      "targetMatch": [
-        {"name":"alertname","matchType":"=~","value":"Stalewatch(ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining|StaleReads|WatchLagging|WatchFailing)"},
-        {"name":"severity","matchType":"=","value":"warning"},
-      ],
-      "equal": ["{{ $.clusterLabel }}","program_id"],
-    },
-    {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerDown"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"=","value":"critical"}],
-      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(ControllerStopped|WorkerHung|ReconcileErrors|QueueNotDraining|WatchFailing)"}],
-      "equal": ["{{ $.clusterLabel }}","program_id"],
-    },
-    {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerDown"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"!~","value":"info"}],
-      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(ControllerStopped|WorkerHung|ReconcileErrors|QueueNotDraining|WatchFailing)"},{"name":"severity","matchType":"=","value":"warning"}],
-      "equal": ["{{ $.clusterLabel }}","program_id"],
-    },
-    {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerStopped"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"=","value":"critical"}],
-      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(WorkerHung|QueueNotDraining)"}],
-      "equal": ["{{ $.clusterLabel }}","program_id","controller"],
-    },
-    {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchControllerStopped"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"!~","value":"info"}],
       "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(WorkerHung|QueueNotDraining)"},{"name":"severity","matchType":"=","value":"warning"}],
-      "equal": ["{{ $.clusterLabel }}","program_id","controller"],
-    },
-    {
-      "sourceMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(StaleSkips|StaleReads)"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"!~","value":"info"}],
-      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(WatchLagging|QueueNotDraining)"},{"name":"severity","matchType":"=","value":"warning"}],
-      "equal": ["{{ $.clusterLabel }}","program_id"],
-    },
-    {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchWatchLagging"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"!~","value":"info"}],
-      "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchQueueNotDraining"},{"name":"severity","matchType":"=","value":"warning"}],
-      "equal": ["{{ $.clusterLabel }}","program_id"],
-    },
-    {
-      "sourceMatch": [
-        {"name":"alertname","matchType":"=~","value":"Stalewatch(WorkerHung|ReconcileErrors|WriteLoop)"},
-        {"name":"program_id","matchType":"=~","value":".+"},
-        {"name":"severity","matchType":"!~","value":"info"},
-      ],
-      "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchQueueNotDraining"},{"name":"severity","matchType":"=","value":"warning"}],
       "equal": ["{{ $.clusterLabel }}","program_id","controller"],
     },
     {
@@ -214,23 +61,33 @@ generated: {
       "equal": ["{{ $.clusterLabel }}","program"],
     },
     {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchWriteLoop"},{"name":"controller","matchType":"=~","value":".+"},{"name":"severity","matchType":"!~","value":"info"}],
-      "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchWriteLoop"},{"name":"controller","matchType":"!~","value":".+"}],
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchCacheLagging"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"!~","value":"info"}],
+      "targetMatch": [{"name":"alertname","matchType":"=~","value":"Stalewatch(WatchLagging|StaleSkips)"},{"name":"severity","matchType":"=","value":"warning"}],
       "equal": ["{{ $.clusterLabel }}","program_id"],
     },
     {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchWriteLoop"},{"name":"controller","matchType":"=~","value":".+"},{"name":"severity","matchType":"!~","value":"info"}],
-      "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchWriteLoop"},{"name":"controller","matchType":"!~","value":".+"}],
-      "equal": ["{{ $.clusterLabel }}","program"],
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchStaleSkips"},{"name":"program_id","matchType":"=~","value":".+"},{"name":"severity","matchType":"!~","value":"info"}],
+      "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchWatchLagging"},{"name":"severity","matchType":"=","value":"warning"}],
+      "equal": ["{{ $.clusterLabel }}","program_id"],
     },
     {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchLeaderMissing"},{"name":"owner_name","matchType":"=","value":"kube-controller-manager"}],
-      "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchTargetDown"},{"name":"target","matchType":"=","value":"kube-controller-manager"}],
+      "sourceMatch": [
+        {"name":"alertname","matchType":"=","value":"StalewatchWriteLoop"},
+        {"name":"program_id","matchType":"=~","value":".+"},
+        {"name":"severity","matchType":"!~","value":"info"},
+        {"name":"controller","matchType":"=~","value":".+"},
+      ],
+      "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchWriteLoop"},{"name":"severity","matchType":"=","value":"warning"},{"name":"controller","matchType":"!~","value":".+"}],
+      "equal": ["{{ $.clusterLabel }}","program_id"],
+    },
+    {
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchLeaderMissing"},{"name":"severity","matchType":"!~","value":"info"},{"name":"owner_name","matchType":"=","value":"kube-controller-manager"}],
+      "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchTargetDown"},{"name":"severity","matchType":"=","value":"warning"},{"name":"target","matchType":"=","value":"kube-controller-manager"}],
       "equal": ["{{ $.clusterLabel }}"],
     },
     {
-      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchLeaderMissing"},{"name":"owner_name","matchType":"=","value":"kube-scheduler"}],
-      "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchTargetDown"},{"name":"target","matchType":"=","value":"kube-scheduler"}],
+      "sourceMatch": [{"name":"alertname","matchType":"=","value":"StalewatchLeaderMissing"},{"name":"severity","matchType":"!~","value":"info"},{"name":"owner_name","matchType":"=","value":"kube-scheduler"}],
+      "targetMatch": [{"name":"alertname","matchType":"=","value":"StalewatchTargetDown"},{"name":"severity","matchType":"=","value":"warning"},{"name":"target","matchType":"=","value":"kube-scheduler"}],
       "equal": ["{{ $.clusterLabel }}"],
     },
   ],

@@ -25,9 +25,9 @@ export const alertmanagerNotes: Readonly<Record<"file" | "inhibitions" | "operat
     `The last ${stackInhibitions.length} inhibitions replace kube-prometheus-stack's defaults, which would hide alerts about other causes.`,
   ],
   inhibitions: [
-    "Add these to the inhibit_rules of Alertmanager 0.25 or newer, so that a cause hides its symptoms. alertmanager.yaml includes them.",
-    "All alerts about one program have the same program_id, which contains its namespace. If you tell your clusters apart by a label",
-    "other than cluster, replace that name.",
+    "Optional inhibit_rules for Alertmanager 0.25 or newer. They hide the warnings that another alert about the same program explains,",
+    "and never a critical alert. alertmanager.yaml includes them. If you tell your clusters apart by a label other than cluster,",
+    "replace that name.",
   ],
   operator: [
     RECEIVERS_NOTE,

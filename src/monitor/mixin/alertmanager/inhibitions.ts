@@ -8,110 +8,67 @@ export interface Inhibition {
   readonly equal?: readonly string[];
 }
 
-const FROM_SIDECAR =
-  "Job.+|ApiServerStale|Cache.+|ControllerNotAnswering|LeaderMissing|OldFindings|TargetDown|SeriesDropped";
-const FROM_CACHES =
-  "Cache.+|Controller.+|Stale.+|Watch.+|EventsLost|LeaderMissing|WorkerHung|QueueNotDraining|ReconcileErrors";
-
 /** An alert that the user has lowered to `info` notifies nobody, so it must not hide another. */
 const NOTIFIES: Matcher = ["severity", "!~", "info"];
+/** Alertmanager treats a label that both alerts lack as equal. */
+const HAS_PROGRAM: Matcher = ["program_id", "=~", ".+"];
+const WARNING: Matcher = hasSeverity("warning");
+const PAGES: Matcher = hasSeverity("critical");
 
-/** The alerts that explain all others of a cluster. */
-const ofClusters: readonly Inhibition[] = [
-  // Without the sidecar, these alerts end although their problems may not.
-  { source: [alertNamed("Down")], target: [alertNamed(`(${FROM_SIDECAR}|ApiServerUnreachable)`)] },
-  // A loop that a library reports names its controller, and doesn't depend on the sidecar.
-  {
-    source: [alertNamed("(Down|ApiServerUnreachable)")],
-    target: [alertNamed("WriteLoop"), ["controller", "!~", ".+"]],
-  },
-  // Without the API server, the sidecar sees nothing and every controller fails.
-  { source: [alertNamed("ApiServerUnreachable")], target: [alertNamed(`(${FROM_SIDECAR})`)] },
-  { source: [alertNamed("ApiServerUnreachable"), NOTIFIES], target: [alertNamed(`(${FROM_CACHES})`)] },
-  // A stale API server makes every cache stale, including those in which the sidecar reads leases and answers.
-  { source: [alertNamed("ApiServerStale"), NOTIFIES], target: [alertNamed(`(${FROM_CACHES})`)] },
-  {
-    source: [alertNamed("ApiServerStale"), NOTIFIES],
-    target: [alertNamed("JobsBlocked"), ["cause", "=~", ".+ controller|scheduler .+"]],
-  },
-];
-
-/** One step from a cause to its symptoms in the same program. Both are patterns for `alertNamed`. */
-interface CauseStep {
-  readonly cause: string;
-  readonly symptoms: string;
-  /** The cause is critical by default, or if its finding is. */
-  readonly canPage?: true;
-  /** `same`: only the symptoms of the cause's controller. `none`: only if the cause names no controller. */
-  readonly controller?: "same" | "none";
-}
-
-const OF_CONTROLLER = "ControllerStopped|StaleSkips|WorkerHung|ReconcileErrors|QueueNotDraining";
-const OF_PROCESS: string = `${OF_CONTROLLER}|StaleReads|WatchLagging|WatchFailing`;
-const OF_STALLED_CACHE: string = `ControllerNotAnswering|JobsBlocked|CacheLagging|ControllerDown|${OF_PROCESS}|EventsLost`;
+/** A controller that does no work has a full queue, and its workers may be what is stuck. */
+const OF_IDLE_CONTROLLER = "WorkerHung|QueueNotDraining";
+const OF_STALE_CACHE = "CacheLagging|WatchLagging|WatchFailing|StaleSkips";
 
 /**
- * From causes to symptoms. No alert may explain one that comes earlier, because two alerts that inhibit each other are both silent. Each
- * cause has a longer `keep_firing_for` than its symptoms, so that none of them notifies after the repair.
+ * The routes group a program's pages, and its warnings, but send the two to different receivers. These rules spare the second receiver a
+ * notification about a fault that has already paged. Each applies within one program, and none hides a page. A symptom is only listed if
+ * it ends together with its cause, because it would otherwise notify after the repair.
  */
-const EXPLANATIONS: readonly CauseStep[] = [
-  { cause: "WatchStalled", symptoms: `CacheStalled|CacheNeverSynced|${OF_STALLED_CACHE}`, canPage: true },
-  { cause: "CacheStalled|CacheNeverSynced", symptoms: OF_STALLED_CACHE, canPage: true },
-  { cause: "LeaderMissing|ControllerNotAnswering", symptoms: "ControllerDown", canPage: true },
-  {
-    cause: "ControllerNotAnswering",
-    symptoms: `JobsBlocked|CacheLagging|${OF_PROCESS}`,
-    canPage: true,
-    controller: "none",
-  },
-  { cause: "ControllerNotAnswering", symptoms: OF_CONTROLLER, canPage: true, controller: "same" },
-  { cause: "JobsBlocked", symptoms: "ControllerStopped|WorkerHung|QueueNotDraining", canPage: true },
-  { cause: "CacheLagging", symptoms: OF_PROCESS },
-  {
-    cause: "ControllerDown",
-    symptoms: "ControllerStopped|WorkerHung|ReconcileErrors|QueueNotDraining|WatchFailing",
-    canPage: true,
-  },
-  { cause: "ControllerStopped", symptoms: "WorkerHung|QueueNotDraining", canPage: true, controller: "same" },
-  { cause: "StaleSkips|StaleReads", symptoms: "WatchLagging|QueueNotDraining" },
-  { cause: "WatchLagging", symptoms: "QueueNotDraining" },
-  { cause: "WorkerHung|ReconcileErrors|WriteLoop", symptoms: "QueueNotDraining", controller: "same" },
-];
-
-function anyOf(pattern: string): Matcher {
-  return alertNamed(pattern.includes("|") ? `(${pattern})` : pattern);
-}
-
-/** A warning hides only warnings. `program_id` contains the namespace, so no alert about another installation is hidden. */
-function inhibitionsOf({ cause, symptoms, canPage, controller }: CauseStep): readonly Inhibition[] {
-  const source: Matcher[] = [anyOf(cause), ["program_id", "=~", ".+"]];
-  if (controller === "none") source.push(["controller", "!~", ".+"]);
-  const equal = controller === "same" ? ["program_id", "controller"] : ["program_id"];
-  const ofWarnings = { source: [...source, NOTIFIES], target: [anyOf(symptoms), hasSeverity("warning")], equal };
-  const ofPages = { source: [...source, hasSeverity("critical")], target: [anyOf(symptoms)], equal };
-  return canPage ? [ofPages, ofWarnings] : [ofWarnings];
-}
-
 export const inhibitions: readonly Inhibition[] = [
-  ...ofClusters,
-  ...EXPLANATIONS.flatMap(inhibitionsOf),
+  {
+    source: [alertNamed("(WatchStalled|CacheStalled|CacheNeverSynced|ControllerDown)"), HAS_PROGRAM, PAGES],
+    target: [alertNamed(`(ControllerNotAnswering|${OF_STALE_CACHE}|${OF_IDLE_CONTROLLER})`), WARNING],
+    equal: ["program_id"],
+  },
+  // The sidecar's alert names a controller only if it knows the program by no other name.
+  {
+    source: [alertNamed("ControllerNotAnswering"), HAS_PROGRAM, PAGES, ["controller", "!~", ".+"]],
+    target: [alertNamed(`(${OF_STALE_CACHE}|${OF_IDLE_CONTROLLER})`), WARNING],
+    equal: ["program_id"],
+  },
+  {
+    source: [alertNamed("(ControllerStopped|ControllerNotAnswering)"), HAS_PROGRAM, PAGES],
+    target: [alertNamed(`(${OF_IDLE_CONTROLLER})`), WARNING],
+    equal: ["program_id", "controller"],
+  },
   // A warning that has become critical must not be sent as resolved.
   {
-    source: [alertNamed("ControllerNotAnswering"), hasSeverity("critical")],
-    target: [alertNamed("ControllerNotAnswering"), hasSeverity("warning")],
+    source: [alertNamed("ControllerNotAnswering"), PAGES],
+    target: [alertNamed("ControllerNotAnswering"), WARNING],
     equal: ["program"],
   },
-  // If a library and the sidecar both see a loop, the library's alert names the controller. The two alerts share an id if they
-  // know the program by different names, but only the name if it runs in several namespaces.
-  ...["program_id", "program"].map((label): Inhibition => ({
-    source: [alertNamed("WriteLoop"), ["controller", "=~", ".+"], NOTIFIES],
-    target: [alertNamed("WriteLoop"), ["controller", "!~", ".+"]],
-    equal: [label],
-  })),
+  // The sidecar's warnings have no namespace, so the routes may send them to another team than the program's own.
+  {
+    source: [alertNamed("CacheLagging"), HAS_PROGRAM, NOTIFIES],
+    target: [alertNamed("(WatchLagging|StaleSkips)"), WARNING],
+    equal: ["program_id"],
+  },
+  // A library that skips for a late cache always raises both, a minute apart.
+  {
+    source: [alertNamed("StaleSkips"), HAS_PROGRAM, NOTIFIES],
+    target: [alertNamed("WatchLagging"), WARNING],
+    equal: ["program_id"],
+  },
+  // If a library and the sidecar both see a loop, the library's alert names the controller.
+  {
+    source: [alertNamed("WriteLoop"), HAS_PROGRAM, NOTIFIES, ["controller", "=~", ".+"]],
+    target: [alertNamed("WriteLoop"), WARNING, ["controller", "!~", ".+"]],
+    equal: ["program_id"],
+  },
   // A process that has crashed has neither a leader nor metrics. Only these names show that a lease and a target are the same program.
   ...["kube-controller-manager", "kube-scheduler"].map((name): Inhibition => ({
-    source: [alertNamed("LeaderMissing"), ["owner_name", "=", name]],
-    target: [alertNamed("TargetDown"), ["target", "=", name]],
+    source: [alertNamed("LeaderMissing"), NOTIFIES, ["owner_name", "=", name]],
+    target: [alertNamed("TargetDown"), WARNING, ["target", "=", name]],
   })),
 ];
 

@@ -30,7 +30,7 @@ export function rootRoute(
 ): Route {
   const names = ownerLabels.map(ownerLabelName);
   const groupBy = [clusterLabel, ...CAUSE, ...names];
-  // One program is one incident. Alertmanager never resolves an inhibited alert, so the end of its cause must close the same group.
+  // One program is one incident, so a symptom joins the notification about its cause.
   const programs: Route = { matchers: [["program_id", "=~", ".+"]], groupBy: [clusterLabel, "program_id", ...names] };
   // Kueue raises an alert in each namespace, but no team can fix it.
   const kueue: Route = {

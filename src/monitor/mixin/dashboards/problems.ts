@@ -1,7 +1,7 @@
 // The table of problems. The alert rules decide what is wrong, the exporters say why, and the last rows name what nobody can see.
 import { INSTANCE, JOB, jobAsName, PROGRAM, PROGRAM_INFO, withExportedName } from "../definitions.ts";
 import { MISSING_WRITE, OWN_STATE, STALE_INFO } from "../own-staleness.ts";
-import { relabel, type Relabeling } from "../promql.ts";
+import { copyLabel, relabel } from "../promql.ts";
 import { NAMES } from "../rules/identity.ts";
 import { INSTALLED } from "../rules/jobs.ts";
 import { CLUSTER, OF_ALERTS, type PanelSpec, PROCESS, SIDECAR } from "./panels.ts";
@@ -17,21 +17,17 @@ const ALERT = "cluster, namespace, alertname, alertstate, program_id, target, co
 
 const PROGRAMS = `${NAMES}{${CLUSTER}}`;
 
-function copy(from: string, to: string): Relabeling {
-  return [to, "$1", from, "(.+)"];
-}
-
 /** Turns alerts whose value is their age into rows. Without a `why` label, the alert's name selects the explanation. */
 function rows(alerts: string): string {
   const labelled = relabel(
     alerts,
-    copy("target", "who"),
-    copy("program_id", "who"),
+    copyLabel("target", "who"),
+    copyLabel("program_id", "who"),
     ["who", "sidecar", "who", "self"],
-    copy("controller", "part"),
-    copy("resource", "part"),
-    copy("alertname", "message"),
-    copy("why", "message"),
+    copyLabel("controller", "part"),
+    copyLabel("resource", "part"),
+    copyLabel("alertname", "message"),
+    copyLabel("why", "message"),
   );
   return `sort_desc(max by (${ALERT}, who, part, message) (${labelled}))`;
 }
@@ -83,14 +79,17 @@ function measuredCaches(states: string): Pick<ExplainedAlert, "on" | "details"> 
   const stale = `(stalewatch_cache_state{${CLUSTER}, state=~"${states}"} == 1)`;
   const aged = `${stale} * ignoring (state) group_left () ${LOWER_BOUND} or 0 * ${stale}`;
   const scraped = `stalewatch_target_up{${CLUSTER}} == 1`;
-  return { on: "cluster, target", details: `${relabel(aged, copy("state", "why"))} or ${recovered(scraped)}` };
+  return { on: "cluster, target", details: `${relabel(aged, copyLabel("state", "why"))} or ${recovered(scraped)}` };
 }
 
 function findings(check: string): Pick<ExplainedAlert, "on" | "details"> {
   const matchers = `${CLUSTER}, check="${check}"`;
   const since = `stalewatch_controller_finding_since_timestamp_seconds{${matchers}, severity!="info"}`;
   const aged = `stalewatch_controller_finding_info{${matchers}} * on (cluster, controller) group_left () (time() - min by (cluster, controller) (${since}))`;
-  return { on: "cluster, program", details: relabel(aged, copy("controller", "resource"), copy("message", "why")) };
+  return {
+    on: "cluster, program",
+    details: relabel(aged, copyLabel("controller", "resource"), copyLabel("message", "why")),
+  };
 }
 
 /** A lagging cache that stalls keeps its row until the worse alert is pending, so that row needs its details too. */
@@ -131,7 +130,7 @@ function remarks(problem: string, state: "gone" | "unknown", series: string): st
     ["who", "$1", "who", "/?(.*)"],
     ["alertname", problem, "", ""],
     ["alertstate", state, "", ""],
-    copy("alertname", "message"),
+    copyLabel("alertname", "message"),
   );
   return `max by (${PROGRAM}, alertname, alertstate, who, message) (${labelled})`;
 }
@@ -163,7 +162,7 @@ const UNOBSERVED = `${PROGRAMS} and on (${INSTANCE}) (${WITH_CONTROLLERS}) unles
 const BLIND_SPOTS: readonly string[] = Object.entries({
   "no rules": WITHOUT_RULES,
   "no metrics": `absent(${QUEUES} or ${INFO} or stalewatch_build_info{${CLUSTER}})`,
-  unmeasured: relabel(UNMEASURED, copy("target", "program")),
+  unmeasured: relabel(UNMEASURED, copyLabel("target", "program")),
   unobserved: UNOBSERVED,
 }).map(([problem, series]) => remarks(problem, "unknown", `0 * (${series}) + ${NO_AGE}`));
 

@@ -1,3 +1,4 @@
+import { CLUSTER_BEHIND, PROGRAM_CUT_OFF } from "./api-server-faults.ts";
 import { askSidecar, listTemplate, type RuleGroup } from "./definition.ts";
 import { fromSidecar } from "./lost-scrapes.ts";
 import { withProgramId } from "./program-ids.ts";
@@ -41,7 +42,7 @@ ${withProgramId(`min by (cluster, program) ${LOOPS}`, "program", LOOPS)}`,
       ),
       // A warning that becomes critical within this time sends nothing.
       for: "1m",
-      keepFiringFor: "22m",
+      heldBy: [PROGRAM_CUT_OFF, CLUSTER_BEHIND],
       when: "a controller has no leader or no ready pod, or isn't responding to waiting objects",
       why: "There is one alert per program, at the highest severity among its controllers.",
       summary: "{{ $labels.program }} is not responding",

@@ -1,6 +1,14 @@
 import { WATCH_CACHE } from "../../../runtime/status/index.ts";
 import { promql, recentIncrease, relabel } from "../promql.ts";
-import { listTemplate, type RuleGroup } from "./definition.ts";
+import {
+  behindRecords,
+  cutOffRecords,
+  SUSTAINED_LAG,
+  SUSTAINED_OUTAGE,
+  UNREACHABLE_SECONDS,
+  whileNotifying,
+} from "./api-server-faults.ts";
+import { type Hold, listTemplate, type Overrides, type Records, type RuleGroup } from "./definition.ts";
 import { fromSidecar, last } from "./lost-scrapes.ts";
 
 /** The resource types in which the sidecar sees the API server lag. */
@@ -13,8 +21,42 @@ const FAILED = `${CHECKS}{status="failure"}`;
 const LATE_READS = "resource:apiserver_late_reads:group";
 const FAILED_CHECKS = "resource:apiserver_failed_checks:group";
 
+/**
+ * For the alerts that wait only a minute. An API server that freezes stalls every cache after 90 s, so they would page at the same time
+ * as its own alert, before the usual hold begins. This one starts at a minute of lag, and lasts for the first 5 minutes at most.
+ */
+export const LAG_BEGINNING: Hold = {
+  on: "cluster",
+  series: `(
+  stalewatch_cache_lag_lower_bound_seconds{name="${WATCH_CACHE.name}"} > 60
+  and on (cluster) stalewatch_cache_state{name="${WATCH_CACHE.name}", state="lagging"} == 1
+  unless on (cluster) last_over_time(${STALE}[10m] offset 5m)
+)`,
+};
+
 function readsOf(counter: string): string {
   return promql`max by (cluster, instance, resource) (sum without (group, success, fallback) (\n  ${recentIncrease(counter, 2)}\n))`;
+}
+
+const STALE_ALERT = { name: "StalewatchApiServerStale", for: "2m" } as const;
+const UNREACHABLE_ALERT = { name: "StalewatchApiServerUnreachable", for: "5m" } as const;
+
+const OUTAGE: string = `min by (cluster) (${last(UNREACHABLE_SECONDS)}) > 0`;
+
+/** A cache that differs from etcd is replaced at once, so it explains no lasting symptom. */
+function sustainedLag(overrides?: Overrides): Records {
+  const comment = "The clusters whose API server has lagged for long enough to raise the next alert.";
+  const condition = `group by (cluster) (${STALE}{problem="lags"})`;
+  return { ...whileNotifying(STALE_ALERT, { record: SUSTAINED_LAG, comment, condition }, overrides), ...behindRecords };
+}
+
+function sustainedOutage(overrides?: Overrides): Records {
+  const comment = "When the outage began, once it has lasted long enough to raise the next alert.";
+  const condition = `time() - (${OUTAGE})`;
+  return {
+    ...whileNotifying(UNREACHABLE_ALERT, { record: SUSTAINED_OUTAGE, comment, condition }, overrides),
+    ...cutOffRecords,
+  };
 }
 
 /** Alerts for an API server that is unreachable, or whose watch cache, which feeds all other caches, is stale. */
@@ -44,15 +86,14 @@ group by (cluster, resource, problem) (
   },
   alerts: [
     {
-      name: "StalewatchApiServerStale",
+      ...STALE_ALERT,
       severity: "critical",
+      records: sustainedLag(),
+      recordsWith: sustainedLag,
       expr: `max by (cluster) (
   stalewatch_cache_lag_lower_bound_seconds{name="${WATCH_CACHE.name}"} and on (cluster) ${STALE}
   or ${STALE}
 )`,
-      // Fires before the alerts that it inhibits.
-      for: "2m",
-      keepFiringFor: "30m",
       when: "the API server's watch cache is lagging or doesn't match etcd",
       why: "The watch cache feeds every other cache, so there is one alert per cluster. Its value is the lag, or 1 if the lag is unknown.",
       summary: `The API server has a stale cache${listTemplate(`max_over_time(${STALE}{cluster=%q}[2m])`, "resource", { before: " of ", item: '{{ .Labels.resource }}{{ if ne .Labels.problem "lags" }} ({{ .Labels.problem }}){{ end }}' })}`,
@@ -61,16 +102,16 @@ group by (cluster, resource, problem) (
       page: "show=caches",
     },
     {
-      name: "StalewatchApiServerUnreachable",
+      ...UNREACHABLE_ALERT,
       severity: "critical",
-      expr: `min by (cluster) (${last("stalewatch_api_server_unreachable_seconds")}) > 0`,
-      for: "5m",
-      keepFiringFor: "30m",
+      records: sustainedOutage(),
+      recordsWith: sustainedOutage,
+      expr: OUTAGE,
       when: "the API server isn't responding to the sidecar, or only returns server errors",
       why: "It doesn't fire as long as at least one sidecar replica gets responses.",
       summary: "Stalewatch cannot reach the API server",
       description:
-        "Requests have failed for {{ $value | humanizeDuration }}. If the API server is down, controllers can't work and Jobs can't start. You won't get alerts about Jobs or controllers until it responds.",
+        "Requests have failed for {{ $value | humanizeDuration }}. If the API server is down, controllers can't work and Jobs can't start. Alerts about Jobs, and about the controllers that it affects, wait until it responds.",
       next: "kubectl get --raw '/readyz?verbose'",
       page: "show=caches",
     },

@@ -10,85 +10,72 @@ import {
   WORKERS,
 } from "../definitions.ts";
 import { promql } from "../promql.ts";
+import { PROGRAM_CUT_OFF } from "./api-server-faults.ts";
 import type { RuleGroup } from "./definition.ts";
-import { NAMES, PROGRAM_ID, PROGRAM_NAME } from "./identity.ts";
+import { ABOUT_PROGRAM, LAST_SEEN, NAMES, PROCESSES, PROGRAM_NAME } from "./identity.ts";
 import { recent } from "./lost-scrapes.ts";
 
 /** For how long a program without `up` counts as down after its last sample. */
 const VANISHED_MINUTES = 60;
 
-const SEEN = "instance:stalewatch_internal_seen:timestamp";
-const LAST_SEEN = "instance:stalewatch_internal_last_seen:timestamp";
-const CRASHING = "instance:stalewatch_internal_crash_loop:group";
+const CRASHING = "instance:stalewatch_internal_crashing:group";
 const HEALTH = "instance:stalewatch_internal_health:score";
 const EXPECTED = "program:stalewatch_internal_expected:group";
-
-const RECENTLY_SEEN: string = `${LAST_SEEN} > time() - ${VANISHED_MINUTES * 60}`;
 
 /** Alerts if a program that uses a library or controller-runtime is down, keeps crashing or has no leader, unless it has no pods. */
 export const availabilityRules: RuleGroup = {
   name: "stalewatch.availability",
   records: {
-    [SEEN]: `# The processes that use controller-runtime or a Stalewatch library, except the sidecar. The value is the time.
-time() * ${NAMES} and on (${INSTANCE}) (
-  ${PROGRAM_INFO}
-  or ${WORKERS}
-    unless on (${INSTANCE}) stalewatch_check_threshold_seconds
-)`,
-    [LAST_SEEN]: `# When each such process was last seen within a day, under its latest name.
-topk by (${INSTANCE}) (1, last_over_time(${SEEN}[1d]))`,
     [CRASHING]: `# The processes that have restarted twice in 20 minutes, most recently within the last 5. For a process that
 # doesn't export its start time, repeated outages count as restarts.
 ${crashLoops(scraped())}`,
-    [HEALTH]: `# Each process gets the score of the first branch that fits it: 3 if its lease has a working leader, 2 if it keeps
-# crashing, 1 if it waits for a lease that nobody holds, and 3 if it runs without an election.
-max by (${INSTANCE}, program) (
-  3 * ${NAMES} and on (${INSTANCE}) (
-    ${LEADER} and on (${JOB}, name) (
-      ${LEADER} == 1
-      unless on (${INSTANCE}) ${CRASHING}
-    )
+    [HEALTH]: `# Each process gets the score of the first branch that fits it: 3 if its lease has a working leader or it runs
+# without an election, 2 if it keeps crashing, and 1 if it waits for a lease that nobody holds.
+3 * ${NAMES} and on (${INSTANCE}) (
+  ${LEADER} and on (${JOB}, name) (
+    ${LEADER} == 1
+    unless on (${INSTANCE}) ${CRASHING}
   )
-  or 2 * ${NAMES}
-    and on (${INSTANCE}) ${CRASHING}
-  or 1 * ${NAMES}
-    and on (${INSTANCE}) ${LEADER}
-  or 3 * ${NAMES}
-    and on (${INSTANCE}) (${PROGRAM_INFO} or ${WORKERS})
-)`,
-    [EXPECTED]: promql`# The programs that should be running. In the order of the branches: the program still has a process, one of its targets
-# is down or crashing, or its whole scrape job is down. For an hour, a program also counts if its job has a new target that
-# has never responded, or if it pushes its metrics and so has no target. A program that was scaled to zero doesn't count.
-group by (${PROGRAM_IN_JOB}) (
+  or (${PROGRAM_INFO} or ${WORKERS})
+    unless on (${INSTANCE}) (${LEADER} or ${CRASHING})
+)
+or 2 * ${NAMES}
+  and on (${INSTANCE}) ${CRASHING}
+or ${NAMES}
+  and on (${INSTANCE}) ${LEADER}`,
+    [EXPECTED]: promql`# The programs that should be running. In the order of the branches: the program still has a process, one of its
+# targets is down or crashing, or all targets of its job are down, or of its workload in a shared job. Without a workload,
+# it also counts for an hour if its job has a new target that has never responded, or if it pushes its metrics and so has
+# no target. A program that was scaled to zero doesn't count.
+group by (${ABOUT_PROGRAM}) (topk by (${PROGRAM_IN_JOB}) (1,
   ${LAST_SEEN}
     and on (${PROGRAM_IN_JOB}) ${NAMES}
   or ${LAST_SEEN}
     and on (${INSTANCE}) (up == 0 or ${CRASHING})
-  or ${LAST_SEEN}
-    and on (${JOB}) max by (${JOB}) (up) == 0
-  or (
-    ${RECENTLY_SEEN} and on (${JOB})
-      (up == 0 unless on (${INSTANCE})
-        (up offset ${VANISHED_MINUTES}m or ${LAST_SEEN}))
-    or ${RECENTLY_SEEN}
-      unless on (${JOB}) last_over_time(up[${VANISHED_MINUTES + 5}m])
-  ) unless on (${PROGRAM_IN_JOB})
-    ${jobAsName(`group by (${JOB}) (${PROGRAM_INFO})`)}
-)`,
+  or ${LAST_SEEN} and on (${JOB}, workload) (
+    max by (${JOB}) (up) == 0
+    or max by (${JOB}, workload) (${PROCESSES}{workload!=""}) == 0
+  )
+  or ${LAST_SEEN}{workload=""} > time() - ${VANISHED_MINUTES * 60}
+    unless on (${JOB}) (
+      last_over_time(up[${VANISHED_MINUTES + 5}m]) unless on (${JOB})
+        (up == 0 unless on (${INSTANCE}) (up offset ${VANISHED_MINUTES}m or ${LAST_SEEN}))
+    )
+    unless on (${PROGRAM_IN_JOB})
+      ${jobAsName(PROGRAM_INFO)}
+))`,
   },
   alerts: [
     {
       name: "StalewatchControllerDown",
       severity: "critical",
-      labels: PROGRAM_ID,
-      expr: `max by (${PROGRAM_IN_JOB}) (
+      expr: `${EXPECTED} * on (${PROGRAM_IN_JOB}) group_left () max by (${PROGRAM_IN_JOB}) (
   ${recent(HEALTH)}
   or 0 * ${EXPECTED}
-) < 3
-and on (${PROGRAM_IN_JOB}) ${EXPECTED}`,
+) < 3`,
       // Longer than a rollout, and than the sidecar needs to report the same program.
       for: "10m",
-      keepFiringFor: "20m",
+      heldBy: [PROGRAM_CUT_OFF],
       when: "every replica of a program is down, in a crash loop, or not the leader",
       why: "The value describes the healthiest replica: 2 if it keeps crashing, 1 if it isn't the leader, or 0 if Prometheus hasn't reached any replica for 150 s.",
       summary: `${PROGRAM_NAME} {{ if eq $value 2.0 }}keeps crashing{{ else if eq $value 1.0 }}has no leader{{ else }}is down{{ end }}`,

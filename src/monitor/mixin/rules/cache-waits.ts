@@ -5,9 +5,10 @@ import { SKIPPING_CONTROLLERS } from "../../targets/index.ts";
 import { INSTANCE, queueAsController, RECONCILES } from "../definitions.ts";
 import { BUDGET_SECONDS, LATE_WRITE, LONGEST_WAIT, withoutLateWrites } from "../own-staleness.ts";
 import { promql, withLabel } from "../promql.ts";
-import { type AlertRule, ofResource, type RuleGroup } from "./definition.ts";
+import { PROGRAM_BEHIND, PROGRAM_CUT_OFF } from "./api-server-faults.ts";
+import { type AlertRule, ofResource, type Overrides, type RuleGroup } from "./definition.ts";
 import { orNative } from "./histograms.ts";
-import { ofAlerted, perProgram, PROGRAM_ID, PROGRAM_NAME, READ_WAITS } from "./identity.ts";
+import { ofAlerted, perProgram, PROGRAM_NAME, READ_WAITS } from "./identity.ts";
 import { last } from "./lost-scrapes.ts";
 
 export const SKIPS = "controller:stale_sync_skips:total";
@@ -18,8 +19,8 @@ const ATTEMPTS = "controller:stalewatch_internal_attempts:total";
 const RECENT_SHARE = "controller:stalewatch_internal_skipped:ratio3m";
 const USUAL_SHARE = "controller:stalewatch_internal_skipped:ratio15m";
 const LATE_CACHES = "cache:stalewatch_internal_late_writes:group";
-const RECENT_READ_WAIT = "instance:stalewatch_internal_read_wait_seconds:mean4m";
-const USUAL_READ_WAIT = "instance:stalewatch_internal_read_wait_seconds:mean15m";
+const RECENT_READ_WAIT = "instance:stalewatch_internal_read_wait:mean4m";
+const USUAL_READ_WAIT = "instance:stalewatch_internal_read_wait:mean15m";
 
 const IN_PROCESS: string = `${INSTANCE}, controller`;
 
@@ -32,16 +33,20 @@ const SKIP_COUNTERS: readonly string[] = [
 
 /** Returns the share of skipped reconciles in a range, for controllers with more skips than `minimum`. */
 function skippedShare(range: string, minimum: number): string {
-  return `(max by (${IN_PROCESS}) (
-  sum without (group, resource, cached_kind) (increase(${SKIPS}[${range}]))
-) > ${minimum})
-/ on (${IN_PROCESS}) (increase(${ATTEMPTS}[${range}]) > 0)`;
+  return `(sum without (group, resource, cached_kind) (increase(${SKIPS}[${range}])) > ${minimum})
+/ on (${IN_PROCESS}) group_left () (increase(${ATTEMPTS}[${range}]) > 0)`;
 }
 
-/** Selects the series that have been above the threshold in each of the last minutes. */
-function alwaysAboveThreshold(recorded: string, labels: string, minutes: number): string {
-  return `${recorded} > $threshold and on (${labels})
-  count_over_time((${recorded} > $threshold)[${minutes}m:1m]) >= ${minutes}`;
+/**
+ * Selects the series of the long range that have been above the threshold in each of the last minutes. A steady wait is left to the short
+ * range, which has raised the alert within 8 minutes unless the user has changed `for`, and which ends it sooner after the repair.
+ */
+function recurring(usual: string, recent: string, minutes: number, { hasOwnFor }: Overrides): string {
+  const lasting = `${usual} > $threshold
+  and count_over_time((${usual} > $threshold)[${minutes}m:1m]) >= ${minutes}`;
+  if (hasOwnFor) return lasting;
+  return `${lasting}
+  unless max_over_time(count_over_time((${recent} > $threshold)[450s:1m])[15m:1m]) >= 8`;
 }
 
 /** Scrapes miss the end of a wait, and the mean includes short waits, so either one counts. */
@@ -50,10 +55,24 @@ const LONG_WAITS: string = `
   or max_over_time(${LONGEST_WAIT}[3m]) > ${BUDGET_SECONDS}
 `;
 
+function skippingControllers(overrides: Overrides = {}): string {
+  const unlessFresh = overrides.controllerOnly ? "" : ` unless on (${IN_PROCESS}) ${FRESH_CONTROLLERS}`;
+  const shares = promql`(
+  ${RECENT_SHARE} and on (${IN_PROCESS})
+    (increase(stale_sync_skips_total[5m]) > 0
+    and on (${INSTANCE}, resource) ${LATE_CACHES})
+  or (
+    ${RECENT_SHARE} > $threshold
+      and ${USUAL_SHARE}
+    or ${recurring(USUAL_SHARE, RECENT_SHARE, 15, overrides)}
+  )${unlessFresh}
+)`;
+  return `round(${perProgram("max", shares, "controller")}, 0.01)`;
+}
+
 const staleSkips: AlertRule = {
   name: "StalewatchStaleSkips",
   severity: "warning",
-  labels: PROGRAM_ID,
   records: {
     [ATTEMPTS]: `# The reconciles of each controller, skipped or not. Both counters are recorded, so their ratio doesn't depend on
 # the scrape interval.
@@ -63,34 +82,20 @@ max by (${IN_PROCESS}) (
 )`,
     [RECENT_SHARE]: `# The share of skipped reconciles in 3 minutes.
 ${skippedShare("3m", 0)}`,
-    [USUAL_SHARE]: `# The share in 15 minutes, if more than 10 reconciles were skipped.
-${skippedShare("15m", 10)}`,
+    [USUAL_SHARE]: `# The share in 15 minutes, if more than 10 reconciles were skipped. A Stalewatch library measures the lag instead.
+${skippedShare("15m", 10)}
+unless on (${IN_PROCESS}) ${last(LONGEST_WAIT)}`,
     [LATE_CACHES]: promql`# The caches that get their program's own writes over ${BUDGET_SECONDS} s late, according to a Stalewatch library. Libraries up to
 # 0.3.0 and client-node informers don't always measure that, so there a wait of that length counts instead.
-group by (${INSTANCE}, resource) (
-  ${last(LATE_WRITE)} > ${BUDGET_SECONDS}
-  or ${withoutLateWrites(LONG_WAITS).replaceAll(" unless", "\n  unless")}
-)`,
+${last(LATE_WRITE)} > ${BUDGET_SECONDS}
+or ${withoutLateWrites(LONG_WAITS).replaceAll(" unless", "\n  unless")}`,
   },
-  expr: `round(${perProgram(
-    "max",
-    promql`(
-  ${RECENT_SHARE} and on (${IN_PROCESS})
-    (increase(stale_sync_skips_total[5m]) > 0
-    and on (${INSTANCE}, resource) ${LATE_CACHES})
-  or (
-    ${RECENT_SHARE} > $threshold and on (${IN_PROCESS})
-      ${USUAL_SHARE}
-    or ${alwaysAboveThreshold(USUAL_SHARE, IN_PROCESS, 15)}
-  ) unless on (${IN_PROCESS})
-    (${last(LONGEST_WAIT)} or ${FRESH_CONTROLLERS})
-)`,
-    "controller",
-  )}, 0.01)`,
+  expr: skippingControllers(),
+  exprWith: skippingControllers,
   // docs/evidence.md has the shares of kube-controller-manager, with a healthy and with a stale cache.
   threshold: { value: 0.55, unit: "share" },
   for: "6m",
-  keepFiringFor: "15m",
+  heldBy: [PROGRAM_CUT_OFF, PROGRAM_BEHIND],
   when: `reconciles are skipped because the program's writes reach a cache more than ${BUDGET_SECONDS} s late, or the share of skipped reconciles exceeds the threshold and the cache's lag isn't measured`,
   why: "Even a healthy controller skips a reconcile when another event arrives before its own write does. The share is therefore ignored if the controller uses a Stalewatch library, or if the sidecar reports its caches as fresh.",
   summary: `${PROGRAM_NAME} keeps waiting for its stale cache${ofResource(`topk(1, sum by (resource) (${ofAlerted(`increase(${SKIPS}{controller=%q}[15m])`)}))`)}`,
@@ -99,44 +104,44 @@ group by (${INSTANCE}, resource) (
   next: ADVICE.late.step,
 };
 
-/** Adds up the `_sum` or `_count` of the read waits of each process, once however often it is scraped. */
-function readWaits(suffix: "sum" | "count", range: string): string {
-  return `max by (${INSTANCE}) (sum without (operation, result) (
-  increase(${READ_WAITS}_${suffix}[${range}])
-))`;
+/** Adds up the read waits of each process. `suffix` selects a part of the classic histogram, or is empty for the native one. */
+function readWaits(suffix: "_sum" | "_count" | "", range: string): string {
+  return `sum without (operation, result) (increase(${READ_WAITS}${suffix}[${range}]))`;
 }
 
 function nativeReadWait(quantile: number, range: string): string {
-  return `histogram_quantile(${quantile}, sum by (${INSTANCE}) (increase(${READ_WAITS}[${range}])))`;
+  return `histogram_quantile(${quantile}, ${readWaits("", range)})`;
+}
+
+function waitingReads(overrides: Overrides = {}): string {
+  const waits = promql`(
+  ${RECENT_READ_WAIT} > $threshold
+  or ${recurring(USUAL_READ_WAIT, RECENT_READ_WAIT, 10, overrides)}
+)`;
+  return perProgram("max", waits);
 }
 
 const staleReads: AlertRule = {
   name: "StalewatchStaleReads",
   severity: "warning",
-  labels: PROGRAM_ID,
   records: {
     [RECENT_READ_WAIT]: `# How long controller-runtime's reads wait for the cache on average, if they have waited for over ${BUDGET_SECONDS} s in the
 # last 4 minutes. With a native histogram, it is the median.
 ${orNative(
-  `(${readWaits("sum", "4m")} > ${BUDGET_SECONDS})\n/ on (${INSTANCE}) ${readWaits("count", "4m")}`,
-  `${nativeReadWait(0.5, "4m")}\n  and on (${INSTANCE}) ${nativeReadWait(1, "4m")} > ${BUDGET_SECONDS}`,
+  `(${readWaits("_sum", "4m")} > ${BUDGET_SECONDS})\n/ ${readWaits("_count", "4m")}`,
+  `${nativeReadWait(0.5, "4m")}\n  and ${nativeReadWait(1, "4m")} > ${BUDGET_SECONDS}`,
 )}`,
     [USUAL_READ_WAIT]: `# The same for 15 minutes with more than 10 reads. With a native histogram, it counts reconciles instead of reads.
 ${orNative(
-  `${readWaits("sum", "15m")}\n/ on (${INSTANCE}) (${readWaits("count", "15m")} > 10)`,
-  `${nativeReadWait(0.5, "15m")}\n  and on (${INSTANCE}) sum without (controller, result) (increase(${RECONCILES}[15m])) > 10`,
+  `${readWaits("_sum", "15m")}\n/ (${readWaits("_count", "15m")} > 10)`,
+  `${nativeReadWait(0.5, "15m")}\n  and sum without (controller, result) (increase(${RECONCILES}[15m])) > 10`,
 )}`,
   },
-  expr: perProgram(
-    "max",
-    promql`(
-  ${RECENT_READ_WAIT} > $threshold
-  or ${alwaysAboveThreshold(USUAL_READ_WAIT, INSTANCE, 10)}
-)`,
-  ),
+  expr: waitingReads(),
+  exprWith: waitingReads,
   threshold: { value: 0.25, unit: "seconds" },
   for: "7m",
-  keepFiringFor: "5m",
+  heldBy: [PROGRAM_CUT_OFF, PROGRAM_BEHIND],
   when: "the average time that controller-runtime's reads wait for the cache exceeds the threshold",
   why: "The second half of the expression catches intermittent waits. It takes 10 minutes longer to fire, so that a single spike doesn't count.",
   summary: `Reads by ${PROGRAM_NAME} keep waiting for a stale cache`,

@@ -1,13 +1,15 @@
 import { LAG_BUDGET_MS } from "../../../runtime/controller/index.ts";
 import { WATCH_CACHE } from "../../../runtime/status/index.ts";
 import { INSTANCE } from "../definitions.ts";
+import { LONGEST_WAIT } from "../own-staleness.ts";
 import { promql, relabel } from "../promql.ts";
-import { LAGGING_API_SERVER } from "./api-server.ts";
+import { LAG_BEGINNING, LAGGING_API_SERVER } from "./api-server.ts";
+import { CLUSTER_BEHIND, SIDECAR_CUT_OFF } from "./api-server-faults.ts";
 import { FRESH_CONTROLLERS, SKIPS } from "./cache-waits.ts";
 import { listTemplate, type RuleGroup } from "./definition.ts";
 import { withProgram } from "./identity.ts";
 import { fromSidecar, last } from "./lost-scrapes.ts";
-import { TARGET_IDS, withOwnId, withProgramId } from "./program-ids.ts";
+import { TARGET_IDS, withProgramId } from "./program-ids.ts";
 
 const TARGET = '{{ reReplaceAll "^self$" "Stalewatch" $labels.target }}';
 const LAG = "stalewatch_cache_lag_lower_bound_seconds";
@@ -40,10 +42,11 @@ export const cacheRules: RuleGroup = {
 # target, or by the name of the informers, as in kube-controller-manager.
 max by (cluster, program_id, resource) (
   (${FRESH} or ${relabel(`max by (cluster, name, resource) (${FRESH})`, ["target", "$1", "name", "(.+)"])})
-  * on (cluster, target) group_left (program_id) ${TARGET_IDS}
+  * on (cluster, target) group_left (program_id) (${TARGET_IDS})
 )`,
-    [SKIPPED_CACHES]: promql`# The caches for which each controller counts skipped reconciles.
-${withOwnId(withProgram(`group by (${INSTANCE}, controller, resource) (${last(SKIPS)})`))}`,
+    [SKIPPED_CACHES]: promql`# The caches for which each controller counts skipped reconciles, unless a Stalewatch library measures them.
+${withProgram(`group by (${INSTANCE}, controller, resource) (${last(SKIPS)})`)}
+unless on (${INSTANCE}, controller) ${LONGEST_WAIT}`,
     [FRESH_CONTROLLERS]: `# The controllers whose skips StalewatchStaleSkips ignores: their program has a fresh cache, and the sidecar
 # doubts none of the caches that they skip for.
 group by (${INSTANCE}, controller) (
@@ -68,7 +71,7 @@ and on (cluster, target) (
 )`,
       // Longer than a dead watch needs to raise StalewatchCacheStalled. The notification still arrives within 10 minutes.
       for: "6m",
-      keepFiringFor: "20m",
+      heldBy: [SIDECAR_CUT_OFF, CLUSTER_BEHIND],
       when: "a cache's lag exceeds `--lag-budget`, continuously or repeatedly",
       why: "Once the lag has recurred twice, recoveries of up to 5 minutes no longer reset the alert's timer.",
       summary: `${TARGET} has a stale cache${ofCaches("lagging|stalled", "5m")}`,
@@ -97,7 +100,7 @@ group by (cluster, target, resource) (
 )`),
       threshold: { value: 300, unit: "seconds" },
       for: "1m",
-      keepFiringFor: "25m",
+      heldBy: [SIDECAR_CUT_OFF, CLUSTER_BEHIND, LAG_BEGINNING],
       when: "a cache stops receiving changes, lags by more than the threshold, or predates an etcd restore",
       why: "Its value is the lag, or -1 after a restore.",
       summary: `${TARGET} has a stalled cache${listTemplate(`${STALLED}{cluster=%q, target=%q}`, "resource", { before: " of " })}`,
@@ -113,7 +116,7 @@ group by (cluster, target, resource) (
         `group by (cluster, target) (${fromSidecar('stalewatch_cache_state{target!="self", state="never_synced"}')} == 1)`,
       ),
       for: "5m",
-      keepFiringFor: "25m",
+      heldBy: [SIDECAR_CUT_OFF, CLUSTER_BEHIND],
       when: "a cache cannot complete its first list",
       why: "StalewatchWatchFailing covers the sidecar's own caches instead.",
       summary: `{{ $labels.target }} has never synced its cache${ofCaches("never_synced", "2m")}`,

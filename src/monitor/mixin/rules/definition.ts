@@ -15,6 +15,15 @@ export interface Overrides {
   /** The values of `for` that the user has set, by the name of the alert. */
   readonly durations?: ReadonlyMap<string, string>;
   readonly ownerLabels?: readonly string[] | undefined;
+  /** True in the rules for users without a sidecar, which must not read the records of the sidecar's rules. */
+  readonly controllerOnly?: boolean | undefined;
+}
+
+/** Series that keep an alert from firing, because another alert is paging for the cause. */
+export interface Hold {
+  /** The labels that match them with the alert. */
+  readonly on: string;
+  readonly series: string;
 }
 
 /** The definition of a Prometheus alert. Its name must not change, and is also that of its runbook. */
@@ -22,10 +31,10 @@ export interface AlertRule {
   readonly name: `Stalewatch${string}`;
   /** Defaults to the severity of the finding, which `expr` keeps as a label. */
   readonly severity?: Severity;
-  /** Labels besides the severity, as templates. */
-  readonly labels?: Readonly<Record<string, string>>;
   /** Come right before the alert. Each step of a chain of rules delays vmalert by one interval, so keep it short. */
   readonly records?: Records;
+  /** Replaces `records` if they depend on the user's settings. */
+  readonly recordsWith?: (overrides: Overrides) => Records;
   /** PromQL. It drops the labels of instances, so that a new pod or a second replica raises no second alert. */
   readonly expr: string;
   /** Replaces `expr` in an alert whose expression depends on the user's settings. */
@@ -34,11 +43,8 @@ export interface AlertRule {
   readonly threshold?: { readonly value: number; readonly unit: "seconds" | "count" | "share" };
   /** How long `expr` must be true before the alert fires. */
   readonly for: string;
-  /**
-   * How long the alert keeps firing after that. The default bridges a restart. An alert must outlast those that it inhibits, including the
-   * ranges that they read. Otherwise they would notify after the repair.
-   */
-  readonly keepFiringFor?: string;
+  /** The faults of the API server that set off this alert in every program at once. See api-server-faults.ts. */
+  readonly heldBy?: readonly Hold[];
   /** When it fires, for docs/reference/all-alerts.md and the comment above the rule. */
   readonly when: string;
   /** The second sentence of that comment: why the rule is as it is. */

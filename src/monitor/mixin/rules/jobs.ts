@@ -14,6 +14,7 @@ import {
 } from "../../findings/index.ts";
 import { promql, relabel, type Relabeling } from "../promql.ts";
 import { AS_OF, AS_OF_VALUE } from "./annotations.ts";
+import { CLUSTER_BEHIND, PROGRAM_CUT_OFF } from "./api-server-faults.ts";
 import {
   type AlertRule,
   askSidecar,
@@ -209,7 +210,12 @@ group by (cluster, check, cause) (
       expr: BLOCKED_BY_CAUSE,
       exprWith: ({ ownerLabels }) => withOwnerNames(BLOCKED_BY_CAUSE, ownerLabels),
       for: "2m",
-      keepFiringFor: "15m",
+      heldBy: [
+        {
+          on: "cluster, cause",
+          series: `(${BLOCKED}{cause=~".+ controller|scheduler .+"} and on (cluster) ${CLUSTER_BEHIND.series})`,
+        },
+      ],
       when: "a quota, a webhook, a node, a scheduler or a stopped controller is blocking Jobs",
       why: "If the cause is a controller or a scheduler, the alert carries that component's program_id label.",
       summary: `Jobs are blocked by {{ $labels.cause }}${withTexts(OF_CAUSE, `${EXAMPLE}: {{ .message }}`)}`,
@@ -233,7 +239,7 @@ min by (cluster, namespace, owner_name, severity) (label_replace(
         EXPIRED_LEASES,
       ),
       for: "2m",
-      keepFiringFor: "22m",
+      heldBy: [PROGRAM_CUT_OFF, CLUSTER_BEHIND],
       when: "none of a controller's replicas is renewing its lease",
       why: "It fires even if the lease expired before Stalewatch was installed, because the controller is still without a leader.",
       summary: "{{ $labels.namespace }}/{{ $labels.owner_name }} has no leader",

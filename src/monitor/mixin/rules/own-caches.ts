@@ -1,13 +1,15 @@
 // Alerts for what a program with either library reports about its own caches and watches.
 import { ADVICE } from "../../../runtime/cache/index.ts";
-import { INSTANCE, PROGRAM } from "../definitions.ts";
+import { INSTANCE } from "../definitions.ts";
 import { LONGEST_WAIT, MISSING_WRITE, OWN_STATE, STALE_INFO } from "../own-staleness.ts";
 import { adviceFor, STALLED_REASONS } from "../stale-reasons.ts";
+import { LAG_BEGINNING } from "./api-server.ts";
+import { OWN_JOB_CUT_OFF, PROGRAM_BEHIND, PROGRAM_CUT_OFF } from "./api-server-faults.ts";
 import { type AlertRule, listTemplate, lookUp, type Overrides, type RuleGroup } from "./definition.ts";
-import { ALERTED, ofAlerted, perProgram, PROGRAM_ID, PROGRAM_NAME } from "./identity.ts";
+import { ofAlerted, perProgram, PROGRAM_NAME } from "./identity.ts";
 import { last, recent } from "./lost-scrapes.ts";
 
-const NAMED_CACHE = "program:stalewatch_internal_named_cache:rank";
+const NAMED_CACHE = "cache:stalewatch_internal_worst:rank";
 const CACHE: string = `${INSTANCE}, resource`;
 const STALLED_SECONDS = 300;
 
@@ -15,16 +17,10 @@ const STALLED: string = `${OWN_STATE}{state="stalled"}`;
 const NEVER_SYNCED: string = `${OWN_STATE}{state="never_synced"}`;
 const BROKEN: string = `${OWN_STATE}{state=~"stalled|never_synced"}`;
 const LAGGING: string = `${OWN_STATE}{state="lagging"}`;
+const SILENT_WATCHES = 'stalewatch_watch_restarts_total{purpose="cache", reason="idle_timeout"}';
 
 /** Reasons that often end by themselves: a restart of the API server, with or without a proxy before it, and a long first list. */
 const TRANSIENT = "unreachable|server_error|listing";
-
-/** Selects the series that have been 1 for the whole range, except those that have ended or have only just begun. */
-function lasting(state: string, range: string): string {
-  return `min_over_time(${state}[${range}]) == 1
-    and ${recent(state)}
-    and last_over_time(${state}[15m] offset 4m)`;
-}
 
 /** A user who has raised the threshold accepts a missing write up to that age, even if the library calls the cache stalled for it. */
 function unlessExcused(threshold: number, missingSeconds: number): string {
@@ -50,17 +46,21 @@ function stalledWatches({ threshold = STALLED_SECONDS, hasOwnFor }: Overrides = 
     or ${last(LONGEST_WAIT)} > $threshold
     or ${last(MISSING_WRITE)} > $threshold
       and ignoring (state) ${last(STALLED)} == 1
-    or 0 * (increase(stalewatch_watch_restarts_total{purpose="cache", reason="idle_timeout"}[15m]) > 2.5)
+    or 0 * (increase(${SILENT_WATCHES}[15m]) > 2.5)
+      and increase(${SILENT_WATCHES}[5m]) > 0
       and on (${CACHE}) ${last(LONGEST_WAIT)}
   ) unless on (${CACHE})
     last_over_time(${STALE_INFO}{reason=~"${TRANSIENT}"}[3m])
-  or ${lasting(STALLED, range)}${unlessExcused(threshold, STALLED_SECONDS)}
-  or ${lasting(NEVER_SYNCED, "270s")}
+  or (
+    min_over_time(${STALLED}[${range}]) == 1${unlessExcused(threshold, STALLED_SECONDS)}
+    or min_over_time(${NEVER_SYNCED}[270s]) == 1
+  ) and ${recent(BROKEN)}
+    and last_over_time(${BROKEN}[15m] offset 4m)
 )`;
   return perProgram("max", signs);
 }
 
-const CACHE_OF_ALERT: string = lookUp(`${NAMED_CACHE}{${ALERTED}}`);
+const CACHE_OF_ALERT: string = lookUp(`topk(1, ${ofAlerted(NAMED_CACHE)})`);
 const SET_VARIABLES: string = `{{ $reason := "" }}{{ $type := "" }}{{ range ${CACHE_OF_ALERT} }}{{ $reason = or .Labels.reason "" }}{{ $type = .Labels.resource }}{{ end }}`;
 
 const HOW_TO_TELL =
@@ -74,31 +74,22 @@ const STEPS: readonly string[] = STALLED_REASONS.map(
 const watchStalled: AlertRule = {
   name: "StalewatchWatchStalled",
   severity: "critical",
-  labels: PROGRAM_ID,
   records: {
-    [NAMED_CACHE]: `# The cache that the text of the next alert names, with its latest reason. If these were labels of the alert, a
-# new reason would page again.
-topk by (${PROGRAM}) (1, ${perProgram(
-      "max",
-      `(
-  3 * ${STALE_INFO}{state!="lagging"}
-  or 2 * last_over_time(${STALE_INFO}{state!="lagging"}[2m])
-  or max_over_time(${BROKEN}[2m]) == 1
-  or 0 * (max_over_time(${LONGEST_WAIT}[2m]) > $threshold)
-)`,
-      "resource",
-      "state",
-      "reason",
-    )})`,
+    [NAMED_CACHE]: `# The caches that the text of the next alert can name, with their latest reason. If these were labels of the alert,
+# a new reason would page again.
+3 * ${STALE_INFO}{state!="lagging"}
+or 2 * last_over_time(${STALE_INFO}{state!="lagging"}[2m])
+or max_over_time(${BROKEN}[2m]) == 1
+or 0 * (max_over_time(${LONGEST_WAIT}[2m]) > $threshold)`,
   },
   expr: stalledWatches(),
   exprWith: stalledWatches,
   threshold: { value: STALLED_SECONDS, unit: "seconds" },
   // Longer than a cache is stalled that heals within 2 minutes. The notification arrives within 3 minutes of the state.
   for: "1m",
-  keepFiringFor: "27m",
+  heldBy: [PROGRAM_CUT_OFF, PROGRAM_BEHIND, LAG_BEGINNING],
   when: "a program reports a cache as stalled or never synced, or has waited for its own write for longer than the threshold",
-  why: "To keep a brief stall from paging, each sample counts for just 57 s, and missed scrapes are only tolerated once the stall has lasted 3 minutes. The alert also fires if three watches go silent within 15 minutes. If the library doesn't give a reason, or gives one that often clears on its own, the state must last for several minutes (the last two branches of the expression).",
+  why: "To keep a brief stall from paging, each sample counts for just 57 s, and missed scrapes are only tolerated once the stall has lasted 3 minutes. The alert also fires if three watches go silent within 15 minutes. If the library doesn't give a reason, or gives one that often clears on its own, the state must last for several minutes (the last branch of the expression).",
   summary: `${PROGRAM_NAME} has {{ range ${CACHE_OF_ALERT} }}{{ if eq (or .Labels.state "") "never_synced" }}never synced its cache{{ else }}a stalled watch{{ end }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ with .Labels.reason }}: {{ . }}{{ end }}{{ else }}a stalled watch{{ end }}`,
   description: `${SET_VARIABLES}{{ if gt $value 1.0 }}One of the controller's writes has not reached its cache for {{ $value | humanizeDuration }}. The controller is waiting for it, or acting on stale objects.{{ else }}The controller sees changes minutes late, or never.{{ end }}`,
   next: `{{ ${STEPS.join("{{ else ")}{{ else }}Read its log. If lists or watches fail, fix that error. Otherwise restart the process.{{ end }}`,
@@ -109,7 +100,6 @@ const LAGGING_TYPES: string = `group by (resource) (${ofAlerted(`max_over_time($
 const watchLagging: AlertRule = {
   name: "StalewatchWatchLagging",
   severity: "warning",
-  labels: PROGRAM_ID,
   expr: perProgram(
     "group",
     `(
@@ -120,6 +110,7 @@ const watchLagging: AlertRule = {
 )`,
   ),
   for: "7m",
+  heldBy: [PROGRAM_CUT_OFF, PROGRAM_BEHIND],
   when: "a program reports a cache as lagging, continuously or repeatedly",
   why: "The condition clears as soon as the cache is ok, unless it has already recovered and lagged again within 20 minutes.",
   summary: `${PROGRAM_NAME} has a late watch${listTemplate(LAGGING_TYPES, "resource", { before: " of " })}`,
@@ -130,19 +121,19 @@ const watchLagging: AlertRule = {
 const watchFailing: AlertRule = {
   name: "StalewatchWatchFailing",
   severity: "warning",
-  labels: PROGRAM_ID,
   expr: perProgram(
     "max",
-    `(
+    `((
   sum without (reason) (increase(stalewatch_list_failures_total{purpose="cache"}[10m])) > $threshold
   or sum without (reason) (increase(stalewatch_watch_restarts_total{purpose="cache", reason!~"ended|relist"}[10m])) > $threshold
-)`,
+) unless on (${CACHE})
+  (resets(${BROKEN}[20m]) == 1 and ignoring (state) ${last(`${OWN_STATE}{state="ok"}`)} == 1))`,
   ),
   threshold: { value: 5, unit: "count" },
   for: "15m",
-  keepFiringFor: "7m",
+  heldBy: [PROGRAM_CUT_OFF, OWN_JOB_CUT_OFF, PROGRAM_BEHIND],
   when: "a cache's lists or watches fail more times in 10 minutes than the threshold allows",
-  why: "The alert waits longer than that 10-minute window before firing, so that a single API server restart doesn't trigger it.",
+  why: "The alert waits longer than that 10-minute window before firing, so that a single API server restart doesn't trigger it. Failures stop counting as soon as a stalled cache is ok again, unless it has already recovered once within 20 minutes.",
   summary: `${PROGRAM_NAME} cannot list or watch its resources`,
   description:
     '{{ $value | printf "%.0f" }} requests for one cache have failed in 10 minutes. The cache is stale or empty.',
@@ -150,7 +141,7 @@ const watchFailing: AlertRule = {
 };
 
 function lostEvents({ hasOwnFor }: Overrides = {}): string {
-  // A short range ends before StalewatchWatchStalled, which inhibits this alert. A longer `for` needs a range that outlasts it.
+  // The range bridges the time between two audits. A longer `for` needs a range that outlasts it.
   const range = hasOwnFor ? "1h" : "15m";
   return perProgram(
     "sum",
@@ -164,11 +155,10 @@ function lostEvents({ hasOwnFor }: Overrides = {}): string {
 const eventsLost: AlertRule = {
   name: "StalewatchEventsLost",
   severity: "warning",
-  labels: PROGRAM_ID,
   expr: lostEvents(),
   exprWith: lostEvents,
   for: "1m",
-  keepFiringFor: "5m",
+  heldBy: [PROGRAM_BEHIND],
   when: "a recent relist found changes that a healthy-looking watch had missed",
   why: "Only relists that verify the cache count, because all other relists happen after a known gap in the watch.",
   summary: `Watches of ${PROGRAM_NAME} have lost events`,

@@ -1,13 +1,14 @@
-import type { Severity } from "../../findings/index.ts";
+import { JOB_ALERTS, type Severity } from "../../findings/index.ts";
 import { adaptQuery, type MixinSettings, renameLabels } from "../settings.ts";
 import { type AlertLinks, annotationsOf } from "./annotations.ts";
 import { answerRules } from "./answers.ts";
 import { apiServerRules } from "./api-server.ts";
+import { withHolds } from "./api-server-faults.ts";
 import { availabilityRules } from "./availability.ts";
 import { skipRules, waitRules } from "./cache-waits.ts";
 import { cacheRules } from "./caches.ts";
 import { controllerRules } from "./controllers.ts";
-import type { AlertRule, Records, RuleGroup } from "./definition.ts";
+import type { AlertRule, Overrides, Records, RuleGroup } from "./definition.ts";
 import { withoutNative } from "./histograms.ts";
 import { identityRules } from "./identity.ts";
 import { jobRecords, jobRules } from "./jobs.ts";
@@ -37,8 +38,8 @@ const unused: readonly RuleGroup[] = [...releasedRules, releasedSidecarRules, re
 const groups: readonly RuleGroup[] = [
   identityRules,
   programIdRules,
-  jobRules,
   apiServerRules,
+  jobRules,
   skipRules,
   cacheRules,
   answerRules,
@@ -106,7 +107,8 @@ export function ruleFile(settings: RuleSettings = {}): RuleFile {
       };
       const ofAlerts = group.alerts.flatMap((alert) => {
         const threshold = thresholdOf(alert.name, settings);
-        return recordingRules(alert.records, settings, threshold).concat(prometheusAlert(alert, settings, threshold));
+        const own = alert.recordsWith?.(overridesOf(alert, settings)) ?? alert.records;
+        return recordingRules(own, settings, threshold).concat(prometheusAlert(alert, settings));
       });
       const ofGroup = recordingRules(records, settings, group.thresholdOf && thresholdOf(group.thresholdOf, settings));
       return { name: group.name, rules: [...ofGroup, ...ofAlerts] };
@@ -146,26 +148,48 @@ function recordingRules(records: Records | undefined, settings: RuleSettings, th
   });
 }
 
-function prometheusAlert(rule: AlertRule, settings: RuleSettings, threshold?: number): PrometheusRule | [] {
-  const setting = <T>(entries: NamedValues<T> | undefined): T | undefined => new Map(entries).get(rule.name);
-  const severity = setting(settings.severities) ?? rule.severity;
-  if (severity === "off") return [];
-  const overrides = {
-    threshold,
-    hasOwnFor: setting(settings.durations) !== undefined,
+function overridesOf({ name }: AlertRule, settings: RuleSettings): Overrides {
+  const durations = new Map(settings.durations);
+  return {
+    threshold: thresholdOf(name, settings),
+    hasOwnFor: durations.has(name),
     severities: new Map(settings.severities),
-    durations: new Map(settings.durations),
+    durations,
     ownerLabels: settings.ownerLabels,
+    controllerOnly: settings.controllerOnly,
   };
-  const expr = rule.exprWith?.(overrides) ?? rule.expr;
+}
+
+/**
+ * A fault that pauses for five minutes stays one alert, and so does one that outlasts a restart. That leaves an expression four minutes to
+ * notice a repair, if the alert is to resolve within ten.
+ */
+const KEEP_FIRING_FOR = "6m";
+/** The sidecar ends a finding at once, so an alert about Jobs can use all ten minutes to wait for the next run. */
+const KEEP_FIRING_FOR_JOBS = "10m";
+const ABOUT_JOBS: ReadonlySet<string> = new Set(Object.values(JOB_ALERTS));
+
+function expressionOf({ expr, exprWith, heldBy = [] }: AlertRule, overrides: Overrides): string {
+  return withHolds(exprWith?.(overrides) ?? expr, overrides.controllerOnly ? [] : heldBy);
+}
+
+function prometheusAlert(rule: AlertRule, settings: RuleSettings): PrometheusRule | [] {
+  const overrides = overridesOf(rule, settings);
+  const severity = overrides.severities?.get(rule.name) ?? rule.severity;
+  if (severity === "off") return [];
+  const expr = expressionOf(rule, overrides);
+  const keepFiringFor = ABOUT_JOBS.has(rule.name) ? KEEP_FIRING_FOR_JOBS : KEEP_FIRING_FOR;
   return {
     alert: rule.name,
     // Findings that differ only in their severity would otherwise be duplicates.
-    expr: adaptRule(severity && !rule.severity ? `max without (severity) (${expr})` : expr, settings, threshold),
-    for: setting(settings.durations) ?? rule.for,
-    ...(settings.keepFiringFor !== false && { keep_firing_for: rule.keepFiringFor ?? "10m" }),
+    expr: adaptRule(
+      severity && !rule.severity ? `max without (severity) (${expr})` : expr,
+      settings,
+      overrides.threshold,
+    ),
+    for: overrides.durations?.get(rule.name) ?? rule.for,
+    ...(settings.keepFiringFor !== false && { keep_firing_for: keepFiringFor }),
     labels: {
-      ...rule.labels,
       ...Object.fromEntries(settings.labels ?? []),
       severity: severity ?? "{{ $labels.severity }}",
     },

@@ -1,3 +1,4 @@
+import { SIDECAR_CUT_OFF } from "./api-server-faults.ts";
 import type { RuleGroup } from "./definition.ts";
 
 /** Alerts for problems of Stalewatch itself that keep other alerts from firing. */
@@ -10,14 +11,13 @@ export const selfRules: RuleGroup = {
       expr: `group by (cluster) (last_over_time(cluster:stalewatch_installed:timestamp[1d]))
   unless on (cluster) cluster:stalewatch_installed:timestamp
 or absent_over_time(cluster:stalewatch_installed:timestamp[1d])`,
-      // Fires before the other alerts end for lack of data, and inhibits them.
+      // Fires before the sidecar's other alerts end for lack of data.
       for: "5m",
-      // Longer than `group_interval` of Alertmanager, which would otherwise send an alert that has just ended as resolved.
-      keepFiringFor: "6m",
       when: "no metrics have arrived from a cluster's sidecar for 3 minutes",
       why: "The rule doesn't use `up`, because a cluster that remote-writes its metrics may stop sending anything at all.",
       summary: "Stalewatch is not running or not scraped",
-      description: "You won't get alerts about stuck Jobs or stale caches until Prometheus receives its metrics again.",
+      description:
+        "You won't get alerts about stuck Jobs or stale caches until Prometheus receives its metrics again. Those that are firing will resolve even if their problems remain.",
       next: "kubectl get pods -A -l app.kubernetes.io/name=stalewatch",
     },
     {
@@ -28,7 +28,7 @@ or absent_over_time(cluster:stalewatch_installed:timestamp[1d])`,
   or max by (cluster, target) (last_over_time(stalewatch_target_up[5m]))
 ) == 0`,
       for: "15m",
-      keepFiringFor: "5m",
+      heldBy: [SIDECAR_CUT_OFF],
       when: "the sidecar cannot scrape a target",
       why: "If the sidecar itself stops, the rule keeps using the last value until StalewatchDown fires.",
       summary: "Stalewatch cannot scrape {{ $labels.target }}",

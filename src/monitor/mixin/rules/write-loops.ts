@@ -1,12 +1,15 @@
 // One alert with two witnesses: a library counts the objects that its controller keeps triggering, and the sidecar sees frequent writes.
-import { promql } from "../promql.ts";
 import { findingMessages, LOOPING, SHOW_PROGRAM } from "./answers.ts";
-import type { RuleGroup } from "./definition.ts";
+import type { Overrides, RuleGroup } from "./definition.ts";
 import { perProgram } from "./identity.ts";
 import { last } from "./lost-scrapes.ts";
-import { withOwnId } from "./program-ids.ts";
 
 const LOOPING_OBJECTS: string = perProgram("max", last("stalewatch_write_loop_objects"), "controller");
+
+function loops({ controllerOnly }: Overrides = {}): string {
+  const ofLibraries = `${LOOPING_OBJECTS} > 0`;
+  return controllerOnly ? ofLibraries : `${ofLibraries}\nor time() - ${LOOPING}`;
+}
 
 /** Only a library's alert names a controller, which is the dot in its text. */
 function byWitness(library: string, sidecar: string): string {
@@ -19,8 +22,8 @@ export const writeLoopRules: RuleGroup = {
     {
       name: "StalewatchWriteLoop",
       severity: "warning",
-      expr: promql`${withOwnId(LOOPING_OBJECTS)} > 0
-or time() - ${LOOPING}`,
+      expr: loops(),
+      exprWith: loops,
       for: "2m",
       when: "a controller keeps reconciling an object only because of its own writes, or the sidecar sees an object being rewritten at least once a second",
       why: "A loop often affects many objects, so there is one alert per controller (or per program, if the sidecar detected the loop).",

@@ -34,47 +34,24 @@ function stopped(job: string, controller: string): Changes {
 
 const blocked = (cause: string, severity: string): Changes => ({ job: stuck({ cause, severity }) });
 
-/** Other evidence of the same fault: its alert, the minute in which that fires, its severity, the program, and its series. */
-const EVIDENCE: Readonly<Record<string, readonly [string, number, string, string, Changes]>> = {
-  "the Job controller": ["StalewatchJobsBlocked", 7, "critical", program, blocked("Job controller", "critical")],
-  "the TTL controller": ["StalewatchJobsBlocked", 7, "warning", program, blocked("TTL controller", "warning")],
-  "the scheduler": [
-    "StalewatchJobsBlocked",
-    7,
-    "warning",
-    "kube-scheduler",
-    blocked("scheduler default-scheduler", "warning"),
-  ],
-  "a second scheduler": ["StalewatchJobsBlocked", 7, "warning", "volcano", blocked("scheduler volcano", "warning")],
-  "Jobs that Kueue ignores": ["StalewatchJobsBlocked", 7, "warning", "kueue", blocked("manager Kueue", "warning")],
-  "a lagging cache": ["StalewatchCacheLagging", 11, "warning", program, staleCache("lagging")],
-  "a stalled cache": ["StalewatchCacheStalled", 6, "critical", program, staleCache("stalled")],
-  "the queue of a job": ["StalewatchControllerStopped", 24, "critical", "shop", stopped("ops/shop-metrics", "a")],
-  "the queue of a controller": ["StalewatchControllerStopped", 24, "critical", "widget", stopped("shop", "widget")],
+/** Other evidence of the same fault: its alert, the program, and its series. */
+const EVIDENCE: Readonly<Record<string, readonly [alert: string, program: string, Changes]>> = {
+  "the Job controller": ["StalewatchJobsBlocked", program, blocked("Job controller", "critical")],
+  "the TTL controller": ["StalewatchJobsBlocked", program, blocked("TTL controller", "warning")],
+  "the scheduler": ["StalewatchJobsBlocked", "kube-scheduler", blocked("scheduler default-scheduler", "warning")],
+  "a second scheduler": ["StalewatchJobsBlocked", "volcano", blocked("scheduler volcano", "warning")],
+  "Jobs that Kueue ignores": ["StalewatchJobsBlocked", "kueue", blocked("manager Kueue", "warning")],
+  "a stalled cache": ["StalewatchCacheStalled", program, staleCache("stalled")],
+  "the queue of a job": ["StalewatchControllerStopped", "shop", stopped("ops/shop-metrics", "a")],
+  "the queue of a controller": ["StalewatchControllerStopped", "widget", stopped("shop", "widget")],
 };
 
-/** Only a stalled cache explains a program that doesn't answer. The other alerts are its symptoms, unless they come first or page. */
-const orders: NonNullable<RuleCase["others"]> = Object.fromEntries(
-  Object.entries(EVIDENCE).flatMap(([name, [other, fires, severity, own, evidence]]) => {
-    const from = (minute: number, labels: Labels): Changes => ({
-      ...evidence,
-      finding: { from: minute, labels: { program: own, severity, ...labels } },
-    });
-    const before = fires - 2;
-    const isCause = other === "StalewatchCacheStalled";
-    const opposite = { severity: severity === "warning" ? "critical" : "warning" };
-    return [
-      [`it fires before ${name}`, [from(before, {}), ALERT, ...(isCause ? [other] : [])]],
-      [`it fires after ${name}`, [from(fires, {}), other, ...(isCause ? [] : [ALERT])]],
-      [`it is due together with ${name}`, [from(fires - 1, {}), isCause ? other : ALERT]],
-      [`${name} is of another program`, [from(before, { program: "other" }), ALERT, other]],
-      [
-        `it is ${opposite.severity} before ${name}`,
-        [from(before, opposite), ALERT, ...(severity === "critical" ? [other] : [])],
-      ],
-      [`it is ${opposite.severity} after ${name}`, [from(fires, opposite), other, ...(isCause ? [] : [ALERT])]],
-    ];
-  }),
+/** Each of these has its own alert too, which the routes group by the same program_id. */
+const WITH_EVIDENCE: NonNullable<RuleCase["others"]> = Object.fromEntries(
+  Object.entries(EVIDENCE).map(([name, [other, own, evidence]]) => [
+    `it fires together with ${name}`,
+    [{ ...evidence, finding: { labels: { program: own } } }, ALERT, other],
+  ]),
 );
 
 /** Only a library reports the loop. */
@@ -104,7 +81,7 @@ export const answerCases: readonly RuleCase[] = [
       message: message(ROW, "No response since 00:03:00 UTC"),
       waiting: series("stalewatch_controller_waiting_objects", { controller: "deployment" }, 2, 0),
     },
-    minutes: [6, 40, 62],
+    minutes: [6, 40, 46],
     labels: { severity: "critical", program, program_id: program },
     summary: "kube-controller-manager is not responding",
     description:
@@ -120,9 +97,9 @@ export const answerCases: readonly RuleCase[] = [
         second: finding({ controller: "statefulset" }),
         third: finding({ controller: "daemonset", ...WARNING }),
       },
-      "a new sidecar reports only a warning for 10 minutes": {
-        finding: { isBreak: (minute) => minute >= 10 && minute < 24 },
-        later: { ...finding(WARNING), from: 14, until: 24 },
+      "a new sidecar reports only a warning for 2 minutes": {
+        finding: { isBreak: (minute) => minute >= 10 && minute < 16 },
+        later: { ...finding(WARNING), from: 14, until: 16 },
       },
       "a warning becomes critical within a minute": { early: { ...finding(WARNING), from: 4, until: 5 } },
     },
@@ -150,7 +127,13 @@ export const answerCases: readonly RuleCase[] = [
         ALERT,
       ],
       "a quota blocks Jobs": [blocked("quota shop/compute", "warning"), ALERT, "StalewatchJobsBlocked"],
-      ...orders,
+      "its cache lags": [staleCache("lagging"), ALERT],
+      "the cache of another program lags": [staleCache("lagging", "other"), ALERT, "StalewatchCacheLagging"],
+      "it is only a warning about a stalled cache": [
+        { ...staleCache("stalled"), finding: { labels: WARNING } },
+        "StalewatchCacheStalled",
+      ],
+      ...WITH_EVIDENCE,
     },
   },
   {
@@ -159,7 +142,7 @@ export const answerCases: readonly RuleCase[] = [
       finding: finding({ ...LOOP, ...WARNING }),
       message: message(LOOP, "Widget shop/a is rewritten in a loop by operator"),
     },
-    minutes: [7, 20, 30],
+    minutes: [7, 20, 26],
     labels: { ...WARNING, program: "widget", program_id: "widget" },
     summary: "An object managed by widget is in a write loop",
     description:
@@ -172,16 +155,20 @@ export const answerCases: readonly RuleCase[] = [
     },
     firing: {
       "a library counts one looping object": ofLibrary({}),
-      "a library's loop also fills the queue": {
-        ...ofLibrary({ until: 50 }),
-        ...overload(),
-        depth: { ...series("workqueue_depth", { ...RUNNER, name: "runner" }, 3, 0), until: 50 },
-      },
       "a library and the sidecar see the same loop": { ...ofLibrary({}), finding: { labels: { program: "operator" } } },
       "a library and the sidecar know the looping program by different names":
         kubebuilderLoop("orders-controller-manager"),
     },
     others: {
+      "a library's loop also fills the queue": [
+        {
+          ...ofLibrary({ until: 50 }),
+          ...overload(),
+          depth: { ...series("workqueue_depth", { ...RUNNER, name: "runner" }, 3, 0), until: 50 },
+        },
+        "StalewatchQueueNotDraining",
+        "StalewatchWriteLoop",
+      ],
       "the controller does not answer": [{ finding: { labels: { check: "no-answer" } } }, ALERT],
       "a library and the sidecar see loops in different programs": [
         kubebuilderLoop("billing-controller-manager"),

@@ -45,7 +45,7 @@ export const apiServerCases: readonly RuleCase[] = [
   {
     alert: "StalewatchApiServerStale",
     series: { state: watchCache, lag: { ...watchCacheLag, value: 200 }, follower: followerLag },
-    minutes: [7, 20, 50],
+    minutes: [7, 20, 26],
     labels: { severity: "critical" },
     summary: "The API server has a stale cache of pods",
     description:
@@ -73,11 +73,11 @@ export const apiServerCases: readonly RuleCase[] = [
   {
     alert: "StalewatchApiServerUnreachable",
     series: { outage: series(UNREACHABLE, {}, 310, 0) },
-    minutes: [10, 30, 60],
+    minutes: [10, 30, 36],
     labels: { severity: "critical" },
     summary: "Stalewatch cannot reach the API server",
     description:
-      "Requests have failed for 5m 10s. If the API server is down, controllers can't work and Jobs can't start. You won't get alerts about Jobs or controllers until it responds. Next: kubectl get --raw '/readyz?verbose'",
+      "Requests have failed for 5m 10s. If the API server is down, controllers can't work and Jobs can't start. Alerts about Jobs, and about the controllers that it affects, wait until it responds. Next: kubectl get --raw '/readyz?verbose'",
     silent: {
       "it answers again after 4 minutes": { outage: { until: 9 } },
       "it answers another replica": { replica: series(UNREACHABLE, { instance: "b" }, 0, 0) },

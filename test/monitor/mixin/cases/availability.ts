@@ -30,7 +30,8 @@ export const downCase: RuleCase = {
     up: series("up", OPERATOR, 0, 1),
     workers: series("controller_runtime_max_concurrent_reconciles", RUNNER, undefined, 1),
   },
-  minutes: [17, 40, 60],
+  minutes: [17, 40, 46],
+  gapMinutes: 5,
   labels: { severity: "critical", ...OPERATOR, ...IDS },
   summary: "operator in ops is down",
   description:
@@ -83,14 +84,15 @@ export const downCase: RuleCase = {
     },
   },
   others: {
-    "the sidecar has reported its job": [{ finding: noAnswer("operator", "critical", 8) }, NOT_ANSWERING],
+    "the sidecar has reported its job": [{ finding: noAnswer("operator", "critical", 8) }, ALERT, NOT_ANSWERING],
     "the sidecar has warned of its controller": [{ finding: noAnswer("runner", "warning", 8) }, ALERT, NOT_ANSWERING],
-    "the sidecar has paged for its controller": [{ finding: noAnswer("runner", "critical", 8) }, NOT_ANSWERING],
+    "the sidecar has paged for its controller": [{ finding: noAnswer("runner", "critical", 8) }, ALERT, NOT_ANSWERING],
     "the sidecar reports its job later": [{ finding: noAnswer("operator", "critical", 18) }, ALERT, NOT_ANSWERING],
-    "the sidecar reports its controller later": [{ finding: noAnswer("runner", "warning", 18) }, ALERT, NOT_ANSWERING],
+    "the sidecar reports its controller later": [{ finding: noAnswer("runner", "warning", 18) }, ALERT],
     "the sidecar reports another program": [{ finding: noAnswer("other", "critical", 8) }, ALERT, NOT_ANSWERING],
     "the sidecar has reported its lease": [
       { leader: leader("a", undefined, 1), lease: expired("lock") },
+      ALERT,
       LEADER_MISSING,
     ],
     "the sidecar reports another lease": [
@@ -108,10 +110,12 @@ export const downCase: RuleCase = {
           0,
         ),
       },
+      ALERT,
       STALLED,
     ],
     "the API server is unreachable": [
       { outage: series("stalewatch_api_server_unreachable_seconds", {}, 310, 0) },
+      ALERT,
       UNREACHABLE,
     ],
     "it runs without answering": [{ ...RUNS, finding: noAnswer("operator", "critical", 8) }, NOT_ANSWERING],

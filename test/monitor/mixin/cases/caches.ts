@@ -29,13 +29,18 @@ function withStalledWatch(program: string): Changes {
   };
 }
 
-function withOwnAlerts(alert: string): NonNullable<RuleCase["others"]> {
+/** The program's own alert must get the same program_id, which shows in whether it hides the sidecar's warning. */
+function withOwnAlerts(): NonNullable<RuleCase["others"]> {
   const stalled = "StalewatchWatchStalled";
   const exported = series("stalewatch_target_program_info", { target, program: "orders" }, 1, 1);
+  const steady: Changes = { state: { isScraped: () => true } };
   return {
-    "the program reports a stalled watch": [withStalledWatch(target), stalled],
-    "it does so under the name that the target exports": [{ ...withStalledWatch("orders"), exported }, stalled],
-    "another program reports a stalled watch": [withStalledWatch("orders"), alert, stalled],
+    "the program reports a stalled watch": [{ ...steady, ...withStalledWatch(target) }, stalled],
+    "it does so under the name that the target exports": [
+      { ...steady, ...withStalledWatch("orders"), exported },
+      stalled,
+    ],
+    "another program reports a stalled watch": [withStalledWatch("orders"), "StalewatchCacheLagging", stalled],
   };
 }
 
@@ -49,7 +54,7 @@ export const cacheCases: readonly RuleCase[] = [
       second: { ...cacheState({ resource: "jobs" }), isScraped: (minute) => minute < 12 || minute === 29 },
       fresh: { ...cacheState({ resource: "nodes" }), value: 0 },
     },
-    minutes: [11, 30, 55],
+    minutes: [11, 30, 41],
     labels: { severity: "warning", target, program_id: target },
     summary: "kube-controller-manager has a stale cache of jobs, pods",
     description:
@@ -75,14 +80,14 @@ export const cacheCases: readonly RuleCase[] = [
       },
     },
     others: {
-      ...withOwnAlerts("StalewatchCacheLagging"),
+      ...withOwnAlerts(),
       "the cache is that of the API server": [{ state: watchCache, lag: watchCacheLag }, "StalewatchApiServerStale"],
     },
   },
   {
     alert: "StalewatchCacheStalled",
     series: { lag, state: cacheState({ state: "stalled" }) },
-    minutes: [6, 25, 50],
+    minutes: [6, 25, 31],
     labels: { severity: "critical", target, program_id: target },
     summary: "kube-controller-manager has a stalled cache of pods",
     description:
@@ -104,7 +109,11 @@ export const cacheCases: readonly RuleCase[] = [
       },
     },
     others: {
-      ...withOwnAlerts("StalewatchCacheStalled"),
+      "the program reports a stalled watch": [
+        withStalledWatch(target),
+        "StalewatchCacheStalled",
+        "StalewatchWatchStalled",
+      ],
       "the API server is as far behind": [
         { state: cacheState({ state: "unknown" }), lag: { value: 400 }, watchCache, watchCacheLag },
         "StalewatchApiServerStale",
@@ -116,7 +125,7 @@ export const cacheCases: readonly RuleCase[] = [
   {
     alert: "StalewatchCacheNeverSynced",
     series: { state: cacheState({ state: "never_synced" }) },
-    minutes: [10, 25, 50],
+    minutes: [10, 25, 31],
     labels: { severity: "critical", target, program_id: target },
     summary: "kube-controller-manager has never synced its cache of pods",
     description: "Controllers that need the cache do nothing, often without an error. Next: stalewatch doctor",
@@ -130,7 +139,7 @@ export const cacheCases: readonly RuleCase[] = [
     series: {
       failures: series("stalewatch_watch_restarts_total", { ...PODS, purpose: "cache", reason: "forbidden" }, 2, 0),
     },
-    minutes: [22, 40, 54],
+    minutes: [22, 40, 53],
     labels: { severity: "warning", ...OPERATOR, ...IDS },
     summary: "operator in ops cannot list or watch its resources",
     description:
@@ -158,7 +167,7 @@ export const cacheCases: readonly RuleCase[] = [
       missed: { ...series("stalewatch_missed_watch_events_total", { ...PODS, change: "updated" }, 3, 0), until: 6 },
       relists: { ...series("stalewatch_relists_total", { ...PODS, reason: "verification" }, 1, 0), until: 6 },
     },
-    minutes: [6, 15, 25],
+    minutes: [6, 15, 26],
     labels: { severity: "warning", ...OPERATOR, ...IDS },
     summary: "Watches of operator in ops have lost events",
     description:

@@ -124,7 +124,7 @@ export const controllerCases: readonly RuleCase[] = [
   {
     alert: "StalewatchControllerStopped",
     series: { depth: series("workqueue_depth", QUEUE, 7, 0), reconciles: { ...reconciles, value: 0 } },
-    minutes: [24, 40, 52],
+    minutes: [24, 40, 46],
     labels: { severity: "critical", ...RUNNER, ...IDS },
     summary: "Controller runner of operator in ops has stopped working",
     description:
@@ -153,14 +153,17 @@ export const controllerCases: readonly RuleCase[] = [
     others: {
       "the Job controller already blocks Jobs": [
         { ...QUEUED_JOBS, job: stuck({ cause: "Job controller", severity: "critical" }) },
+        "StalewatchControllerStopped",
         "StalewatchJobsBlocked",
       ],
       "kube-controller-manager already does not answer": [
         { ...QUEUED_JOBS, finding: noAnswer(MANAGER, "critical", 8) },
+        "StalewatchControllerStopped",
         NOT_ANSWERING,
       ],
       "its program stops answering while it is pending": [
         { finding: noAnswer("operator", "critical", 18) },
+        "StalewatchControllerStopped",
         NOT_ANSWERING,
       ],
       "a warning about the program came first": [
@@ -173,7 +176,7 @@ export const controllerCases: readonly RuleCase[] = [
   {
     alert: "StalewatchWorkerHung",
     series: { hung, depth: emptyQueue },
-    minutes: [15, 30, 40],
+    minutes: [15, 30, 36],
     labels: { severity: "warning", ...RUNNER, ...IDS },
     summary: "Controller runner of operator in ops has a hung worker",
     description:
@@ -229,10 +232,16 @@ export const controllerCases: readonly RuleCase[] = [
       },
       "objects keep waiting for 31 s in client-go": waitsInClientGo(31),
     },
-    timed: { "the only worker is overloaded": [overload(), 17, 55] },
+    timed: { "the only worker is overloaded": [overload(), 17, 56] },
     // Each cause lasts for 80 minutes, and the queue is deep all the time.
     others: {
       ...withNoAnswer("StalewatchQueueNotDraining", 73),
+      // A queue that has been deep for an hour counts for 3 more minutes, because it may only be between two bursts.
+      "its program has paged before": [
+        { finding: noAnswer("operator", "critical", 8) },
+        NOT_ANSWERING,
+        "StalewatchQueueNotDraining after its cause",
+      ],
       "a controller that has stopped for over an hour needs 10 minutes for its backlog": [
         { reconciles: { value: 0, until: 75 } },
         "StalewatchControllerStopped",
@@ -240,11 +249,13 @@ export const controllerCases: readonly RuleCase[] = [
       "kube-controller-manager finishes no Job": [QUEUED_JOBS, "StalewatchControllerStopped"],
       "every reconcile fails": [
         { reconciles: { labels: { result: "error" }, healthy: 0 } },
+        "StalewatchQueueNotDraining",
         "StalewatchReconcileErrors",
       ],
-      "a worker hangs": [{ hung }, "StalewatchWorkerHung"],
+      "a worker hangs": [{ hung }, "StalewatchQueueNotDraining", "StalewatchWorkerHung"],
       "Cluster API skips nine reconciles of ten": [
         { capiSkips, adds: series("workqueue_adds_total", QUEUE, 100, 100) },
+        "StalewatchQueueNotDraining",
         "StalewatchStaleSkips",
       ],
     },
@@ -256,7 +267,8 @@ export const controllerCases: readonly RuleCase[] = [
       adds: series("workqueue_adds_total", QUEUE, 100, 100),
       depth: emptyQueue,
     },
-    minutes: [13, 45, 63],
+    minutes: [13, 45, 51],
+    gapMinutes: 5,
     labels: { severity: "warning", ...RUNNER, ...IDS },
     summary: "operator in ops keeps waiting for its stale cache of jobs",
     description:
@@ -306,10 +318,10 @@ export const controllerCases: readonly RuleCase[] = [
       "writes are late, and one reconcile is skipped in 3 minutes": [
         { ...lateWrites(31), skips: { value: 1 / 3 } },
         13,
-        60,
+        51,
       ],
-      "56% are skipped": [{ skips: { value: 56 } }, 13, 60],
-      "they are, and the queue is scraped every other minute": [{ ...SPARSE_QUEUE, skips: { value: 56 } }, 13, 60],
+      "56% are skipped": [{ skips: { value: 56 } }, 13, 51],
+      "they are, and the queue is scraped every other minute": [{ ...SPARSE_QUEUE, skips: { value: 56 } }, 13, 51],
     },
   },
   {
@@ -319,7 +331,7 @@ export const controllerCases: readonly RuleCase[] = [
       reads: series(`${WAITS}_count`, OPERATOR, 100, 100),
       depth: emptyQueue,
     },
-    minutes: [12, 40, 58],
+    minutes: [12, 40, 49],
     labels: { severity: "warning", ...OPERATOR, ...IDS },
     summary: "Reads by operator in ops keep waiting for a stale cache",
     description:
@@ -336,13 +348,16 @@ export const controllerCases: readonly RuleCase[] = [
       "there are 11 reads": { waited: { value: 2 }, reads: { value: 11 / 15, healthy: 0 } },
     },
     others: {
-      ...withNoAnswer("StalewatchStaleReads", 12),
       "reads time out, so that reconciles fail": [
         { errors: series("controller_runtime_reconcile_total", { ...RUNNER, result: "error" }, 50, 0) },
         "StalewatchReconcileErrors",
         "StalewatchStaleReads",
       ],
-      "the sidecar reports the cache": [{ ...RARE_READS, ...laggingCache("operator") }, "StalewatchCacheLagging"],
+      "the sidecar reports the cache": [
+        { ...RARE_READS, ...laggingCache("operator") },
+        "StalewatchCacheLagging",
+        "StalewatchStaleReads",
+      ],
       "the cache of another program is reported": [
         { ...RARE_READS, ...laggingCache("other") },
         "StalewatchCacheLagging",
@@ -350,7 +365,7 @@ export const controllerCases: readonly RuleCase[] = [
       ],
     },
     timed: {
-      "a read waits 260 ms": [{ waited: { value: 26 } }, 15, 45],
+      "a read waits 260 ms": [{ waited: { value: 26 } }, 15, 46],
     },
   },
   {
@@ -360,7 +375,7 @@ export const controllerCases: readonly RuleCase[] = [
       rest: series("stalewatch_reconciles_total", { ...RUNNER, result: "changed" }, 90, 90),
       depth: emptyQueue,
     },
-    minutes: [27, 45, 59],
+    minutes: [29, 45, 60],
     labels: { severity: "warning", ...RUNNER, ...IDS },
     summary: "Controller runner of operator in ops keeps failing",
     description:
@@ -374,6 +389,10 @@ export const controllerCases: readonly RuleCase[] = [
       "it fails only with conflicts of patches": ofRuntime(30, 90, 30, { method: "PATCH" }),
       "the library counts the errors as passing conflicts": { rejected, passing: passingConflicts(30) },
       "a library without that counter has as many conflicts": { rejected },
+      "most reconciles fail for 10 minutes": {
+        ...ofRuntime(90, 30, 0),
+        errors: { ...ofRuntime(90, 30, 0)["errors"], until: 15 },
+      },
       "one reconcile fails, and nothing else happens": {
         ...ofRuntime(1, 0, 0),
         errors: { ...ofRuntime(1, 0, 0)["errors"], until: 6 },
@@ -385,12 +404,26 @@ export const controllerCases: readonly RuleCase[] = [
       "the library finds that the conflicts last": { rejected, passing: passingConflicts(0) },
       "11% fail": { errors: { value: 11 } },
       "6 of 21 fail": { errors: { value: 6 / 15 }, rest: { value: 1, healthy: 1 } },
+      "many objects fail together every 5 minutes": {
+        ...ofRuntime(150, 90, 0),
+        errors: { ...ofRuntime(150, 90, 0)["errors"], isBreak: (minute) => minute % 5 !== 0 },
+      },
       "the errors are terminal": { errors: { labels: { result: "terminal_error" } } },
       "half of the errors of controller-runtime are conflicts": ofRuntime(30, 90, 15),
       "the objects that it creates already exist": ofRuntime(30, 90, 30, { method: "POST" }),
       "its updates are forbidden": ofRuntime(30, 90, 30, { code: "403" }),
       "the only object fails every 17 minutes": ofRuntime(1 / 17, 0, 0),
     },
-    others: withNoAnswer("StalewatchReconcileErrors", 27),
+    timed: {
+      "steady errors stop": [ofRuntime(30, 90, 0), 29, 53],
+      "errors pause for 5 minutes in every 15": [
+        {
+          ...ofRuntime(30, 90, 0),
+          errors: { ...ofRuntime(30, 90, 0)["errors"], until: 60, isBreak: (minute) => minute % 15 < 5 },
+        },
+        29,
+        75,
+      ],
+    },
   },
 ];

@@ -55,7 +55,7 @@ export const jobCases: readonly RuleCase[] = [
   {
     alert: "StalewatchJobsBlocked",
     series: withMessage(stuck({ check: "quota-exceeded", cause: "quota shop/compute" }), "exceeded quota: compute"),
-    minutes: [7, 20, 35],
+    minutes: [7, 20, 30],
     labels: { severity: "warning", namespace: "shop", cause: "quota shop/compute" },
     summary: "Jobs are blocked by quota shop/compute: exceeded quota: compute",
     description: "Affected Jobs and CronJobs: 1. They won't alert individually. Next: stalewatch jobs -n shop",
@@ -196,7 +196,7 @@ export const jobCases: readonly RuleCase[] = [
       finding: stuck({ ...LEASE, ...MANAGER, owner_kind: "Lease" }),
       effect: stuck({ ...IGNORED, caused_by: "stale-lock" }),
     },
-    minutes: [7, 20, 42],
+    minutes: [7, 20, 26],
     labels: { ...MANAGER, program_id: "kube-controller-manager" },
     summary: "kube-system/kube-controller-manager has no leader",
     description:
@@ -207,7 +207,7 @@ export const jobCases: readonly RuleCase[] = [
   {
     alert: "StalewatchOldFindings",
     series: { finding: stuck({}, -86_400) },
-    minutes: [10, 25, 37],
+    minutes: [10, 25, 33],
     labels: { severity: "warning" },
     summary: "Jobs and CronJobs with problems from before Stalewatch was installed: 1 (shop/report)",
     description: "They won't alert individually until a run has succeeded. Next: stalewatch jobs",

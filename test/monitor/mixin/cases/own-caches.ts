@@ -44,7 +44,7 @@ function seenBySidecar(from: number): Record<string, Series> {
 export const laggingWatchCase: RuleCase = {
   alert: ALERT,
   series: { ...staleCache("late"), depth: series("workqueue_depth", { ...RUNNER, name: "runner" }, 0, 0) },
-  minutes: [12, 35, 45],
+  minutes: [12, 35, 41],
   labels: { severity: "warning", ...OPERATOR, ...IDS },
   summary: "operator in ops has a late watch of jobs",
   description:
@@ -69,7 +69,8 @@ export const laggingWatchCase: RuleCase = {
       },
       "StalewatchStaleSkips",
     ],
-    "its program has stopped answering before": [{ finding: noAnswer("operator", "warning", 5) }, NOT_ANSWERING],
+    "its program has stopped answering before": [{ finding: noAnswer("operator", "warning", 5) }, ALERT, NOT_ANSWERING],
+    "its program has paged before": [{ finding: noAnswer("operator", "critical", 5) }, NOT_ANSWERING],
     "another cache keeps its controllers from starting": [
       {
         depth: { isScraped: () => false },

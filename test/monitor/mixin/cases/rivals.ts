@@ -12,26 +12,20 @@ export function noAnswer(program: string, severity: string, from: number): Serie
   return { ...series("stalewatch_controller_finding_since_timestamp_seconds", labels, 0), from };
 }
 
-function warnedFrom(minute: number, program: string = "operator"): Changes {
-  return { finding: noAnswer(program, "warning", minute) };
+function pagedFrom(minute: number, program: string = "operator"): Changes {
+  return { finding: noAnswer(program, "critical", minute) };
 }
 
-/** Both orders of a warning about the controller and StalewatchControllerNotAnswering. Alertmanager can't take back a notification. */
+/** Both orders of a warning and the page that hides it. Alertmanager can't take back a notification. */
 export function withNoAnswer(alert: string, fires: number): NonNullable<RuleCase["others"]> {
   return {
-    "its program has stopped answering before": [warnedFrom(8), NOT_ANSWERING],
-    "its program stops answering later": [warnedFrom(fires + 1), alert, NOT_ANSWERING],
-    // The metric of the reads names no controller.
-    ...(alert !== "StalewatchStaleReads" && {
-      "a program with the name of the controller has stopped answering before": [
-        warnedFrom(8, "runner"),
-        NOT_ANSWERING,
-      ],
-      "the sidecar has reported another controller of the program": [
-        { ...warnedFrom(8, "sweeper"), sweeper: series("workqueue_depth", { ...OPERATOR, name: "sweeper" }, 0, 0) },
-        alert,
-        NOT_ANSWERING,
-      ],
-    }),
+    "its program has paged before": [pagedFrom(8), NOT_ANSWERING],
+    "its program pages later": [pagedFrom(fires + 1), alert, NOT_ANSWERING],
+    "its program has stopped answering before": [{ finding: noAnswer("operator", "warning", 8) }, alert, NOT_ANSWERING],
+    "the sidecar has paged for another controller of the program": [
+      { ...pagedFrom(8, "sweeper"), sweeper: series("workqueue_depth", { ...OPERATOR, name: "sweeper" }, 0, 0) },
+      alert,
+      NOT_ANSWERING,
+    ],
   };
 }

@@ -8,7 +8,7 @@ export const selfCases: readonly RuleCase[] = [
     labels: { severity: "critical" },
     summary: "Stalewatch is not running or not scraped",
     description:
-      "You won't get alerts about stuck Jobs or stale caches until Prometheus receives its metrics again. Next: kubectl get pods -A -l app.kubernetes.io/name=stalewatch",
+      "You won't get alerts about stuck Jobs or stale caches until Prometheus receives its metrics again. Those that are firing will resolve even if their problems remain. Next: kubectl get pods -A -l app.kubernetes.io/name=stalewatch",
     silent: {
       "a restart takes 8 minutes": { sidecar: { until: 13 } },
       "another replica is scraped": { replica: { ...sidecar, labels: { instance: "b" } } },
@@ -17,7 +17,7 @@ export const selfCases: readonly RuleCase[] = [
   {
     alert: "StalewatchTargetDown",
     series: { up: series("stalewatch_target_up", { target: "kueue" }, 0, 1) },
-    minutes: [20, 35, 40],
+    minutes: [20, 35, 41],
     labels: { severity: "warning", target: "kueue" },
     summary: "Stalewatch cannot scrape kueue",
     description:
@@ -31,7 +31,7 @@ export const selfCases: readonly RuleCase[] = [
   {
     alert: "StalewatchSeriesDropped",
     series: { dropped: series("stalewatch_series_dropped_total", { family: "stalewatch_finding_info" }, 1, 0) },
-    minutes: [10, 40, 64],
+    minutes: [10, 40, 60],
     labels: { severity: "warning" },
     summary: "Stalewatch is leaving objects out of its metrics",
     description:
@@ -44,7 +44,7 @@ export const selfCases: readonly RuleCase[] = [
   {
     alert: "StalewatchCollectorFailing",
     series: { success: series("stalewatch_scrape_collector_success", { collector: "controllers" }, 0, 1) },
-    minutes: [10, 40, 50],
+    minutes: [10, 40, 46],
     labels: { severity: "warning" },
     summary: "Stalewatch is exporting old values",
     description:

@@ -2,10 +2,12 @@ import { type Changes, OPERATOR, type RuleCase, series } from "../rule-case.ts";
 import { watchCache, watchCacheLag } from "./api-server.ts";
 import { cacheState } from "./caches.ts";
 import { CACHE, staleCache, staleInfo } from "./own-caches.ts";
-import { IDS, noAnswer, RUNNER } from "./rivals.ts";
+import { IDS, noAnswer, NOT_ANSWERING, RUNNER } from "./rivals.ts";
 
 const ALERT = "StalewatchWatchStalled";
 const EVENTS_LOST = "StalewatchEventsLost";
+const NEVER_SYNCED = "StalewatchCacheNeverSynced";
+const CACHE_STALLED = "StalewatchCacheStalled";
 const JOBS = { group: "batch", resource: "jobs" };
 const wait = series("stalewatch_longest_stale_sync_wait_seconds", { ...RUNNER, ...JOBS }, 301, 0);
 const RESTARTS = { ...OPERATOR, ...JOBS, purpose: "cache", reason: "idle_timeout" };
@@ -60,7 +62,7 @@ export const stalledWatchCase: RuleCase = {
     other: { ...wait, labels: { ...RUNNER, resource: "pods" }, value: 0 },
     depth: series("workqueue_depth", { ...RUNNER, name: "runner" }, 0, 0),
   },
-  minutes: [6, 35, 62],
+  minutes: [6, 35, 41],
   labels: { severity: "critical", ...OPERATOR, ...IDS },
   summary: "operator in ops has a stalled watch of jobs",
   description:
@@ -106,8 +108,6 @@ export const stalledWatchCase: RuleCase = {
       ...reported("forbidden"),
       lists: series("stalewatch_list_failures_total", { ...RESTARTS, reason: "forbidden" }, 2, 0),
     },
-    "relists find what the silent watches miss": { ...reported("silent"), ...lostEvents(7) },
-    "the sidecar also sees that the first list fails": { ...neverSynced, unsyncedInSidecar },
     "two controllers wait for the cache": { second: { ...wait, labels: { ...wait.labels, controller: "second" } } },
     "no reconcile waits for the missing write": missingWrite,
     "lists bring the writes, and no watch does": relisted,
@@ -115,28 +115,28 @@ export const stalledWatchCase: RuleCase = {
     "the program has never written": { wait: { value: 0 }, stalled },
     "all watches fall silent": silentWatches(),
     "three do": silentWatches({ until: 16 }),
-    "the sidecar also sees that the first list doesn't end": {
-      ...neverSynced,
-      info: staleInfo("listing"),
-      unsyncedInSidecar,
-    },
-    "the sidecar watches the cache": seenBySidecar("operator", 5),
-    "the sidecar watches a cache that reports its own stall": { ...missingWrite, ...seenBySidecar("operator", 5) },
-    "its program stops answering at the same time": { finding: noAnswer("operator", "critical", 5) },
-    "the sidecar notices it later": seenBySidecar("operator", 12),
-    "its program stops answering later": { finding: noAnswer("operator", "critical", 12) },
     "its reconciles are skipped all the time": {
+      late: series("stalewatch_cache_late_write_seconds", CACHE, 301, 0),
       skips: series("stale_sync_skips_total", wait.labels, 12, 0),
       adds: series("workqueue_adds_total", { ...RUNNER, name: "runner" }, 12, 1),
     },
   },
   others: {
+    "relists find what the silent watches miss": [{ ...reported("silent"), ...lostEvents(7) }, EVENTS_LOST, ALERT],
+    "the sidecar also sees that the first list fails": [{ ...neverSynced, unsyncedInSidecar }, NEVER_SYNCED, ALERT],
+    "the sidecar also sees that the first list doesn't end": [
+      { ...neverSynced, info: staleInfo("listing"), unsyncedInSidecar },
+      NEVER_SYNCED,
+      ALERT,
+    ],
+    "the sidecar watches the cache": [seenBySidecar("operator", 5), CACHE_STALLED, ALERT],
+    "its program stops answering later": [{ finding: noAnswer("operator", "critical", 12) }, NOT_ANSWERING, ALERT],
     "a stale API server explains the silence": [
       { ...reported("silent"), ...STALE_API_SERVER },
       "StalewatchApiServerStale",
     ],
     "a relist has warned of a cache that stays stalled": [{ ...relisted, ...lostEvents(7) }, EVENTS_LOST, ALERT],
-    "the sidecar reports another program": [seenBySidecar("kueue", 5), "StalewatchCacheStalled", ALERT],
+    "the sidecar reports another program": [seenBySidecar("kueue", 5), CACHE_STALLED, ALERT],
     "the API server is stale": [STALE_API_SERVER, "StalewatchApiServerStale"],
     "a warning has reported its controller": [
       {
@@ -149,20 +149,21 @@ export const stalledWatchCase: RuleCase = {
     "a relist has reported the silent watches": [{ ...silentWatches(), ...lostEvents(7) }, EVENTS_LOST, ALERT],
   },
   timed: {
-    "lists are forbidden": [reported("forbidden"), 6, 62],
-    "the first list is forbidden": [neverSynced, 6, 62],
-    "silent watches miss a write": [{ ...relisted, ...reported("silent") }, 6, 62],
-    "the API server stays away": [reported("unreachable"), 14, 62],
-    "its first list does not finish": [reported("listing"), 10, 62],
+    "all watches fall silent": [silentWatches(), 15, 45],
+    "lists are forbidden": [reported("forbidden"), 6, 41],
+    "the first list is forbidden": [neverSynced, 6, 41],
+    "silent watches miss a write": [{ ...relisted, ...reported("silent") }, 6, 41],
+    "the API server stays away": [reported("unreachable"), 14, 41],
+    "its first list does not finish": [reported("listing"), 10, 41],
     "a cache has never synced, without a reason": [
       { ...neverSynced, info: staleInfo("listing", { value: undefined }) },
       10,
-      62,
+      41,
     ],
     "a write is missing for 300 s, so that only the state counts": [
       { ...missingWrite, missing: { ...missing, value: 300 } },
       14,
-      62,
+      41,
     ],
   },
 };
