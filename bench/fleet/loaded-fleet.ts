@@ -52,10 +52,15 @@ export class LoadedFleet implements AsyncDisposable {
     return fleet;
   }
 
-  /** Evaluates each rule once, and stores its result as if it had been the same throughout. Every alert that is due counts as firing. */
-  async addResultsOf({ groups }: RuleFile): Promise<void> {
+  /**
+   * Evaluates each rule once, and stores its result as if it had been the same throughout. Every alert that is due counts as firing.
+   * Returns how many series the recording rules write.
+   */
+  async addResultsOf({ groups }: RuleFile): Promise<number> {
+    let recorded = 0;
     for (const { record, alert = "", expr, labels = {} } of groups.flatMap(({ rules }) => rules)) {
       const { result } = await this.#ask({ expr });
+      if (record) recorded += result.length;
       const all = result.flatMap(({ metric, value }): FleetSeries[] => {
         if (record) return [{ labels: { ...metric, __name__: record }, at: () => Number(value[1]) }];
         return this.#alertSeries(alert, metric, labels["severity"] ?? "");
@@ -63,6 +68,7 @@ export class LoadedFleet implements AsyncDisposable {
       for (let from = 0; from < all.length; from += SERIES_PER_REQUEST)
         await this.#writer.write(all.slice(from, from + SERIES_PER_REQUEST));
     }
+    return recorded;
   }
 
   #alertSeries(alertname: string, metric: Sample["metric"], severity: string): FleetSeries[] {
