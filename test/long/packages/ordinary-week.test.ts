@@ -1,0 +1,58 @@
+// Plays a generated week of controllers to the rules of the checkout and of the last release. STALEWATCH_SEED chooses another week.
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import type { Json } from "../../../src/runtime/base/index.ts";
+import type { FiringMinutes } from "../../monitor/mixin/evaluate.ts";
+import { describeReal } from "../../real/harness/index.ts";
+import { root } from "../../released/workspace.ts";
+import { LAST_RELEASE } from "../../side-by-side/corrected-results.ts";
+import { buildRelease } from "../../side-by-side/history.ts";
+import { type Monitoring, monitoringIn } from "../../side-by-side/rules.ts";
+import { STACK_DEFAULTS } from "./ordinary-week/alertmanager.ts";
+import { alertsOfWeek, scoreWeek } from "./ordinary-week/score.ts";
+import { ordinaryWeek } from "./ordinary-week/story.ts";
+
+const week = ordinaryWeek(Number(process.env["STALEWATCH_SEED"] ?? 1));
+
+const SETUPS: Readonly<Record<string, (shipped: Json) => Json>> = {
+  "the shipped Alertmanager configuration": (shipped) => shipped,
+  "kube-prometheus-stack's defaults": () => STACK_DEFAULTS,
+  "no inhibitions": (shipped) => ({ ...shipped, inhibit_rules: [] }),
+};
+
+describeReal("an ordinary week of controllers", ["promtool"], () => {
+  let folder: string;
+  let checkout: Monitoring;
+  let release: Monitoring;
+  let fired: FiringMinutes[][];
+  let firedInRelease: FiringMinutes[][];
+
+  beforeAll(async () => {
+    folder = mkdtempSync(join(tmpdir(), "stalewatch-week-"));
+    await buildRelease(LAST_RELEASE, join(folder, "release"));
+    checkout = await monitoringIn(root, []);
+    release = await monitoringIn(join(folder, "release"), []);
+    fired = alertsOfWeek(week, checkout.rules);
+    firedInRelease = alertsOfWeek(week, release.rules);
+  }, 1_800_000);
+
+  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+  it.for(Object.entries(SETUPS))(
+    "notifies about each fault and nothing else with %s",
+    async ([, setup], { annotate }) => {
+      const score = scoreWeek(week, fired, setup(checkout.alertmanager));
+      await annotate(`checkout: ${JSON.stringify(score)}`);
+      await annotate(`release: ${JSON.stringify(scoreWeek(week, firedInRelease, setup(release.alertmanager)))}`);
+      expect(score).toMatchObject({ missed: [], wrong: [], interrupted: [] });
+      expect(score.slowestResolution).toBeLessThanOrEqual(10);
+    },
+  );
+
+  it("loses no more faults than the last release with that release's Alertmanager configuration", () => {
+    const before = scoreWeek(week, firedInRelease, release.alertmanager).missed;
+    expect(before).toEqual(expect.arrayContaining([...scoreWeek(week, fired, release.alertmanager).missed]));
+  });
+});
