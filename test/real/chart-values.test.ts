@@ -211,7 +211,7 @@ describeReal("the templates of the chart", ["helm"], () => {
     const type = "--api-versions=monitoring.coreos.com/v1alpha1/AlertmanagerConfig";
     const [monitor] = objectsOf(await template(`--set=${values}`, type, "-s", "templates/monitor.yaml"));
     expect(monitor?.metadata.annotations?.["stalewatch.dev/notes"]).toMatch(
-      /program_id.*monitoring.alertmanagerNamespace.*alertmanagerConfigMatcherStrategy/s,
+      /monitoring.alertmanagerNamespace.*alertmanagerConfigMatcherStrategy.*program_id/s,
     );
   });
 

@@ -106,7 +106,11 @@ describeReal(
       await shop.install(RELEASED_CHART, "-f", file);
       await shop.helm("upgrade", "stalewatch", CHART, "--reset-then-reuse-values");
       expect(JSON.parse(await shop.helm("get", "values", "stalewatch", "-o", "json"))).toEqual(values);
-      const wanted = await template("-f", file);
+      // The notes say what the chart has looked up, which `helm template` can't do.
+      const wanted = (await template("-f", file)).replace(
+        /^ {2}annotations:\n {4}stalewatch\.dev\/notes:.*\n(?: {6}.*\n)*/m,
+        "",
+      );
       const { items } = JSON.parse(await kubectl(cluster, "get", "-f", fileWith(wanted), "-o", "json")) as Json;
       expect(items).toMatchObject(objectsOf(wanted));
       const { data } = await cluster.raw.get("/api/v1/namespaces/shop/configmaps/stalewatch");

@@ -39,7 +39,7 @@
 {{- else }}
   {{- $found = list (printf "The chart found no Alertmanager, or did not look. It put the %s into namespace %s.%s" $what $namespace $secrets) }}
   {{- if not $values.receiver }}
-    {{- $left = list (printf "Optional: the inhibitions keep a fault that pages from also sending a warning. To use them, set monitoring.alertmanagerNamespace to the namespace of your Alertmanager, and its alertmanagerConfigMatcherStrategy.type to %s. Or add alerts/inhibitions.yaml to its configuration, and set monitoring.inhibitions=false." $strategy) }}
+    {{- $found = append $found (printf "The inhibitions are optional, and keep a fault that pages from also sending a warning. To use them, set monitoring.alertmanagerNamespace to the namespace of your Alertmanager, and its alertmanagerConfigMatcherStrategy.type to %s. Or add alerts/inhibitions.yaml to its configuration, and set monitoring.inhibitions=false." $strategy) }}
   {{- else if ne .Values.mode "namespace" }}
     {{- $left = list (printf "Set monitoring.alertmanagerNamespace to the namespace of your Alertmanager, and its alertmanagerConfigMatcherStrategy.type to %s. %s" $strategy $older) }}
   {{- end }}

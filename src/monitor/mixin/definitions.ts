@@ -41,8 +41,16 @@ const STATIC_POD = "(?:kube|cloud)-(?:apiserver|controller-manager|scheduler)-.+
 /** A pod of a StatefulSet or a DaemonSet, or of a Deployment whose name is so long that the hash is cut short. */
 const OTHER_POD: string = `(.+)-(?:[0-9]+|${RANDOM}{5,15})`;
 
-/** Sets the `workload` label from `pod`. Static pods, and pods whose name fits no pattern, have no workload. */
-export const WORKLOAD_OF_POD: Relabeling = ["workload", "$1$2", "pod", `${DEPLOYMENT_POD}|${STATIC_POD}|${OTHER_POD}`];
+/**
+ * Sets the `workload` label from `pod`. Static pods, and pods whose name fits no pattern, have no workload. The last alternative matches
+ * everything, because VictoriaMetrics 1.79 gives a series that doesn't match the value of some other label.
+ */
+export const WORKLOAD_OF_POD: Relabeling = [
+  "workload",
+  "$1$2",
+  "pod",
+  `${DEPLOYMENT_POD}|${STATIC_POD}|${OTHER_POD}|.*`,
+];
 
 /** Names a program that exports no name after its scrape job. */
 export function jobAsName(expr: string): string {

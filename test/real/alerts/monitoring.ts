@@ -19,7 +19,9 @@ export function shortened(text: string, speed: number = SPEED): string {
       /(?<!%\.)\b(\d+)([smhd])\b/g,
       (_, count: string, unit: string) => `${(Number(count) * (UNIT_MS[unit] ?? 0)) / speed}ms`,
     )
-    .replaceAll(/(?<=time\(\) \+ |_seconds(?:\[\w+\]\)|\\n\))? > )\d+/g, (seconds) => String(Number(seconds) / speed));
+    .replaceAll(/(?<=time\(\) \+ |_seconds(?:\[\w+\]\)|\\n\)|\{[^}]*\})? > )\d+/g, (seconds) =>
+      String(Number(seconds) / speed),
+    );
 }
 
 export interface Monitoring extends AsyncDisposable {

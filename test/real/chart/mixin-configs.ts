@@ -25,7 +25,13 @@ export const MIXIN_CONFIGS: Readonly<Record<string, Readonly<Record<string, unkn
     "grafana-url": "https://grafana.example.com/a&b",
     "runbook-url": "https://git.example.com/runbooks//",
     label: { page: "yes", tier: '{{ $labels.namespace | reReplaceAll "-.*" "" }}' },
-    severity: { StalewatchJobFailed: "info", StalewatchDown: "warning", StalewatchEventsLost: "off" },
+    severity: {
+      StalewatchJobFailed: "info",
+      StalewatchDown: "warning",
+      StalewatchEventsLost: "off",
+      StalewatchApiServerStale: "off",
+      StalewatchApiServerUnreachable: "info",
+    },
   },
   "a selector with a Grafana variable": { selector: 'env="$cluster"', "controller-selector": 'env=~"prod$"' },
   "some settings": {

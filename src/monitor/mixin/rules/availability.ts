@@ -62,7 +62,7 @@ group by (${ABOUT_PROGRAM}) (topk by (${PROGRAM_IN_JOB}) (1,
         (up == 0 unless on (${INSTANCE}) (up offset ${VANISHED_MINUTES}m or ${LAST_SEEN}))
     )
     unless on (${PROGRAM_IN_JOB})
-      ${jobAsName(PROGRAM_INFO)}
+      ${jobAsName(`group by (${JOB}) (${PROGRAM_INFO})`)}
 ))`,
   },
   alerts: [

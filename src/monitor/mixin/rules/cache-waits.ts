@@ -18,7 +18,7 @@ export const FRESH_CONTROLLERS = "controller:stalewatch_internal_fresh:group";
 const ATTEMPTS = "controller:stalewatch_internal_attempts:total";
 const RECENT_SHARE = "controller:stalewatch_internal_skipped:ratio3m";
 const USUAL_SHARE = "controller:stalewatch_internal_skipped:ratio15m";
-const LATE_CACHES = "cache:stalewatch_internal_late_writes:group";
+const LATE_CACHES = "cache:stalewatch_internal_late:group";
 const RECENT_READ_WAIT = "instance:stalewatch_internal_read_wait:mean4m";
 const USUAL_READ_WAIT = "instance:stalewatch_internal_read_wait:mean15m";
 

@@ -15,7 +15,7 @@ const DEPTH = "queue:stalewatch_internal_depth:sum";
 const IDLE = "controller:stalewatch_internal_idle:max";
 const OVERLOADED = "queue:stalewatch_internal_overloaded:max";
 const DEEP = "controller:stalewatch_internal_deep_queue:sum";
-const RESULTS = "result:stalewatch_internal_reconciles:increase15m";
+const RESULTS = "result:stalewatch_internal_done:increase15m";
 const FAILING = "controller:stalewatch_internal_failing:bool";
 
 const WORK = "workqueue_work_duration_seconds";

@@ -35,6 +35,8 @@ function unlessExcused(threshold: number, missingSeconds: number): string {
 function stalledWatches({ threshold = STALLED_SECONDS, hasOwnFor }: Overrides = {}): string {
   // With the default `for`, this is longer than a restart of the API server, and than a library up to 0.6.0 keeps the state after a repair.
   const range = hasOwnFor ? "270s" : "510s";
+  // This ends the alert soon after the repair, but could keep restarting a longer `for`.
+  const stillSilent = hasOwnFor ? "" : `\n      and increase(${SILENT_WATCHES}[5m]) > 0`;
   const signs = `(
   (
     (
@@ -46,8 +48,7 @@ function stalledWatches({ threshold = STALLED_SECONDS, hasOwnFor }: Overrides = 
     or ${last(LONGEST_WAIT)} > $threshold
     or ${last(MISSING_WRITE)} > $threshold
       and ignoring (state) ${last(STALLED)} == 1
-    or 0 * (increase(${SILENT_WATCHES}[15m]) > 2.5)
-      and increase(${SILENT_WATCHES}[5m]) > 0
+    or 0 * (increase(${SILENT_WATCHES}[15m]) > 2.5)${stillSilent}
       and on (${CACHE}) ${last(LONGEST_WAIT)}
   ) unless on (${CACHE})
     last_over_time(${STALE_INFO}{reason=~"${TRANSIENT}"}[3m])
