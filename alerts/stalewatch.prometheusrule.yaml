@@ -39,7 +39,7 @@ spec:
                   unless on (cluster, namespace, job, instance) stalewatch_program_info
               )
               or max by (cluster, namespace, job, instance, pod) (up == 0),
-              "workload", "$1$2", "pod", "(.+)-[^-aeiouy]{6,10}-[^-aeiouy]{5}|(?:kube|cloud)-(?:apiserver|controller-manager|scheduler)-.+|.+(?:-[0-9]+){3}|(.+)-(?:[0-9]+|[^-aeiouy]{5,15})"),
+              "workload", "$1$2", "pod", "(.+)-[^-aeiouy]{6,10}-[^-aeiouy]{5}|(?:kube|cloud)-(?:apiserver|controller-manager|scheduler)-.+|.+(?:-[0-9]+){3}|(.+)-(?:[0-9]+|[^-aeiouy]{5,15})|.*"),
               "name", "$1", "program", "(.+)"),
               "name", "$1", "workload", "(.+)"),
               "name", "$1", "exported", "(.+)")
@@ -875,7 +875,7 @@ spec:
                     (up == 0 unless on (cluster, namespace, job, instance) (up offset 60m or instance:stalewatch_internal_seen:max1d))
                 )
                 unless on (cluster, namespace, job, program)
-                  label_replace(stalewatch_program_info, "program", "$1", "job", "(.*)")
+                  label_replace(group by (cluster, namespace, job) (stalewatch_program_info), "program", "$1", "job", "(.*)")
             ))
         # Fires if every replica of a program is down, in a crash loop, or not the leader. The value describes the
         # healthiest replica: 2 if it keeps crashing, 1 if it isn't the leader, or 0 if Prometheus hasn't reached
@@ -1044,7 +1044,7 @@ spec:
               period or slow requests.{{ end }} Next: Run stalewatch tune, or open the Sync period dashboard.
         # The reconciles of each process and controller, by result. A library's counter comes first, because it
         # tells terminal errors apart.
-        - record: result:stalewatch_internal_reconciles:increase15m
+        - record: result:stalewatch_internal_done:increase15m
           expr: |-
             max by (cluster, namespace, job, instance, controller, result) (
               increase(stalewatch_reconciles_total[15m])
@@ -1065,22 +1065,22 @@ spec:
           expr: |-
             (
               (sum by (cluster, namespace, job, program, program_id, controller) (clamp_min(
-                result:stalewatch_internal_reconciles:increase15m{result="error"} - on (cluster, namespace, job, instance, controller) group_left ()
+                result:stalewatch_internal_done:increase15m{result="error"} - on (cluster, namespace, job, instance, controller) group_left ()
                   max by (cluster, namespace, job, instance, controller) (increase(stalewatch_reconcile_conflicts_total[15m]))
-                or result:stalewatch_internal_reconciles:increase15m{result="error"} - on (cluster, namespace, job, instance) group_left ()
+                or result:stalewatch_internal_done:increase15m{result="error"} - on (cluster, namespace, job, instance) group_left ()
                   max by (cluster, namespace, job, instance) (sum without (method, host) (increase(rest_client_requests_total{code="409", method=~"PUT|PATCH"}[15m])))
-                or result:stalewatch_internal_reconciles:increase15m{result=~".*error"},
+                or result:stalewatch_internal_done:increase15m{result=~".*error"},
                 0
               ) unless on (cluster, namespace, job, instance, controller) (
                 controller:stalewatch_internal_failing:bool == 0
                 and resets(controller:stalewatch_internal_failing:bool[45m]) == 1
                 and sum_over_time(controller:stalewatch_internal_failing:bool[25m:1m]) >= 10 + 8 * max_over_time(controller:stalewatch_internal_failing:bool[3m])
               )) > 5)
-              / sum by (cluster, namespace, job, program, program_id, controller) (result:stalewatch_internal_reconciles:increase15m) > 0.1
+              / sum by (cluster, namespace, job, program, program_id, controller) (result:stalewatch_internal_done:increase15m) > 0.1
               or group by (cluster, namespace, job, program, program_id, controller)
-                (max_over_time(result:stalewatch_internal_reconciles:increase15m{result=~".*error"}[4m]))
+                (max_over_time(result:stalewatch_internal_done:increase15m{result=~".*error"}[4m]))
               unless on (cluster, job, program_id, controller)
-                result:stalewatch_internal_reconciles:increase15m{result!~".*error"}
+                result:stalewatch_internal_done:increase15m{result!~".*error"}
             )
             unless on (cluster, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])
             unless on (cluster, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])
@@ -1336,7 +1336,7 @@ spec:
         # The caches that get their program's own writes over 30 s late, according to a Stalewatch library.
         # Libraries up to 0.3.0 and client-node informers don't always measure that, so there a wait of that length
         # counts instead.
-        - record: cache:stalewatch_internal_late_writes:group
+        - record: cache:stalewatch_internal_late:group
           expr: |-
             last_over_time(stalewatch_cache_late_write_seconds[5m]) > 30
             or ((
@@ -1356,7 +1356,7 @@ spec:
                 (
                   controller:stalewatch_internal_skipped:ratio3m and on (cluster, namespace, job, instance, controller)
                     (increase(stale_sync_skips_total[5m]) > 0
-                    and on (cluster, namespace, job, instance, resource) cache:stalewatch_internal_late_writes:group)
+                    and on (cluster, namespace, job, instance, resource) cache:stalewatch_internal_late:group)
                   or (
                     controller:stalewatch_internal_skipped:ratio3m > 0.55
                       and controller:stalewatch_internal_skipped:ratio15m
