@@ -62,7 +62,7 @@ export const KNOWN_DIFFERENCES: readonly KnownDifferences[] = [
     scenarios: {
       ...each(
         gapsOf("StalewatchReconcileErrors"),
-        `StalewatchReconcileErrors (warning) ends ${19 - delay} min earlier`,
+        `StalewatchReconcileErrors (warning) ends ${17 - delay} min earlier`,
       ),
       ...each(
         gapsOf("StalewatchQueueNotDraining"),
@@ -85,6 +85,16 @@ export const KNOWN_DIFFERENCES: readonly KnownDifferences[] = [
     orders: ORDERS,
     scenarios: {
       "StalewatchEventsLost survives a scrape gap of 8 minutes": ["StalewatchEventsLost (warning) ends 10 min later"],
+    },
+  },
+  {
+    reason: "a program's name passes through two rules, which can add a third interval",
+    orders: ["vmalert"],
+    scenarios: {
+      "StalewatchControllerDown fires if the leader is down and the standby does not take over": [
+        "StalewatchControllerDown (critical) ends 3 min later",
+      ],
+      "StalewatchStaleSkips fires if one wait ends in 3 minutes": ["StalewatchStaleSkips (warning) starts 3 min later"],
     },
   },
   {
