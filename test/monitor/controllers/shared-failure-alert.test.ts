@@ -43,7 +43,7 @@ describe("objects that fail alike", () => {
     }));
     const labels = { alertname: "StalewatchControllerNotAnswering", severity: "warning" };
     expect(firedAlerts(ruleFile({}), series, minutes)).toMatchObject([
-      { labels, from: 7, until: 42, wasInterrupted: false },
+      { labels, from: 7, until: 26, wasInterrupted: false },
     ]);
   });
 });
