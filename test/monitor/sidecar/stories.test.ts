@@ -95,7 +95,7 @@ describe.skipIf(promtoolMissing)("a day on call", { timeout: 120_000 }, () => {
 
   it("resolves nothing before its fix if the sidecar restarts", () => {
     expect(notificationsIn(series, DAY)).toEqual([
-      "CronJob controller: StalewatchJobsBlocked fires 12:32, resolves 22:45",
+      "CronJob controller: StalewatchJobsBlocked fires 12:32, resolves 22:40",
       "lasting-*: StalewatchJobFailed fires 12:13, resolves 22:40",
       "plain: StalewatchJobFailed fires 13:13, resolves 23:11",
       "ttl: StalewatchJobFailed fires 13:13, resolves 23:11",
