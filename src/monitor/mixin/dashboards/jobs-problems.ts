@@ -5,12 +5,12 @@ import { CLUSTER, type ColumnSpec, type Link, type PanelQuery, type PanelSpec, S
 
 /** Matchers for the objects that the user has selected. */
 export const OBJECTS: string = `${CLUSTER}, object_namespace=~"$namespace"`;
-export const WORKLOAD = "cluster, object_namespace, owner_kind, owner_name, work_name";
+const OWNER = "cluster, object_namespace, owner_kind, owner_name";
+export const WORKLOAD: string = `${OWNER}, work_name`;
 const OBJECT = "cluster, object_namespace, resource, name";
 const ALERT = `${WORKLOAD}, check`;
 
-/** The labels of a row, and those that rows with the same reason share. */
-const ROW = `${WORKLOAD}, severity, check, message`;
+/** The labels that rows with the same reason share. */
 const REASON = "cluster, check, message";
 
 /** One fault can stop hundreds of Jobs, which must not push another fault off the screen. */
@@ -54,20 +54,44 @@ function countOf(labels: string, messages: string = `${SHOWN_ALERTS} or ${SHOWN_
   return `count by (${REASON}) (group by (${labels}, ${REASON}) (${messages}))`;
 }
 
-function countWorkloads(messages?: string): string {
-  return countOf("object_namespace, owner_kind, owner_name, work_name", messages);
+/** Rows come from alerts, or else from findings, whose series don't name the work. */
+interface RowSource {
+  /** The labels that tell its workloads apart. */
+  readonly workload: string;
+  /** The series with the messages, and the labels that join them to a problem. */
+  readonly messages: string;
+  readonly joinedOn: string;
+  /** The messages of all its rows. */
+  readonly shown: string;
+}
+
+const FROM_ALERTS: RowSource = { workload: WORKLOAD, messages: ALERT_MESSAGES, joinedOn: ALERT, shown: SHOWN_ALERTS };
+const FROM_FINDINGS: RowSource = {
+  workload: OWNER,
+  messages: FINDING_MESSAGES,
+  joinedOn: OBJECT,
+  shown: SHOWN_FINDINGS,
+};
+
+function rowLabels({ workload }: RowSource): string {
+  return `${workload}, severity, check, message`;
+}
+
+function countWorkloads(workload: string, messages?: string): string {
+  return countOf(workload.replace("cluster, ", ""), messages);
 }
 
 /** Returns the age of the oldest problem of each workload and check, with its message unless the user drops those. */
-function ages(problems: string, messages: string, on: string): string {
+function ages(problems: string, source: RowSource): string {
+  const { messages, joinedOn: on } = source;
   const explained = `${problems} * on (${on}) group_left (message) topk by (${on}) (1, ${messages})`;
-  return `time() - min by (${ROW}) (${explained} or ${problems} unless on (${on}) ${messages})`;
+  return `time() - min by (${rowLabels(source)}) (${explained} or ${problems} unless on (${on}) ${messages})`;
 }
 
-/** `select` gets the ages of one kind of row, and the messages of all rows from the same kind of sidecar. */
-function agesOfEachState(select: (ages: string, messages: string) => string): readonly PanelQuery[] {
-  const ofAlerts = withLabel("state", "stuck", select(ages(alerts(), ALERT_MESSAGES, ALERT), SHOWN_ALERTS));
-  const ofFindings = (findings: string): string => select(ages(findings, FINDING_MESSAGES, OBJECT), SHOWN_FINDINGS);
+/** `select` gets the ages of one kind of row, and where they come from. */
+function agesOfEachState(select: (ages: string, source: RowSource) => string): readonly PanelQuery[] {
+  const ofAlerts = withLabel("state", "stuck", select(ages(alerts(), FROM_ALERTS), FROM_ALERTS));
+  const ofFindings = (findings: string): string => select(ages(findings, FROM_FINDINGS), FROM_FINDINGS);
   return [
     relabel(ofAlerts, ["state", "failed", "check", "job-failed"]),
     withLabel("state", "stuck", ofFindings(OLDER_STUCK)),
@@ -75,10 +99,7 @@ function agesOfEachState(select: (ages: string, messages: string) => string): re
   ].map((expr) => ({ name: "For", expr }));
 }
 
-const leaderAges: PanelQuery = {
-  name: "For",
-  expr: withLabel("state", "stuck", ages(LEADERS, FINDING_MESSAGES, OBJECT)),
-};
+const leaderAges: PanelQuery = { name: "For", expr: withLabel("state", "stuck", ages(LEADERS, FROM_FINDINGS)) };
 
 /** A row that is about no object, and so has no age. Its value is not NaN, because VictoriaMetrics drops that. */
 function remark(severity: string, message: string, condition: string): string {
@@ -165,12 +186,13 @@ export const worstProblems: PanelSpec = {
   noValue: "Unknown: Prometheus isn't scraping a Stalewatch sidecar",
   queries: [
     ...agesOfEachState(
-      (all, messages) => `${all} unless on (${REASON}) ${countWorkloads(messages)} > ${ROWS_PER_REASON}`,
+      (all, { workload, shown }) =>
+        `${all} unless on (${REASON}) ${countWorkloads(workload, shown)} > ${ROWS_PER_REASON}`,
     ),
-    ...agesOfEachState((all) => `max by (${ROW}) (topk by (severity, ${REASON}) (1, ${all}))`),
+    ...agesOfEachState((all, source) => `max by (${rowLabels(source)}) (topk by (severity, ${REASON}) (1, ${all}))`),
     leaderAges,
     // Grafana copies each count into all rows with its labels.
-    { name: "Same reason", expr: `${countWorkloads()} > 1` },
+    { name: "Same reason", expr: `${countWorkloads(WORKLOAD)} > 1` },
     { name: "Spread over", expr: `${countOf("object_namespace")} > 1` },
     ...remarks,
   ],
