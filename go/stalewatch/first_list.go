@@ -6,6 +6,7 @@ import (
 	"context"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -20,19 +21,30 @@ const defaultFirstListLimit = 30 * time.Second
 // a few objects, or where it has already failed, we wait for the watch cache, and in the end start without it.
 type firstList struct {
 	mu sync.Mutex
-	// deadline holds across client-go's retries. It's zero until the API server can be reached.
+	// deadline holds across client-go's retries. It's zero until the API server can be reached, and once its watch cache
+	// has caught up.
 	deadline     time.Time
 	hasTriedEtcd bool
 	hasGivenUp   bool
-}
-
-func isListOfAnyVersion(request *http.Request) bool {
-	query := request.URL.Query()
-	return !query.Has("watch") && query.Get("resourceVersion") == anyVersion
+	wentToEtcd   atomic.Bool
 }
 
 // prepare returns the request to send in place of the informer's.
 func (f *firstList) prepare(listing *informer, request *http.Request) *http.Request {
+	query := request.URL.Query()
+	switch version := query.Get("resourceVersion"); {
+	case query.Has("watch") || version == "":
+		return request
+	case version == anyVersion:
+		return f.avoidOldObjects(listing, request)
+	case f.wentToEtcd.Load():
+		return withoutPages(request)
+	default:
+		return request
+	}
+}
+
+func (f *firstList) avoidOldObjects(listing *informer, request *http.Request) *http.Request {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.hasGivenUp {
@@ -49,8 +61,11 @@ func (f *firstList) prepare(listing *informer, request *http.Request) *http.Requ
 		switch {
 		case ctx.Err() != nil:
 		case isCurrent:
+			// The list may still fail for minutes, as while a conversion webhook is starting.
+			f.deadline = time.Time{}
 			return request
 		case err == nil && f.claimEtcd(ctx, listing):
+			f.wentToEtcd.Store(true)
 			return asConsistentList(request)
 		case err != nil && !failureOf(err).isOverload():
 			// The list is about to meet the same error, and reports it better.
@@ -97,9 +112,22 @@ func (f *firstList) claimEtcd(ctx context.Context, listing *informer) bool {
 }
 
 func asConsistentList(request *http.Request) *http.Request {
+	return withoutParameters(request, "resourceVersion", "resourceVersionMatch")
+}
+
+// withoutPages undoes what client-go concludes from a first list in several pages: that the type has no watch cache, so
+// that it may as well relist in pages. With a limit, the API server returns exactly the version that the informer
+// already has. If the watch cache can't resume from that, as after a restart, the informer would list the same old
+// objects over and over until etcd compacts them.
+func withoutPages(request *http.Request) *http.Request {
+	return withoutParameters(request, "limit")
+}
+
+func withoutParameters(request *http.Request, names ...string) *http.Request {
 	query := request.URL.Query()
-	query.Del("resourceVersion")
-	query.Del("resourceVersionMatch")
+	for _, name := range names {
+		query.Del(name)
+	}
 	request = request.Clone(request.Context())
 	request.URL.RawQuery = query.Encode()
 	return request

@@ -1,14 +1,20 @@
 package stalewatch
 
 import (
+	"context"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
 func TestAFirstListAvoidsAWatchCacheThatIsBehind(t *testing.T) {
@@ -67,6 +73,55 @@ func TestAFirstListThatEtcdCannotServeFallsBackToTheWatchCache(t *testing.T) {
 	if actual := fmt.Sprint(first, " ", sourceOfFirstList(idle)); actual != "etcd cache" {
 		t.Error(actual)
 	}
+}
+
+func TestARetriedFirstListIsCheckedAgainInsteadOfReported(t *testing.T) {
+	idle := auditedInformer(t, func(fakeList) (versionList, error) { return pageOf("20", nil), nil })
+	idle.cluster.firstListLimit = patience
+	sourceOfFirstList(idle)
+	// The list itself keeps failing for longer than the limit, as while a conversion webhook is starting.
+	if !idle.firstList.deadline.IsZero() {
+		idle.firstList.deadline = time.Now()
+	}
+	sourceOfFirstList(idle)
+	if reports := sumOf(t, "stalewatch_list_failures_total", idle.scope.Load().Resource); reports > 0 {
+		t.Errorf("a current watch cache was reported %v times", reports)
+	}
+}
+
+func TestAnInformerThatStartedFromEtcdSurvivesARestartOfTheAPIServer(t *testing.T) {
+	t.Parallel()
+	var expired atomic.Value
+	wrap := func(next http.RoundTripper) http.RoundTripper {
+		return roundTripper(func(request *http.Request) (*http.Response, error) {
+			answer := func(status int, body string) (*http.Response, error) {
+				header := http.Header{"Content-Type": {"application/json"}}
+				return &http.Response{StatusCode: status, Header: header, Body: io.NopCloser(strings.NewReader(body))}, nil
+			}
+			query := request.URL.Query()
+			version := query.Get("resourceVersion")
+			switch {
+			case query.Has("sendInitialEvents"):
+				return answer(http.StatusBadRequest, "")
+			case version == anyVersion && strings.Contains(query.Get("fieldSelector"), probedName):
+				return answer(http.StatusOK, `{"metadata": {"resourceVersion": "1"}}`)
+			// After a restart, the watch cache has no history from before it.
+			case query.Has("watch") && (expired.CompareAndSwap(nil, version) || expired.Load() == version):
+				return answer(http.StatusGone, "")
+			// Two objects stand for a type with more than one page.
+			case query.Has("limit"):
+				query.Set("limit", "1")
+				request = request.Clone(request.Context())
+				request.URL.RawQuery = query.Encode()
+			}
+			return next.RoundTrip(request)
+		})
+	}
+	o := start(t, setup{existing: []client.Object{configMap("a"), configMap("b")}, wrap: wrap})
+	o.must(o.Create(context.Background(), configMap("c")))
+	o.eventually("the cache has the new object", func() bool {
+		return o.Get(context.Background(), o.request("c").NamespacedName, &corev1.ConfigMap{}) == nil
+	})
 }
 
 func sourceOfFirstList(listing *informer) string {

@@ -72,7 +72,7 @@ func (t *transport) sendForInformer(request *http.Request, sent *call) (*http.Re
 		header := http.Header{"Content-Type": {"application/json"}}
 		return &http.Response{StatusCode: http.StatusOK, Header: header, Body: http.NoBody, Request: request}, nil
 	}
-	if sender.scope.Load() != nil && isListOfAnyVersion(request) {
+	if sender.scope.Load() != nil {
 		request = sender.firstList.prepare(sender, request)
 	}
 	apiPath := strings.TrimPrefix(request.URL.Path, t.cluster.pathPrefix)
