@@ -1,11 +1,12 @@
 // What a read sees of the writes that the gate doesn't cover: those of other controllers, of other objects and of the same reconcile.
 import { describe, expect, it } from "vitest";
-import { Controller, type ReconcileContext } from "../../../src/runtime/controller/index.ts";
+import { Controller, defineInterval, type ReconcileContext } from "../../../src/runtime/controller/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { type Run, runs } from "./objects.ts";
 import { Rig, type RigOptions } from "./rig.ts";
 
 const { configMaps } = resources;
+const Poll = defineInterval({ name: "Poll", type: "wait", duration: "10s" });
 const mapNamed = (name: string, labels = {}) => ({ metadata: { name, namespace: "shop", labels } });
 const waits = (rig: Rig, result: string) => rig.meter.total("stalewatch_read_waits_total", { result });
 
@@ -77,6 +78,49 @@ describe("a reconcile that another controller has triggered", () => {
 
   it("gives up after two seconds", async () => {
     expect(await afterSibling(create, 30_000)).toMatchObject({ seen: ["old"], gaveUp: 1 });
+  });
+});
+
+/** A background task changes a Run, whose watch is a second late. The Run's wait requeue fires before that change arrives. */
+async function startWait(rig: Rig): Promise<{ signals: AbortSignal[] }> {
+  const signals: AbortSignal[] = [];
+  const run = rig.createRun("export");
+  const controller = new Controller("runner", {
+    for: runs,
+    intervals: [Poll],
+    async reconcile({ object, write, requeue, signal }) {
+      signals.push(signal);
+      if (!object.metadata.labels) return requeue.after(Poll);
+      await write.patchStatus(object, { phase: "done" });
+      return undefined;
+    },
+  });
+  await rig.run(controller);
+  rig.cluster.faults.delay(runs, 1_000);
+  await rig.settle(9_900);
+  const body = { metadata: { labels: { done: "yes" } } };
+  const written = rig.manager.access.write.patch(runs, run.metadata, { type: "merge", body });
+  await rig.settle();
+  await written;
+  await rig.settle(200);
+  return { signals };
+}
+
+describe("a reconcile that is waiting for a write", () => {
+  it("doesn't take the change that it has waited for as a lost trigger", async () => {
+    await using rig = await Rig.make();
+    await startWait(rig);
+    await rig.settle(5_000);
+    expect(waits(rig, "caught_up")).toBe(1);
+    expect(rig.status.recoveredTriggers).toEqual({ resync: 0, requeue: 0 });
+  });
+
+  it("doesn't start once its controller has been aborted", async () => {
+    await using rig = await Rig.make({ shutdownTimeoutMs: 100 });
+    const { signals } = await startWait(rig);
+    rig.stop.abort();
+    await rig.settle(5_000);
+    expect(signals).toHaveLength(1);
   });
 });
 

@@ -99,16 +99,19 @@ export class ReconcileRunner {
     const { controller, resource, caches, gate, triggerLinks, writeSpans, metrics, env } = this.#options;
     const { key } = entry;
     const startedAt = env.clock.monotonic();
-    const failed = gate.hasUnconfirmedWrites(key) ? await this.#resolveWrites(key, stop) : undefined;
+    let failed = gate.hasUnconfirmedWrites(key) ? await this.#resolveWrites(key, stop) : undefined;
     const cached = caches.require(resource);
+    // These come before the wait, because an event that arrives during it triggers the next reconcile.
+    const fallback = this.#watchForLostTriggers(entry);
+    const events = triggerLinks.take(key);
     const readWait = new ReadWait(this.#readWaitOptions);
     const waits = failed ? undefined : this.#awaitOtherWriters(entry, cached, readWait, stop);
     const endedWaits = waits && (await waits);
+    // Another replica may hold the lease by now.
+    if (endedWaits && stop.aborted) failed = { outcome: "error", error: stop.reason };
     const object = cached.cache.lister.get(key);
-    const fallback = this.#watchForLostTriggers(entry, cached, object);
     const stale = failed ? [] : gate.staleFor(key, object?.metadata.uid);
     const isReady = !failed && stale.length === 0;
-    const events = triggerLinks.take(key);
     const trace = new ReconcileSpan({
       env,
       writeSpans,
@@ -139,16 +142,10 @@ export class ReconcileRunner {
     return { completion, span: trace.span.context };
   }
 
-  #watchForLostTriggers(
-    entry: QueueEntry,
-    cached: CachedResource,
-    object: DeepReadonly<KubeObject> | undefined,
-  ): FallbackReconcile | undefined {
+  #watchForLostTriggers(entry: QueueEntry): FallbackReconcile | undefined {
     const { options, lostTriggers } = this.#options;
     // With `onWatchEvent`, a change without a reconcile is normal.
-    const fallback = options.onWatchEvent ? undefined : lostTriggers.start(entry);
-    if (object) fallback?.read(cached, object);
-    return fallback;
+    return options.onWatchEvent ? undefined : lostTriggers.start(entry);
   }
 
   /**
@@ -212,7 +209,8 @@ export class ReconcileRunner {
   async #callReconcile(started: FoundReconcile): Promise<ReconcileCompletion> {
     const { entry, object, stop, fallback, trace } = started;
     trace.setObject(object);
-    const { resource, ownChanges, metrics, env, timeoutMs, options } = this.#options;
+    const { resource, caches, ownChanges, metrics, env, timeoutMs, options } = this.#options;
+    fallback?.read(caches.require(resource), object);
     const timeout = withReconcileTimeout(stop, timeoutMs, { clock: env.clock, onTimeout: () => metrics.timedOut() });
     const { calls, write, context } = this.#contextFor(started, timeout.signal);
     ownChanges.started(entry.key);
