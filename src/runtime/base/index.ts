@@ -2,7 +2,7 @@
 // Start with env.ts: all code gets time, randomness and telemetry from an Env.
 export { Backoff, type BackoffOptions } from "./backoff.ts";
 export { Burst } from "./burst.ts";
-export { BoundedMap, getOrCreate, omitUndefined, oncePerKey, recordOf } from "./collections.ts";
+export { BoundedMap, countLeading, getOrCreate, omitUndefined, oncePerKey, recordOf } from "./collections.ts";
 export { requireOneName, withAliases } from "./deprecated.ts";
 export {
   exactDuration,

@@ -1,9 +1,8 @@
-import { parseJson } from "../../runtime/base/index.ts";
+import { countLeading, parseJson } from "../../runtime/base/index.ts";
 import { keyOf } from "../../runtime/kube/index.ts";
 import { badRequest, expired, notFound, tooLargeVersion } from "../errors.ts";
 import { fieldsOf } from "../resources/fields.ts";
 import type { ServedResource, StoredObject } from "../storage/served-resource.ts";
-import { countLeading } from "../storage/object-table.ts";
 import type { Store } from "../storage/store.ts";
 import type { Replica } from "../watching/replica.ts";
 import type { WatchSetup, WatchStream } from "../watching/watch-stream.ts";

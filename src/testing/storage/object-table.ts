@@ -1,3 +1,4 @@
+import { countLeading } from "../../runtime/base/index.ts";
 import type { StoredObject } from "./served-resource.ts";
 
 /** The objects at the time of the last list, and their keys. Both are sorted by key. */
@@ -70,16 +71,4 @@ export class ObjectTable {
     keepUpTo(old.keys.length);
     return { keys, objects };
   }
-}
-
-/** Counts the matching items by binary search. They must come before all others. */
-export function countLeading<T>(items: readonly T[], matches: (item: T) => boolean): number {
-  let low = 0;
-  let high = items.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (matches(items[middle] as T)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

@@ -1,7 +1,7 @@
-import { type Clock, getOrCreate } from "../../runtime/base/index.ts";
+import { type Clock, countLeading, getOrCreate } from "../../runtime/base/index.ts";
 import { keyOf, type ObjectRef } from "../../runtime/kube/index.ts";
 import { notFound } from "../errors.ts";
-import { countLeading, ObjectTable } from "./object-table.ts";
+import { ObjectTable } from "./object-table.ts";
 import type { ServedResource, StoredObject } from "./served-resource.ts";
 
 /**

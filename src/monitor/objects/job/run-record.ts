@@ -1,6 +1,7 @@
 // Velero keeps only its three newest Jobs. After a day of failures five minutes apart, the Jobs that exist suggest a quarter of an hour,
 // and a threshold of 30 minutes would never be reached. So the age of a failure, its count and the last success come from a record of the
 // runs that we have seen. A command that reads the cluster once builds the same record from the Jobs that exist.
+import { countLeading } from "../../../runtime/base/index.ts";
 import { controllerOf, type DeepReadonly, type Job } from "../../../runtime/kube/index.ts";
 import { conditionOf, createdMs, finishedSince, hasFixedName, isRunOfCronJob } from "./job.ts";
 import { annotatedWorkload } from "./workload.ts";
@@ -109,13 +110,17 @@ export class RecordOfRuns implements SavedRuns {
   }
 
   #addFailure(run: FinishedRun, mayBeFixed: boolean): void {
-    if (this.failures.some((other) => isSameRun(other, run))) return;
+    const firstTie = countLeading(this.failures, (other) => byEnd(other, run) < 0);
+    const position = countLeading(this.failures, (other) => byEnd(other, run) <= 0);
+    if (this.failures.slice(firstTie, position).some((other) => isSameRun(other, run))) return;
     const isRepeat =
       mayBeFixed && [...this.recent, ...this.failures].some((one) => one.hasFailed && one.job === run.job);
     const failure = isRepeat ? { ...run, isRepeat } : run;
     if (this.lastSuccess && makesUpFor(this.lastSuccess, failure)) return;
-    const earlier = this.failures.map((other) => (isRepeat && other.job === run.job ? { ...other, isRepeat } : other));
-    const failures = [...earlier, failure].sort(byEnd);
+    const earlier = isRepeat
+      ? this.failures.map((other) => (other.job === run.job ? { ...other, isRepeat } : other))
+      : this.failures;
+    const failures = earlier.toSpliced(position, 0, failure);
     // The first failure dates the streak, so the second one makes room.
     this.failures = failures.length > MAX_FAILURES ? failures.toSpliced(1, 1) : failures;
   }
