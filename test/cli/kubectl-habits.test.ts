@@ -223,16 +223,17 @@ describe("kubectl's habits", () => {
     const runs = Object.entries({ old: "Failed", new: "Complete" }).map(([name, type], index) => {
       const at = `2026-01-0${index + 1}T00:00:00Z`;
       const status = { startTime: at, conditions: [{ type, status: "True", reason: "Why", lastTransitionTime: at }] };
-      const metadata = { name, namespace: "shop", uid: name, creationTimestamp: at, ownerReferences: [OTHER_OWNER] };
+      const names = { name: `run-${name}`, generateName: "run-", namespace: "shop", uid: name };
+      const metadata = { ...names, creationTimestamp: at, ownerReferences: [OTHER_OWNER] };
       return stringify({ apiVersion: "batch/v1", kind: "Job", metadata, spec: {}, status });
     });
     const source = inFile(runs.join("---\n"));
-    const { code, out } = await run(`jobs old --exit-code ${source}`);
+    const { code, out } = await run(`jobs run-old --exit-code ${source}`);
     expect(code).toBe(10);
     expect(out).toMatch(
       /Owner: +Run\/run\nStatus: +failed\nFailure: +Why\n[^]*\nThe Job failed, but there is no finding/,
     );
-    expect((await run(`jobs new --exit-code ${source}`)).code).toBe(0);
+    expect((await run(`jobs run-new --exit-code ${source}`)).code).toBe(0);
   });
 
   it("does not exit with 0 if a Job cannot be read", async () => {
