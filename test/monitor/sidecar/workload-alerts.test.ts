@@ -46,6 +46,13 @@ async function remove(namespace = "default"): Promise<void> {
   await wait(1);
 }
 
+async function rerun(name: string, outcome: string, seconds = 30): Promise<void> {
+  if (cluster.objects.list(resources.jobs).some(({ metadata }) => metadata.name === name))
+    cluster.objects.delete(resources.jobs, name, { propagationPolicy: "Background" });
+  await wait(1);
+  await run(outcome, seconds, {}, { name });
+}
+
 async function wait(seconds: number): Promise<void> {
   await cluster.settle({ advance: seconds * 1_000 });
 }
@@ -391,6 +398,31 @@ describe("frequent work", () => {
     await using second = await start({ stateDir });
     await runEvery(1, [BAD]);
     expect(await alertsOf(second)).toEqual([]);
+  });
+});
+
+describe("a Job without an owner whose fixed name looks generated", () => {
+  it("alerts once it fails again after its neighbors' successes, until it succeeds itself", async () => {
+    await using sidecar = await start();
+    await rerun("sync-1001", "succeeds 1s");
+    for (let round = 0; round < 2; round++) {
+      await rerun("sync-1000", "fails 1s");
+      // There are more neighbors than the record has recent runs.
+      for (let number = 1001; number <= 1021; number++) await rerun(`sync-${number}`, "succeeds 1s", 5);
+    }
+    await wait(21 * 60);
+    expect(await alertsOf(sidecar)).toEqual([FAILED]);
+    await rerun("sync-1000", "succeeds 1s");
+    expect(await alertsOf(sidecar)).toEqual([]);
+  });
+
+  it("stops alerting if it was only retried before the next version succeeded", async () => {
+    await using sidecar = await start();
+    await rerun("migrate-3f9a2c1", "fails 1s");
+    await rerun("migrate-3f9a2c1", "fails 1s");
+    expect(await alertsOf(sidecar)).toEqual([FAILED]);
+    await rerun("migrate-8be41d7", "succeeds 1s");
+    expect(await alertsOf(sidecar)).toEqual([]);
   });
 });
 

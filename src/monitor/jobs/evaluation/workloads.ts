@@ -147,6 +147,8 @@ export class WorkloadRecords {
       return;
     }
     const hasSucceeded = conditionOf(job, "Complete") !== undefined;
+    const own = provenKey === key ? undefined : this.#runs.peek(provenKey);
+    if (own) this.runsOf(key).reopenFailures(job, own);
     // A CronJob's schedule and status say as much as its successes would, so thousands of healthy CronJobs need no records.
     if (hasSucceeded && isRunOfCronJob(job) && key.includes("/CronJob/")) this.#runs.get(key)?.add(job);
     else this.runsOf(key).add(job);

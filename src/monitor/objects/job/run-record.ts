@@ -25,7 +25,7 @@ export interface FinishedRun {
   readonly laterFromMs: number;
   /** Its finding outlasts the Job, because of a TTL, or because no owner keeps a history of it. */
   readonly isRemembered: boolean;
-  /** Its owner has used the name for another failed Job too. The name is then fixed, however random it looks, and only its own success counts. */
+  /** Another failed Job has had the same name. The name is then fixed, however random it looks, and only its own success counts. */
   readonly isRepeat?: boolean;
 }
 
@@ -97,6 +97,22 @@ export class RecordOfRuns implements SavedRuns {
   /** Whether an earlier Job with the same name has ended without a success. */
   isRecreated({ metadata }: DeepReadonly<Job>): boolean {
     return this.#started?.job === metadata.name && this.#started.hasTakenName;
+  }
+
+  /**
+   * `sync-1000` fails, `sync-1001` succeeds, and `sync-1000` fails again. The number then names a customer and not a run, so that success
+   * made up for nothing. Call this before the Job is added here or to `own`, the record of its `provenKey`.
+   */
+  reopenFailures(job: DeepReadonly<Job>, own: RecordOfRuns): void {
+    const run = toFinishedRun(job);
+    if (!run?.hasFailed || own.failures.some((other) => isSameRun(other, run))) return;
+    const earlier = own.failures.filter((other) => other.job === run.job && isLater(run, other));
+    const open = this.failures.filter(({ isRepeat }) => !isRepeat);
+    // A hook that is merely retried may still be fixed by its next version.
+    if (earlier.every((failure) => open.some((other) => isSameRun(other, failure)))) return;
+    const repeats = [...earlier, run].map((failure) => ({ ...failure, isRepeat: true }));
+    this.failures = this.failures.filter((other) => other.job !== run.job);
+    for (const failure of repeats) this.#addFailure(failure, false);
   }
 
   /** Does nothing unless the Job has finished. */
