@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { rfc3339 } from "../../../src/monitor/findings/index.ts";
 import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
 import { lookupResources } from "../../../src/monitor/objects/index.ts";
 import type { SidecarOptions } from "../../../src/monitor/sidecar/index.ts";
@@ -398,6 +399,57 @@ describe("frequent work", () => {
     await using second = await start({ stateDir });
     await runEvery(1, [BAD]);
     expect(await alertsOf(second)).toEqual([]);
+  });
+});
+
+/** Creates a five-minute CronJob that has succeeded before, and returns a function that starts a run. */
+function createCronJob(): (outcome: string, seconds: number) => Promise<void> {
+  const spec = { schedule: "*/5 * * * *", timeZone: "Etc/UTC", concurrencyPolicy: "Forbid", jobTemplate: {} };
+  const { name, uid } = cluster.objects.create(resources.cronJobs, { metadata: { name: "sync" }, spec }).metadata;
+  const ownerReferences = [{ apiVersion: "batch/v1", kind: "CronJob", name, uid, controller: true }];
+  cluster.objects.patch(resources.cronJobs, name, { status: { lastSuccessfulTime: rfc3339(cluster.clock.now()) } });
+  return (outcome, seconds) => {
+    const now = cluster.clock.now();
+    cluster.objects.patch(resources.cronJobs, name, { status: { lastScheduleTime: rfc3339(now) } });
+    return run(outcome, seconds, {}, { name: `sync-${now / MINUTE}`, ownerReferences });
+  };
+}
+
+describe("the wait of frequent work ends in an alert", () => {
+  it("if a TTL deletes the Job, the sidecar restarts, and no other run follows", async () => {
+    const stateDir = folderOf({});
+    await using first = await start({ stateDir });
+    await runAs("a", "succeeds 1s", 300);
+    await run("fails 1s", 62, { ttlSecondsAfterFinished: 60 }, { name: "task-b", generateName: "task-" });
+    cluster.objects.delete(resources.jobs, "task-b");
+    await wait(10 * 60);
+    expect(await alertsOf(first)).toEqual([]);
+    await first.stop();
+    await using second = await start({ stateDir });
+    await wait(15 * 60);
+    expect(await alertsOf(second)).toEqual([FAILED]);
+  });
+
+  it("if the sidecar restarts without a state directory while a CronJob's next run is still active", async () => {
+    const startRun = createCronJob();
+    await wait(300);
+    await startRun("fails 1s", 300);
+    await startRun("runs-on", 300);
+    await using sidecar = await start();
+    expect(await alertsOf(sidecar)).not.toContain(FAILED);
+    await wait(16 * 60);
+    expect(await alertsOf(sidecar)).toContain(FAILED);
+  });
+
+  it("as soon as the CronJob is suspended", async () => {
+    await using sidecar = await start();
+    const startRun = createCronJob();
+    await wait(300);
+    await startRun("fails 1s", 120);
+    expect(await alertsOf(sidecar)).toEqual([]);
+    cluster.objects.patch(resources.cronJobs, "sync", { spec: { suspend: true } });
+    await wait(15);
+    expect(await alertsOf(sidecar)).toEqual([FAILED]);
   });
 });
 
