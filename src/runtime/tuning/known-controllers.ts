@@ -132,9 +132,12 @@ const EXTERNAL_SECRETS: Omit<Settings, "period"> = {
   defaults: { externalDrift: true, syncPeriodSeconds: 36_000, kubeApiQps: 50, kubeApiBurst: 100 },
 };
 
-/** These drop resyncs with a predicate, and requeue each object instead. Both kinds of advice therefore set that interval. */
+/** These drop resyncs with a predicate, and requeue each object instead. A sync period of 10h must not replace an interval of 5m. */
 function polling(interval: (duration: string) => string): Pick<Settings, "period" | "requeue"> {
-  return { period: interval, requeue: interval };
+  return {
+    period: () => "# This program has no sync period to set. To tune its interval, pass that as --requeue-after.",
+    requeue: interval,
+  };
 }
 
 const PROGRAMS: Readonly<Record<Program, Settings>> = {

@@ -61,6 +61,18 @@ test.each([
   expect(recommend(controller, { inputs, missing: [], program }).apply).toMatch(line);
 });
 
+test.each([
+  ["helmrelease", undefined],
+  ["bucket", "ack"],
+  ["ResourceGroupController", "azure-service-operator"],
+] as const)("%s of the program %s doesn't get a sync period as its interval", (controller, program) => {
+  const inputs = inputsFrom("flag", { objects: 2_000, reconcileSeconds: 2, requeueAfterSeconds: 300 });
+  const { apply, intervals } = recommend(controller, { inputs, missing: [], program });
+  const settings = apply?.split("\n").filter((line) => !line.startsWith("#"));
+  expect(settings).toEqual([expect.stringMatching(/concurrent.*=20 /i)]);
+  expect(intervals[0]?.apply).toMatch(/^\S+ ?(2h|7200) /);
+});
+
 test("a Crossplane provider handles no more objects than its --max-reconcile-rate allows", () => {
   // 70 % of 10 reconciles per second, for polls and resyncs.
   const limited = advice(BUCKET, POLLS);
