@@ -11,8 +11,9 @@ import {
   type Values,
   valuesOf,
 } from "../../runtime/tuning/index.ts";
+import { lacksResyncs, PERIODS_UNTIL_RESYNC } from "./dropped-resyncs.ts";
 import { measureLoad } from "./load.ts";
-import { busiestLife, firstListOf, measureCacheWaits, measurePressure, sinceRelief } from "./pressure.ts";
+import { busiestLife, measureCacheWaits, measurePressure, sinceRelief } from "./pressure.ts";
 import type { KeyBatch } from "./resyncs.ts";
 import { contradictions, findRhythm, type Rhythm } from "./rhythm.ts";
 import {
@@ -91,7 +92,7 @@ export function measureHistory(
     load: measureLoad(lives, processes, { ...pattern, resyncs }, known, isOverloaded),
     pressure,
     wait: measureWait(life, known, resyncs),
-    dropsResyncs: lacksResyncs(life, { ...valuesOf(estimate ?? {}), ...known }),
+    dropsResyncs: lacksResyncs(life, { ...valuesOf(estimate ?? {}), ...known }, resyncs),
     workerIncrease: lastWorkerIncrease(all),
     cacheWaits: measureCacheWaits(processes),
     notes: [...recentWorkerChange(all), ...contradictions(rhythm, known, intervalOf(lives.flat()))],
@@ -183,21 +184,6 @@ function measureInputs(
   return contradictsEstimate(history, expected) ? measured : estimateResyncs(history, expected, estimate);
 }
 
-/** Whether a resync is overdue at the given or exported period. A library counts them, and otherwise each would add all objects at once. */
-function lacksResyncs(life: readonly QueueScrape[], known: Partial<Values>): boolean {
-  const { syncPeriodSeconds, resync, objects = firstListOf(life) ?? 0 } = known;
-  const steps = stepsOf(life);
-  const isDue = total(steps, "seconds") > PERIODS_UNTIL_RESYNC * (syncPeriodSeconds || Infinity);
-  if (!isDue || resync === "spread" || objects === 0 || life.at(-1)?.countedResyncs) return false;
-  // A scrape may fall into the middle of a resync, and a key that is already waiting isn't added again.
-  const most = steps.reduce(
-    (max, step, at) => Math.max(max, step.depthBefore + step.adds + (steps[at + 1]?.adds ?? 0)),
-    0,
-  );
-  const isCounted = life.at(-1)?.countedResyncs === 0 && !isAlwaysDeep(steps);
-  return isCounted || most < objects / 2;
-}
-
 function measureResyncs(
   history: History,
   known: Partial<Values>,
@@ -239,9 +225,6 @@ function needsResyncs(requeues: Rhythm["requeues"], known: Partial<Values>, lack
 function pollsWithinPeriod({ requeueAfterSeconds = Infinity, syncPeriodSeconds = 0 }: Partial<Values>): boolean {
   return 5 * requeueAfterSeconds <= syncPeriodSeconds;
 }
-
-/** controller-runtime skips the first resync, and draws up to 110 % of the period. */
-const PERIODS_UNTIL_RESYNC = 2.2;
 
 function isResyncDue({ lives }: History, { syncPeriodSeconds }: Partial<Values>): boolean {
   return lives.some((life) => total(life, "seconds") > PERIODS_UNTIL_RESYNC * (syncPeriodSeconds || Infinity));

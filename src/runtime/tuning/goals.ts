@@ -90,21 +90,27 @@ function mayPollWithin(situation: Situation, limit: number): boolean {
 }
 
 function judgeRepair(situation: Situation, limit: number): Judgement {
-  const { measurement, values, inputs } = situation;
+  const { measurement, values } = situation;
   const { syncPeriodSeconds: period, requeueAfterSeconds: interval = Infinity } = values;
   if (measurement.pressure?.isOverloaded)
     return notChecked("The queue doesn't drain, so every repair is late by an unknown time.");
   if (interval <= limit) return met(`Every object is requeued after ${roundedDuration(interval)}.`);
-  if (period && !measurement.dropsResyncs && period * LONGEST_SHARE <= limit) {
-    const isInferred = inputs.syncPeriodSeconds?.source === "workqueue_adds_total";
-    return isInferred ? notChecked("The sync period is only inferred. Set --sync-period.") : met();
-  }
+  if (period && !measurement.dropsResyncs && period * LONGEST_SHARE <= limit) return judgeTimelyPeriod(situation);
   if (mayPollWithin(situation, limit))
     return notChecked("Requeues may repair in time. If every reconcile requeues, set --requeue-after.");
   if (period === undefined) return notChecked("The sync period isn't known. Set --sync-period.");
   return period === 0 || measurement.dropsResyncs
     ? missed("No resyncs arrive.")
     : missed(`A resync can take up to ${roundedDuration(period * LONGEST_SHARE)} to arrive.`);
+}
+
+/** A period that is short enough only helps if it's the real one, and if its resyncs arrive. */
+function judgeTimelyPeriod({ measurement, values, inputs }: Situation): Judgement {
+  if (inputs.syncPeriodSeconds?.source === "workqueue_adds_total")
+    return notChecked("The sync period is only inferred. Set --sync-period.");
+  // Without the number of objects, a predicate that drops the resyncs would go unnoticed.
+  const isUnverified = measurement.load !== undefined && !values.objects;
+  return isUnverified ? notChecked("No resync has been measured. Set --objects to check that they arrive.") : met();
 }
 
 function rounded(seconds: number | undefined): number | null {

@@ -172,6 +172,26 @@ it.each([
 });
 
 it.each([
+  [true, {}, "not-checked"],
+  [true, { objects: 100 }, "missed"],
+  [false, {}, "met"],
+])("with dropped resyncs (%s) and the flags %j, --repair-within is %s", async (dropsResyncs, flags, result) => {
+  const controller = new SimulatedController(seededRandom(1));
+  controller.run({ ...USUAL, objects: objectsOf(100, 0.1), period: 600, changesPerSecond: 0.05, dropsResyncs }, 130);
+  // The history begins after the first list, which would show the number of objects.
+  const answer = await controller.tune({ syncPeriodSeconds: 600, repairWithinSeconds: 1_200, ...flags }, /^$/, 7_200);
+  expect(resultOf(answer, "repair-within")).toBe(result);
+});
+
+it.each([
+  [100, 600],
+  [5, 36],
+])("plans for the growth of %i objects to %i, without taking their resyncs for dropped", async (count, objects) => {
+  const setup = { objects: objectsOf(count, 0.5), period: 600, minutes: count > 10 ? 130 : 40 };
+  expect(await ask(setup, { syncPeriodSeconds: 600, objects })).toMatchObject({ dropsResyncs: false });
+});
+
+it.each([
   [20, "reduce-work"],
   [10, "add-workers"],
 ])("with 20 objects and %i workers, the remedy is %s", (workers, remedy) => {
