@@ -111,11 +111,15 @@ describeReal("an operator in an ordinary monitoring stack", TOOLS, () => {
     expect(own.map(textOf).join()).toMatch(text);
   });
 
-  test.each(FAULTS)("$name has no second alert that could still open another", async ({ namespace }) => {
-    const active = await prometheus.query(`ALERTS{namespace="${namespace}"} @ ${ends.broken}`);
+  test.each(FAULTS)("$name has no second alert that could still open another", async (fault) => {
+    const { namespace, laterWarning = "" } = fault;
+    const active = await prometheus.query(
+      `ALERTS{namespace="${namespace}", alertname!="${laterWarning}"} @ ${ends.broken}`,
+    );
     const alerts = active.map(({ metric }) => ({ labels: metric, from: 0, until: 1, wasInterrupted: false }));
-    const groups = notifiedAlerts(alerts).map(({ labels }) => `${labels["severity"]} ${labels["program_id"]}`);
-    expect(new Set(groups).size).toBe(1);
+    const notified = notifiedAlerts(alerts).map(({ labels }) => labels);
+    const groups = notified.map((labels) => `${labels["severity"]} ${labels["program_id"]}`);
+    expect(new Set(groups).size, JSON.stringify(notified)).toBe(1);
   });
 
   test("no alert is ever pending elsewhere, although one healthy reconcile in six has a conflict", async () => {

@@ -10,6 +10,8 @@ export interface Fault {
   readonly alert: string;
   /** What its notification must say. */
   readonly text: RegExp;
+  /** A symptom that outlasts its cause isn't inhibited, so it sends a warning next to the page. */
+  readonly laterWarning?: string;
 }
 
 /** The API server needs a moment to notice a change of permissions. */
@@ -46,6 +48,7 @@ export const FAULTS: readonly Fault[] = [
     },
     alert: "StalewatchWatchStalled",
     text: /configmaps.*forbidden/s,
+    laterWarning: "StalewatchReconcileErrors",
   },
   {
     name: "a watch that is 45 s late",
