@@ -838,8 +838,8 @@ spec:
             changes(process_start_time_seconds[20m]) > 1 and timestamp(process_start_time_seconds) - process_start_time_seconds < 300
             or resets(up[20m]) > 1 and avg_over_time(up[5m]) < 0.6
               unless on (cluster, namespace, job, instance) process_start_time_seconds
-        # Each process gets the score of the first branch that fits it: 3 if its lease has a working leader or it
-        # runs without an election, 2 if it keeps crashing, and 1 if it waits for a lease that nobody holds.
+        # Each process gets the score of the first branch that fits it: 3 if its lease has a working leader, 2 if it
+        # keeps crashing, 1 if it waits for a lease that nobody holds, and 3 if it runs without an election.
         - record: instance:stalewatch_internal_health:score
           expr: |-
             3 * instance:stalewatch_internal_program:info and on (cluster, namespace, job, instance) (
@@ -847,17 +847,18 @@ spec:
                 leader_election_master_status == 1
                 unless on (cluster, namespace, job, instance) instance:stalewatch_internal_crashing:group
               )
-              or (stalewatch_program_info or controller_runtime_max_concurrent_reconciles)
-                unless on (cluster, namespace, job, instance) (leader_election_master_status or instance:stalewatch_internal_crashing:group)
             )
             or 2 * instance:stalewatch_internal_program:info
               and on (cluster, namespace, job, instance) instance:stalewatch_internal_crashing:group
-            or instance:stalewatch_internal_program:info
+            or 1 * instance:stalewatch_internal_program:info
               and on (cluster, namespace, job, instance) leader_election_master_status
+            or 3 * instance:stalewatch_internal_program:info
+              and on (cluster, namespace, job, instance) (stalewatch_program_info or controller_runtime_max_concurrent_reconciles)
         # The programs that should be running. In the order of the branches: the program still has a process, one of
         # its targets is down or crashing, or all targets of its job are down, or of its workload in a shared job.
-        # Without a workload, it also counts for an hour if its job has a new target that has never responded, or if
-        # it pushes its metrics and so has no target. A program that was scaled to zero doesn't count.
+        # It also counts for an hour if its job has a new target that has never responded, or if it pushes its
+        # metrics and so has no target. Without an exported name, that only holds while no known workload or library
+        # is left in its job. A program that was scaled to zero doesn't count.
         - record: program:stalewatch_internal_expected:group
           expr: |-
             group by (cluster, namespace, job, program, program_id) (topk by (cluster, namespace, job, program) (1,
@@ -869,13 +870,15 @@ spec:
                 max by (cluster, namespace, job) (up) == 0
                 or max by (cluster, namespace, job, workload) (instance:stalewatch_internal_process:time{workload!=""}) == 0
               )
-              or instance:stalewatch_internal_seen:max1d{workload=""} > time() - 3600
+              or instance:stalewatch_internal_seen:max1d > time() - 3600
                 unless on (cluster, namespace, job) (
                   last_over_time(up[65m]) unless on (cluster, namespace, job)
                     (up == 0 unless on (cluster, namespace, job, instance) (up offset 60m or instance:stalewatch_internal_seen:max1d))
                 )
-                unless on (cluster, namespace, job, program)
-                  label_replace(group by (cluster, namespace, job) (stalewatch_program_info), "program", "$1", "job", "(.*)")
+                unless on (cluster, namespace, job, exported) group by (cluster, namespace, job) (
+                  stalewatch_program_info
+                  or instance:stalewatch_internal_seen:max1d and on (cluster, namespace, job, workload) instance:stalewatch_internal_process:time{workload!=""}
+                )
             ))
         # Fires if every replica of a program is down, in a crash loop, or not the leader. The value describes the
         # healthiest replica: 2 if it keeps crashing, 1 if it isn't the leader, or 0 if Prometheus hasn't reached
@@ -927,9 +930,9 @@ spec:
               max by (cluster, namespace, job, instance) (last_over_time(leader_election_master_status[5m])) == 0
             unless on (cluster, namespace, job, instance, name) (
               last_over_time(queue:workqueue_finished:total[5m])
-                * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info == 0
+                * on (cluster, namespace, job, instance) group_left (program_id) instance:stalewatch_internal_program:info == 0
               and on (cluster, program_id, name) last_over_time(queue:workqueue_finished:total[5m])
-                * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info > 0
+                * on (cluster, namespace, job, instance) group_left (program_id) instance:stalewatch_internal_program:info > 0
             )
         # The controllers in which no replica has finished a reconcile in 10 minutes. A client-go queue only counts
         # once it has finished something, because some never get a worker.
@@ -940,7 +943,7 @@ spec:
               or label_replace(increase(queue:workqueue_finished:total[10m]), "controller", "$1", "name", "(.+)")
                 and ignoring (controller) last_over_time(queue:workqueue_finished:total[5m]) > 0
             )
-              * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
+              * on (cluster, namespace, job, instance) group_left (program_id) instance:stalewatch_internal_program:info
             ) == 0
         # Fires if objects are waiting, and no reconcile has finished for 10 minutes. By default, the alert fires 20
         # minutes after the last reconcile.
@@ -1343,8 +1346,8 @@ spec:
               increase(stale_sync_wait_seconds_sum[3m]) / increase(stale_sync_wait_seconds_count[3m]) > 30
               or max_over_time(stalewatch_longest_stale_sync_wait_seconds[3m]) > 30
             )
-              unless on (cluster, job, instance) last_over_time(stalewatch_cache_late_write_seconds{name!~"client-node-.*"}[5m])
-              unless on (cluster, job, instance) last_over_time(stalewatch_cache_scope_info{name!~"client-node-.*"}[5m]))
+              unless on (cluster, job, instance) (last_over_time(stalewatch_cache_late_write_seconds{name!~"client-node-.*"}[5m])
+                or last_over_time(stalewatch_cache_scope_info{name!~"client-node-.*"}[5m])))
         # Fires if reconciles are skipped because the program's writes reach a cache more than 30 s late, or the
         # share of skipped reconciles exceeds the threshold and the cache's lag isn't measured. Even a healthy
         # controller skips a reconcile when another event arrives before its own write does. The share is therefore

@@ -29,9 +29,9 @@ export function withoutLateWrites(waits: string, matchers: string = ""): string 
   const ofOwnInformers = [...(matchers ? [matchers] : []), `name!~"${CLIENT_NODE_PREFIX}.*"`].join(", ");
   const signs = [LATE_WRITE, "stalewatch_cache_scope_info"].map((metric) => {
     // The range outlasts the waits of a process that has ended.
-    return `unless on (cluster, job, instance) last_over_time(${metric}{${ofOwnInformers}}[5m])`;
+    return `last_over_time(${metric}{${ofOwnInformers}}[5m])`;
   });
-  return `((${waits}) ${signs.join(" ")})`;
+  return `((${waits}) unless on (cluster, job, instance) (${signs.join("\n    or ")}))`;
 }
 
 /** Metric: the longest current wait of a controller for its writes to reach one cache. The sidecar has no such series. */

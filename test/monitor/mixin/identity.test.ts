@@ -69,6 +69,7 @@ const HELM = "helm-7d9f8b6c55-x2k4p";
 const NEW_HELM = "helm-5c7b9d8f64-zq8wn";
 const SOURCE = "source-7d9f8b6c55-b7tlm";
 const DIES = { diesAt: 5 };
+const NEVER_UP = { from: 10, diesAt: 0 };
 const HANGS = { hangsAt: 5 };
 const STAGING = { labels: { namespace: "staging" } };
 const reported = (name: string): Series => noAnswer(name, "critical", 5);
@@ -106,6 +107,22 @@ const CASES: Readonly<Record<string, readonly [series: readonly Series[][], ...a
   "a rollout to a pod that never responds": [
     [pod(HELM, { until: 5 }), pod(NEW_HELM, { from: 5, diesAt: 0 }), pod(SOURCE, { until: 8 })],
     "ControllerDown helm ops/helm",
+  ],
+  "rollouts that rename the workload, the last of which never responds": [
+    [pod("helm-3-x2k4p", { until: 4 }), pod("helm-4-b7tlm", { from: 2, until: 10 }), pod("helm-5-zq8wn", NEVER_UP)],
+    "ControllerDown helm-3 ops/helm-3",
+    "ControllerDown helm-4 ops/helm-4",
+  ],
+  "such a rollout while the previous pod still works": [
+    [pod("helm-3-x2k4p", { until: 4 }), pod("helm-4-b7tlm", { from: 2 }), pod("helm-5-zq8wn", NEVER_UP)],
+  ],
+  "an exported name whose renamed workload never responds": [
+    [pod(HELM, { until: 10, exports: "charts" }), pod("charts-0", NEVER_UP), pod(SOURCE, { exports: "sources" })],
+    "ControllerDown charts ops/charts",
+  ],
+  "the death of a program that pushes its metrics": [
+    [pod(HELM, { ...DIES, exports: "charts" }).slice(1), pod(SOURCE, { exports: "sources" }).slice(1)],
+    "ControllerDown charts ops/charts",
   ],
   "a pod that gets the address of another workload's": [
     [pod(HELM, { until: 5 }), pod(SOURCE, { from: 5, ...HANGS, labels: { instance: HELM } }), pod(NEW_HELM)],

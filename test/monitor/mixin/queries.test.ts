@@ -71,7 +71,7 @@ describe("rules", () => {
       // A recorded series has at most the labels of its sources, and those that it sets.
       const labels = parseQuery(expr).selectors.flatMap(({ metric }) => Object.entries(known.get(metric) ?? {}));
       const added = Array.from(
-        expr.matchAll(/"(target|alias|program|program_id|owner_name|namespace|workload)", "/g),
+        expr.matchAll(/"(target|alias|program|program_id|owner_name|namespace|workload|exported)", "/g),
         ([, name = ""]) => [name, "open"] as const,
       );
       if (record) known.set(record, Object.fromEntries([...added, ...labels.toReversed()]));

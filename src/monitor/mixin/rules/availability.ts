@@ -1,14 +1,4 @@
-import {
-  crashLoops,
-  INSTANCE,
-  JOB,
-  jobAsName,
-  LEADER,
-  PROGRAM_IN_JOB,
-  PROGRAM_INFO,
-  scraped,
-  WORKERS,
-} from "../definitions.ts";
+import { crashLoops, INSTANCE, JOB, LEADER, PROGRAM_IN_JOB, PROGRAM_INFO, scraped, WORKERS } from "../definitions.ts";
 import { promql } from "../promql.ts";
 import { PROGRAM_CUT_OFF } from "./api-server-faults.ts";
 import type { RuleGroup } from "./definition.ts";
@@ -29,24 +19,25 @@ export const availabilityRules: RuleGroup = {
     [CRASHING]: `# The processes that have restarted twice in 20 minutes, most recently within the last 5. For a process that
 # doesn't export its start time, repeated outages count as restarts.
 ${crashLoops(scraped())}`,
-    [HEALTH]: `# Each process gets the score of the first branch that fits it: 3 if its lease has a working leader or it runs
-# without an election, 2 if it keeps crashing, and 1 if it waits for a lease that nobody holds.
+    [HEALTH]: `# Each process gets the score of the first branch that fits it: 3 if its lease has a working leader, 2 if it
+# keeps crashing, 1 if it waits for a lease that nobody holds, and 3 if it runs without an election.
 3 * ${NAMES} and on (${INSTANCE}) (
   ${LEADER} and on (${JOB}, name) (
     ${LEADER} == 1
     unless on (${INSTANCE}) ${CRASHING}
   )
-  or (${PROGRAM_INFO} or ${WORKERS})
-    unless on (${INSTANCE}) (${LEADER} or ${CRASHING})
 )
 or 2 * ${NAMES}
   and on (${INSTANCE}) ${CRASHING}
-or ${NAMES}
-  and on (${INSTANCE}) ${LEADER}`,
+or 1 * ${NAMES}
+  and on (${INSTANCE}) ${LEADER}
+or 3 * ${NAMES}
+  and on (${INSTANCE}) (${PROGRAM_INFO} or ${WORKERS})`,
     [EXPECTED]: promql`# The programs that should be running. In the order of the branches: the program still has a process, one of its
-# targets is down or crashing, or all targets of its job are down, or of its workload in a shared job. Without a workload,
-# it also counts for an hour if its job has a new target that has never responded, or if it pushes its metrics and so has
-# no target. A program that was scaled to zero doesn't count.
+# targets is down or crashing, or all targets of its job are down, or of its workload in a shared job. It also counts
+# for an hour if its job has a new target that has never responded, or if it pushes its metrics and so has no target. Without
+# an exported name, that only holds while no known workload or library is left in its job. A program that was scaled to
+# zero doesn't count.
 group by (${ABOUT_PROGRAM}) (topk by (${PROGRAM_IN_JOB}) (1,
   ${LAST_SEEN}
     and on (${PROGRAM_IN_JOB}) ${NAMES}
@@ -56,13 +47,15 @@ group by (${ABOUT_PROGRAM}) (topk by (${PROGRAM_IN_JOB}) (1,
     max by (${JOB}) (up) == 0
     or max by (${JOB}, workload) (${PROCESSES}{workload!=""}) == 0
   )
-  or ${LAST_SEEN}{workload=""} > time() - ${VANISHED_MINUTES * 60}
+  or ${LAST_SEEN} > time() - ${VANISHED_MINUTES * 60}
     unless on (${JOB}) (
       last_over_time(up[${VANISHED_MINUTES + 5}m]) unless on (${JOB})
         (up == 0 unless on (${INSTANCE}) (up offset ${VANISHED_MINUTES}m or ${LAST_SEEN}))
     )
-    unless on (${PROGRAM_IN_JOB})
-      ${jobAsName(`group by (${JOB}) (${PROGRAM_INFO})`)}
+    unless on (${JOB}, exported) group by (${JOB}) (
+      ${PROGRAM_INFO}
+      or ${LAST_SEEN} and on (${JOB}, workload) ${PROCESSES}{workload!=""}
+    )
 ))`,
   },
   alerts: [

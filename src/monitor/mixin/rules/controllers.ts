@@ -4,7 +4,15 @@ import { promql } from "../promql.ts";
 import { PROGRAM_BEHIND, PROGRAM_CUT_OFF } from "./api-server-faults.ts";
 import { type AlertRule, lookUp, type RuleGroup } from "./definition.ts";
 import { orNative } from "./histograms.ts";
-import { CONTROLLER, ofAlerted, perProgram, PROGRAM_NAME, SAME_CONTROLLER, withProgram } from "./identity.ts";
+import {
+  CONTROLLER,
+  ofAlerted,
+  perProgram,
+  PROGRAM_NAME,
+  SAME_CONTROLLER,
+  withProgram,
+  withProgramId,
+} from "./identity.ts";
 import { last } from "./lost-scrapes.ts";
 
 /** Names the controller in a summary. It says a name once if the program has the same, as is usual with only one controller. */
@@ -28,7 +36,7 @@ const controllerStopped: AlertRule = {
   records: {
     [IDLE]: `# The controllers in which no replica has finished a reconcile in 10 minutes. A client-go queue only
 # counts once it has finished something, because some never get a worker.
-max by (${SAME_CONTROLLER}) (${withProgram(`(
+max by (${SAME_CONTROLLER}) (${withProgramId(`(
   increase(${RECONCILES}[10m])
   or ${queueAsController(`increase(${FINISHED}[10m])`)}
     and ignoring (controller) ${last(FINISHED)} > 0
@@ -174,8 +182,8 @@ ${withProgram(`max by (${QUEUE}, controller) (
 unless on (${INSTANCE})
   max by (${INSTANCE}) (${last(LEADER)}) == 0
 unless on (${QUEUE}) (
-  ${withProgram(last(FINISHED))} == 0
-  and on (cluster, program_id, name) ${withProgram(last(FINISHED))} > 0
+  ${withProgramId(last(FINISHED))} == 0
+  and on (cluster, program_id, name) ${withProgramId(last(FINISHED))} > 0
 )`,
   },
   alerts: [controllerStopped, workerHung, queueNotDraining, reconcileErrors],
