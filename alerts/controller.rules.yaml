@@ -305,7 +305,7 @@ groups:
             0
           ) unless on (cluster, namespace, job, instance, controller) (
             controller:stalewatch_internal_failing:bool == 0
-            and resets(controller:stalewatch_internal_failing:bool[45m]) == 1
+            and resets(controller:stalewatch_internal_failing:bool[75m]) == 1
             and sum_over_time(controller:stalewatch_internal_failing:bool[25m:1m]) >= 10 + 8 * max_over_time(controller:stalewatch_internal_failing:bool[3m])
           )) > 5)
           / sum by (cluster, namespace, job, program, program_id, controller) (result:stalewatch_internal_done:increase15m) > 0.1

@@ -115,9 +115,10 @@ const ERRORS: string = `${RECONCILES}{result="error"}`;
  * The controllers that failed steadily and have now stopped for the first time. Otherwise their errors would count for another 15 minutes.
  * Errors that have paused before may only be waiting for their next retry. `FAILING` outlasts the errors by 2 minutes, so this selects a
  * fault of 16 minutes at once, and one of 8 minutes after 3 more, so that a short pause doesn't restart the alert's wait.
+ * Earlier pauses are remembered for over an hour, so that errors which return with each hourly resync still alert.
  */
 const REPAIRED: string = `${FAILING} == 0
-  and resets(${FAILING}[45m]) == 1
+  and resets(${FAILING}[75m]) == 1
   and sum_over_time(${FAILING}[25m:1m]) >= 10 + 8 * max_over_time(${FAILING}[3m])`;
 
 const reconcileErrors: AlertRule = {
