@@ -255,7 +255,7 @@ groups:
           max by (cluster, namespace, job, program, program_id, controller) (
             queue:stalewatch_internal_depth:sum > 20 / 10
               and on (cluster, namespace, job, instance, name) queue:stalewatch_internal_overloaded:max
-            or last_over_time(controller:stalewatch_internal_deep_queue:sum[3m])
+            or last_over_time(controller:stalewatch_internal_deep_queue:sum[4m])
               and count_over_time(controller:stalewatch_internal_deep_queue:sum[2h:1m]) > 60
           )
         for: 8m
@@ -468,8 +468,8 @@ groups:
             CPU, its network and the API server.
       # Fires if a cache's lists or watches fail more times in 10 minutes than the threshold allows. The alert
       # waits longer than that 10-minute window before firing, so that a single API server restart doesn't trigger
-      # it. Failures stop counting as soon as a stalled cache is ok again, unless it has already recovered once
-      # within 20 minutes.
+      # it. Failures stop counting as soon as a cache recovers from a stall of over two minutes, unless it has
+      # already recovered once within 20 minutes.
       - alert: StalewatchWatchFailing
         expr: |-
           max by (cluster, namespace, job, program, program_id) (
@@ -477,7 +477,7 @@ groups:
               sum without (reason) (increase(stalewatch_list_failures_total{purpose="cache"}[10m])) > 5
               or sum without (reason) (increase(stalewatch_watch_restarts_total{purpose="cache", reason!~"ended|relist"}[10m])) > 5
             ) unless on (cluster, namespace, job, instance, resource)
-              (resets(stalewatch_own_cache_state{state=~"stalled|never_synced"}[20m]) == 1 and ignoring (state) last_over_time(stalewatch_own_cache_state{state="ok"}[5m]) == 1))
+              (resets(stalewatch_own_cache_state{state=~"stalled|never_synced"}[20m]) == 1 and avg_over_time(stalewatch_own_cache_state{state=~"stalled|never_synced"}[20m]) > 0.1))
               * on (cluster, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info
           )
         for: 15m

@@ -18,6 +18,7 @@ export const SLOW_FILES: readonly string[] = [
   "monitor/mixin/controllers-dashboard",
   "monitor/mixin/dashboard-stacks",
   "monitor/mixin/problems-table",
+  "monitor/mixin/recurring-faults",
   "monitor/mixin/repairs",
   "monitor/mixin/rules",
   "monitor/mixin/stacks",

@@ -19,9 +19,14 @@ const MINUTES = 105;
 /** Changes that give a case the form in which it follows its causes. */
 const LASTING_FORMS: Readonly<Record<string, Changes>> = {
   StalewatchQueueNotDraining: overload(),
-  // The cache is stalled in the last minute, which is too short to page.
-  StalewatchWatchFailing: withLabelsOfPods(staleCache("unreachable", { isBreak: (minute) => minute < REPAIR - 1 })),
+  StalewatchWatchFailing: withLabelsOfPods(stallBeforeRepair()),
 };
+
+/** Leaves out the reason for the stall, so that it raises no page besides the cause under test. */
+function stallBeforeRepair(): Record<string, Series> {
+  const all = Object.entries(staleCache("unreachable", { isBreak: (minute) => minute < REPAIR - 4 }));
+  return Object.fromEntries(all.filter(([name]) => name !== "info"));
+}
 
 function withLabelsOfPods(all: Readonly<Record<string, Series>>): Changes {
   const entries = Object.entries(all).map(([name, one]) => [name, ...withLabels([one], { resource: "pods" })]);

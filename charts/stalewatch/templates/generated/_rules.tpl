@@ -721,7 +721,7 @@ generated: {
         },
         {
           "alert": "StalewatchQueueNotDraining",
-          "expr": "(\n  max by ({{ $.clusterLabel }}, namespace, job, program, program_id, controller) (\n    queue:stalewatch_internal_depth:sum > 20 / 10\n      and on ({{ $.clusterLabel }}, namespace, job, instance, name) queue:stalewatch_internal_overloaded:max\n    or last_over_time(controller:stalewatch_internal_deep_queue:sum[3m])\n      and count_over_time(controller:stalewatch_internal_deep_queue:sum[2h:1m]) > 60\n  )\n)\nunless on ({{ $.clusterLabel }}, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])\nunless on ({{ $.clusterLabel }}, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])",
+          "expr": "(\n  max by ({{ $.clusterLabel }}, namespace, job, program, program_id, controller) (\n    queue:stalewatch_internal_depth:sum > 20 / 10\n      and on ({{ $.clusterLabel }}, namespace, job, instance, name) queue:stalewatch_internal_overloaded:max\n    or last_over_time(controller:stalewatch_internal_deep_queue:sum[4m])\n      and count_over_time(controller:stalewatch_internal_deep_queue:sum[2h:1m]) > 60\n  )\n)\nunless on ({{ $.clusterLabel }}, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])\nunless on ({{ $.clusterLabel }}, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])",
           "for": "8m",
           {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "6m",
@@ -869,7 +869,7 @@ generated: {
         },
         {
           "alert": "StalewatchWatchFailing",
-          "expr": "(\n  max by ({{ $.clusterLabel }}, namespace, job, program, program_id) (\n    ((\n      sum without (reason) (increase(stalewatch_list_failures_total{purpose=\"cache\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[10m])) > 5\n      or sum without (reason) (increase(stalewatch_watch_restarts_total{purpose=\"cache\", reason!~\"ended|relist\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[10m])) > 5\n    ) unless on ({{ $.clusterLabel }}, namespace, job, instance, resource)\n      (resets(stalewatch_own_cache_state{state=~\"stalled|never_synced\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[20m]) == 1 and ignoring (state) last_over_time(stalewatch_own_cache_state{state=\"ok\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[5m]) == 1))\n      * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info\n  )\n)\nunless on ({{ $.clusterLabel }}, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])\nunless on ({{ $.clusterLabel }}, namespace, job) (stalewatch_api_server_unreachable_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }} and on ({{ $.clusterLabel }}) last_over_time(cluster:stalewatch_internal_sustained_outage:timestamp[3m]))\nunless on ({{ $.clusterLabel }}, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])",
+          "expr": "(\n  max by ({{ $.clusterLabel }}, namespace, job, program, program_id) (\n    ((\n      sum without (reason) (increase(stalewatch_list_failures_total{purpose=\"cache\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[10m])) > 5\n      or sum without (reason) (increase(stalewatch_watch_restarts_total{purpose=\"cache\", reason!~\"ended|relist\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[10m])) > 5\n    ) unless on ({{ $.clusterLabel }}, namespace, job, instance, resource)\n      (resets(stalewatch_own_cache_state{state=~\"stalled|never_synced\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[20m]) == 1 and avg_over_time(stalewatch_own_cache_state{state=~\"stalled|never_synced\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[20m]) > 0.1))\n      * on ({{ $.clusterLabel }}, namespace, job, instance) group_left (program, program_id) instance:stalewatch_internal_program:info\n  )\n)\nunless on ({{ $.clusterLabel }}, program_id) last_over_time(program:stalewatch_internal_cut_off:group[3m])\nunless on ({{ $.clusterLabel }}, namespace, job) (stalewatch_api_server_unreachable_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }} and on ({{ $.clusterLabel }}) last_over_time(cluster:stalewatch_internal_sustained_outage:timestamp[3m]))\nunless on ({{ $.clusterLabel }}, program_id) last_over_time(program:stalewatch_internal_behind:group[3m])",
           "for": "15m",
           {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "6m",
@@ -1383,8 +1383,8 @@ generated: {
   "StalewatchWatchFailing": [
     "# Fires if a cache's lists or watches fail more times in 10 minutes than the threshold allows. The alert",
     "# waits longer than that 10-minute window before firing, so that a single API server restart doesn't trigger",
-    "# it. Failures stop counting as soon as a stalled cache is ok again, unless it has already recovered once",
-    "# within 20 minutes.",
+    "# it. Failures stop counting as soon as a cache recovers from a stall of over two minutes, unless it has",
+    "# already recovered once within 20 minutes.",
   ],
   "StalewatchEventsLost": ["# Fires if a recent relist found changes that a healthy-looking watch had missed. Only relists that verify","# the cache count, because all other relists happen after a known gap in the watch."],
   "StalewatchStaleSkips": [

@@ -95,7 +95,7 @@ unless on (${SAME_CONTROLLER}) ${IDLE}`,
   expr: `max by (${CONTROLLER}) (
   ${DEPTH} > $threshold / 10
     and on (${QUEUE}) ${OVERLOADED}
-  or last_over_time(${DEEP}[3m])
+  or last_over_time(${DEEP}[4m])
     and count_over_time(${DEEP}[2h:1m]) > 60
 )`,
   threshold: { value: 20, unit: "count" },

@@ -128,13 +128,13 @@ const watchFailing: AlertRule = {
   sum without (reason) (increase(stalewatch_list_failures_total{purpose="cache"}[10m])) > $threshold
   or sum without (reason) (increase(stalewatch_watch_restarts_total{purpose="cache", reason!~"ended|relist"}[10m])) > $threshold
 ) unless on (${CACHE})
-  (resets(${BROKEN}[20m]) == 1 and ignoring (state) ${last(`${OWN_STATE}{state="ok"}`)} == 1))`,
+  (resets(${BROKEN}[20m]) == 1 and avg_over_time(${BROKEN}[20m]) > 0.1))`,
   ),
   threshold: { value: 5, unit: "count" },
   for: "15m",
   heldBy: [PROGRAM_CUT_OFF, OWN_JOB_CUT_OFF, PROGRAM_BEHIND],
   when: "a cache's lists or watches fail more times in 10 minutes than the threshold allows",
-  why: "The alert waits longer than that 10-minute window before firing, so that a single API server restart doesn't trigger it. Failures stop counting as soon as a stalled cache is ok again, unless it has already recovered once within 20 minutes.",
+  why: "The alert waits longer than that 10-minute window before firing, so that a single API server restart doesn't trigger it. Failures stop counting as soon as a cache recovers from a stall of over two minutes, unless it has already recovered once within 20 minutes.",
   summary: `${PROGRAM_NAME} cannot list or watch its resources`,
   description:
     '{{ $value | printf "%.0f" }} requests for one cache have failed in 10 minutes. The cache is stale or empty.',

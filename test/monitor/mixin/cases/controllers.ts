@@ -198,7 +198,7 @@ export const controllerCases: readonly RuleCase[] = [
   {
     alert: "StalewatchQueueNotDraining",
     series: { depth: series("workqueue_depth", QUEUE, 21, 0), reconciles },
-    minutes: [73, 85, 94],
+    minutes: [73, 85, 95],
     labels: { severity: "warning", ...RUNNER, ...IDS },
     summary: "Controller runner of operator in ops cannot drain its queue",
     description:
