@@ -571,7 +571,7 @@ describe("a failure from before the installation", () => {
 
 it.each([
   [{ alertLogLine: true }, "FATAL: cannot connect to postgres://app:***@db/shop"],
-  [{ keepLogs: true }, undefined],
+  [{ keepLogs: true }, ""],
 ])("with %j, an alert has the log line %j", async (options, expected) => {
   await using sidecar = await start(options);
   const annotations = {

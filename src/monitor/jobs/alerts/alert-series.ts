@@ -55,12 +55,11 @@ export class AlertSeries {
   }
 
   #textsOf({ state, message, firstMessage, finding }: WorkloadAlert): SeriesLabels {
-    const logLine = finding && this.#options.logLineOf?.(finding);
     return {
       state,
       message: messageLabel(message),
-      ...(firstMessage && { first_message: messageLabel(firstMessage) }),
-      ...(logLine && { log_line: messageLabel(logLine) }),
+      first_message: messageLabel(firstMessage),
+      log_line: messageLabel((finding && this.#options.logLineOf?.(finding)) ?? ""),
     };
   }
 }
