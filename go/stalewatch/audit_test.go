@@ -461,9 +461,11 @@ func TestAuditsFindNothingUnderChurn(t *testing.T) {
 	if os.Getenv("STALEWATCH_TRIALS") == "full" {
 		audits = 1000
 	}
-	o := start(t, setup{limits: limits{wait: time.Hour, doubt: time.Hour, check: 200 * time.Millisecond}, cache: func(namespace string) cache.Options {
+	goldOnly := func(namespace string) cache.Options {
 		return cache.Options{DefaultNamespaces: map[string]cache.Config{namespace: gold}, DefaultTransform: cache.TransformStripManagedFields()}
-	}})
+	}
+	patient := limits{wait: time.Hour, doubt: time.Hour, check: 200 * time.Millisecond}
+	o := start(t, setup{limits: patient, cache: goldOnly, auditEvery: time.Hour})
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	var changes atomic.Int32
@@ -480,7 +482,7 @@ func TestAuditsFindNothingUnderChurn(t *testing.T) {
 	}
 	followed := o.informer()
 	o.eventually("objects change", func() bool { _, err := followed.contents(); return err == nil && changes.Load() > 30 })
-	followed.cluster.auditEvery = time.Hour
+	o.eventually("the watch leaves the audits to the test", func() bool { return !followed.audit.isRunning.Swap(true) })
 	for range audits {
 		followed.audit.run(ctx, false)
 	}

@@ -168,6 +168,8 @@ type setup struct {
 	// wrap goes between the package and the network.
 	wrap    func(http.RoundTripper) http.RoundTripper
 	options func(*manager.Options)
+	// auditEvery turns audits on without Relist. Other tests scrape the informers, so it can't be set once they exist.
+	auditEvery time.Duration
 }
 
 func start(t *testing.T, with setup) *operator {
@@ -179,6 +181,9 @@ func start(t *testing.T, with setup) *operator {
 		o.must(client.NewNamespacedClient(live, o.name).Create(context.Background(), object))
 	}
 	o.createManager(with)
+	if with.auditEvery > 0 {
+		clusterOf(o.manager).auditEvery = with.auditEvery
+	}
 	ctx, cancel := context.WithCancel(context.Background())
 	if with.cached == nil {
 		with.cached = []client.Object{&corev1.ConfigMap{}}
