@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { clusterTools, describeReal, eventually, pause } from "../../real/harness/index.ts";
-import { createJob, forEach, jobNames } from "../../real/jobs.ts";
+import { createJob, forEach } from "../../real/jobs.ts";
 import { rounds } from "./alerts/faults.ts";
 import { loadGrafana } from "./alerts/grafana.ts";
 import { MonitoredCluster } from "./alerts/monitored-cluster.ts";
@@ -31,7 +31,9 @@ describeReal("notifications", [...clusterTools, "prometheus", "prometheus-alertm
   beforeAll(async () => {
     loadGrafana();
     await monitored.start();
-    await forEach(jobNames(200), (name) => createJob(monitored.cluster, "legacy", `export-${name}`));
+    // Shards are separate workloads, whereas Jobs that differ only in a long number would count as runs of one.
+    const shards = Array.from({ length: 200 }, (_, index) => `export-shard-${index}`);
+    await forEach(shards, (name) => createJob(monitored.cluster, "legacy", name));
     await eventually(
       "their pods have waited since an earlier second",
       async () => {
@@ -75,14 +77,14 @@ describeReal("notifications", [...clusterTools, "prometheus", "prometheus-alertm
       }
       await Promise.all([forEach(faults, async (fault) => await fault.spread?.(monitored)), pause(AFTER_RESTART_MS)]);
       await reader.expectToRead(faults.map(({ name }) => name));
-      const rows = await eventually(
-        "the first rows of the dashboards show it",
-        async () => {
-          const shown = await firstRows(prometheus);
-          for (const fault of faults) expect(shown).toMatch(fault.shows);
-          return shown;
-        },
-        { timeoutMs: 60_000, everyMs: 1_000 },
+      // The assertions are soft until the repair, because a fault that stayed would fail every later round too.
+      let rows = "";
+      const isShown = async (): Promise<boolean> => {
+        rows = await firstRows(prometheus);
+        return faults.every(({ shows }) => shows.test(rows));
+      };
+      await eventually("the dashboards show it", isShown, { timeoutMs: 60_000, everyMs: 1_000 }).catch(
+        (error: unknown) => expect.soft(error, rows).toBeUndefined(),
       );
       for (const query of withoutData) if ((await resultsOf(prometheus, query)).length > 0) withoutData.delete(query);
       expect.soft(received().map(headOf).toSorted()).toEqual(heads("firing"));
