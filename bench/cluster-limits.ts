@@ -1,5 +1,5 @@
 import { deepStrictEqual, partialDeepStrictEqual } from "node:assert";
-import type { JobsAnswer } from "../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../src/monitor/jobs/index.ts";
 import { usageOf } from "../test/real/harness/process-usage.ts";
 import { missingLine, missingTools } from "../test/real/harness/suites.ts";
 import { type Benchmark, compare, type Comparison, limit } from "./benchmark.ts";
@@ -16,7 +16,7 @@ const EVENTS_PER_SECOND = 500;
 const MIB = 2 ** 20;
 
 /** What a process used from its start to its first complete answer. */
-interface FirstAnswer {
+interface FirstReport {
   readonly seconds: number;
   readonly cpuSeconds: number;
   readonly maximumResidentBytes: number;
@@ -35,7 +35,7 @@ export const clusterLimits: Benchmark = {
     const start = performance.now();
     await using started = await startFullPeer(cluster);
     const peer = { ...usageOf(started.pid), seconds: (performance.now() - start) / 1_000 };
-    const versus = (name: string, unit: string, goal: number, value: (used: FirstAnswer) => number): Comparison =>
+    const versus = (name: string, unit: string, goal: number, value: (used: FirstReport) => number): Comparison =>
       compare({ name, unit, ours: value(ours), peer: PEER, peerValue: value(peer), goal });
     return [
       versus("time to the first complete answer", "s", 1, ({ seconds }) => seconds),
@@ -46,10 +46,10 @@ export const clusterLimits: Benchmark = {
   },
 };
 
-async function measureSidecar(cluster: BusyCluster): Promise<{ ours: FirstAnswer; underLoad: Comparison[] }> {
+async function measureSidecar(cluster: BusyCluster): Promise<{ ours: FirstReport; underLoad: Comparison[] }> {
   await using sidecar = await BuiltSidecar.start(cluster);
   const ours = { ...usageOf(sidecar.pid), ...(await sidecar.used()) };
-  checkAnswer(await sidecar.jobs(), cluster);
+  checkReport(await sidecar.jobs(), cluster);
   const load = { eventsPerSecond: EVENTS_PER_SECOND, warmUpSeconds: 60, windowSeconds: 240, scrapesMeanwhile: true };
   await usageSideBySide(cluster, [sidecar], load);
   const { maximumResidentBytes } = usageOf(sidecar.pid);
@@ -62,7 +62,7 @@ async function measureSidecar(cluster: BusyCluster): Promise<{ ours: FirstAnswer
 }
 
 /** Throws unless all objects were evaluated, each stuck Job has the finding of its check, and no other object is stuck. */
-function checkAnswer({ objects, findings, notes }: JobsAnswer, cluster: BusyCluster): void {
+function checkReport({ objects, findings, notes }: JobsReport, cluster: BusyCluster): void {
   partialDeepStrictEqual(objects, { ...cluster.objects, cronjobs: LIMITS.cronJobs });
   deepStrictEqual(notes, []);
   const checks = stuckChecks();

@@ -71,8 +71,8 @@ async function runStages(stages: readonly (readonly string[])[], vitestArgs: rea
 
 /** Returns the numbers of the cores on which this process may run. */
 function ownCores(): number[] {
-  const answer = execFileSync("taskset", ["--pid", String(process.pid)], { encoding: "utf8" });
-  const mask = BigInt(`0x${answer.trim().split(" ").at(-1)}`);
+  const output = execFileSync("taskset", ["--pid", String(process.pid)], { encoding: "utf8" });
+  const mask = BigInt(`0x${output.trim().split(" ").at(-1)}`);
   const bits = mask.toString(2).split("").toReversed();
   return bits.flatMap((bit, core) => (bit === "1" ? [core] : []));
 }

@@ -22,7 +22,7 @@ export interface QueryCost {
   readonly samples: number;
 }
 
-interface QueryAnswer {
+interface QueryResponse {
   readonly result: readonly Sample[];
   readonly stats: { readonly samples: { readonly totalQueryableSamples: number } };
 }
@@ -96,14 +96,14 @@ export class LoadedFleet implements AsyncDisposable {
     return { cpuSeconds: (await this.#cpuSeconds()) - before, samples };
   }
 
-  async #ask({ expr, range }: FleetQuery): Promise<QueryAnswer> {
+  async #ask({ expr, range }: FleetQuery): Promise<QueryResponse> {
     const end = String(this.endSeconds);
     const times = range
       ? { start: String(this.endSeconds - range.seconds), end, step: String(range.step) }
       : { time: end };
     const body = new URLSearchParams({ query: expr, stats: "all", ...times });
     const response = await fetch(`${this.url}/api/v1/${range ? "query_range" : "query"}`, { method: "POST", body });
-    const { data, error } = (await response.json()) as { data?: QueryAnswer; error?: string };
+    const { data, error } = (await response.json()) as { data?: QueryResponse; error?: string };
     if (!data) throw new Error(`Prometheus rejected a query: ${error}: ${expr}`);
     return data;
   }

@@ -3,9 +3,9 @@ import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { getOrCreate } from "../../src/runtime/base/index.ts";
-import type { QueuesAnswer } from "../../src/runtime/status/index.ts";
-import type { ControllersAnswer } from "../../src/monitor/controllers/index.ts";
-import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
+import type { QueuesReport } from "../../src/runtime/status/index.ts";
+import type { ControllersReport } from "../../src/monitor/controllers/index.ts";
+import type { JobsReport } from "../../src/monitor/jobs/index.ts";
 import { eventually, freePort } from "../../test/real/harness/daemon.ts";
 import { Sidecar } from "../../test/real/harness/sidecar.ts";
 import type { BusyCluster } from "./busy-cluster.ts";
@@ -67,11 +67,11 @@ export class BuiltSidecar implements AsyncDisposable {
     return this.#sidecar.pid;
   }
 
-  jobs(): Promise<JobsAnswer> {
+  jobs(): Promise<JobsReport> {
     return this.#sidecar.api("jobs");
   }
 
-  controllers(): Promise<ControllersAnswer> {
+  controllers(): Promise<ControllersReport> {
     return this.#sidecar.api("controllers");
   }
 
@@ -107,7 +107,7 @@ export class BuiltSidecar implements AsyncDisposable {
 
   /** Returns the number of keys that are ready or in progress, in all controllers. */
   async #queued(): Promise<number> {
-    const { controllers } = await this.#sidecar.api<QueuesAnswer>("queues?limit=0");
+    const { controllers } = await this.#sidecar.api<QueuesReport>("queues?limit=0");
     return controllers.reduce((sum, { totals }) => sum + totals.depth + totals.processing, 0);
   }
 }

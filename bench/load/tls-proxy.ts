@@ -25,11 +25,11 @@ export async function serveOverTls(kubeconfig: string, folder: string): Promise<
   const settings = { cert, key, allowHTTP1: true, http1Options: { keepAliveTimeout: IDLE_TIMEOUT_MS } };
   const server = createSecureServer(settings, (request, response) => {
     const options = { method: request.method, headers: forwardable(request.headers) };
-    const forwarded = sendRequest(`${plainUrl}${request.url}`, options, (answer) => {
-      response.writeHead(answer.statusCode ?? 502, forwardable(answer.headers));
+    const forwarded = sendRequest(`${plainUrl}${request.url}`, options, (reply) => {
+      response.writeHead(reply.statusCode ?? 502, forwardable(reply.headers));
       response.write(""); // sends the headers of a watch that has no event yet
-      if (response.destroyed) answer.destroy();
-      else pipeline(answer, response, () => {}); // A client may end its watch at any time.
+      if (response.destroyed) reply.destroy();
+      else pipeline(reply, response, () => {}); // A client may end its watch at any time.
     });
     forwarded.once("error", (error) => response.destroy(error));
     request.pipe(forwarded);

@@ -22,21 +22,21 @@ export class ChangePrinter {
   }
 
   /** Prints what differs from the last answer. */
-  async print(answer: Remarks, listing: Listing): Promise<void> {
+  async print(report: Remarks, listing: Listing): Promise<void> {
     const terminal = this.#terminal;
     const { output } = this.#settings;
     const isFirst = this.#unread === undefined;
-    const hasOtherGaps = this.#printRemarks(answer);
+    const hasOtherGaps = this.#printRemarks(report);
     const rows = [
-      ...this.#changedRows(answer.outage ? withoutUnknown(listing) : listing),
-      ...this.#goneRows(listing, mayHideFindings(answer.unread)),
+      ...this.#changedRows(report.outage ? withoutUnknown(listing) : listing),
+      ...this.#goneRows(listing, mayHideFindings(report.unread)),
     ];
     const hasChanged = isFirst || rows.length > 0 || listing.version !== this.#version;
     this.#version = listing.version;
     if (output === "json" || output === "yaml") {
       if (!hasChanged && !hasOtherGaps) return;
       if (output === "yaml" && !isFirst) terminal.out("---\n");
-      await print(terminal, { output }, answer, () => "");
+      await print(terminal, { output }, report, () => "");
     } else if (hasChanged) {
       this.#printText(rows, listing, isFirst);
     }

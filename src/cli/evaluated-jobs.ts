@@ -1,6 +1,6 @@
 import { type Clock, sleep } from "../runtime/base/index.ts";
 import { changesExitCode } from "../monitor/findings/index.ts";
-import type { JobsAnswer } from "../monitor/jobs/index.ts";
+import type { JobsReport } from "../monitor/jobs/index.ts";
 import { UnreadParts } from "../monitor/sources/index.ts";
 import { mayHideFindings } from "./unread.ts";
 
@@ -19,25 +19,25 @@ interface WaitOptions {
  * Jobs that begin to wait later do not count, because in a busy cluster one of them always waits.
  */
 export async function askUntilEvaluated(
-  ask: () => Promise<JobsAnswer>,
+  ask: () => Promise<JobsReport>,
   { clock, timeoutMs, signal }: WaitOptions,
-): Promise<JobsAnswer> {
+): Promise<JobsReport> {
   const deadline = clock.monotonic() + timeoutMs * WAIT_SHARE;
-  let answer = await ask();
-  let awaited = answer.evaluating ?? [];
-  while (awaited.length > 0 && !answer.findings.some(changesExitCode)) {
-    if (clock.monotonic() + POLL_MS > deadline) return withUnread(answer, awaited);
+  let report = await ask();
+  let awaited = report.evaluating ?? [];
+  while (awaited.length > 0 && !report.findings.some(changesExitCode)) {
+    if (clock.monotonic() + POLL_MS > deadline) return withUnread(report, awaited);
     await sleep(clock, POLL_MS, signal);
-    answer = await ask();
-    const evaluating = new Set(answer.evaluating?.map(({ uid }) => uid));
+    report = await ask();
+    const evaluating = new Set(report.evaluating?.map(({ uid }) => uid));
     awaited = awaited.filter(({ uid }) => evaluating.has(uid));
   }
-  return answer;
+  return report;
 }
 
-function withUnread(answer: JobsAnswer, jobs: NonNullable<JobsAnswer["evaluating"]>): JobsAnswer {
-  if (mayHideFindings(answer.unread)) return answer;
+function withUnread(report: JobsReport, jobs: NonNullable<JobsReport["evaluating"]>): JobsReport {
+  if (mayHideFindings(report.unread)) return report;
   const unread = new UnreadParts();
   for (const job of jobs) unread.addHeldBack(job);
-  return { ...answer, unread: [...answer.unread, ...unread.list()] };
+  return { ...report, unread: [...report.unread, ...unread.list()] };
 }

@@ -7,7 +7,7 @@ import type { Context } from "./commands/definition.ts";
 import { UsageError } from "./errors.ts";
 import type { PrometheusSettings } from "./flags/prometheus.ts";
 import { type LogSettings, logsTimeoutOf, MAX_PRINTED_LOGS, wantsLogs } from "./logs.ts";
-import { selectControllers, type ShownAnswer } from "./named-controller.ts";
+import { selectControllers, type ShownReport } from "./named-controller.ts";
 import type { QuestionSettings } from "./question.ts";
 import { note, type Terminal } from "./terminal.ts";
 
@@ -31,7 +31,7 @@ export function inspectOptionsOf(
     logTimeoutMs: wantsLogs(settings, context.terminal) ? logsTimeoutOf(settings) : undefined,
     readMetrics: prometheus === undefined ? undefined : () => readMetrics({ ...settings, prometheus }, context),
     named:
-      name === undefined ? undefined : (answer) => selectControllers(answer, name).controllers.map((one) => one.name),
+      name === undefined ? undefined : (report) => selectControllers(report, name).controllers.map((one) => one.name),
   };
 }
 
@@ -59,24 +59,24 @@ async function readMetrics(
 
 /** Keeps the last lines of a log only on request and not for a healthy row, unless it is `named`. Prints one note for each reason why logs were not read. */
 export function showingLogs(
-  answer: ShownAnswer,
+  report: ShownReport,
   hasLines: boolean,
   terminal: Terminal,
   named: readonly string[] = [],
-): ShownAnswer {
-  for (const [noLog, [first, ...others]] of Map.groupBy(answer.controllers, (controller) => controller.noLog)) {
+): ShownReport {
+  for (const [noLog, [first, ...others]] of Map.groupBy(report.controllers, (controller) => controller.noLog)) {
     const more = others.length > 0 ? ` and ${pluralize(others.length, "other")}` : "";
     if (noLog !== undefined && first)
       note(terminal, oneLine(`no log for controller ${first.name}${more}: ${WHY_NO_LOG[noLog]}`));
   }
-  const notable = answer.controllers.filter(
+  const notable = report.controllers.filter(
     ({ name, log, finding }) => log && (finding !== null || log.line !== undefined || named.includes(name)),
   );
   const printed = new Set(notable.slice(0, hasLines ? MAX_PRINTED_LOGS : 0));
-  const controllers = answer.controllers.map((controller) => {
+  const controllers = report.controllers.map((controller) => {
     if (!controller.log || printed.has(controller)) return controller;
     const { lines: _, ...log } = controller.log;
     return { ...controller, log };
   });
-  return { ...answer, controllers };
+  return { ...report, controllers };
 }

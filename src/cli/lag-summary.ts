@@ -1,12 +1,12 @@
 import { oneLine, pluralize } from "../runtime/base/index.ts";
 import { NEVER_READS_SECRETS } from "../runtime/kube/index.ts";
-import { type CachesAnswer, type CacheView, isUnmeasurable, isWatchCache } from "../runtime/status/index.ts";
+import { type CachesReport, type CacheView, isUnmeasurable, isWatchCache } from "../runtime/status/index.ts";
 import { isMeasured, type TargetView } from "../monitor/targets/index.ts";
 
 // Sums up the caches of `stalewatch lag`. The summary and the exit code have the same outcome.
 
 export interface Measurement {
-  readonly answer: CachesAnswer;
+  readonly report: CachesReport;
   /** Undefined if the sidecar did not list them. */
   readonly targets: readonly TargetView[] | undefined;
   /** Whether a Manager has answered instead of a sidecar, so that the target "self" is the user's controller. */
@@ -44,7 +44,7 @@ export function isUnknown(cache: CacheView): boolean {
   return !isHealthy(cache) && !isStale(cache) && !isUnmeasurable(cache) && cache.state !== "stopped";
 }
 
-export function outcomeOf({ answer: { caches, outage }, targets }: Measurement): Outcome {
+export function outcomeOf({ report: { caches, outage }, targets }: Measurement): Outcome {
   if (caches.some(isStale)) return "stale";
   const unknown = caches.filter(isUnknown);
   // A cache of this process hides nothing about a target, but an all-clear needs at least one cache that is known.
@@ -55,7 +55,7 @@ export function outcomeOf({ answer: { caches, outage }, targets }: Measurement):
 }
 
 /** Returns each limit of the measurement that does not change the outcome, once. */
-export function notesAbout({ answer: { caches }, isManager }: Measurement): readonly string[] {
+export function notesAbout({ report: { caches }, isManager }: Measurement): readonly string[] {
   const unmeasurable = caches.filter(isUnmeasurable);
   const reasons = caches.flatMap(({ state, message }) => (state === "following" && message) || []);
   return [
@@ -68,8 +68,8 @@ export function notesAbout({ answer: { caches }, isManager }: Measurement): read
 
 /** One line: what is stale, what is not known, and what was measured. */
 export function summaryOf(measurement: Measurement): string {
-  const { answer, targets, isManager } = measurement;
-  const caches = answer.caches.filter((cache) => !isUnmeasurable(cache));
+  const { report, targets, isManager } = measurement;
+  const caches = report.caches.filter((cache) => !isUnmeasurable(cache));
   const counts = [...Map.groupBy(caches, ({ state }) => state)]
     .toSorted(([a], [b]) => STATES.indexOf(a) - STATES.indexOf(b))
     .map(([state, group]) => {
@@ -82,7 +82,7 @@ export function summaryOf(measurement: Measurement): string {
   const covered = caches.filter(({ target }) => !missing.includes(target));
   const sentences = [
     `${headlineOf(outcomeOf(measurement), caches)}${counts.length > 0 ? `: ${counts.join(", ")}` : ""}.`,
-    ...(covered.length > 0 && !answer.outage ? [`Covers ${coverageOf(covered, isManager)}.`] : []),
+    ...(covered.length > 0 && !report.outage ? [`Covers ${coverageOf(covered, isManager)}.`] : []),
     ...(missing.length > 0 ? [`Not measured: ${listOf(missing)}.`] : []),
   ];
   return `${oneLine(sentences.join(" "))}\n`;

@@ -58,7 +58,7 @@ export interface Row {
 
 export interface Shown {
   /** What `-o json` prints. */
-  readonly answer: { readonly at: string; readonly selector?: string };
+  readonly report: { readonly at: string; readonly selector?: string };
   readonly listing: Listing;
   /** Lines below the page. */
   readonly footer?: string;
@@ -68,12 +68,12 @@ export interface Shown {
 export async function printListing(
   terminal: Terminal,
   { output, noHeaders }: ListingSettings,
-  { answer, listing, footer = "" }: Shown,
+  { report, listing, footer = "" }: Shown,
 ): Promise<void> {
   const { header, rows, paint, summary } = listing;
   if (output === "json" || output === "yaml") {
-    if (answer.selector !== undefined && rows.length === 0) terminal.err(summary);
-    return await print(terminal, { output }, answer, () => "");
+    if (report.selector !== undefined && rows.length === 0) terminal.err(summary);
+    return await print(terminal, { output }, report, () => "");
   }
   if (output !== "name" && !noHeaders) return terminal.out(listing.page() + footer);
   const cells = rows.map((row) => row.cells);

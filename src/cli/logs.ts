@@ -1,7 +1,7 @@
 // Decides whether a command reads logs, and how much of them it shows.
 import { compareText, pluralize, systemClock } from "../runtime/base/index.ts";
 import { type Finding, WHY_NO_LOG } from "../monitor/findings/index.ts";
-import type { JobsAnswer, JobView } from "../monitor/jobs/index.ts";
+import type { JobsReport, JobView } from "../monitor/jobs/index.ts";
 import { type LogSource, repeatedErrorIn, withLogs, withoutLogLines, withProgress } from "../monitor/logs/index.ts";
 import { UsageError } from "./errors.ts";
 import { DEFAULT_REQUEST_TIMEOUT_MS, type SidecarSettings } from "./flags/common.ts";
@@ -54,22 +54,22 @@ export interface LogRequest {
  * Adds the logs of the findings, and that of the newest named Job in each namespace unless a finding has it. Only if
  * `isRequested`, that may be a Job that has succeeded.
  */
-export async function readLogs(answer: JobsAnswer, request: LogRequest, isRequested: boolean): Promise<JobsAnswer> {
+export async function readLogs(report: JobsReport, request: LogRequest, isRequested: boolean): Promise<JobsReport> {
   const timeoutMs = "copyLog" in request.transport ? Number.POSITIVE_INFINITY : request.timeoutMs;
   const deadline = systemClock.monotonic() + timeoutMs;
   const options = { ...request, clock: systemClock, timeoutMs };
-  const { repeating: candidates = [], ...rest } = answer;
-  const named = jobsWithOwnLog(answer).filter(({ state }) => isRequested || state !== "succeeded");
+  const { repeating: candidates = [], ...rest } = report;
+  const named = jobsWithOwnLog(report).filter(({ state }) => isRequested || state !== "succeeded");
   const subjects = [...named, ...candidates].map((job) => ({ ...job, object: job }));
-  const [found, withOwn] = await Promise.all([withLogs(answer.findings, options), withLogs(subjects, options)]);
+  const [found, withOwn] = await Promise.all([withLogs(report.findings, options), withLogs(subjects, options)]);
   const leftMs = deadline - systemClock.monotonic();
-  const findings = await withProgress(found, Date.parse(answer.at), { ...options, timeoutMs: leftMs });
+  const findings = await withProgress(found, Date.parse(report.at), { ...options, timeoutMs: leftMs });
   const read = new Map(withOwn.map(({ object, ...job }) => [object, job]));
   const repeating = candidates.flatMap((job) => withRepeatedError(read.get(job) ?? job) ?? []);
   return {
     ...rest,
     findings,
-    ...(answer.jobs && { jobs: answer.jobs.map((job) => read.get(job) ?? job) }),
+    ...(report.jobs && { jobs: report.jobs.map((job) => read.get(job) ?? job) }),
     ...(repeating.length > 0 && { repeating }),
   };
 }
@@ -82,7 +82,7 @@ function withRepeatedError(job: JobView): JobView | undefined {
   return { ...job, log: { ...log, line: { text, isCause: false } } };
 }
 
-function jobsWithOwnLog({ jobs = [], findings }: JobsAnswer): readonly JobView[] {
+function jobsWithOwnLog({ jobs = [], findings }: JobsReport): readonly JobView[] {
   const newestFirst = jobs.toSorted((a, b) => compareText(b.timeline[0]?.at ?? "", a.timeline[0]?.at ?? ""));
   const newest = [...Map.groupBy(newestFirst, ({ namespace }) => namespace).values()].flatMap((own) => own.slice(0, 1));
   const isInFinding = ({ namespace, name }: JobView): boolean =>

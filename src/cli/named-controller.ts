@@ -1,5 +1,5 @@
 import { oneLine, StalewatchError } from "../runtime/base/index.ts";
-import { type ControllersAnswer, type ControllerView, splitType } from "../monitor/controllers/index.ts";
+import { type ControllersReport, type ControllerView, splitType } from "../monitor/controllers/index.ts";
 import { pluralOf } from "../monitor/sources/index.ts";
 import { resources } from "../runtime/kube/index.ts";
 import { didYouMean, UsageError } from "./errors.ts";
@@ -12,7 +12,7 @@ type Lacking<T, K extends keyof T> = Omit<T, K> & Partial<Pick<T, K>>;
 
 /** A sidecar of an earlier release sends no evidence, and does not say which types it has checked. */
 export type ShownController = Lacking<ControllerView, "evidence" | "aliases" | "workload">;
-export type ShownAnswer = Omit<Lacking<ControllersAnswer, "checked" | "unchecked">, "controllers"> & {
+export type ShownReport = Omit<Lacking<ControllersReport, "checked" | "unchecked">, "controllers"> & {
   readonly controllers: readonly ShownController[];
 };
 
@@ -28,59 +28,59 @@ export function controllerNameOf(argument: string): string {
 }
 
 /** Keeps what concerns the controllers and programs with this name, or else the types, or else the namespace or API group. */
-export function selectControllers(answer: ShownAnswer, name: string): ShownAnswer {
-  const { controllers, types } = lookUp(answer, name);
+export function selectControllers(report: ShownReport, name: string): ShownReport {
+  const { controllers, types } = lookUp(report, name);
   const groups = new Set([...types].map((type) => splitType(type).group));
-  const known = new Set(typesOf(answer));
+  const known = new Set(typesOf(report));
   // Leases show whether any controller has a leader.
   const concerns = (what: string): boolean =>
     types.has(what) ||
     what === pluralOf(resources.leases) ||
     (what.includes("/") && groups.has(what.slice(0, what.indexOf("/")))) ||
     !(known.has(what) || TYPE_OR_VERSION.test(what));
-  const foreign = answer.unread.filter(({ what }) => !concerns(what));
+  const foreign = report.unread.filter(({ what }) => !concerns(what));
   return {
-    ...answer,
+    ...report,
     controllers,
-    ...(answer.checked && { checked: answer.checked.filter((type) => types.has(type)) }),
-    ...(answer.unchecked && { unchecked: answer.unchecked.filter(({ type }) => types.has(type)) }),
-    notes: answer.notes.filter(
+    ...(report.checked && { checked: report.checked.filter((type) => types.has(type)) }),
+    ...(report.unchecked && { unchecked: report.unchecked.filter(({ type }) => types.has(type)) }),
+    notes: report.notes.filter(
       (line) => !foreign.some(({ message, firstProblem = message }) => line.includes(firstProblem)),
     ),
-    unread: answer.unread.filter(({ what }) => concerns(what)),
+    unread: report.unread.filter(({ what }) => concerns(what)),
   };
 }
 
 /** Throws `CONTROLLER_NOT_FOUND`, because an answer without rows would look like a healthy controller. */
-export function requireController(answer: ShownAnswer, name: string, namespaces: readonly string[]): void {
-  const { controllers, types } = lookUp(answer, name);
+export function requireController(report: ShownReport, name: string, namespaces: readonly string[]): void {
+  const { controllers, types } = lookUp(report, name);
   if (controllers.length + types.size > 0) return;
   const names = [
-    ...answer.controllers.flatMap((controller) => [controller.name, controller.program, ...placesOf(controller)]),
-    ...typesOf(answer).map((type) => (name.includes(".") ? type : splitType(type).resource)),
+    ...report.controllers.flatMap((controller) => [controller.name, controller.program, ...placesOf(controller)]),
+    ...typesOf(report).map((type) => (name.includes(".") ? type : splitType(type).resource)),
   ];
-  const inOtherGroup = typesOf(answer).filter((type) => isNameOf(type, splitType(name).resource));
-  const gap = answer.outage ?? answer.unread.find(({ required }) => required);
+  const inOtherGroup = typesOf(report).filter((type) => isNameOf(type, splitType(name).resource));
+  const gap = report.outage ?? report.unread.find(({ required }) => required);
   const problem = `no controller, operator or type ${oneLine(name)} found${inNamespaces(namespaces)}`;
-  const similar = [inOtherGroup, names, typesOf(answer)]
+  const similar = [inOtherGroup, names, typesOf(report)]
     .map((some) => didYouMean(name, [...new Set(some)]))
     .find(Boolean);
   const remedy = similar ?? gap?.message ?? "stalewatch controllers -o wide lists them all";
-  const doubt = gap ? ", but it may be among the objects that were not read" : "";
-  throw new StalewatchError("CONTROLLER_NOT_FOUND", problem + doubt, oneLine(remedy));
+  const caveat = gap ? ", but it may be among the objects that were not read" : "";
+  throw new StalewatchError("CONTROLLER_NOT_FOUND", problem + caveat, oneLine(remedy));
 }
 
 function lookUp(
-  answer: ShownAnswer,
+  report: ShownReport,
   name: string,
 ): { readonly controllers: readonly ShownController[]; readonly types: ReadonlySet<string> } {
-  const byName = answer.controllers.filter((controller) => [controller.name, controller.program].includes(name));
-  const named = byName.length > 0 ? byName : answer.controllers.filter(({ aliases }) => aliases?.includes(name));
+  const byName = report.controllers.filter((controller) => [controller.name, controller.program].includes(name));
+  const named = byName.length > 0 ? byName : report.controllers.filter(({ aliases }) => aliases?.includes(name));
   if (named.length > 0) return { controllers: named, types: new Set(named.flatMap((one) => one.resources)) };
-  const byType = typesOf(answer).filter((type) => isNameOf(type, name));
+  const byType = typesOf(report).filter((type) => isNameOf(type, name));
   const isWide = byType.length === 0;
-  const types = new Set(isWide ? typesOf(answer).filter((type) => isInGroup(type, name)) : byType);
-  const controllers = answer.controllers.filter(
+  const types = new Set(isWide ? typesOf(report).filter((type) => isInGroup(type, name)) : byType);
+  const controllers = report.controllers.filter(
     (one) => one.resources.some((type) => types.has(type)) || (isWide && placesOf(one).includes(name)),
   );
   return { controllers, types: new Set([...types, ...controllers.flatMap((one) => one.resources)]) };
@@ -97,7 +97,7 @@ function isInGroup(type: string, name: string): boolean {
   return group === name || (name.includes(".") && group.endsWith(`.${name}`));
 }
 
-function typesOf({ controllers, checked = [], unchecked = [], unread }: ShownAnswer): readonly string[] {
+function typesOf({ controllers, checked = [], unchecked = [], unread }: ShownReport): readonly string[] {
   return [
     ...controllers.flatMap((controller) => controller.resources),
     ...checked,

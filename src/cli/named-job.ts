@@ -1,5 +1,5 @@
 import { oneLine, StalewatchError } from "../runtime/base/index.ts";
-import type { JobsAnswer, JobsQuery } from "../monitor/jobs/index.ts";
+import type { JobsReport, JobsQuery } from "../monitor/jobs/index.ts";
 import { UsageError } from "./errors.ts";
 import { inNamespaces } from "./listing.ts";
 import { looksLikeDump } from "./read-files.ts";
@@ -55,23 +55,23 @@ export function lookupsOf(argument: string): readonly Pick<JobsQuery, "name" | "
   return name === argument || name.endsWith("*") ? [{ name }, { owner: name }] : [{ name }];
 }
 
-export function isFound({ jobs = [], owners = [], pods = [], findings }: JobsAnswer): boolean {
+export function isFound({ jobs = [], owners = [], pods = [], findings }: JobsReport): boolean {
   return jobs.length + owners.length + pods.length + findings.length > 0;
 }
 
 /** Throws `JOB_NOT_FOUND`, because an answer without findings would look like a healthy Job. */
-export function requireJob(answer: JobsAnswer, argument: string, namespaces: readonly string[]): void {
-  if (isFound(answer)) return;
-  if (answer.lastEvents) throw onlyInEvents(answer, argument.slice(argument.indexOf("/") + 1), namespaces);
-  if (CRONJOB_TYPE.test(argument)) throw notFound("CronJob", cronJobNameOf(argument), namespaces, answer.unread);
-  if (POD_TYPE.test(argument)) throw podNotFound(answer, nameIn(argument, "Pod", POD_TYPE), namespaces);
+export function requireJob(report: JobsReport, argument: string, namespaces: readonly string[]): void {
+  if (isFound(report)) return;
+  if (report.lastEvents) throw onlyInEvents(report, argument.slice(argument.indexOf("/") + 1), namespaces);
+  if (CRONJOB_TYPE.test(argument)) throw notFound("CronJob", cronJobNameOf(argument), namespaces, report.unread);
+  if (POD_TYPE.test(argument)) throw podNotFound(report, nameIn(argument, "Pod", POD_TYPE), namespaces);
   // An unknown kind is more likely a namespace or a folder, for which `jobNameOf` throws.
-  throw notFound("Job", jobNameOf(argument), namespaces, answer.unread);
+  throw notFound("Job", jobNameOf(argument), namespaces, report.unread);
 }
 
 /** A dump may lack an object that exists, so this does not say that it was deleted. */
 function onlyInEvents(
-  { at, lastEvents = [] }: JobsAnswer,
+  { at, lastEvents = [] }: JobsReport,
   name: string,
   namespaces: readonly string[],
 ): StalewatchError {
@@ -91,7 +91,7 @@ function onlyInEvents(
   return new StalewatchError("JOB_NOT_FOUND", oneLine(problem), remedy);
 }
 
-function podNotFound({ pods, unread }: JobsAnswer, name: string, namespaces: readonly string[]): StalewatchError {
+function podNotFound({ pods, unread }: JobsReport, name: string, namespaces: readonly string[]): StalewatchError {
   if (pods) return notFound("Pod", name, namespaces, unread);
   return new StalewatchError(
     "JOB_NOT_FOUND",
@@ -104,7 +104,7 @@ export function notFound(
   kind: "CronJob" | "Job" | "Pod",
   name: string,
   namespaces: readonly string[],
-  unread: JobsAnswer["unread"],
+  unread: JobsReport["unread"],
 ): StalewatchError {
   const problem = `${kind} ${oneLine(name)} not found${inNamespaces(namespaces)}`;
   const type = kind === "CronJob" ? "cronjobs.batch" : "jobs.batch";

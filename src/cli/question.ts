@@ -1,8 +1,8 @@
 import type { Resource } from "../runtime/kube/index.ts";
-import type { Answers, AskClusterOptions, Feature, FeatureOptions, FilesOptions } from "../monitor/answers/index.ts";
+import type { Reports, AskClusterOptions, Feature, FeatureOptions, FilesOptions } from "../monitor/answers/index.ts";
 import type { LogSource } from "../monitor/logs/index.ts";
 import type { OwnerOptions } from "../monitor/objects/index.ts";
-import type { AnswerBase } from "../monitor/sources/index.ts";
+import type { ReportBase } from "../monitor/sources/index.ts";
 import type { ClusterSettings, ScopeSettings, SidecarSettings } from "./flags/common.ts";
 import type { FileSettings } from "./flags/files.ts";
 import type { SelectorSettings, WatchSettings } from "./flags/selection.ts";
@@ -17,7 +17,7 @@ export type QuestionSettings = ClusterSettings &
   FileSettings;
 
 /** What `jobs`, `cronjobs` or `controllers` asks of any source, and how it shows the answer. */
-export interface Question<A extends AnswerBase> {
+export interface Question<A extends ReportBase> {
   readonly feature: Feature;
   /** The user may read a namespace if these can be listed. The command fails if they cannot, unless it `isPartial`. */
   readonly types: readonly Resource[];
@@ -26,16 +26,16 @@ export interface Question<A extends AnswerBase> {
   readonly options: Pick<FilesOptions, keyof FeatureOptions | keyof OwnerOptions | "profiles" | "limit" | "pod"> &
     Pick<AskClusterOptions, "lookups" | "inspect">;
   /** `namespaces` is empty if the source has no others than the selected ones. */
-  ask(answers: Answers, namespaces: readonly string[]): A;
+  ask(reports: Reports, namespaces: readonly string[]): A;
   /** `askCluster` asks the same question with the permissions of the user. */
   askSidecar(askCluster: () => Promise<A>): Promise<A>;
   /** Adds the logs of a cluster or a dump. Undefined if the files have none. */
-  complete?(answer: A, logs: LogSource | undefined): Promise<A>;
+  complete?(report: A, logs: LogSource | undefined): Promise<A>;
   /** Throws if the answer makes the question pointless. */
-  check?(answer: A, namespaces: readonly string[]): void;
+  check?(report: A, namespaces: readonly string[]): void;
   /** Keeps the part that the user has named. `check` gets the whole answer. */
-  select?(answer: A): A;
-  listing(answer: A, view: ListingView): Listing;
+  select?(report: A): A;
+  listing(report: A, view: ListingView): Listing;
   /** Defaults to success. */
-  exitCode?(answer: A): number;
+  exitCode?(report: A): number;
 }

@@ -1,10 +1,10 @@
 import { systemClock } from "../runtime/base/index.ts";
-import type { AnswerBase, DumpProgress } from "../monitor/sources/index.ts";
+import type { ReportBase, DumpProgress } from "../monitor/sources/index.ts";
 import type { Context } from "./commands/definition.ts";
 import { showProgress } from "./terminal.ts";
 
 /** Says as of when a dump was evaluated. Collecting a dump may take hours. */
-export function renderTime({ at, oldestAt = at, atSource }: Pick<AnswerBase, "at" | "oldestAt" | "atSource">): string {
+export function renderTime({ at, oldestAt = at, atSource }: Pick<ReportBase, "at" | "oldestAt" | "atSource">): string {
   if (atSource === undefined) return "";
   const [from, to] = [oldestAt, at].map((time) => `${time.slice(0, 19)}Z`);
   return `Evaluated as of ${from === to ? to : `${from} to ${to}`} (${atSource}).\n`;

@@ -1,6 +1,6 @@
 import { omitUndefined, systemClock, version } from "../runtime/base/index.ts";
-import { answersOfFiles, askCluster, type AskClusterOptions } from "../monitor/answers/index.ts";
-import type { AnswerBase } from "../monitor/sources/index.ts";
+import { fileReports, askCluster, type AskClusterOptions } from "../monitor/answers/index.ts";
+import type { ReportBase } from "../monitor/sources/index.ts";
 import type { Context } from "./commands/definition.ts";
 import { EXIT, UsageError } from "./errors.ts";
 import { DEFAULT_REQUEST_TIMEOUT_MS, namespacesOf } from "./flags/common.ts";
@@ -15,7 +15,7 @@ import { note, showProgress, warn } from "./terminal.ts";
 import { printRemarks } from "./unread.ts";
 
 /** Asks the source that the flags select, and prints the answer. Returns the exit code. */
-export async function runQuestion<A extends AnswerBase>(
+export async function runQuestion<A extends ReportBase>(
   question: Question<A>,
   settings: QuestionSettings,
   context: Context,
@@ -27,18 +27,18 @@ export async function runQuestion<A extends AnswerBase>(
     const { watchCluster } = await import("./watch.ts");
     return await watchCluster(question, settings, context);
   }
-  const whole = await answerOf(question, settings, context);
-  const answer = question.select?.(whole) ?? whole;
+  const whole = await buildReport(question, settings, context);
+  const report = question.select?.(whole) ?? whole;
   const selected = namespacesOf(settings);
-  const namespaces = selected.length > 0 ? selected : (answer.namespaces ?? []);
-  printRemarks(terminal, answer);
+  const namespaces = selected.length > 0 ? selected : (report.namespaces ?? []);
+  printRemarks(terminal, report);
   question.check?.(whole, namespaces);
-  const listing = question.listing(answer, listingView(settings, namespaces));
-  await printListing(terminal, settings, { answer, listing, footer: renderTime(answer) });
-  return question.exitCode?.(answer) ?? EXIT.success;
+  const listing = question.listing(report, listingView(settings, namespaces));
+  await printListing(terminal, settings, { report, listing, footer: renderTime(report) });
+  return question.exitCode?.(report) ?? EXIT.success;
 }
 
-async function answerOf<A extends AnswerBase>(
+async function buildReport<A extends ReportBase>(
   question: Question<A>,
   settings: QuestionSettings,
   context: Context,
@@ -49,14 +49,14 @@ async function answerOf<A extends AnswerBase>(
   return await fromCluster(question, settings, context);
 }
 
-async function fromFiles<A extends AnswerBase>(
+async function fromFiles<A extends ReportBase>(
   question: Question<A>,
   settings: QuestionSettings,
   { terminal, signal }: Context,
 ): Promise<A> {
   const { files: paths, at, selector } = settings;
   const namespaces = namespacesOf(settings);
-  const answers = await answersOfFiles(question.feature, {
+  const reports = await fileReports(question.feature, {
     ...question.options,
     paths,
     namespaces,
@@ -67,18 +67,18 @@ async function fromFiles<A extends AnswerBase>(
     onProblem: (problem) => warn(terminal, problem),
     ...omitUndefined({ signal, at }),
   }).finally(() => showProgress(terminal, ""));
-  const answer = question.ask(answers, namespaces);
-  return (await question.complete?.(answer, answers.logs)) ?? answer;
+  const report = question.ask(reports, namespaces);
+  return (await question.complete?.(report, reports.logs)) ?? report;
 }
 
-async function fromCluster<A extends AnswerBase>(
+async function fromCluster<A extends ReportBase>(
   question: Question<A>,
   settings: QuestionSettings,
   { terminal, signal }: Context,
 ): Promise<A> {
   await using cluster = await openCluster(settings, terminal);
   const timeoutMs = settings.requestTimeoutMs ?? DEFAULT_REQUEST_TIMEOUT_MS;
-  const answer = await inAllowedNamespaces(
+  const report = await inAllowedNamespaces(
     { ...question, cluster, settings, timeoutMs, terminal, signal },
     async (namespaces) => {
       using progress = new ListProgress(terminal);
@@ -98,8 +98,8 @@ async function fromCluster<A extends AnswerBase>(
           note(terminal, why);
         },
       };
-      return await askCluster(question.feature, options, (answers) => question.ask(answers, []));
+      return await askCluster(question.feature, options, (reports) => question.ask(reports, []));
     },
   );
-  return (await question.complete?.(answer, cluster.transport)) ?? answer;
+  return (await question.complete?.(report, cluster.transport)) ?? report;
 }

@@ -4,28 +4,28 @@ import { CONTROLLER_STATUSES, hasProblem } from "../monitor/controllers/index.ts
 import { messageOf, omitUndefined, StalewatchError } from "../runtime/base/index.ts";
 import { showingLogs } from "./inspect.ts";
 import { type LogSettings, wantsLogs } from "./logs.ts";
-import type { ShownAnswer, ShownController } from "./named-controller.ts";
+import type { ShownReport, ShownController } from "./named-controller.ts";
 import type { QuestionSettings } from "./question.ts";
 import { note, type Terminal } from "./terminal.ts";
 
 /** Only `--logs` leads to `askCluster`, and only if the sidecar lacks a log. */
 export async function withLogsOfUser(
-  answer: ShownAnswer,
-  askCluster: () => Promise<ShownAnswer>,
+  report: ShownReport,
+  askCluster: () => Promise<ShownReport>,
   settings: QuestionSettings & LogSettings,
   terminal: Terminal,
-): Promise<ShownAnswer> {
-  if (!wantsLogs(settings, terminal)) return { ...answer, controllers: answer.controllers.map(withoutLog) };
-  if (!settings.logs || !answer.controllers.some(lacksLog)) return showingLogs(answer, false, terminal);
+): Promise<ShownReport> {
+  if (!wantsLogs(settings, terminal)) return { ...report, controllers: report.controllers.map(withoutLog) };
+  if (!settings.logs || !report.controllers.some(lacksLog)) return showingLogs(report, false, terminal);
   note(terminal, "the sidecar has not read all logs: fetching them with your current kubeconfig context");
   try {
     const { controllers: own } = await askCluster();
-    const controllers = answer.controllers.map((row) => (lacksLog(row) ? joined(row, own) : row));
-    return { ...answer, controllers: controllers.toSorted((a, b) => rankOf(a) - rankOf(b)) };
+    const controllers = report.controllers.map((row) => (lacksLog(row) ? joined(row, own) : row));
+    return { ...report, controllers: controllers.toSorted((a, b) => rankOf(a) - rankOf(b)) };
   } catch (error) {
     if (!(error instanceof StalewatchError)) throw error;
     note(terminal, `logs were not read: ${messageOf(error)}`);
-    return answer;
+    return report;
   }
 }
 

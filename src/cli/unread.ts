@@ -1,5 +1,5 @@
 import { oneLine } from "../runtime/base/index.ts";
-import type { JobsAnswer } from "../monitor/jobs/index.ts";
+import type { JobsReport } from "../monitor/jobs/index.ts";
 import { type Unread, unreadIn, UnreadParts } from "../monitor/sources/index.ts";
 import { type Outage, resources } from "../runtime/kube/index.ts";
 import { note, type Terminal, warn } from "./terminal.ts";
@@ -32,11 +32,11 @@ export function notRead(unread: readonly Unread[]): string {
 }
 
 /** An answer of a sidecar, which may be too old to know `unread`. */
-export type SidecarAnswer<T> = Omit<T, "unread"> & { readonly unread?: readonly Unread[] };
+export type SidecarReport<T> = Omit<T, "unread"> & { readonly unread?: readonly Unread[] };
 
 /** What a sidecar has not read of these namespaces. Empty means all that it watches. */
 export function unreadBySidecar(
-  { notes, unread, namespaces: watched }: SidecarAnswer<Pick<JobsAnswer, "notes" | "unread" | "namespaces">>,
+  { notes, unread, namespaces: watched }: SidecarReport<Pick<JobsReport, "notes" | "unread" | "namespaces">>,
   namespaces: readonly string[],
 ): readonly Unread[] {
   const more = new UnreadParts();
@@ -53,9 +53,9 @@ export function unreadBySidecar(
 
 /** An older sidecar counts Jobs as healthy although it could not evaluate them. */
 export function countsBySidecar(
-  { healthy, counts }: Pick<JobsAnswer, "healthy" | "counts">,
+  { healthy, counts }: Pick<JobsReport, "healthy" | "counts">,
   unread: readonly Unread[],
-): Pick<JobsAnswer, "healthy" | "counts"> {
+): Pick<JobsReport, "healthy" | "counts"> {
   if (counts.unknown !== undefined) return { healthy, counts };
   if (!unread.some(({ what }) => what === resources.pods.resource))
     return { healthy, counts: { ...counts, unknown: 0 } };

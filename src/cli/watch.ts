@@ -2,7 +2,7 @@ import { pause, resolveEnv, systemClock, version } from "../runtime/base/index.t
 import { stopOnSignals } from "../runtime/controller/index.ts";
 import { KubeClient } from "../runtime/kube/index.ts";
 import { ClusterMonitor } from "../monitor/sidecar/index.ts";
-import { type AnswerBase, eachNamespace } from "../monitor/sources/index.ts";
+import { type ReportBase, eachNamespace } from "../monitor/sources/index.ts";
 import { ChangePrinter } from "./change-printer.ts";
 import type { Context } from "./commands/definition.ts";
 import { EXIT } from "./errors.ts";
@@ -18,7 +18,7 @@ import { mayHideFindings } from "./unread.ts";
 const LOOK_INTERVAL_MS = 500;
 
 /** Follows a cluster with the watches of the sidecar, and prints what changes until the user interrupts the command. */
-export async function watchCluster<A extends AnswerBase>(
+export async function watchCluster<A extends ReportBase>(
   question: Question<A>,
   settings: QuestionSettings,
   { terminal, signal }: Context,
@@ -41,10 +41,10 @@ export async function watchCluster<A extends AnswerBase>(
     let wasComplete = false;
     do {
       const whole = question.ask(monitor.features, []);
-      const answer = question.select?.(whole) ?? whole;
-      const isComplete = !mayHideFindings(answer.unread);
+      const report = question.select?.(whole) ?? whole;
+      const isComplete = !mayHideFindings(report.unread);
       // A gap that ends before the next look, such as a lookup of Events, is not worth a warning.
-      if (isComplete || !wasComplete) await printer.print(answer, question.listing(answer, view));
+      if (isComplete || !wasComplete) await printer.print(report, question.listing(report, view));
       wasComplete = isComplete;
     } while (await pause(systemClock, LOOK_INTERVAL_MS, stop));
   });

@@ -1,8 +1,8 @@
-import type { ControllersAnswer, ControllerView } from "../monitor/controllers/index.ts";
+import type { ControllersReport, ControllerView } from "../monitor/controllers/index.ts";
 import { shellQuoted } from "../monitor/findings/index.ts";
-import type { JobsAnswer } from "../monitor/jobs/index.ts";
+import type { JobsReport } from "../monitor/jobs/index.ts";
 import type { Cluster } from "../runtime/kube/index.ts";
-import type { CachesAnswer } from "../runtime/status/index.ts";
+import type { CachesReport } from "../runtime/status/index.ts";
 import type { Recommendation } from "../runtime/tuning/index.ts";
 import type { RaceResult } from "../testing/index.ts";
 import type { Narrator } from "./narrator.ts";
@@ -24,13 +24,13 @@ export interface CommandLine {
   /** The words with which the reader starts Stalewatch. */
   readonly invocation: readonly string[];
   /** Renders an answer like `stalewatch jobs` on a terminal. */
-  readonly renderJobs: (answer: JobsAnswer) => string;
+  readonly renderJobs: (report: JobsReport) => string;
   /** Renders an answer like `stalewatch controllers`. */
-  readonly renderControllers: (answer: ControllersAnswer) => string;
+  readonly renderControllers: (report: ControllersReport) => string;
   /** Renders an answer like `stalewatch lag`. */
-  readonly renderLag: (answer: Pick<CachesAnswer, "caches" | "delays">) => string;
+  readonly renderLag: (report: Pick<CachesReport, "caches" | "delays">) => string;
   /** Renders an answer like `stalewatch tune`. */
-  readonly renderAdvice: (answer: Recommendation) => string;
+  readonly renderAdvice: (report: Recommendation) => string;
   /** Renders a result like `stalewatch race`. */
   readonly renderRaces: (result: RaceResult) => string;
   /** Resolves with the exit code of `stalewatch wait`. */
@@ -57,24 +57,24 @@ export class Commands {
   }
 
   /** Waits for the expected findings, and prints them. */
-  async showJobs(what: string, isExpected: (findings: JobsAnswer["findings"]) => boolean): Promise<void> {
-    const answer = await this.#narrator.until(what, async () => {
-      const jobs = await this.#answer<JobsAnswer>("/api/v1/jobs");
+  async showJobs(what: string, isExpected: (findings: JobsReport["findings"]) => boolean): Promise<void> {
+    const report = await this.#narrator.until(what, async () => {
+      const jobs = await this.#report<JobsReport>("/api/v1/jobs");
       return isExpected(jobs.findings) && jobs.unread.length === 0 && jobs;
     });
-    this.print("jobs", this.#commandLine.renderJobs(answer));
+    this.print("jobs", this.#commandLine.renderJobs(report));
   }
 
-  showControllers(answer: ControllersAnswer): void {
-    this.print("controllers", this.#commandLine.renderControllers(answer));
+  showControllers(report: ControllersReport): void {
+    this.print("controllers", this.#commandLine.renderControllers(report));
   }
 
   /** Returns an answer with only this controller. */
-  untilStatus(controller: string, status: ControllerView["status"]): Promise<ControllersAnswer> {
+  untilStatus(controller: string, status: ControllerView["status"]): Promise<ControllersReport> {
     return this.#narrator.until(`the status ${status} of ${controller}`, async () => {
-      const answer = await this.#answer<ControllersAnswer>("/api/v1/controllers");
-      const controllers = answer.controllers.filter(({ name }) => name === controller);
-      return controllers[0]?.status === status && { ...answer, controllers };
+      const report = await this.#report<ControllersReport>("/api/v1/controllers");
+      const controllers = report.controllers.filter(({ name }) => name === controller);
+      return controllers[0]?.status === status && { ...report, controllers };
     });
   }
 
@@ -84,7 +84,7 @@ export class Commands {
     return text.replaceAll(/(?<=^ *|&& )kubectl /gm, () => kubectl);
   }
 
-  async #answer<T>(path: string): Promise<T> {
+  async #report<T>(path: string): Promise<T> {
     const text = await this.#narrator.read(`${this.#stage.urls.status}${path}`);
     return JSON.parse(text, (_, value: unknown) =>
       typeof value === "string" ? this.forThisCluster(value) : value,

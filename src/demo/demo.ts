@@ -1,5 +1,5 @@
 import { exactDuration, isAbort, type Log, systemClock, whenAborted } from "../runtime/base/index.ts";
-import type { CachesAnswer, CacheView, SyncPeriodAnswer } from "../runtime/status/index.ts";
+import type { CachesReport, CacheView, SyncPeriodReport } from "../runtime/status/index.ts";
 import { shellQuoted } from "../monitor/findings/index.ts";
 import { isFinishedJob, resources } from "../runtime/kube/index.ts";
 import type { Manager } from "../runtime/manager/index.ts";
@@ -139,16 +139,16 @@ class Demo {
     await using manager = this.#stage.startOrders(1_000);
     const { status } = await manager.whenListening();
     const depths: number[] = [];
-    const answer = await this.#narrator.until("the recommendation", async () => {
+    const report = await this.#narrator.until("the recommendation", async () => {
       noteDepth(manager, depths);
       const text = await this.#narrator.read(`${status}/api/v1/sync-period`);
-      return (JSON.parse(text) as SyncPeriodAnswer).controllers.find(
+      return (JSON.parse(text) as SyncPeriodReport).controllers.find(
         ({ decision, verdict }) => decision === "change" && verdict !== null,
       );
     });
     this.#narrator.say(`Queue depth at 1s: ${chartOf(depths)}. It never drains.`);
-    this.#commands.print("tune orders", this.#options.renderAdvice(answer), status);
-    return answer.recommendedSeconds ?? 0;
+    this.#commands.print("tune orders", this.#options.renderAdvice(report), status);
+    return report.recommendedSeconds ?? 0;
   }
 
   async findStaleCache(): Promise<void> {
@@ -180,10 +180,10 @@ class Demo {
     );
     this.#stage.runnerEvents.pause();
     changeTerraformRuns(this.#stage.cluster, RUNS);
-    const answer = await this.#commands.untilStatus(RUNNER, "critical");
+    const report = await this.#commands.untilStatus(RUNNER, "critical");
     const health = await this.#get("runnerHealth", "/healthz");
     this.#narrator.say(`\n$ curl ${this.#stage.urls.runnerHealth}/healthz\n${health.trim()}`);
-    this.#commands.showControllers(answer);
+    this.#commands.showControllers(report);
     this.#narrator.say(`It's reported ${soonerThan("2 minutes")}.`);
     await this.#narrator.pause();
     this.#stage.runnerEvents.resume();
@@ -277,7 +277,7 @@ To see them in Prometheus and Grafana, follow docs/prometheus.md. Or find them o
   /** Resolves with the cache of Jobs in the external controller. */
   #untilCacheIs(...states: readonly CacheView["state"][]): Promise<CacheView> {
     return this.#narrator.until(`the cache of ${EXTERNAL} to be ${states.join(" or ")}`, async () => {
-      const { caches } = JSON.parse(await this.#get("status", "/api/v1/caches")) as CachesAnswer;
+      const { caches } = JSON.parse(await this.#get("status", "/api/v1/caches")) as CachesReport;
       const cache = caches.find(({ name, resource }) => name === EXTERNAL && resource === resources.jobs.resource);
       return cache && states.includes(cache.state) && cache;
     });
@@ -285,7 +285,7 @@ To see them in Prometheus and Grafana, follow docs/prometheus.md. Or find them o
 
   /** Returns the informer of Jobs in the controller of TerraformRuns. */
   async #runnerJobs(): Promise<CacheView["informer"]> {
-    const { caches } = JSON.parse(await this.#get("runner", "/api/v1/caches")) as CachesAnswer;
+    const { caches } = JSON.parse(await this.#get("runner", "/api/v1/caches")) as CachesReport;
     return caches.find(({ resource }) => resource === resources.jobs.resource)?.informer;
   }
 

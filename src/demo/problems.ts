@@ -27,7 +27,7 @@ export async function createProblems(stage: Stage, narrator: Narrator): Promise<
       spec: { replicas: 1 },
       status: { observedGeneration: 1, replicas: 1, readyReplicas: 1 },
     });
-    await createAnsweredBackups(client);
+    await createReconciledBackups(client);
     return createDailyCronJob(stage, dueMinute * MINUTE_MS);
   });
   await stage.backdate(clock.now() - dueMinute * MINUTE_MS, async () => {
@@ -45,12 +45,12 @@ export async function createProblems(stage: Stage, narrator: Narrator): Promise<
   });
 }
 
-async function createAnsweredBackups(client: KubeClient): Promise<void> {
-  const answer = { type: "merge", body: { status: { observedGeneration: 1 } } } as const;
+async function createReconciledBackups(client: KubeClient): Promise<void> {
+  const reaction = { type: "merge", body: { status: { observedGeneration: 1 } } } as const;
   for (const name of ["orders", "photos", "users"]) {
     const metadata = { namespace: NAMESPACE, name };
     await client.create(backups, { metadata, spec: { keep: 7 } });
-    await client.patch(backups, metadata, answer, { subresource: "status", fieldManager: OPERATOR });
+    await client.patch(backups, metadata, reaction, { subresource: "status", fieldManager: OPERATOR });
   }
 }
 

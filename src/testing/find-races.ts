@@ -58,9 +58,9 @@ export async function findRaces(options: FindRacesOptions): Promise<RaceResult> 
   const { program, samples = [], scenario, types = [], delayMs = DEFAULT_DELAY_MS, resource, settleMs } = options;
   const clock = new VirtualClock();
   const env = { clock, random: seededRandom(1) };
-  const ofClusters = seededRandom(1);
+  const clusterRandom = seededRandom(1);
   const trial = runTrial({
-    openCluster: () => openEmbedded(types, clock, ofClusters),
+    openCluster: () => openEmbedded(types, clock, clusterRandom),
     startProgram: (access) => Promise.resolve(start(program, access, env)),
     startScenario: scenario && ((access) => Promise.resolve(start(scenario, access, env))),
     samples: samples.map((object, index) => ({ name: `sample ${index + 1}`, objects: [object as Json] })),

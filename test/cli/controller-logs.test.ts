@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import type { ControllersAnswer, ControllerView } from "../../src/monitor/controllers/index.ts";
+import type { ControllersReport, ControllerView } from "../../src/monitor/controllers/index.ts";
 import { systemClock } from "../../src/runtime/base/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { addOperator, refusedLine, registerRoles } from "../monitor/logs/operators.ts";
@@ -38,7 +38,7 @@ function run(...argv: readonly string[]) {
 }
 
 function rowOf(json: string, name: string): ControllerView | undefined {
-  return (JSON.parse(json) as ControllersAnswer).controllers.find((row) => row.name === name);
+  return (JSON.parse(json) as ControllersReport).controllers.find((row) => row.name === name);
 }
 
 /** Returns the flag for a sidecar that gives the answer of a command without logs. */

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { ControllersAnswer, ControllerView } from "../../src/monitor/controllers/index.ts";
+import type { ControllersReport, ControllerView } from "../../src/monitor/controllers/index.ts";
 import { systemClock } from "../../src/runtime/base/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
@@ -186,11 +186,11 @@ describe("stalewatch controllers of a cluster", () => {
     for (const name of ["b", "c"]) cluster.objects.create(widgets, { metadata: { name }, spec: {} });
     const profiles = "- {group: example.com, resource: widgets, like: kopf, lease: kube-controller-manager}";
     const { out } = await live(["--controllers=FOLDER/profiles", "-o", "json"], { profiles });
-    const answer = JSON.parse(out) as ControllersAnswer;
-    const row = answer.controllers.find(({ name }) => name === "widget");
+    const report = JSON.parse(out) as ControllersReport;
+    const row = report.controllers.find(({ name }) => name === "widget");
     // Ten minutes of silence may be slow handlers.
     expect(row).toMatchObject({ objects: { total }, status: "warning", waiting: total });
-    const named = answer.unread.filter(({ message }) => /cannot decode a: .* deeper than 100 levels/.test(message));
+    const named = report.unread.filter(({ message }) => /cannot decode a: .* deeper than 100 levels/.test(message));
     expect(named).toHaveLength(3 - total);
   });
 
@@ -291,18 +291,18 @@ describe("stalewatch controllers --sidecar", () => {
     };
   }
 
-  const withUnchecked = (type: string): ControllersAnswer => ({
-    ...answerOf({ ...calm, status: "unknown" }),
+  const withUnchecked = (type: string): ControllersReport => ({
+    ...reportOf({ ...calm, status: "unknown" }),
     unchecked: [{ type, reason: "unreadable", message: "its list fails" }],
   });
 
-  function answerOf(...rows: ControllerView[]): ControllersAnswer {
+  function reportOf(...rows: ControllerView[]): ControllersReport {
     return { at: since, controllers: rows, checked: ["deployments.apps"], unchecked: [], notes: [], unread: [] };
   }
 
   it("prints the table, the details of each finding and a summary", async () => {
-    const answer = answerOf(silent("web"), calm);
-    const { sidecar } = await sidecarWith(answer);
+    const report = reportOf(silent("web"), calm);
+    const { sidecar } = await sidecarWith(report);
     expect(await controllers([sidecar])).toEqual({
       code: 0,
       err: "",
@@ -324,26 +324,26 @@ web (web-operator):
 1 of 2 controllers needs attention: 1 critical, 1 ok. 1 type checked.
 `,
     });
-    expect(JSON.parse((await controllers([sidecar, "-o", "json"])).out)).toEqual(answer);
+    expect(JSON.parse((await controllers([sidecar, "-o", "json"])).out)).toEqual(report);
   });
 
   const unread = { what: "pods", namespace: null, message: "cannot list pods" };
-  it.each<[string, number, ControllersAnswer]>([
-    ["ok", 0, answerOf(calm)],
-    ["critical", 10, answerOf(silent("web"))],
-    ["silenced", 0, answerOf(silent("web", { silencedUntil: since }))],
-    ["unknown", 1, answerOf({ ...calm, status: "unknown" })],
-    ["critical next to unknown", 10, answerOf(silent("web"), { ...calm, status: "unknown" })],
+  it.each<[string, number, ControllersReport]>([
+    ["ok", 0, reportOf(calm)],
+    ["critical", 10, reportOf(silent("web"))],
+    ["silenced", 0, reportOf(silent("web", { silencedUntil: since }))],
+    ["unknown", 1, reportOf({ ...calm, status: "unknown" })],
+    ["critical next to unknown", 10, reportOf(silent("web"), { ...calm, status: "unknown" })],
     ["unknown because of an unchecked type", 0, withUnchecked(calm.resources[0] ?? "")],
     ["unknown next to an unchecked type", 1, withUnchecked("gadgets.example.com")],
-    ["an unread type that matters", 1, { ...answerOf(calm), unread: [{ ...unread, required: true }] }],
-    ["another unread type", 0, { ...answerOf(calm), unread: [{ ...unread, required: false }] }],
-  ])("exits for %s with %i", async (_, code, answer) => {
-    expect(await controllers([(await sidecarWith(answer)).sidecar, "--exit-code"])).toMatchObject({ code });
+    ["an unread type that matters", 1, { ...reportOf(calm), unread: [{ ...unread, required: true }] }],
+    ["another unread type", 0, { ...reportOf(calm), unread: [{ ...unread, required: false }] }],
+  ])("exits for %s with %i", async (_, code, report) => {
+    expect(await controllers([(await sidecarWith(report)).sidecar, "--exit-code"])).toMatchObject({ code });
   });
 
   it("asks for the namespaces, and names those that the sidecar does not watch", async () => {
-    const { sidecar, asked } = await sidecarWith({ ...answerOf(calm), namespaces: ["shop"] });
+    const { sidecar, asked } = await sidecarWith({ ...reportOf(calm), namespaces: ["shop"] });
     expect(await controllers([sidecar, "--exit-code", "-n", "shop"])).toMatchObject({ code: 0, err: "" });
     expect(await controllers([sidecar, "--exit-code", "-n", "shop", "-n", "other"])).toMatchObject({
       code: 1,
@@ -361,8 +361,8 @@ web (web-operator):
       .map((object) => ({ ...object, detail: "example.com/cleanup" })),
     evidence: ["Lease shop/web is renewed"],
   };
-  const mixed: ControllersAnswer = {
-    ...answerOf(widget, calm, { ...calm, name: "statefulset", resources: ["statefulsets.apps"] }),
+  const mixed: ControllersReport = {
+    ...reportOf(widget, calm, { ...calm, name: "statefulset", resources: ["statefulsets.apps"] }),
     checked: ["deployments.apps", "ingresses.example.org", ...widget.resources, "statefulsets.apps"],
     unchecked: [
       { type: "backups.example.org", reason: "no-convention", message: "its status has no generation" },
@@ -419,7 +419,7 @@ web (web-operator):
     [7, 8, 8, "and 8 more that are idle: use -o wide"],
     [15, 8, 1, "and 23 more that are ok or idle: use -o wide"],
   ])("shortens a table with %i ok and %i idle controllers to %i rows", async (ok, idle, rows, more) => {
-    const { sidecar } = await sidecarWith(answerOf(...many(1, "pending"), ...many(ok, "ok"), ...many(idle, "idle")));
+    const { sidecar } = await sidecarWith(reportOf(...many(1, "pending"), ...many(ok, "ok"), ...many(idle, "idle")));
     const { out } = await controllers([sidecar]);
     expect([out.match(/^row-/gm)?.length, /^and .*/m.exec(out)?.[0]]).toEqual([rows, more]);
     for (const flag of ["--output=wide", "--output=name", "--no-headers"])
@@ -428,13 +428,13 @@ web (web-operator):
 
   it("numbers several steps below one title", async () => {
     const next = [{ text: "Read its log.", command: "kubectl logs web" }, { text: "Restart it." }];
-    const { out } = await controllers([(await sidecarWith(answerOf(silent("web", { next })))).sidecar]);
+    const { out } = await controllers([(await sidecarWith(reportOf(silent("web", { next })))).sidecar]);
     expect(out).toContain("\n  Next:\n    1. Read its log.\n       kubectl logs web\n    2. Restart it.\n\n");
   });
 
   it("prints the next steps of a stopped program once", async () => {
     const stopped = { ...silent("web"), waiting: 0, waitingObjects: [], loops: [] };
-    const { out } = await controllers([(await sidecarWith(answerOf(stopped, { ...stopped, name: "db" }))).sidecar]);
+    const { out } = await controllers([(await sidecarWith(reportOf(stopped, { ...stopped, name: "db" }))).sidecar]);
     expect(out).toContain("\n\nweb, db (web-operator):\n  Next: Restart web.\n    kubectl delete pod web\n\n2 of 2");
   });
 
@@ -443,7 +443,7 @@ web (web-operator):
     ["RunOverdue", ["web", "db"]],
   ] as const)("describes a program whose controllers have the reason %s as %j", async (reason, names) => {
     const web = { ...silent("web", { reason }), waiting: 0, waitingObjects: [], loops: [] };
-    const { sidecar } = await sidecarWith(answerOf(web, { ...web, name: "db" }, { ...calm, program: web.program }));
+    const { sidecar } = await sidecarWith(reportOf(web, { ...web, name: "db" }, { ...calm, program: web.program }));
     const { out } = await controllers([sidecar, "web-operator"]);
     expect(out).toMatch(/^CONTROLLER .*\nweb .*\ndb .*\ndeployment +ok /);
     expect(out.match(/(?<=^Name: +)\S+/gm)).toEqual(names);
@@ -501,16 +501,16 @@ Next:
     ["Backup", 1, [], ["backups.example.org"]] as const,
   ])("selects by %s, and exits with %i", async (name, code, rows, types) => {
     const result = await controllers([(await sidecarWith(mixed)).sidecar, name, "--exit-code", "--output=json"]);
-    const { controllers: selected, checked, unchecked } = JSON.parse(result.out) as ControllersAnswer;
+    const { controllers: selected, checked, unchecked } = JSON.parse(result.out) as ControllersReport;
     const named = [...checked, ...unchecked.map(({ type }) => type)];
     expect([result.code, selected.map((one) => one.name), named]).toEqual([code, rows, types]);
   });
 
-  const inNamespace = (namespace: string, name: string): ControllersAnswer["controllers"][number] => {
+  const inNamespace = (namespace: string, name: string): ControllersReport["controllers"][number] => {
     const workload = { kind: "Deployment", namespace, name, isGuess: false };
     return { ...calm, name, program: name, workload, resources: [] };
   };
-  const placed = answerOf(inNamespace("net", "controller"), inNamespace("net", "dns"), inNamespace("dns", "zones"));
+  const placed = reportOf(inNamespace("net", "controller"), inNamespace("net", "dns"), inNamespace("dns", "zones"));
 
   it.each([
     ["net", ["controller", "dns"]],
@@ -519,7 +519,7 @@ Next:
     ["dns", ["dns"]],
   ])("selects by the namespace in %s, unless that is a name", async (name, rows) => {
     const { out } = await controllers([(await sidecarWith(placed)).sidecar, name, "--output=json"]);
-    expect((JSON.parse(out) as ControllersAnswer).controllers.map((one) => one.name)).toEqual(rows);
+    expect((JSON.parse(out) as ControllersReport).controllers.map((one) => one.name)).toEqual(rows);
   });
 
   it("shows the namespace of a workload that is only called controller", async () => {
@@ -568,19 +568,19 @@ Next:
   });
 
   it("reads the answer of an earlier release, and does not claim that it covers all types", async () => {
-    const answer = { at: since, controllers: [{ ...calm, evidence: undefined }], notes: [], unread: [] };
-    const { sidecar } = await sidecarWith(answer);
+    const report = { at: since, controllers: [{ ...calm, evidence: undefined }], notes: [], unread: [] };
+    const { sidecar } = await sidecarWith(report);
     for (const flag of ["--output=table", "--output=wide"])
       expect((await controllers([sidecar, flag])).out).toContain("1 ok. 1 type checked: upgrade the sidecar to check");
     expect((await controllers([sidecar, "Deployment"])).out).toMatch(/^Status: +ok$/m);
-    expect(JSON.parse((await controllers([sidecar, "deployment", "--output=json"])).out)).toEqual(answer);
+    expect(JSON.parse((await controllers([sidecar, "deployment", "--output=json"])).out)).toEqual(report);
   });
 
   it("escapes what a terminal obeys in the evidence and the types", async () => {
     const text = "a\u001b[2J\u202e";
     const waitingObjects = widget.waitingObjects.map((object) => ({ ...object, detail: text }));
     const { sidecar } = await sidecarWith({
-      ...answerOf({ ...widget, resources: [text], evidence: [text], waitingObjects }),
+      ...reportOf({ ...widget, resources: [text], evidence: [text], waitingObjects }),
       unchecked: [{ type: text, reason: text, message: text }],
     });
     for (const argument of ["web", "--output=wide"]) {
@@ -601,7 +601,7 @@ Next:
     const name = "web\u001b[2J\u202e\u2028";
     const causedBy = { check: name, kind: "Lease", namespace: name, name };
     const { sidecar } = await sidecarWith({
-      ...answerOf(silent(name, { causedBy })),
+      ...reportOf(silent(name, { causedBy })),
       notes: [name],
       namespaces: [name],
     });

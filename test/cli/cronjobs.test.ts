@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { CronJobsAnswer } from "../../src/monitor/cronjobs/index.ts";
+import type { CronJobsReport } from "../../src/monitor/cronjobs/index.ts";
 import { jsonList, type WireObject } from "../monitor/sources/files.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 import { runCommand } from "./run-command.ts";
@@ -45,9 +45,9 @@ function run(argv: readonly string[], stdin: string) {
   return runCommand([...argv, "-f", "-", "--at", AT], memoryTerminal({}, stdin));
 }
 
-async function cronJobsOf(...objects: readonly WireObject[]): Promise<CronJobsAnswer["cronJobs"]> {
+async function cronJobsOf(...objects: readonly WireObject[]): Promise<CronJobsReport["cronJobs"]> {
   const { out } = await run(["cronjobs", "-o", "json"], jsonList(objects));
-  return (JSON.parse(out) as CronJobsAnswer).cronJobs;
+  return (JSON.parse(out) as CronJobsReport).cronJobs;
 }
 
 describe("stalewatch cronjobs -f", () => {

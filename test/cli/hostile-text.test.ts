@@ -4,8 +4,8 @@ import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { main } from "../../src/cli/index.ts";
-import type { CachesAnswer } from "../../src/runtime/status/index.ts";
-import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
+import type { CachesReport } from "../../src/runtime/status/index.ts";
+import type { JobsReport } from "../../src/monitor/jobs/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { folderOf } from "../monitor/sources/files.ts";
@@ -83,7 +83,7 @@ describe("characters that a terminal obeys or hides are escaped", () => {
     expect(out).toMatch(VISIBLE);
     // Programs get the exported name.
     if (format === "table") expect(out).toContain("cache\\x1b[2J");
-    else expect((parse(out) as CachesAnswer).caches.map(({ name }) => name)).toContain(NAME);
+    else expect((parse(out) as CachesReport).caches.map(({ name }) => name)).toContain(NAME);
   });
 
   it.concurrent.for(["json", "text"])("by the listeners and the %s log of the sidecar", async (format, { expect }) => {
@@ -101,9 +101,9 @@ describe("characters that a terminal obeys or hides are escaped", () => {
     await expect.poll(() => read(metrics)).toContain('name="cache');
     const pages = await Promise.all([metrics, `${api}/jobs`, `${api}/caches`, `${api}/targets`].map(read));
     for (const page of pages) expect(page).toMatch(VISIBLE);
-    const { findings } = JSON.parse(pages[1] ?? "") as JobsAnswer;
+    const { findings } = JSON.parse(pages[1] ?? "") as JobsReport;
     expect(findings[0]?.message).toContain("registry.example");
-    const { caches } = JSON.parse(pages[2] ?? "") as CachesAnswer;
+    const { caches } = JSON.parse(pages[2] ?? "") as CachesReport;
     expect(caches.map(({ name }) => name)).toContain(NAME);
     stop.abort();
     expect(await running).toBe(0);

@@ -3,18 +3,18 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { jobsListing, renderJobs } from "../../src/cli/tables/jobs.ts";
 import type { Finding } from "../../src/monitor/findings/index.ts";
-import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../src/monitor/jobs/index.ts";
 
-const ANSWER = JSON.parse(readFileSync(`${import.meta.dirname}/thirty-faults.json`, "utf8")) as JobsAnswer;
+const REPORT = JSON.parse(readFileSync(`${import.meta.dirname}/thirty-faults.json`, "utf8")) as JobsReport;
 const SCREEN_LINES = 24;
 
-function page(answer: Partial<JobsAnswer>, width?: number): string {
-  return renderJobs({ ...ANSWER, young: {}, youngProblems: [], ...answer }, [], { color: false, width });
+function page(report: Partial<JobsReport>, width?: number): string {
+  return renderJobs({ ...REPORT, young: {}, youngProblems: [], ...report }, [], { color: false, width });
 }
 
 /** The first finding of an object whose name matches. */
 function of(name: RegExp): Finding {
-  const finding = ANSWER.findings.find(({ object }) => name.test(object.name));
+  const finding = REPORT.findings.find(({ object }) => name.test(object.name));
   if (!finding) throw new Error(`no finding for ${name}`);
   return finding;
 }
@@ -55,8 +55,8 @@ describe.each([80, 120, 160])("30 faults at %i columns", (width) => {
 
   it("cut no cause and no line of an excerpt", () => {
     // The CronJob's finding says the same as that of the run that blocks it, and begins with that run's cause.
-    const messages = ANSWER.findings.filter((one) => one !== hanging).flatMap(({ message }) => message.split(". "));
-    const lines = ANSWER.findings.flatMap(({ log }) => log?.excerpt ?? []);
+    const messages = REPORT.findings.filter((one) => one !== hanging).flatMap(({ message }) => message.split(". "));
+    const lines = REPORT.findings.flatMap(({ log }) => log?.excerpt ?? []);
     expect(lines.length).toBeGreaterThan(10);
     expect([...messages, ...lines].filter((text) => timesIn(table, text) === 0)).toEqual([]);
   });
@@ -135,7 +135,7 @@ describe("a CronJob and the Job that blocks it", () => {
 });
 
 describe("a group", () => {
-  const runs = ANSWER.findings.filter(({ owner }) => owner.name === "db-backup");
+  const runs = REPORT.findings.filter(({ owner }) => owner.name === "db-backup");
   const run = of(/^db-backup-\d+$/);
 
   it("names its owner", () => {
@@ -186,9 +186,9 @@ describe("scripts", () => {
   });
 
   it.each([false, true])("get each finding in its order as a row (wide: %s)", (isWide) => {
-    const { rows } = jobsListing(ANSWER, { namespaces: [], isWide }, { color: false, width: 80 });
+    const { rows } = jobsListing(REPORT, { namespaces: [], isWide }, { color: false, width: 80 });
     expect(rows.map(({ cells }) => cells[1])).toEqual(
-      ANSWER.findings.map(({ object }) => `${object.kind}/${object.name}`),
+      REPORT.findings.map(({ object }) => `${object.kind}/${object.name}`),
     );
   });
 });

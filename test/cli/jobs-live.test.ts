@@ -1,6 +1,6 @@
 import type { RequestListener } from "node:http";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../src/monitor/jobs/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { fileOf } from "../monitor/sources/files.ts";
@@ -44,9 +44,9 @@ describe("stalewatch jobs of a cluster", () => {
     await stuckJob("b", "other");
     const { code, out, err } = await jobs("--kubeconfig", kubeconfig(), "-o", "json", "--exit-code", "-n", "shop");
     expect({ code, err }).toEqual({ code: 10, err: "" });
-    const answer = JSON.parse(out) as { findings: object[] };
-    expect(answer).toMatchObject({ objects: { jobs: 1, pods: 1 }, healthy: 0, groups: [], notes: [] });
-    expect(answer.findings).toMatchObject([{ check: "image-pull", severity: "warning", object: { name: "a" } }]);
+    const report = JSON.parse(out) as { findings: object[] };
+    expect(report).toMatchObject({ objects: { jobs: 1, pods: 1 }, healthy: 0, groups: [], notes: [] });
+    expect(report.findings).toMatchObject([{ check: "image-pull", severity: "warning", object: { name: "a" } }]);
     const all = JSON.parse((await jobs("--kubeconfig", kubeconfig(), "-o", "json", "-A")).out) as {
       findings: object[];
     };
@@ -72,8 +72,8 @@ describe("stalewatch jobs of a cluster", () => {
     const job = { metadata: { name: "apply", ownerReferences }, status: { conditions: [conditionOf("Failed")] } };
     cluster.objects.create(resources.jobs, job);
     const result = await jobs("--kubeconfig", kubeconfig(), "-o", "json", ...argv);
-    const answer = JSON.parse(result.out) as JobsAnswer;
-    expect(answer.findings.map(({ object }) => object.kind)).toEqual([...findings, "Job"]);
+    const report = JSON.parse(result.out) as JobsReport;
+    expect(report.findings.map(({ object }) => object.kind)).toEqual([...findings, "Job"]);
     expect(result.err).toMatch(err);
   });
 
@@ -132,7 +132,7 @@ describe("stalewatch jobs --sidecar", () => {
     evidence: [],
     next: [{ text: "List the pods.", command: "kubectl get pods" }],
   };
-  const answer = {
+  const report = {
     at: "2026-01-02T03:20:05.000Z",
     objects: { jobs: 2 },
     healthy: 1,
@@ -147,10 +147,10 @@ describe("stalewatch jobs --sidecar", () => {
     const asked: (string | undefined)[] = [];
     const url = await serve((request, response) => {
       asked.push(request.url);
-      response.end(JSON.stringify(answer));
+      response.end(JSON.stringify(report));
     });
     expect((await jobs("--sidecar", url)).out).toContain("Job/a");
-    expect(JSON.parse((await jobs("--sidecar", `${url}/`, "--all", "-o", "json")).out)).toEqual(answer);
+    expect(JSON.parse((await jobs("--sidecar", `${url}/`, "--all", "-o", "json")).out)).toEqual(report);
     expect(JSON.parse((await jobs("--sidecar", url, "-n", "other", "-o", "json")).out)).toMatchObject({ findings: [] });
     expect(asked).toEqual(["/api/v1/jobs", "/api/v1/jobs?all", "/api/v1/jobs?selector=&namespace=other"]);
   });
@@ -164,10 +164,10 @@ describe("stalewatch jobs --sidecar", () => {
       "note: the sidecar counts Jobs across all of its namespaces: upgrade it, or omit --sidecar\n",
     ],
   ])("says what the counts of -n cover if the sidecar %s", async (_, more, err) => {
-    const url = await serve((_request, response) => response.end(JSON.stringify({ ...answer, ...more })));
+    const url = await serve((_request, response) => response.end(JSON.stringify({ ...report, ...more })));
     const result = await jobs("--sidecar", url, "-n", "shop", "-o", "json");
     expect(result.err).toBe(err);
-    expect(JSON.parse(result.out)).toEqual({ ...answer, ...more, selector: undefined });
+    expect(JSON.parse(result.out)).toEqual({ ...report, ...more, selector: undefined });
   });
 
   it.each<[string, RequestListener, string]>([

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../src/monitor/jobs/index.ts";
 import { stalewatch } from "./run-command.ts";
 
 function run(report: string, ...argv: string[]) {
@@ -26,7 +26,7 @@ describe("the name of an owner", () => {
     ["keda-failed-job", "scaledjob/detect", "ScaledJob"],
     ["velero-oom-pile", "Job/metrics-default-kopia-maintain-job-*", "Job"],
   ])("%s: jobs %s finds an owner that is not in the dump", async (report, name, kind) => {
-    const { owners, findings } = JSON.parse((await run(report, "jobs", name, "-o", "json")).out) as JobsAnswer;
+    const { owners, findings } = JSON.parse((await run(report, "jobs", name, "-o", "json")).out) as JobsReport;
     expect(owners).toMatchObject([{ kind }]);
     expect(findings).toMatchObject([{ check: "job-failed" }]);
   });

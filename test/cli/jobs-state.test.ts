@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { CronJobsAnswer } from "../../src/monitor/cronjobs/index.ts";
-import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
+import type { CronJobsReport } from "../../src/monitor/cronjobs/index.ts";
+import type { JobsReport } from "../../src/monitor/jobs/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { fileOf, folderOf, jsonList, type WireObject } from "../monitor/sources/files.ts";
@@ -176,7 +176,7 @@ describe("runs that are stuck", () => {
     [runWith("export-1", WORKING), undefined],
   ])("are a field of cronjobs, and its state (%#)", async (objects, stuckRuns) => {
     const files = bundle([cronJob(), ...objects]);
-    const [status] = (JSON.parse((await stalewatch("cronjobs", "-o", "json", ...files)).out) as CronJobsAnswer)
+    const [status] = (JSON.parse((await stalewatch("cronjobs", "-o", "json", ...files)).out) as CronJobsReport)
       .cronJobs;
     expect(status?.state).toBe(stuckRuns ? "stuck" : "running");
     expect(status?.stuckRuns).toEqual(stuckRuns && expect.objectContaining(stuckRuns));
@@ -228,7 +228,7 @@ describe("an init container that has run for long", () => {
   ])("is evaluated by a log that %s, with the same exit code", async (_, lines, severity, ending, isStuck) => {
     const files = bundle(runWith("export-1", INITIALIZING), { "export-1-x/dump": lines });
     const { code, out } = await stalewatch("jobs", "--logs", "--exit-code", "-o", "json", ...files);
-    const [finding] = (JSON.parse(out) as JobsAnswer).findings;
+    const [finding] = (JSON.parse(out) as JobsReport).findings;
     expect(finding).toMatchObject({ check: "init-container", state: "stuck", severity });
     expect(finding?.message.slice(-ending.length)).toBe(ending);
     expect(finding?.headline.includes("is stuck")).toBe(isStuck);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../src/monitor/jobs/index.ts";
 import {
   doneJob,
   fileOf,
@@ -90,12 +90,12 @@ describe("stalewatch jobs -f", () => {
   });
 
   it("points to --all only if a selected finding is too young to be listed", async () => {
-    const young = "2026-01-02T03:09:05Z";
-    expect((await jobs(DUMP, "--at", young)).out).toContain("--all");
-    expect((await jobs(DUMP, "--at", young, "--all")).out).toMatch(/\n1 of 2 Jobs healthy\.\n$/);
-    expect((await jobs(DUMP, "--at", young, "-n", "other")).out).not.toContain("--all");
+    const early = "2026-01-02T03:09:05Z";
+    expect((await jobs(DUMP, "--at", early)).out).toContain("--all");
+    expect((await jobs(DUMP, "--at", early, "--all")).out).toMatch(/\n1 of 2 Jobs healthy\.\n$/);
+    expect((await jobs(DUMP, "--at", early, "-n", "other")).out).not.toContain("--all");
     expect((await jobs(DUMP, "--at", AT)).out).not.toContain("--all");
-    expect((await jobs(DUMP, "--at", young, "--exit-code")).code).toBe(0);
+    expect((await jobs(DUMP, "--at", early, "--exit-code")).code).toBe(0);
   });
 
   it("selects namespaces", async () => {
@@ -149,8 +149,8 @@ describe("stalewatch jobs -f", () => {
     const { out } = await stalewatch("jobs", "-f", folder);
     expect(out).toMatch(/ warning +16m .*\nEvaluated as of 2026-01-02T03:20:05Z \(timestamp file\)\.\n$/s);
     expect((await stalewatch("jobs", "-f", folder, "--at", AT)).out).not.toContain("Evaluated");
-    const answer = JSON.parse((await stalewatch("jobs", "-f", folder, "-o", "json")).out) as object;
-    expect(answer).toMatchObject({ at: "2026-01-02T03:20:05.000Z", atSource: "timestamp file" });
+    const report = JSON.parse((await stalewatch("jobs", "-f", folder, "-o", "json")).out) as object;
+    expect(report).toMatchObject({ at: "2026-01-02T03:20:05.000Z", atSource: "timestamp file" });
   });
 
   it("says what is not known if nothing shows when the dump was made", async () => {
@@ -316,9 +316,9 @@ describe("--owners", () => {
     async function found(
       objects: readonly WireObject[],
     ): Promise<{ objects: object; findings: readonly string[]; notes: readonly string[] }> {
-      const answer = JSON.parse((await jobs(jsonList(objects), ...options)).out) as JobsAnswer;
-      const findings = answer.findings.map(({ check, object }) => `${check} ${object.kind} ${object.name}`);
-      return { objects: answer.objects, findings, notes: answer.notes };
+      const report = JSON.parse((await jobs(jsonList(objects), ...options)).out) as JobsReport;
+      const findings = report.findings.map(({ check, object }) => `${check} ${object.kind} ${object.name}`);
+      return { objects: report.objects, findings, notes: report.notes };
     }
     const bystander = { ...cluster, kind: "Policy", metadata: { ...cluster.metadata, uid: "uid-of-policy" } };
     const broken = { ...bystander, metadata: { name: "x" } };
@@ -345,8 +345,8 @@ describe("--owners", () => {
       });
       const text = "- {group: example.com, version: v1, kind: Run, resource: runs, ready: [Done]}";
       const ownerRules = fileOf(text, "owners.yaml");
-      const answer = await jobs(jsonList([cluster, failed]), "--owners", ownerRules, ...options);
-      expect(JSON.parse(answer.out)).toMatchObject({ objects: { runs: 1 }, findings: [{ check: "job-failed" }] });
+      const report = await jobs(jsonList([cluster, failed]), "--owners", ownerRules, ...options);
+      expect(JSON.parse(report.out)).toMatchObject({ objects: { runs: 1 }, findings: [{ check: "job-failed" }] });
     });
 
     it("warns about types beyond the maximum", async () => {

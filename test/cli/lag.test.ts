@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from "vitest";
 import { parse } from "yaml";
-import type { CachesAnswer, CacheView, DelayView } from "../../src/runtime/status/index.ts";
+import type { CachesReport, CacheView, DelayView } from "../../src/runtime/status/index.ts";
 import type { TargetView } from "../../src/monitor/targets/index.ts";
 import { STATES } from "../../src/cli/lag-summary.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
@@ -45,9 +45,9 @@ const late = { state: "lagging", eventsBehind: 7, lagLowerBoundSeconds: 41.93, l
 const NOT_FOUND = { status: 404, body: { error: { code: "NOT_FOUND" } } };
 
 /** Serves this as the caches of a sidecar. By default it has no route for targets, like a controller that is built with the library. */
-function sidecarWith(answer: unknown, targets: { status: number; body: unknown } = NOT_FOUND): Promise<string> {
+function sidecarWith(report: unknown, targets: { status: number; body: unknown } = NOT_FOUND): Promise<string> {
   return serve((request, response) => {
-    const { status, body } = request.url === "/api/v1/caches" ? { status: 200, body: answer } : targets;
+    const { status, body } = request.url === "/api/v1/caches" ? { status: 200, body: report } : targets;
     response.writeHead(status).end(JSON.stringify(body));
   });
 }
@@ -60,8 +60,8 @@ function run(argv: readonly string[], { interactive = false, until }: { interact
 }
 
 async function lag(caches: readonly CacheView[], delays: readonly DelayView[] = [], ...argv: readonly string[]) {
-  const answer: CachesAnswer = { at: AT, caches, delays, lateRequeues: [] };
-  return run(["--sidecar", await sidecarWith(answer), ...argv]);
+  const report: CachesReport = { at: AT, caches, delays, lateRequeues: [] };
+  return run(["--sidecar", await sidecarWith(report), ...argv]);
 }
 
 describe("stalewatch lag --sidecar", () => {
@@ -195,10 +195,10 @@ No caches found.
   });
 
   it("prints the whole answer in JSON and YAML", async () => {
-    const answer = { at: AT, caches: [cache({ ...late, more: 1 } as object)], delays: [] };
-    const server = await sidecarWith(answer);
-    expect(JSON.parse((await run(["--sidecar", server, "-o", "json"])).out)).toEqual(answer);
-    expect(parse((await run(["--sidecar", server, "-o", "yaml"])).out)).toEqual(answer);
+    const report = { at: AT, caches: [cache({ ...late, more: 1 } as object)], delays: [] };
+    const server = await sidecarWith(report);
+    expect(JSON.parse((await run(["--sidecar", server, "-o", "json"])).out)).toEqual(report);
+    expect(parse((await run(["--sidecar", server, "-o", "yaml"])).out)).toEqual(report);
   });
 
   it.each([
@@ -293,10 +293,10 @@ describe("stalewatch lag --sidecar --exit-code", () => {
     [1, "is the standby of another program", { ...standby, leases: ["orders"] }, []],
   ])("exits with %i if one target is fine, and another %s", async (code, _, more, caches) => {
     const targets = [kcm, { name: "orders", up: true, message: null, leader: null, caches: 0, ...more }];
-    const answer = { at: AT, caches: [own, cache({}), ...caches], delays: [] };
+    const report = { at: AT, caches: [own, cache({}), ...caches], delays: [] };
     const result = await run([
       "--sidecar",
-      await sidecarWith(answer, { status: 200, body: { targets } }),
+      await sidecarWith(report, { status: 200, body: { targets } }),
       "--exit-code",
     ]);
     expect(result.code).toBe(code);
@@ -383,20 +383,20 @@ describe("stalewatch lag", () => {
     const target = ["--target", `me=${cluster.url}/metrics`];
     const argv = ["--kubeconfig", kubeconfig, "--for", "1h", ...watch, ...target, "-o", "json"];
     const { code, out, err } = await run(argv, { interactive: true, until: /: 5 of 5 caches known/ });
-    const answer = JSON.parse(out) as CachesAnswer;
+    const report = JSON.parse(out) as CachesReport;
     expect(code).toBe(0);
-    expect(answer.caches.map(({ resource, state }) => [resource, state])).toEqual([
+    expect(report.caches.map(({ resource, state }) => [resource, state])).toEqual([
       ["jobs", "fresh"],
       ["pods", "fresh"],
       ["cronjobs", "fresh"],
       ["leases", "fresh"],
       ["configmaps", "fresh"],
     ]);
-    for (const { lagLowerBoundSeconds, lagUpperBoundSeconds } of answer.caches) {
+    for (const { lagLowerBoundSeconds, lagUpperBoundSeconds } of report.caches) {
       expect(lagLowerBoundSeconds).toBe(0);
       expect(lagUpperBoundSeconds).toBeGreaterThan(0);
     }
-    expect(answer.delays).toMatchObject([{ delay: "job_start", count: 1 }]);
+    expect(report.delays).toMatchObject([{ delay: "job_start", count: 1 }]);
     expect(err).not.toContain("without --target");
     expect(err).toContain("Measuring for 1h: 0 of 4 caches known");
     expect(err).toMatch(/warning: cannot cache nothings\.v1: the API server does not serve nothings\.v1/);
@@ -457,7 +457,7 @@ describe("stalewatch lag", () => {
     await vi.waitFor(async () => {
       const { out, err } = await run(argv, { interactive: true, until: / of 5 caches known/ });
       const unbounded = { target: "orders", lagLowerBoundSeconds: 0, lagUpperBoundSeconds: null };
-      expect((JSON.parse(out) as CachesAnswer).caches).toContainEqual(expect.objectContaining(unbounded));
+      expect((JSON.parse(out) as CachesReport).caches).toContainEqual(expect.objectContaining(unbounded));
       expect(err.includes("--for 90s")).toBe(isAdvised);
     }, 30_000);
   });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../src/monitor/jobs/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { addJob } from "../monitor/jobs/rig.ts";
 import { fileOf } from "../monitor/sources/files.ts";
@@ -45,8 +45,8 @@ async function pageOf(sidecar: Rig, query = ""): Promise<string> {
   return body.slice(body.indexOf("<body>")).replaceAll(/(?:<[^>]*>|\s)+/g, " ");
 }
 
-async function outageOf(sidecar: Rig): Promise<JobsAnswer["outage"]> {
-  return (await sidecar.json<JobsAnswer>("/api/v1/jobs")).outage;
+async function outageOf(sidecar: Rig): Promise<JobsReport["outage"]> {
+  return (await sidecar.json<JobsReport>("/api/v1/jobs")).outage;
 }
 
 async function unreachableSeconds(sidecar: Rig): Promise<number> {

@@ -258,11 +258,11 @@ describe("secrets that the process reads", () => {
       "shown-cache",
       "shown-cause",
     ];
-    let answers = "";
+    let outputs = "";
     await expect
       .poll(async () => {
-        answers = (await Promise.all(pages.map(read))).join("\n");
-        return shown.filter((text) => !answers.includes(text));
+        outputs = (await Promise.all(pages.map(read))).join("\n");
+        return shown.filter((text) => !outputs.includes(text));
       })
       .toEqual([]);
     child.kill("SIGTERM");
@@ -272,13 +272,13 @@ describe("secrets that the process reads", () => {
     expect(exported).toContain("shown-job");
     expect(log.join("")).toContain("shown-job");
     expect(secretsIn(log.join(""))).toEqual([]);
-    expect(secretsIn(answers)).toEqual([]);
+    expect(secretsIn(outputs)).toEqual([]);
     expect(secretsIn(exported)).toEqual([]);
     const state = readFileSync(join(planted.folder, "observed-states.json"), "utf8");
     expect(state).toContain("failed-x");
     expect(secretsIn(state)).toEqual([]);
     expect(planted.requests.filter(readsSecrets)).toEqual([]);
-    expect(answers).toContain("Stalewatch never reads Secrets"); // why the lag of the target's cache is unknown
+    expect(outputs).toContain("Stalewatch never reads Secrets"); // why the lag of the target's cache is unknown
     // The other ends do get what they need.
     const received = JSON.stringify([headers, planted.requests.map(({ url, headers: sent }) => [url, sent])]);
     for (const text of ["secret-token", "secret-target-token", "secret-target-query", "secret-otlp-header"]) {

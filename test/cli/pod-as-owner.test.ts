@@ -1,6 +1,6 @@
 // What `stalewatch jobs pod/NAME` says about a pod that owns a Job.
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../src/monitor/jobs/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { startSidecar } from "../monitor/sidecar/rig.ts";
@@ -37,10 +37,10 @@ function live(): readonly string[] {
   return ["--kubeconfig", fileOf(cluster.kubeconfig())];
 }
 
-async function ask(name: string, source: readonly string[]): Promise<{ code: number; page: string; json: JobsAnswer }> {
+async function ask(name: string, source: readonly string[]): Promise<{ code: number; page: string; json: JobsReport }> {
   const page = await stalewatch("jobs", name, "--exit-code", ...source);
   const json = await stalewatch("jobs", name, "-o", "json", ...source);
-  return { code: page.code, page: page.out, json: JSON.parse(json.out) as JobsAnswer };
+  return { code: page.code, page: page.out, json: JSON.parse(json.out) as JobsReport };
 }
 
 describe.each([

@@ -18,7 +18,7 @@ const tune = (url: string, ...flags: string[]) => run(["tune", "orders", "--expl
 
 const withUser = (url: string, user: string): string => url.replace("://", `://${user}@`);
 const basic = (user: string): string => `Basic ${Buffer.from(user).toString("base64")}`;
-const answer =
+const reply =
   (more: object = {}): RequestListener =>
   (_, response) =>
     response.end(JSON.stringify({ data: { result: [] }, ...more }));
@@ -47,7 +47,7 @@ describe("a request to Prometheus", () => {
       "/select/0/prometheus/api/v1/query?extra_label=cluster=a&query=",
     ],
   ])("keeps the path and the query in %j", async (rest, start) => {
-    await using server = await LoopbackServer.start(answer());
+    await using server = await LoopbackServer.start(reply());
     expect((await tune(server.url + rest)).text).toContain(NO_DATA);
     expect(new Set(server.requests.map(({ path }) => path.slice(0, start.length)))).toEqual(new Set([start]));
   });
@@ -56,13 +56,13 @@ describe("a request to Prometheus", () => {
     [["X-Scope-OrgID=a|b", "Accept: a/b, c;q=1"], { "x-scope-orgid": "a|b", accept: "a/b, c;q=1" }],
     [["A=1,2,B=c2VjcmV0=="], { a: "1,2", b: "c2VjcmV0==" }],
   ])("has the headers %j", async (given, headers) => {
-    await using server = await LoopbackServer.start(answer());
+    await using server = await LoopbackServer.start(reply());
     await tune(server.url, ...given.map((header) => `--prometheus-header=${header}`));
     expect(server.requests[0]?.headers).toMatchObject(headers);
   });
 
   it("has the user and the password of the URL, or of the flags", async () => {
-    await using server = await LoopbackServer.start(answer());
+    await using server = await LoopbackServer.start(reply());
     const file = `--prometheus-password-file=${fileOf(Buffer.from("\ufeffp@ß/%\r\n", "utf16le"))}`;
     await tune(withUser(server.url, "ann:p%40ß%2F%"));
     await tune(withUser(server.url, "ann"), file);
@@ -71,7 +71,7 @@ describe("a request to Prometheus", () => {
   });
 
   it("has the client certificate, which the error without it suggests", async () => {
-    await using server = await LoopbackServer.start(answer(), { tls: true, needsCertificate: true });
+    await using server = await LoopbackServer.start(reply(), { tls: true, needsCertificate: true });
     const [ca, pem] = [fileOf(certificate), fileOf(key)];
     const trust = `--prometheus-ca-file=${ca}`;
     expect((await tune(server.url, trust)).text).toContain("check --prometheus-cert-file and --prometheus-key-file");
@@ -80,7 +80,7 @@ describe("a request to Prometheus", () => {
   });
 
   it("is the same for the commands that read caches", async () => {
-    await using server = await LoopbackServer.start(answer());
+    await using server = await LoopbackServer.start(reply());
     const discover = await discoveryOf({
       prometheus: `${withUser(server.url, "a:b")}/p?x=1`,
       prometheusHeader: ["T=1"],
@@ -138,7 +138,7 @@ describe("a partial answer", () => {
     [{ warnings: ["store eu-1: connection refused"] }, "partial result (store eu-1: connection refused)"],
     [{ isPartial: true }, "partial result (isPartial)"],
   ])("with %j is an error that shows it", async (more, message) => {
-    await using server = await LoopbackServer.start(answer(more));
+    await using server = await LoopbackServer.start(reply(more));
     // These flags alone would give a recommendation.
     const result = await tune(server.url, "--objects=5", "--reconcile-time=1ms", "--sync-period=1h");
     expect(result).toEqual({ code: 1, text: expect.stringContaining(message) });
@@ -148,7 +148,7 @@ describe("a partial answer", () => {
   it.each([{ warnings: ["PromQL info: metric might not be a counter"] }, { warnings: [] }, { isPartial: false }])(
     "is not %j",
     async (more) => {
-      await using server = await LoopbackServer.start(answer(more));
+      await using server = await LoopbackServer.start(reply(more));
       expect((await tune(server.url)).text).toContain(NO_DATA);
     },
   );
@@ -169,8 +169,8 @@ describe("an error about Prometheus", () => {
   });
 
   it("names the right scheme", async () => {
-    await using plain = await LoopbackServer.start(answer());
-    await using secure = await LoopbackServer.start(answer(), { tls: true });
+    await using plain = await LoopbackServer.start(reply());
+    await using secure = await LoopbackServer.start(reply(), { tls: true });
     expect((await tune(plain.url.replace("http", "https"))).text).toContain("start --prometheus with http://");
     expect((await tune(secure.url.replace("https", "http"))).text).toContain("start --prometheus with https://");
   });
@@ -210,7 +210,7 @@ describe("an error about Prometheus", () => {
 
 describe("an address without a scheme", () => {
   it("works for this machine", async () => {
-    await using server = await LoopbackServer.start(answer({ controllers: [] }));
+    await using server = await LoopbackServer.start(reply({ controllers: [] }));
     const { port } = new URL(server.url);
     expect((await run(["tune", "a", "--sidecar", `localhost:${port}`])).text).toContain("unknown controller a");
     expect((await tune(`127.0.0.1:${port}`)).text).toContain(NO_DATA);

@@ -80,8 +80,8 @@ describe("stalewatch run", () => {
     const code = await runUntil(["--kubeconfig", kubeconfig()], async (terminal) => {
       const line = JSON.parse(await terminal.whenErr(/"listener":"status"/)) as { url: string };
       await terminal.whenErr(/"Watching cluster"/);
-      const answer = await fetch(`${line.url}/api/v1/jobs`, { headers: { connection: "close" } });
-      expect(await answer.json()).toHaveProperty("findings");
+      const response = await fetch(`${line.url}/api/v1/jobs`, { headers: { connection: "close" } });
+      expect(await response.json()).toHaveProperty("findings");
     });
     expect(code).toBe(0);
     await expect.poll(() => cluster.openWatches()).toBe(0); // the API server notices later

@@ -3,8 +3,8 @@ import { onTestFinished } from "vitest";
 import { LoopbackServer } from "../runtime/kube/loopback-server.ts";
 
 /** Returns the URL of a server that runs until the end of the test. */
-export async function serve(answer: RequestListener): Promise<string> {
-  const server = await LoopbackServer.start(answer);
+export async function serve(respond: RequestListener): Promise<string> {
+  const server = await LoopbackServer.start(respond);
   onTestFinished(() => server[Symbol.asyncDispose]());
   return server.url;
 }
@@ -12,9 +12,9 @@ export async function serve(answer: RequestListener): Promise<string> {
 /** Answers like a proxy for the server at `origin`. */
 export function forward(origin: string | undefined, request: IncomingMessage, response: ServerResponse): void {
   const { url = "/", method, headers } = request;
-  const sent = send(new URL(url, origin), { method, headers }, (answer) => {
-    response.writeHead(answer.statusCode ?? 500, answer.headers).flushHeaders();
-    answer.on("error", () => response.destroy()).pipe(response);
+  const sent = send(new URL(url, origin), { method, headers }, (reply) => {
+    response.writeHead(reply.statusCode ?? 500, reply.headers).flushHeaders();
+    reply.on("error", () => response.destroy()).pipe(response);
   });
   response.on("close", () => sent.destroy());
   request.pipe(sent.on("error", () => response.destroy()));

@@ -106,7 +106,7 @@ describe("two clusters with the same job and instance", () => {
   });
 });
 
-const answering =
+const responding =
   (status: number, body: object): RequestListener =>
   (request, response) =>
     request.url?.includes("cloud") ? response.writeHead(status).end(JSON.stringify(body)) : orders(request, response);
@@ -120,7 +120,7 @@ describe("--calls-query", () => {
   ])("reads %s, even across restarts", async (expression, valueAt) => {
     const result = [{ metric: {}, values: values(valueAt) }];
     const { out } = await tune(
-      answering(200, { data: { result } }),
+      responding(200, { data: { result } }),
       "orders",
       `--calls-query=${expression}`,
       "-o",
@@ -134,7 +134,7 @@ describe("--calls-query", () => {
     ["cloud_total", 200, { data: { result: [] } }, 1, "'cloud_total' returns nothing"],
     ["increase(cloud_total[1h])", 200, {}, 2, "'increase(cloud_total[1h])'"],
   ])("quotes %s if it's unusable", async (expression, status, body, code, text) => {
-    expect(await tune(answering(status, body), "orders", `--calls-query=${expression}`)).toMatchObject({
+    expect(await tune(responding(status, body), "orders", `--calls-query=${expression}`)).toMatchObject({
       code,
       err: expect.stringContaining(text),
     });

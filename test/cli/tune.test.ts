@@ -15,7 +15,7 @@ async function tune(args: string): Promise<{ code: number; text: string }> {
   return { code, text: out + err };
 }
 
-const answerTo = async (args: string): Promise<Recommendation> =>
+const recommend = async (args: string): Promise<Recommendation> =>
   JSON.parse((await tune(`${args} -o json`)).text) as Recommendation;
 const load = (objects: number, time: string, workers: number, period: string, more = ""): string =>
   `--objects=${objects} --reconcile-time=${time} --workers=${workers} --sync-period=${period} ${more}`;
@@ -100,11 +100,11 @@ describe("stalewatch tune with flags", () => {
     ],
     [load(5_000, "100ms", 2, "20m", "--recovered-triggers=0 --history=30d"), 0.21, 250, 556, change(8 * HOUR, 25_000)],
   ])("%s", async (flags, utilization, drain, shortestSafeSeconds, expected) => {
-    const answer = await answerTo(flags);
-    expect(answer).toMatchObject({ shortestSafeSeconds, ...expected });
-    expect(Math.abs((answer.utilization ?? 0) - utilization)).toBeLessThan(0.011);
-    if (drain !== null) expect(Math.abs((answer.drainSeconds ?? 0) / drain - 1)).toBeLessThan(0.02);
-    expect(answer.reasons).toHaveLength(answer.decision === "add-workers" ? 5 : 3);
+    const advice = await recommend(flags);
+    expect(advice).toMatchObject({ shortestSafeSeconds, ...expected });
+    expect(Math.abs((advice.utilization ?? 0) - utilization)).toBeLessThan(0.011);
+    if (drain !== null) expect(Math.abs((advice.drainSeconds ?? 0) / drain - 1)).toBeLessThan(0.02);
+    expect(advice.reasons).toHaveLength(advice.decision === "add-workers" ? 5 : 3);
     expect((await tune(flags)).text).not.toMatch(/.{81}|NaN|undefined|Infinity/);
   });
 
@@ -120,8 +120,8 @@ describe("stalewatch tune with flags", () => {
     ["slow-reconciles-poll", load(20, "10s", 1, "1m"), "--sync-period=20m"],
   ])("has advice for a load like that of field case %s, and keeps it once it is applied", async (_, flags, apply) => {
     // Cluster API has the same flags as this command.
-    expect(await answerTo(`machine ${flags}`)).toMatchObject({ apply: `${apply}  # Cluster API` });
-    expect(await answerTo(`machine ${flags} ${apply}`)).toMatchObject(keep);
+    expect(await recommend(`machine ${flags}`)).toMatchObject({ apply: `${apply}  # Cluster API` });
+    expect(await recommend(`machine ${flags} ${apply}`)).toMatchObject(keep);
   });
 
   const overloaded = load(12_500, "4.348ms", 1, "1m");
@@ -168,8 +168,8 @@ describe("stalewatch tune --prometheus", () => {
       vector({ name: "orders", job: "a" }, { name: "orders", job: "a", cluster: "east" }),
       /'cluster="",job="a"'\s+or\s+'cluster="east",job="a"'/,
     ],
-  ])("says what to do if Prometheus %s", async (_, answer, expected) => {
-    await using server = await LoopbackServer.start(answer);
+  ])("says what to do if Prometheus %s", async (_, response, expected) => {
+    await using server = await LoopbackServer.start(response);
     const { code, text } = await tune(`orders --prometheus=${server.url}`);
     expect(text).toMatch(expected);
     expect(code).not.toBe(0);
@@ -228,9 +228,11 @@ it("a Manager recommends a period for its own controllers after two periods", as
   const running = manager.run({ signal: stop.signal });
   const { status, metrics } = await manager.whenListening();
   await cluster.settle({ advance: 110_000 });
-  expect((await answerTo(`orders --sidecar=${status}`)).missing).toEqual([expect.stringContaining("Two sync periods")]);
+  expect((await recommend(`orders --sidecar=${status}`)).missing).toEqual([
+    expect.stringContaining("Two sync periods"),
+  ]);
   await cluster.settle({ advance: 20_000 });
-  expect(await answerTo(`orders --sidecar=${status}`)).toMatchObject({
+  expect(await recommend(`orders --sidecar=${status}`)).toMatchObject({
     recommendedSeconds: 600,
     drains: false,
     apply: expect.stringMatching(/^syncPeriod: "10m"/),
@@ -240,7 +242,7 @@ it("a Manager recommends a period for its own controllers after two periods", as
       changesPerSecond: { value: 0 },
     },
   });
-  expect(await answerTo(`orders --sidecar=${status} --workers=10`)).toMatchObject(keep);
+  expect(await recommend(`orders --sidecar=${status} --workers=10`)).toMatchObject(keep);
   const page = await (await fetch(`${metrics}/metrics`)).text();
   expect(page).toContain('stalewatch_sync_period_seconds{controller="orders"} 60\n');
   expect(page).toContain('stalewatch_sync_period_recommended_seconds{controller="orders"} 600\n');
@@ -283,12 +285,12 @@ async function adviceFor(jobsLateMs: number, flags = ""): Promise<{ code: number
   const { status } = await manager.whenListening();
   cluster.faults.delay(resources.jobs, jobsLateMs);
   await cluster.settle({ advance: 125_000 });
-  const answer = await tune(`machine --sidecar=${status} ${flags}`);
+  const advice = await tune(`machine --sidecar=${status} ${flags}`);
   const page = await (await fetch(`${status}/`)).text();
   stop.abort();
   await cluster.settle({ advance: 2_000 });
   await running;
-  return { ...answer, page };
+  return { ...advice, page };
 }
 
 function rangeIn(text: string): string | undefined {

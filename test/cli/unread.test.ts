@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../src/monitor/jobs/index.ts";
 import { type Resource, resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { breakLabelledObjects } from "../monitor/broken-watches.ts";
@@ -21,9 +21,9 @@ const STARTED = "2026-01-01T00:00:00Z";
 const LONG_DEADLINE = { activeDeadlineSeconds: 2_000_000_000 };
 const RUNS = { group: "example.com", version: "v1", kind: "Run", resource: "runs" };
 
-function serveJson(answerTo: (path: string) => object): Promise<string> {
+function serveJson(responseTo: (path: string) => object): Promise<string> {
   return serve(({ url = "" }, response) => {
-    response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify(answerTo(url)));
+    response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify(responseTo(url)));
   });
 }
 
@@ -74,7 +74,7 @@ describe("what was not read in a cluster", () => {
     cluster.forbid({ resource: "pods" });
     const { code, out } = await jobs("--kubeconfig", fileOf(cluster.kubeconfig()), "-o", "json");
     expect(code).toBe(10);
-    expect((JSON.parse(out) as JobsAnswer).unread[0]).toEqual({
+    expect((JSON.parse(out) as JobsReport).unread[0]).toEqual({
       what: "pods",
       namespace: null,
       required: true,

@@ -390,16 +390,16 @@ describe("waiting for Jobs", () => {
     });
 
     it("explains a failed Job that Helm deletes at once, with its line", async () => {
-      let answer: string | number = "FATAL: no such table\n";
+      let response: string | number = "FATAL: no such table\n";
       const wait = await start(
         { logs: true },
-        withLogs(() => answer, cluster.transport()),
+        withLogs(() => response, cluster.transport()),
       );
       runningJob("a");
       await wait.after(SECOND);
       failPod("a");
       await wait.after(SECOND);
-      answer = 404;
+      response = 404;
       finish("a", "Failed");
       remove("a");
       expect(await wait.after(2 * SECOND)).toBe(10);

@@ -1,7 +1,7 @@
 // What the commands say about objects in a dump whose status was cut off.
 import { describe, expect, it } from "vitest";
-import type { ControllersAnswer } from "../../src/monitor/controllers/index.ts";
-import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
+import type { ControllersReport } from "../../src/monitor/controllers/index.ts";
+import type { JobsReport } from "../../src/monitor/jobs/index.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 import { runCommand } from "./run-command.ts";
 
@@ -54,7 +54,7 @@ it.each<[name: string, items: object[], checks: string[], lacksJobs?: boolean]>(
   ["a CronJob", [cronJob], []],
 ])("%s has the findings that its metadata proves, and no all-clear", async (_, items, checks, lacksJobs = false) => {
   const { code, out } = await ask(items, "jobs", "-o", "json", "--exit-code");
-  const { findings, unread, healthy } = JSON.parse(out) as JobsAnswer;
+  const { findings, unread, healthy } = JSON.parse(out) as JobsReport;
   expect(findings.map(({ check }) => check)).toEqual(checks);
   const messages = unread.filter(({ required }) => required).map(({ message }) => message);
   const ofJobs = lacksJobs ? [expect.stringContaining("there are no Jobs")] : [];
@@ -76,7 +76,7 @@ it.each([
   ["before", [job(), finished]],
   ["after", [finished, job()]],
 ])("a cut copy %s a whole one does not replace it", async (_, items) => {
-  const { jobs } = JSON.parse((await ask(items, "jobs", "load", "-o", "json")).out) as JobsAnswer;
+  const { jobs } = JSON.parse((await ask(items, "jobs", "load", "-o", "json")).out) as JobsReport;
   expect(jobs).toMatchObject([{ pods: { active: 0 } }]);
 });
 
@@ -111,7 +111,7 @@ describe("a run of a CronJob", () => {
     ["has not succeeded if it has another owner", [withoutHistory, job()], "no-success", true],
   ])("%s", async (_, items, check, isFound) => {
     const { code, out } = await ask(items, "jobs", "-o", "json", "--all", "--exit-code");
-    const { findings } = JSON.parse(out) as JobsAnswer;
+    const { findings } = JSON.parse(out) as JobsReport;
     expect(findings.some((finding) => finding.check === check)).toBe(isFound);
     expect(code).not.toBe(0);
   });
@@ -127,9 +127,9 @@ describe("a run of a CronJob", () => {
   });
 });
 
-async function askControllers(items: readonly object[]): Promise<ControllersAnswer & { code: number }> {
+async function askControllers(items: readonly object[]): Promise<ControllersReport & { code: number }> {
   const { code, out } = await ask(items, "controllers", "-o", "json", "--exit-code");
-  return { ...(JSON.parse(out) as ControllersAnswer), code };
+  return { ...(JSON.parse(out) as ControllersReport), code };
 }
 
 describe.each([

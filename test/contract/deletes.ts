@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { type Answer, type Client, configMap, idleJob, type Json, names, pod } from "./target.ts";
+import { type RawResponse, type Client, configMap, idleJob, type Json, names, pod } from "./target.ts";
 
 const FINALIZER = "contract.test/hold";
 
-function remove(api: Client, path: string, options?: object): Promise<Answer> {
+function remove(api: Client, path: string, options?: object): Promise<RawResponse> {
   return api.call("DELETE", path, options === undefined ? {} : { body: options });
 }
 
@@ -79,8 +79,8 @@ export function deletesContract(client: () => Promise<Client>): void {
       const api = await client();
       await api.create(api.configMaps, configMap("a", { labels: { l: "x" } }));
       await api.create(api.configMaps, configMap("b"));
-      const answer = await remove(api, `${api.configMaps}?labelSelector=l%3Dx`);
-      expect(answer.status).toBe(200);
+      const response = await remove(api, `${api.configMaps}?labelSelector=l%3Dx`);
+      expect(response.status).toBe(200);
       expect(names(await api.get(api.configMaps))).toEqual(["b"]);
     });
   });
@@ -127,9 +127,9 @@ export function deletesContract(client: () => Promise<Client>): void {
       await api.create(api.configMaps, configMap("a", { finalizers: [FINALIZER] }));
       await remove(api, `${api.configMaps}/a`);
       const body = { metadata: { finalizers: [FINALIZER, "contract.test/late"] } };
-      const answer = await api.call("PATCH", `${api.configMaps}/a`, { body, type: "application/merge-patch+json" });
-      expect(answer.status).toBe(422);
-      expect(answer.json.message).toContain("no new finalizers can be added if the object is being deleted");
+      const response = await api.call("PATCH", `${api.configMaps}/a`, { body, type: "application/merge-patch+json" });
+      expect(response.status).toBe(422);
+      expect(response.json.message).toContain("no new finalizers can be added if the object is being deleted");
       await api.patch(`${api.configMaps}/a`, { metadata: { finalizers: null } });
     });
 

@@ -1,5 +1,15 @@
 import { describe, expect, test } from "vitest";
-import { type Answer, type Client, configMap, event, idleJob, isAtLeast, type Json, names, pod } from "./target.ts";
+import {
+  type RawResponse,
+  type Client,
+  configMap,
+  event,
+  idleJob,
+  isAtLeast,
+  type Json,
+  names,
+  pod,
+} from "./target.ts";
 
 const METADATA_LIST = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
 
@@ -7,7 +17,7 @@ async function fill(api: Client, ...wanted: string[]): Promise<void> {
   for (const name of wanted) await api.create(api.configMaps, configMap(name, { labels: { l: name } }));
 }
 
-function errorOf({ json, status }: Answer): object {
+function errorOf({ json, status }: RawResponse): object {
   return { status, reason: json.reason as string, message: json.message as string };
 }
 
@@ -16,10 +26,10 @@ export function listsContract(client: () => Promise<Client>): void {
     test("returns kind, resourceVersion, and items sorted by name", async () => {
       const api = await client();
       await fill(api, "c", "a", "b");
-      const answer = await api.get(api.configMaps);
-      expect(answer.json).toMatchObject({ kind: "ConfigMapList", apiVersion: "v1" });
-      expect(answer.json.metadata.resourceVersion).toMatch(/^[1-9][0-9]*$/);
-      expect(names(answer)).toEqual(["a", "b", "c"]);
+      const response = await api.get(api.configMaps);
+      expect(response.json).toMatchObject({ kind: "ConfigMapList", apiVersion: "v1" });
+      expect(response.json.metadata.resourceVersion).toMatch(/^[1-9][0-9]*$/);
+      expect(names(response)).toEqual(["a", "b", "c"]);
     });
 
     test("includes the kind in items of custom resource types only", async () => {
@@ -189,9 +199,9 @@ export function listsContract(client: () => Promise<Client>): void {
       const api = await client();
       await fill(api, "a", "b", "c");
       await api.get(api.configMaps);
-      const answer = await api.get(`${api.configMaps}?resourceVersion=0&limit=1`);
-      expect(names(answer)).toEqual(["a", "b", "c"]);
-      expect(answer.json.metadata.continue).toBeUndefined();
+      const response = await api.get(`${api.configMaps}?resourceVersion=0&limit=1`);
+      expect(names(response)).toEqual(["a", "b", "c"]);
+      expect(response.json.metadata.continue).toBeUndefined();
     });
 
     test("resourceVersion 0 returns pages if the resource type has no cache", async () => {
@@ -205,9 +215,9 @@ export function listsContract(client: () => Promise<Client>): void {
       await fill(api, "a");
       const { metadata } = await api.create(api.configMaps, configMap("b"));
       const version = metadata.resourceVersion as string;
-      const answer = await api.get(`${api.configMaps}?resourceVersion=${version}&resourceVersionMatch=NotOlderThan`);
-      expect(isAtLeast(answer.json.metadata.resourceVersion as string, version)).toBe(true);
-      expect(names(answer)).toEqual(["a", "b"]);
+      const response = await api.get(`${api.configMaps}?resourceVersion=${version}&resourceVersionMatch=NotOlderThan`);
+      expect(isAtLeast(response.json.metadata.resourceVersion as string, version)).toBe(true);
+      expect(names(response)).toEqual(["a", "b"]);
     });
 
     test.each(["&resourceVersionMatch=Exact", "&limit=10"])(
@@ -218,9 +228,9 @@ export function listsContract(client: () => Promise<Client>): void {
         const { metadata } = await api.create(api.configMaps, configMap("b"));
         await fill(api, "c");
         await api.call("DELETE", `${api.configMaps}/a`);
-        const answer = await api.get(`${api.configMaps}?resourceVersion=${metadata.resourceVersion as string}${how}`);
-        expect(answer.json.metadata.resourceVersion).toBe(metadata.resourceVersion);
-        expect(names(answer)).toEqual(["a", "b"]);
+        const response = await api.get(`${api.configMaps}?resourceVersion=${metadata.resourceVersion as string}${how}`);
+        expect(response.json.metadata.resourceVersion).toBe(metadata.resourceVersion);
+        expect(names(response)).toEqual(["a", "b"]);
       },
     );
 
@@ -230,9 +240,9 @@ export function listsContract(client: () => Promise<Client>): void {
       await api.create(api.events, event("b", api.namespace));
       await api.target.compact();
       const version = metadata.resourceVersion as string;
-      const answer = await api.get(`${api.events}?resourceVersion=${version}&resourceVersionMatch=Exact`);
-      expect(answer.status).toBe(410);
-      expect(answer.json).toMatchObject({ reason: "Expired", code: 410 });
+      const response = await api.get(`${api.events}?resourceVersion=${version}&resourceVersionMatch=Exact`);
+      expect(response.status).toBe(410);
+      expect(response.json).toMatchObject({ reason: "Expired", code: 410 });
     });
 
     test("returns 504 with a cause for a future version", async () => {

@@ -19,7 +19,7 @@ export interface ContractTarget {
 // oxlint-disable-next-line typescript/no-explicit-any -- the contract reads arbitrary JSON
 export type Json = any;
 
-export interface Answer {
+export interface RawResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly bytes: Buffer;
@@ -71,20 +71,21 @@ export class Client {
     return this.target.widgets.replace("NAMESPACE", this.namespace);
   }
 
-  async call(method: ExchangeRequest["method"], path: string, options: Call = {}): Promise<Answer> {
+  async call(method: ExchangeRequest["method"], path: string, options: Call = {}): Promise<RawResponse> {
     const transport = options.as ? this.target[options.as] : this.target.transport;
     return this.during(exchange(transport, method, path, options));
   }
 
-  get(path: string, accept?: string): Promise<Answer> {
+  get(path: string, accept?: string): Promise<RawResponse> {
     return this.call("GET", path, accept === undefined ? {} : { accept });
   }
 
   /** Returns the object in the response of a write. Throws if the write fails. */
   async write(method: "POST" | "PUT" | "PATCH", path: string, body: unknown, type?: string): Promise<Json> {
-    const answer = await this.call(method, path, type === undefined ? { body } : { body, type });
-    if (answer.status >= 300) throw new Error(`${method} ${path}: ${answer.status} ${JSON.stringify(answer.json)}`);
-    return answer.json;
+    const response = await this.call(method, path, type === undefined ? { body } : { body, type });
+    if (response.status >= 300)
+      throw new Error(`${method} ${path}: ${response.status} ${JSON.stringify(response.json)}`);
+    return response.json;
   }
 
   create(path: string, body: unknown): Promise<Json> {
@@ -143,7 +144,7 @@ async function exchange(
   method: ExchangeRequest["method"],
   path: string,
   call: Call,
-): Promise<Answer> {
+): Promise<RawResponse> {
   const { body, type = "application/json", accept = "application/json" } = call;
   const text = typeof body === "string" ? body : JSON.stringify(body);
   const response = await transport.exchange({
@@ -248,7 +249,7 @@ export function event(name: string, namespace: string): object {
   };
 }
 
-export function names({ json }: Answer): string[] {
+export function names({ json }: RawResponse): string[] {
   return (json.items as Json[]).map(({ metadata }) => metadata.name as string);
 }
 

@@ -43,7 +43,7 @@ test("a scene that never happens is named", async () => {
 });
 
 test("a page is read again after a lost connection and after an error", async () => {
-  const answers = [(to) => to.destroy(), (to) => to.writeHead(503).end("busy"), (to) => to.end("page")];
-  await using server = await LoopbackServer.start((_, response) => void answers.shift()?.(response));
+  const responses = [(to) => to.destroy(), (to) => to.writeHead(503).end("busy"), (to) => to.end("page")];
+  await using server = await LoopbackServer.start((_, response) => void responses.shift()?.(response));
   expect(await narratorOn(lateClock(0)).read(server.url)).toBe("page");
 });

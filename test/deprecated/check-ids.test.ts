@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { thresholdsFlag } from "../../src/cli/flags/thresholds.ts";
-import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../src/monitor/jobs/index.ts";
 import { type CheckInfo, checks } from "../../src/monitor/checks/index.ts";
 import { folderOf, jsonList, wireJob, wirePod } from "../monitor/sources/files.ts";
 import { casesEnding } from "../monitor/checks/cases-ending.ts";
@@ -28,8 +28,8 @@ async function imagePull(minutes: number, metadata: Record<string, unknown>, ...
   );
 }
 
-function findingOf({ out }: Outcome): JobsAnswer["findings"][number] | undefined {
-  return (JSON.parse(out) as JobsAnswer).findings[0];
+function findingOf({ out }: Outcome): JobsReport["findings"][number] | undefined {
+  return (JSON.parse(out) as JobsReport).findings[0];
 }
 
 function fileWith(text: string): string {

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { main } from "../../src/cli/index.ts";
-import type { CachesAnswer } from "../../src/runtime/status/index.ts";
+import type { CachesReport } from "../../src/runtime/status/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { type MemoryTerminal, memoryTerminal } from "../cli/memory-terminal.ts";
@@ -94,7 +94,7 @@ async function fetchText(terminal: MemoryTerminal, listener: string, path: strin
 }
 
 function cachedIn(json: string): readonly string[] {
-  return (JSON.parse(json) as CachesAnswer).caches.map(({ resource }) => resource);
+  return (JSON.parse(json) as CachesReport).caches.map(({ resource }) => resource);
 }
 
 describe("with a cluster", () => {

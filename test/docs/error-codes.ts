@@ -9,7 +9,7 @@ export interface ErrorCodes {
   /** Reasons of an `ApiError`, thrown or compared. */
   readonly reasons: ReadonlySet<string>;
   /** The `code` of an error response from an HTTP listener. */
-  readonly answers: ReadonlySet<string>;
+  readonly statuses: ReadonlySet<string>;
   /** Expressions without a known text: reasons from the API server, or code that this analysis does not support. */
   readonly open: ReadonlySet<string>;
 }
@@ -42,7 +42,7 @@ export function errorCodesOf(root: string, folder: string, tsconfig: string): Er
     return {
       codes: all(nodes.map(codeIn)),
       reasons: all([...nodes.flatMap((node) => reasonsIn(node, checker, calls)), ...calls.flatMap(comparedReasons)]),
-      answers: all(calls.map((call) => (call.expression.getText() === "sendError" ? call.arguments[2] : undefined))),
+      statuses: all(calls.map((call) => (call.expression.getText() === "sendError" ? call.arguments[2] : undefined))),
       open,
     };
   } finally {

@@ -19,9 +19,9 @@ function codeOf(reason: string): string {
 
 test("docs/reference/errors.md lists every error code exactly once", () => {
   const raised = errorCodesOf(root, "src", "tsconfig.source.json");
-  const [errors = "", answers = ""] = readFileSync(join(root, "docs/reference/errors.md"), "utf8").split(HTTP_API);
+  const [errors = "", statuses = ""] = readFileSync(join(root, "docs/reference/errors.md"), "utf8").split(HTTP_API);
   expect(documentedIn(errors)).toEqual([...raised.codes, ...[...raised.reasons].map(codeOf)].toSorted());
-  expect(documentedIn(answers)).toEqual([...raised.answers].toSorted());
+  expect(documentedIn(statuses)).toEqual([...raised.statuses].toSorted());
   // The API server's own reasons are open. Any other entry is a code that the analysis missed.
   expect([...raised.open]).toEqual(["status.reason"]);
 });

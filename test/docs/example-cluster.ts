@@ -109,11 +109,11 @@ async function addOperator(cluster: EmbeddedCluster): Promise<{ ignoreChangeOf(n
     env: { clock: cluster.clock },
     fieldManager: "kubectl",
   });
-  const answer = { type: "merge", body: { status: { observedGeneration: 1 } } } as const;
+  const reaction = { type: "merge", body: { status: { observedGeneration: 1 } } } as const;
   for (const name of ["orders", "photos", "users"]) {
     const metadata = { namespace: "shop", name };
     await client.create(backups, { metadata, spec: { keep: 7 } });
-    await client.patch(backups, metadata, answer, { subresource: "status", fieldManager: "backup-operator" });
+    await client.patch(backups, metadata, reaction, { subresource: "status", fieldManager: "backup-operator" });
   }
   return {
     ignoreChangeOf: (name) =>

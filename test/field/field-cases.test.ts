@@ -27,8 +27,8 @@ describe("field cases", () => {
     const [text = ""] = fieldCases.filter((fieldCase) => fieldCase.id === id).map(recordingOf);
     const path = join(folderOf({ "case.ndjson": text }), "case.ndjson");
     const options = { stepMs: 10_000, until: msAt(15 * 60) };
-    const { answer } = await replayFile(path, options);
-    expect(groupByCause(answer.final)).toMatchObject([{ cause, members }]);
+    const { report } = await replayFile(path, options);
+    expect(groupByCause(report.final)).toMatchObject([{ cause, members }]);
   });
 });
 

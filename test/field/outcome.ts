@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Finding } from "../../src/monitor/findings/index.ts";
-import type { ReplayAnswer } from "../../src/monitor/answers/index.ts";
+import type { ReplayReport } from "../../src/monitor/answers/index.ts";
 import { replayFile } from "../monitor/sources/replay-file.ts";
 import type { ExpectedFinding, FieldCase } from "./field-case.ts";
 import { from, RecordingBuilder, type RecordingLine, textOf } from "./recording-builder.ts";
@@ -115,19 +115,19 @@ function foundLine({ check, reason, severity, object, owner, since, sinceSource 
 }
 
 /** Replays the recording up to a time, as `stalewatch replay` does. */
-async function replay(fieldCase: FieldCase, lines: readonly RecordingLine[], until: number): Promise<ReplayAnswer> {
+async function replay(fieldCase: FieldCase, lines: readonly RecordingLine[], until: number): Promise<ReplayReport> {
   const folder = await mkdtemp(join(tmpdir(), "stalewatch-field-"));
   try {
     const path = join(folder, `${fieldCase.id}.ndjson`);
     await writeFile(path, textOf(lines));
-    const { answer, failure } = await replayFile(path, {
+    const { report, failure } = await replayFile(path, {
       ownerRules: fieldCase.ownerRules ?? [],
       stepMs: 1_000,
       until: msAt(until),
       thresholds: fieldCase.thresholds ?? [],
     });
     if (failure) throw failure;
-    return answer;
+    return report;
   } finally {
     await rm(folder, { recursive: true });
   }

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { main } from "../../src/cli/index.ts";
-import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../src/monitor/jobs/index.ts";
 import { memoryTerminal } from "../cli/memory-terminal.ts";
 import { trials } from "../trials.ts";
 
@@ -25,8 +25,8 @@ async function run(command: string, file: string, ...more: readonly string[]): P
 }
 
 /** An answer that lacks required data has no right to be quiet. */
-async function findingsIn(file: string): Promise<JobsAnswer["findings"]> {
-  const { findings, unread } = JSON.parse(await run("jobs", file, "-o", "json")) as JobsAnswer;
+async function findingsIn(file: string): Promise<JobsReport["findings"]> {
+  const { findings, unread } = JSON.parse(await run("jobs", file, "-o", "json")) as JobsReport;
   expect(unread.filter(({ required }) => required)).toEqual([]);
   return findings;
 }
@@ -121,7 +121,7 @@ describe("next steps", () => {
     expect(dump).toContain(from);
     const terminal = memoryTerminal({}, dump.replaceAll(from, to));
     await main(["jobs", "-f", "-", "--at", "2026-09-15T12:00:00Z", "-o", "json"], { terminal });
-    const steps = (JSON.parse(terminal.stdout()) as JobsAnswer).findings[0]?.next ?? [];
+    const steps = (JSON.parse(terminal.stdout()) as JobsReport).findings[0]?.next ?? [];
     expect(steps.map(({ text, command }) => `${text} ${command}`).join("\n") || "none").toMatch(step);
   });
 
@@ -149,7 +149,7 @@ describe("next steps", () => {
       const terminal = memoryTerminal();
       const at = new Date(takenMs + seconds * 1_000).toISOString();
       await main(["jobs", "-f", file, "--at", at, "--all", "-o", "json"], { terminal });
-      const { findings } = JSON.parse(terminal.stdout()) as JobsAnswer;
+      const { findings } = JSON.parse(terminal.stdout()) as JobsReport;
       for (const { text, command = "" } of findings.flatMap(({ next }) => next)) {
         const named = [NAMED.exec(command), ...text.matchAll(IN_TEXT)].flatMap((match) => match?.[1] ?? []);
         expect(named.filter((word) => !words.has(word))).toEqual([]);

@@ -3,7 +3,7 @@ import { globSync } from "node:fs";
 import { relative } from "node:path";
 import { describe, expect, it } from "vitest";
 import { main } from "../../src/cli/index.ts";
-import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../src/monitor/jobs/index.ts";
 import { seededRandom } from "../../src/runtime/base/index.ts";
 import { memoryTerminal } from "../cli/memory-terminal.ts";
 
@@ -21,11 +21,11 @@ describe("the summary and the table", () => {
   it.each(dumps.toSorted().map((dump, seed) => [dump, seed] as const))("agree for %s", async (dump, seed) => {
     const later = TAKEN + Math.round(2 ** (20 * seededRandom(seed)())) * 1_000;
     for (const at of [TAKEN, later]) {
-      const all = JSON.parse(await jobs(dump, at, "--all", "-o", "json")) as JobsAnswer;
+      const all = JSON.parse(await jobs(dump, at, "--all", "-o", "json")) as JobsReport;
       const page = await jobs(dump, at);
       const summary = page.trimEnd().split("\n").at(-1) ?? "";
-      const young = all.findings.filter(({ state }) => state === "pending").length;
-      const hasRows = all.findings.length > young;
+      const pending = all.findings.filter(({ state }) => state === "pending").length;
+      const hasRows = all.findings.length > pending;
       const total = all.objects["jobs"] ?? 0;
       const troubled = new Set(
         all.findings.flatMap(({ object, owner }) => {
@@ -38,13 +38,13 @@ describe("the summary and the table", () => {
       expect(summary).toContain(`${all.healthy} of ${total} Job`);
       expect(summary.startsWith("No stuck Jobs found")).toBe(!hasRows);
       expect(summary.includes(", but ")).toBe(hasRows && all.healthy === total);
-      expect(Number(/--all to see (\d+) pending/.exec(summary)?.[1] ?? 0)).toBe(young);
+      expect(Number(/--all to see (\d+) pending/.exec(summary)?.[1] ?? 0)).toBe(pending);
       // A line may break anywhere.
       const unbroken = page.replaceAll(/\s/g, "");
       for (const { message } of all.youngProblems ?? []) {
         expect(unbroken).toContain(message.replaceAll(/\s|\.$/g, ""));
       }
-      if (young === 0) expect(page).not.toContain("Pending problems:");
+      if (pending === 0) expect(page).not.toContain("Pending problems:");
       const lines = page.trimEnd().split("\n").slice(0, -1);
       const prose = lines.filter((line, nth) => !(line.startsWith("  ") && isInStep(lines, nth)));
       expect(prose.filter((line) => line.length > WIDTH)).toEqual([]);

@@ -1,37 +1,32 @@
-import { answersOfDump } from "../../src/monitor/answers/dump.ts";
-import {
-  answersOfFiles,
-  askCluster,
-  type AskClusterOptions,
-  type FilesOptions,
-} from "../../src/monitor/answers/index.ts";
-import type { ControllersAnswer } from "../../src/monitor/controllers/index.ts";
-import type { CronJobsAnswer } from "../../src/monitor/cronjobs/cronjobs.ts";
+import { dumpReports } from "../../src/monitor/answers/dump.ts";
+import { fileReports, askCluster, type AskClusterOptions, type FilesOptions } from "../../src/monitor/answers/index.ts";
+import type { ControllersReport } from "../../src/monitor/controllers/index.ts";
+import type { CronJobsReport } from "../../src/monitor/cronjobs/cronjobs.ts";
 import type { JobsQuery } from "../../src/monitor/jobs/answer.ts";
-import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../src/monitor/jobs/index.ts";
 import type { ObjectFilter } from "../../src/monitor/sources/answer.ts";
 import type { Dump } from "../../src/monitor/sources/dump/dump.ts";
 import { DumpedDigests } from "../../src/monitor/sources/dump/dumped-digests.ts";
 
 // One question to one source.
 
-export function jobsInDump(dump: Dump, query: JobsQuery = {}): JobsAnswer {
-  return answersOfDump(dump, new DumpedDigests([]), {}).jobs(query);
+export function jobsInDump(dump: Dump, query: JobsQuery = {}): JobsReport {
+  return dumpReports(dump, new DumpedDigests([]), {}).jobs(query);
 }
 
-export function cronJobsInDump(dump: Dump, query: ObjectFilter): CronJobsAnswer {
-  return answersOfDump(dump, new DumpedDigests([]), {}).cronJobs(query);
+export function cronJobsInDump(dump: Dump, query: ObjectFilter): CronJobsReport {
+  return dumpReports(dump, new DumpedDigests([]), {}).cronJobs(query);
 }
 
-export async function controllersInFiles(options: FilesOptions & { limit: number }): Promise<ControllersAnswer> {
-  return (await answersOfFiles("controllers", options)).controllers(options);
+export async function controllersInFiles(options: FilesOptions & { limit: number }): Promise<ControllersReport> {
+  return (await fileReports("controllers", options)).controllers(options);
 }
 
-export function jobsInCluster(options: AskClusterOptions & { all: boolean }): Promise<JobsAnswer> {
-  return askCluster("jobs", options, (answers) => answers.jobs({ all: options.all }));
+export function jobsInCluster(options: AskClusterOptions & { all: boolean }): Promise<JobsReport> {
+  return askCluster("jobs", options, (reports) => reports.jobs({ all: options.all }));
 }
 
-export function controllersInCluster(options: AskClusterOptions & { limit: number }): Promise<ControllersAnswer> {
+export function controllersInCluster(options: AskClusterOptions & { limit: number }): Promise<ControllersReport> {
   const { selector, limit } = options;
-  return askCluster("controllers", options, (answers) => answers.controllers({ selector, limit }));
+  return askCluster("controllers", options, (reports) => reports.controllers({ selector, limit }));
 }

@@ -73,8 +73,8 @@ describe("Confinement", () => {
     ["GET", "/api/v1/nodes/a/proxy/pods", "nodes/a/proxy"],
   ] as const)("refuses %s %s", async (method, path, subject) => {
     const version = cluster.currentVersion();
-    const answer = await run.send(method, path, method === "GET" ? undefined : LABEL);
-    expect(answer).toMatchObject({ status: 403, body: { kind: "Status", reason: "Forbidden" } });
+    const response = await run.send(method, path, method === "GET" ? undefined : LABEL);
+    expect(response).toMatchObject({ status: 403, body: { kind: "Status", reason: "Forbidden" } });
     expect(refused).toEqual([`${method} ${subject}`]);
     expect(cluster.currentVersion()).toBe(version);
   });
@@ -102,17 +102,17 @@ describe("Confinement", () => {
   });
 
   it("waits for a create in progress when it closes, and accepts no further one", async () => {
-    const answer = Promise.withResolvers<void>();
+    const response = Promise.withResolvers<void>();
     const accepted = Promise.withResolvers<void>();
     confineWith(() => {
       accepted.resolve();
-      return answer.promise;
+      return response.promise;
     });
     const creating = run.send("POST", FLEETS, named("mine"));
     await accepted.promise;
     const createdAtClose = confinement.close().then(() => [...confinement.created.keys()]);
     expect(await run.send("POST", OWN, named("late"))).toMatchObject({ status: 403 });
-    answer.resolve();
+    response.resolve();
     await creating;
     expect(await createdAtClose).toEqual(["fleets.example.com/mine"]);
     expect([...confinement.uncertain]).toEqual([]);

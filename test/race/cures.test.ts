@@ -1,13 +1,13 @@
 import { expect, it } from "vitest";
-import { curesOfFramework } from "../../src/race/trial/report/cures.ts";
+import { frameworkFixes } from "../../src/race/trial/report/cures.ts";
 
 const CLIENT_GO = ["client-go alone", "client-go 0.36 alone"];
 const CONTROLLER_RUNTIME = ["controller-runtime 0.20 or later", "controller-runtime 0.25"];
 const GO = [...CONTROLLER_RUNTIME, ...CLIENT_GO];
 
 function frameworksOf(agent: string, accept: string, goLibrary?): string[] {
-  const cures = curesOfFramework({ "user-agent": agent, accept }, goLibrary);
-  return cures.flatMap((cure) => /(?<=^With )[^,]+|gate enabled/.exec(cure) ?? []);
+  const fixes = frameworkFixes({ "user-agent": agent, accept }, goLibrary);
+  return fixes.flatMap((fix) => /(?<=^With )[^,]+|gate enabled/.exec(fix) ?? []);
 }
 
 it.each([

@@ -1,6 +1,6 @@
 // Each rule of a trial that reads a name has a name that it must match, and a similar innocent one that it must not.
 import { describe, expect, it } from "vitest";
-import { curesOfFramework, FRAMEWORK_CURES } from "../../src/race/trial/report/cures.ts";
+import { frameworkFixes, FRAMEWORK_FIXES } from "../../src/race/trial/report/cures.ts";
 import {
   ATTEMPT_KEYS,
   CREDENTIAL_NAMES,
@@ -110,6 +110,6 @@ it("each framework has a User-Agent, and a similar one that is not its own", () 
     ["kopf/1.0", "my-kopf/1.0"],
     ["fabric8-kubernetes-client/7.0", "fabric8-kubernetes-client-mock/7.0"],
   ];
-  const cures = agents.map((pair) => pair.map((agent) => curesOfFramework({ "user-agent": agent }, undefined)));
-  expect(cures).toEqual(FRAMEWORK_CURES.map(([, cure]) => [[cure], []]));
+  const fixes = agents.map((pair) => pair.map((agent) => frameworkFixes({ "user-agent": agent }, undefined)));
+  expect(fixes).toEqual(FRAMEWORK_FIXES.map(([, fix]) => [[fix], []]));
 });

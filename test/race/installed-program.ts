@@ -27,7 +27,7 @@ interface Review {
   readonly request: { readonly uid: string; readonly objects?: object[]; readonly desiredAPIVersion?: string };
 }
 
-function answer({ request, ...review }: Review): object {
+function respond({ request, ...review }: Review): object {
   const convertedObjects = request.objects?.map((object) => ({ ...object, apiVersion: request.desiredAPIVersion }));
   const response = convertedObjects
     ? { convertedObjects, result: { status: "Success" } }
@@ -46,7 +46,7 @@ createServer(pair, (incoming, outgoing) => {
     return;
   }
   outgoing.setHeader("content-type", "application/json");
-  void json(incoming).then((review) => outgoing.end(JSON.stringify(answer(review as Review))));
+  void json(incoming).then((review) => outgoing.end(JSON.stringify(respond(review as Review))));
 }).listen(Number(process.env["WEBHOOK_PORT"]), "127.0.0.1");
 
 const reconcile: Reconcile = async ({ object, cached, write }) => {

@@ -76,10 +76,10 @@ describe("the start", () => {
   it.each([
     [5_000, { ms: 5_000 }],
     [130_000, { ms: 120_000, kind: "webhook", limitMs: 120_000, text: "refused" }],
-  ])("with a webhook that answers at %i ends with %j", async (answersAt, outcome) => {
+  ])("with a webhook that answers at %i ends with %j", async (respondsAt, outcome) => {
     const { pace, at, watch, outcomeOf } = start();
     pace.program = { silentWebhook: () => Promise.resolve("refused") };
-    at(answersAt, () => (pace.program = {}));
+    at(respondsAt, () => (pace.program = {}));
     watch();
     expect(await outcomeOf(pace.awaitStart(2))).toEqual(outcome);
   });

@@ -1,7 +1,7 @@
 // What the report of a race says: its differences, its evidence and its advice.
 import { describe, expect, it } from "vitest";
 import { causesOf } from "../../src/race/trial/report/accepted.ts";
-import { curesFor } from "../../src/race/trial/report/cures.ts";
+import { fixesFor } from "../../src/race/trial/report/cures.ts";
 import { describeAttempt, describeRace } from "../../src/race/trial/report/race.ts";
 import { differenceOf } from "../../src/race/trial/report/differences.ts";
 import { linesOnlyIn } from "../../src/race/trial/report/log-evidence.ts";
@@ -137,8 +137,8 @@ describe("the advice", () => {
 
   function topicsOf({ lateness = "late", unseen = [], deviations = [] }) {
     const run = record({ plan: { delay: { lateness } }, writes: [own], headers: { "user-agent": "stalewatch/1.0" } });
-    return curesFor(deviations, run, { unseen }).map(
-      (cure) => Object.keys(TOPICS).find((topic) => cure.startsWith(TOPICS[topic])) ?? cure,
+    return fixesFor(deviations, run, { unseen }).map(
+      (fix) => Object.keys(TOPICS).find((topic) => fix.startsWith(TOPICS[topic])) ?? fix,
     );
   }
 

@@ -4,8 +4,8 @@ export const LATER_STEP = { position: 1, name: "the deletion" };
 
 /** A write of the program that is answered immediately. */
 export function write(verb, resource, more = {}) {
-  const { sentAt = 0, answeredAt = sentAt, name = "a" } = more;
-  return { actor: "program", verb, resource, name, uid: name, sentAt, answeredAt, deliveredAt: answeredAt, ...more };
+  const { sentAt = 0, respondedAt = sentAt, name = "a" } = more;
+  return { actor: "program", verb, resource, name, uid: name, sentAt, respondedAt, deliveredAt: respondedAt, ...more };
 }
 
 export function created(resource, name = "a") {

@@ -10,7 +10,7 @@ const WATCH = `GET ${PODS}?watch=true`;
 const PROTOBUF = "application/vnd.kubernetes.protobuf";
 const pod = (name = "a") => ({ metadata: { name, uid: `uid-${name}`, resourceVersion: "7" } });
 const delayOf = (lateness, resource = "pods") => ({ lateness, resource, ms: 1_000 });
-const answering = (status, answer = pod()) => ({ status, chunks: [JSON.stringify(answer)] });
+const responding = (status, response = pod()) => ({ status, chunks: [JSON.stringify(response)] });
 const watching = (...types) => ({
   status: 200,
   chunks: types.map((type) => `${JSON.stringify({ type, object: pod() })}\n`),
@@ -36,9 +36,9 @@ function start(delay?) {
   };
   const mirror = { follow: ({ resource }) => followed.push(resource) };
   const recorder = new RunRecorder({ exchange }, mirror, delay, clock, stop.signal);
-  const begin = async (line, answer, { actor = "program", ...more } = {}) => {
+  const begin = async (line, response, { actor = "program", ...more } = {}) => {
     const [method, path] = line.split(" ");
-    next = answer;
+    next = response;
     const request = { method, path, headers: { accept: PROTOBUF }, pool: "requests", ...more };
     const body = await text((await recorder.transportFor(actor).exchange(request)).body);
     return { body, at: clock.monotonic() };
@@ -50,10 +50,10 @@ function start(delay?) {
 describe("a write", () => {
   it("is recorded with its times, once the mirror follows its type", async () => {
     const { recorder, followed, send } = start();
-    expect(await send(`POST ${PODS}`, answering(201))).toEqual({ body: JSON.stringify(pod()), at: 1_100 });
+    expect(await send(`POST ${PODS}`, responding(201))).toEqual({ body: JSON.stringify(pod()), at: 1_100 });
     const subject = { resource: "pods", name: "a", uid: "uid-a", version: "7" };
     expect(recorder.writes).toEqual([
-      { actor: "program", verb: "created", ...subject, sentAt: 1_000, answeredAt: 1_100, deliveredAt: 1_100 },
+      { actor: "program", verb: "created", ...subject, sentAt: 1_000, respondedAt: 1_100, deliveredAt: 1_100 },
     ]);
     expect(followed).toEqual(["pods"]);
   });
@@ -74,7 +74,7 @@ describe("a write", () => {
     ["POST /other", 201, []],
   ])("%s with %i counts as %j", async (line, status, verbs) => {
     const { recorder, send } = start();
-    await send(line, answering(status));
+    await send(line, responding(status));
     expect(recorder.writes.map(({ verb }) => verb)).toEqual(verbs);
     expect(recorder.creates).toBe(verbs.includes("created") ? 1 : 0);
   });
@@ -84,9 +84,9 @@ describe("a write", () => {
     ["a Status without a UID", { kind: "Status", details: { name: "b" } }, []],
     ["an object with details", { ...pod(), details: { name: "b", uid: "uid-b" } }, [{ name: "a", version: "7" }]],
     ["a list", { metadata: {}, items: [pod("a"), pod("b")] }, [{ name: "a" }, { name: "b" }]],
-  ])("that is answered with %s is one of each object in it", async (_, answer, writes) => {
+  ])("that is answered with %s is one of each object in it", async (_, response, writes) => {
     const { recorder, send } = start();
-    await send(`DELETE ${PODS}`, answering(200, answer));
+    await send(`DELETE ${PODS}`, responding(200, response));
     expect(recorder.writes).toMatchObject(writes);
   });
 
@@ -97,7 +97,7 @@ describe("a write", () => {
       await sleep(clock, 300);
       seen.push([name, recorder.writesInProgress]);
     });
-    expect(await send(`POST ${PODS}`, answering(201))).toMatchObject({ at: 1_400 });
+    expect(await send(`POST ${PODS}`, responding(201))).toMatchObject({ at: 1_400 });
     expect([seen, recorder.writesInProgress]).toEqual([[["a", 1]], 0]);
   });
 
@@ -109,21 +109,21 @@ describe("a write", () => {
     [delayOf("late"), "program", 201, 1_100],
   ])("with %j by the %s gets its %i at %i", async (delay, actor, status, at) => {
     const { recorder, send } = start(delay);
-    expect(await send(`POST ${PODS}`, answering(status), { actor })).toMatchObject({ at });
-    expect(recorder.writes).toMatchObject(status === 201 ? [{ actor, answeredAt: 1_100, deliveredAt: at }] : []);
+    expect(await send(`POST ${PODS}`, responding(status), { actor })).toMatchObject({ at });
+    expect(recorder.writes).toMatchObject(status === 201 ? [{ actor, respondedAt: 1_100, deliveredAt: at }] : []);
   });
 
   it("that is not delayed waits for no timer", async () => {
     const { begin } = start();
-    expect(await begin(`POST ${PODS}`, { ...answering(201), gapMs: 0 })).toMatchObject({ at: 1_000 });
+    expect(await begin(`POST ${PODS}`, { ...responding(201), gapMs: 0 })).toMatchObject({ at: 1_000 });
   });
 
   it("of the program is held after 500 creates, and rejected at the end of the run", async () => {
     const { clock, stop, recorder, passed, begin, send } = start();
     recorder.creates = 499;
-    await send(`POST ${PODS}`, answering(201));
-    await send(`POST ${PODS}`, answering(201), { actor: "scenario" });
-    const held = begin(`POST ${PODS}`, answering(201));
+    await send(`POST ${PODS}`, responding(201));
+    await send(`POST ${PODS}`, responding(201), { actor: "scenario" });
+    const held = begin(`POST ${PODS}`, responding(201));
     await clock.advance(5_000);
     stop.abort(new Error("the run has ended"));
     await expect(held).rejects.toThrow("the run has ended");
@@ -134,9 +134,9 @@ describe("a write", () => {
 describe("a watch", () => {
   it("records its changes, but no bookmark and no event without an object", async () => {
     const { recorder, passed, send } = start();
-    const answer = watching("ADDED", "BOOKMARK", "MODIFIED", "DELETED");
-    answer.chunks.push('{"type":"ADDED"}\n');
-    expect(await send(WATCH, answer)).toMatchObject({ body: answer.chunks.join("") });
+    const response = watching("ADDED", "BOOKMARK", "MODIFIED", "DELETED");
+    response.chunks.push('{"type":"ADDED"}\n');
+    expect(await send(WATCH, response)).toMatchObject({ body: response.chunks.join("") });
     const subject = { resource: "pods", name: "a", uid: "uid-a", version: "7" };
     expect(recorder.events).toEqual([
       { verb: "created", ...subject, arrivedAt: 1_100, deliveredAt: 1_100 },
@@ -189,7 +189,7 @@ describe("a request", () => {
     ["scenario", 400, []],
   ])("of the %s with %i keeps its body, and has the refusals %j", async (actor, status, refusals) => {
     const { recorder, send } = start();
-    const { body } = await send(`GET ${PODS}`, answering(status, { message: "no" }), { actor });
+    const { body } = await send(`GET ${PODS}`, responding(status, { message: "no" }), { actor });
     expect(body).toBe('{"message":"no"}');
     expect(recorder.refusals.all).toMatchObject(refusals);
   });
@@ -202,7 +202,7 @@ describe("a request", () => {
     [`POST ${PODS}`, "scenario", "application/json"],
   ])("%s of the %s accepts %s, because the trial reads only JSON", async (line, actor, accept) => {
     const { passed, send } = start();
-    await send(line, answering(200), { actor });
+    await send(line, responding(200), { actor });
     expect(passed).toMatchObject([{ headers: { accept } }]);
   });
 
@@ -218,14 +218,14 @@ describe("a request", () => {
   it("gives the run its headers if it is the first of the program", async () => {
     const { recorder, send } = start();
     for (const [index, actor] of ["scenario", "program", "program"].entries())
-      await send("GET /version", answering(200), { actor, headers: { "user-agent": `${actor} ${index}` } });
+      await send("GET /version", responding(200), { actor, headers: { "user-agent": `${actor} ${index}` } });
     expect(recorder.headers).toEqual({ "user-agent": "program 1" });
   });
 
   it("ends with its own signal, and with that of the run", async () => {
     const { stop, passed, send } = start();
     for (const signal of [AbortSignal.abort(), new AbortController().signal, undefined])
-      await send("GET /version", answering(200), { signal });
+      await send("GET /version", responding(200), { signal });
     expect(passed.map(({ signal }) => signal.aborted)).toEqual([true, false, false]);
     stop.abort();
     expect(passed.map(({ signal }) => signal.aborted)).toEqual([true, true, true]);

@@ -7,9 +7,9 @@ const JOBS = "/apis/batch/v1/namespaces/shop/jobs";
 
 function collect(...failures) {
   const failed = new FailedRequests();
-  for (const [request, status = 403, answer = {}, headers = {}] of failures) {
+  for (const [request, status = 403, response = {}, headers = {}] of failures) {
     const [method, path] = request.split(" ");
-    failed.add({ method, path, headers }, status, answer);
+    failed.add({ method, path, headers }, status, response);
   }
   return failed.all;
 }
@@ -61,8 +61,8 @@ describe("a failed request", () => {
     [`PUT ${PODS}/a`, 404, { details: { name: "a" } }, false],
     [`GET ${PODS}/a`, 404, {}, false],
     [`GET ${PODS}/a/log`, 404, {}, true],
-  ])("%s with %i and %j is for a path that is not served: %s", (request, status, answer, isUnserved) => {
-    expect(collect([request, status, answer])).toMatchObject([{ isUnserved }]);
+  ])("%s with %i and %j is for a path that is not served: %s", (request, status, response, isUnserved) => {
+    expect(collect([request, status, response])).toMatchObject([{ isUnserved }]);
   });
 
   it.each([

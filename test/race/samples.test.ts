@@ -109,9 +109,9 @@ const TASK_PATH = "/apis/example.com/v1/namespaces/default/tasks";
 const NAMESPACE = { apiVersion: "v1", kind: "Namespace", metadata: { name: "shop" } };
 const fileOf = (...objects) => ({ name: "a.yaml", objects });
 const taskWith = (metadata) => ({ ...TASK, metadata: { name: "a", ...metadata } });
-const answering = (method, status, answer) => (inner) => (request) =>
+const responding = (method, status, response) => (inner) => (request) =>
   request.method === method
-    ? Promise.resolve({ status, headers: {}, body: bodyOf(Buffer.from(JSON.stringify(answer))) })
+    ? Promise.resolve({ status, headers: {}, body: bodyOf(Buffer.from(JSON.stringify(response))) })
     : inner.exchange(request);
 
 describe("applying", () => {
@@ -141,13 +141,13 @@ describe("applying", () => {
     [TASK, 409, taskWith({ uid: "1" })],
     [TASK, 201, {}],
     [NAMESPACE, 403, {}],
-  ])("%j fails if the answer is %i with %j", async (object, status, answer) => {
-    const { samples } = await open(answering("POST", status, answer));
+  ])("%j fails if the answer is %i with %j", async (object, status, response) => {
+    const { samples } = await open(responding("POST", status, response));
     await expect(samples.apply(fileOf(object))).rejects.toMatchObject({ code: "RACE_SAMPLE" });
   });
 
   it("a file that is not listed fails if its namespace cannot be created", async () => {
-    const { samples } = await open(answering("POST", 500, {}));
+    const { samples } = await open(responding("POST", 500, {}));
     const applying = samples.apply({ ...fileOf(taskWith({ namespace: "shop" })), isUnlisted: true });
     await expect(applying).rejects.toMatchObject({ code: "RACE_CLUSTER" });
   });
@@ -193,7 +193,7 @@ describe("an applied sample", () => {
 
   it.each([
     [undefined, true, 2],
-    [answering("PATCH", 200, TASK), false, 1],
+    [responding("PATCH", 200, TASK), false, 1],
   ])("has its generation raised only if it keeps the added field: %#", async (change, isRaised, generation) => {
     const { api, samples } = await open(change);
     await samples.apply(fileOf(TASK));
@@ -225,7 +225,7 @@ describe("an applied sample", () => {
   it("has a copy with its own values if the changed ones are refused", async () => {
     const { samples } = await open((inner) => (request) => {
       const isRefused = Buffer.from(request.body ?? "").includes('"child":"a-b"');
-      return answering(isRefused ? "POST" : "none", 422, { message: "no" })(inner)(request);
+      return responding(isRefused ? "POST" : "none", 422, { message: "no" })(inner)(request);
     });
     await samples.apply(fileOf({ ...TASK, spec: REPEATING }));
     expect((await samples.copy(samples.applied[0], "-b")).draft.spec).toEqual(REPEATING);
@@ -245,7 +245,7 @@ describe("an applied sample", () => {
     [409, "no"],
     [422, "no"],
   ])("whose deletion is answered with %i has the refusal %s", async (code, refusal) => {
-    const { samples } = await open(answering("DELETE", code, { code, message: "no" }));
+    const { samples } = await open(responding("DELETE", code, { code, message: "no" }));
     expect(await samples.delete({ path: `${TASK_PATH}/a` })).toBe(refusal);
   });
 });

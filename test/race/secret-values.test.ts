@@ -89,9 +89,9 @@ describe("a trial", () => {
   const SECRETS = "/api/v1/namespaces/a/secrets";
   const stored = { data: { login: btoa(VALUE) } };
 
-  async function textAfter(path: string, sent: unknown, answer: unknown): Promise<string> {
+  async function textAfter(path: string, sent: unknown, response: unknown): Promise<string> {
     const secrets = new SecretValues();
-    const text = `${JSON.stringify(answer)}\n`;
+    const text = `${JSON.stringify(response)}\n`;
     const exchange = () => Promise.resolve({ status: 200, headers: {}, body: bodyOf(Buffer.from(text)) });
     const setup = keepingSecrets({ openCluster: () => Promise.resolve({ transport: { exchange } }) }, secrets);
     const { transport } = await setup.openCluster();
@@ -108,9 +108,9 @@ describe("a trial", () => {
     ["an answer", "/b", undefined, stored],
     ["a list", "", undefined, { items: [stored] }],
     ["a watch", "?watch=true", undefined, { type: "ADDED", object: stored }],
-  ])("knows the values in %s, but only of Secrets", async (_, rest, sent, answer) => {
-    expect(await textAfter(SECRETS + rest, sent, answer)).toBe("***");
-    expect(await textAfter(`/api/v1/namespaces/a/configmaps${rest}`, sent, answer)).toBe(VALUE);
+  ])("knows the values in %s, but only of Secrets", async (_, rest, sent, response) => {
+    expect(await textAfter(SECRETS + rest, sent, response)).toBe("***");
+    expect(await textAfter(`/api/v1/namespaces/a/configmaps${rest}`, sent, response)).toBe(VALUE);
   });
 
   it("masks what the program has printed, in the error and in --artifacts", async () => {

@@ -104,7 +104,7 @@ it.each([
   [[850, 1_200], undefined],
 ])("of the lines at %j, the one at a write from 1000 to 1010 is %j", (moments, text) => {
   const log = moments.map((at) => ({ at, text: `line ${at}` }));
-  expect(lineAt({ sentAt: 1_000, answeredAt: 1_010 }, log)?.text).toBe(text);
+  expect(lineAt({ sentAt: 1_000, respondedAt: 1_010 }, log)?.text).toBe(text);
 });
 
 const many = (count, make) => Array.from({ length: count }, (_, index) => make(index));

@@ -45,9 +45,9 @@ export async function start(options = {}) {
     expect(failure).toBeUndefined();
   });
   const send = async (method, path, body?, waitMs = 3_000) => {
-    const answer = program.require(method, path, body);
+    const response = program.require(method, path, body);
     await clock.advance(waitMs);
-    return await answer;
+    return await response;
   };
   const get = (path) => send("GET", path, undefined, 0);
   const names = async (path) => (await get(path)).items.map(({ metadata }) => metadata.name);

@@ -162,8 +162,8 @@ export const FAULTS = {
       const { name, generation } = team.metadata;
       if (team.status?.observedGeneration === generation) return;
       for (let index = 0; index < team.spec.size; index++) await create(team, `${name}-${index}`);
-      const answer = await setStatus(team, { observedGeneration: generation });
-      if (answer && !isCorrect) teams.set(name, answer);
+      const response = await setStatus(team, { observedGeneration: generation });
+      if (response && !isCorrect) teams.set(name, response);
     },
   }),
 };

@@ -9,7 +9,7 @@ const create = (name, sentAt, more = {}) => write("created", "pods", { name, sen
 const change = (name, sentAt, more = {}) => create(name, sentAt, { verb: "changed", ...more });
 
 /** The event of a write. */
-const eventOf = (cause, deliveredAt, more = {}) => ({ ...cause, arrivedAt: cause.answeredAt, deliveredAt, ...more });
+const eventOf = (cause, deliveredAt, more = {}) => ({ ...cause, arrivedAt: cause.respondedAt, deliveredAt, ...more });
 /** The event of a change that the cluster has made. */
 const event = (name, arrivedAt, deliveredAt, version = `${name}${arrivedAt}`) =>
   eventOf(change(name, arrivedAt), deliveredAt, { version });
@@ -20,7 +20,7 @@ function blameOf(facts, writes, events, more = {}) {
 }
 
 describe("the cache at a write", () => {
-  const blamed = create("a", 100, { answeredAt: 110 });
+  const blamed = create("a", 100, { respondedAt: 110 });
 
   it.each([
     ["lacks a change that is still withheld", [event("b", 50, 101)], 1],
@@ -129,16 +129,16 @@ describe("the first stale write that the same step of the baseline lacks", () =>
 
 describe("a late answer", () => {
   const deviating = create("z", 0);
-  const late = (name) => change(name, 100, { answeredAt: 110, deliveredAt: 900 });
+  const late = (name) => change(name, 100, { respondedAt: 110, deliveredAt: 900 });
 
   it.each([
     ["is blamed if its object is delivered from the write on", late("a"), event("a", 100, 100), "a"],
     ["is not blamed for an earlier event", late("a"), event("a", 99, 99), "z"],
     ["is not blamed for an event that comes with it", late("a"), event("a", 900, 900), "z"],
     ["is not blamed for another object", late("a"), event("b", 200, 200), "z"],
-    ["is not one that only the API server delays", change("a", 100, { answeredAt: 900 }), event("a", 200, 200), "z"],
-  ])("%s", (_, answered, overtaker, name) => {
-    expect(blameOf([{ write: deviating }], [deviating, answered], [overtaker]).write.name).toBe(name);
+    ["is not one that only the API server delays", change("a", 100, { respondedAt: 900 }), event("a", 200, 200), "z"],
+  ])("%s", (_, responded, overtaker, name) => {
+    expect(blameOf([{ write: deviating }], [deviating, responded], [overtaker]).write.name).toBe(name);
   });
 
   it("is blamed first if the most changes have overtaken it", () => {
@@ -163,8 +163,8 @@ describe("the write behind an event", () => {
 });
 
 describe("the timeline", () => {
-  const first = create("a", 1_000, { answeredAt: 1_010 });
-  const blamed = create("z", 1_500, { answeredAt: 1_600 });
+  const first = create("a", 1_000, { respondedAt: 1_010 });
+  const blamed = create("z", 1_500, { respondedAt: 1_600 });
 
   function lines(events, writes = [first, blamed]) {
     const run = record({ writes, events });

@@ -19,7 +19,7 @@ const DISCOVERY = {
   ],
 };
 
-function answer(status, body = {}) {
+function reply(status, body = {}) {
   return { status, headers: {}, body: Readable.from([Buffer.from(JSON.stringify(body))]) };
 }
 
@@ -44,7 +44,7 @@ function hurriedClientOf(respond) {
 }
 
 const abortable = ({ signal }) => signal.throwIfAborted();
-const required = (status, body) => clientOf(() => answer(status, body)).api.require("GET", "/a", undefined, 404);
+const required = (status, body) => clientOf(() => reply(status, body)).api.require("GET", "/a", undefined, 404);
 
 const ADMISSION = 'Internal error occurred: failed calling webhook "a.example.com": failed to call webhook';
 const CONVERSION = "conversion webhook for example.com/v1, Kind=Task failed";
@@ -55,19 +55,19 @@ describe("the client", () => {
     ["PATCH", { a: 1 }, "application/merge-patch+json", '{"a":1}'],
     ["GET", undefined, "application/json", undefined],
   ])("sends a %s of %j as %s", async (method, body, type, text) => {
-    const { api, requests } = clientOf(() => answer(404, { b: 2 }));
+    const { api, requests } = clientOf(() => reply(404, { b: 2 }));
     expect(await api.send(method, "/a", body)).toEqual({ status: 404, body: { b: 2 }, warnings: [] });
     expect(requests.map((request) => [request.headers["content-type"], request.body])).toEqual([[type, text]]);
   });
 
   it("reads an answer of a megabyte in several chunks", async () => {
     const chunks = ['{"a":"', "x".repeat(2 ** 20), '"}'].map((text) => Buffer.from(text));
-    const { api } = clientOf(() => ({ ...answer(200), body: Readable.from(chunks) }));
+    const { api } = clientOf(() => ({ ...reply(200), body: Readable.from(chunks) }));
     expect((await api.send("GET", "/a")).body.a).toHaveLength(2 ** 20);
   });
 
   it("retries a 429 after a pause", async () => {
-    const { api, clock, requests } = clientOf((_, index) => answer(index === 0 ? 429 : 200));
+    const { api, clock, requests } = clientOf((_, index) => reply(index === 0 ? 429 : 200));
     const sent = api.send("GET", "/a");
     await clock.advance(199);
     expect(requests).toHaveLength(1);
@@ -77,7 +77,7 @@ describe("the client", () => {
   });
 
   it("returns a 429 after a minute of retries", async () => {
-    const { api, pauses } = hurriedClientOf(() => answer(429));
+    const { api, pauses } = hurriedClientOf(() => reply(429));
     expect((await api.send("GET", "/a")).status).toBe(429);
     expect(pauses.reduce((sum, ms) => sum + ms)).toBe(60_000);
   });
@@ -91,7 +91,7 @@ describe("the client", () => {
     ["DELETE", 500, `${CONVERSION}: unknown version`, 1],
     ["DELETE", 500, LOST_CALL, 1],
   ])("sends a %s that gets %i with %j %i times", async (method, status, message, times) => {
-    const { api, requests } = clientOf((_, index) => answer(status, { message, index }));
+    const { api, requests } = clientOf((_, index) => reply(status, { message, index }));
     expect((await api.send(method, "/a")).body.index).toBe(times - 1);
     expect(requests).toHaveLength(times);
   });
@@ -118,7 +118,7 @@ describe("the client", () => {
   });
 
   it("discovers the types of a version once, without subresources", async () => {
-    const { api, paths } = clientOf(() => answer(200, DISCOVERY));
+    const { api, paths } = clientOf(() => reply(200, DISCOVERY));
     const pods = { ...PODS, kind: "Pod", namespaced: true };
     expect([await api.findType("", "v1", () => true), await api.findType("", "v1", () => true)]).toEqual([pods, pods]);
     expect(await api.served(NODES)).toEqual({ ...NODES, kind: "Node", namespaced: false });
@@ -126,7 +126,7 @@ describe("the client", () => {
   });
 
   it("waits until a new type is served, and then lists it", async () => {
-    const { api, clock, paths } = clientOf((_, index) => answer(200, index === 0 ? {} : DISCOVERY));
+    const { api, clock, paths } = clientOf((_, index) => reply(200, index === 0 ? {} : DISCOVERY));
     const served = api.whenServed(PODS);
     await clock.advance(200);
     expect(paths()).toEqual(["/api/v1", "/api/v1", "/api/v1/pods"]);
@@ -134,7 +134,7 @@ describe("the client", () => {
   });
 
   it("gives up on a type after a minute", async () => {
-    const { api, pauses } = hurriedClientOf(() => answer(404));
+    const { api, pauses } = hurriedClientOf(() => reply(404));
     await expect(api.whenServed(JOBS)).rejects.toThrow("discover jobs.batch has failed: not served");
     expect(pauses.reduce((sum, ms) => sum + ms)).toBe(60_000);
   });
@@ -160,7 +160,7 @@ it.each([
   ["POST", "/apis/coordination.k8s.io/v1/leases", []],
   ["POST", "/api/v1/namespaces/system/pods", []],
 ])("%s %s first creates the namespaces %j", async (method, path, bodies) => {
-  const { api, requests } = clientOf(() => answer(201));
+  const { api, requests } = clientOf(() => reply(201));
   await withLeaseNamespaces(api).exchange({ method, path });
   expect(requests).toMatchObject([...bodies.map((body) => ({ path: "/api/v1/namespaces", body })), { path }]);
 });
@@ -176,8 +176,8 @@ function mirrorOf({ items = [], listStatus = 200, watchStatus = 200, discovery =
   const stop = new AbortController();
   onTestFinished(() => stop.abort());
   const client = clientOf(({ path }, index) => {
-    if (path.endsWith("/v1")) return answer(200, discovery(index));
-    if (!path.includes("watch")) return answer(listStatus, { metadata: { resourceVersion: "1" }, items });
+    if (path.endsWith("/v1")) return reply(200, discovery(index));
+    if (!path.includes("watch")) return reply(listStatus, { metadata: { resourceVersion: "1" }, items });
     watches.push(new PassThrough());
     return { status: watchStatus, body: watches.at(-1) };
   });

@@ -14,7 +14,7 @@ const write = (verb, resource, uid = "1") => ({
   name: "a",
   uid,
   sentAt: 0,
-  answeredAt: 0,
+  respondedAt: 0,
 });
 
 /** What a run does. By default, it creates one pod and one ConfigMap, and reports that it is ready. */

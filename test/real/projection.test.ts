@@ -132,9 +132,9 @@ function over(transport: Transport, wire: Wire): Transport {
       const watch = request.path.includes("watch=");
       const accept = { protobuf: "application/vnd.kubernetes.protobuf", json: "application/json" }[wire];
       const headers = { ...request.headers, accept: watch ? `${accept};stream=watch` : accept };
-      const answer = await transport.exchange({ ...request, headers });
-      expect(answer.headers["content-type"]).toContain(accept);
-      return answer;
+      const response = await transport.exchange({ ...request, headers });
+      expect(response.headers["content-type"]).toContain(accept);
+      return response;
     },
   };
 }

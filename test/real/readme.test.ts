@@ -96,8 +96,8 @@ describeReal("the commands of the README", [...clusterTools, "kubectl", "prometh
     ["stalewatch cronjobs", /LAST SUCCESS|No CronJobs/],
     ["stalewatch controllers", /^job +\w+/m],
     ["stalewatch doctor", /^ok /m],
-  ])("%s answers", async (command, answer) => {
-    expect(await run(command)).toMatch(answer);
+  ])("%s answers", async (command, expected) => {
+    expect(await run(command)).toMatch(expected);
   });
 
   test("the dump from docs/files.md has the Job", async () => {

@@ -3,7 +3,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { ControllersAnswer, ControllerView } from "../../src/monitor/controllers/index.ts";
+import type { ControllersReport, ControllerView } from "../../src/monitor/controllers/index.ts";
 import { clusterTools, describeReal, pause, persistently, RealCluster, Sidecar, stalewatch } from "./harness/index.ts";
 
 const RBAC = "/apis/rbac.authorization.k8s.io/v1";
@@ -45,7 +45,7 @@ async function setReady({ raw }: RealCluster, isReady: boolean): Promise<void> {
   await raw.patch(`${DEPLOYMENTS}/${name}/status`, { status });
 }
 
-const rowIn = ({ controllers }: ControllersAnswer): ControllerView | undefined =>
+const rowIn = ({ controllers }: ControllersReport): ControllerView | undefined =>
   controllers.find((row) => row.name === name);
 
 describeReal("an operator without the status subresource", clusterTools, () => {
@@ -60,7 +60,7 @@ describeReal("an operator without the status subresource", clusterTools, () => {
     const ofSidecar = async (): Promise<ControllerView | undefined> => rowIn(await sidecar.api("controllers"));
     const ofCommand = async (kubeconfig: string): Promise<ControllerView | undefined> => {
       const { stdout } = await stalewatch("controllers", "-o=json", `--kubeconfig=${kubeconfig}`, ...args);
-      return rowIn(JSON.parse(stdout) as ControllersAnswer);
+      return rowIn(JSON.parse(stdout) as ControllersReport);
     };
     const groups = ["", "apps", "batch", "coordination.k8s.io", "rbac.authorization.k8s.io", "apiextensions.k8s.io"];
     const credentials = await cluster.user("reader", [

@@ -13,7 +13,7 @@ export type Source = (typeof SOURCES)[number];
 export interface Comparison {
   readonly differences: readonly Difference[];
   /** Number of lines for which the older version has succeeded or has found a problem. */
-  readonly answered: number;
+  readonly withOutput: number;
 }
 
 /** Returns all command lines, by where they come from. */
@@ -40,11 +40,11 @@ export function linesBySource(stage: Stage, help: Help, inputs: readonly Input[]
 
 export async function compare(older: Version, newer: Version, lines: readonly Line[]): Promise<Comparison> {
   const differences: Difference[] = [];
-  let answered = 0;
+  let withOutput = 0;
   for (const line of lines) {
     const runBoth = (): Promise<[Outcome, Outcome]> => Promise.all([outcomeOf(older, line), outcomeOf(newer, line)]);
     const [before, after] = await runBoth();
-    if (before.code === 0 || before.code === 10) answered += 1;
+    if (before.code === 0 || before.code === 10) withOutput += 1;
     const found = differencesOf(before, after);
     if (found.length === 0) continue;
     // A short timeout may expire on a busy machine, so only a difference that appears twice counts.
@@ -52,7 +52,7 @@ export async function compare(older: Version, newer: Version, lines: readonly Li
     for (const difference of found)
       if (repeated.includes(difference)) differences.push({ line: line.text, difference });
   }
-  return { differences, answered };
+  return { differences, withOutput };
 }
 
 async function outcomeOf(version: Version, line: Line): Promise<Outcome> {

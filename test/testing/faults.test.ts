@@ -175,12 +175,12 @@ describe("requests", () => {
 
   test("are delayed", async () => {
     cluster.faults.slowRequests({ match: { verb: "list" }, ms: 1_500, times: 1 });
-    let answered = false;
-    void call(cluster.transport(), "GET", CONFIG_MAPS).then(() => (answered = true));
+    let responded = false;
+    void call(cluster.transport(), "GET", CONFIG_MAPS).then(() => (responded = true));
     await cluster.settle({ advance: 1_499 });
-    expect(answered).toBe(false);
+    expect(responded).toBe(false);
     await cluster.settle({ advance: 1 });
-    expect(answered).toBe(true);
+    expect(responded).toBe(true);
   });
 
   test("are executed although their response is lost", async () => {

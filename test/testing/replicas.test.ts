@@ -54,7 +54,7 @@ test("after 3 s, the store answers a consistent read, and a read at a newer vers
   let status: number | undefined;
   void list(cluster, 1, "").then((found) => (length = found));
   void call(cluster.transport({ replica: 1 }), "GET", `${CONFIG_MAPS}?resourceVersion=${version}`).then(
-    (answer) => (status = answer.status),
+    (response) => (status = response.status),
   );
   await cluster.settle({ advance: 3_100 });
   expect([length, status]).toEqual([1, 504]);

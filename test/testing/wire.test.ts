@@ -156,8 +156,8 @@ test("every request gets a response, however malformed", async () => {
         }
       }
       const headers = { "content-type": contentType };
-      const answer = await call(transport, method, path, text, headers);
-      expect(answer.status).toBeLessThan(501);
+      const response = await call(transport, method, path, text, headers);
+      expect(response.status).toBeLessThan(501);
       await cluster.settle();
     }),
     { numRuns: trials({ quick: 200, full: 10_000 }) },

@@ -13,7 +13,7 @@ import {
 import { proxiedAgents, TransportFailure } from "../../runtime/kube/index.ts";
 import type { PrometheusSettings } from "../flags/prometheus.ts";
 import { loginOf, readLogin } from "./prometheus-login.ts";
-import { type Answer, apiUrl, getAnswer, MAX_RESPONSE_BYTES } from "./query.ts";
+import { type QueryResponse, apiUrl, getResponse, MAX_RESPONSE_BYTES } from "./query.ts";
 
 interface ConnectionSettings extends PrometheusSettings {
   readonly prometheus: string;
@@ -33,10 +33,10 @@ export async function connectPrometheus(settings: ConnectionSettings): Promise<P
   const login = loginOf(prometheus, settings);
   const { credentials, headers, quote } = await readLogin(login);
   const client = new HttpClient({ createAgent: await proxiedAgents(login.url) });
-  const send = (path: string, parameters: Record<string, string>): Promise<Answer> => {
+  const send = (path: string, parameters: Record<string, string>): Promise<QueryResponse> => {
     const url = apiUrl(login.url, `${path}?${new URLSearchParams(parameters).toString()}`);
     const limited = AbortSignal.any([AbortSignal.timeout(requestTimeoutMs), ...(signal ? [signal] : [])]);
-    return getAnswer(client, { url, credentials, headers, signal: limited }).catch((error: unknown) => {
+    return getResponse(client, { url, credentials, headers, signal: limited }).catch((error: unknown) => {
       signal?.throwIfAborted();
       const remedy = limited.aborted ? "check its load; with tune, raise --request-timeout" : networkRemedy(error, url);
       throw new StalewatchError("PROMETHEUS_UNREACHABLE", `cannot query ${url.origin}: ${problemOf(error)}`, remedy);
@@ -46,15 +46,15 @@ export async function connectPrometheus(settings: ConnectionSettings): Promise<P
     async query(query, atSeconds) {
       const parameters = { query, ...(atSeconds !== undefined && { time: atSeconds.toFixed(3) }) };
       for (let attempt = 0; ; attempt += 1) {
-        const answer = await send("query", parameters);
-        if (!retryClock || attempt === RETRIES || !isTransient(answer)) return resultOf(answer, quote);
-        await sleep(retryClock, retryDelayMs(answer, attempt), signal);
+        const response = await send("query", parameters);
+        if (!retryClock || attempt === RETRIES || !isTransient(response)) return resultOf(response, quote);
+        await sleep(retryClock, retryDelayMs(response, attempt), signal);
       }
     },
     async scrapedTargets(metric) {
       // Prometheus serves this from its own scrape loops. /targets would not do: Thanos collects it from other servers.
-      const answer = parseJson((await send("targets/metadata", { metric })).text);
-      return isRecord(answer) ? recordsIn(answer["data"]).map(({ target }) => labelsOf(target)) : [];
+      const response = parseJson((await send("targets/metadata", { metric })).text);
+      return isRecord(response) ? recordsIn(response["data"]).map(({ target }) => labelsOf(target)) : [];
     },
     [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
   };
@@ -66,11 +66,11 @@ const FIRST_DELAY_MS = 500;
 const MAX_DELAY_MS = 30_000;
 
 /** Prometheus reports its own timeout as a 503. Repeating such a query would only add to its load. */
-function isTransient({ status, text }: Answer): boolean {
+function isTransient({ status, text }: QueryResponse): boolean {
   return status === 429 || (status >= 500 && status !== 501 && !/"errorType":\s*"timeout"/.test(text));
 }
 
-function retryDelayMs({ headers }: Answer, attempt: number): number {
+function retryDelayMs({ headers }: QueryResponse, attempt: number): number {
   const asked = 1_000 * Number.parseInt(String(headers["retry-after"]), 10);
   return Math.min(MAX_DELAY_MS, asked >= 0 ? asked : FIRST_DELAY_MS * 2 ** attempt);
 }
@@ -96,8 +96,8 @@ function networkRemedy(error: unknown, { protocol }: URL): string {
 }
 
 /** `quote` prepares a text of the server for a message. */
-function resultOf(answer: Answer, quote: (text: string) => string): readonly PromSeries[] {
-  const { url, status, text, isTooLarge } = answer;
+function resultOf(response: QueryResponse, quote: (text: string) => string): readonly PromSeries[] {
+  const { url, status, text, isTooLarge } = response;
   const failure = (what: string, remedy: string): Error =>
     new StalewatchError("PROMETHEUS_RESPONSE", `${url.origin} ${what}`, remedy);
   if (isTooLarge) throw failure(`returned more than ${MAX_RESPONSE_BYTES >> 20} MiB`, "narrow --prometheus-selector");
@@ -110,9 +110,9 @@ function resultOf(answer: Answer, quote: (text: string) => string): readonly Pro
     const remedy = "restore the missing data, or set --prometheus to the server that scrapes the controller";
     throw failure(`returned only a partial result (${quote(gaps.join("; "))})`, remedy);
   }
-  const remedy = accessRemedy(answer);
+  const remedy = accessRemedy(response);
   if (remedy !== undefined) throw failure(`denies access (status ${status})`, remedy);
-  const refusal = describeStatus(answer, typeof error === "string");
+  const refusal = describeStatus(response, typeof error === "string");
   if (refusal) throw failure(...refusal);
   if (typeof error === "string") {
     throw failure(
@@ -133,7 +133,7 @@ function resultOf(answer: Answer, quote: (text: string) => string): readonly Pro
 }
 
 /** Returns the problem and its remedy, if the status says more than the body does. */
-function describeStatus({ url, status }: Answer, hasMessage: boolean): readonly [string, string] | undefined {
+function describeStatus({ url, status }: QueryResponse, hasMessage: boolean): readonly [string, string] | undefined {
   if (status === 429)
     return ["is throttling queries (status 429)", "try again later, or raise the tenant's query limit"];
   if (status === 404) {
@@ -153,7 +153,7 @@ function gapsOf({ warnings, isPartial }: Json): readonly string[] {
 }
 
 /** Returns undefined unless the answer denies access. */
-function accessRemedy({ url, status, headers, text }: Answer): string | undefined {
+function accessRemedy({ url, status, headers, text }: QueryResponse): string | undefined {
   if (status < 400) return undefined;
   if (/no org id|no tenant id/i.test(text)) return "set --prometheus-header X-Scope-OrgID=TENANT";
   if (/No required SSL certificate|SSL certificate error/.test(text)) return `check ${SET_CERTIFICATE}`;

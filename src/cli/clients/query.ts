@@ -6,7 +6,7 @@ import { UsageError } from "../errors.ts";
 /** 50,000 findings are smaller. */
 export const MAX_RESPONSE_BYTES: number = 256 << 20;
 
-export interface Answer {
+export interface QueryResponse {
   readonly url: URL;
   readonly status: number;
   readonly headers: Readonly<Record<string, unknown>>;
@@ -16,7 +16,7 @@ export interface Answer {
 }
 
 /** Rejects like `HttpClient.get`. */
-export function getAnswer(client: HttpClient, request: HttpGetRequest): Promise<Answer> {
+export function getResponse(client: HttpClient, request: HttpGetRequest): Promise<QueryResponse> {
   return client.get(request, async ({ statusCode: status, headers, body }) => {
     const bytes = await readBody(body, MAX_RESPONSE_BYTES + 1);
     return { url: request.url, status, headers, text: bytes.toString(), isTooLarge: bytes.length > MAX_RESPONSE_BYTES };

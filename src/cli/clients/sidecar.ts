@@ -1,7 +1,7 @@
 import { HttpClient } from "../../monitor/targets/index.ts";
 import { isRecord, messageOf, oneLine, parseJson, StalewatchError } from "../../runtime/base/index.ts";
 import type { SidecarSettings } from "../flags/common.ts";
-import { apiUrl, getAnswer, MAX_RESPONSE_BYTES, parseAddress } from "./query.ts";
+import { apiUrl, getResponse, MAX_RESPONSE_BYTES, parseAddress } from "./query.ts";
 
 /** The process has the API of Stalewatch, but not this route. */
 export class NotServedError extends StalewatchError {}
@@ -19,7 +19,7 @@ export async function querySidecar<T>(
   const url = apiUrl(parseAddress(sidecar, { flag: "--sidecar", port: 8083 }), path);
   const timeout = AbortSignal.timeout(requestTimeoutMs);
   try {
-    const { status, text, isTooLarge } = await getAnswer(new HttpClient("global"), {
+    const { status, text, isTooLarge } = await getResponse(new HttpClient("global"), {
       url,
       headers: { accept: "*/*", "accept-encoding": "gzip" },
       signal: signal ? AbortSignal.any([signal, timeout]) : timeout,
@@ -27,8 +27,8 @@ export async function querySidecar<T>(
     if ([301, 302, 303, 307, 308].includes(status)) throw new Error("unexpected redirect");
     if (isTooLarge) throw new Error(`the response is larger than ${MAX_RESPONSE_BYTES >> 20} MiB`);
     if (status >= 300) throw statusError(url, status, text);
-    const answer = parseJson(text);
-    if (isRecord(answer) && Array.isArray(answer[list])) return answer as T;
+    const report = parseJson(text);
+    if (isRecord(report) && Array.isArray(report[list])) return report as T;
     throw invalidResponse(url, `no ${list} in the response`);
   } catch (error) {
     if (error instanceof StalewatchError || signal?.aborted) throw error;

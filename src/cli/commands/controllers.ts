@@ -19,7 +19,7 @@ import { thresholdsFlag } from "../flags/thresholds.ts";
 import { inspectOptionsOf, showingLogs } from "../inspect.ts";
 import { listingFlags } from "../listing.ts";
 import { type LogSettings, logsFlags, NO_LOGS_IN_FILES } from "../logs.ts";
-import { controllerNameOf, requireController, selectControllers, type ShownAnswer } from "../named-controller.ts";
+import { controllerNameOf, requireController, selectControllers, type ShownReport } from "../named-controller.ts";
 import { controllerListing } from "../tables/controller.ts";
 import { controllersListing, mayHideProblems } from "../tables/controllers.ts";
 import { isOnlyOwnNamespace } from "../own-namespace.ts";
@@ -83,59 +83,59 @@ export const command: Command<ControllersSettings> = {
     }
     if (selector !== undefined)
       note(terminal, "--selector leaves out the Job and CronJob controllers: use stalewatch jobs");
-    const question: Question<ShownAnswer> = {
+    const question: Question<ShownReport> = {
       feature: "controllers",
       types: USUAL_TYPES,
       isPartial: true,
       options: { profiles, thresholds, cronTimeZone, limit: LIMIT, inspect: inspectOptionsOf(settings, name, context) },
-      ask: (answers, namespaces) => answers.controllers({ namespaces, selector, limit: LIMIT }),
-      async complete(answer, logs) {
+      ask: (reports, namespaces) => reports.controllers({ namespaces, selector, limit: LIMIT }),
+      async complete(report, logs) {
         if (!logs && settings.logs) note(terminal, NO_LOGS_IN_FILES);
-        const named = name === undefined ? [] : selectControllers(answer, name).controllers.map((one) => one.name);
-        return showingLogs(answer, settings.logs === true, terminal, named);
+        const named = name === undefined ? [] : selectControllers(report, name).controllers.map((one) => one.name);
+        return showingLogs(report, settings.logs === true, terminal, named);
       },
       askSidecar: async (askCluster) =>
         await withLogsOfUser(await fromSidecar(settings, context), askCluster, settings, terminal),
-      listing: (answer, view) => controllersListing(answer, view, terminal),
-      exitCode: (answer) => (settings.exitCode ? exitCodeOf(answer, settings, name) : EXIT.success),
+      listing: (report, view) => controllersListing(report, view, terminal),
+      exitCode: (report) => (settings.exitCode ? exitCodeOf(report, settings, name) : EXIT.success),
       ...(name !== undefined && {
-        check: (answer, namespaces) => requireController(answer, name, namespaces),
-        select: (answer) => selectControllers(answer, name),
-        listing: (answer, view) => controllerListing(answer, name, view, terminal),
+        check: (report, namespaces) => requireController(report, name, namespaces),
+        select: (report) => selectControllers(report, name),
+        listing: (report, view) => controllerListing(report, name, view, terminal),
       }),
     };
     return await runQuestion(question, settings, context);
   },
 };
 
-function exitCodeOf(answer: ShownAnswer, settings: ControllersSettings, name: string | undefined): number {
-  if (answer.controllers.some(hasProblem)) return EXIT.found;
+function exitCodeOf(report: ShownReport, settings: ControllersSettings, name: string | undefined): number {
+  if (report.controllers.some(hasProblem)) return EXIT.found;
   // A script that gives a name must not get an all-clear if none of its types was checked, even if the process runs.
-  if (name !== undefined && (answer.checked ?? answer.controllers).length === 0) return EXIT.failure;
-  const hasNoMatch = settings.selector !== undefined && answer.controllers.length === 0;
-  return hasNoMatch || isOnlyOwnNamespace(answer, settings) || mayHideProblems(withoutUnchecked(answer))
+  if (name !== undefined && (report.checked ?? report.controllers).length === 0) return EXIT.failure;
+  const hasNoMatch = settings.selector !== undefined && report.controllers.length === 0;
+  return hasNoMatch || isOnlyOwnNamespace(report, settings) || mayHideProblems(withoutUnchecked(report))
     ? EXIT.failure
     : EXIT.success;
 }
 
 /** An unchecked type keeps its row, but does not change the exit code. */
-function withoutUnchecked(answer: ShownAnswer): ShownAnswer {
-  const reasons = new Map(answer.unchecked?.map(({ type, reason }) => [type, reason]));
-  const isUnchecked = ({ resources: own, waiting }: ShownAnswer["controllers"][number]): boolean =>
+function withoutUnchecked(report: ShownReport): ShownReport {
+  const reasons = new Map(report.unchecked?.map(({ type, reason }) => [type, reason]));
+  const isUnchecked = ({ resources: own, waiting }: ShownReport["controllers"][number]): boolean =>
     own.some((type) => reasons.get(type) === (waiting > 0 ? "no-times" : "unreadable"));
-  return { ...answer, controllers: answer.controllers.filter((row) => !isUnchecked(row)) };
+  return { ...report, controllers: report.controllers.filter((row) => !isUnchecked(row)) };
 }
 
-async function fromSidecar(settings: ControllersSettings, { signal }: Context): Promise<ShownAnswer> {
+async function fromSidecar(settings: ControllersSettings, { signal }: Context): Promise<ShownReport> {
   const namespaces = namespacesOf(settings);
   const query = new URLSearchParams(namespaces.map((name): [string, string] => ["namespace", name])).toString();
   const path = query === "" ? "controllers" : `controllers?${query}`;
-  const answer = await querySidecar<ShownAnswer>(path, "controllers", settings, signal);
+  const report = await querySidecar<ShownReport>(path, "controllers", settings, signal);
   const unwatched = namespaces
-    .filter((name) => answer.namespaces?.includes(name) === false)
+    .filter((name) => report.namespaces?.includes(name) === false)
     .map((namespace) => {
       const message = `the sidecar does not watch namespace ${namespace}: omit --sidecar`;
       return { what: `namespace ${namespace}`, namespace, required: true, message };
     });
-  return { ...answer, unread: [...answer.unread, ...unwatched] };
+  return { ...report, unread: [...report.unread, ...unwatched] };
 }

@@ -1,4 +1,4 @@
-import { type CronJobsAnswer, cronJobTypes } from "../../monitor/cronjobs/index.ts";
+import { type CronJobsReport, cronJobTypes } from "../../monitor/cronjobs/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { cronJobsListing } from "../tables/cronjobs.ts";
 import { clusterFlags, cronFlags, type CronSettings, namespacesOf, scopeFlags, sidecarFlags } from "../flags/common.ts";
@@ -6,7 +6,7 @@ import { selectorFlags, watchFlags } from "../flags/selection.ts";
 import { listingFlags } from "../listing.ts";
 import { cronJobNameOf, notFound } from "../named-job.ts";
 import { querySidecar, requireApplied } from "../clients/sidecar.ts";
-import { type SidecarAnswer, unreadBySidecar } from "../unread.ts";
+import { type SidecarReport, unreadBySidecar } from "../unread.ts";
 import { fileFlags } from "../flags/files.ts";
 import type { Question, QuestionSettings } from "../question.ts";
 import { runQuestion } from "../run-question.ts";
@@ -35,31 +35,31 @@ export const command: Command<CronJobsSettings> = {
   async run(settings, context) {
     const { cronTimeZone, selector } = settings;
     const name = context.argument === undefined ? undefined : cronJobNameOf(context.argument);
-    const question: Question<CronJobsAnswer> = {
+    const question: Question<CronJobsReport> = {
       feature: "cronJobs",
       types: cronJobTypes,
       options: { cronTimeZone },
-      ask: (answers, namespaces) => answers.cronJobs({ namespaces, selector }),
+      ask: (reports, namespaces) => reports.cronJobs({ namespaces, selector }),
       askSidecar: () => fromSidecar(settings, context),
-      select: (answer) => ({
-        ...answer,
-        cronJobs: answer.cronJobs.filter((one) => name === undefined || one.name === name),
+      select: (report) => ({
+        ...report,
+        cronJobs: report.cronJobs.filter((one) => name === undefined || one.name === name),
       }),
       check({ cronJobs, unread }, namespaces) {
         if (name === undefined || cronJobs.some((one) => one.name === name)) return;
         throw notFound("CronJob", name, namespaces, unread);
       },
-      listing: (answer, view) => cronJobsListing(answer, view, context.terminal),
+      listing: (report, view) => cronJobsListing(report, view, context.terminal),
     };
     return await runQuestion(question, settings, context);
   },
 };
 
-async function fromSidecar(settings: CronJobsSettings, { signal }: Context): Promise<CronJobsAnswer> {
+async function fromSidecar(settings: CronJobsSettings, { signal }: Context): Promise<CronJobsReport> {
   const { selector } = settings;
   const namespaces = namespacesOf(settings);
   const path = selector === undefined ? "cronjobs" : `cronjobs?selector=${encodeURIComponent(selector)}`;
-  const sent = await querySidecar<SidecarAnswer<CronJobsAnswer>>(path, "cronJobs", settings, signal);
+  const sent = await querySidecar<SidecarReport<CronJobsReport>>(path, "cronJobs", settings, signal);
   if (selector !== undefined) requireApplied(sent.selector, "by labels");
   const cronJobs = sent.cronJobs.filter(({ namespace }) => isInNamespaces(namespaces, namespace));
   return { ...sent, cronJobs, unread: unreadBySidecar(sent, namespaces) };

@@ -38,9 +38,9 @@ export const command: Command<DemoSettings> = {
       color: terminal.color,
       invocation: invocation(terminal.env),
       renderAdvice,
-      renderControllers: (answer) => controllersListing(answer, { namespaces: [], isWide: false }, terminal).page(),
-      renderJobs: (answer) => renderJobs({ ...answer, findings: withLinesOf(answer.findings, 0) }, [], terminal),
-      renderLag: (answer) => renderLag(answer, terminal),
+      renderControllers: (report) => controllersListing(report, { namespaces: [], isWide: false }, terminal).page(),
+      renderJobs: (report) => renderJobs({ ...report, findings: withLinesOf(report.findings, 0) }, [], terminal),
+      renderLag: (report) => renderLag(report, terminal),
       renderRaces: (result) => renderRaces(result.races, result.delaySeconds * 1_000, terminal) + renderTrial(result),
       waitAround: (program) => waitAroundProgram(program, terminal),
     });

@@ -1,5 +1,5 @@
 import { omitUndefined, systemClock } from "../../runtime/base/index.ts";
-import { isNarrow, type JobsAnswer, type JobsQuery } from "../../monitor/jobs/index.ts";
+import { isNarrow, type JobsReport, type JobsQuery } from "../../monitor/jobs/index.ts";
 import {
   type Finding,
   groupByCause,
@@ -43,7 +43,7 @@ import { ownerListing } from "../tables/owner.ts";
 import { podListing } from "../tables/pod.ts";
 import { querySidecar, requireApplied } from "../clients/sidecar.ts";
 import { note } from "../terminal.ts";
-import { countsBySidecar, mayHideFindings, type SidecarAnswer, unreadBySidecar } from "../unread.ts";
+import { countsBySidecar, mayHideFindings, type SidecarReport, unreadBySidecar } from "../unread.ts";
 import type { Question, QuestionSettings } from "../question.ts";
 import { runQuestion } from "../run-question.ts";
 
@@ -110,7 +110,7 @@ function withName(settings: JobsSettings): JobsSettings {
   return { ...settings, all: true };
 }
 
-function questionOf(request: JobsSettings, context: Context): Question<JobsAnswer> {
+function questionOf(request: JobsSettings, context: Context): Question<JobsReport> {
   const { owners, thresholds, cronTimeZone, terminationMessages, all, selector } = request;
   const { terminal, signal, argument } = context;
   const lookups = argument === undefined ? [] : lookupsOf(argument);
@@ -121,47 +121,47 @@ function questionOf(request: JobsSettings, context: Context): Question<JobsAnswe
     feature: "jobs",
     types: [first.pod === undefined ? resources.jobs : resources.pods],
     options: { ...owners, thresholds, terminationMessages, cronTimeZone, pod: first.pod, lookups },
-    ask(answers, namespaces) {
-      const answer = answers.jobs({ all, selector, namespaces, readsLogs, ...first });
-      return !second || isFound(answer) ? answer : orFound(answers.jobs({ all, namespaces, ...second }), answer);
+    ask(reports, namespaces) {
+      const report = reports.jobs({ all, selector, namespaces, readsLogs, ...first });
+      return !second || isFound(report) ? report : orFound(reports.jobs({ all, namespaces, ...second }), report);
     },
     async askSidecar() {
       const asked = await fromSidecar({ ...request, ...first, logs }, context);
       if (first.owner !== undefined) requireApplied(asked.owners, "by owner");
-      const answer =
+      const report =
         !second || isFound(asked) ? asked : orFound(await fromSidecar({ ...request, ...second, logs }, context), asked);
-      if (request.logs && !answer.keepsLogs)
+      if (request.logs && !report.keepsLogs)
         note(
           terminal,
           "the sidecar is not keeping logs: start it with --keep-logs, or omit --sidecar if the pod still exists",
         );
-      const findings = terminationMessages ? answer.findings : answer.findings.map(withoutTerminationMessage);
-      return { ...answer, findings: logs && answer.keepsLogs ? showingLogs(findings, request, context) : findings };
+      const findings = terminationMessages ? report.findings : report.findings.map(withoutTerminationMessage);
+      return { ...report, findings: logs && report.keepsLogs ? showingLogs(findings, request, context) : findings };
     },
-    async complete(answer, transport) {
+    async complete(report, transport) {
       if (!transport && request.logs) note(terminal, NO_LOGS_IN_FILES);
       const listsCluster = argument === undefined && request.files.length === 0 && !request.watch;
-      if (listsCluster && request.logs && answer.findings.length === 0) note(terminal, DELETED_JOBS);
-      const { repeating: _, ...withoutLogs } = answer;
+      if (listsCluster && request.logs && report.findings.length === 0) note(terminal, DELETED_JOBS);
+      const { repeating: _, ...withoutLogs } = report;
       if (!logs || !transport) return withoutLogs;
       const read = await readLogs(
-        answer,
+        report,
         { transport, timeoutMs: logsTimeoutOf(request), signal },
         request.logs === true,
       );
       return { ...read, findings: showingLogs(read.findings, request, context) };
     },
-    check(answer, namespaces) {
-      if (argument !== undefined) requireJob(answer, argument, namespaces);
+    check(report, namespaces) {
+      if (argument !== undefined) requireJob(report, argument, namespaces);
     },
-    listing(answer, view) {
-      if (answer.pods) return podListing(answer, view, terminal);
-      if (answer.owners) return ownerListing(answer, view, terminal);
+    listing(report, view) {
+      if (report.pods) return podListing(report, view, terminal);
+      if (report.owners) return ownerListing(report, view, terminal);
       return first.name === undefined
-        ? jobsListing(answer, view, terminal)
-        : jobListing(answer, first.name, view, terminal);
+        ? jobsListing(report, view, terminal)
+        : jobListing(report, first.name, view, terminal);
     },
-    exitCode: (answer) => (request.exitCode ? exitCodeOf(answer, request) : EXIT.success),
+    exitCode: (report) => (request.exitCode ? exitCodeOf(report, request) : EXIT.success),
   };
 }
 
@@ -177,44 +177,44 @@ function showingLogs(
 }
 
 /** An older sidecar does not select by owner, and so has no `owners`. */
-function orFound(byOwner: JobsAnswer, byName: JobsAnswer): JobsAnswer {
+function orFound(byOwner: JobsReport, byName: JobsReport): JobsReport {
   return byOwner.owners?.length || (byOwner.lastEvents && !byName.lastEvents) ? byOwner : byName;
 }
 
-function exitCodeOf(answer: JobsAnswer, request: JobsSettings): number {
-  const { findings, unread, selector, objects, owners, jobs = [], pods = [] } = answer;
+function exitCodeOf(report: JobsReport, request: JobsSettings): number {
+  const { findings, unread, selector, objects, owners, jobs = [], pods = [] } = report;
   const isSilenced = findings.some(({ silencedUntil }) => silencedUntil !== undefined);
   // An earlier run has no finding. It counts only if the user has asked for that run.
   const hasFailed = !owners && jobs.some(({ state }) => state === "failed") && !isSilenced;
   if (hasFailed || findings.some(changesExitCode)) return EXIT.found;
   if (pods.some(({ phase }) => phase === null)) return EXIT.failure;
   const isUnknown = jobs.some(({ state }) => state === "unknown") || (selector !== undefined && !objects["jobs"]);
-  const isPartial = answer.jobs === undefined && isOnlyOwnNamespace(answer, request);
+  const isPartial = report.jobs === undefined && isOnlyOwnNamespace(report, request);
   return isUnknown || isPartial || mayHideFindings(unread) ? EXIT.failure : EXIT.success;
 }
 
-function fromSidecar(settings: Request, context: Context): Promise<JobsAnswer> {
-  const ask = (): Promise<JobsAnswer> => askSidecarOnce(settings, context);
+function fromSidecar(settings: Request, context: Context): Promise<JobsReport> {
+  const ask = (): Promise<JobsReport> => askSidecarOnce(settings, context);
   const timeoutMs = settings.requestTimeoutMs ?? DEFAULT_REQUEST_TIMEOUT_MS;
   return settings.exitCode ? askUntilEvaluated(ask, { clock: systemClock, timeoutMs, signal: context.signal }) : ask();
 }
 
-async function askSidecarOnce(settings: Request, { terminal, signal }: Context): Promise<JobsAnswer> {
-  const sent = await querySidecar<SidecarAnswer<JobsAnswer>>(pathOf(settings), "findings", settings, signal);
+async function askSidecarOnce(settings: Request, { terminal, signal }: Context): Promise<JobsReport> {
+  const sent = await querySidecar<SidecarReport<JobsReport>>(pathOf(settings), "findings", settings, signal);
   if (settings.name !== undefined) requireApplied(sent.jobs, "a Job by its name");
   if (settings.selector !== undefined) requireApplied(sent.selector, "by labels");
   const namespaces = namespacesOf(settings);
   const unread = unreadBySidecar(sent, namespaces);
-  const answer = { ...sent, ...countsBySidecar(sent, unread), unread };
-  if (namespaces.length === 0 || isNarrow(settings)) return answer;
-  const { selector: applied, ...selected } = answer;
+  const report = { ...sent, ...countsBySidecar(sent, unread), unread };
+  if (namespaces.length === 0 || isNarrow(settings)) return report;
+  const { selector: applied, ...selected } = report;
   if (applied !== undefined) return selected;
-  if (answer.namespaces?.every((name) => namespaces.includes(name)) !== true) {
+  if (report.namespaces?.every((name) => namespaces.includes(name)) !== true) {
     note(terminal, "the sidecar counts Jobs across all of its namespaces: upgrade it, or omit --sidecar");
   }
-  const findings = answer.findings.filter(({ object }) => namespaces.includes(object.namespace));
-  const youngProblems = (answer.youngProblems ?? []).filter(({ object }) => namespaces.includes(object.namespace));
-  return { ...answer, findings, ...(answer.youngProblems && { youngProblems }), groups: groupByCause(findings) };
+  const findings = report.findings.filter(({ object }) => namespaces.includes(object.namespace));
+  const youngProblems = (report.youngProblems ?? []).filter(({ object }) => namespaces.includes(object.namespace));
+  return { ...report, findings, ...(report.youngProblems && { youngProblems }), groups: groupByCause(findings) };
 }
 
 function pathOf(request: Request): string {

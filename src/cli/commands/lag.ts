@@ -1,10 +1,10 @@
 import { formatDuration, messageOf, resolveEnv, version } from "../../runtime/base/index.ts";
 import { stopOnSignals } from "../../runtime/controller/index.ts";
-import { type CachesAnswer, type CacheView, isWatchCache, lateRequeuesViews } from "../../runtime/status/index.ts";
+import { type CachesReport, type CacheView, isWatchCache, lateRequeuesViews } from "../../runtime/status/index.ts";
 import { KubeClient } from "../../runtime/kube/index.ts";
 import {
   leaderOf,
-  type TargetsAnswer,
+  type TargetsReport,
   type TargetView,
   targetView,
   WHO_EXPORTS_VERSIONS,
@@ -81,13 +81,13 @@ export const command: Command<LagSettings> = {
   async run(settings, context) {
     const { terminal } = context;
     const measurement = await (settings.sidecar === undefined ? measure : askSidecar)(settings, context);
-    const { answer, targets } = measurement;
-    if (answer.outage) warn(terminal, answer.outage.message);
+    const { report, targets } = measurement;
+    if (report.outage) warn(terminal, report.outage.message);
     for (const target of targets ?? []) describeTarget(target, measurement, settings, terminal);
     for (const line of notesAbout(measurement)) note(terminal, line);
-    if (!answer.outage && lacksLag(answer))
+    if (!report.outage && lacksLag(report))
       note(terminal, "stalewatch controllers shows which controllers have stopped responding, and needs no metrics");
-    await print(terminal, settings, answer, () => {
+    await print(terminal, settings, report, () => {
       const tables = (settings.all ? renderLag : renderLagBriefly)(withControllerNames(measurement), terminal);
       return [tables, explainMissingLag(measurement), summaryOf(measurement)].filter(Boolean).join("\n");
     });
@@ -98,17 +98,17 @@ export const command: Command<LagSettings> = {
 const EXIT_CODES: Readonly<Record<Outcome, number>> = { stale: EXIT.found, unknown: EXIT.failure, fine: EXIT.success };
 
 async function askSidecar(settings: SidecarSettings, { terminal, signal }: Context): Promise<Measurement> {
-  const answer = await querySidecar<CachesAnswer>("caches", "caches", settings, signal);
+  const report = await querySidecar<CachesReport>("caches", "caches", settings, signal);
   try {
-    const { targets } = await querySidecar<TargetsAnswer>("targets", "targets", settings, signal);
-    return { answer, targets };
+    const { targets } = await querySidecar<TargetsReport>("targets", "targets", settings, signal);
+    return { report, targets };
   } catch (error) {
     if (signal?.aborted) throw error;
     // A controller that is built with the library has caches, but no targets.
     if (error instanceof NotServedError)
-      return { answer, targets: [], isManager: answer.caches.every(({ target }) => target === "self") };
+      return { report, targets: [], isManager: report.caches.every(({ target }) => target === "self") };
     warn(terminal, `cannot list the sidecar's targets: ${messageOf(error)}`);
-    return { answer, targets: undefined };
+    return { report, targets: undefined };
   }
 }
 
@@ -143,12 +143,12 @@ function isOfController({ target, name }: CacheView): boolean {
 }
 
 /** No other controller has a lag in seconds. */
-function lacksLag({ caches }: CachesAnswer): boolean {
+function lacksLag({ caches }: CachesReport): boolean {
   return caches.filter(isOfController).every(({ lagLowerBoundSeconds }) => lagLowerBoundSeconds === null);
 }
 
 /** Says nothing about versions if the targets may have them, but could not be scraped or are standbys. */
-function explainMissingLag({ answer: { caches, outage }, targets }: Measurement): string {
+function explainMissingLag({ report: { caches, outage }, targets }: Measurement): string {
   if (outage || caches.length === 0 || caches.some(isOfController)) return "";
   if (targets?.some(lacksVersions)) {
     return `Other controllers' lag can't be measured in seconds: none of the targets exports its cache resourceVersions.\n${WITHOUT_VERSIONS}`;
@@ -202,14 +202,14 @@ async function measure(settings: MonitorSettings, { terminal, signal }: Context)
     if (!outage && watchedMs < CONFIRMED_AFTER_MS && caches.some(awaitsBound)) {
       warn(terminal, "some caches have no upper bound on their lag yet: if they are idle, use --for 90s to get one");
     }
-    const answer = {
+    const report = {
       at: new Date(env.clock.now()).toISOString(),
       caches,
       delays: sources.delays(),
       lateRequeues: lateRequeuesViews(sources.controllers(), env.clock.monotonic()),
       outage,
     };
-    return { answer, targets: source.targets.status().map(targetView) };
+    return { report, targets: source.targets.status().map(targetView) };
   });
 }
 

@@ -1,7 +1,7 @@
 import { StalewatchError, systemClock } from "../../runtime/base/index.ts";
 import type { CacheView } from "../../runtime/status/index.ts";
 import { targetCacheView } from "../../monitor/targets/index.ts";
-import { DEFAULT_STEP_MS, readDumpOrRecording, type ReplayAnswer } from "../../monitor/answers/index.ts";
+import { DEFAULT_STEP_MS, readDumpOrRecording, type ReplayReport } from "../../monitor/answers/index.ts";
 import { withShownName } from "../../monitor/controllers/index.ts";
 import { dumpName } from "../../monitor/sources/index.ts";
 import type { Command } from "./definition.ts";
@@ -45,14 +45,14 @@ export const command: Command<ReplaySettings> = {
       throw new StalewatchError("BAD_RECORDING", message, "use stalewatch jobs -f to read a dump");
     }
     const { name, failure, startedAt } = recording;
-    const answer = withUnread(recording.answer, dump.unread.list());
+    const report = withUnread(recording.report, dump.unread.list());
     if (until !== undefined && until < startedAt) {
       warn(terminal, `${name} starts at ${new Date(startedAt).toISOString()}, after --until`);
     }
-    const result = { ...answer, caches: answer.caches.map(targetCacheView) };
-    printRemarks(terminal, { unread: answer.unread.filter(({ message }) => message !== failure?.message) });
-    const { notes, unread } = answer.controllers.final;
-    const known = new Set(answer.unread.map(({ message }) => message));
+    const result = { ...report, caches: report.caches.map(targetCacheView) };
+    printRemarks(terminal, { unread: report.unread.filter(({ message }) => message !== failure?.message) });
+    const { notes, unread } = report.controllers.final;
+    const known = new Set(report.unread.map(({ message }) => message));
     const missing = unread.filter(({ required, message }) => required && !known.has(message));
     for (const line of [...notes, ...missing.map(({ message }) => message)]) note(terminal, line);
     await print(terminal, settings, result, () => render(result, terminal));
@@ -62,13 +62,13 @@ export const command: Command<ReplaySettings> = {
 };
 
 /** Adds what could not be read of the files around the recording. */
-function withUnread(answer: ReplayAnswer, more: ReplayAnswer["unread"]): ReplayAnswer {
-  const { final } = answer.controllers;
-  const controllers = { ...answer.controllers, final: { ...final, unread: [...final.unread, ...more] } };
-  return { ...answer, unread: [...answer.unread, ...more], controllers };
+function withUnread(report: ReplayReport, more: ReplayReport["unread"]): ReplayReport {
+  const { final } = report.controllers;
+  const controllers = { ...report.controllers, final: { ...final, unread: [...final.unread, ...more] } };
+  return { ...report, unread: [...report.unread, ...more], controllers };
 }
 
-type Result = Omit<ReplayAnswer, "caches"> & { readonly caches: readonly CacheView[] };
+type Result = Omit<ReplayReport, "caches"> & { readonly caches: readonly CacheView[] };
 
 function render({ transitions, final, caches, unread, controllers }: Result, terminal: Terminal): string {
   const none = mayHideFindings(unread) ? "Cannot determine whether Jobs were stuck." : "No findings.";
@@ -83,7 +83,7 @@ function render({ transitions, final, caches, unread, controllers }: Result, ter
   return `Jobs:\n${[...parts, `Controllers:\n${renderControllerChanges(controllers.transitions)}`].join("\n")}`;
 }
 
-function renderControllerChanges(transitions: ReplayAnswer["controllers"]["transitions"]): string {
+function renderControllerChanges(transitions: ReplayReport["controllers"]["transitions"]): string {
   const rows = transitions.map(({ at, change, controller }) => {
     const { name, status, finding, why } = withShownName(controller);
     return [`${at.slice(0, 19)}Z`, name, change, status, finding?.check ?? "", why];
@@ -91,7 +91,7 @@ function renderControllerChanges(transitions: ReplayAnswer["controllers"]["trans
   return renderTable(["TIME", "CONTROLLER", "CHANGE", "SEVERITY", "CHECK", "WHY"], rows);
 }
 
-function renderChanges(transitions: ReplayAnswer["transitions"]): string {
+function renderChanges(transitions: ReplayReport["transitions"]): string {
   const rows = transitions.map(({ at, change, finding: { object, severity, check, reason } }) => {
     return [`${at.slice(0, 19)}Z`, object.namespace, `${object.kind}/${object.name}`, change, severity, check, reason];
   });

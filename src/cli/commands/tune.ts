@@ -1,5 +1,5 @@
 import { formatDuration, oneLine, pluralize, systemClock } from "../../runtime/base/index.ts";
-import type { SyncPeriodAnswer } from "../../runtime/status/index.ts";
+import type { SyncPeriodReport } from "../../runtime/status/index.ts";
 import { shellQuoted } from "../../monitor/findings/index.ts";
 import type { PromSeries } from "../../monitor/targets/index.ts";
 import {
@@ -67,7 +67,7 @@ const flags: Flags<TuneSettings> = {
 };
 
 /** Limits that are an answer without a setting. */
-const COMPLETE_ANSWERS: ReadonlySet<Limit | null> = new Set(["api-server", "cpu", "cache", "external"]);
+const CONCLUSIVE_LIMITS: ReadonlySet<Limit | null> = new Set(["api-server", "cpu", "cache", "external"]);
 
 export const command: Command<TuneSettings> = {
   flags,
@@ -92,18 +92,18 @@ export const command: Command<TuneSettings> = {
         await print(terminal, settings, ranking, () => renderRanking(ranking));
         return ranking.missing.length > 0 ? EXIT.failure : EXIT.success;
       }
-      const { answer, commands = [] }: Outcome =
+      const { report: advice, commands = [] }: Outcome =
         settings.sidecar === undefined
           ? await recommendOne(settings, context, options)
-          : { answer: await askController(settings, context) };
-      await print(terminal, settings, answer, () =>
-        [renderRecommendation(answer, settings.details), titled("Run one of these", commands)]
+          : { report: await askController(settings, context) };
+      await print(terminal, settings, advice, () =>
+        [renderRecommendation(advice, settings.details), titled("Run one of these", commands)]
           .filter(Boolean)
           .join("\n"),
       );
-      const missesBudget = answer.state !== null && (answer.limit === "call-budget" || answer.remedy === "limit-calls");
-      const isAnswered = answer.decision !== "not-enough-data" || COMPLETE_ANSWERS.has(answer.limit) || missesBudget;
-      return isAnswered ? EXIT.success : EXIT.failure;
+      const missesBudget = advice.state !== null && (advice.limit === "call-budget" || advice.remedy === "limit-calls");
+      const isConclusive = advice.decision !== "not-enough-data" || CONCLUSIVE_LIMITS.has(advice.limit) || missesBudget;
+      return isConclusive ? EXIT.success : EXIT.failure;
     } finally {
       // Also after an error, and never in the middle of JSON.
       if (settings.explain)
@@ -155,7 +155,7 @@ function sharedInputs(settings: TuneSettings): Inputs {
 
 /** Without flags, the answer is that of the controller's own page. */
 async function askController(settings: TuneSettings, { argument, signal }: Context): Promise<Recommendation> {
-  const { controllers } = await querySidecar<SyncPeriodAnswer>("sync-period", "controllers", settings, signal);
+  const { controllers } = await querySidecar<SyncPeriodReport>("sync-period", "controllers", settings, signal);
   const found = controllers.find(({ controller }) => controller === argument);
   const names = controllers.map(({ controller }) => controller);
   if (!found) throw unknownController(argument, names);
@@ -176,7 +176,7 @@ function withGiven({ controller, inputs, missing, waitSeconds }: Recommendation,
 }
 
 interface Outcome {
-  readonly answer: Recommendation;
+  readonly report: Recommendation;
   /** If several controllers have the name: a command line for each. */
   readonly commands?: readonly string[] | undefined;
 }
@@ -189,12 +189,12 @@ async function recommendOne(
 ): Promise<Outcome> {
   const given = givenInputs(settings);
   if (!options || argument === undefined)
-    return { answer: recommend(argument ?? "", { inputs: flaggedInputs(settings), missing: [] }, predictOrSimulate) };
+    return { report: recommend(argument ?? "", { inputs: flaggedInputs(settings), missing: [] }, predictOrSimulate) };
   const names = await controllerNames(argument, options);
   if (names.length > 0 && !names.includes(argument)) throw unknownController(argument, names);
   const measurement = await measureWithPrometheus(argument, given, options);
   return {
-    answer: await recommendInProcess(argument, measurement, onlyShared(given), options),
+    report: await recommendInProcess(argument, measurement, onlyShared(given), options),
     commands: measurement.selectors?.map((prometheusSelector) =>
       commandLine(argument, { ...settings, prometheusSelector }),
     ),

@@ -1,6 +1,6 @@
 import { messageOf, omitUndefined, StalewatchError } from "../../runtime/base/index.ts";
 import { checkProfile, frameworks, type Profile } from "../../monitor/profiles/index.ts";
-import { checkPattern, type OnDoubt, parseInterval, parsePath, parseTest } from "../../monitor/language/index.ts";
+import { checkPattern, type OnWarning, parseInterval, parsePath, parseTest } from "../../monitor/language/index.ts";
 import { UsageError } from "../errors.ts";
 import type { Flag } from "./definition.ts";
 import { splitPaths } from "./lists.ts";
@@ -83,8 +83,8 @@ const FIELDS = {
 };
 const SCHEDULE_FIELDS = { every: parseInterval, last: parsePath, due: parsePath, unless: parseTest };
 
-function checkFieldSelector(selector: string, onDoubt: OnDoubt): void {
-  if (/["'“”‘’]/.test(selector)) onDoubt("remove the quotes around its values");
+function checkFieldSelector(selector: string, onWarning: OnWarning): void {
+  if (/["'“”‘’]/.test(selector)) onWarning("remove the quotes around its values");
 }
 
 function profileOf(entry: Entry): Profile {

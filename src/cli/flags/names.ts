@@ -1,6 +1,6 @@
 // A name that cannot match would hide findings. These only warn, because files with such names must keep opening.
 import { messageOf } from "../../runtime/base/index.ts";
-import type { OnDoubt } from "../../monitor/language/index.ts";
+import type { OnWarning } from "../../monitor/language/index.ts";
 import { type Flag, list, type ParseContext, text } from "./definition.ts";
 import type { Entry } from "./yaml.ts";
 
@@ -32,7 +32,7 @@ export function warnAboutType(
 export function warnAboutFields(
   entry: Entry,
   warn: ParseContext["warn"],
-  parsers: Readonly<Record<string, (text: string, onDoubt: OnDoubt) => unknown>>,
+  parsers: Readonly<Record<string, (text: string, onWarning: OnWarning) => unknown>>,
 ): void {
   for (const [key, parse] of Object.entries(parsers)) {
     for (const value of Array.isArray(entry.get(key)) ? (entry.texts(key) ?? []) : [entry.text(key)]) {

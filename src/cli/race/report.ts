@@ -65,13 +65,13 @@ export async function printResult(result: RaceResult, place: TrialPlace, started
     command: commandToRepeat(race, result.delaySeconds * 1_000, started),
     accepted: isAccepted(race, settings.accept),
   }));
-  const answer = { ...withMaskedTexts(result, secrets), races, cluster: place.kind };
+  const report = { ...withMaskedTexts(result, secrets), races, cluster: place.kind };
   const reports = renderRaces(
     races.filter(({ accepted }) => !accepted),
     result.delaySeconds * 1_000,
     terminal,
   );
-  await print(terminal, settings, answer, () => reports + renderTrial(answer, settings.settleMs));
+  await print(terminal, settings, report, () => reports + renderTrial(report, settings.settleMs));
   for (const { delayed, differences } of races.filter(({ accepted }) => accepted))
     note(terminal, `accepting a known race with ${delayed} delayed: ${differences[0]?.message}`);
 }
@@ -135,16 +135,16 @@ export function raceCommand(
   program: readonly string[],
   { terminal, secrets }: Pick<RaceInvocation, "terminal" | "secrets">,
 ): string {
-  const ofProgram = secrets.mask(program.map(shellQuoted).join(" "));
-  return [...invocation(terminal.env).map(shellQuoted), "race", ...flags, "--", ofProgram].join(" ");
+  const programText = secrets.mask(program.map(shellQuoted).join(" "));
+  return [...invocation(terminal.env).map(shellQuoted), "race", ...flags, "--", programText].join(" ");
 }
 
 /** Only the paths that choose the cluster have their values. Any other variable may hold a credential. */
 function assignments({ settings, variables, terminal: { env } }: RaceInvocation): readonly string[] {
-  const ofCluster: readonly string[] = settings.context === undefined ? ASSET_VARIABLES : ["KUBECONFIG"];
-  const paths = ofCluster.flatMap((name) => (env[name] ? `${name}=${shellQuoted(env[name])}` : []));
+  const clusterVariables: readonly string[] = settings.context === undefined ? ASSET_VARIABLES : ["KUBECONFIG"];
+  const paths = clusterVariables.flatMap((name) => (env[name] ? `${name}=${shellQuoted(env[name])}` : []));
   const names = Object.keys(variables).filter(
-    (name) => variables[name] && /^\w+$/.test(name) && !ofCluster.includes(name),
+    (name) => variables[name] && /^\w+$/.test(name) && !clusterVariables.includes(name),
   );
   return [...paths, ...names.map((name) => `${name}="$${name}"`)];
 }

@@ -76,9 +76,9 @@ async function printSuite(result: SuiteResult, started: SuiteInvocation): Promis
     const command = raceCommand(flags.map(shellQuoted), words, started);
     return { ...withMaskedTexts(race, secrets), command, accepted: isAccepted(race, settings.accept) };
   });
-  const answer = { ...withMaskedTexts(result, secrets), races };
-  await print(terminal, settings, answer, () => renderSuite(answer, terminal));
-  for (const { delayed, failures } of answer.races.filter(({ accepted }) => accepted))
+  const report = { ...withMaskedTexts(result, secrets), races };
+  await print(terminal, settings, report, () => renderSuite(report, terminal));
+  for (const { delayed, failures } of report.races.filter(({ accepted }) => accepted))
     note(terminal, `accepting a known race with ${delayed} delayed: ${failures[0]?.test}`);
 }
 

@@ -2,7 +2,7 @@ import { oneLine } from "../../runtime/base/index.ts";
 import { withShownName } from "../../monitor/controllers/index.ts";
 import { joinStopped } from "../../monitor/controllers/page/index.ts";
 import { inNamespaces, type Listing, type ListingView } from "../listing.ts";
-import type { ShownAnswer, ShownController } from "../named-controller.ts";
+import type { ShownReport, ShownController } from "../named-controller.ts";
 import { formatAgo, indented, renderRows, renderTable, titled, widthsOf } from "../output.ts";
 import type { Terminal } from "../terminal.ts";
 import { notRead } from "../unread.ts";
@@ -14,13 +14,13 @@ const SHOWN = 20;
 
 /** Describes the controllers that a name has selected, like `kubectl describe`, and the selected types that have none. */
 export function controllerListing(
-  answer: ShownAnswer,
+  report: ShownReport,
   name: string,
   view: ListingView,
   terminal: Pick<Terminal, "color">,
 ): Listing {
-  const { checked = [], unchecked = [], unread } = answer;
-  const controllers = answer.controllers.map(withShownName);
+  const { checked = [], unchecked = [], unread } = report;
+  const controllers = report.controllers.map(withShownName);
   const where = inNamespaces(view.namespaces);
   const withRow = new Set(controllers.flatMap(({ resources }) => resources));
   const gaps = [
@@ -32,7 +32,7 @@ export function controllerListing(
   ].map(oneLine);
   const states = controllers.map((one) => oneLine(`Controller ${one.name}: ${statusOf(one)}.`));
   const summary = `${[...states, ...gaps].join(" ") || `${oneLine(name)} not found${where}.`}\n`;
-  const listing = controllersListing(answer, view, terminal);
+  const listing = controllersListing(report, view, terminal);
   const page = (): string => {
     // The table says enough about the controllers that are fine.
     const isOne = controllers.length <= 1;
@@ -49,7 +49,7 @@ export function controllerListing(
       ({ status, observations }) => isOne || observations || (status !== "ok" && status !== "idle"),
     );
     const described = joinStopped(notable).map((one) =>
-      describe(one, controllers.includes(one), Date.parse(answer.at), terminal),
+      describe(one, controllers.includes(one), Date.parse(report.at), terminal),
     );
     return [...table, ...described, ...(gaps.length > 0 ? [`${gaps.join("\n")}\n`] : [])].join("\n") || summary;
   };

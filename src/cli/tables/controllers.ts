@@ -11,7 +11,7 @@ import {
   withShownName,
 } from "../../monitor/controllers/index.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
-import type { ShownAnswer, ShownController } from "../named-controller.ts";
+import type { ShownReport, ShownController } from "../named-controller.ts";
 import { colored, indented, type Paint, renderTable } from "../output.ts";
 import type { Style, Terminal } from "../terminal.ts";
 import { mayHideFindings, notRead } from "../unread.ts";
@@ -28,24 +28,24 @@ const SHORT_TABLE = 15;
 const NAMES_WIDTH = 80;
 
 /** Something that could not be read may hide a silent controller. */
-export function mayHideProblems({ controllers, unread, outage }: ShownAnswer): boolean {
+export function mayHideProblems({ controllers, unread, outage }: ShownReport): boolean {
   return outage !== undefined || mayHideFindings(unread) || controllers.some(({ status }) => status === "unknown");
 }
 
 /** The page has a row per controller, the details of each finding, and a summary. */
 export function controllersListing(
-  answer: ShownAnswer,
+  report: ShownReport,
   { namespaces, isWide, isForScripts }: ListingView,
   terminal: Pick<Terminal, "color">,
 ): Listing {
-  const { outage } = answer;
-  const controllers = isForScripts ? answer.controllers : answer.controllers.map(withShownName);
+  const { outage } = report;
+  const controllers = isForScripts ? report.controllers : report.controllers.map(withShownName);
   const header = isWide ? HEADER.toSpliced(-1, 0, "OBJECTS", "LAST ANSWER", "PROGRAM", "RESOURCES") : HEADER;
   const cellsOf = (controller: ShownController): readonly string[] =>
-    rowOf(controller).toSpliced(-1, 0, ...(isWide ? wideCellsOf(controller, Date.parse(answer.at)) : []));
+    rowOf(controller).toSpliced(-1, 0, ...(isWide ? wideCellsOf(controller, Date.parse(report.at)) : []));
   const rows = controllers.map((one) => ({ key: one.name, name: one.name, cells: cellsOf(one) }));
   const paint = paintStatus(terminal);
-  const summary = renderSummary(answer, namespaces, isWide);
+  const summary = renderSummary(report, namespaces, isWide);
   const page = (): string => {
     // An outage makes all controllers unknown for the same reason, so the summary only counts them.
     const known = controllers.filter(({ status }) => !outage || status !== "unknown");
@@ -57,7 +57,7 @@ export function controllersListing(
     return [
       ...(cells.length > 0 ? [renderTable(header, cells, paint) + (omitted.length > 0 ? more : "")] : []),
       ...renderDetails(controllers),
-      ...(isWide ? coverageOf(answer).lists.map(renderTypes) : []),
+      ...(isWide ? coverageOf(report).lists.map(renderTypes) : []),
       summary,
     ].join("\n");
   };
@@ -200,7 +200,7 @@ export function duration(seconds: number): string {
 }
 
 /** A sidecar of an earlier release has checked the types of its rows, and no others. */
-function coverageOf({ controllers, checked, unchecked = [], unread }: ShownAnswer): TypeCoverage {
+function coverageOf({ controllers, checked, unchecked = [], unread }: ShownReport): TypeCoverage {
   if (checked) return typeCoverage({ checked, unchecked, controllers });
   const types = new Set(controllers.flatMap(({ resources }) => resources));
   for (const { what } of unread) types.delete(what);
@@ -225,26 +225,26 @@ function wrapped(text: string): readonly string[] {
   return lines;
 }
 
-function renderSummary(answer: ShownAnswer, selected: readonly string[], isWide: boolean): string {
-  const { controllers, unread, selector } = answer;
-  const namespaces = selected.length > 0 ? selected : (answer.namespaces ?? []);
-  const hint = !isWide && answer.unchecked?.length ? " (see -o wide)" : "";
-  const covered = ` ${oneLine(coverageOf(answer).summary)}${hint}.${notRead(unread)}\n`;
-  if (selector !== undefined && controllers.length === 0 && !mayHideProblems(answer))
+function renderSummary(report: ShownReport, selected: readonly string[], isWide: boolean): string {
+  const { controllers, unread, selector } = report;
+  const namespaces = selected.length > 0 ? selected : (report.namespaces ?? []);
+  const hint = !isWide && report.unchecked?.length ? " (see -o wide)" : "";
+  const covered = ` ${oneLine(coverageOf(report).summary)}${hint}.${notRead(unread)}\n`;
+  if (selector !== undefined && controllers.length === 0 && !mayHideProblems(report))
     return `${noMatch("objects of a known controller", selector, namespaces)}.${covered}`;
   const counts = Array.from(Map.groupBy(controllers, statusOf), ([status, { length }]) => `${length} ${status}`);
   const tally = counts.length > 0 ? `: ${oneLine(counts.join(", "))}` : "";
-  const { caveat } = coverageOf(answer);
+  const { caveat } = coverageOf(report);
   const first = caveat === undefined ? "" : `${caveat} (stalewatch doctor prints the rules to add). `;
-  return `${first}${verdictOf(answer)}${inNamespaces(namespaces)}${tally}.${covered}`;
+  return `${first}${verdictOf(report)}${inNamespaces(namespaces)}${tally}.${covered}`;
 }
 
-function verdictOf(answer: ShownAnswer): string {
-  const { controllers } = answer;
+function verdictOf(report: ShownReport): string {
+  const { controllers } = report;
   const { length: problems } = controllers.filter(hasProblem);
   if (problems > 0)
     return `${problems} of ${pluralize(controllers.length, "controller")} ${problems === 1 ? "needs" : "need"} attention`;
-  if (mayHideProblems(answer)) return "Cannot determine whether all controllers are responding";
+  if (mayHideProblems(report)) return "Cannot determine whether all controllers are responding";
   // A namespace may be misspelled.
   if (controllers.every(({ status, objects }) => status === "idle" && objects.total === 0))
     return "No objects of a known controller found";

@@ -1,5 +1,5 @@
 import { pluralize } from "../../runtime/base/index.ts";
-import type { CronJobsAnswer, CronJobSummary } from "../../monitor/cronjobs/index.ts";
+import type { CronJobsReport, CronJobSummary } from "../../monitor/cronjobs/index.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
 import { colored, formatAge, renderTable } from "../output.ts";
 import type { Style, Terminal } from "../terminal.ts";
@@ -12,11 +12,11 @@ const COUNTED_RUNS = 10;
 
 /** A row per CronJob. */
 export function cronJobsListing(
-  answer: CronJobsAnswer,
+  report: CronJobsReport,
   { namespaces, isWide }: ListingView,
   terminal: Pick<Terminal, "color">,
 ): Listing {
-  const { at, cronJobs } = answer;
+  const { at, cronJobs } = report;
   const header = [...HEADER, ...(isWide ? ["LAST RUN", "TIME ZONE", "SCHEDULE"] : []), "STUCK RUNS", "STREAK"];
   const rows = cronJobs.map((cronJob) => {
     const now = Date.parse(cronJob.at ?? at);
@@ -29,7 +29,7 @@ export function cronJobsListing(
     return { key: `${cronJob.namespace}/${cronJob.name}`, name: `cronjob.batch/${cronJob.name}`, cells };
   });
   const paint = colored(terminal, "STATUS", COLORS);
-  const summary = renderSummary(answer, namespaces);
+  const summary = renderSummary(report, namespaces);
   // A watch prints its header before it knows whether the last two columns will stay empty.
   const columns = Math.max(header.length - 2, ...rows.map(({ cells }) => cells.findLastIndex(Boolean) + 1));
   const table = (): string =>
@@ -38,19 +38,19 @@ export function cronJobsListing(
       rows.map(({ cells }) => cells.slice(0, columns)),
       paint,
     );
-  const page = (): string => (rows.length === 0 ? summary : `${table()}\n${renderLegend(answer)}`);
+  const page = (): string => (rows.length === 0 ? summary : `${table()}\n${renderLegend(report)}`);
   const unwatchedColumns = ["LAST SUCCESS", "TAKES", "NEXT", "LAST RUN"];
   return { header, rows, paint, unwatchedColumns, gone: "gone", summary, page };
 }
 
-function renderSummary({ cronJobs, unread, selector }: CronJobsAnswer, namespaces: readonly string[]): string {
+function renderSummary({ cronJobs, unread, selector }: CronJobsReport, namespaces: readonly string[]): string {
   if (cronJobs.length > 0) return `${pluralize(cronJobs.length, "CronJob")} found.${notRead(unread)}\n`;
   if (mayHideFindings(unread)) return `Cannot determine whether there are CronJobs.${notRead(unread)}\n`;
   if (selector !== undefined) return `${noMatch("CronJobs", selector, namespaces)}.\n`;
   return `No CronJobs found${inNamespaces(namespaces)}.\n`;
 }
 
-function renderLegend({ observedSince, cronJobs, unread }: CronJobsAnswer): string {
+function renderLegend({ observedSince, cronJobs, unread }: CronJobsReport): string {
   const isUrgent = cronJobs.some(({ state, stuckRuns }) => COLORS[state] !== undefined || stuckRuns !== undefined);
   return `RUNS: successful/finished, out of the last ${COUNTED_RUNS}.
 Runs before ${observedSince} aren't counted if their Job was deleted, unless they are part of a failure streak.

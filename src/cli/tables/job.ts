@@ -1,5 +1,5 @@
 import { oneLine } from "../../runtime/base/index.ts";
-import type { JobsAnswer, JobView } from "../../monitor/jobs/index.ts";
+import type { JobsReport, JobView } from "../../monitor/jobs/index.ts";
 import { type Finding, kubectl, WHY_NO_LOG } from "../../monitor/findings/index.ts";
 import { repeatsItself } from "../../monitor/logs/index.ts";
 import { inNamespaces, type Listing, type ListingView } from "../listing.ts";
@@ -19,12 +19,12 @@ const STEPS: Readonly<Record<Finding["timeline"][number]["step"], string>> = {
 
 /** Describes the Job with this name, or one for each namespace that has one, like `kubectl describe`. */
 export function jobListing(
-  answer: JobsAnswer,
+  report: JobsReport,
   name: string,
   view: ListingView,
   terminal: Pick<Terminal, "color">,
 ): Listing {
-  const { jobs = [], findings, unread } = answer;
+  const { jobs = [], findings, unread } = report;
   const namespaces = new Set([...jobs, ...findings.map(({ object }) => object)].map(({ namespace }) => namespace));
   const states = jobs.map((job) => `Job ${oneLine(`${job.namespace}/${name}`)}: ${stateOf(job)}.`);
   const absent = `Job ${oneLine(name)} not found${inNamespaces(view.namespaces)}.`;
@@ -32,11 +32,11 @@ export function jobListing(
   const describe = (namespace: string): string => {
     const job = jobs.find((other) => other.namespace === namespace);
     const own = findings.filter(({ object }) => object.namespace === namespace);
-    return renderJob({ namespace, name, job, findings: own }, answer, terminal);
+    return renderJob({ namespace, name, job, findings: own }, report, terminal);
   };
   const gaps = unread.length > 0 ? `\n${notRead(unread).trimStart()}\n` : "";
   return {
-    ...jobsListing(answer, view, terminal),
+    ...jobsListing(report, view, terminal),
     summary,
     version: JSON.stringify(jobs),
     page: () => (namespaces.size === 0 ? summary : [...namespaces].toSorted().map(describe).join("\n") + gaps),
@@ -51,7 +51,7 @@ interface Described {
   readonly findings: readonly Finding[];
 }
 
-function renderJob(described: Described, { at, unread }: JobsAnswer, terminal: Pick<Terminal, "color">): string {
+function renderJob(described: Described, { at, unread }: JobsReport, terminal: Pick<Terminal, "color">): string {
   const { namespace, name, job, findings } = described;
   const { owner, failure, pods, wantedPods, failedIndexes, failures = [] } = job ?? {};
   const wanted = wantedPods === undefined ? "" : ` of ${wantedPods} wanted`;

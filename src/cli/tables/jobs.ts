@@ -1,6 +1,6 @@
 import { oneLine, pluralize } from "../../runtime/base/index.ts";
 import { keyOf } from "../../runtime/kube/index.ts";
-import type { JobsAnswer } from "../../monitor/jobs/index.ts";
+import type { JobsReport } from "../../monitor/jobs/index.ts";
 import type { Finding } from "../../monitor/findings/index.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
 import { renderTable } from "../output.ts";
@@ -8,7 +8,7 @@ import type { Terminal } from "../terminal.ts";
 import { mayHideFindings, notRead } from "../unread.ts";
 import { paintFindings, whyOf } from "./finding.ts";
 import { problemsOf } from "./list/problems.ts";
-import { renderNext, renderProblems, renderRepeating, renderYoungProblems, unlistedYoung } from "./list/render.ts";
+import { renderNext, renderProblems, renderRepeating, renderPendingProblems, unlistedPending } from "./list/render.ts";
 import { cellsOf, HEADER } from "./list/text.ts";
 import { excerptLines, renderLog } from "./log.ts";
 
@@ -16,13 +16,13 @@ const WIDE_HEADER = HEADER.toSpliced(-1, 0, "REASON", "OWNER", "SINCE");
 
 /** A row per finding. Only the page lets findings share a row, unless it is wide. */
 export function jobsListing(
-  answer: JobsAnswer,
+  report: JobsReport,
   { namespaces, isWide }: ListingView,
   terminal: Pick<Terminal, "color" | "width">,
 ): Listing {
   return {
     header: isWide ? WIDE_HEADER : HEADER,
-    rows: answer.findings.map((finding) => ({
+    rows: report.findings.map((finding) => ({
       key: `${finding.object.uid} ${finding.check}`,
       name: typedName(finding.object),
       cells: isWide ? wideRowOf(finding) : rowOf(finding),
@@ -30,8 +30,8 @@ export function jobsListing(
     paint: paintFindings(terminal),
     unwatchedColumns: ["AGE"],
     gone: "cleared",
-    summary: renderSummary(answer, namespaces),
-    page: () => renderJobs(answer, namespaces, terminal, isWide),
+    summary: renderSummary(report, namespaces),
+    page: () => renderJobs(report, namespaces, terminal, isWide),
   };
 }
 
@@ -42,19 +42,19 @@ function typedName({ apiVersion, kind, name }: Finding["object"]): string {
 
 /** Renders findings, the next step for the first one, and how many objects are healthy. `namespaces` are those that the user selected. */
 export function renderJobs(
-  answer: JobsAnswer,
+  report: JobsReport,
   namespaces: readonly string[],
   terminal: Pick<Terminal, "color" | "width">,
   isWide = false,
 ): string {
-  const { findings } = answer;
-  const summary = renderSummary(answer, namespaces);
-  const problems = problemsOf(findings, answer.youngProblems);
-  const unlisted = renderYoungProblems(answer, isWide ? [] : problems, terminal) + renderRepeating(answer, terminal);
+  const { findings } = report;
+  const summary = renderSummary(report, namespaces);
+  const problems = problemsOf(findings, report.youngProblems);
+  const unlisted = renderPendingProblems(report, isWide ? [] : problems, terminal) + renderRepeating(report, terminal);
   if (findings.length === 0) return unlisted + summary;
   const table = isWide
     ? renderTable(WIDE_HEADER, findings.map(wideRowOf), paintFindings(terminal))
-    : renderProblems(problems, unlistedYoung(answer), terminal);
+    : renderProblems(problems, unlistedPending(report), terminal);
   const hasExcerpts = !isWide && terminal.width !== undefined;
   const logs = findings.map((finding) => renderLog(finding) || (hasExcerpts ? "" : renderExcerpt(finding)));
   return `${table}${renderNext(problems, terminal)}${logs.join("")}\n${unlisted}${summary}`;
@@ -72,15 +72,15 @@ function renderExcerpt({ object, log }: Finding): string {
   return `\n${oneLine(`${object.kind} ${keyOf(object)}`)}. ${excerptLines(log).join("\n")}\n`;
 }
 
-function renderSummary(answer: JobsAnswer, namespaces: readonly string[]): string {
-  const { findings, counts, objects, unread, selector } = answer;
+function renderSummary(report: JobsReport, namespaces: readonly string[]): string {
+  const { findings, counts, objects, unread, selector } = report;
   const { jobs = 0, pods = 0 } = objects;
-  const summary = `${renderCounts(answer)}${renderOthers(answer)}.${renderYoung(answer)}${notRead(unread)}\n`;
+  const summary = `${renderCounts(report)}${renderOthers(report)}.${renderPending(report)}${notRead(unread)}\n`;
   if (findings.length > 0) return summary;
   const lacksJobs = jobs === 0 && unread.some(({ what }) => what === "jobs.batch");
   if (mayHideFindings(unread) || counts.unknown > 0 || lacksJobs) {
     // The counts of a sidecar are not about a namespace that it does not watch.
-    const isCounted = jobs > 0 && namespaces.every((name) => answer.namespaces?.includes(name) !== false);
+    const isCounted = jobs > 0 && namespaces.every((name) => report.namespaces?.includes(name) !== false);
     return `Cannot determine whether Jobs are stuck${isCounted ? `: ${summary}` : `.${notRead(unread)}\n`}`;
   }
   if (selector !== undefined && jobs === 0) return `${noMatch("Jobs", selector, namespaces)}.${notRead(unread)}\n`;
@@ -91,20 +91,20 @@ function renderSummary(answer: JobsAnswer, namespaces: readonly string[]): strin
   return `No stuck Jobs found: ${summary}`;
 }
 
-function renderCounts({ findings, healthy, counts: { failed, unknown }, objects, unread }: JobsAnswer): string {
+function renderCounts({ findings, healthy, counts: { failed, unknown }, objects, unread }: JobsReport): string {
   // The counts are of the Jobs that exist, but the table also has those that only a sidecar knows.
   const deleted = findings.filter((finding) => finding.deleted).length;
-  const ofAll = `of ${pluralize((objects["jobs"] ?? 0) + deleted, "Job")}`;
-  const known = `${healthy} ${ofAll} healthy${unknown > 0 ? `, ${unknown} unknown` : ""}`;
+  const totalText = `of ${pluralize((objects["jobs"] ?? 0) + deleted, "Job")}`;
+  const known = `${healthy} ${totalText} healthy${unknown > 0 ? `, ${unknown} unknown` : ""}`;
   // A failed Job that could not be evaluated has no finding either.
   const isEarlier = !findings.some(({ state }) => state === "failed") && !mayHideFindings(unread);
   const remark = deleted > 0 ? ` (${deleted} deleted)` : "";
   const failures = failed + deleted > 0 ? `, ${failed + deleted} failed${isEarlier ? " earlier" : remark}` : "";
-  return `${healthy === 0 && unknown > 0 ? `${unknown} ${ofAll} unknown` : known}${failures}`;
+  return `${healthy === 0 && unknown > 0 ? `${unknown} ${totalText} unknown` : known}${failures}`;
 }
 
 /** Counts of Jobs alone would contradict a table that lists something else. */
-function renderOthers({ findings, healthy, objects }: JobsAnswer): string {
+function renderOthers({ findings, healthy, objects }: JobsReport): string {
   if (findings.length === 0 || healthy < (objects["jobs"] ?? 0) || findings.some(({ deleted }) => deleted)) return "";
   const byKind = Map.groupBy(findings, ({ object: { kind } }) => (kind === "Job" ? "deleted Job" : oneLine(kind)));
   const counts = Array.from(byKind, ([kind, { length }]) => pluralize(length, kind));
@@ -112,11 +112,11 @@ function renderOthers({ findings, healthy, objects }: JobsAnswer): string {
 }
 
 /** Names the pending findings that the table leaves out. */
-function renderYoung(answer: JobsAnswer): string {
-  const { young = {} } = answer;
-  const count = unlistedYoung(answer);
+function renderPending(report: JobsReport): string {
+  const { young: pending = {} } = report;
+  const count = unlistedPending(report);
   if (count === 0) return "";
-  return ` Add --all to see ${pluralize(count, "pending problem")} (${oneLine(Object.keys(young).join(", "))}).`;
+  return ` Add --all to see ${pluralize(count, "pending problem")} (${oneLine(Object.keys(pending).join(", "))}).`;
 }
 
 function rowOf(finding: Finding): readonly string[] {

@@ -1,6 +1,6 @@
 import { compareText, formatDuration } from "../../runtime/base/index.ts";
 import {
-  type CachesAnswer,
+  type CachesReport,
   type CacheView,
   type DelayView,
   isUnmeasurable,
@@ -44,26 +44,26 @@ const UNKNOWN = "<unknown>";
 const LIBRARY_NAME = /^stalewatch(?=$|[:?#])/;
 
 /** Names a cache of the library after the controllers that read its type, because "stalewatch" would look like Stalewatch itself. */
-export function withControllerNames({ answer, targets = [], isManager }: Measurement): CachesAnswer {
-  const caches = answer.caches.map((cache) => {
+export function withControllerNames({ report, targets = [], isManager }: Measurement): CachesReport {
+  const caches = report.caches.map((cache) => {
     if (isManager) return { ...cache, name: cache.name.replace(LIBRARY_NAME, "controller") };
     const target = targets.find(({ name }) => name === cache.target);
     if (!target || !LIBRARY_NAME.test(cache.name)) return cache;
     const isOfType = ({ group, resource }: Pick<CacheView, "group" | "resource">): boolean =>
       group === cache.group && resource === cache.resource;
     const controllers = target.staleSyncSkips.filter(isOfType).map(({ controller }) => controller);
-    const { length: ofType } = answer.caches.filter((other) => other.target === cache.target && isOfType(other));
+    const { length: sameType } = report.caches.filter((other) => other.target === cache.target && isOfType(other));
     // The metrics do not say which controller reads which of several caches.
-    const isClear = controllers.length === 1 || (controllers.length > 1 && ofType === 1);
+    const isClear = controllers.length === 1 || (controllers.length > 1 && sameType === 1);
     const name = isClear ? controllers.toSorted(compareText).join(",") : cache.target;
     return { ...cache, name: cache.name.replace(LIBRARY_NAME, () => name) };
   });
-  return { ...answer, caches };
+  return { ...report, caches };
 }
 
 /** Renders the lag of each cache, the most urgent one first, and the delays of controllers. */
 export function renderLag(
-  { caches, delays }: Pick<CachesAnswer, "caches" | "delays">,
+  { caches, delays }: Pick<CachesReport, "caches" | "delays">,
   terminal: Pick<Terminal, "color">,
 ): string {
   const groups = caches.toSorted(byUrgency).map((cache): Group => [cache]);
@@ -71,7 +71,7 @@ export function renderLag(
 }
 
 /** Like `renderLag`, without the caches that the summary, a note or the warning about an outage covers. May be empty. */
-export function renderLagBriefly({ caches, delays, outage }: CachesAnswer, terminal: Pick<Terminal, "color">): string {
+export function renderLagBriefly({ caches, delays, outage }: CachesReport, terminal: Pick<Terminal, "color">): string {
   const shown = caches.filter((cache) => !isHealthy(cache) && !isUnmeasurable(cache) && !(outage && isUnknown(cache)));
   return renderTables(groupsOf(shown.toSorted(byUrgency)), delays, terminal);
 }

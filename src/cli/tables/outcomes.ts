@@ -5,13 +5,13 @@ import { formatQuota } from "../flags/tune.ts";
 import { waitText } from "./work.ts";
 
 /** One paragraph each for the wait, the calls, and the costs of each interval. A goal follows the outcome that it's about. */
-export function describeOutcomes(answer: Recommendation): readonly string[] {
-  const { wait, calls, goals, load } = answer;
+export function describeOutcomes(report: Recommendation): readonly string[] {
+  const { wait, calls, goals, load } = report;
   const about = (name: Goal["name"]): readonly string[] =>
-    goals.filter((goal) => goal.name === name).map((goal) => describeGoal(goal, answer));
+    goals.filter((goal) => goal.name === name).map((goal) => describeGoal(goal, report));
   const unmeasured = load ? "Wait: not measured." : "Wait: not measured without --prometheus.";
   const advice = `Calls: not measured. Set ${load ? "--calls-query or --calls" : "--calls"}.`;
-  const uncounted = answer.state === "starting" ? "Calls: not measured yet." : advice;
+  const uncounted = report.state === "starting" ? "Calls: not measured yet." : advice;
   return [
     [wait ? describeWait(wait) : unmeasured, ...about("max-wait")].join(" "),
     [calls ? describeCalls(calls) : uncounted, ...about("call-budget")].join(" "),

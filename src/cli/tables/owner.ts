@@ -1,6 +1,6 @@
 import { oneLine, pluralize } from "../../runtime/base/index.ts";
 import type { Finding } from "../../monitor/findings/index.ts";
-import type { CronJobView, JobsAnswer, JobView, OwnerName } from "../../monitor/jobs/index.ts";
+import type { CronJobView, JobsReport, JobView, OwnerName } from "../../monitor/jobs/index.ts";
 import type { Listing, ListingView } from "../listing.ts";
 import { formatAge } from "../output.ts";
 import type { Terminal } from "../terminal.ts";
@@ -14,12 +14,12 @@ const MAX_FINDINGS = 5;
 const MAX_NAMES = 5;
 
 /** Describes a CronJob or another owner, with its Jobs and their findings. */
-export function ownerListing(answer: JobsAnswer, view: ListingView, terminal: Pick<Terminal, "color">): Listing {
-  const { owners = [], jobs, cronJobs, unread } = answer;
-  const listing = jobsListing(answer, view, terminal);
+export function ownerListing(report: JobsReport, view: ListingView, terminal: Pick<Terminal, "color">): Listing {
+  const { owners = [], jobs, cronJobs, unread } = report;
+  const listing = jobsListing(report, view, terminal);
   const gaps = unread.length > 0 ? `\n${notRead(unread).trimStart()}\n` : "";
   const describe = ([namespace, named]: [string, OwnerName[]]): string =>
-    renderOwner(namespace, named, answer, terminal);
+    renderOwner(namespace, named, report, terminal);
   const byNamespace = Map.groupBy(owners, ({ namespace }) => namespace);
   return {
     ...listing,
@@ -31,17 +31,17 @@ export function ownerListing(answer: JobsAnswer, view: ListingView, terminal: Pi
 export function renderOwner(
   namespace: string,
   owners: readonly OwnerName[],
-  answer: JobsAnswer,
+  report: JobsReport,
   terminal: Pick<Terminal, "color">,
 ): string {
-  const cronJob = answer.cronJobs?.find((one) => one.namespace === namespace);
+  const cronJob = report.cronJobs?.find((one) => one.namespace === namespace);
   const fields = [
     ["Name:", owners[0]?.name ?? ""],
     ["Namespace:", namespace || "<none>"],
     ["Kind:", owners.map(({ kind }) => kind).join(", ")],
-    ...(cronJob ? scheduleFields(cronJob, Date.parse(answer.at)) : []),
+    ...(cronJob ? scheduleFields(cronJob, Date.parse(report.at)) : []),
   ];
-  return aligned(fields, "") + renderOwned(namespace, verdictOf(namespace, cronJob, answer), answer, terminal);
+  return aligned(fields, "") + renderOwned(namespace, verdictOf(namespace, cronJob, report), report, terminal);
 }
 
 function scheduleFields(cronJob: CronJobView, now: number): readonly (readonly string[])[] {
@@ -56,17 +56,17 @@ function scheduleFields(cronJob: CronJobView, now: number): readonly (readonly s
   ];
 }
 
-function verdictOf(namespace: string, cronJob: CronJobView | undefined, answer: JobsAnswer): string {
-  if (mayHideFindings(answer.unread) || hasUnknownJob(namespace, answer))
+function verdictOf(namespace: string, cronJob: CronJobView | undefined, report: JobsReport): string {
+  if (mayHideFindings(report.unread) || hasUnknownJob(namespace, report))
     return "Cannot determine whether it has a problem.";
   if (cronJob?.suspended) return "The CronJob is suspended, and won't run until it is resumed.";
-  const running = answer.jobs?.find(
+  const running = report.jobs?.find(
     (job) => job.namespace === namespace && job.state === "running" && job.log?.isUnfinished,
   );
-  return running ? stillRuns(running, answer.at) : "No problem found.";
+  return running ? stillRuns(running, report.at) : "No problem found.";
 }
 
-export function hasUnknownJob(namespace: string, { jobs = [] }: JobsAnswer): boolean {
+export function hasUnknownJob(namespace: string, { jobs = [] }: JobsReport): boolean {
   return jobs.some((job) => job.namespace === namespace && job.state === "unknown");
 }
 
@@ -74,17 +74,17 @@ export function hasUnknownJob(namespace: string, { jobs = [] }: JobsAnswer): boo
 export function renderOwned(
   namespace: string,
   verdict: string,
-  answer: JobsAnswer,
+  report: JobsReport,
   terminal: Pick<Terminal, "color">,
 ): string {
-  const jobs = (answer.jobs ?? []).filter((job) => job.namespace === namespace);
-  const findings = answer.findings.filter(({ object }) => object.namespace === namespace);
+  const jobs = (report.jobs ?? []).filter((job) => job.namespace === namespace);
+  const findings = report.findings.filter(({ object }) => object.namespace === namespace);
   const causes = [...Map.groupBy(findings, causeKeyOf).values()];
   const details = causes.slice(0, MAX_FINDINGS).map((same) => renderCause(same, terminal));
   const omitted = causes.slice(MAX_FINDINGS).flat().length;
   return (
     [
-      renderRuns(jobs, Date.parse(answer.at)),
+      renderRuns(jobs, Date.parse(report.at)),
       ...(details.length > 0 ? details : [`${verdict}\n`]),
       ...(omitted > 0 ? [`And ${pluralize(omitted, "more finding")}: --no-headers lists them all.\n`] : []),
     ].join("\n") + jobs.map(renderOwnLog).join("")

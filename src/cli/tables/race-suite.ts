@@ -9,7 +9,7 @@ import {
 import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
 import { indented } from "../output.ts";
 import { styled, type Terminal } from "../terminal.ts";
-import { describeFound, firstOf, listed, MAX_LISTED, quoted, renderCures, section } from "./race.ts";
+import { describeFound, firstOf, listed, MAX_LISTED, quoted, renderFixes, section } from "./race.ts";
 
 const MAX_LATER_FAILURES = 3;
 
@@ -28,7 +28,7 @@ export function renderSuite(result: ReportedSuite, terminal: Pick<Terminal, "col
     ...listed("Not tried", gaps),
     "The trial covers only what these tests assert.",
   ];
-  return reports.join("") + renderCures(races) + indented(lines, "");
+  return reports.join("") + renderFixes(races) + indented(lines, "");
 }
 
 function renderSuiteRace(race: ReportedSuiteRace, terminal: Pick<Terminal, "color">): string {

@@ -41,12 +41,12 @@ export function renderRaces(
   terminal: Pick<Terminal, "color">,
 ): string {
   const reports = races.map((race) => `${renderRace(race, delayMs, terminal)}\n`);
-  return reports.join("") + renderCures(races);
+  return reports.join("") + renderFixes(races);
 }
 
-export function renderCures(races: readonly Pick<Race, "cures">[]): string {
-  const cures = new Set(races.flatMap((race) => race.cures));
-  return cures.size > 0 ? `${indented(listed("Fixes", [...cures]), "")}\n` : "";
+export function renderFixes(races: readonly Pick<Race, "cures">[]): string {
+  const fixes = new Set(races.flatMap((race) => race.cures));
+  return fixes.size > 0 ? `${indented(listed("Fixes", [...fixes]), "")}\n` : "";
 }
 
 function raceTitle(delay: Delay, scene: SceneName, terminal: Pick<Terminal, "color">): string {

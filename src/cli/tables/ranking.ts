@@ -55,7 +55,7 @@ export function renderRanking({ controllers: all, missing, leftOut }: Ranking): 
       ? [`${nameOf(one)}:`, ...one.apply.split("\n").map((line) => `  ${line}`)]
       : [],
   );
-  const doubts = controllers.flatMap((one) => one.notRuledOut.map((text) => `${nameOf(one)}: ${text}`));
+  const caveats = controllers.flatMap((one) => one.notRuledOut.map((text) => `${nameOf(one)}: ${text}`));
   const checks = all.flatMap((one) => one.checkFirst.map((text) => `${nameOf(one)}: ${text}`));
   const guesses = all.filter(isSeen).flatMap((one) => one.guesses.map(({ text }) => `${nameOf(one)}: ${text}`));
   const undecided = rest
@@ -69,7 +69,7 @@ export function renderRanking({ controllers: all, missing, leftOut }: Ranking): 
     titled("Set", settings),
     bulleted("Only a guess", guesses),
     bulleted("No verdict yet", undecided),
-    bulleted("Not ruled out", doubts),
+    bulleted("Not ruled out", caveats),
     bulleted("Not evaluated", unseen),
     bulleted("Note", notes),
     describeRest(rest.filter(keepsUp), leftOut.length) + next,
@@ -146,56 +146,56 @@ const REMEDIES: Readonly<Partial<Record<Limit, string>>> = {
   "slow-reconciles": "make reconciles shorter",
 };
 
-function remedyOf(answer: RankedController): string | undefined {
-  const { decision, limit, staleCaches } = answer;
-  if (decision === "lengthen-interval") return describeIntervals(answer);
-  if (decision === "remove-workers") return `workers: ${answer.inputs.workers?.value} -> ${answer.workers}`;
+function remedyOf(ranked: RankedController): string | undefined {
+  const { decision, limit, staleCaches } = ranked;
+  if (decision === "lengthen-interval") return describeIntervals(ranked);
+  if (decision === "remove-workers") return `workers: ${ranked.inputs.workers?.value} -> ${ranked.workers}`;
   if (staleCaches.length > 0) return `check the cache of ${staleCaches.join(", ")}: stalewatch lag`;
   return limit ? REMEDIES[limit] : undefined;
 }
 
-function adviceOf(answer: RankedController): string {
-  const { load } = answer;
-  if (load === null) return `needs: ${firstMissing(answer)}`;
+function adviceOf(ranked: RankedController): string {
+  const { load } = ranked;
+  if (load === null) return `needs: ${firstMissing(ranked)}`;
   if (load.endedSecondsAgo !== null) return `not scraped for ${roundedDuration(load.endedSecondsAgo)}`;
-  const remedy = remedyOf(answer);
+  const remedy = remedyOf(ranked);
   if (remedy) return remedy;
   if (load.hangingWorkers > 0) return `${pluralize(load.hangingWorkers, "stuck worker")}: set a timeout`;
-  if (answer.askAgainSeconds !== null && answer.remedy === null)
-    return `ask again in ${roundedDuration(answer.askAgainSeconds)}`;
+  if (ranked.askAgainSeconds !== null && ranked.remedy === null)
+    return `ask again in ${roundedDuration(ranked.askAgainSeconds)}`;
   if (load.isBacklogged && load.busyWorkers < 0.5 * (load.workers ?? 1))
     return "keys are waiting: check for stuck workers";
-  const step = answer.decision === "not-enough-data" ? nextStep(answer, load) : settingOf(answer, load);
-  return answer.isEstimate ? `${step} (estimate)` : step;
+  const step = ranked.decision === "not-enough-data" ? nextStep(ranked, load) : settingOf(ranked, load);
+  return ranked.isEstimate ? `${step} (estimate)` : step;
 }
 
-function nextStep(answer: RankedController, { reconcilesPerSecond, seconds }: Load): string {
+function nextStep(ranked: RankedController, { reconcilesPerSecond, seconds }: Load): string {
   if (reconcilesPerSecond === 0) return `no reconcile in ${roundedDuration(seconds)}`;
-  return answer.waitSeconds === null
-    ? `needs: ${firstMissing(answer)}`
-    : `ask again in ${roundedDuration(answer.waitSeconds)}`;
+  return ranked.waitSeconds === null
+    ? `needs: ${firstMissing(ranked)}`
+    : `ask again in ${roundedDuration(ranked.waitSeconds)}`;
 }
 
-function settingOf(answer: RankedController, { parts }: Load): string {
-  const { decision, syncPeriodSeconds: today, recommendedSeconds, workers, inputs } = answer;
-  const periods = shownPeriods(answer);
+function settingOf(ranked: RankedController, { parts }: Load): string {
+  const { decision, syncPeriodSeconds: today, recommendedSeconds, workers, inputs } = ranked;
+  const periods = shownPeriods(ranked);
   const before = inputs.workers?.value;
   if (recommendedSeconds === null || !periods) {
-    const limited = answer.periodDecidedBy === undefined ? "" : `; ${answer.periodDecidedBy} decides the period`;
-    if (workers !== before) return `workers: ${before} -> ${workers}${alternativeOf(answer)}${limited}`;
-    return answer.limit === "workers" ? "reduce the work: workers are at their maximum" : "raise the rate limit";
+    const limited = ranked.periodDecidedBy === undefined ? "" : `; ${ranked.periodDecidedBy} decides the period`;
+    if (workers !== before) return `workers: ${before} -> ${workers}${alternativeOf(ranked)}${limited}`;
+    return ranked.limit === "workers" ? "reduce the work: workers are at their maximum" : "raise the rate limit";
   }
   if (today === null) return `any period from ${roundedDuration(periods.fromSeconds)}`;
-  const decider = answer.periodDecidedBy === undefined ? "" : `, for ${answer.periodDecidedBy}`;
+  const decider = ranked.periodDecidedBy === undefined ? "" : `, for ${ranked.periodDecidedBy}`;
   if (decision === "keep") return `keep the period${decider}`;
   const change = `period: ${today === 0 ? "off" : exactDuration(today)} -> ${exactDuration(recommendedSeconds)}`;
   const areResyncs = parts.every(({ causes }) => !causes.includes("resyncs") || causes.length === 1);
-  if (answer.guesses.length > 0) return `${change}${decider} (a guess)`;
+  if (ranked.guesses.length > 0) return `${change}${decider} (a guess)`;
   return areResyncs || decider ? change + decider : `${change}, if those are resyncs`;
 }
 
-function alternativeOf(answer: RankedController): string {
-  return answer.intervals.length > 0 ? `, or ${describeIntervals(answer)}` : "";
+function alternativeOf(ranked: RankedController): string {
+  return ranked.intervals.length > 0 ? `, or ${describeIntervals(ranked)}` : "";
 }
 
 /** Each entry starts with the name of what is missing. */

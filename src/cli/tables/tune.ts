@@ -20,41 +20,41 @@ const WIDTH = 80;
  * Renders one verdict, the wait and the calls, the table of causes and the setting to paste, for a terminal of 80 columns. Without a
  * measured load, the details are the answer.
  */
-export function renderRecommendation(answer: Recommendation, showsDetails = false): string {
-  const { verdict, starvedKeys } = answer;
-  if (verdict === null) return renderDetails(answer);
-  if (answer.state === null) return [wrapped(verdict), renderLedger(answer), renderDetails(answer)].join("\n");
-  const wait = starvedKeys ? describeWait(answer) : "";
-  const period = describePeriod(answer);
-  const lacksRemedy = answer.state === "overloaded" && answer.limit === null && answer.missing.length > 0;
+export function renderRecommendation(advice: Recommendation, showsDetails = false): string {
+  const { verdict, starvedKeys } = advice;
+  if (verdict === null) return renderDetails(advice);
+  if (advice.state === null) return [wrapped(verdict), renderLedger(advice), renderDetails(advice)].join("\n");
+  const wait = starvedKeys ? describeWait(advice) : "";
+  const period = describePeriod(advice);
+  const lacksRemedy = advice.state === "overloaded" && advice.limit === null && advice.missing.length > 0;
   return [
     wrapped(`${verdict} ${wait}`.trim()),
-    bullets(describeOutcomes(answer)),
-    renderLedger(answer),
-    bulleted("Check first", answer.checkFirst),
-    renderSettings(answer),
-    renderGuesses(answer),
+    bullets(describeOutcomes(advice)),
+    renderLedger(advice),
+    bulleted("Check first", advice.checkFirst),
+    renderSettings(advice),
+    renderGuesses(advice),
     // Any of these would make more workers useless.
-    (showsDetails || answer.limit === "workers") && bulleted("Not ruled out", answer.notRuledOut),
-    bulleted("Note", answer.notes),
-    lacksRemedy ? bulleted("To suggest a fix, tune still needs", answer.missing) : period && wrapped(period),
-    showsDetails ? renderDetails(answer) : wrapped("Add --details to see the reasoning and the inputs."),
+    (showsDetails || advice.limit === "workers") && bulleted("Not ruled out", advice.notRuledOut),
+    bulleted("Note", advice.notes),
+    lacksRemedy ? bulleted("To suggest a fix, tune still needs", advice.missing) : period && wrapped(period),
+    showsDetails ? renderDetails(advice) : wrapped("Add --details to see the reasoning and the inputs."),
   ]
     .filter(Boolean)
     .join("\n");
 }
 
 /** The second answer, which must not read as a verdict about the load. */
-function describePeriod(answer: Recommendation): string {
-  const { syncPeriodSeconds: today, recommendedSeconds } = answer;
-  const periods = shownPeriods(answer);
-  if (answer.dropsResyncs) return answer.notes.includes(DROPPED_RESYNCS) ? "" : DROPPED_RESYNCS;
-  if (!periods || recommendedSeconds === null) return describeUnratedPeriod(answer);
-  const range = `${answer.isEstimate ? "Based on an estimate, any" : "Any"} period from ${periods.range} would do.`;
+function describePeriod(advice: Recommendation): string {
+  const { syncPeriodSeconds: today, recommendedSeconds } = advice;
+  const periods = shownPeriods(advice);
+  if (advice.dropsResyncs) return advice.notes.includes(DROPPED_RESYNCS) ? "" : DROPPED_RESYNCS;
+  if (!periods || recommendedSeconds === null) return describeUnratedPeriod(advice);
+  const range = `${advice.isEstimate ? "Based on an estimate, any" : "Any"} period from ${periods.range} would do.`;
   if (today === null) return `The current sync period isn't known. ${range}`;
-  if (answer.guesses.some(({ flag }) => flag === "--sync-period")) return range;
-  if (answer.decision !== "keep") return `${describePeriodChange(answer, today, recommendedSeconds)} ${range}`;
-  const isInferred = answer.inputs.syncPeriodSeconds?.source.startsWith("workqueue_");
+  if (advice.guesses.some(({ flag }) => flag === "--sync-period")) return range;
+  if (advice.decision !== "keep") return `${describePeriodChange(advice, today, recommendedSeconds)} ${range}`;
+  const isInferred = advice.inputs.syncPeriodSeconds?.source.startsWith("workqueue_");
   const subject = isInferred
     ? `The sync period, which seems to be ${exactDuration(today)},`
     : `The sync period of ${exactDuration(today)}`;
@@ -62,11 +62,11 @@ function describePeriod(answer: Recommendation): string {
   return `${subject} is fine. ${isInside ? range : `It's close enough to the ideal range of ${periods.range}.`}`;
 }
 
-function describePeriodChange(answer: Recommendation, today: number, recommended: number): string {
+function describePeriodChange(advice: Recommendation, today: number, recommended: number): string {
   const why = recommended > today && today > 0 ? "cost more than they need to" : "are too infrequent";
-  const shared = "periodDecidedBy" in answer ? `${String(answer.periodDecidedBy)} shares the period` : `resyncs ${why}`;
+  const shared = "periodDecidedBy" in advice ? `${String(advice.periodDecidedBy)} shares the period` : `resyncs ${why}`;
   const change = `sync period from ${today === 0 ? "off" : exactDuration(today)} to ${exactDuration(recommended)}`;
-  return `${answer.limit === null ? `Separately, ${shared}, so change` : "Change"} the ${change}.`;
+  return `${advice.limit === null ? `Separately, ${shared}, so change` : "Change"} the ${change}.`;
 }
 
 function describeUnratedPeriod({ changes, decision, limit, waitSeconds, missing }: Recommendation): string {
@@ -81,25 +81,25 @@ function describeUnratedPeriod({ changes, decision, limit, waitSeconds, missing 
 }
 
 /** Renders the reasons, the load and the inputs. Without a verdict, it includes the warnings and the setting. */
-export function renderDetails(answer: Recommendation): string {
-  const { state, reasons, missing, rangeSeconds, notKnown } = answer;
-  const wait = describeWait(answer);
+export function renderDetails(advice: Recommendation): string {
+  const { state, reasons, missing, rangeSeconds, notKnown } = advice;
+  const wait = describeWait(advice);
   const alone = (text: string): string => (state === null ? text : "");
   const lacking =
     state === null ? renderMissing(missing) : bulleted("To evaluate the sync period, tune still needs", missing);
   return [
-    reasons.length > 0 ? `${headline(answer)}\n${bullets(reasons)}` : lacking,
-    alone(bulleted("Check first", answer.checkFirst)),
-    alone(renderSettings(answer)),
-    alone(renderGuesses(answer)),
-    alone(bulleted("Wait and calls", reasons.length > 0 || answer.goals.length > 0 ? describeOutcomes(answer) : [])),
-    alone(bulleted("Not ruled out", answer.notRuledOut)),
-    renderCapacity(answer),
-    alone(bulleted("Note", answer.notes)),
-    renderLoad(answer, wait),
+    reasons.length > 0 ? `${headline(advice)}\n${bullets(reasons)}` : lacking,
+    alone(bulleted("Check first", advice.checkFirst)),
+    alone(renderSettings(advice)),
+    alone(renderGuesses(advice)),
+    alone(bulleted("Wait and calls", reasons.length > 0 || advice.goals.length > 0 ? describeOutcomes(advice) : [])),
+    alone(bulleted("Not ruled out", advice.notRuledOut)),
+    renderCapacity(advice),
+    alone(bulleted("Note", advice.notes)),
+    renderLoad(advice, wait),
     bulleted("Not known", notKnown),
-    (rangeSeconds !== null || notKnown.length > 0 || (reasons.length > 0 && !answer.workerTime)) &&
-      renderInputs(answer.inputs),
+    (rangeSeconds !== null || notKnown.length > 0 || (reasons.length > 0 && !advice.workerTime)) &&
+      renderInputs(advice.inputs),
   ]
     .filter(Boolean)
     .join("\n");
@@ -116,20 +116,24 @@ function renderLoad({ load, workerTime }: Recommendation, wait: string): string 
 }
 
 /** The verdict, its causes and the setting. */
-export function renderAdvice(answer: Recommendation): string {
-  return [wrapped(answer.verdict ?? "") + renderLedger(answer), `${headline(answer)}\n${renderSettings(answer)}`].join(
+export function renderAdvice(advice: Recommendation): string {
+  return [wrapped(advice.verdict ?? "") + renderLedger(advice), `${headline(advice)}\n${renderSettings(advice)}`].join(
     "\n",
   );
 }
 
 function renderSettings({ apply, decision, intervals, changes, checkFirst, ledger, isCode }: Recommendation): string {
-  const isInDoubt = checkFirst.length > 0 && decision === "add-workers" && ledger.entries.length > 0;
+  const isUncertain = checkFirst.length > 0 && decision === "add-workers" && ledger.entries.length > 0;
   const render = (start: string, some: readonly SettingChange[], lines: readonly string[]): string => {
     const how = isCode ? ". Look for a flag in its --help, or set this in Go" : "";
     const title = some.length > 0 ? `${start} ${some.map(describeChange).join(", and ")}${how}` : "Set";
     return lines.length > 0 ? titled(wrapped(title).trimEnd(), lines) : "";
   };
-  const setting = render(isInDoubt ? "Only if the work is real, change" : "Change", changes, apply?.split("\n") ?? []);
+  const setting = render(
+    isUncertain ? "Only if the work is real, change" : "Change",
+    changes,
+    apply?.split("\n") ?? [],
+  );
   const instead = decision === "add-workers" ? intervals.filter(({ isGuess }) => !isGuess).map(asChange) : [];
   const alternative = render(
     setting ? "Or change" : "Change",
@@ -173,22 +177,22 @@ function capacityHeadline({ decision, limit, workers, inputs, shortestSafeSecond
   return `${limit === "workers" ? `Workers: ${before}, which is the maximum` : "Raise the client's rate limit"}    (${why})`;
 }
 
-function intervalHeadline(answer: Recommendation): string {
-  const alone = answer.limit === "period" ? "the queue does not drain" : "more workers do not help";
-  const workers = answer.workers === null ? alone : `with ${answer.workers} workers`;
-  return `${describeIntervals(answer)}    (${workers})`;
+function intervalHeadline(advice: Recommendation): string {
+  const alone = advice.limit === "period" ? "the queue does not drain" : "more workers do not help";
+  const workers = advice.workers === null ? alone : `with ${advice.workers} workers`;
+  return `${describeIntervals(advice)}    (${workers})`;
 }
 
-function headline(answer: Recommendation): string {
-  const { decision, syncPeriodSeconds: today, recommendedSeconds } = answer;
-  if (decision === "lengthen-interval") return intervalHeadline(answer);
-  const periods = shownPeriods(answer);
-  if (recommendedSeconds === null || !periods) return capacityHeadline(answer);
-  if (today === null && answer.apply === null && answer.guesses.length === 0)
+function headline(report: Recommendation): string {
+  const { decision, syncPeriodSeconds: today, recommendedSeconds } = report;
+  if (decision === "lengthen-interval") return intervalHeadline(report);
+  const periods = shownPeriods(report);
+  if (recommendedSeconds === null || !periods) return capacityHeadline(report);
+  if (today === null && report.apply === null && report.guesses.length === 0)
     return `--sync-period: any from ${periods.range}    (minimum: ${roundedDuration(periods.minimumSeconds)})`;
   const before = today === null ? "unknown" : today === 0 ? "off" : exactDuration(today);
   const advice = decision === "keep" ? `keep ${before}` : `${before} -> ${exactDuration(recommendedSeconds)}`;
-  return `--sync-period: ${advice}    (${answer.isEstimate ? "estimate" : "recommended"}: ${periods.range}; minimum: ${roundedDuration(periods.minimumSeconds)})`;
+  return `--sync-period: ${advice}    (${report.isEstimate ? "estimate" : "recommended"}: ${periods.range}; minimum: ${roundedDuration(periods.minimumSeconds)})`;
 }
 
 function renderCapacity({ mostObjects, workersNeeded, recommendedSeconds, inputs }: Recommendation): string {

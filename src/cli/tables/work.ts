@@ -4,13 +4,13 @@ import { renderTable } from "../output.ts";
 import { either, percent } from "./load.ts";
 
 /** Says how many objects stay queued, and how long a change waits today. Empty if that is not measured. */
-export function describeWait(answer: Recommendation): string {
-  const { starvedKeys, changeWaitSeconds, queueWaitSeconds } = answer;
-  if (!starvedKeys || queueWaitSeconds === null) return describeMeanWait(answer);
+export function describeWait(advice: Recommendation): string {
+  const { starvedKeys, changeWaitSeconds, queueWaitSeconds } = advice;
+  if (!starvedKeys || queueWaitSeconds === null) return describeMeanWait(advice);
   const others =
     changeWaitSeconds === null
       ? `The others wait ${waitText(queueWaitSeconds)}, on average.`
-      : describeMeanWait(answer);
+      : describeMeanWait(advice);
   return `About ${starvedKeys} objects stay in the queue without ever getting a worker. ${others}`;
 }
 

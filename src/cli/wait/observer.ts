@@ -164,9 +164,9 @@ export class Observer {
   #read(): Look {
     const { namespace, selector } = this.#request;
     const { source, features } = this.#monitor;
-    const answer = features.jobs({ all: true, namespaces: [namespace] });
-    const findings = new Map(answer.findings.map((finding) => [finding.object.uid, finding]));
-    this.#noteSights(answer.findings);
+    const report = features.jobs({ all: true, namespaces: [namespace] });
+    const findings = new Map(report.findings.map((finding) => [finding.object.uid, finding]));
+    this.#noteSights(report.findings);
     const gaps = source.unread();
     const lacksJobs = this.#lacksJobs();
     const awaited = selector === undefined || this.hasListed() ? this.#awaited.list() : [];
@@ -181,8 +181,8 @@ export class Observer {
       return { ...known, failedLog, otherParty: this.#otherPartyOf?.(known) };
     });
     // The answer adds failed lookups, but also Jobs whose lookup is merely in progress.
-    const unread = [...gaps.list(), ...answer.unread.filter(({ required }) => !required)];
-    return { jobs, unread, outage: answer.outage };
+    const unread = [...gaps.list(), ...report.unread.filter(({ required }) => !required)];
+    return { jobs, unread, outage: report.outage };
   }
 
   /** A warning that is older than the command counts as always seen. */

@@ -1,13 +1,13 @@
 import { type Env, resolveEnv } from "../../runtime/base/index.ts";
 import {
   Controllers,
-  type ControllersAnswer,
+  type ControllersReport,
   type ControllersOptions,
   type ControllersQuery,
   type ControllerView,
   type ProgramMetrics,
 } from "../controllers/index.ts";
-import { CronJobs, type CronJobsAnswer } from "../cronjobs/index.ts";
+import { CronJobs, type CronJobsReport } from "../cronjobs/index.ts";
 import {
   explainByKueue,
   explainByRuns,
@@ -24,7 +24,7 @@ import {
   type CheckOptions,
   evaluateLeases,
   Jobs,
-  type JobsAnswer,
+  type JobsReport,
   type JobsEvaluation,
   type JobsQuery,
 } from "../jobs/index.ts";
@@ -32,18 +32,18 @@ import type { WantedLog } from "../logs/index.ts";
 import { isInNamespaces, type ObjectFilter, type ObjectSource } from "../sources/index.ts";
 
 /** The three reports about a source. Commands, routes, metrics and the page all use these. */
-export interface Answers {
-  jobs(query: JobsQuery): JobsAnswer;
-  cronJobs(query: ObjectFilter): CronJobsAnswer;
-  controllers(query: ControllersQuery): ControllersAnswer;
+export interface Reports {
+  jobs(query: JobsQuery): JobsReport;
+  cronJobs(query: ObjectFilter): CronJobsReport;
+  controllers(query: ControllersQuery): ControllersReport;
 }
 
-export interface AnswersWithLogs extends Answers {
+export interface ReportsWithLogs extends Reports {
   /** Returns the container logs that could explain the findings of `controllers`. The caller reads them. */
   wantedLogs(query: ControllersQuery): readonly WantedLog[];
 }
 
-export type Feature = keyof Answers;
+export type Feature = keyof Reports;
 
 export interface FeatureOptions extends CheckOptions, Pick<ControllersOptions, "delayHistoryMs"> {
   /** Shows what failed containers wrote at their end, which may contain secrets. Defaults to true. */
@@ -57,7 +57,7 @@ export interface InspectOptions {
   /** Reads the metrics of the controllers' processes. Resolves with the reason if that fails. */
   readonly readMetrics: (() => Promise<ProgramMetrics | string>) | undefined;
   /** Returns the names of the controllers whose log is read even without a finding. */
-  readonly named: ((answer: ControllersAnswer) => readonly string[]) | undefined;
+  readonly named: ((report: ControllersReport) => readonly string[]) | undefined;
 }
 
 export type InspectionParts = Pick<ControllersOptions, "inspection" | "logs">;
@@ -66,7 +66,7 @@ export type InspectionParts = Pick<ControllersOptions, "inspection" | "logs">;
  * Builds the reports about one source, and links their findings: a stopped controller can be the root cause of a stuck Job. Each feature
  * starts when it is first used (`useJobs` and the like), and misses earlier changes.
  */
-export class Features implements AnswersWithLogs {
+export class Features implements ReportsWithLogs {
   readonly #source: ObjectSource;
   readonly #evaluation: () => JobsEvaluation;
   readonly #options: FeatureOptions & InspectionParts & { readonly env: Env };
@@ -99,16 +99,16 @@ export class Features implements AnswersWithLogs {
   }
 
   /** With `cached`, the counts need no visit to each Job. */
-  jobs(query: JobsQuery, cached?: CachedCounts): JobsAnswer {
-    return this.useJobs().answer(query, this.findings({ ...query, all: true }), cached);
+  jobs(query: JobsQuery, cached?: CachedCounts): JobsReport {
+    return this.useJobs().report(query, this.findings({ ...query, all: true }), cached);
   }
 
-  cronJobs(query: ObjectFilter): CronJobsAnswer {
-    return this.useCronJobs().answer(query);
+  cronJobs(query: ObjectFilter): CronJobsReport {
+    return this.useCronJobs().report(query);
   }
 
-  controllers(query: ControllersQuery): ControllersAnswer {
-    return this.useControllers().answer(query, this.#findingsOfControllers());
+  controllers(query: ControllersQuery): ControllersReport {
+    return this.useControllers().report(query, this.#findingsOfControllers());
   }
 
   /** Returns the controllers that are checked by a profile. Those of Jobs and CronJobs are checked by the findings of their objects. */
@@ -136,9 +136,9 @@ export class Features implements AnswersWithLogs {
   }
 
   #explainByControlPlane(findings: readonly Finding[], { namespaces = [] }: ObjectFilter): readonly Finding[] {
-    const ofObjects = this.#findingsOfControllers();
-    const views = this.useControllers().views({ namespaces, limit: 0 }, ofObjects);
-    const causes = new RootCauses([...ofObjects, ...views.flatMap(({ finding }) => finding ?? [])]);
+    const objectFindings = this.#findingsOfControllers();
+    const views = this.useControllers().views({ namespaces, limit: 0 }, objectFindings);
+    const causes = new RootCauses([...objectFindings, ...views.flatMap(({ finding }) => finding ?? [])]);
     return findings.map((finding) => (mayFollowFromControlPlane(finding) ? causes.link(finding) : finding));
   }
 

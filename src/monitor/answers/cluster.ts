@@ -16,7 +16,7 @@ import { isRunOfCronJob } from "../objects/index.ts";
 import { CommandLogs } from "../logs/index.ts";
 import { PRECISION_MS, type ProfiledType } from "../profiles/index.ts";
 import { type ListedOptions, ListedSource, pluralOf } from "../sources/index.ts";
-import { type Answers, type Feature, type FeatureOptions, Features, type InspectOptions } from "./answers.ts";
+import { type Reports, type Feature, type FeatureOptions, Features, type InspectOptions } from "./answers.ts";
 
 export interface AskClusterOptions extends Omit<ListedOptions, "thresholds">, FeatureOptions, OnceOptions {
   /** Called with the reason when the answer starts to take longer, or has to do without a detail. */
@@ -45,7 +45,7 @@ const CONFIRMED_FOR_MS = 3_000;
 export async function askCluster<A>(
   feature: Feature,
   options: AskClusterOptions,
-  ask: (answers: Answers) => A,
+  ask: (reports: Reports) => A,
 ): Promise<A> {
   using deadline = new Deadline(options.env?.clock ?? systemClock, options.signal);
   const { signal } = deadline;

@@ -1,8 +1,8 @@
 import { keyOf } from "../../runtime/kube/index.ts";
-import { type ControllersAnswer, type ControllersQuery, hasProblem } from "../controllers/index.ts";
-import type { CronJobsAnswer } from "../cronjobs/index.ts";
+import { type ControllersReport, type ControllersQuery, hasProblem } from "../controllers/index.ts";
+import type { CronJobsReport } from "../cronjobs/index.ts";
 import { bySeverity, type Finding, changesExitCode } from "../findings/index.ts";
-import { evaluateDump, type JobsAnswer, type JobsQuery, type OnceOptions } from "../jobs/index.ts";
+import { evaluateDump, type JobsReport, type JobsQuery, type OnceOptions } from "../jobs/index.ts";
 import {
   type TimeBound,
   type Dump,
@@ -14,18 +14,18 @@ import {
   type ObjectFilter,
   type Unread,
 } from "../sources/index.ts";
-import { type Answers, type AnswersWithLogs, type FeatureOptions, Features, type InspectionParts } from "./answers.ts";
+import { type Reports, type ReportsWithLogs, type FeatureOptions, Features, type InspectionParts } from "./answers.ts";
 
 /**
  * Returns the reports about a dump. A dump may not show when it was made, so it is evaluated at the earliest and at the latest possible
  * time. The reports are as of the earliest. What is a problem only at the latest is listed in `unread`: it is unknown, not healthy.
  */
-export function answersOfDump(
+export function dumpReports(
   dump: Dump,
   digests: DumpedDigests,
   options: FeatureOptions & InspectionParts & OnceOptions,
-): AnswersWithLogs {
-  const asOf = (bound: TimeBound): AnswersWithLogs => {
+): ReportsWithLogs {
+  const asOf = (bound: TimeBound): ReportsWithLogs => {
     const source = new DumpSource(dump, digests, bound);
     const features = new Features(source, () => evaluateDump(source, options), options);
     return {
@@ -46,22 +46,22 @@ export function answersOfDump(
   };
 }
 
-interface AnswersAtBounds extends Record<TimeBound, Answers> {
+interface ReportsAtBounds extends Record<TimeBound, Reports> {
   readonly times: DumpTimes;
 }
 
 /** An object that is stuck only at the latest time is listed with its pending finding, without an age. */
-function jobsAtEveryTime({ earliest, latest, times }: AnswersAtBounds, query: JobsQuery): JobsAnswer {
+function jobsAtEveryTime({ earliest, latest, times }: ReportsAtBounds, query: JobsQuery): JobsReport {
   const possible = byUid(latest.jobs(query).findings.filter(changesExitCode));
-  const answer = earliest.jobs({ ...query, all: true, doubtful: new Set(possible.keys()) });
-  const findings = answer.findings
+  const report = earliest.jobs({ ...query, all: true, uncertain: new Set(possible.keys()) });
+  const findings = report.findings
     .filter(({ state, object }) => query.all === true || state !== "pending" || possible.has(object.uid))
     .map((finding) => atEveryTime(finding, possible.get(finding.object.uid)))
     .toSorted((a, b) => bySeverity(a.severity, b.severity));
   return {
-    ...answer,
+    ...report,
     findings,
-    unread: [...answer.unread, ...describeDoubts([...possible.values()], answer.findings, times)],
+    unread: [...report.unread, ...describeUncertainty([...possible.values()], report.findings, times)],
   };
 }
 
@@ -83,45 +83,49 @@ function isMuchOlder(a: Finding, b: Finding): boolean {
   return ((a.ageSeconds ?? 0) - (b.ageSeconds ?? 0)) * 1_000 >= MAX_PAUSE_MS;
 }
 
-function describeDoubts(latest: readonly Finding[], earliest: readonly Finding[], times: DumpTimes): readonly Unread[] {
+function describeUncertainty(
+  latest: readonly Finding[],
+  earliest: readonly Finding[],
+  times: DumpTimes,
+): readonly Unread[] {
   const certain = byUid(earliest.filter(changesExitCode));
   const hidden = latest.filter(({ object }) => !certain.has(object.uid));
-  if (hidden.length > 0) return times.doubtAbout(hidden.map(kindAndKey), "may be stuck");
+  if (hidden.length > 0) return times.timeCaveatFor(hidden.map(kindAndKey), "may be stuck");
   const older = latest.filter((finding) => {
     const reported = certain.get(finding.object.uid) ?? finding;
     return finding.severity !== reported.severity || isMuchOlder(finding, reported);
   });
-  return times.doubtAbout(older.map(kindAndKey), "may have had the problem for longer", false);
+  return times.timeCaveatFor(older.map(kindAndKey), "may have had the problem for longer", false);
 }
 
 function kindAndKey({ object }: Finding): string {
   return `${object.kind} ${keyOf(object)}`;
 }
 
-function cronJobsAtEveryTime({ earliest, latest, times }: AnswersAtBounds, query: ObjectFilter): CronJobsAnswer {
-  const answer = earliest.cronJobs(query);
-  const states = new Map(answer.cronJobs.map((cronJob) => [keyOf(cronJob), cronJob.state]));
-  const doubtful = latest.cronJobs(query).cronJobs.filter((cronJob) => cronJob.state !== states.get(keyOf(cronJob)));
-  const names = doubtful.map((cronJob) => `CronJob ${keyOf(cronJob)}`);
-  return { ...answer, unread: [...answer.unread, ...times.doubtAbout(names, "may have missed runs")] };
+function cronJobsAtEveryTime({ earliest, latest, times }: ReportsAtBounds, query: ObjectFilter): CronJobsReport {
+  const report = earliest.cronJobs(query);
+  const states = new Map(report.cronJobs.map((cronJob) => [keyOf(cronJob), cronJob.state]));
+  const uncertain = latest.cronJobs(query).cronJobs.filter((cronJob) => cronJob.state !== states.get(keyOf(cronJob)));
+  const names = uncertain.map((cronJob) => `CronJob ${keyOf(cronJob)}`);
+  return { ...report, unread: [...report.unread, ...times.timeCaveatFor(names, "may have missed runs")] };
 }
 
 function controllersAtEveryTime(
-  { earliest, latest, times }: AnswersAtBounds,
+  { earliest, latest, times }: ReportsAtBounds,
   query: ControllersQuery,
-): ControllersAnswer {
-  const answer = earliest.controllers(query);
-  const certain = new Set(answer.controllers.filter(hasProblem).map(({ name }) => name));
-  const doubtful = latest.controllers(query).controllers.filter((view) => hasProblem(view) && !certain.has(view.name));
-  const names = doubtful.map(({ name }) => `controller ${name}`);
-  return { ...answer, unread: [...answer.unread, ...times.doubtAbout(names, "may have stopped responding")] };
+): ControllersReport {
+  const report = earliest.controllers(query);
+  const certain = new Set(report.controllers.filter(hasProblem).map(({ name }) => name));
+  const uncertain = latest.controllers(query).controllers.filter((view) => hasProblem(view) && !certain.has(view.name));
+  const names = uncertain.map(({ name }) => `controller ${name}`);
+  return { ...report, unread: [...report.unread, ...times.timeCaveatFor(names, "may have stopped responding")] };
 }
 
 /** Adds to `unread` the types whose objects wait since an unknown time. Such a wait reaches no threshold, and may hide a finding. */
-function withMissingAges(answer: ControllersAnswer, digests: DumpedDigests): ControllersAnswer {
+function withMissingAges(report: ControllersReport, digests: DumpedDigests): ControllersReport {
   const missing = digests.list().types.flatMap(({ type, objects }): readonly Unread[] => {
     const what = pluralOf(type);
-    const isUndated = answer.controllers.some(
+    const isUndated = report.controllers.some(
       ({ resources: own, status, waiting, waitingObjects }) =>
         own.includes(what) &&
         ((status === "unknown" && waiting > 0) ||
@@ -134,5 +138,5 @@ function withMissingAges(answer: ControllersAnswer, digests: DumpedDigests): Con
       : `the dump has no managedFields, so it doesn't show how long ${what} have waited: create it with kubectl get --show-managed-fields`;
     return [{ what, namespace: null, required: true, message }];
   });
-  return { ...answer, unread: [...answer.unread, ...missing] };
+  return { ...report, unread: [...report.unread, ...missing] };
 }

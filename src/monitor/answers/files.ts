@@ -6,7 +6,7 @@ import { cronJobTypes } from "../cronjobs/index.ts";
 import type { OnceOptions } from "../jobs/index.ts";
 import { allProfiles, controlPlaneProfiles, type Profile } from "../profiles/index.ts";
 import {
-  type AnswerBase,
+  type ReportBase,
   CREATE_DUMP,
   describeNote,
   type Dump,
@@ -18,8 +18,8 @@ import {
   noteMissingForJobs,
   type ObjectFilter,
 } from "../sources/index.ts";
-import type { Answers, AnswersWithLogs, Feature, FeatureOptions, InspectOptions } from "./answers.ts";
-import { answersOfDump } from "./dump.ts";
+import type { Reports, ReportsWithLogs, Feature, FeatureOptions, InspectOptions } from "./answers.ts";
+import { dumpReports } from "./dump.ts";
 import { type NamedReplay, readDumpOrRecording } from "./read-files.ts";
 import { withUnmatched } from "./unmatched.ts";
 
@@ -33,7 +33,7 @@ export interface FilesOptions extends DumpOptions, FeatureOptions, OnceOptions, 
   readonly onProblem?: (problem: string) => void;
 }
 
-export interface FileAnswers extends Answers {
+export interface FileReports extends Reports {
   /** The logs of containers, if the files have any. */
   readonly logs?: LogFiles;
 }
@@ -45,25 +45,25 @@ const CREATE_CONTROLLERS_DUMP =
  * Reads dumps or one recording, and returns the reports about them. Rejects like `readDumpOrRecording`, and with `NO_OBJECTS` if there is
  * nothing for `feature` to evaluate, because an empty answer would look like a healthy cluster.
  */
-export async function answersOfFiles(feature: Feature, options: FilesOptions): Promise<FileAnswers> {
+export async function fileReports(feature: Feature, options: FilesOptions): Promise<FileReports> {
   const profiles = { jobs: controlPlaneProfiles, cronJobs: [], controllers: allProfiles(options.profiles) }[feature];
   const digests = new DumpedDigests(profiles, feature === "controllers");
   const remedy = feature === "controllers" ? CREATE_CONTROLLERS_DUMP : CREATE_DUMP;
   const { dump, recording } = await readDumpOrRecording({ ...options, remedy, digests });
-  if (recording) return answersOfRecording(feature, recording, dump, options);
+  if (recording) return recordingReports(feature, recording, dump, options);
   if (feature === "controllers") requireControllers(dump, digests, options);
   else requireJobs(feature, dump, options);
   const inspection = new CommandInputs();
   const logs = dump.logs.isEmpty || options.inspect?.logTimeoutMs === undefined ? undefined : new CommandLogs();
-  const ofDump = answersOfDump(dump, digests, { ...options, inspection, logs });
-  const answers = withUnmatched(ofDump, dump, digests, options);
-  if (dump.logs.isEmpty) return answers;
-  if (logs) await readProgramLogs({ ...ofDump, ...answers }, inspection, logs, dump, options);
-  return { ...answers, logs: dump.logs };
+  const fromDump = dumpReports(dump, digests, { ...options, inspection, logs });
+  const reports = withUnmatched(fromDump, dump, digests, options);
+  if (dump.logs.isEmpty) return reports;
+  if (logs) await readProgramLogs({ ...fromDump, ...reports }, inspection, logs, dump, options);
+  return { ...reports, logs: dump.logs };
 }
 
 async function readProgramLogs(
-  answers: AnswersWithLogs,
+  reports: ReportsWithLogs,
   inspection: CommandInputs,
   logs: CommandLogs,
   dump: Dump,
@@ -71,10 +71,10 @@ async function readProgramLogs(
 ): Promise<void> {
   const { namespaces = [], inspect, signal } = options;
   const query = { namespaces, limit: 0 };
-  const answer = answers.controllers(query);
-  inspection.named = new Set(inspect?.named?.(answer));
+  const report = reports.controllers(query);
+  inspection.named = new Set(inspect?.named?.(report));
   const logOptions = { transport: dump.logs, clock: systemClock, timeoutMs: Number.POSITIVE_INFINITY, signal };
-  await logs.read(answers.wantedLogs(query), { ...logOptions, now: Date.parse(answer.at) });
+  await logs.read(reports.wantedLogs(query), { ...logOptions, now: Date.parse(report.at) });
 }
 
 function requireJobs(feature: Feature, dump: Dump, { paths, onProblem, pod }: FilesOptions): void {
@@ -91,10 +91,10 @@ function requireJobs(feature: Feature, dump: Dump, { paths, onProblem, pod }: Fi
 
 function requireControllers(dump: Dump, digests: DumpedDigests, { paths, namespaces = [] }: FilesOptions): void {
   const { types, unread } = digests.list();
-  const ofJobs = cronJobTypes.flatMap((type) =>
+  const jobNamespaces = cronJobTypes.flatMap((type) =>
     Array.from(dump.snapshot.list(type), ({ metadata }) => metadata.namespace),
   );
-  const found = [...types.flatMap((type) => [...type.namespaces]), ...ofJobs];
+  const found = [...types.flatMap((type) => [...type.namespaces]), ...jobNamespaces];
   if (found.some((namespace) => isInNamespaces(namespaces, namespace))) return;
   const [note] = dump.notes();
   if (note && dump.hasRemedy(note)) throw new StalewatchError("NO_OBJECTS", describeNote(note));
@@ -111,13 +111,13 @@ const NEEDED: Readonly<Record<Feature, readonly Resource[]>> = {
   controllers: [],
 };
 
-function answersOfRecording(feature: Feature, recording: NamedReplay, dump: Dump, options: FilesOptions): Answers {
-  const { name, answers, source, failure } = recording;
+function recordingReports(feature: Feature, recording: NamedReplay, dump: Dump, options: FilesOptions): Reports {
+  const { name, reports, source, failure } = recording;
   const { namespaces = [], selector, profiles = [], at } = options;
   if (
     feature === "controllers" &&
     selector === undefined &&
-    recording.answer.controllers.final.controllers.length === 0
+    recording.report.controllers.final.controllers.length === 0
   ) {
     const message = `${name} has no objects of a known controller`;
     throw failure ?? new StalewatchError("NO_OBJECTS", message, "create a recording with stalewatch record");
@@ -129,15 +129,15 @@ function answersOfRecording(feature: Feature, recording: NamedReplay, dump: Dump
     ...source.lacks(NEEDED[feature], namespaces),
     ...(profiles.length > 0 ? [{ what: "profiles", namespace: null, required: false, message: ignored }] : []),
   ];
-  const ofFiles = <A extends AnswerBase>(answer: A): A => ({
-    ...answer,
+  const withFileNotes = <A extends ReportBase>(report: A): A => ({
+    ...report,
     ...(at === undefined && { atSource: "end of the recording" }),
-    notes: [...dump.notes().map(describeNote), ...answer.notes],
-    unread: [...answer.unread, ...unread],
+    notes: [...dump.notes().map(describeNote), ...report.notes],
+    unread: [...report.unread, ...unread],
   });
   return {
-    jobs: (query) => ofFiles(answers.jobs(query)),
-    cronJobs: (query) => ofFiles(answers.cronJobs(query)),
-    controllers: (query) => ofFiles(answers.controllers(query)),
+    jobs: (query) => withFileNotes(reports.jobs(query)),
+    cronJobs: (query) => withFileNotes(reports.cronJobs(query)),
+    controllers: (query) => withFileNotes(reports.controllers(query)),
   };
 }

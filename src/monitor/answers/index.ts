@@ -3,8 +3,8 @@
 // Start with answers.ts, which joins the features. cluster.ts and files.ts read a source once, and replay.ts plays a recording.
 // A finding is a problem that a check reports. It is pending while it is younger than its threshold. An answer's `unread` lists what could
 // not be read. A profile describes how a controller shows its work, and digests are the few fields of its objects that are kept for that.
-export { type Answers, type Feature, type FeatureOptions, Features, type InspectOptions } from "./answers.ts";
+export { type Reports, type Feature, type FeatureOptions, Features, type InspectOptions } from "./answers.ts";
 export { askCluster, type AskClusterOptions } from "./cluster.ts";
-export { answersOfFiles, type FilesOptions } from "./files.ts";
+export { fileReports, type FilesOptions } from "./files.ts";
 export { readDumpOrRecording } from "./read-files.ts";
-export { DEFAULT_STEP_MS, type ReplayAnswer } from "./replay.ts";
+export { DEFAULT_STEP_MS, type ReplayReport } from "./replay.ts";

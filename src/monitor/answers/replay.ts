@@ -1,6 +1,6 @@
 import { messageOf, StalewatchError } from "../../runtime/base/index.ts";
 import { resources } from "../../runtime/kube/index.ts";
-import type { ControllersAnswer, ControllersQuery } from "../controllers/index.ts";
+import type { ControllersReport, ControllersQuery } from "../controllers/index.ts";
 import type { Finding } from "../findings/index.ts";
 import { evaluatedTypes, OfflineEvaluation } from "../jobs/index.ts";
 import type { RemoteCacheStatus } from "../lag/index.ts";
@@ -17,7 +17,7 @@ import {
   type Unread,
   UnreadParts,
 } from "../sources/index.ts";
-import { type Answers, type FeatureOptions, Features } from "./answers.ts";
+import { type Reports, type FeatureOptions, Features } from "./answers.ts";
 import { type ControllerTransition, ControllerTransitions } from "./controller-transitions.ts";
 import { type Transition, transitionOf } from "./transitions.ts";
 
@@ -34,7 +34,7 @@ export interface ReplayOptions extends Partial<OwnerOptions>, FeatureOptions, Pa
 }
 
 /** Output of `stalewatch replay -o json`. */
-export interface ReplayAnswer {
+export interface ReplayReport {
   readonly transitions: readonly Transition[];
   readonly final: readonly Finding[];
   /** Lag of the targets' caches when they were last scraped. */
@@ -42,15 +42,15 @@ export interface ReplayAnswer {
   /** What could not be read at some time. */
   readonly unread: readonly Unread[];
   /** `final` is as of the end of the recording, or of `until` if that is earlier. */
-  readonly controllers: { readonly transitions: readonly ControllerTransition[]; readonly final: ControllersAnswer };
+  readonly controllers: { readonly transitions: readonly ControllerTransition[]; readonly final: ControllersReport };
 }
 
 export interface ReplayResult {
-  readonly answer: ReplayAnswer;
+  readonly report: ReplayReport;
   /** The last recording, as of the end of the replay. */
   readonly source: RecordedSource;
   /** The reports at the end. `controllers` ignores its query, and uses that in the options. */
-  readonly answers: Answers;
+  readonly reports: Reports;
   /** `BAD_RECORDING` or `RECORDING_TOO_NEW` if a line could not be used. The answer then covers the lines before it. */
   readonly failure: StalewatchError | undefined;
   /** Wall time in milliseconds of the first line. */
@@ -90,13 +90,13 @@ export async function replayRecording(given: Recording, options: ReplayOptions):
   return { ...replay.end(), failure: undefined, startedAt };
 }
 
-type ReplayEnd = Pick<ReplayResult, "answer" | "source" | "answers">;
+type ReplayEnd = Pick<ReplayResult, "report" | "source" | "reports">;
 
 /** Nothing is known about the time between two recordings, so each one is evaluated on its own. */
 class JoinedReplays {
   readonly #options: ReplayOptions;
   readonly #unread: UnreadParts;
-  readonly #earlier: ReplayAnswer[] = [];
+  readonly #earlier: ReplayReport[] = [];
   #replay: Replay | undefined;
   #endedAt: number | undefined;
 
@@ -108,7 +108,7 @@ class JoinedReplays {
   apply(line: RecordedLine): void {
     if (this.#endedAt !== undefined && line.type === "END") return;
     if (this.#replay && this.#endedAt !== undefined) {
-      this.#earlier.push(this.#replay.end({ until: this.#endedAt }).answer);
+      this.#earlier.push(this.#replay.end({ until: this.#endedAt }).report);
       const [from, to] = [this.#endedAt, line.at].map((ms) => new Date(ms).toISOString());
       this.#unread.addRemark(`nothing was recorded from ${from} to ${to}, so findings start over at line ${line.line}`);
       this.#replay = undefined;
@@ -122,14 +122,14 @@ class JoinedReplays {
   end({ isCut = false }: { readonly isCut?: boolean } = {}): ReplayEnd {
     const { until } = this.#options;
     const replay = this.#replay ?? new Replay(until ?? 0, this.#options, this.#unread);
-    const { answer: last, ...ended } = replay.end({ isCut: isCut && this.#endedAt === undefined, until });
+    const { report: last, ...ended } = replay.end({ isCut: isCut && this.#endedAt === undefined, until });
     const all = [...this.#earlier, last];
-    const answer = {
+    const report = {
       ...last,
       transitions: all.flatMap(({ transitions }) => transitions),
       controllers: { ...last.controllers, transitions: all.flatMap(({ controllers }) => controllers.transitions) },
     };
-    return { ...ended, answer };
+    return { ...ended, report };
   }
 }
 
@@ -204,22 +204,22 @@ class Replay {
     this.#evaluation.catchUp(source.now());
     while (!features.useCronJobs().advance());
     const final = atEnd ?? this.#endControllers(false);
-    const answer = {
+    const report = {
       transitions: this.#transitions,
       final: features.findings({}),
       caches: source.caches.statuses(),
       unread: source.unread().list(),
       controllers: { transitions: this.#controllers.transitions, final },
     };
-    const answers: Answers = {
+    const reports: Reports = {
       jobs: (query) => features.jobs(query),
       cronJobs: (query) => features.cronJobs(query),
       controllers: () => final,
     };
-    return { answer, source, answers };
+    return { report, source, reports };
   }
 
-  #endControllers(isBeforeUntil: boolean): ControllersAnswer {
+  #endControllers(isBeforeUntil: boolean): ControllersReport {
     const now = this.#source.now();
     this.#checkUntil(now);
     this.#controllers.update(now);

@@ -2,8 +2,8 @@ import { oneLine, similarName } from "../../runtime/base/index.ts";
 import { resources } from "../../runtime/kube/index.ts";
 import { captfOwners, inOtherCase, ownerResource, type OwnerRules, ownerTypesOf, typeKey } from "../objects/index.ts";
 import { type Profile, profileFor } from "../profiles/index.ts";
-import { type AnswerBase, type Dump, type DumpedDigests, pluralOf, type Unread } from "../sources/index.ts";
-import type { Answers } from "./answers.ts";
+import { type ReportBase, type Dump, type DumpedDigests, pluralOf, type Unread } from "../sources/index.ts";
+import type { Reports } from "./answers.ts";
 
 interface UserTypes {
   readonly profiles?: readonly Profile[];
@@ -14,20 +14,20 @@ interface UserTypes {
  * Adds a remark for each of the user's profiles and owner types that matches no object in the dump, which may be a typo. The remarks change
  * no exit code: unlike an API server, a dump cannot show that a type does not exist.
  */
-export function withUnmatched(answers: Answers, dump: Dump, digests: DumpedDigests, wanted: UserTypes): Answers {
+export function withUnmatched(reports: Reports, dump: Dump, digests: DumpedDigests, wanted: UserTypes): Reports {
   const { profiles = [], ownerRules = [] } = wanted;
   return {
-    ...answers,
-    jobs: (query) => withRemarks(answers.jobs(query), "owners", unmatchedOwners(ownerRules, dump)),
-    controllers: (query) => withRemarks(answers.controllers(query), "profiles", unmatchedProfiles(profiles, digests)),
+    ...reports,
+    jobs: (query) => withRemarks(reports.jobs(query), "owners", unmatchedOwners(ownerRules, dump)),
+    controllers: (query) => withRemarks(reports.controllers(query), "profiles", unmatchedProfiles(profiles, digests)),
   };
 }
 
-function withRemarks<A extends AnswerBase>(answer: A, what: string, messages: readonly string[]): A {
+function withRemarks<A extends ReportBase>(report: A, what: string, messages: readonly string[]): A {
   const remarks: readonly Unread[] = messages.map((message) => {
     return { what, namespace: null, required: false, message: oneLine(message) };
   });
-  return { ...answer, unread: [...answer.unread, ...remarks] };
+  return { ...report, unread: [...report.unread, ...remarks] };
 }
 
 function unmatchedProfiles(profiles: readonly Profile[], digests: DumpedDigests): readonly string[] {

@@ -223,6 +223,6 @@ export function statusDigest({ kind }: Resource, object: DeepReadonly<KubeObject
   }
   if (kind !== "Job") return Number.NaN;
   const { active = 0, ready = 0, succeeded = 0, conditions = [] } = (object as DeepReadonly<Job>).status;
-  const ofPods = WEIGHTS.active * active + WEIGHTS.ready * ready + WEIGHTS.succeeded * succeeded;
-  return ofPods + WEIGHTS.conditions * conditions.length;
+  const podWeight = WEIGHTS.active * active + WEIGHTS.ready * ready + WEIGHTS.succeeded * succeeded;
+  return podWeight + WEIGHTS.conditions * conditions.length;
 }

@@ -1,10 +1,10 @@
 import type { ContainerLog, FindingCore, NoLog } from "../findings/index.ts";
 import type { ObjectName } from "../findings/page/index.ts";
 import type { Wait } from "../profiles/index.ts";
-import type { AnswerBase, Unchecked } from "../sources/index.ts";
+import type { ReportBase, Unchecked } from "../sources/index.ts";
 
 /** The JSON of `/api/v1/controllers` and `stalewatch controllers -o json`. Times are RFC 3339 in UTC, and unknown values are null. */
-export interface ControllersAnswer extends AnswerBase {
+export interface ControllersReport extends ReportBase {
   /** Worst first. */
   readonly controllers: readonly ControllerView[];
   /** The types that were checked, such as `deployments.apps`, including those without objects. Sorted. */

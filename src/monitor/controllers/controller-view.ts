@@ -74,8 +74,8 @@ function controllerView(given: ControllerRow, context: ViewContext): ControllerV
   const waiting = examined
     .flatMap(({ objects, waits }) => waits.map((wait) => ({ kind: objects.waits.type.kind, wait })))
     .toSorted((a, b) => Number(a.wait.isRemark) - Number(b.wait.isRemark) || a.wait.sinceMs - b.wait.sinceMs);
-  const lastAnswerAt = Math.max(...byType.map(({ waits }) => waits.lastTraceAt));
-  const calm = withEarlyError(statusWithoutFinding(row, examined, lastAnswerAt, context), pending);
+  const lastReconcileAt = Math.max(...byType.map(({ waits }) => waits.lastTraceAt));
+  const calm = withEarlyError(statusWithoutFinding(row, examined, lastReconcileAt, context), pending);
   // The status `unknown` matters more than a finding of severity info.
   const isShown = worst && (worst.severity !== "info" || calm.status !== "unknown");
   const profiled = byType.filter(({ waits }) => waits.type.policy.isRequested);
@@ -97,7 +97,7 @@ function controllerView(given: ControllerRow, context: ViewContext): ControllerV
     loops: examined
       .flatMap(({ objects, loops }) => loops.map((loop) => loopView(objects.waits.type.kind, loop, now)))
       .slice(0, limit),
-    lastAnswerAt: timeOrNull(lastAnswerAt),
+    lastAnswerAt: timeOrNull(lastReconcileAt),
     response: responseView(times.responsesOf(name)),
     lateness: [...times.latenessOf(name)].flatMap(([interval, account]) => {
       const durations = account.view();
@@ -157,7 +157,7 @@ function examine(objects: ControllerObjects, row: ControllerRow, context: ViewCo
 function statusWithoutFinding(
   row: ControllerRow,
   examined: readonly ExaminedType[],
-  lastAnswerAt: number,
+  lastReconcileAt: number,
   context: ViewContext,
 ): StatusAndWhy {
   const { process } = row;
@@ -172,9 +172,9 @@ function statusWithoutFinding(
   const isPending =
     examined.some(({ loops }) => loops.length > 0) ||
     waits.some(({ sinceMs, graceMs }) => now - sinceMs - graceMs >= PENDING_AFTER_MS);
-  const calm = baseStatus({ problem, isPending, lastAnswerAt, now });
+  const calm = baseStatus({ problem, isPending, lastReconcileAt, now });
   if (calm.status !== "idle") return calm;
-  if (waits.length > 0) return baseStatus({ problem, isPending: true, lastAnswerAt, now });
+  if (waits.length > 0) return baseStatus({ problem, isPending: true, lastReconcileAt, now });
   return { ...calm, why: whyIdle(row) ?? calm.why };
 }
 
@@ -216,10 +216,10 @@ function withDeadline(
     .flatMap((one) => one.waits)
     .filter(({ isRemark, sinceMs }) => !isRemark && now - sinceMs >= PENDING_AFTER_MS);
   const [stopped] = process.stoppedAt === undefined || process.leaseFinding ? [] : objectsOf(process).toReversed();
-  const ofStop = stopped ? findingAt(stopped, process.stoppedAt ?? now, thresholds) : Number.POSITIVE_INFINITY;
+  const stopDueAt = stopped ? findingAt(stopped, process.stoppedAt ?? now, thresholds) : Number.POSITIVE_INFINITY;
   const at = waits.reduce(
     (first, { object, sinceMs, graceMs }) => Math.min(first, findingAt(object, sinceMs + graceMs, thresholds)),
-    ofStop,
+    stopDueAt,
   );
   if (calm.status === "unknown" || !Number.isFinite(at) || at < now) return calm;
   const why = `${calm.why || "Objects are waiting, which is normal so far"}. This will become a finding at ${timeText(at, now)}`;

@@ -3,7 +3,7 @@ import { isOfKubernetes, parseLabelSelector, type Resource, resources } from "..
 import { type Finding, RootCauses, type ThresholdRules } from "../findings/index.ts";
 import type { ControllerLogs, WantedLog } from "../logs/index.ts";
 import {
-  answerFrom,
+  reportFrom,
   isInNamespaces,
   type KnownLeases,
   linkKey,
@@ -14,7 +14,7 @@ import {
   unreadIn,
   unreadOfCronJobs,
 } from "../sources/index.ts";
-import { CONTROLLER_STATUSES, type ControllersAnswer, type ControllerView } from "./answer.ts";
+import { CONTROLLER_STATUSES, type ControllersReport, type ControllerView } from "./answer.ts";
 import type { CommandInputs } from "./causes/command-inputs.ts";
 import { KeptCauses } from "./causes/kept-causes.ts";
 import { controllerViews } from "./controller-view.ts";
@@ -99,13 +99,13 @@ export class Controllers {
   }
 
   /** Returns the whole JSON, worst controller first. Takes the same findings as `views`. Throws `BAD_SELECTOR`. */
-  answer(query: ControllersQuery, findings: readonly Finding[]): ControllersAnswer {
+  report(query: ControllersQuery, findings: readonly Finding[]): ControllersReport {
     const { namespaces = [], selector } = query;
     const source = this.#source;
     const context = this.#contextOf(query, findings);
-    const ofJobs = unreadIn(unreadOfCronJobs(source.unread().list()), namespaces);
+    const unreadJobs = unreadIn(unreadOfCronJobs(source.unread().list()), namespaces);
     const count = (type: Resource): number | string | undefined =>
-      ofJobs.find(({ what }) => what === pluralOf(type))?.message ??
+      unreadJobs.find(({ what }) => what === pluralOf(type))?.message ??
       source.serverLag().problem ??
       source.count(type, namespaces);
     const objects = { job: count(resources.jobs), cronjob: count(resources.cronJobs) };
@@ -114,7 +114,7 @@ export class Controllers {
       ...this.#views(context),
       ...(selector === undefined ? jobControllerViews({ activity, delays, objects }, context) : []),
     ].filter(({ objects: { total }, status }) => selector === undefined || total > 0 || status === "unknown");
-    const unread = [...source.digests.unread(), ...ofJobs, ...unreadLeases(source.leases(), views)];
+    const unread = [...source.digests.unread(), ...unreadJobs, ...unreadLeases(source.leases(), views)];
     const { checked, unchecked } = checkedTypes(
       this.followed.all(),
       context.unchecked,
@@ -122,7 +122,7 @@ export class Controllers {
       context,
     );
     const withOwnChecks = [resources.jobs, resources.cronJobs].filter((type) => typeof count(type) === "number");
-    return answerFrom(source, query, {
+    return reportFrom(source, query, {
       controllers: views.toSorted((a, b) => rank(a) - rank(b) || compareText(a.name, b.name)),
       checked: [...checked, ...(selector === undefined ? withOwnChecks.map(pluralOf) : [])].toSorted(compareText),
       unchecked,
@@ -150,7 +150,7 @@ export class Controllers {
     const hasLabels = parseLabelSelector(selector);
     const lag = source.serverLag();
     const { outage } = source.describe();
-    const ofServer = outage?.until === null ? "the API server is unavailable" : lag.problem;
+    const serverProblem = outage?.until === null ? "the API server is unavailable" : lag.problem;
     const now = source.now();
     if (outage) this.#lastOutageAt = now;
     const recentFrom = source.startedAt - UNINSTALLED_AFTER_MS;
@@ -175,7 +175,7 @@ export class Controllers {
       // A controller cannot answer a change before the API server has sent it, so that time does not count as waiting.
       coverageOf(type) {
         const { knownUntil, problem } = source.digests.coverageOf(type, namespaces);
-        return { knownUntil: knownUntil - lag.atMostMs, problem: ofServer ?? problem };
+        return { knownUntil: knownUntil - lag.atMostMs, problem: serverProblem ?? problem };
       },
       findings: all.filter(({ object }) => isInNamespaces(namespaces, object.namespace)),
       targets: source.processes(),

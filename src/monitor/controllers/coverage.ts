@@ -2,7 +2,7 @@ import { oneLine } from "../../runtime/base/index.ts";
 import { isOfKubernetes } from "../../runtime/kube/index.ts";
 import { type Digest, FIRST_SEEN, type Wait } from "../profiles/index.ts";
 import { pluralOf, sortedByType, type Unchecked, type Unread, whyNotInNamespaces } from "../sources/index.ts";
-import type { ControllersAnswer } from "./answer.ts";
+import type { ControllersReport } from "./answer.ts";
 import type { QueryContext, ControllerObjects } from "./row.ts";
 
 /**
@@ -21,7 +21,7 @@ export function checkedTypes(
   others: readonly Unchecked[],
   unread: readonly Unread[],
   context: QueryContext,
-): Pick<ControllersAnswer, "checked" | "unchecked"> {
+): Pick<ControllersReport, "checked" | "unchecked"> {
   // The objects of a type can be split among several controllers. Only its default one counts, so that a type is named once.
   const own = byType.filter(({ controller, waits }) => controller === waits.type.controller);
   const unchecked = sortedByType(
@@ -80,9 +80,9 @@ export function isUndated({ source, object, isRemark }: Wait, { isOnce, isSelect
 /** Returns a sentence on the fields in which the objects of a type show an answer. */
 export function conventionOf({ waits: { type, stats, size } }: ControllerObjects): string {
   const { acknowledges, handledSpec, reconciled } = type.profile;
-  const ofProfile = acknowledges ?? (handledSpec === undefined ? reconciled : [handledSpec]);
+  const profileTests = acknowledges ?? (handledSpec === undefined ? reconciled : [handledSpec]);
   const found = [stats.acknowledges ? "an observed generation" : [], stats.hasRuns ? "a next run" : []].flat();
-  const fields = ofProfile?.join(" or ") ?? found.join(" and ");
+  const fields = profileTests?.join(" or ") ?? found.join(" and ");
   const manager =
     stats.manager === undefined || size === 0 ? "" : `, and field manager ${stats.manager} writes their status`;
   const progress = fields ? `record the controller's progress in ${fields}` : "don't record the controller's progress";

@@ -62,10 +62,15 @@ export function investigate(
   const shared = sharedFailures(program, context);
   const raised = problemsOfEvidence([...evidence, ...shared], process, context);
   const loops = examined.flatMap((one) => one.loops);
-  const ofProgram = [lostTypeProblem(row, evidence, context), ...raised].filter((one) => one !== undefined);
+  const programProblems = [lostTypeProblem(row, evidence, context), ...raised].filter((one) => one !== undefined);
   const candidates = seen
-    ? withSeen(seen, ofProgram, { evidence: keptCauses.add(row.name, evidence, program, now), loops, program }, context)
-    : ofProgram;
+    ? withSeen(
+        seen,
+        programProblems,
+        { evidence: keptCauses.add(row.name, evidence, program, now), loops, program },
+        context,
+      )
+    : programProblems;
   const problem = worstOf(candidates.map((one) => one.problem));
   const worst = candidates.find((one) => one.problem === problem);
   keptCauses.keep(row.name, worst?.cause, loops.length > 0);
@@ -137,8 +142,8 @@ function explainProblem(
   const { waiting, cause } = problem;
   if (program.pods.failure) return withCause({ ...problem, cause: cause ?? "not-running" }, evidence, program);
   // The metrics of a target may have named a cause.
-  const ofSilence = waiting && cause === null ? evidenceOfNoAnswer(waiting, program, context) : [];
-  return withCause(problem, [...evidence, ...ofSilence], program);
+  const noAnswerEvidence = waiting && cause === null ? evidenceOfNoAnswer(waiting, program, context) : [];
+  return withCause(problem, [...evidence, ...noAnswerEvidence], program);
 }
 
 function whyNoContainer({ process, pods }: ProgramFacts, { logs }: QueryContext): string | undefined {

@@ -26,7 +26,7 @@ export class JobActivity {
   }
 
   /** Wall time in milliseconds, or NaN. */
-  lastAnswerAt(controller: JobController): number {
+  lastReconcileAt(controller: JobController): number {
     return Date.parse(controller === "job" ? this.#started : this.#created);
   }
 }
@@ -52,7 +52,7 @@ export function jobControllerViews(sources: JobSources, options: QueryContext): 
     const waiting = options.findings
       .filter(({ cause }) => cause === CAUSES[name])
       .toSorted((a, b) => (b.ageSeconds ?? 0) - (a.ageSeconds ?? 0) || compareText(keyOf(a.object), keyOf(b.object)));
-    const lastAnswerAt = sources.activity.lastAnswerAt(name);
+    const lastReconcileAt = sources.activity.lastReconcileAt(name);
     const lateness = name === "cronjob" ? sources.delays.cronjob_schedule.view() : null;
     const view: ControllerView = {
       name,
@@ -62,7 +62,7 @@ export function jobControllerViews(sources: JobSources, options: QueryContext): 
       ...baseStatus({
         problem: typeof objects === "string" ? objects : undefined,
         isPending: waiting.length > 0,
-        lastAnswerAt,
+        lastReconcileAt,
         now: options.now,
       }),
       tested: true,
@@ -71,14 +71,14 @@ export function jobControllerViews(sources: JobSources, options: QueryContext): 
       waiting: waiting.length,
       waitingObjects: waiting.slice(0, options.limit).map(waitingObject),
       loops: [],
-      lastAnswerAt: timeOrNull(lastAnswerAt),
+      lastAnswerAt: timeOrNull(lastReconcileAt),
       response: name === "job" ? responseView(sources.delays.job_start) : null,
       lateness: lateness ? [{ interval: "schedule", ...lateness }] : [],
       finding: null,
       evidence: [...processFacts(process), `stalewatch jobs checks ${name}s.batch`],
     };
     const problem = worstOf([
-      waitingJobsProblem({ name, process, waiting, lastAnswerAt }, options),
+      waitingJobsProblem({ name, process, waiting, lastReconcileAt }, options),
       stopProblem(process, options),
     ]);
     if (!problem)
@@ -96,18 +96,18 @@ interface JobCase {
   readonly name: JobController;
   readonly process: ControllerProcess;
   readonly waiting: readonly Finding[];
-  readonly lastAnswerAt: number;
+  readonly lastReconcileAt: number;
 }
 
 function waitingJobsProblem(
-  { name, process, waiting, lastAnswerAt }: JobCase,
+  { name, process, waiting, lastReconcileAt }: JobCase,
   { targets }: QueryContext,
 ): ControllerProblem | undefined {
   const stuck = waiting.filter(({ state, severity }) => state === "stuck" && severity !== "info");
   const first = stuck.find(needsAttention) ?? stuck[0];
   if (!first) return undefined;
-  const unanswered = waiting.filter(({ since }) => !(lastAnswerAt > Date.parse(since ?? "")));
-  const severity = first.severity === "critical" && unanswered.length > 1 ? "critical" : "warning";
+  const unreconciled = waiting.filter(({ since }) => !(lastReconcileAt > Date.parse(since ?? "")));
+  const severity = first.severity === "critical" && unreconciled.length > 1 ? "critical" : "warning";
   const names = { ...CONTROLLER_MANAGER, group: "batch", resource: `${name}s`, queue: name };
   const program = diagnose(process, causeInTarget(names, targets));
   const { since, silencedUntil } = first;

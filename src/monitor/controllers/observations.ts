@@ -23,14 +23,14 @@ export function withObservations<S extends StatusAndWhy>(
   context: QueryContext,
 ): S & Pick<ControllerView, "observations"> {
   if (calm.status !== "ok" && calm.status !== "idle") return calm;
-  const ofOwners = byType.flatMap(({ waits }) => {
+  const ownerNotes = byType.flatMap(({ waits }) => {
     const { kind } = waits.type;
     const objects = [...waits.objects()].filter((object) => object.isReconciled && context.isSelected(object));
     return unfinishedOwners(kind, objects, context) ?? [];
   });
   // What is known already quotes the objects that fail.
-  const ofFailures = known.length > 0 ? [] : byType.flatMap((objects) => oldFailures(objects, context) ?? []);
-  const observations = [...known, ...ofOwners, ...ofFailures];
+  const failureNotes = known.length > 0 ? [] : byType.flatMap((objects) => oldFailures(objects, context) ?? []);
+  const observations = [...known, ...ownerNotes, ...failureNotes];
   const [why] = observations;
   return why === undefined ? calm : { ...calm, why, observations };
 }

@@ -1,7 +1,7 @@
 import { omitUndefined, pluralize } from "../../runtime/base/index.ts";
 import { WHY_NO_LOG } from "../findings/index.ts";
 import type { ServerLag } from "../sources/index.ts";
-import { type ControllersAnswer, type ControllerView, hasProblem } from "./answer.ts";
+import { type ControllersReport, type ControllerView, hasProblem } from "./answer.ts";
 import { withShownName } from "./shown-name.ts";
 import { type TypeCoverage, typeCoverage } from "./type-coverage.ts";
 
@@ -44,9 +44,9 @@ export interface PageController extends Pick<
   readonly loops: readonly Omit<ControllerView["loops"][number], "ageSeconds" | "writesPerSecond">[];
 }
 
-export function controllersState(answer: ControllersAnswer, serverLag: ServerLag): ControllersState {
+export function controllersState(report: ControllersReport, serverLag: ServerLag): ControllersState {
   const isServerLate = serverLag.problem !== undefined;
-  const { controllers, notes, unread, outage, checked, unchecked } = answer;
+  const { controllers, notes, unread, outage, checked, unchecked } = report;
   if (outage) {
     // The page has one message about the outage.
     const unexplained = unchecked.map((type) => (type.reason === "unreadable" ? { ...type, message: "" } : type));
@@ -54,7 +54,7 @@ export function controllersState(answer: ControllersAnswer, serverLag: ServerLag
     const listed = controllers.map((view) => pageController(view.status === "unknown" ? { ...view, why: "" } : view));
     return { controllers: { listed, notes, coverage, isServerLate } };
   }
-  const coverage = typeCoverage(answer);
+  const coverage = typeCoverage(report);
   const said = new Set(controllers.map(({ why }) => why.toLowerCase()));
   const others = unread.map(({ message }) => message).filter((message) => !said.has(message.toLowerCase()));
   return {

@@ -3,7 +3,7 @@ import { isOfKubernetes, keyOf } from "../../runtime/kube/index.ts";
 import { shortened } from "../findings/index.ts";
 import { CONTROLLER_MANAGER, GARBAGE_COLLECTOR, type Profile } from "../profiles/index.ts";
 import { linkKey, pluralOf, whyNotInNamespaces } from "../sources/index.ts";
-import { mayAnswer } from "./process/link.ts";
+import { mayBeController } from "./process/link.ts";
 import { programOfManager, distinctWords } from "./process/names.ts";
 import type { ControllerProcess } from "./process/processes.ts";
 import type { ControllerObjects, QueryContext, ControllerRow, UnreadableObjects } from "./row.ts";
@@ -74,11 +74,11 @@ function addWithoutObjects(rows: Map<string, ControllerRow>, context: QueryConte
   const others = context.processes.others().map((process) => ({ process }));
   for (const { process } of others) known.add(process.workload);
   const withoutTypes = context.processes.withoutTypes().filter(({ process }) => !known.has(process.workload));
-  const answered = [...rows.values()].flatMap(({ byType, unreadable = [], process }) =>
+  const active = [...rows.values()].flatMap(({ byType, unreadable = [], process }) =>
     process.workload ? [...byType.map(({ waits }) => waits), ...unreadable].map(({ type }) => linkKey(type)) : [],
   );
   const byRole = context.processes
-    .withRoles(new Set(answered))
+    .withRoles(new Set(active))
     .filter(({ process }) => !known.has(process.workload))
     .map(({ process, types }) => {
       const unchecked = context.unchecked.filter(({ type, reason }) => types.includes(type) && reason !== "skipped");
@@ -125,7 +125,7 @@ function processOfSibling(
     if (programOfManager(waits.stats.manager ?? "") !== writer || certaintyOf(other) <= certaintyOf(process))
       return false;
     const { workload } = other;
-    return !workload || (mayAnswer(workload, type) && (candidates.length === 0 || candidates.includes(workload)));
+    return !workload || (mayBeController(workload, type) && (candidates.length === 0 || candidates.includes(workload)));
   });
   const first = better[0]?.process;
   return first && better.every((other) => isSameProcess(other.process, first)) ? first : undefined;
@@ -174,7 +174,7 @@ function findProcess(
     return [...new Set(events.flatMap((event) => event.reportingComponent || event.source?.component || []))];
   };
   const seenAt = byType.map((objects) =>
-    Math.max(objects.waits.lastAnswerAt, objects.waits.lastRunAt, objects.waits.lastStatusAt),
+    Math.max(objects.waits.lastReconcileAt, objects.waits.lastRunAt, objects.waits.lastStatusAt),
   );
   return context.processes.find({
     ...omitUndefined({ lease: names.lease, workload: names.workload }),

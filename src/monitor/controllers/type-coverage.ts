@@ -1,7 +1,7 @@
 import { compareText, oneLine, pluralize } from "../../runtime/base/index.ts";
 import { isOfKubernetes } from "../../runtime/kube/index.ts";
 import type { Unchecked } from "../sources/index.ts";
-import type { ControllersAnswer, ControllerView } from "./answer.ts";
+import type { ControllersReport, ControllerView } from "./answer.ts";
 
 /** The text on which resource types were checked and why others were not, which the command and the status page share. */
 export interface TypeCoverage {
@@ -54,7 +54,7 @@ const FAILURES: ReadonlySet<Unchecked["reason"]> = new Set(["unreadable", "too-m
 
 const SHOWN_PROGRAMS = 5;
 
-type CoveredTypes = Pick<ControllersAnswer, "checked" | "unchecked"> & {
+type CoveredTypes = Pick<ControllersReport, "checked" | "unchecked"> & {
   readonly controllers?: readonly Pick<ControllerView, "name" | "uncheckedTypes">[];
 };
 

@@ -15,15 +15,15 @@ interface StatusInputs {
   /** Why its objects are not known. */
   readonly problem: string | undefined;
   readonly isPending: boolean;
-  readonly lastAnswerAt: number;
+  readonly lastReconcileAt: number;
   readonly now: number;
 }
 
 /** The status of a controller without a finding. */
-export function baseStatus({ problem, isPending, lastAnswerAt, now }: StatusInputs): StatusAndWhy {
+export function baseStatus({ problem, isPending, lastReconcileAt, now }: StatusInputs): StatusAndWhy {
   if (problem !== undefined) return { status: "unknown", why: `${problem.charAt(0).toUpperCase()}${problem.slice(1)}` };
   if (isPending) return { status: "pending", why: "Objects are waiting, but are still below the threshold" };
-  if (now - lastAnswerAt <= OK_FOR_MS) return { status: "ok", why: "" };
+  if (now - lastReconcileAt <= OK_FOR_MS) return { status: "ok", why: "" };
   return { status: "idle", why: "Nothing has needed reconciling in the last hour" };
 }
 

@@ -128,7 +128,7 @@ function dueRuns(facts: CronJobFacts, now: number): DueRuns {
   // The first comparison of time zones loads their data, which a cluster whose runs start on time never needs.
   const isStarting = now < (times[0] ?? now) + CONTROLLER_GRACE_MS;
   const overdue = isStarting ? undefined : overdueRun(facts, now);
-  const dueMs = overdue?.doubtUntilMs ?? now;
+  const dueMs = overdue?.uncertainUntilMs ?? now;
   const reportedMs = overdue ? Math.max(overdue.since.sinceMs + overdue.graceMs, dueMs) : Number.POSITIVE_INFINITY;
   const missedRuns = now < dueMs ? 0 : times.filter((ms) => ms <= now - CONTROLLER_GRACE_MS).length;
   const ahead = [...times.map((ms) => ms + CONTROLLER_GRACE_MS), nextMs ?? now, dueMs, reportedMs];

@@ -10,8 +10,8 @@ import {
 } from "../../runtime/kube/index.ts";
 import { type Finding, rfc3339 } from "../findings/index.ts";
 import {
-  type AnswerBase,
-  answerFrom,
+  type ReportBase,
+  reportFrom,
   isInNamespaces,
   type ObjectFilter,
   type ObjectSource,
@@ -23,7 +23,7 @@ import { StateSeries } from "./state-series.ts";
 import { type KeyedSummary, withStuckRuns } from "./stuck-runs.ts";
 
 /** `/api/v1/cronjobs` and `stalewatch cronjobs -o json`. */
-export interface CronJobsAnswer extends AnswerBase {
+export interface CronJobsReport extends ReportBase {
   /** All later runs are known. Earlier ones are known only if their Job still existed then. */
   readonly observedSince: string;
   /** The most urgent state first. */
@@ -87,7 +87,7 @@ export class CronJobs {
   }
 
   /** Returns the CronJobs that match the namespaces and the label selector. Throws `BAD_SELECTOR`. */
-  answer(query: ObjectFilter): CronJobsAnswer {
+  report(query: ObjectFilter): CronJobsReport {
     const { namespaces = [], selector = "" } = query;
     const source = this.#source;
     const hasLabels = parseLabelSelector(selector);
@@ -103,7 +103,7 @@ export class CronJobs {
       const readAt = this.#knownUntil(object);
       return readAt < source.startedAt ? { ...status, at: new Date(readAt).toISOString() } : status;
     });
-    return answerFrom(source, query, {
+    return reportFrom(source, query, {
       observedSince: rfc3339(source.startedAt),
       cronJobs,
       notes: source.notes(cronJobTypes),

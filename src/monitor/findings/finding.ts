@@ -57,7 +57,7 @@ export interface RawFinding
   /** Set if the object is about to fail. The finding is then a warning at any age, with these words, unless the user sets a threshold. */
   readonly earlyWarning?: Pick<RawFinding, "reason" | "message" | "endsSoon">;
   /** Healthy objects pass through this state too, so nothing is reported before the threshold, not even a pending finding. */
-  readonly isNormalWhileYoung?: true;
+  readonly isNormalAtFirst?: true;
   /** Something proves progress until then, so the finding is pending at any age. Wall time in milliseconds. */
   readonly pendingUntilMs?: number;
   /** The pods whose state the finding explains. */

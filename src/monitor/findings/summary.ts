@@ -81,9 +81,9 @@ function troubledJobOf({ object, owner, state }: Finding): readonly Pick<Finding
 
 /** Counts the pending findings by their check, the most frequent first. */
 export function countPending(findings: readonly Finding[]): Readonly<Record<string, number>> {
-  const young = findings.filter(({ state }) => state === "pending");
+  const pending = findings.filter(({ state }) => state === "pending");
   const counts = Array.from(
-    Map.groupBy(young, ({ check }) => check),
+    Map.groupBy(pending, ({ check }) => check),
     ([check, { length }]) => [check, length] as const,
   );
   return Object.fromEntries(counts.toSorted((a, b) => b[1] - a[1] || compareText(a[0], b[0])));

@@ -1,10 +1,10 @@
 import type { ContainerLog, Finding, FindingGroup, JobCounts, NoLog } from "../findings/index.ts";
 import type { PodStage } from "../objects/index.ts";
-import type { AnswerBase, ObjectFilter } from "../sources/index.ts";
+import type { ReportBase, ObjectFilter } from "../sources/index.ts";
 import type { OwnerName } from "./named-owner.ts";
 
 /** The report about Jobs: the JSON of `/api/v1/jobs` and of `stalewatch jobs -o json`. */
-export interface JobsAnswer extends AnswerBase, JobCounts {
+export interface JobsReport extends ReportBase, JobCounts {
   /** Number of evaluated objects by resource. */
   readonly objects: Readonly<Record<string, number>>;
   /** The findings, by severity and then by age. Includes pending ones with `?all`. */
@@ -12,7 +12,7 @@ export interface JobsAnswer extends AnswerBase, JobCounts {
   /** Number of pending findings by check, with or without `?all`. Missing if there is none. */
   readonly young?: Readonly<Record<string, number>>;
   /** The oldest 20 pending findings, with or without `?all`. Missing if there is none. */
-  readonly youngProblems?: readonly YoungProblem[];
+  readonly youngProblems?: readonly PendingProblem[];
   /** Only from a sidecar: the Jobs without a finding whose evaluation waits for a lookup. Missing if there is none. */
   readonly evaluating?: readonly Pick<Finding["object"], "namespace" | "name" | "uid">[];
   /** Causes that several findings share, the most frequent first. */
@@ -36,7 +36,7 @@ export interface JobsAnswer extends AnswerBase, JobCounts {
   readonly keepsLogs?: true;
 }
 
-export type YoungProblem = Pick<Finding, "object" | "check" | "message">;
+export type PendingProblem = Pick<Finding, "object" | "check" | "message">;
 
 /** A CronJob that was selected by its name, whether or not it has a finding. Times are RFC 3339. */
 export interface CronJobView {
@@ -111,5 +111,5 @@ export interface JobsQuery extends ObjectFilter {
   /** The caller reads logs, and needs the candidates for `repeating`. */
   readonly readsLogs?: boolean;
   /** UIDs of Jobs that cannot be called healthy, although the source has read them. */
-  readonly doubtful?: ReadonlySet<string>;
+  readonly uncertain?: ReadonlySet<string>;
 }

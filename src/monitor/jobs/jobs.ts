@@ -2,8 +2,8 @@ import { oneLine } from "../../runtime/base/index.ts";
 import { type DeepReadonly, type Job, resources } from "../../runtime/kube/index.ts";
 import { blamesController, type Finding } from "../findings/index.ts";
 import { inOtherCase, ownerTypesOf, typeKey } from "../objects/index.ts";
-import { answerFrom, countsPods, type ObjectSource, type Unread, type UnreadParts } from "../sources/index.ts";
-import type { JobsAnswer, JobsQuery } from "./answer.ts";
+import { reportFrom, countsPods, type ObjectSource, type Unread, type UnreadParts } from "../sources/index.ts";
+import type { JobsReport, JobsQuery } from "./answer.ts";
 import type { CachedCounts } from "./cached-counts.ts";
 import type { JobsEvaluation } from "./evaluation/evaluation.ts";
 import { pageFindings } from "./page-state.ts";
@@ -42,14 +42,14 @@ export class Jobs {
    * Returns the report for the objects that `query` selects. `findings` include pending ones, and the causes that other features know. With
    * `cached`, the counts need no visit to each Job. Throws `BAD_SELECTOR`.
    */
-  answer(query: JobsQuery, findings: readonly Finding[], cached?: CachedCounts): JobsAnswer {
+  report(query: JobsQuery, findings: readonly Finding[], cached?: CachedCounts): JobsReport {
     const source = this.#source;
     const unread = this.#unread();
     const knowsPods = source.count(resources.pods, []) !== undefined;
     const parts = unread.list();
-    const hasReadAll = !unread.mayHideJobs && knowsPods && query.doubtful === undefined;
+    const hasReadAll = !unread.mayHideJobs && knowsPods && query.uncertain === undefined;
     const isUnread = (job: DeepReadonly<Job>): boolean =>
-      query.doubtful?.has(job.metadata.uid) === true ||
+      query.uncertain?.has(job.metadata.uid) === true ||
       unread.hides(job, () => source.podsOf(job.metadata.uid, job.metadata.namespace).length) ||
       (!knowsPods && countsPods(job));
     const selected = select(
@@ -63,7 +63,7 @@ export class Jobs {
       },
       query,
     );
-    return answerFrom(source, query, {
+    return reportFrom(source, query, {
       ...selected,
       notes: this.#notes(),
       unread: [...parts, ...this.#misspelledOwners()],

@@ -23,11 +23,11 @@ export function lastEventsOf(source: ObjectSource, query: JobsQuery): readonly L
   const success = own.find(({ reason }) => reason === "Completed");
   if (success) return [lastEventOf(success)];
   const pod = lastPodIn(own);
-  const ofPod = events.filter(({ metadata, involvedObject: about }) => {
+  const podEvents = events.filter(({ metadata, involvedObject: about }) => {
     return about?.kind === "Pod" && about.name === pod && metadata.namespace === latest.metadata.namespace;
   });
-  const stop = ofPod.find(({ reason }) => reason === "Killing");
-  const shown = new Set([ofPod.find(isWarning), stop, own.find(isWarning), latest]);
+  const stop = podEvents.find(({ reason }) => reason === "Killing");
+  const shown = new Set([podEvents.find(isWarning), stop, own.find(isWarning), latest]);
   return [...shown]
     .flatMap((event) => (event ? lastEventOf(event) : []))
     .sort((a, b) => compareText(a.at ?? "", b.at ?? ""));

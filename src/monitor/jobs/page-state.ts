@@ -42,8 +42,8 @@ export function pageFindings(listed: readonly Finding[], alerts: readonly Worklo
     Map.groupBy(findings, (finding) => groupKey(rootOf(finding))).values(),
     (members): ProblemGroup => {
       const worst = rootOf(members[0] as Finding);
-      const ofWorkload = listFor(worst) === "muted" ? [] : (byWorkload.get(workloadKeyOf(worst)) ?? []);
-      const own = ofWorkload.filter(({ cause }) => cause === alertedCause(worst));
+      const siblings = listFor(worst) === "muted" ? [] : (byWorkload.get(workloadKeyOf(worst)) ?? []);
+      const own = siblings.filter(({ cause }) => cause === alertedCause(worst));
       const root = describeLikeAlert(worst, members, own);
       // A missing leader has a rule of its own.
       const hasAlert =

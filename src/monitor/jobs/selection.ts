@@ -10,15 +10,15 @@ import {
   resources,
 } from "../../runtime/kube/index.ts";
 import { byAge, countJobs, countPending, type Finding, groupByCause, ObjectCounts } from "../findings/index.ts";
-import { type AnswerBase, isInNamespaces, lookupTypes, type ObjectSource } from "../sources/index.ts";
-import type { JobsAnswer, JobsQuery } from "./answer.ts";
+import { type ReportBase, isInNamespaces, lookupTypes, type ObjectSource } from "../sources/index.ts";
+import type { JobsReport, JobsQuery } from "./answer.ts";
 import type { CachedCounts } from "./cached-counts.ts";
 import type { JobsEvaluation } from "./evaluation/evaluation.ts";
 import { lastEventsOf } from "./last-events.ts";
 import { ownerMatcher, type OwnerName } from "./named-owner.ts";
 import { cronJobViewOf, jobViewOf, podViewOf } from "./views.ts";
 
-type SelectedJobs = Omit<JobsAnswer, keyof AnswerBase>;
+type SelectedJobs = Omit<JobsReport, keyof ReportBase>;
 
 type MatchedObjects = Omit<SelectedJobs, "young" | "youngProblems" | "groups">;
 
@@ -33,7 +33,7 @@ interface EvaluatedJobs {
   readonly cached: CachedCounts | undefined;
 }
 
-const MAX_YOUNG = 20;
+const MAX_PENDING = 20;
 
 /** Whether the query selects by more than namespaces. */
 export function isNarrow({ selector, name, owner }: JobsQuery): boolean {
@@ -44,25 +44,25 @@ export function isNarrow({ selector, name, owner }: JobsQuery): boolean {
 export function select(source: ObjectSource, evaluated: EvaluatedJobs, query: JobsQuery): SelectedJobs {
   const { findings, ...selected } = selectAll(source, evaluated, query);
   const listed = query.all ? findings : findings.filter(({ state }) => state !== "pending");
-  const young = countPending(findings);
+  const pending = countPending(findings);
   const youngProblems = findings
     .filter(({ state }) => state === "pending")
     .sort(byAge)
-    .slice(0, MAX_YOUNG)
+    .slice(0, MAX_PENDING)
     .map(({ object, check, message }) => ({ object, check, message }));
   const lastEvents = isMissing({ ...selected, findings }) ? lastEventsOf(source, query) : [];
   return {
     ...selected,
     ...(lastEvents.length > 0 && { lastEvents }),
     findings: listed,
-    ...(youngProblems.length > 0 && { young, youngProblems }),
+    ...(youngProblems.length > 0 && { young: pending, youngProblems }),
     groups: groupByCause(findings),
   };
 }
 
 /** Whether the query had a name, and nothing has that name. */
-export function isMissing(answer: Pick<JobsAnswer, "jobs" | "owners" | "pods" | "findings">): boolean {
-  const { jobs, owners = [], pods = [], findings } = answer;
+export function isMissing(report: Pick<JobsReport, "jobs" | "owners" | "pods" | "findings">): boolean {
+  const { jobs, owners = [], pods = [], findings } = report;
   return jobs !== undefined && jobs.length + owners.length + pods.length + findings.length === 0;
 }
 
@@ -89,7 +89,7 @@ function selectAll(source: ObjectSource, evaluated: EvaluatedJobs, query: JobsQu
 function evaluatingAmong(
   jobs: readonly DeepReadonly<KubeObject>[],
   { heldBack }: EvaluatedJobs,
-): Pick<JobsAnswer, "evaluating"> {
+): Pick<JobsReport, "evaluating"> {
   const uids = uidsOf(heldBack);
   const evaluating = jobs
     .filter(({ metadata }) => uids.has(metadata.uid))
@@ -111,7 +111,7 @@ function longRunning(
   source: ObjectSource,
   { findings, isUnread }: EvaluatedJobs,
   { readsLogs, name }: JobsQuery,
-): Pick<JobsAnswer, "repeating"> {
+): Pick<JobsReport, "repeating"> {
   if (!readsLogs || name !== undefined) return {};
   const listed = new Set(findings.map(({ object }) => object.uid));
   const repeating = jobs
@@ -127,7 +127,7 @@ function longRunning(
 }
 
 /** Counts the objects of each type. Types that only explain others are left out if they have no objects. */
-export function countObjects(source: ObjectSource, namespaces: readonly string[]): JobsAnswer["objects"] {
+export function countObjects(source: ObjectSource, namespaces: readonly string[]): JobsReport["objects"] {
   const counts = new ObjectCounts();
   for (const type of source.types()) {
     const count = source.count(type, namespaces) ?? 0;

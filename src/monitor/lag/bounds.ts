@@ -65,7 +65,7 @@ function latestCommit({ reads }: HeadView, version: bigint, missing: readonly He
   const latest = isFirst ? point.first : point.last;
   const arrival = isFirst ? point.firstArrival : point.lastArrival;
   const read = reads[countBefore(reads, (earlier) => earlier.version < latest)];
-  return Math.min(arrival, read?.answeredAt ?? Infinity);
+  return Math.min(arrival, read?.respondedAt ?? Infinity);
 }
 
 function countEvents(

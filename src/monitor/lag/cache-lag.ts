@@ -33,7 +33,7 @@ const NO_RESPONSE = "the API server has not responded yet";
 export interface CacheLagOptions {
   /** The head watch of the cache's resource type. */
   readonly head: UnprovenLag["head"] &
-    Pick<HeadWatch, "doubt" | "probe" | "cover"> &
+    Pick<HeadWatch, "unreliableReason" | "probe" | "cover"> &
     Partial<Pick<HeadWatch, "watchCache" | "feed">>;
   readonly scope: CacheScope;
   /** Shared by the caches of one program. Without it, a cache of unknown scope is never "stalled". */
@@ -109,7 +109,7 @@ export class CacheLag {
     const { sentAt, receivedAt } = this.#observation;
     const state = this.#state;
     const view = head.table.view();
-    if (!view || state.name !== "followed" || head.doubt !== undefined) return;
+    if (!view || state.name !== "followed" || head.unreliableReason !== undefined) return;
     const isServerBehind = head.watchCache?.wasBehindSince(sentAt) ?? false;
     if (isServerBehind || versionTrust(state, head.table) !== "trusted") this.#arrivals.forget();
     else this.#arrivals.observe(view, { version: state.version, sentAt, receivedAt, scope });
@@ -125,7 +125,7 @@ export class CacheLag {
     if (hasNeverSynced(this.#observation)) return { ...common, state: "never_synced" };
     const unknown = (message?: string): LagStatus => ({ ...common, state: "unknown", message });
     if (!isComparableVersion(observed)) return unknown(`resourceVersion "${observed}" is not a number`);
-    if (head.doubt !== undefined) return unknown(head.doubt);
+    if (head.unreliableReason !== undefined) return unknown(head.unreliableReason);
     if (this.#state.name !== "followed") return unknown(NO_RESPONSE);
     const { version, changedAt } = this.#state;
     const trust = versionTrust(this.#state, head.table);
@@ -198,7 +198,7 @@ export class CacheLag {
     const version = this.#parse(this.#observation.version, head.table.newest);
     this.#state = nextVersionState(this.#state, { ...this.#observation, version }, head, isRelistable);
     const view = head.table.view();
-    if (view && this.#hasMoved && head.doubt === undefined) bookmarks?.note(view, version);
+    if (view && this.#hasMoved && head.unreliableReason === undefined) bookmarks?.note(view, version);
   }
 
   #parse(version: string, newest: bigint): bigint {

@@ -71,14 +71,14 @@ export class HeadReader {
     // The wait for the client's rate limiter says nothing about the API server.
     const beforeSend = (): void => void ([sentAt, newestBefore] = [clock.monotonic(), table.newest]);
     const { etcd, ...refusal } = await this.#consistentVersion({ connection, beforeSend, signal });
-    const answeredAt = clock.monotonic();
-    const outcome = table.read({ version: etcd, sentAt, answeredAt, source, newestBefore });
+    const respondedAt = clock.monotonic();
+    const outcome = table.read({ version: etcd, sentAt, respondedAt, source, newestBefore });
     if (outcome === "invalid") throw invalidVersion("list", resource, etcd);
     return {
       version: BigInt(etcd),
       sentAt,
       rewoundFrom: outcome === "rewind" ? newestBefore : undefined,
-      isPrompt: refusal.cached === undefined && answeredAt - sentAt < WATCH_CACHE_WAIT_MS,
+      isPrompt: refusal.cached === undefined && respondedAt - sentAt < WATCH_CACHE_WAIT_MS,
       ...refusal,
     };
   }

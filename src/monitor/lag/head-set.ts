@@ -89,8 +89,8 @@ export class HeadSet {
   /** Returns the watch caches of the API server that are behind etcd, one per resource type. */
   watchCaches(): readonly RemoteCacheStatus[] {
     const { lagBudgetMs = LAG_BUDGET_MS, env } = this.#options;
-    const behind = this.#watches().flatMap(({ resource, doubt, watchCache }) => {
-      const status = doubt === undefined ? watchCache.status(lagBudgetMs, env.clock) : undefined;
+    const behind = this.#watches().flatMap(({ resource, unreliableReason, watchCache }) => {
+      const status = unreliableReason === undefined ? watchCache.status(lagBudgetMs, env.clock) : undefined;
       return status ? [[resourceName(resource), { ...WATCH_CACHE, ...typeLabels(resource), ...status }] as const] : [];
     });
     // The watches of several scopes observe the same cache. The highest lower bound is true for all.

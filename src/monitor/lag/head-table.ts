@@ -7,7 +7,7 @@ export type ReadSource = "list" | "probe";
 export interface HeadRead {
   readonly version: bigint;
   readonly sentAt: number;
-  readonly answeredAt: number;
+  readonly respondedAt: number;
   readonly source: ReadSource;
 }
 
@@ -152,15 +152,15 @@ export class HeadTable {
    * Adds a consistent read. The first one starts the table. A read that shows a resourceVersion regression ("rewind") restarts it, because
    * all knowledge belongs to a history that no longer exists. Reads that were sent before that are "outdated".
    */
-  read(answer: CompletedRead): "kept" | "outdated" | "rewind" | "invalid" {
-    const version = parseVersion(answer.version);
+  read(response: CompletedRead): "kept" | "outdated" | "rewind" | "invalid" {
+    const version = parseVersion(response.version);
     if (version === undefined) return "invalid";
-    const { sentAt, answeredAt, source } = answer;
+    const { sentAt, respondedAt, source } = response;
     if (sentAt < this.#beganAt) return "outdated";
-    const isRewind = version < answer.newestBefore;
+    const isRewind = version < response.newestBefore;
     if (isRewind) this.#rewinds += 1;
-    if (isRewind || this.#start === 0n) this.#begin(version, answeredAt);
-    if (this.keepsReads) this.#keep({ version, sentAt, answeredAt, source });
+    if (isRewind || this.#start === 0n) this.#begin(version, respondedAt);
+    if (this.keepsReads) this.#keep({ version, sentAt, respondedAt, source });
     if (version > this.#newest) this.#newest = version;
     this.#lastReadAt = Math.max(this.#lastReadAt, sentAt);
     return isRewind ? "rewind" : "kept";
@@ -210,9 +210,9 @@ export class HeadTable {
     else if (read.version > last.version) this.#reads.push({ ...read, sentAt: Math.max(read.sentAt, last.sentAt) });
     // The version has not changed from the first answer until the last read was sent.
     else if (read.version === last.version && read.sentAt > last.sentAt) {
-      this.#reads[this.#reads.length - 1] = { ...read, answeredAt: last.answeredAt };
+      this.#reads[this.#reads.length - 1] = { ...read, respondedAt: last.respondedAt };
     }
-    if (this.#reads.length > this.#limit) this.#reads = dropReads(this.#reads, read.answeredAt, this.#limit / 2);
+    if (this.#reads.length > this.#limit) this.#reads = dropReads(this.#reads, read.respondedAt, this.#limit / 2);
   }
 
   #notBefore(version: bigint): number {

@@ -83,7 +83,7 @@ export class HeadWatch {
   readonly #reading: Set<string> = new Set();
   #lastProbe: Promise<unknown> = Promise.resolve();
   #isProbeWaiting = false;
-  #doubt: string | undefined = "the API server has not responded yet";
+  #unreliableReason: string | undefined = "the API server has not responded yet";
   #readFailure: string | undefined;
   #hasGap = false;
   /** Versions of caches below the start of the table. */
@@ -116,8 +116,8 @@ export class HeadWatch {
   }
 
   /** Why the table must not be used now, for example after a broken connection, which may hide a restore. Undefined if it can be used. */
-  get doubt(): string | undefined {
-    return this.#doubt;
+  get unreliableReason(): string | undefined {
+    return this.#unreliableReason;
   }
 
   /** Why the last probe has failed. */
@@ -165,7 +165,7 @@ export class HeadWatch {
   cover(cacheVersion: (newest: bigint) => bigint): void {
     this.#uncovered.push(cacheVersion);
     // While `doubt` is set, the table may contain a history that a restore has removed. The next read decides.
-    if (this.#doubt === undefined && this.#extend()) this.#abort();
+    if (this.#unreliableReason === undefined && this.#extend()) this.#abort();
   }
 
   /** Returns true if the watch has to resume from an older version. */
@@ -198,7 +198,7 @@ export class HeadWatch {
   /** Returns the delay before the next round. */
   async #round(attempt: AbortSignal): Promise<number> {
     const { clock, random } = this.#options.env;
-    const read = await (this.#doubt === undefined ? this.#readBeforeWatch(attempt) : this.#begin(attempt));
+    const read = await (this.#unreliableReason === undefined ? this.#readBeforeWatch(attempt) : this.#begin(attempt));
     const startedAt = read?.sentAt ?? clock.monotonic();
     const isFirst = !this.liveness.isAlive;
     const intervalMs = this.probeIntervalMs ?? (this.#needsAttention() ? BUSY_INTERVAL_MS : 0);
@@ -226,7 +226,7 @@ export class HeadWatch {
       this.liveness.skippedTo(read.version);
     }
     this.#hasGap = false;
-    this.#doubt = undefined;
+    this.#unreliableReason = undefined;
     this.#extend();
     return read;
   }
@@ -303,7 +303,7 @@ export class HeadWatch {
     this.liveness.failed(position);
     this.feed.stop();
     // The next read ends the gap.
-    if (this.#hasGap) this.#doubt = `watches from version ${position} end immediately`;
+    if (this.#hasGap) this.#unreliableReason = `watches from version ${position} end immediately`;
     return this.#retries.delayAfter();
   }
 
@@ -357,7 +357,7 @@ export class HeadWatch {
 
   /** The API server may have been restored, which the next read decides. The cache counts and logs its own failure. */
   #feedFailed(thrown: unknown): void {
-    this.#doubt = messageOf(thrown);
+    this.#unreliableReason = messageOf(thrown);
     this.liveness.failed(this.table.position);
     this.#abort();
   }
@@ -374,7 +374,7 @@ export class HeadWatch {
     this.#restart(reason);
     this.liveness.failed(this.table.position);
     this.#hasGap ||= reason !== "unreachable";
-    this.#doubt = messageOf(thrown);
+    this.#unreliableReason = messageOf(thrown);
   }
 
   #readFailed(thrown: unknown, signal: AbortSignal): undefined {

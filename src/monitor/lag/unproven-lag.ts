@@ -27,22 +27,22 @@ const LONGEST_PAUSE_MS = 150_000;
 
 /** Returns "following" (probably healthy) if nothing suggests a lag and only the proof is missing, or else "unknown" with the reason. */
 export function unprovenState(lag: UnprovenLag): Pick<LagStatus, "state" | "message"> {
-  const message = doubtAbout(lag);
+  const message = explainUnprovenLag(lag);
   if (message !== undefined) return { state: "unknown", message };
   return { state: "following", message: lag.head.isUnconfirmed ? UNCONFIRMED : undefined };
 }
 
 /** Returns why the cache may be stale, or undefined. The text gives advice only if following it changes the state. */
-function doubtAbout(lag: UnprovenLag): string | undefined {
+function explainUnprovenLag(lag: UnprovenLag): string | undefined {
   const { head, lowerBoundMs, upperBoundMs, unselected, lagBudgetMs } = lag;
   if (lag.isServerBehind) return "the API server's watch cache is behind etcd, which delays all watches";
   // Even a healthy cache lacks a change for a moment.
   const toleratedMs = lagBudgetMs / 2;
   if (unselected && unselected.lacksMs > toleratedMs) {
     const mayBeDead = unselected.stillMs >= MISSED_BOOKMARKS_MS;
-    const doubt = mayBeDead ? "its watch is dead or selectors exclude them" : "selectors may exclude them";
+    const causes = mayBeDead ? "its watch is dead or selectors exclude them" : "selectors may exclude them";
     const changes = `it is missing changes from the last ${formatDuration(unselected.lacksMs)}`;
-    return `${changes}, and ${doubt}: export its scope (docs/targets.md#scope), or use --target NAME:all=URL if it caches all objects`;
+    return `${changes}, and ${causes}: export its scope (docs/targets.md#scope), or use --target NAME:all=URL if it caches all objects`;
   }
   if (!head.table.keepsReads) return "no upper bound, because --probe-interval is 0";
   const isCovered = wouldSeeChanges(lag);

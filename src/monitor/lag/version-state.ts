@@ -1,7 +1,7 @@
 import type { HeadTable } from "./head-table.ts";
 import type { HeadWatch } from "./head-watch.ts";
 
-type HeadWatchParts = Pick<HeadWatch, "table" | "doubt" | "probe">;
+type HeadWatchParts = Pick<HeadWatch, "table" | "unreliableReason" | "probe">;
 
 /**
  * Tracks whether the version of a cache belongs to the API server's current history. It may not after a restore of etcd, or if the cache is
@@ -61,7 +61,7 @@ export function nextVersionState(
       : { ...state, name: "followed", version, changedAt: receivedAt, isRewound: false, restore: NONE };
   next = afterRead(next, head.table.lastReadAt);
   if (head.table.rewinds !== next.rewinds) next = afterRegression(next, head.table, isRelistable);
-  else if (next.restore.name === "possible" && head.doubt === undefined) next = { ...next, restore: NONE };
+  else if (next.restore.name === "possible" && head.unreliableReason === undefined) next = { ...next, restore: NONE };
   if (version < next.version) next = afterDecrease(next, receivedAt, head);
   if (lists !== next.lists) next = afterList(next, lists, head);
   next = afterVersion(next, observed, head.table.newest);
@@ -103,7 +103,7 @@ function afterDecrease(state: FollowedVersion, at: number, head: HeadWatchParts)
 
 function afterList(state: FollowedVersion, lists: number | undefined, head: HeadWatchParts): FollowedVersion {
   const next = { ...state, lists, isRewound: false, excess: undefined };
-  if (head.doubt === undefined) return next;
+  if (head.unreliableReason === undefined) return next;
   return { ...next, restore: "at" in state.restore ? { ...state.restore, name: "suspected" } : POSSIBLE };
 }
 

@@ -79,7 +79,7 @@ export class WatchCache {
     const reads = this.#table.view()?.reads ?? [];
     const reached = countBefore(reads, (read) => read.version <= version);
     const [before, after] = [reads[reached - 1], reads[reached]];
-    const lowerBoundMs = Math.max(0, sentAt - (after?.answeredAt ?? sentAt));
+    const lowerBoundMs = Math.max(0, sentAt - (after?.respondedAt ?? sentAt));
     const upperBoundMs = before && Math.max(0, receivedAt - before.sentAt);
     return {
       ...lagState(lowerBoundMs, upperBoundMs, lagBudgetMs),

@@ -1,7 +1,7 @@
 // The paths and tests of `--controllers` and `--owners` (docs/reference/profiles.md#paths-tests-and-patterns).
 import { isRecord, StalewatchError } from "../../runtime/base/index.ts";
 import { parseIfJson } from "./nesting.ts";
-import type { OnDoubt } from "./patterns.ts";
+import type { OnWarning } from "./patterns.ts";
 import { bracketStep, COMPARISON, comparison, isSet, keyStep, type PathStep } from "./steps.ts";
 
 /** Returns the values at a path of an object. Throws `DecodeError` if it leads into JSON beyond the limits of nesting.ts. */
@@ -25,18 +25,18 @@ const METADATA =
   /^(?:name|generateName|namespace|selfLink|uid|resourceVersion|generation|(?:creation|deletion)Timestamp|deletionGracePeriodSeconds|labels|annotations|ownerReferences|finalizers|managedFields)$/;
 
 /** Parses a path such as `status.conditions[type=Ready].status`. Throws `BAD_PROFILE`. */
-export function parsePath(text: string, onDoubt: OnDoubt = () => {}): Path {
+export function parsePath(text: string, onWarning: OnWarning = () => {}): Path {
   const trimmed = text.trim();
   if (!WHOLE_PATH.test(trimmed)) {
     throw badSyntax(text, "path", "status.observedGeneration or metadata.annotations[a.io/b]");
   }
   const bare = trimmed.replace(/^[{$.]+|\}$/g, "").replace(DOTTED_KEY, "$1[$2]");
   const steps = Array.from(bare.matchAll(STEP), ([name, inner]) =>
-    inner === undefined ? keyStep(name.replaceAll("\\.", ".")) : bracketStep(inner, onDoubt),
+    inner === undefined ? keyStep(name.replaceAll("\\.", ".")) : bracketStep(inner, onWarning),
   );
   const [root, field] = steps.map(({ key }) => key);
   if (root === "metadata" && field !== undefined && !METADATA.test(field)) {
-    onDoubt("use a field of metadata, such as labels or annotations");
+    onWarning("use a field of metadata, such as labels or annotations");
   }
   return buildPath(steps, bare);
 }
@@ -47,11 +47,11 @@ export function literalPath(text: string): Path {
 }
 
 /** Parses PATH (is set, and is neither false nor an empty list), !PATH, PATH=VALUE or PATH!=VALUE. Throws `BAD_PROFILE`. */
-export function parseTest(text: string, onDoubt: OnDoubt = () => {}): FieldTest & { readonly path: Path } {
+export function parseTest(text: string, onWarning: OnWarning = () => {}): FieldTest & { readonly path: Path } {
   const [match, negated, name, operator, wanted = ""] = TEST.exec(text.trim()) ?? [];
   if (match === undefined) throw badSyntax(text, "test", "spec.suspend or status.conditions[type=Ready].status=False");
-  const path = parsePath(negated ?? name ?? "", onDoubt);
-  const passes = operator === undefined ? isSet : comparison(path.steps.at(-1)?.key, operator, wanted, onDoubt);
+  const path = parsePath(negated ?? name ?? "", onWarning);
+  const passes = operator === undefined ? isSet : comparison(path.steps.at(-1)?.key, operator, wanted, onWarning);
   return Object.assign((json: unknown) => path(json).some(passes) === (negated === undefined), { path });
 }
 

@@ -1,5 +1,5 @@
 /** Receives advice if a path, test or pattern probably matches nothing. It is still accepted, because stored files must keep opening. */
-export type OnDoubt = (advice: string) => void;
+export type OnWarning = (advice: string) => void;
 
 /** Returns a function that tests a text against the pattern, in which each `*` matches any characters. */
 export function matcherOf(pattern: string): (text: string) => boolean {
@@ -18,11 +18,11 @@ export function matcherOf(pattern: string): (text: string) => boolean {
 }
 
 /** Warns if a pattern for names of objects or finalizers looks like a regular expression or a list. */
-export function checkPattern(pattern: string, onDoubt: OnDoubt): void {
-  if (/[^\w./*-]|(?:^|[/-])\.\*/.test(pattern)) onDoubt("use a single name; * is the only supported wildcard");
+export function checkPattern(pattern: string, onWarning: OnWarning): void {
+  if (/[^\w./*-]|(?:^|[/-])\.\*/.test(pattern)) onWarning("use a single name; * is the only supported wildcard");
 }
 
 /** Warns if a name that is compared literally, such as the type of a condition, contains separators or quotes. */
-export function checkName(name: string, onDoubt: OnDoubt): void {
-  if (/[,|"'“”‘’]/.test(name)) onDoubt("use one name per list item, such as [One, Two]");
+export function checkName(name: string, onWarning: OnWarning): void {
+  if (/[,|"'“”‘’]/.test(name)) onWarning("use one name per list item, such as [One, Two]");
 }

@@ -1,6 +1,6 @@
 import { parseDuration, parseGoDuration } from "../../runtime/base/index.ts";
 import { parsePath, type Path } from "./paths.ts";
-import type { OnDoubt } from "./patterns.ts";
+import type { OnWarning } from "./patterns.ts";
 import { scalarText } from "./steps.ts";
 
 /** Returns the intervals of an object: numbers of seconds, or durations of Go. It has `steps` if it is a path. */
@@ -18,10 +18,10 @@ export interface NextRun {
 export const JITTER = 0.1;
 
 /** Parses a duration, a number of seconds, or the path of either. Throws `BAD_DURATION` or `BAD_PROFILE`. */
-export function parseInterval(text: string, onDoubt: OnDoubt = () => {}): IntervalReader {
-  if (!/^\d/.test(text)) return parsePath(text, onDoubt);
+export function parseInterval(text: string, onWarning: OnWarning = () => {}): IntervalReader {
+  if (!/^\d/.test(text)) return parsePath(text, onWarning);
   const seconds = /^\d+$/.test(text) ? Number(text) : parseDuration(text) / 1_000;
-  if (seconds === 0) onDoubt("use an interval above 0");
+  if (seconds === 0) onWarning("use an interval above 0");
   return () => [seconds];
 }
 

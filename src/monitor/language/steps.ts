@@ -1,5 +1,5 @@
 import { inCurlyQuotes, isRecord } from "../../runtime/base/index.ts";
-import { matcherOf, type OnDoubt } from "./patterns.ts";
+import { matcherOf, type OnWarning } from "./patterns.ts";
 
 /** One part of a path, such as `status` or `[type=Ready]`. `read` returns the values that it selects from a value. */
 export interface PathStep {
@@ -17,7 +17,7 @@ const FILTER = new RegExp(String.raw`^(?:@\.)?([^\s=!<>~&|@()]+)\s*(?:${COMPARIS
 const USE_BRACKETS = "in brackets, use one key, one index, *, FIELD=VALUE or FIELD!=VALUE";
 
 /** Parses what is between brackets: a key, an index, or a filter such as `type=Ready` or kubectl's `?(@.type=="Ready")`. */
-export function bracketStep(text: string, onDoubt: OnDoubt): PathStep {
+export function bracketStep(text: string, onWarning: OnWarning): PathStep {
   const selector = text.trim();
   const quoted = unquoted(selector);
   if (quoted !== undefined) return keyStep(quoted.replaceAll("\\.", "."));
@@ -25,9 +25,9 @@ export function bracketStep(text: string, onDoubt: OnDoubt): PathStep {
   const [, field, operator, wanted = ""] = FILTER.exec(filter ?? selector) ?? [];
   if (field !== undefined && (operator !== undefined || filter !== undefined)) {
     const name = unquoted(field) ?? field;
-    return filterStep(name, operator === undefined ? isSet : comparison(name, operator, wanted, onDoubt));
+    return filterStep(name, operator === undefined ? isSet : comparison(name, operator, wanted, onWarning));
   }
-  if (/[=!<>~&|?,"'“”‘’^$]|^[-\d]*:[-\d:]*$/.test(selector)) onDoubt(USE_BRACKETS);
+  if (/[=!<>~&|?,"'“”‘’^$]|^[-\d]*:[-\d:]*$/.test(selector)) onWarning(USE_BRACKETS);
   return keyStep(selector.replaceAll("\\.", "."));
 }
 
@@ -73,13 +73,13 @@ export function comparison(
   field: string | undefined,
   operator: string,
   text: string,
-  onDoubt: OnDoubt,
+  onWarning: OnWarning,
 ): (value: unknown) => boolean {
   const quoted = unquoted(text.trim());
   const wanted = quoted ?? text.trim();
   if (quoted === undefined && /^[~<>=]|^null$|["'“”‘’*|,;]|&&|\s(?:or\s|\S+=)/i.test(wanted)) {
-    onDoubt("compare with one value, and put it in quotes if it is meant literally");
-  } else if (/[\t\u00a0]/.test(wanted)) onDoubt("replace the tab or no-break space in the value with a space");
+    onWarning("compare with one value, and put it in quotes if it is meant literally");
+  } else if (/[\t\u00a0]/.test(wanted)) onWarning("replace the tab or no-break space in the value with a space");
   // Booleans are true, and the status of a condition is True.
   const truth = /^(?:true|false)$/i.test(wanted) ? wanted.toLowerCase() : undefined;
   const equals = (value: unknown): boolean => {

@@ -253,20 +253,26 @@ export const builtInProfiles: readonly Profile[] = [
 export const controlPlaneProfiles: readonly Profile[] = [...workloads, scheduler, ...kueue];
 
 const { program, lease } = CONTROLLER_MANAGER;
-const ofManager = { program, lease };
+const managerProcess = { program, lease };
 
 /** Additions to the conventions for some types without a profile. Unlike a profile, a hint asks for no permission to read its type. */
 const hints: readonly Profile[] = [
-  { ...ofManager, controller: "replicaset", group: "apps", resource: "replicasets", acknowledges: OBSERVED_GENERATION },
   {
-    ...ofManager,
+    ...managerProcess,
+    controller: "replicaset",
+    group: "apps",
+    resource: "replicasets",
+    acknowledges: OBSERVED_GENERATION,
+  },
+  {
+    ...managerProcess,
     controller: "horizontalpodautoscaler",
     group: "autoscaling",
     resource: "horizontalpodautoscalers",
     reconciled: ["status.conditions", "metadata.annotations[autoscaling.alpha.kubernetes.io/conditions]"],
   },
-  { ...ofManager, controller: "resourcequota", group: "", resource: "resourcequotas" },
-  { ...ofManager, controller: "namespace", group: "", resource: "namespaces" },
+  { ...managerProcess, controller: "resourcequota", group: "", resource: "resourcequotas" },
+  { ...managerProcess, controller: "namespace", group: "", resource: "namespaces" },
   {
     controller: "persistentvolumeclaim",
     group: "",

@@ -35,11 +35,11 @@ export type { KeptLabels } from "./read-digest.ts";
 export { mayWait, waitsAmong } from "./rules/apply.ts";
 export { BURST_MS, countedFrom, type ErrorReport, MIN_GRACE_MS, type ObjectHistory, type Wait } from "./rules/rule.ts";
 export {
-  answeredChangeAt,
+  reconciledChangeAt,
   isAcknowledged,
   FIRST_SEEN,
-  type AwaitedAnswer,
-  awaitedAnswer,
+  type AwaitedReconcile,
+  awaitedReconcile,
   type ObjectArrival,
   PRECISION_MS,
   seenChangeAt,

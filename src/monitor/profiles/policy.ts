@@ -11,7 +11,7 @@ export interface TypePolicy {
   /** Whether a profile describes the type, so the meaning of its fields is not a guess. */
   readonly hasProfile: boolean;
   /** Whether the controller acknowledges every change immediately. Otherwise it may take its time, or leave objects alone. */
-  readonly answersAtOnce: boolean;
+  readonly reactsAtOnce: boolean;
   /** Whether the profile comes with Stalewatch. It is trusted, so a missing answer can be critical even without `Profile.tested`. */
   readonly isBuiltIn: boolean;
   /** Whether fields that only a convention names are evidence against the controller. A user's profile names all that it relies on. */
@@ -19,13 +19,13 @@ export interface TypePolicy {
 }
 
 export const POLICIES: Readonly<Record<TypeOrigin, TypePolicy>> = {
-  "built-in": { isRequested: true, hasProfile: true, answersAtOnce: true, isBuiltIn: true, trustsConventions: true },
-  user: { isRequested: true, hasProfile: true, answersAtOnce: true, isBuiltIn: false, trustsConventions: false },
-  named: { isRequested: true, hasProfile: false, answersAtOnce: true, isBuiltIn: false, trustsConventions: true },
+  "built-in": { isRequested: true, hasProfile: true, reactsAtOnce: true, isBuiltIn: true, trustsConventions: true },
+  user: { isRequested: true, hasProfile: true, reactsAtOnce: true, isBuiltIn: false, trustsConventions: false },
+  named: { isRequested: true, hasProfile: false, reactsAtOnce: true, isBuiltIn: false, trustsConventions: true },
   discovered: {
     isRequested: false,
     hasProfile: false,
-    answersAtOnce: false,
+    reactsAtOnce: false,
     isBuiltIn: false,
     trustsConventions: true,
   },

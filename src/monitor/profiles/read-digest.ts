@@ -59,7 +59,7 @@ export function digestReader(profile: Profile, group: string): DigestReader {
   return (json, labels) => {
     const metadata = json["metadata"] as Json;
     const writes = latestWrites(metadata["managedFields"]);
-    const { wanted, handled, isReconciled } = withStatusAsAnswer(acknowledgement(json, writes), writes);
+    const { wanted, handled, isReconciled } = withStatusAsReaction(acknowledgement(json, writes), writes);
     const retries = timesAt(retryAt, json);
     const state = stateOf(json, retries.length > 0, isReconciled);
     const scheduled = state === "active" ? runOf(json, writes) : undefined;
@@ -126,12 +126,12 @@ function stateReader(profile: Profile, group: string): StateReader {
 type Acknowledgement = Pick<Digest, "wanted" | "handled" | "isReconciled">;
 
 /** Takes a status write as the answer if a type lacks the subresource: each write raises the generation, so the observed one lags. */
-function withStatusAsAnswer(read: Acknowledgement, { specWrite, statusWrite }: LatestWrites): Acknowledgement {
+function withStatusAsReaction(read: Acknowledgement, { specWrite, statusWrite }: LatestWrites): Acknowledgement {
   if (typeof read.handled !== "number" || statusWrite?.at === undefined || statusWrite.isToStatus) return read;
   const changedAt = specWrite ? (specWrite.at ?? Number.POSITIVE_INFINITY) : 0;
   // A user who applies an object together with its status has not answered it.
-  const isAnswer = statusWrite.at >= changedAt && statusWrite.managers !== specWrite?.managers;
-  return isAnswer ? { ...read, handled: read.wanted } : read;
+  const isReaction = statusWrite.at >= changedAt && statusWrite.managers !== specWrite?.managers;
+  return isReaction ? { ...read, handled: read.wanted } : read;
 }
 
 function acknowledgementReader(profile: Profile): (json: Json, writes: LatestWrites) => Acknowledgement {
@@ -145,11 +145,11 @@ function acknowledgementReader(profile: Profile): (json: Json, writes: LatestWri
 }
 
 function assumedReader({ group }: Profile): (json: Json, writes: LatestWrites) => Acknowledgement {
-  const ofKopf = copyReader(KOPF_SPEC);
+  const readKopfCopy = copyReader(KOPF_SPEC);
   const isKopf = parseTest(KOPF_SPEC.replace(/\.spec$/, ""));
   return (json, { statusWrite }) => {
     if (isKopf(json)) {
-      const [wanted, handled] = ofKopf(json);
+      const [wanted, handled] = readKopfCopy(json);
       return { wanted, handled, isReconciled: true };
     }
     const handled = observedGenerationIn(json);

@@ -24,17 +24,17 @@ export const OF_WORKLOAD = "its workload";
 /** API timestamps have whole seconds. */
 export const PRECISION_MS = 1_000;
 
-export type AwaitedAnswer = "NeverReconciled" | "ChangeNotAcknowledged" | "DeletionWaiting";
+export type AwaitedReconcile = "NeverReconciled" | "ChangeNotAcknowledged" | "DeletionWaiting";
 
 /** Returns what the object waits for, apart from its next run. */
-export function awaitedAnswer({
+export function awaitedReconcile({
   state,
   deletedAt,
   hasFinalizer,
   isReconciled,
   wanted,
   handled,
-}: Digest): AwaitedAnswer | undefined {
+}: Digest): AwaitedReconcile | undefined {
   if (state !== "active") return undefined;
   const isHandled = wanted === undefined || isAcknowledged(handled, wanted);
   // A deletion raises the generation. A controller that has acknowledged it is at work.
@@ -58,7 +58,7 @@ interface PriorKnowledge {
 /** Dates the start of a wait: by the arrival of its watch event, which holds even if clocks differ, or else by a timestamp. */
 export function waitStartOf(
   object: Digest,
-  need: AwaitedAnswer,
+  need: AwaitedReconcile,
   { at, isLive }: ObjectArrival,
   known: PriorKnowledge,
 ): WaitStart {
@@ -73,7 +73,7 @@ export function waitStartOf(
 
 function stampOf(
   object: Digest,
-  need: AwaitedAnswer,
+  need: AwaitedReconcile,
   { isKnown, mayWriteFirst }: PriorKnowledge,
   isLive: boolean,
 ): readonly [number | undefined, string] {
@@ -89,24 +89,24 @@ function stampOf(
 /** Dates a change without a time, as after `kubectl scale`: it came before the last write of a workload with a higher resourceVersion. */
 export function datedByWorkloads(start: WaitStart, object: Digest, workloads: readonly Digest[]): WaitStart {
   if (start.source !== FIRST_SEEN) return start;
-  const answeredAt = object.statusWrite?.at ?? Number.POSITIVE_INFINITY;
+  const writtenAt = object.statusWrite?.at ?? Number.POSITIVE_INFINITY;
   const times = workloads
     .filter(({ metadata }) => Number(metadata.resourceVersion) > Number(object.metadata.resourceVersion))
     // The write with that resourceVersion may have left no time either.
     .map(({ specWrite, otherWrite }) => Math.max(specWrite?.at ?? Number.NaN, otherWrite?.at ?? Number.NaN))
-    .filter((at) => at > answeredAt);
+    .filter((at) => at > writtenAt);
   const sinceMs = Math.min(...times) + PRECISION_MS;
   return sinceMs < start.sinceMs ? { sinceMs, earliestMs: undefined, source: OF_WORKLOAD } : start;
 }
 
 /** For an object that waits for nothing: returns a time at or before its last answered change. */
-export function answeredChangeAt(object: Digest, isKnownProgram: boolean): number | undefined {
+export function reconciledChangeAt(object: Digest, isKnownProgram: boolean): number | undefined {
   const { createdAt, specWrite, otherWrite, statusWrite, isReconciled } = object;
   if (!isReconciled) return undefined;
   // A controller that fills in defaults makes no change that it must answer. A known program may have one controller for each side.
   if (!isKnownProgram && specWrite !== undefined && specWrite.managers === statusWrite?.managers) return createdAt;
-  const isAnswered = specWrite?.at !== undefined && specWrite.at <= (otherWrite?.at ?? 0);
-  return isAnswered ? specWrite.at : createdAt;
+  const hasReacted = specWrite?.at !== undefined && specWrite.at <= (otherWrite?.at ?? 0);
+  return hasReacted ? specWrite.at : createdAt;
 }
 
 /** Whether the controller has added its finalizer to a new object, and so has seen it. A finalizer from the author does not count. */

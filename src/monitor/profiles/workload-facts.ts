@@ -37,10 +37,10 @@ export function releasesIn(metadata: Json): readonly string[] {
   const annotations = mapIn(metadata, "annotations");
   const name = scalarText(annotations["meta.helm.sh/release-name"]);
   const namespace = scalarText(annotations["meta.helm.sh/release-namespace"]);
-  const ofOlm = Object.keys(mapIn(metadata, "labels")).filter((key) => key.startsWith(OLM_LABEL));
+  const olmLabels = Object.keys(mapIn(metadata, "labels")).filter((key) => key.startsWith(OLM_LABEL));
   return [
     ...(name && namespace ? [`Helm release ${namespace}/${name}`] : []),
-    ...ofOlm.map((key) => `OLM operator ${key.slice(OLM_LABEL.length)}`),
+    ...olmLabels.map((key) => `OLM operator ${key.slice(OLM_LABEL.length)}`),
   ];
 }
 

@@ -21,13 +21,13 @@ export interface LatestWrites {
 export function latestWrites(managedFields: unknown): LatestWrites {
   const entries = withoutAdmission(recordsIn(managedFields));
   const otherWrite = latestWrite(entries.filter((entry) => !ownsSpec(entry)));
-  const ofStatus = latestWrite(entries.filter(ownsStatus));
-  const isSame = ofStatus?.at === otherWrite?.at && ofStatus?.managers === otherWrite?.managers;
-  const ofSpec = entries.filter(ownsSpec);
+  const lastStatus = latestWrite(entries.filter(ownsStatus));
+  const isSame = lastStatus?.at === otherWrite?.at && lastStatus?.managers === otherWrite?.managers;
+  const specEntries = entries.filter(ownsSpec);
   // Without the subresource, a controller that fills in defaults has one entry for these and for the status.
-  const ofUsers = ofSpec.filter((entry) => !ownsStatus(entry));
-  const specWrite = latestSpecWrite(ofUsers.length > 0 ? ofUsers : ofSpec, otherWrite);
-  return { specWrite, otherWrite, statusWrite: isSame ? otherWrite : ofStatus };
+  const userEntries = specEntries.filter((entry) => !ownsStatus(entry));
+  const specWrite = latestSpecWrite(userEntries.length > 0 ? userEntries : specEntries, otherWrite);
+  return { specWrite, otherWrite, statusWrite: isSame ? otherWrite : lastStatus };
 }
 
 /** The API server counts usage in the status of a ResourceQuota, also while its controller has stopped. */

@@ -29,9 +29,9 @@ function checkCaches(type: string, source: WatchedSource, isStrict: boolean, has
   const isSynced = caches.every(({ synced }) => synced);
   const isStale = isStrict && caches.some(({ lag }) => staleness(lag) !== undefined);
   const watchCaches = source.heads.watchCaches().filter((cache) => resourceName(cache) === type);
-  const { problem: ofServer = [] } = serverLagOf(watchCaches, source.now());
+  const { problem: serverProblem = [] } = serverLagOf(watchCaches, source.now());
   // The caches of several namespaces can have the same problem.
-  const problems = new Set([ofServer, ...caches.map(cacheProblems)].flat());
+  const problems = new Set([serverProblem, ...caches.map(cacheProblems)].flat());
   return { ok: !isStale && (isSynced || hasTimedOut), reason: [...problems].join("; ") || undefined };
 }
 

@@ -4,8 +4,8 @@ import { controllerStatus, type Undated } from "../../runtime/status/index.ts";
 import { controllersState, MAX_CONTROLLER_OBJECTS } from "../controllers/index.ts";
 import { cronJobsState } from "../cronjobs/page/index.ts";
 import type { Finding } from "../findings/index.ts";
-import { CachedCounts, isNarrow, type JobsAnswer, type JobsQuery } from "../jobs/index.ts";
-import { type TargetsAnswer, targetView, type TargetView } from "../targets/index.ts";
+import { CachedCounts, isNarrow, type JobsReport, type JobsQuery } from "../jobs/index.ts";
+import { type TargetsReport, targetView, type TargetView } from "../targets/index.ts";
 import { targetsState } from "../targets/page/index.ts";
 import type { ClusterMonitor } from "./monitor.ts";
 import { cacheChecks } from "./readiness.ts";
@@ -17,15 +17,15 @@ export function servedParts(monitor: ClusterMonitor, clock: Clock): readonly Par
   const targets = (): readonly TargetView[] => source.targets.status().map(targetView);
   const withKeptLogs = (findings: readonly Finding[]): readonly Finding[] =>
     logs ? findings.map((finding) => logs.explain(finding)) : findings;
-  const jobs = (query: JobsQuery & { readonly logs?: boolean }): JobsAnswer => {
+  const jobs = (query: JobsQuery & { readonly logs?: boolean }): JobsReport => {
     // Without a selector or a name, this route ignores the namespaces, for compatibility.
     const selected = isNarrow(query) ? query : { all: query.all === true };
-    const answer = monitor.current().jobs(selected, counts);
-    return logs && query.logs ? { ...answer, findings: withKeptLogs(answer.findings), keepsLogs: true } : answer;
+    const report = monitor.current().jobs(selected, counts);
+    return logs && query.logs ? { ...report, findings: withKeptLogs(report.findings), keepsLogs: true } : report;
   };
   return [
     {
-      routes: { targets: (): Undated<TargetsAnswer> => ({ targets: targets() }) },
+      routes: { targets: (): Undated<TargetsReport> => ({ targets: targets() }) },
       pageState: () => targetsState(targets()),
     },
     {

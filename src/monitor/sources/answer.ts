@@ -3,7 +3,7 @@ import type { ObjectSource, SourceInfo } from "./source.ts";
 import { type Unread, unreadIn } from "./unread.ts";
 
 /** The fields that the JSON result of every command has about its source. Times are RFC 3339 in UTC, and unknown values are null. */
-export interface AnswerBase extends SourceInfo {
+export interface ReportBase extends SourceInfo {
   /** The time as of which the objects were evaluated. */
   readonly at: string;
   /** What Stalewatch could not read, and how to fix it. */
@@ -22,11 +22,11 @@ export interface ObjectFilter {
 }
 
 /** Completes the result of a command: adds the time and scope of the source, and drops the unread parts of other namespaces. */
-export function answerFrom<A extends Pick<AnswerBase, "notes" | "unread">>(
+export function reportFrom<A extends Pick<ReportBase, "notes" | "unread">>(
   source: ObjectSource,
   { namespaces = [], selector }: ObjectFilter,
   content: A,
-): AnswerBase & A {
+): ReportBase & A {
   const { oldestAt, atSource, ...scope } = source.describe();
   return {
     at: new Date(source.now()).toISOString(),

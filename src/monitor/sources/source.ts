@@ -108,7 +108,7 @@ export interface DigestSource {
   relistRolesSoon?(): void;
   readonly details: DetailReader;
   /** Returns the tracker of the latest resourceVersion of the object's type, if one runs anyway. Its bounds hold even if our watch lags. */
-  headOf?(type: ProfiledType, object: Digest): Pick<HeadWatch, "table" | "doubt"> | undefined;
+  headOf?(type: ProfiledType, object: Digest): Pick<HeadWatch, "table" | "unreliableReason"> | undefined;
 }
 
 export interface DigestObserver {

@@ -24,4 +24,4 @@ export {
 } from "./scraped-metrics.ts";
 export { Targets } from "./targets.ts";
 export { ThrottlingDetector } from "./throttling.ts";
-export { lagView, targetCacheView, type TargetsAnswer, type TargetView, targetView } from "./views.ts";
+export { lagView, targetCacheView, type TargetsReport, type TargetView, targetView } from "./views.ts";

@@ -4,7 +4,7 @@ import type { TargetMetrics } from "./scraped-metrics.ts";
 import type { TargetStatus } from "./targets.ts";
 
 /** The JSON of `/api/v1/targets`. This file converts the status of targets and caches to such JSON, with seconds and null. */
-export interface TargetsAnswer {
+export interface TargetsReport {
   readonly at: string;
   readonly targets: readonly TargetView[];
 }

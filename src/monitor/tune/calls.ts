@@ -39,7 +39,9 @@ export async function readCloudCalls(
 ): Promise<CloudCalls | undefined> {
   const names = `__name__=~"${CLOUD_COUNTERS.map(({ metric }) => metric).join("|")}"`;
   const grouping = [...reader.identity, "__name__"].join(", ");
-  const present = await reader.instant(around(reader.ofProcess("", names), (all) => `count by (${grouping}) (${all})`));
+  const present = await reader.instant(
+    around(reader.processMetric("", names), (all) => `count by (${grouping}) (${all})`),
+  );
   const known = CLOUD_COUNTERS.find(({ metric }) => present.some(({ labels }) => labels["__name__"] === metric));
   if (expression !== undefined) {
     const samples = await readExpression(reader, points, expression);
@@ -47,7 +49,7 @@ export async function readCloudCalls(
     return { source: oneLine(expression), series, isOfProcess: false, program: known?.program };
   }
   if (!known) return undefined;
-  const series = await reader.history({ ...reader.ofProcess(known.metric), parts: known.parts }, points);
+  const series = await reader.history({ ...reader.processMetric(known.metric), parts: known.parts }, points);
   return { source: known.metric, series, isOfProcess: true, program: known.program };
 }
 

@@ -83,7 +83,7 @@ export function measureHistory(
     inputs: {
       ...inputsFrom(ADDS, { syncPeriodSeconds: resyncs.syncPeriodSeconds }),
       ...inputsFrom("controller_runtime_reconcile_total", {
-        requeueAfterSeconds: requeues?.ofAll ? requeues.seconds : undefined,
+        requeueAfterSeconds: requeues?.coversAll ? requeues.seconds : undefined,
       }),
       ...measurement.inputs,
       // Earlier processes may have had another number.
@@ -171,7 +171,7 @@ function measureInputs(
   estimate: Inputs | undefined,
 ): Measurement {
   const { requeues } = history.rhythm;
-  const known = { ...(requeues?.ofAll && { requeueAfterSeconds: requeues.seconds }), ...given };
+  const known = { ...(requeues?.coversAll && { requeueAfterSeconds: requeues.seconds }), ...given };
   const working = history.lives.flat().filter((step) => step.reconciles > 0);
   if (new Set(working.map(({ atSeconds }) => atSeconds)).size < 0.8 * working.length) {
     return lacking(
@@ -216,7 +216,7 @@ function measureResyncs(
 
 /** Requeues show the objects and their reconciles, as a resync does. So does --objects, unless the Go package has a better estimate. */
 function needsResyncs(requeues: Rhythm["requeues"], known: Partial<Values>, lacksEstimate: boolean): boolean {
-  if (requeues?.ofAll) return false;
+  if (requeues?.coversAll) return false;
   if (known.objects === undefined) return true;
   return !pollsWithinPeriod(known) && (!lacksEstimate || known.resync === "spread");
 }
@@ -325,7 +325,7 @@ function batchResyncs(lives: readonly LifeSteps[], { resyncs, requeues }: Rhythm
   const { batches, syncPeriodSeconds, perPeriod } = resyncs;
   const recent = perPeriod === 1 ? batches.slice(-RECENT_BATCHES) : [];
   const sizes = recent.map(({ keys }) => keys);
-  const round = sizes.length === 0 && requeues?.ofAll ? Math.round(requeues.keys) : undefined;
+  const round = sizes.length === 0 && requeues?.coversAll ? Math.round(requeues.keys) : undefined;
   const { objects = round ?? Math.round(quantile(sizes, 0.5)) } = known;
   if (Number.isNaN(objects)) return lacking(whyNoObjects(steps, known.syncPeriodSeconds, perPeriod));
 

@@ -169,7 +169,7 @@ function byPattern(
   );
   const echoes = take(steps.reduce((sum, step) => sum + (requeues?.echoes.get(step) ?? 0), 0));
   const orRequeues: Cause[] = requested + delayed > jumps / 2 ? ["requeues"] : [];
-  const ofJumps: Cause[] = resyncs.perPeriod === 0 ? [...orRequeues, "changes"] : isUnclear ? ["requeues"] : [];
+  const jumpCauses: Cause[] = resyncs.perPeriod === 0 ? [...orRequeues, "changes"] : isUnclear ? ["requeues"] : [];
   // A resync adds nothing to a queue in which all keys wait already.
   const hidden: Cause[] =
     resyncs.perPeriod === 0 && resyncs.syncPeriodSeconds !== 0 && (isFirstList || isAlwaysDeep(steps))
@@ -180,7 +180,7 @@ function byPattern(
   return [
     [retries, "retries"],
     [given, "resyncs"],
-    [jumps, "resyncs", ...ofJumps],
+    [jumps, "resyncs", ...jumpCauses],
     [echoes, "requeues"],
     [take(Math.max(0, requested - echoes)), ...hidden, "requeues", "changes"],
     // The Job controller also delays changes, to handle several at once.

@@ -73,7 +73,7 @@ export async function measureController(
   const fromSeconds = now === undefined ? undefined : now - (points - 1) * interval;
   const measured = measureHistory([...replicas.values()], valuesOf(known), estimate, fromSeconds);
   const parts = partsOfWork(work);
-  const longestRunning = reader.ofQueue(LONGEST_RUNNING);
+  const longestRunning = reader.queueMetric(LONGEST_RUNNING);
   // A counter that does not exist has measured nothing.
   const unmeasured = { errorShare: series.errors, recoveredTriggers: series.recoveredTriggers } as Readonly<
     Record<string, readonly PromSeries[]>
@@ -82,7 +82,7 @@ export async function measureController(
   return {
     ...measured,
     ...recentWork,
-    loopingObjects: await reader.gauge(reader.ofController("stalewatch_write_loop_objects")),
+    loopingObjects: await reader.gauge(reader.controllerMetric("stalewatch_write_loop_objects")),
     slowestSeconds: await reader.gauge(
       around(longestRunning, (promql) => `max_over_time(${promql}[${OVERLOAD_SCRAPES * interval}s])`),
     ),
@@ -98,7 +98,7 @@ export async function measureController(
       hangingWorkers: hangingWorkersOf(
         measured.load,
         await reader.gauge(longestRunning),
-        await reader.gauge(reader.ofQueue("workqueue_unfinished_work_seconds")),
+        await reader.gauge(reader.queueMetric("workqueue_unfinished_work_seconds")),
       ),
       // --workers can be a plan.
       ...(exported.workers && { workers: exported.workers.value }),
@@ -124,7 +124,7 @@ async function whyUnmeasurable(
   const hasWorked = series.reconciles.some(
     ({ samples }) => new Set(samples.slice(-MIN_SCRAPES).map(([, count]) => count)).size > 1,
   );
-  if (!hasWorked && (await reader.gauge(reader.ofProcess("leader_election_master_status"))) === 0)
+  if (!hasWorked && (await reader.gauge(reader.processMetric("leader_election_master_status"))) === 0)
     return "Metrics from the leader. Only a standby is being scraped. Check that a leader is running, and that its target is up.";
   const absent = absentMetric(series);
   return (

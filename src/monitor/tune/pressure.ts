@@ -41,12 +41,12 @@ export function measureCacheWaits(processes: readonly (readonly QueueScrape[])[]
   const steps = busiestOf(processes)?.last ?? [];
   const workSeconds = total(steps, "workSeconds");
   if (workSeconds === 0) return undefined;
-  const ofProcess = Math.max(workSeconds, total(steps, "processWorkSeconds"));
+  const processSeconds = Math.max(workSeconds, total(steps, "processWorkSeconds"));
   const skipWaits = total(steps, "skipWaits");
   return {
     reconciles: total(steps, "reconciles"),
     workSeconds,
-    readShare: Math.min(1, total(steps, "readWaitSeconds") / ofProcess),
+    readShare: Math.min(1, total(steps, "readWaitSeconds") / processSeconds),
     skips: total(steps, "skips"),
     skipWaits,
     skipWaitSeconds: skipWaits > 0 ? total(steps, "skipWaitSeconds") / skipWaits : undefined,

@@ -70,8 +70,8 @@ export async function findProcesses(options: QueryOptions): Promise<readonly (re
   const byTarget = Map.groupBy(series, ({ labels }) => matchersOf(target, labels));
   const processes: ScrapedQueue[][] = [];
   const taken = new Set<string>();
-  for (const ofTarget of [...byTarget.values()].toSorted((a, b) => b.length - a.length)) {
-    const queues = queuesIn(ofTarget, options).filter((queue) => !taken.has(keyOf(queue)));
+  for (const targetControllers of [...byTarget.values()].toSorted((a, b) => b.length - a.length)) {
+    const queues = queuesIn(targetControllers, options).filter((queue) => !taken.has(keyOf(queue)));
     for (const queue of queues) taken.add(keyOf(queue));
     processes.push(queues);
   }

@@ -71,17 +71,17 @@ export async function recommendInProcess(
   options: QueryOptions,
 ): Promise<ProcessRecommendation> {
   const member = memberOf(controller, measurement);
-  const answer = withProcessPeriod(member, [member]);
-  if (answer.decision === "not-enough-data" || answer.syncPeriodSeconds === null) return answer;
+  const ranked = withProcessPeriod(member, [member]);
+  if (ranked.decision === "not-enough-data" || ranked.syncPeriodSeconds === null) return ranked;
   const process = (await findProcesses(options)).find((queues) => queues.some(({ name }) => name === controller));
   const neighbors = process?.filter(({ name }) => name !== controller && !INTERNAL.test(name)) ?? [];
-  if (!neighbors[0]) return answer;
-  const ofProcess = { ...options, selector: neighbors[0].selector, callsQuery: undefined };
-  const quiet = await quietQueues(ofProcess);
+  if (!neighbors[0]) return ranked;
+  const processOptions = { ...options, selector: neighbors[0].selector, callsQuery: undefined };
+  const quiet = await quietQueues(processOptions);
   const measured = await measureAll(
     neighbors.filter(({ name }) => !quiet.has(name)),
     shared,
-    ofProcess,
+    processOptions,
   );
   // The upper limit of a quiet controller follows from its name and the flags.
   const unmeasured = neighbors

@@ -70,15 +70,15 @@ export class SeriesReader {
     this.#options = options;
   }
 
-  ofProcess(metric: string, more = ""): MetricSelection {
+  processMetric(metric: string, more = ""): MetricSelection {
     return { promql: `${metric}{${[more, this.#options.selector].filter(Boolean).join(",")}}` };
   }
 
-  ofQueue(metric: string, more = ""): MetricSelection {
+  queueMetric(metric: string, more = ""): MetricSelection {
     return this.#owned("name", metric, more);
   }
 
-  ofController(metric: string, more = ""): MetricSelection {
+  controllerMetric(metric: string, more = ""): MetricSelection {
     return this.#owned("controller", metric, more);
   }
 
@@ -133,6 +133,6 @@ export class SeriesReader {
 
   #owned(owner: "name" | "controller", metric: string, more: string): MetricSelection {
     const name = this.#options.isShared ? "" : `${owner}=${JSON.stringify(this.controller)}`;
-    return { ...this.ofProcess(metric, [name, more].filter(Boolean).join(",")), owner };
+    return { ...this.processMetric(metric, [name, more].filter(Boolean).join(",")), owner };
   }
 }

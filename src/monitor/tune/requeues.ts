@@ -5,7 +5,7 @@ import { intervalOf, type LifeSteps, MIN_BATCH, quantile, type QueueStep, total 
 export interface RequeuePattern {
   readonly seconds: number;
   /** Whether nearly every successful reconcile requests a requeue. */
-  readonly ofAll: boolean;
+  readonly coversAll: boolean;
   /** Adds in one round, without the steady ones. */
   readonly keys: number;
   /** Per step, the adds that came one interval after a request, without the steady ones. */
@@ -42,7 +42,7 @@ export function findRequeues(
   const rounds = echoes.slice(whole).map((_, at) => sum(echoes.slice(at, at + whole)));
   const seconds = lag * intervalOf(seen);
   const unit = seconds > 600 ? 60 : 1;
-  const ofAll = total(seen, "requestedRequeues") >= 0.9 * (total(seen, "reconciles") - total(seen, "errors"));
+  const coversAll = total(seen, "requestedRequeues") >= 0.9 * (total(seen, "reconciles") - total(seen, "errors"));
   const keys = quantile(
     rounds.filter((round) => round > 0),
     0.5,
@@ -52,7 +52,7 @@ export function findRequeues(
   if (keys < quantile(depths, 0.75) || quantile(depths, 0.1) > 0) return undefined;
   return {
     seconds: Math.round(seconds / unit) * unit,
-    ofAll,
+    coversAll,
     keys,
     echoes: new Map(steps.flatMap((step, at) => (step ? [[step, echoes[at] ?? 0] as const] : []))),
   };

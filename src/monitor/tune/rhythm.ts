@@ -139,7 +139,7 @@ export function contradictions(
       `--requeue-after is ${roundedDuration(requeue)}, but the history shows requeues after ${roundedDuration(requeues.seconds)}. The advice is based on the flag.`,
     );
   }
-  if (requeues && !requeues.ofAll)
+  if (requeues && !requeues.coversAll)
     notes.push(
       `Some reconciles requeue after ${roundedDuration(requeues.seconds)}. The advice counts them as changes.`,
     );

@@ -22,19 +22,19 @@ type HistoryQuery = (selection: MetricSelection) => Promise<readonly PromSeries[
 /** Prefers the settings of the replica `instance`. */
 export async function readGauges(reader: SeriesReader, instance?: string): Promise<Inputs> {
   const input = async (name: keyof Inputs, metric: string): Promise<Inputs> =>
-    inputsFrom(metric, { [name]: await reader.gauge(reader.ofController(metric), instance) });
+    inputsFrom(metric, { [name]: await reader.gauge(reader.controllerMetric(metric), instance) });
 
   const period = await input("syncPeriodSeconds", syncPeriod.name);
   const objects = await input("objects", resyncObjects.name);
   // go/stalewatch exports the period too, but neither of these. Prometheus may drop one of them.
   const isLibrary =
     period.syncPeriodSeconds !== undefined &&
-    (objects.objects ?? (await reader.gauge(reader.ofController(TRIGGERS)))) !== undefined;
+    (objects.objects ?? (await reader.gauge(reader.controllerMetric(TRIGGERS)))) !== undefined;
   return {
     ...period,
     ...(await input("workers", "controller_runtime_max_concurrent_reconciles")),
     ...inputsFrom("workqueue_depth", {
-      priorityQueue: (await reader.gauge(reader.ofQueue("workqueue_depth", 'priority!=""'))) !== undefined,
+      priorityQueue: (await reader.gauge(reader.queueMetric("workqueue_depth", 'priority!=""'))) !== undefined,
     }),
     ...(isLibrary && {
       ...inputsFrom(syncPeriod.name, { resync: "spread" }),
@@ -46,11 +46,13 @@ export async function readGauges(reader: SeriesReader, instance?: string): Promi
 
 /** Reads what go/stalewatch expects of a resync. Undefined without that package, and before its first reconcile. */
 export async function readEstimate(reader: SeriesReader): Promise<Inputs | undefined> {
-  const objects = await reader.gauge(reader.ofController(ESTIMATED_OBJECTS));
+  const objects = await reader.gauge(reader.controllerMetric(ESTIMATED_OBJECTS));
   if (objects === undefined) return undefined;
   return {
     ...inputsFrom(ESTIMATED_OBJECTS, { objects }),
-    ...inputsFrom(ESTIMATED_SECONDS, { reconcileSeconds: await reader.gauge(reader.ofController(ESTIMATED_SECONDS)) }),
+    ...inputsFrom(ESTIMATED_SECONDS, {
+      reconcileSeconds: await reader.gauge(reader.controllerMetric(ESTIMATED_SECONDS)),
+    }),
   };
 }
 
@@ -74,9 +76,9 @@ async function histogramPart(
 export async function readProcess(reader: SeriesReader, points: number): Promise<RecentSeries> {
   const history: HistoryQuery = (selection) => reader.history(selection, points);
   const part = (metric: string, which: "sum" | "count" = "sum"): Promise<readonly PromSeries[]> =>
-    histogramPart(history, (name) => reader.ofProcess(name), metric, which);
+    histogramPart(history, (name) => reader.processMetric(name), metric, which);
   const requests = (matcher = ""): Promise<readonly PromSeries[]> =>
-    history(reader.ofProcess("rest_client_requests_total", matcher));
+    history(reader.processMetric("rest_client_requests_total", matcher));
   return {
     processWorkSeconds: await part("workqueue_work_duration_seconds"),
     processReconciles: await part("workqueue_work_duration_seconds", "count"),
@@ -86,7 +88,7 @@ export async function readProcess(reader: SeriesReader, points: number): Promise
     writes: await requests('method=~"POST|PUT|PATCH"'),
     rejections: await requests('code="429"'),
     conflicts: await requests('code="409"'),
-    cpuSeconds: await history(reader.ofProcess("process_cpu_seconds_total")),
+    cpuSeconds: await history(reader.processMetric("process_cpu_seconds_total")),
     readWaitSeconds: await part("controller_runtime_client_consistency_wait_duration_seconds"),
   };
 }
@@ -95,22 +97,22 @@ export async function readProcess(reader: SeriesReader, points: number): Promise
 export async function readWaits(reader: SeriesReader, points: number): Promise<RecentSeries> {
   const history: HistoryQuery = (selection) => reader.history(selection, points);
   const queued = (part: "sum" | "count"): Promise<readonly PromSeries[]> =>
-    histogramPart(history, (name) => reader.ofQueue(name), "workqueue_queue_duration_seconds", part);
+    histogramPart(history, (name) => reader.queueMetric(name), "workqueue_queue_duration_seconds", part);
   return {
     waitSeconds: await queued("sum"),
     waits: await queued("count"),
-    changeWaitSeconds: await history(reader.ofController("stalewatch_work_wait_seconds_total", 'cause="change"')),
-    changeWaits: await history(reader.ofController("stalewatch_work_reconciles_total", 'cause="change"')),
-    countedResyncs: await history(reader.ofController("stalewatch_work_reconciles_total", 'cause="resync"')),
-    urgentDepth: await history(reader.ofQueue("workqueue_depth", 'priority!~"-.*"')),
-    longestRunning: await history(reader.ofQueue(LONGEST_RUNNING)),
+    changeWaitSeconds: await history(reader.controllerMetric("stalewatch_work_wait_seconds_total", 'cause="change"')),
+    changeWaits: await history(reader.controllerMetric("stalewatch_work_reconciles_total", 'cause="change"')),
+    countedResyncs: await history(reader.controllerMetric("stalewatch_work_reconciles_total", 'cause="resync"')),
+    urgentDepth: await history(reader.queueMetric("workqueue_depth", 'priority!~"-.*"')),
+    longestRunning: await history(reader.queueMetric(LONGEST_RUNNING)),
   };
 }
 
 /** Reads the reconciles skipped for a stale cache. kube-controller-manager has one counter per controller, and measures no waits. */
 export async function readSkips(reader: SeriesReader, points: number): Promise<RecentSeries> {
   const history = (metric: string): Promise<readonly PromSeries[]> =>
-    reader.history(reader.ofController(metric), points);
+    reader.history(reader.controllerMetric(metric), points);
   const skips = await history("stale_sync_skips_total");
   if (skips.length > 0) {
     return {
@@ -120,12 +122,12 @@ export async function readSkips(reader: SeriesReader, points: number): Promise<R
     };
   }
   const counter = new Map(Object.entries(SKIPPING_CONTROLLERS)).get(reader.controller);
-  return counter ? { skips: await reader.history(reader.ofProcess(counter), points) } : {};
+  return counter ? { skips: await reader.history(reader.processMetric(counter), points) } : {};
 }
 
 /** The oldest minor version among the replicas. Only the programs of Kubernetes export one. */
 export async function readKubernetesMinor(reader: SeriesReader): Promise<number | undefined> {
-  const builds = await reader.instant(reader.ofProcess("kubernetes_build_info"));
+  const builds = await reader.instant(reader.processMetric("kubernetes_build_info"));
   const minors = builds.flatMap(({ labels }) => /^v1\.(\d+)\./.exec(labels["git_version"] ?? "")?.[1] ?? []);
   return minors.length > 0 ? Math.min(...minors.map(Number)) : undefined;
 }
@@ -138,7 +140,7 @@ async function readThrottling(reader: SeriesReader, usedCores = 0): Promise<read
   const replicas = reader.replicas.filter(({ labels }) => labels["pod"]);
   if (replicas.length === 0) return [];
   const pod = [...reader.identity.filter((name) => name !== "job"), "pod"];
-  const scraped = `and on (namespace, pod) ${reader.ofQueue("workqueue_adds_total").promql}`;
+  const scraped = `and on (namespace, pod) ${reader.queueMetric("workqueue_adds_total").promql}`;
   const rate = (name: string): string => `rate(container_cpu_${name}_total[${OVERLOAD_SCRAPES * reader.interval}s])`;
   const shares = await reader.foreign(`${rate("cfs_throttled_periods")} / (${rate("cfs_periods")} > 0) ${scraped}`);
   const usage = await reader.foreign(`sum by (${pod.join(", ")}, container) (${rate("usage_seconds")}) ${scraped}`);
@@ -163,14 +165,14 @@ export async function readCpu(reader: SeriesReader, { process }: Pressure, isLib
   const shares = await readThrottling(reader, process.usedCores);
   return {
     // JavaScript runs on one thread.
-    cores: isLibrary ? 1 : await reader.gauge(reader.ofProcess("go_sched_gomaxprocs_threads")),
+    cores: isLibrary ? 1 : await reader.gauge(reader.processMetric("go_sched_gomaxprocs_threads")),
     throttledShare: shares.length > 0 ? Math.max(...shares) : undefined,
   };
 }
 
 export async function readSeries(reader: SeriesReader, points: number, isLibrary: boolean): Promise<QueueSeries> {
   const history: HistoryQuery = (selection) => reader.history(selection, points);
-  const adds = await history(reader.ofQueue("workqueue_adds_total"));
+  const adds = await history(reader.queueMetric("workqueue_adds_total"));
   const end = lastTimeOf(adds.flatMap(({ samples }) => samples.filter(([, count]) => count > 0)));
   // A metric that was dropped or replaced within the history is absent now, not 0.
   const current: HistoryQuery = async (selection) => {
@@ -178,27 +180,29 @@ export async function readSeries(reader: SeriesReader, points: number, isLibrary
     return series.some(({ samples }) => lastTimeOf(samples) >= end) ? series : [];
   };
   const work = (part: "sum" | "count"): Promise<readonly PromSeries[]> =>
-    histogramPart(current, (name) => reader.ofQueue(name), "workqueue_work_duration_seconds", part);
-  const errors = await current(reader.ofController("controller_runtime_reconcile_errors_total"));
+    histogramPart(current, (name) => reader.queueMetric(name), "workqueue_work_duration_seconds", part);
+  const errors = await current(reader.controllerMetric("controller_runtime_reconcile_errors_total"));
   const triggers = async (matcher: string): Promise<readonly PromSeries[]> =>
-    isLibrary ? await history(reader.ofController(TRIGGERS, matcher)) : [];
+    isLibrary ? await history(reader.controllerMetric(TRIGGERS, matcher)) : [];
   return {
     adds,
-    depth: await current(reader.ofQueue("workqueue_depth")),
-    workers: await history(reader.ofController("controller_runtime_max_concurrent_reconciles")),
+    depth: await current(reader.queueMetric("workqueue_depth")),
+    workers: await history(reader.controllerMetric("controller_runtime_max_concurrent_reconciles")),
     reconciles: await work("count"),
     workSeconds: await work("sum"),
     errors,
     requestedRequeues:
       errors.length > 0
-        ? await history(reader.ofController("controller_runtime_reconcile_total", 'result=~"requeue|requeue_after"'))
+        ? await history(
+            reader.controllerMetric("controller_runtime_reconcile_total", 'result=~"requeue|requeue_after"'),
+          )
         : [],
-    delayedAdds: errors.length > 0 ? [] : await history(reader.ofQueue("workqueue_retries_total")),
+    delayedAdds: errors.length > 0 ? [] : await history(reader.queueMetric("workqueue_retries_total")),
     resyncs: await triggers('trigger="resync"'),
     requeues: await triggers('trigger="requeue"'),
     changes: await triggers('trigger!~"resync|retry"'),
     recoveredTriggers: isLibrary
-      ? await history(reader.ofController("stalewatch_recovered_triggers_total", 'trigger="resync"'))
+      ? await history(reader.controllerMetric("stalewatch_recovered_triggers_total", 'trigger="resync"'))
       : [],
   };
 }

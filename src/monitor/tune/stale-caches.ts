@@ -21,18 +21,18 @@ export async function withStaleCaches(
   // kube-controller-manager measures no waits.
   const skips = new Map(Object.entries(SKIPPING_CONTROLLERS)).get(reader.controller);
   const measures = [
-    growth(reader.ofController("stale_sync_wait_seconds_sum")),
+    growth(reader.controllerMetric("stale_sync_wait_seconds_sum")),
     // A wait for a frozen cache has not ended, and is in no histogram.
     around(
-      reader.ofController("stalewatch_longest_stale_sync_wait_seconds"),
+      reader.controllerMetric("stalewatch_longest_stale_sync_wait_seconds"),
       (promql) => `max by (${labels}) (${promql})`,
     ),
-    ...(skips ? [growth(reader.ofProcess(skips))] : []),
+    ...(skips ? [growth(reader.processMetric(skips))] : []),
   ];
   const waits = new Map<string, number>();
   for (const selection of measures) {
-    for (const { labels: ofCache, samples } of await reader.instant(selection)) {
-      const { group = "", resource } = ofCache;
+    for (const { labels: cacheLabels, samples } of await reader.instant(selection)) {
+      const { group = "", resource } = cacheLabels;
       if (resource === undefined) continue;
       const name = oneLine(cacheName({ group, resource }));
       waits.set(name, (waits.get(name) ?? 0) + (samples[0]?.[1] ?? 0));

@@ -40,7 +40,7 @@ export function measureWait(
   const listed = stepsOf(life)[0]?.atSeconds ?? Infinity;
   const afterStart = all.filter(({ step, seconds }) => step.atSeconds - seconds >= listed);
   const bursts = isCounted ? new Map<QueueStep, ApparentResync>() : findBursts(steps, life, known, resyncs);
-  const ofChanges = afterStart.filter(({ step }) => bursts.get(step)?.delaysOthers !== false);
+  const changeWaits = afterStart.filter(({ step }) => bursts.get(step)?.delaysOthers !== false);
   const unclear = afterStart.filter(
     ({ step }) => bursts.get(step)?.delaysOthers === false && bursts.get(step)?.isGuess,
   );
@@ -55,7 +55,7 @@ export function measureWait(
     seconds: total(steps, "seconds"),
     isCounted,
     nowSeconds: stalled?.seconds ?? meanWait(latest),
-    worst: worstOf([...ofChanges, ...(stalled ? [stalled] : [])]),
+    worst: worstOf([...changeWaits, ...(stalled ? [stalled] : [])]),
     unclear: worstOf(unclear),
   };
 }

@@ -61,8 +61,8 @@ export async function readWork(
   // One window covers every time that can be asked for, so that all controllers can share the query.
   const recent = (promql: string): string => `${promql}${reader.window(MIN_SCRAPES + 3)}`;
   const histories = [
-    ...(await reader.instant(around(reader.ofController("", `__name__=~"${names.join("|")}"`), recent))),
-    ...(await reader.instant(around(reader.ofQueue("", `__name__=~"${QUEUE_WAIT}_(sum|count)"`), recent))),
+    ...(await reader.instant(around(reader.controllerMetric("", `__name__=~"${names.join("|")}"`), recent))),
+    ...(await reader.instant(around(reader.queueMetric("", `__name__=~"${QUEUE_WAIT}_(sum|count)"`), recent))),
   ].filter(({ labels }) => labels["instance"] === instance);
   const seriesAt = (time: number): readonly PromSeries[] =>
     histories

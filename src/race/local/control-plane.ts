@@ -134,8 +134,8 @@ async function startServers(
 async function whenReady(api: Api, servers: Readonly<Record<string, Subprocess>>, signal: AbortSignal): Promise<void> {
   const deadline = systemClock.monotonic() + READY_MS;
   // The connection is refused until it listens.
-  const answers = (path: string): Promise<boolean> => api.send("GET", path).then(isSuccess, () => false);
-  while (!(await answers("/readyz")) || !(await answers("/api/v1/namespaces/default"))) {
+  const responds = (path: string): Promise<boolean> => api.send("GET", path).then(isSuccess, () => false);
+  while (!(await responds("/readyz")) || !(await responds("/api/v1/namespaces/default"))) {
     for (const [name, server] of Object.entries(servers)) {
       const isLate = name === "kube-apiserver" && systemClock.monotonic() > deadline;
       if (!server.end && !isLate) continue;

@@ -15,9 +15,9 @@ export async function installTypes(api: Api, definitions: readonly Json[]): Prom
         kept.push(name);
         return;
       }
-      const answer = await api.send("POST", DEFINITIONS, withGenerationField(definition));
-      if (!isSuccess(answer)) {
-        const message = `the API server rejected the CustomResourceDefinition ${name}: ${statusMessage(answer)}`;
+      const response = await api.send("POST", DEFINITIONS, withGenerationField(definition));
+      if (!isSuccess(response)) {
+        const message = `the API server rejected the CustomResourceDefinition ${name}: ${statusMessage(response)}`;
         throw new StalewatchError("RACE_SAMPLE", message, "fix its manifest");
       }
       await api.whenServed(embeddedTypeOf(definition));

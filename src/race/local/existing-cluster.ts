@@ -119,8 +119,8 @@ export class ExistingCluster implements AsyncDisposable {
     if (finalizers.length === all.length) return;
     const path = pathOf(type, namespace, name);
     // With the resourceVersion, the patch cannot drop a finalizer that was just added.
-    const answer = await this.#api.require("PATCH", path, { metadata: { resourceVersion, finalizers } }, 404, 409);
-    if (answer["code"] !== 409) return;
+    const response = await this.#api.require("PATCH", path, { metadata: { resourceVersion, finalizers } }, 404, 409);
+    if (response["code"] !== 409) return;
     const changed = await this.#api.require("GET", path, undefined, 404);
     if (isObject(changed)) await this.#removeOwnFinalizers(type, changed, confinement);
   }

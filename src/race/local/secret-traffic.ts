@@ -39,7 +39,7 @@ function collectingSecrets(upstream: Transport, secrets: SecretValues): Transpor
       const sent = recordsIn([parseJson(Buffer.from(request.body ?? "").toString())].flat());
       for (const object of sent) addSecretValues("op" in object ? patchedFields(object) : object, secrets);
       const response = await upstream.exchange(inJson(request));
-      return { ...response, body: (isWatch(path) ? readEvents : readAnswer)(response.body, secrets) };
+      return { ...response, body: (isWatch(path) ? readEvents : readResponse)(response.body, secrets) };
     },
     close: () => upstream.close(),
   };
@@ -53,14 +53,14 @@ async function* readEvents(body: AsyncIterable<Uint8Array>, secrets: SecretValue
   }
 }
 
-async function* readAnswer(body: AsyncIterable<Uint8Array>, secrets: SecretValues): AsyncIterable<Uint8Array> {
+async function* readResponse(body: AsyncIterable<Uint8Array>, secrets: SecretValues): AsyncIterable<Uint8Array> {
   const chunks: Buffer[] = [];
   for await (const chunk of body) {
     chunks.push(Buffer.from(chunk));
     yield chunk;
   }
-  const answer = jsonIn(Buffer.concat(chunks));
-  for (const object of [answer, ...recordsIn(answer["items"])]) addSecretValues(object, secrets);
+  const response = jsonIn(Buffer.concat(chunks));
+  for (const object of [response, ...recordsIn(response["items"])]) addSecretValues(object, secrets);
 }
 
 /** Returns the part of a Secret that an operation of a JSON patch writes. */

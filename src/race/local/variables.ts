@@ -41,7 +41,7 @@ export const SERVICE_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 /** Returns what the user must know before the program starts for the first time. */
 export function accessNotes(variables: EnvVars, tokenFile: string = `${SERVICE_ACCOUNT}/token`): readonly string[] {
   const withheld = withheldNames(variables).join(", ");
-  const ofVariables = `these environment variables are not passed on: ${withheld}. To pass one, use -- env NAME=VALUE PROGRAM`;
-  const ofToken = `${tokenFile} exists. Unless --install hides it, some clients, such as kopf, prefer it to KUBECONFIG, and would connect to this pod's cluster: see docs/reference/race.md#the-program`;
-  return [...(withheld ? [ofVariables] : []), ...(existsSync(tokenFile) ? [ofToken] : [])];
+  const variablesNote = `these environment variables are not passed on: ${withheld}. To pass one, use -- env NAME=VALUE PROGRAM`;
+  const tokenNote = `${tokenFile} exists. Unless --install hides it, some clients, such as kopf, prefer it to KUBECONFIG, and would connect to this pod's cluster: see docs/reference/race.md#the-program`;
+  return [...(withheld ? [variablesNote] : []), ...(existsSync(tokenFile) ? [tokenNote] : [])];
 }

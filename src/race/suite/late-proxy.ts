@@ -122,10 +122,13 @@ export class LateProxy implements AsyncDisposable {
     const headers = { ...incoming.headersDistinct, ...asJson, host: incoming.headers.host };
     const upstream = request({ agent: this.#agentFor(incoming), method, path: url, headers, signal: gone.signal });
     incoming.pipe(upstream.on("error", () => outgoing.destroy()));
-    const [answer] = (await once(upstream, "response")) as [IncomingMessage];
+    const [response] = (await once(upstream, "response")) as [IncomingMessage];
     // A client of a quiet watch waits for the headers.
-    outgoing.writeHead(answer.statusCode ?? 502, answer.rawHeaders).flushHeaders();
-    await pipeline(watched && answer.statusCode === 200 ? this.#late(answer, watched, gone.signal) : answer, outgoing);
+    outgoing.writeHead(response.statusCode ?? 502, response.rawHeaders).flushHeaders();
+    await pipeline(
+      watched && response.statusCode === 200 ? this.#late(response, watched, gone.signal) : response,
+      outgoing,
+    );
   }
 
   #late(body: AsyncIterable<Uint8Array>, path: ApiPath, signal: AbortSignal): AsyncIterable<Uint8Array> {

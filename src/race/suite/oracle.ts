@@ -165,8 +165,8 @@ function withoutBusyObjects(
     const seconds = new Set(history.map(({ arrivedAt }) => Math.floor((at - arrivedAt) / 1_000)));
     return seconds.size >= BUSY_SECONDS && history.some(({ deliveredAt }) => at - deliveredAt < quietMs);
   });
-  const ofBusy = new Set(busy.flat());
-  const others = events.filter((event) => !ofBusy.has(event));
+  const busyObjects = new Set(busy.flat());
+  const others = events.filter((event) => !busyObjects.has(event));
   if (!others.some(isLateEvent)) return { events, busy: [] };
   return { events: others, busy: busy.flatMap((history) => history.slice(-1)) };
 }

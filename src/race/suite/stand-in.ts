@@ -57,7 +57,7 @@ export class StandIn implements AsyncDisposable {
   }
 
   /** Frees the ports of servers that have ended, and lets each waiting script continue. Rejects with `RACE_CLUSTER`. */
-  async answerCalls(): Promise<void> {
+  async serveCalls(): Promise<void> {
     const calls = readdirSync(this.#scratch.path).filter((name) => name.endsWith(".call"));
     for (const [pid, { proxy, server }] of this.#proxies) {
       if (isRunning(pid)) continue;
@@ -67,14 +67,14 @@ export class StandIn implements AsyncDisposable {
     }
     for (const name of calls) {
       const path = join(this.#scratch.path, name);
-      const [parent, folder = "", ofWrapper, assets = "", ...flags] = readFileSync(path, "utf8")
+      const [parent, folder = "", wrapperFolder, assets = "", ...flags] = readFileSync(path, "utf8")
         .split("\0")
         .slice(0, -1);
       rmSync(path);
-      await this.#answer(
+      await this.#respond(
         Number.parseInt(name, 10),
         { parent: Number(parent), folder, assets, flags },
-        ofWrapper || folder,
+        wrapperFolder || folder,
       );
     }
   }
@@ -83,7 +83,7 @@ export class StandIn implements AsyncDisposable {
     for (const { proxy } of this.#proxies.values()) await proxy[Symbol.asyncDispose]();
   }
 
-  async #answer(pid: number, call: StandInCall, packageFolder: string): Promise<void> {
+  async #respond(pid: number, call: StandInCall, packageFolder: string): Promise<void> {
     const { folder, flags } = call;
     const lines = [realServerFor(call, this.#options.variables)];
     // envtest first asks the server which flags it has.

@@ -63,7 +63,7 @@ export async function runSuite(command: SuiteCommand, plan: SuitePlan): Promise<
   let firstServerAt: number | undefined;
   try {
     while (!child.end && clock.monotonic() - startedAt < plan.limitMs) {
-      await standIn.answerCalls();
+      await standIn.serveCalls();
       if (standIn.servers > 0) firstServerAt ??= clock.monotonic();
       await sleep(clock, POLL_MS, signal);
       wrapper.read(() => clock.now());

@@ -1,7 +1,7 @@
 // The main loop of a trial of a suite: one run without a delay, one for each type, and repetitions and a control for a suspect.
 import { formatDuration, pluralize } from "../../runtime/base/index.ts";
 import {
-  curesOfFramework,
+  frameworkFixes,
   type Delay,
   describeAttempt,
   InconclusiveError,
@@ -72,13 +72,13 @@ export async function runSuiteTrial(setup: SuiteSetup): Promise<SuiteResult> {
   const runs: SuiteRuns = { undelayed: [baseline], delayed: [] };
   const tryType = async (type: string, delayMs: number): Promise<TypeRuns> => {
     const delay: Delay = { lateness: "late", resource: type, ms: delayMs };
-    const ofType: TypeRuns = { type, delayMs, runs: [await play(delay, limitMs)] };
-    while (needsRepetition(ofType, runs))
-      ofType.runs.push(await play(delay, limitMs, ", to reproduce a failure", objectsOnTime(ofType, runs)));
-    if (runs.undelayed.length === 1 && repeatedIn(ofType, runs).length > 0)
+    const typeRuns: TypeRuns = { type, delayMs, runs: [await play(delay, limitMs)] };
+    while (needsRepetition(typeRuns, runs))
+      typeRuns.runs.push(await play(delay, limitMs, ", to reproduce a failure", objectsOnTime(typeRuns, runs)));
+    if (runs.undelayed.length === 1 && repeatedIn(typeRuns, runs).length > 0)
       runs.undelayed.push(await play(undefined, limitMs, ", in case the test also fails without a delay"));
-    runs.delayed.push(ofType);
-    return ofType;
+    runs.delayed.push(typeRuns);
+    return typeRuns;
   };
   try {
     for (const type of types) {
@@ -145,39 +145,39 @@ function isCurrent({ verdict }: JudgedFailure): boolean {
 }
 
 /** A race may break another test in each run, so the runs continue while each has a suspect. */
-function needsRepetition(ofType: TypeRuns, runs: SuiteRuns): boolean {
-  const hasSuspects = ofType.runs.every((run) => newFailures(run, runs.undelayed, ofType.delayMs).some(isSuspect));
-  return hasSuspects && ofType.runs.length < MAX_DELAYED_RUNS && repeatedIn(ofType, runs).length === 0;
+function needsRepetition(typeRuns: TypeRuns, runs: SuiteRuns): boolean {
+  const hasSuspects = typeRuns.runs.every((run) => newFailures(run, runs.undelayed, typeRuns.delayMs).some(isSuspect));
+  return hasSuspects && typeRuns.runs.length < MAX_DELAYED_RUNS && repeatedIn(typeRuns, runs).length === 0;
 }
 
 /** A test that has failed just after the last delivery may be a race too. With a shorter delay, its cache is current for longer. */
-function needsShorterDelay(ofType: TypeRuns, runs: SuiteRuns): boolean {
-  const [run] = ofType.runs;
-  if (!run || repeatedIn(ofType, runs).length > 0) return false;
-  const failures = newFailures(run, runs.undelayed, ofType.delayMs);
-  return !failures.some(isCurrent) && failures.some(({ watches }) => watches && watches.currentMs >= ofType.delayMs);
+function needsShorterDelay(typeRuns: TypeRuns, runs: SuiteRuns): boolean {
+  const [run] = typeRuns.runs;
+  if (!run || repeatedIn(typeRuns, runs).length > 0) return false;
+  const failures = newFailures(run, runs.undelayed, typeRuns.delayMs);
+  return !failures.some(isCurrent) && failures.some(({ watches }) => watches && watches.currentMs >= typeRuns.delayMs);
 }
 
-function objectsOnTime(ofType: TypeRuns, runs: SuiteRuns): ReadonlySet<string> {
-  const names = ofType.runs.flatMap((run) =>
-    objectsForRepetition(newFailures(run, runs.undelayed, ofType.delayMs), run),
+function objectsOnTime(typeRuns: TypeRuns, runs: SuiteRuns): ReadonlySet<string> {
+  const names = typeRuns.runs.flatMap((run) =>
+    objectsForRepetition(newFailures(run, runs.undelayed, typeRuns.delayMs), run),
   );
   return new Set(names);
 }
 
 /** Returns the first failure of each test that has failed with a current cache in two runs. */
-function confirmedIn(ofType: TypeRuns, runs: SuiteRuns): readonly JudgedFailure[] {
-  return repeatedIn(ofType, runs, isCurrent);
+function confirmedIn(typeRuns: TypeRuns, runs: SuiteRuns): readonly JudgedFailure[] {
+  return repeatedIn(typeRuns, runs, isCurrent);
 }
 
 /** Returns the first failure of each test that has a failure that `counts` in two runs. */
 function repeatedIn(
-  ofType: TypeRuns,
+  typeRuns: TypeRuns,
   { undelayed }: SuiteRuns,
   counts: (failure: JudgedFailure) => boolean = isSuspect,
 ): readonly JudgedFailure[] {
-  const suspects = ofType.runs.flatMap((run) =>
-    firstOfEachTest(newFailures(run, undelayed, ofType.delayMs).filter(counts)),
+  const suspects = typeRuns.runs.flatMap((run) =>
+    firstOfEachTest(newFailures(run, undelayed, typeRuns.delayMs).filter(counts)),
   );
   return [...Map.groupBy(suspects, testKey).values()].flatMap((same) => (same.length > 1 ? same.slice(0, 1) : []));
 }
@@ -186,8 +186,8 @@ function firstOfEachTest(failures: readonly JudgedFailure[]): readonly JudgedFai
   return [...Map.groupBy(failures, testKey).values()].flatMap((same) => same.slice(0, 1));
 }
 
-function failuresOfType(ofType: TypeRuns, { undelayed }: SuiteRuns): readonly JudgedFailure[] {
-  return ofType.runs.flatMap((run) => newFailures(run, undelayed, ofType.delayMs));
+function failuresOfType(typeRuns: TypeRuns, { undelayed }: SuiteRuns): readonly JudgedFailure[] {
+  return typeRuns.runs.flatMap((run) => newFailures(run, undelayed, typeRuns.delayMs));
 }
 
 function resultOf(runs: SuiteRuns, setup: SuiteSetup): SuiteResult {
@@ -207,7 +207,7 @@ function resultOf(runs: SuiteRuns, setup: SuiteSetup): SuiteResult {
     otherFailures: otherFailuresIn(runs, races),
     delaySeconds: setup.delayMs / 1_000,
     delayed,
-    runs: runs.undelayed.length + runs.delayed.flatMap((ofType) => ofType.runs).length,
+    runs: runs.undelayed.length + runs.delayed.flatMap((typeRuns) => typeRuns.runs).length,
     passed: passedIn(baseline),
     failingAnyway: [...new Set(runs.undelayed.flatMap(failuresIn).map(({ test }) => test))],
     notTried: [
@@ -225,9 +225,9 @@ function resultOf(runs: SuiteRuns, setup: SuiteSetup): SuiteResult {
 function gapsIn(runs: SuiteRuns): readonly (Gap & { readonly type: string })[] {
   return [...Map.groupBy(runs.delayed, ({ type }) => type)].flatMap(([type, same]) => {
     const evidence = {
-      runs: same.flatMap((ofType) => ofType.runs),
-      failures: same.flatMap((ofType) => failuresOfType(ofType, runs)),
-      confirmed: same.flatMap((ofType) => confirmedIn(ofType, runs)),
+      runs: same.flatMap((typeRuns) => typeRuns.runs),
+      failures: same.flatMap((typeRuns) => failuresOfType(typeRuns, runs)),
+      confirmed: same.flatMap((typeRuns) => confirmedIn(typeRuns, runs)),
     };
     const gap = firstGap(evidence, runs.undelayed);
     return gap ? [{ ...gap, type }] : [];
@@ -236,19 +236,21 @@ function gapsIn(runs: SuiteRuns): readonly (Gap & { readonly type: string })[] {
 
 /** A failure that several types cause belongs to the first of them. */
 function racesIn(runs: SuiteRuns): readonly SuiteRace[] {
-  const all = runs.delayed.flatMap((ofType) => confirmedIn(ofType, runs).map((failure) => ({ failure, ofType })));
+  const all = runs.delayed.flatMap((typeRuns) =>
+    confirmedIn(typeRuns, runs).map((failure) => ({ failure, ofType: typeRuns })),
+  );
   const byFailure = [...Map.groupBy(all, ({ failure }) => `${testKey(failure)} ${failure.message?.location}`).values()];
-  const ownWrites = curesOfFramework(undefined, runs.undelayed[0].goLibrary).map((cure) => `${IF_OWN_WRITE} ${cure}`);
-  return runs.delayed.flatMap((ofType) => {
-    const own = byFailure.filter(([first]) => first?.ofType === ofType).flat();
+  const ownWrites = frameworkFixes(undefined, runs.undelayed[0].goLibrary).map((fix) => `${IF_OWN_WRITE} ${fix}`);
+  return runs.delayed.flatMap((typeRuns) => {
+    const own = byFailure.filter(([first]) => first?.ofType === typeRuns).flat();
     const watches = own[0]?.failure.watches;
     if (!watches) return [];
     const event = watches.lastLateEvent;
     return {
-      delayed: ofType.type,
-      alsoDelayed: [...new Set(own.map((one) => one.ofType.type))].filter((type) => type !== ofType.type),
-      delaySeconds: ofType.delayMs / 1_000,
-      failures: own.filter((one) => one.ofType === ofType).map(({ failure }) => asReported(failure)),
+      delayed: typeRuns.type,
+      alsoDelayed: [...new Set(own.map((one) => one.ofType.type))].filter((type) => type !== typeRuns.type),
+      delaySeconds: typeRuns.delayMs / 1_000,
+      failures: own.filter((one) => one.ofType === typeRuns).map(({ failure }) => asReported(failure)),
       currentSeconds: Math.round(watches.currentMs) / 1_000,
       lastLateEvent: {
         text: `${event.resource}/${event.name} was ${event.verb}`,
@@ -262,7 +264,7 @@ function racesIn(runs: SuiteRuns): readonly SuiteRace[] {
 function otherFailuresIn(runs: SuiteRuns, races: readonly SuiteRace[]): readonly OtherFailure[] {
   const confirmed = new Set(races.flatMap(({ failures }) => failures.map(testKey)));
   return [...Map.groupBy(runs.delayed, ({ type }) => type)].flatMap(([delayed, same]) =>
-    firstOfEachTest(same.flatMap((ofType) => failuresOfType(ofType, runs)))
+    firstOfEachTest(same.flatMap((typeRuns) => failuresOfType(typeRuns, runs)))
       .filter((failure) => !confirmed.has(testKey(failure)))
       .map((failure) => ({ ...asReported(failure), delayed, reason: excuseOf(failure).reason })),
   );

@@ -18,7 +18,7 @@ interface Perturbation {
   readonly describe: (resource: string, duration: string) => string;
   /** Called once per watch. Returns a function that gives the delivery time of an event that arrives `now`. */
   readonly scheduleEvents?: (ms: number) => (now: number) => number;
-  readonly delaysAnswers?: true;
+  readonly delaysResponses?: true;
 }
 
 export const PERTURBATIONS: Readonly<Record<AppliedDelay["lateness"], Perturbation>> = {
@@ -35,12 +35,12 @@ export const PERTURBATIONS: Readonly<Record<AppliedDelay["lateness"], Perturbati
   },
   answers: {
     describe: (resource, duration) => `responses to writes of ${resource} delayed by ${duration}`,
-    delaysAnswers: true,
+    delaysResponses: true,
   },
   slow: {
     describe: (_, duration) => `all events and responses delayed by ${duration}`,
     scheduleEvents: (ms) => (now) => now + ms,
-    delaysAnswers: true,
+    delaysResponses: true,
   },
 };
 

@@ -13,9 +13,9 @@ export function isSameData(a: unknown, b: unknown, depth = 0): boolean {
   const keys = Object.getOwnPropertyNames(a);
   if (Array.isArray(a) !== Array.isArray(b) || keys.length !== Object.getOwnPropertyNames(b).length) return false;
   return keys.every((key) => {
-    const ofA = Object.getOwnPropertyDescriptor(a, key);
-    const ofB = Object.getOwnPropertyDescriptor(b, key);
-    return hasValue(ofA) && hasValue(ofB) && isSameData(ofA.value, ofB.value, depth + 1);
+    const left = Object.getOwnPropertyDescriptor(a, key);
+    const right = Object.getOwnPropertyDescriptor(b, key);
+    return hasValue(left) && hasValue(right) && isSameData(left.value, right.value, depth + 1);
   });
 }
 

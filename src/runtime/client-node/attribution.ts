@@ -128,11 +128,11 @@ export function recorderOf(write: ForeignWrite): Recorder | undefined {
 }
 
 async function recordInAll(reconciles: readonly Reconcile[], write: ForeignWrite, send: Send): Promise<void> {
-  let answer: Promise<KubeObject | undefined> | undefined;
+  let response: Promise<KubeObject | undefined> | undefined;
   // The first reconcile sends it, so that the request is in its span.
-  const once: Send = () => (answer ??= send());
+  const once: Send = () => (response ??= send());
   const recordings = reconciles.map((one) =>
-    one.write.record(write, () => one.of.feedOf(write.resource)?.doubt(), once),
+    one.write.record(write, () => one.of.feedOf(write.resource)?.noteUncertainWrite(), once),
   );
   await Promise.allSettled(recordings);
   const object = await once();

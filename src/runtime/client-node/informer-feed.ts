@@ -90,10 +90,10 @@ export class InformerFeed {
       informer.on(verb, listener);
       this.#removeListeners.push(() => informer.off(verb, listener));
     }
-    const ofConnection = { connect: () => this.#connected(), error: (error: unknown) => this.#failed(error) };
+    const connectionHandlers = { connect: () => this.#connected(), error: (error: unknown) => this.#failed(error) };
     for (const verb of ["connect", "error"] as const) {
-      informer.on(verb, ofConnection[verb]);
-      this.#removeListeners.push(() => informer.off(verb, ofConnection[verb]));
+      informer.on(verb, connectionHandlers[verb]);
+      this.#removeListeners.push(() => informer.off(verb, connectionHandlers[verb]));
     }
   }
 
@@ -109,8 +109,8 @@ export class InformerFeed {
   }
 
   /** Call it if a write of this type may or may not have been executed. */
-  doubt(): void {
-    this.#live.doubt();
+  noteUncertainWrite(): void {
+    this.#live.noteUncertainWrite();
   }
 
   /** Returns a version that includes all writes in doubt. The feed reaches it when the informer has them. */
@@ -178,7 +178,7 @@ export class InformerFeed {
   }
 
   #verify(): void {
-    this.doubt();
+    this.noteUncertainWrite();
     this.readVersion().catch(() => {}); // the cache asks again while a key waits for it
   }
 

@@ -25,7 +25,7 @@ export class LiveList {
   #hasWarned = false;
   /** The last list, while no write has been in doubt since it was sent. */
   #current: Promise<string> | undefined;
-  #isInDoubt = false;
+  #hasUncertainWrite = false;
   /** The last list, until the informer has reached it. */
   #awaited: Listed | undefined;
   #reached: string | undefined;
@@ -43,16 +43,16 @@ export class LiveList {
     return this.#isRewound;
   }
 
-  doubt(): void {
-    this.#isInDoubt = true;
+  noteUncertainWrite(): void {
+    this.#hasUncertainWrite = true;
   }
 
   /** Returns a version that includes all writes in doubt, and is not older than the informer. Lists only if there is a new such write. */
   async version(): Promise<string> {
-    if (this.#isInDoubt) {
-      this.#isInDoubt = false;
+    if (this.#hasUncertainWrite) {
+      this.#hasUncertainWrite = false;
       this.#current = this.#list();
-      this.#current.catch(() => this.doubt());
+      this.#current.catch(() => this.noteUncertainWrite());
     }
     const [listed, informer] = [await this.#current, this.#informerVersion()];
     return listed && compareVersions(listed, informer) !== -1 ? listed : informer;

@@ -32,7 +32,7 @@ export async function recordWrite<R>(write: OtherWrite, send: () => PromiseLike<
   if (!recorder) return send();
   let sent: Promise<R> | undefined;
   const once = (): Promise<R> => (sent ??= (async () => send())());
-  const answer = async (): Promise<KubeObject | undefined> => {
+  const written = async (): Promise<KubeObject | undefined> => {
     const result = await once().catch((error: unknown) => {
       const code = statusOf(error);
       throw code === undefined ? error : rejectionOf(foreign, code, bodiesOf(error));
@@ -42,7 +42,7 @@ export async function recordWrite<R>(write: OtherWrite, send: () => PromiseLike<
     // The gate treats this like a lost response.
     throw new Error("the client did not return the stored object");
   };
-  await recorder.record(answer).catch(() => {}); // the caller gets the client's own error
+  await recorder.record(written).catch(() => {}); // the caller gets the client's own error
   return once();
 }
 

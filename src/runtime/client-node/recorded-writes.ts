@@ -3,7 +3,7 @@ import type { ForeignWrite } from "../controller/index.ts";
 import { type KubeObject, requestDurationSeconds, requestsTotal, traceResponse, traceUrl } from "../kube/index.ts";
 import { envOfContext, type Recorder, recorderOf } from "./attribution.ts";
 import { rejectionOf } from "./rejection.ts";
-import { type Answer, type InterceptableClient, observed } from "./version-0.ts";
+import { type ClientResponse, type InterceptableClient, observed } from "./version-0.ts";
 import { unsupportedVersion } from "./versions.ts";
 import { type HttpRequest, writeOf } from "./write-request.ts";
 
@@ -72,14 +72,14 @@ export function recordWrites<C extends { makeApiClient(type: never): unknown }>(
 function intercepted(client: unknown): object {
   if (!isRecord(client) || typeof client["addInterceptor"] !== "function")
     throw unsupportedVersion("cannot record the writes of an API client without addInterceptor");
-  return observed(client as unknown as InterceptableClient, (request, answer) =>
-    recording({ send: () => observable(answer.then(responseOf)) })
+  return observed(client as unknown as InterceptableClient, (request, response) =>
+    recording({ send: () => observable(response.then(responseOf)) })
       .send(request)
       .toPromise(),
   );
 }
 
-function responseOf({ status, body }: Answer): HttpResponse {
+function responseOf({ status, body }: ClientResponse): HttpResponse {
   return { httpStatusCode: status, body: bodyOf(() => JSON.stringify(body) ?? "") };
 }
 

@@ -16,18 +16,18 @@ export interface InterceptableClient {
   addInterceptor(interceptor: (options: RequestOptions) => void): void;
 }
 
-export interface Answer {
+export interface ClientResponse {
   readonly status: number;
   readonly body: unknown;
 }
 
 /** Called before a request is sent. `answer` rejects if there is no response. The call of the client ends after the returned promise. */
-type Observer = (request: HttpRequest, answer: Promise<Answer>) => Promise<unknown>;
+type Observer = (request: HttpRequest, response: Promise<ClientResponse>) => Promise<unknown>;
 
 /** One call of a method of an API client. `KubernetesObjectApi` sends a discovery request before the one that the call is about. */
 interface Call {
   readonly observed: Promise<unknown>[];
-  last?: PromiseWithResolvers<Answer>;
+  last?: PromiseWithResolvers<ClientResponse>;
 }
 
 const calls: AsyncLocalStorage<Call> = new AsyncLocalStorage();
@@ -63,11 +63,11 @@ export function observed(client: InterceptableClient, observe: Observer): object
 async function ended(call: Call, result: Promise<unknown>): Promise<unknown> {
   try {
     const value = await result;
-    call.last?.resolve(answerIn(value) ?? { status: 200, body: undefined });
+    call.last?.resolve(responseIn(value) ?? { status: 200, body: undefined });
     return value;
   } catch (error) {
-    const answer = answerIn(error);
-    if (answer) call.last?.resolve(answer);
+    const response = responseIn(error);
+    if (response) call.last?.resolve(response);
     else call.last?.reject(error);
     throw error;
   } finally {
@@ -78,7 +78,7 @@ async function ended(call: Call, result: Promise<unknown>): Promise<unknown> {
 function ignore(): void {}
 
 /** A result and an `HttpError` both have these fields. */
-function answerIn(outcome: unknown): Answer | undefined {
+function responseIn(outcome: unknown): ClientResponse | undefined {
   const { response, body } = isRecord(outcome) ? outcome : {};
   const status = isRecord(response) ? response["statusCode"] : undefined;
   return typeof status === "number" ? { status, body } : undefined;

@@ -38,21 +38,21 @@ export class Availability {
   /** By resource, since the last success. */
   readonly #failures: Map<string, Failure> = new Map();
   #last: { readonly sinceMs: number; readonly error: string; readonly untilMs?: number } | undefined;
-  #hasAnswered = false;
+  #hasResponded = false;
 
   static of(transport: Transport): Availability {
     return getOrCreate(availabilities, transport, () => new Availability());
   }
 
   /** Whether any request that counts has had a response. */
-  get hasAnswered(): boolean {
-    return this.#hasAnswered;
+  get hasResponded(): boolean {
+    return this.#hasResponded;
   }
 
   /** Do not call it for a watch, which the API server also accepts without etcd. */
   succeeded(subject: Subject, nowMs: number): void {
     if (groupOf(subject) === undefined) return;
-    this.#hasAnswered = true;
+    this.#hasResponded = true;
     if (this.#failures.size === 0) return;
     this.#failures.clear();
     this.#end(nowMs);
@@ -62,7 +62,7 @@ export class Availability {
   failed(subject: Subject, thrown: unknown, sinceMs: number, what: "request" | "stream"): void {
     const group = groupOf(subject);
     if (group === undefined || !(thrown instanceof ApiError)) return;
-    this.#hasAnswered ||= thrown.status !== 0;
+    this.#hasResponded ||= thrown.status !== 0;
     const key = `${group}/${subject.resource?.resource}`;
     if (!isUnavailable(thrown)) {
       // A 403 shows nothing about other types, because it needs no etcd.

@@ -15,7 +15,7 @@ class Expected {
   /** Monotonic time in milliseconds of the last new expectation. */
   since = 0;
   /** Number of create requests without a response. */
-  unanswered = 0;
+  inFlight = 0;
   /** UIDs of created objects that are not in the cache yet. */
   readonly creations: Set<string> = new Set();
   /** UIDs that appeared in the cache while requests were unanswered. The next response may name one of them. */
@@ -24,7 +24,7 @@ class Expected {
   readonly finalizerRemovals: Set<string> = new Set();
 
   get isFulfilled(): boolean {
-    return this.unanswered === 0 && this.creations.size === 0 && this.deletions.size === 0;
+    return this.inFlight === 0 && this.creations.size === 0 && this.deletions.size === 0;
   }
 
   get isEmpty(): boolean {
@@ -63,14 +63,14 @@ export class Expectations {
 
   /** Call this before you send `count` create requests. */
   expectCreations(key: string, count: number): void {
-    if (count > 0) this.#expect(key).unanswered += count;
+    if (count > 0) this.#expect(key).inFlight += count;
   }
 
   /** The API server has created the object. */
   created(key: string, uid: string): void {
     const expected = this.#keys.get(key);
-    if (!expected || expected.unanswered === 0) return;
-    expected.unanswered -= 1;
+    if (!expected || expected.inFlight === 0) return;
+    expected.inFlight -= 1;
     if (!expected.early.delete(uid)) expected.creations.add(uid);
     this.#cleanUp(key, expected);
   }
@@ -78,8 +78,8 @@ export class Expectations {
   /** The API server has rejected a create request. Do not call this if the response was lost: the object may exist. */
   creationFailed(key: string): void {
     const expected = this.#keys.get(key);
-    if (!expected || expected.unanswered === 0) return;
-    expected.unanswered -= 1;
+    if (!expected || expected.inFlight === 0) return;
+    expected.inFlight -= 1;
     this.#cleanUp(key, expected);
   }
 
@@ -87,7 +87,7 @@ export class Expectations {
   creationObserved(key: string, uid: string): void {
     const expected = this.#keys.get(key);
     if (!expected) return;
-    if (!expected.creations.delete(uid) && expected.unanswered > 0) expected.early.add(uid);
+    if (!expected.creations.delete(uid) && expected.inFlight > 0) expected.early.add(uid);
     this.#cleanUp(key, expected);
   }
 
@@ -125,7 +125,7 @@ export class Expectations {
     const expected = this.#entry(key);
     if (this.satisfied(key)) {
       // Late events of timed out expectations must not count for new ones.
-      expected.unanswered = 0;
+      expected.inFlight = 0;
       for (const uids of [expected.creations, expected.early, expected.deletions]) uids.clear();
     }
     expected.since = this.#clock.monotonic();
@@ -142,7 +142,7 @@ export class Expectations {
   }
 
   #cleanUp(key: string, expected: Expected): void {
-    if (expected.unanswered === 0) expected.early.clear();
+    if (expected.inFlight === 0) expected.early.clear();
     if (expected.isEmpty) this.#keys.delete(key);
   }
 }

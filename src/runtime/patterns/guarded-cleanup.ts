@@ -80,9 +80,9 @@ export class GuardedCleanup<T extends KubeObject = KubeObject> {
     if (this.#requeue) return this.#requeue;
     const { resource, write } = this.#options;
     const metadata = this.#metadata;
-    const answer = await patchIfUnchanged(write, { resource, metadata, body, ...(subresource && { subresource }) });
-    if (answer instanceof Requeue) this.#requeue = answer;
-    else if (answer) this.#metadata = answer.metadata;
+    const response = await patchIfUnchanged(write, { resource, metadata, body, ...(subresource && { subresource }) });
+    if (response instanceof Requeue) this.#requeue = response;
+    else if (response) this.#metadata = response.metadata;
     return this.#requeue;
   }
 

@@ -149,8 +149,8 @@ export class LagGuard<T extends KubeObject> {
     const { metadata } = object;
     if (!names.some((name) => metadata.annotations?.[name] !== undefined)) return undefined;
     const body = { metadata: { annotations: Object.fromEntries(names.map((name) => [name, null])) } };
-    const answer = await patchIfUnchanged(write, { resource: this.#options.resource, metadata, body });
-    return answer instanceof Requeue ? answer : undefined;
+    const response = await patchIfUnchanged(write, { resource: this.#options.resource, metadata, body });
+    return response instanceof Requeue ? response : undefined;
   }
 
   /** The object's Jobs in the cache. One with an undecodable status may be running. */

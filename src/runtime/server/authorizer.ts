@@ -121,8 +121,8 @@ export class Authorizer {
     const running = this.#reviews.get(key);
     if (running) return running.result;
     // A token that was allowed before has priority over new ones.
-    const ofClient = [...this.#reviews.values()].filter((review) => review.client === client).length;
-    const isFull = this.#reviews.size >= MAX_REVIEWS || ofClient >= MAX_REVIEWS_OF_CLIENT;
+    const clientReviews = [...this.#reviews.values()].filter((review) => review.client === client).length;
+    const isFull = this.#reviews.size >= MAX_REVIEWS || clientReviews >= MAX_REVIEWS_OF_CLIENT;
     if (!wasAllowed && isFull) return unavailable("too many new tokens, try again");
     const result = this.#review(token, key).finally(() => this.#reviews.delete(key));
     this.#reviews.set(key, { client, result });

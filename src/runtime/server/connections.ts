@@ -6,12 +6,12 @@ import { ClosedConnections } from "./closed-connections.ts";
 /** A Prometheus pair, the kubelet and a person with curl need about five. */
 const MAX_CONNECTIONS = 256;
 /** Longer than any scrape timeout. */
-const ANSWER_TIMEOUT_MS = 60_000;
+const RESPONSE_TIMEOUT_MS = 60_000;
 
 interface Connection {
   /** First the TCP socket, then, with HTTPS, the TLS socket. */
   socket: Socket;
-  isAnswering: boolean;
+  isResponding: boolean;
   /** Starts the next request, which arrived before the current answer was sent. */
   next: (() => void) | undefined;
 }
@@ -52,11 +52,11 @@ export class Connections {
   #add(socket: Socket): void {
     if (this.#connections.size >= MAX_CONNECTIONS) {
       const all = [...this.#connections];
-      const [id] = all.find(([, { isAnswering }]) => !isAnswering) ?? all[0] ?? [];
+      const [id] = all.find(([, { isResponding }]) => !isResponding) ?? all[0] ?? [];
       this.#close(id, "too many connections");
     }
     const id = idOf(socket);
-    const connection: Connection = { socket, isAnswering: false, next: undefined };
+    const connection: Connection = { socket, isResponding: false, next: undefined };
     this.#connections.set(id, connection);
     socket.once("close", () => this.#connections.get(id) === connection && this.#connections.delete(id));
   }
@@ -73,23 +73,23 @@ export class Connections {
     if (!connection) return;
     connection.socket = request.socket;
     if (connection.next) return this.#close(id, "too many pipelined requests");
-    const start = (): void => this.#answer(id, connection, request, response);
-    if (connection.isAnswering) connection.next = start;
+    const start = (): void => this.#respond(id, connection, request, response);
+    if (connection.isResponding) connection.next = start;
     else start();
   }
 
-  #answer(id: string, connection: Connection, request: IncomingMessage, response: ServerResponse): void {
-    const setAnswering = (isAnswering: boolean): void => {
-      connection.isAnswering = isAnswering;
+  #respond(id: string, connection: Connection, request: IncomingMessage, response: ServerResponse): void {
+    const setResponding = (isResponding: boolean): void => {
+      connection.isResponding = isResponding;
       if (this.#connections.delete(id)) this.#connections.set(id, connection);
     };
-    setAnswering(true);
-    const timer = this.#clock.setTimer(() => this.#close(id, "client reads too slowly"), ANSWER_TIMEOUT_MS, {
+    setResponding(true);
+    const timer = this.#clock.setTimer(() => this.#close(id, "client reads too slowly"), RESPONSE_TIMEOUT_MS, {
       unref: true,
     });
     response.once("close", () => {
       timer.cancel();
-      setAnswering(false);
+      setResponding(false);
       const { next } = connection;
       connection.next = undefined;
       if (!connection.socket.destroyed) next?.();

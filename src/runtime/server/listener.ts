@@ -82,13 +82,13 @@ export class Listener {
     this.#server = server;
     this.url = url;
     this.#clock = clock;
-    const answer: RequestListener = (request, response) => {
+    const respond: RequestListener = (request, response) => {
       if (this.#closing) response.setHeader("connection", "close");
       // Otherwise, the connection stays open for the next request.
       response.once("close", () => this.#closing && setImmediate(() => server.closeIdleConnections()));
       handler(request, response);
     };
-    new Connections(name, answer, { clock, log }).serve(server);
+    new Connections(name, respond, { clock, log }).serve(server);
   }
 
   /**

@@ -4,7 +4,7 @@ import type { Recommendation } from "../tuning/index.ts";
 // The JSON of the HTTP API. Times are RFC 3339 in UTC, unknown values are null, and `at` is the time of the answer.
 
 /** `/api/v1/caches` and `stalewatch lag -o json`. */
-export interface CachesAnswer {
+export interface CachesReport {
   readonly at: string;
   readonly caches: readonly CacheView[];
   /** Delays of controllers. Only those measured since the start. */
@@ -87,13 +87,13 @@ interface DelayBoundsView {
 }
 
 /** `/api/v1/sync-period`. */
-export interface SyncPeriodAnswer {
+export interface SyncPeriodReport {
   readonly at: string;
   readonly controllers: readonly Recommendation[];
 }
 
 /** `/api/v1/queues`. */
-export interface QueuesAnswer {
+export interface QueuesReport {
   readonly at: string;
   readonly controllers: readonly QueueView[];
 }
@@ -121,7 +121,7 @@ export interface WaitingView {
 }
 
 /** `/api/v1/requeues`. */
-export interface RequeuesAnswer {
+export interface RequeuesReport {
   readonly at: string;
   readonly controllers: readonly RequeuesView[];
   readonly lateRequeues: readonly LateRequeuesView[];

@@ -2,7 +2,7 @@ import type { Clock } from "../base/index.ts";
 import type { ControllerStatus } from "../controller/index.ts";
 import type { Outage } from "../kube/index.ts";
 import { recommendLive } from "../tuning/index.ts";
-import type { CachesAnswer, CacheView, DelayView, QueuesAnswer, RequeuesAnswer, SyncPeriodAnswer } from "./answers.ts";
+import type { CachesReport, CacheView, DelayView, QueuesReport, RequeuesReport, SyncPeriodReport } from "./answers.ts";
 import { DEPRECATED_REQUEUES_PATH, deprecatedRequeuesView } from "./deprecated.ts";
 import { pageCache, pageQueue, type PageState } from "./page/state.ts";
 import { isUnmeasurable } from "./unmeasurable.ts";
@@ -19,26 +19,26 @@ export interface ControllerSources {
 
 /** What every process tells about its own caches and controllers. */
 export function controllerStatus(sources: ControllerSources, clock: Clock): Required<StatusPart> {
-  const requeues = (limit: number): RequeuesAnswer["controllers"] =>
+  const requeues = (limit: number): RequeuesReport["controllers"] =>
     sources.controllers().map((status) => requeuesView(status, clock, limit));
-  const lateRequeues = (): CachesAnswer["lateRequeues"] => lateRequeuesViews(sources.controllers(), clock.monotonic());
+  const lateRequeues = (): CachesReport["lateRequeues"] => lateRequeuesViews(sources.controllers(), clock.monotonic());
   return {
     routes: {
-      caches: (): Undated<CachesAnswer> => ({
+      caches: (): Undated<CachesReport> => ({
         caches: sources.caches(),
         delays: sources.delays(),
         lateRequeues: lateRequeues(),
         outage: sources.outage?.(),
       }),
-      queues: ({ limit }): Undated<QueuesAnswer> => ({
+      queues: ({ limit }): Undated<QueuesReport> => ({
         controllers: sources.controllers().map((status) => queueView(status, clock, limit)),
       }),
-      requeues: ({ limit }): Undated<RequeuesAnswer> => ({
+      requeues: ({ limit }): Undated<RequeuesReport> => ({
         controllers: requeues(limit),
         lateRequeues: lateRequeues(),
       }),
       [DEPRECATED_REQUEUES_PATH]: ({ limit }) => ({ controllers: requeues(limit).map(deprecatedRequeuesView) }),
-      "sync-period": (): Undated<SyncPeriodAnswer> => ({ controllers: recommendLive(sources.controllers()) }),
+      "sync-period": (): Undated<SyncPeriodReport> => ({ controllers: recommendLive(sources.controllers()) }),
     },
     pageState: (): Omit<PageState, "at" | "process"> => ({
       ...cachesState(sources),

@@ -71,7 +71,7 @@ export function statusApp(sources: StatusSources, env: AppEnv): RequestListener 
       );
     });
     addPage(app, pages, sources, env);
-    for (const [path, answer] of sources.parts.flatMap(({ routes = {} }) => Object.entries(routes))) {
+    for (const [path, route] of sources.parts.flatMap(({ routes = {} }) => Object.entries(routes))) {
       // oxlint-disable-next-line oxc/no-async-endpoint-handlers -- Express 5 handles rejections
       app.get(`/api/v1/${path}`, async (request, response) => {
         const limit = limitOf(request);
@@ -90,7 +90,7 @@ export function statusApp(sources: StatusSources, env: AppEnv): RequestListener 
         await pages.send(request, response, JSON.stringify([path, query]), async () => {
           const json = JSON.stringify({
             at: new Date(clock.now()).toISOString(),
-            ...(await answer(query)),
+            ...(await route(query)),
           });
           return { contentType: "application/json; charset=utf-8", body: Buffer.from(`${terminalJson(json)}\n`) };
         });

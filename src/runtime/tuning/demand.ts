@@ -103,9 +103,14 @@ function resyncsOf({ values, measurement, ledger }: Situation, seconds: number |
     : [];
 }
 
-function otherWorkersOf({ counted }: Measurement, { busyWorkers, requeueShare }: Pressure, ofResyncs: number): number {
+function otherWorkersOf(
+  { counted }: Measurement,
+  { busyWorkers, requeueShare }: Pressure,
+  resyncWorkers: number,
+): number {
   const work = counted?.work ?? [];
-  if (work.every((one) => one.busyWorkers === null)) return Math.max(0, busyWorkers * (1 - requeueShare) - ofResyncs);
+  if (work.every((one) => one.busyWorkers === null))
+    return Math.max(0, busyWorkers * (1 - requeueShare) - resyncWorkers);
   const others = work.filter(({ cause }) => cause === "changes" || cause === "retries");
   return sumOf(others, (one) => one.busyWorkers ?? 0);
 }
@@ -217,7 +222,7 @@ export interface Need {
 export function needOf(situation: Situation): Need | undefined {
   const { period, measurement, workers, toleratedLoad } = situation;
   const counted = countedDemand(situation);
-  const ofPeriod = period && !period.range ? demandAt(period.values, period.seconds).busyWorkers : undefined;
+  const busyAtPeriod = period && !period.range ? demandAt(period.values, period.seconds).busyWorkers : undefined;
   const measured: readonly Need[] = [
     { basis: "counted", busyWorkers: counted },
     measurement.pressure?.isOverloaded
@@ -225,7 +230,7 @@ export function needOf(situation: Situation): Need | undefined {
       : { basis: "measured", busyWorkers: counted > 0 || period ? 0 : steadyDemand(situation) },
   ];
   const needs = measured.filter(({ busyWorkers }) => busyWorkers > toleratedLoad * workers);
-  const all = ofPeriod === undefined ? needs : [...needs, { basis: "period" as const, busyWorkers: ofPeriod }];
+  const all = busyAtPeriod === undefined ? needs : [...needs, { basis: "period" as const, busyWorkers: busyAtPeriod }];
   // Of two that lead to about the same workers, the measured one explains them better.
   return all.reduce<Need | undefined>(
     (most, one) => (most && withMargin(most.busyWorkers) >= withMargin(one.busyWorkers) ? most : one),

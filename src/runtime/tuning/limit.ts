@@ -251,11 +251,11 @@ export function notRuledOut(pressure: Pressure): readonly string[] {
       "The client's rate limiter: calls are waiting for it, but they may come from other controllers in the process.",
     makesCalls && inRequests === undefined && "A slow API server: rest_client_request_duration_seconds is missing.",
     calls === undefined && "Rejections and conflicts: rest_client_requests_total is missing.",
-    ...doubtsAboutCpu(pressure.process),
+    ...cpuCaveats(pressure.process),
   ].filter((text) => text !== false);
 }
 
-function doubtsAboutCpu({ usedCores, cores, throttledShare }: ProcessUse): readonly string[] {
+function cpuCaveats({ usedCores, cores, throttledShare }: ProcessUse): readonly string[] {
   if (usedCores === undefined) return ["The CPU: process_cpu_seconds_total is missing."];
   return [
     usedCores >= 0.1 &&

@@ -43,8 +43,8 @@ function measure(status: ControllerStatus, all: readonly ControllerStatus[]): Me
   // Totals do not show whether a cache is stale now, so they count only while keys wait.
   const skips = status.waitingForCache > 0 ? reconciles.skipped : 0;
   const cacheWaits = { reconciles: count, workSeconds: workSecondsOf(status), skips, caches: awaitedCaches(status) };
-  const ofChanges = { counted: countedWork(status), loopingObjects: load.loopingObjects };
-  return { inputs, pressure, cacheWaits, ...ofChanges, ...missingHistory(historySeconds, count, syncPeriodSeconds) };
+  const changeLoad = { counted: countedWork(status), loopingObjects: load.loopingObjects };
+  return { inputs, pressure, cacheWaits, ...changeLoad, ...missingHistory(historySeconds, count, syncPeriodSeconds) };
 }
 
 /** The totals don't split the other causes as the metrics do, but they show whether resyncs, own writes or events dominate. */
@@ -121,11 +121,11 @@ const MEASURED = "controller";
 /** Updates the metrics about sync periods before each scrape. Returns a function that ends this. */
 export function publishSyncPeriods(meter: Meter, controllers: () => readonly ControllerStatus[]): () => void {
   return meter.onCollect(() => {
-    for (const { controller, inputs, ...answer } of recommendLive(controllers())) {
+    for (const { controller, inputs, ...advice } of recommendLive(controllers())) {
       for (const [metric, value] of [
-        [syncPeriod, answer.syncPeriodSeconds],
-        [recommendedPeriod, answer.recommendedSeconds],
-        [resyncDrain, answer.drainSeconds],
+        [syncPeriod, advice.syncPeriodSeconds],
+        [recommendedPeriod, advice.recommendedSeconds],
+        [resyncDrain, advice.drainSeconds],
         [resyncObjects, inputs.objects?.value ?? null],
         [resyncReconcileSeconds, inputs.reconcileSeconds?.source === MEASURED ? inputs.reconcileSeconds.value : null],
       ] as const) {

@@ -66,12 +66,12 @@ function bestPeriod({ values, today, safe, longest, behavior }: Omit<RatedPeriod
   const shortest = Math.max(safe, Math.min(worthwhileSeconds(values), longest));
   const least = Math.max(safe, budgetSeconds(values));
   // A short history is a weak reason for a change. It weakens neither the minimum nor what the user requires.
-  const doubt = historySeconds < DAY ? 1.5 : historySeconds < WEEK_SECONDS ? 1.2 : 1.1;
+  const margin = historySeconds < DAY ? 1.5 : historySeconds < WEEK_SECONDS ? 1.2 : 1.1;
   const isKept =
     today !== undefined &&
     behavior.drains &&
-    today >= Math.max(shortest / doubt, least) &&
-    today <= Math.min(longest * doubt, repairLimitSeconds(values));
+    today >= Math.max(shortest / margin, least) &&
+    today <= Math.min(longest * margin, repairLimitSeconds(values));
   const distance = (period: number): number => Math.abs(Math.log(period / (today ?? DEFAULT_PERIOD)));
   const [nearest = wholeUnits(longest, least)] = USUAL_PERIODS.filter(
     (usual) => usual >= shortest && usual <= longest && (behavior.drains || usual > (today ?? 0)),

@@ -20,8 +20,8 @@ export interface ShownPeriods {
 }
 
 /** Rounds the range and the minimum up to usual periods, but not beyond the recommended one. Undefined if there is none. */
-export function shownPeriods(answer: Recommendation): ShownPeriods | undefined {
-  const { rangeSeconds, recommendedSeconds, shortestSafeSeconds } = answer;
+export function shownPeriods(advice: Recommendation): ShownPeriods | undefined {
+  const { rangeSeconds, recommendedSeconds, shortestSafeSeconds } = advice;
   if (rangeSeconds === null || recommendedSeconds === null) return undefined;
   const [shortest, toSeconds] = rangeSeconds;
   const roundedUp = (seconds: number): number => {

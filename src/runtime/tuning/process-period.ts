@@ -32,14 +32,14 @@ export function withProcessPeriod(member: Situation, process: readonly Situation
   const shared = sharedPeriod(sharing, today);
   if (shared.seconds === own) return describePlan(member, plan);
   const following = { ...member, period: member.period && periodFor(shared, member.period) };
-  const answer =
+  const advice =
     plan.remedy === "lengthen-interval"
       ? describePlan(member, amongIntervals(plan, shared.seconds))
       : describePlan(following, planOf(following));
   const reason = `The controllers of this process share one period, and ${shared.reason} On its own, this one would ${own === today ? "keep" : "get"} ${exactDuration(own)}.`;
   return {
-    ...answer,
-    reasons: [reason, ...answer.reasons],
+    ...advice,
+    reasons: [reason, ...advice.reasons],
     ...(shared.decidedBy !== member.controller && { periodDecidedBy: shared.decidedBy }),
   };
 }

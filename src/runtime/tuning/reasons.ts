@@ -26,11 +26,11 @@ export function reasonsOf(situation: Situation, plan: Plan): readonly string[] {
   const { period, measurement } = situation;
   const { obstacle, intervals, limit } = plan;
   const backlog = backlogOf(measurement.pressure);
-  const ofWorkers = isAboutWorkers(plan) ? workerReasons(situation, plan) : [];
+  const aboutWorkers = isAboutWorkers(plan) ? workerReasons(situation, plan) : [];
   if (period && followsPeriod(situation, plan))
-    return [...periodReasons(situation, period, plan), ...(obstacle ? describeRemedy(situation, plan) : ofWorkers)];
+    return [...periodReasons(situation, period, plan), ...(obstacle ? describeRemedy(situation, plan) : aboutWorkers)];
   if (plan.fewerWorkers !== undefined) return [...backlog, ...describeRemedy(situation, plan)];
-  if (isAboutWorkers(plan)) return [...needReasons(situation, plan), ...backlog, ...ofWorkers];
+  if (isAboutWorkers(plan)) return [...needReasons(situation, plan), ...backlog, ...aboutWorkers];
   if (intervals) return [forecastOf(situation, intervals), ...backlog, limitEvidence(situation, plan)];
   if (limit === "external" || limit === "call-budget") {
     const within = situation.values.repairWithinSeconds === undefined ? "" : " within --repair-within";
@@ -103,10 +103,10 @@ function forecastOf({ measurement, values }: Situation, plan: IntervalPlan): str
   const busy = `${measurement.workerIncrease?.hasHelped === false ? "at most " : ""}${percent(busyWorkers / workers)}`;
   const calls = values.callBudgetPerSecond === undefined ? "" : `, and make ${amount(callsPerSecond)} calls per second`;
   const longest = Math.max(...changes.map(({ seconds }) => seconds));
-  const doubt = changes.some(({ today }) => today.isDerived)
+  const caveat = changes.some(({ today }) => today.isDerived)
     ? " This assumes that the load comes from requeues at a single interval. If your interval is already longer, keep it. Set --requeue-after to the current value to check it."
     : "";
-  return `${pluralize(workers, "worker")} would then be busy ${busy} of the time${calls}. The trade-off is that a change that doesn't trigger an event can go unnoticed for up to ${roundedDuration(longest)}.${doubt}`;
+  return `${pluralize(workers, "worker")} would then be busy ${busy} of the time${calls}. The trade-off is that a change that doesn't trigger an event can go unnoticed for up to ${roundedDuration(longest)}.${caveat}`;
 }
 
 function limitEvidence(situation: Situation, plan: Plan): string {

@@ -54,7 +54,7 @@ export function describePlan(situation: Situation, plan: Plan): Recommendation {
     notKnown: isRated ? periodGaps(situation) : [],
     isEstimate: isRated && measurement.isEstimate === true,
     limit: plan.limit,
-    notRuledOut: doubtsOf(situation, plan),
+    notRuledOut: listCaveats(situation, plan),
     workerTime: pressure ? workerTimeOf(pressure) : null,
     syncPeriodSeconds: inputs.syncPeriodSeconds?.value ?? null,
     ...todaysPeriod(period),
@@ -149,17 +149,17 @@ function requeueOf(intervals: readonly IntervalAdvice[]): number | null {
   return intervals.find(({ cause }) => cause === "requeues")?.recommendedSeconds ?? null;
 }
 
-function doubtsOf({ measurement }: Situation, { limit, obstacle, sizing }: Plan): readonly string[] {
+function listCaveats({ measurement }: Situation, { limit, obstacle, sizing }: Plan): readonly string[] {
   const { load, wait } = measurement;
   const pressure = sizing?.basis === "wait" ? wait?.worst?.pressure : measurement.pressure;
   if (!pressure || sizing?.basis === "rate") return [];
   if (limit !== "workers")
     return obstacle?.qps && pressure.process.inLimiter === undefined ? notRuledOut(pressure) : [];
   const mayBeResyncs = sizing?.basis === "hidden" && mayMostlyResync(load);
-  const ofPeriod = mayBeResyncs
+  const periodCaveat = mayBeResyncs
     ? ["A sync period that is too short. To check it, set --sync-period and --objects."]
     : [];
-  return [...notRuledOut(pressure), ...ofPeriod];
+  return [...notRuledOut(pressure), ...periodCaveat];
 }
 
 function mayMostlyResync(load: Measurement["load"]): boolean {
@@ -207,8 +207,8 @@ function measuredOf(
 /** Only in a standing queue without priorities does a change wait like any key. */
 function changeWaitOf({ counted, inputs, pressure }: Measurement): number | undefined {
   const isLikeAny = inputs.priorityQueue?.value === false && pressure?.isOverloaded;
-  const ofAnyKey = isLikeAny ? counted?.queueWaitSeconds : undefined;
-  return counted?.work.find(({ cause }) => cause === "changes")?.waitSeconds ?? ofAnyKey;
+  const anyKeyWait = isLikeAny ? counted?.queueWaitSeconds : undefined;
+  return counted?.work.find(({ cause }) => cause === "changes")?.waitSeconds ?? anyKeyWait;
 }
 
 function notesOn(situation: Situation): readonly string[] {

@@ -13,7 +13,7 @@ const WHY_WAITING: Readonly<Record<string, string>> = {
 };
 
 /** Returns undefined if the request is not for a log. */
-export function answerPodLog({ store, logs }: Backend, request: ResourceRequest): ServerResponse | undefined {
+export function servePodLog({ store, logs }: Backend, request: ResourceRequest): ServerResponse | undefined {
   const { resource, path, verb, ref } = request;
   if (path.subresource !== "log") return undefined;
   if (verb !== "get") throw methodNotAllowed();

@@ -8,7 +8,7 @@ import { jsonCodec } from "../wire/json-codec.ts";
 import { negotiate } from "../wire/negotiate.ts";
 import { review } from "./reviews.ts";
 import { AGGREGATED, discover, discoverAggregated } from "./discovery.ts";
-import { answerPodLog } from "./pod-log.ts";
+import { servePodLog } from "./pod-log.ts";
 import { readOptions, selectionOf } from "./read-options.ts";
 import { list, readOne, watch } from "./read.ts";
 import type { Backend } from "./backend.ts";
@@ -22,7 +22,7 @@ import {
   type ServerRequest,
   type ServerResponse,
 } from "./request.ts";
-import { answerSubresource } from "./subresources.ts";
+import { serveSubresource } from "./subresources.ts";
 import { deleteCollection, deleteOne, writeOne } from "./write.ts";
 
 /** Answers every request. Client errors become a Status response. */
@@ -32,12 +32,11 @@ export async function handleRequest(backend: Backend, request: ServerRequest): P
     const path = parseApiPath(request.path);
     const user = userOf(backend, request);
     resource = path && backend.resources.find(path.group, path.version, path.resource);
-    if (!path || !resource) return await answerOther(backend, request, path, user);
+    if (!path || !resource) return await serveOther(backend, request, path, user);
     const known = resourceRequest(request, resource, path);
     await backend.requestFaults.before(known);
     backend.access.check({ ...path, user, verb: known.verb });
-    const response =
-      answerPodLog(backend, known) ?? answerSubresource(backend, known) ?? (await answer(backend, known));
+    const response = servePodLog(backend, known) ?? serveSubresource(backend, known) ?? (await serve(backend, known));
     backend.requestFaults.after(known);
     return response;
   } catch (error) {
@@ -46,7 +45,7 @@ export async function handleRequest(backend: Backend, request: ServerRequest): P
   }
 }
 
-function answer(backend: Backend, request: ResourceRequest): Promise<ServerResponse> | ServerResponse {
+function serve(backend: Backend, request: ResourceRequest): Promise<ServerResponse> | ServerResponse {
   const query = request.method === "GET" ? request.path.query : undefined;
   const codec = negotiate(request.headers["accept"], request.resource, backend.clock, query);
   switch (request.verb) {
@@ -77,7 +76,7 @@ async function readCollection(backend: Backend, request: ResourceRequest, codec:
 }
 
 /** Answers requests for reviews, discovery, health and version, and 404 for all others. */
-async function answerOther(
+async function serveOther(
   backend: Backend,
   request: ServerRequest,
   path: ApiPath | undefined,

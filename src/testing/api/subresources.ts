@@ -16,7 +16,7 @@ interface Subresource {
   readonly type: ServedResource;
   readonly verbs: readonly Verb[];
   /** Returns the body of the response. */
-  answer(backend: Backend, request: ResourceRequest, parent: StoredObject): Uint8Array;
+  respond(backend: Backend, request: ResourceRequest, parent: StoredObject): Uint8Array;
 }
 
 const SCALE = servedResource({ group: "autoscaling", kind: "Scale", resource: "scale" });
@@ -24,18 +24,18 @@ const EVICTION = servedResource({ group: "policy", kind: "Eviction", resource: "
 const TOKEN = servedResource({ group: "authentication.k8s.io", kind: "TokenRequest", resource: "token" });
 
 export const SUBRESOURCES: Readonly<Record<NonNullable<ServedResource["subresource"]>, Subresource>> = {
-  scale: { type: SCALE, verbs: ["get", "patch", "update"], answer: scale },
-  eviction: { type: EVICTION, verbs: ["create"], answer: evict },
-  token: { type: TOKEN, verbs: ["create"], answer: issueToken },
+  scale: { type: SCALE, verbs: ["get", "patch", "update"], respond: scale },
+  eviction: { type: EVICTION, verbs: ["create"], respond: evict },
+  token: { type: TOKEN, verbs: ["create"], respond: issueToken },
 };
 
 /** Returns undefined if the request is for the object itself or for its status. */
-export function answerSubresource(backend: Backend, request: ResourceRequest): ServerResponse | undefined {
+export function serveSubresource(backend: Backend, request: ResourceRequest): ServerResponse | undefined {
   const { resource, path, verb, ref } = request;
   if (!resource.subresource || path.subresource !== resource.subresource) return undefined;
   const subresource = SUBRESOURCES[resource.subresource];
   if (!subresource.verbs.includes(verb)) throw methodNotAllowed();
-  const body = subresource.answer(backend, request, backend.store.require(resource, ref));
+  const body = subresource.respond(backend, request, backend.store.require(resource, ref));
   return respond(verb === "create" ? 201 : 200, jsonCodec.contentType, body);
 }
 

@@ -112,7 +112,7 @@ export class FaultControl {
   /** Executes requests but breaks the connection before the response, so that the client cannot know the result. */
   loseAnswers(options: { match?: RequestMatch; times?: number } = {}): RequestFault {
     const { match = {}, times = Number.POSITIVE_INFINITY } = options;
-    return this.#services.requestFaults.arm({ match, losesAnswer: true, left: times });
+    return this.#services.requestFaults.arm({ match, losesResponse: true, left: times });
   }
 
   /** While true, the API servers refuse connections. Open connections break. */

@@ -25,7 +25,7 @@ interface Armed {
   readonly match: RequestMatch;
   readonly error?: StatusError;
   readonly delayMs?: number;
-  readonly losesAnswer?: boolean;
+  readonly losesResponse?: boolean;
   left: number;
   hits: number;
 }
@@ -56,7 +56,7 @@ export class RequestFaults {
   async before(request: ResourceRequest): Promise<void> {
     let error: StatusError | undefined;
     let delayMs = 0;
-    for (const fault of this.#matching(request, (candidate) => !candidate.losesAnswer)) {
+    for (const fault of this.#matching(request, (candidate) => !candidate.losesResponse)) {
       error ??= fault.error;
       delayMs += fault.delayMs ?? 0;
     }
@@ -66,7 +66,7 @@ export class RequestFaults {
 
   /** Breaks the connection if the response must be lost. The request has been executed. */
   after(request: ResourceRequest): void {
-    for (const _ of this.#matching(request, (candidate) => candidate.losesAnswer === true)) throw connectionReset();
+    for (const _ of this.#matching(request, (candidate) => candidate.losesResponse === true)) throw connectionReset();
   }
 
   *#matching(request: ResourceRequest, wanted: (fault: Armed) => boolean): Iterable<Armed> {

@@ -21,7 +21,7 @@ export class HttpListener {
   /** Rejects if the port is in use. */
   static async start(port: number, handle: Handle): Promise<HttpListener> {
     const server = createServer({ keepAliveTimeout: 60_000 }, (request, response) => {
-      answer(handle, request, response).catch((error: unknown) => response.destroy(error as Error));
+      respond(handle, request, response).catch((error: unknown) => response.destroy(error as Error));
     });
     await once(server.listen(port, "127.0.0.1"), "listening");
     return new HttpListener(server);
@@ -34,7 +34,7 @@ export class HttpListener {
   }
 }
 
-async function answer(handle: Handle, request: IncomingMessage, response: NodeResponse): Promise<void> {
+async function respond(handle: Handle, request: IncomingMessage, response: NodeResponse): Promise<void> {
   const { status, headers, body } = await handle({
     method: request.method ?? "GET",
     path: request.url ?? "/",

@@ -42,8 +42,8 @@ export class InProcessTransport implements Transport {
     try {
       request.beforeSend?.();
       const asked = { ...request, headers: lowerCase(request.headers), replica: this.#replicaFor(request) };
-      const answer = this.#services.handle({ ...asked, body: request.body });
-      const response = await this.#waitFor(answer, request);
+      const handled = this.#services.handle({ ...asked, body: request.body });
+      const response = await this.#waitFor(handled, request);
       return { status: response.status, headers: response.headers, body: this.#body(response, request) };
     } finally {
       this.#services.activity.note();

@@ -4,15 +4,15 @@ import { getDefaultHighWaterMark, setDefaultHighWaterMark } from "node:stream";
 import { isDeepStrictEqual } from "node:util";
 import { beforeEach, expect, test, vi } from "vitest";
 import type { ControllerView } from "../../../src/monitor/controllers/index.ts";
-import type { ReplayAnswer } from "../../../src/monitor/answers/index.ts";
-import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
+import type { ReplayReport } from "../../../src/monitor/answers/index.ts";
+import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
 import { folderOf } from "../../monitor/sources/files.ts";
 import { startSidecar } from "../../monitor/sidecar/rig.ts";
 import { isFullRun } from "../../trials.ts";
 import { type Difference, differences } from "./differences.ts";
 import { renewLease, runJob, seedCluster } from "./seeded-cluster.ts";
-import { answerOf, dump, startRecorder } from "./sources.ts";
+import { reportOf, dump, startRecorder } from "./sources.ts";
 
 type Source = "watch" | "sidecar" | "dump" | "recording";
 
@@ -98,15 +98,15 @@ async function disagreementsIn(seed: number, hasLeader: boolean): Promise<readon
   for (const name of ["jobs", "cronjobs", "controllers"]) {
     for (const command of SELECTIONS.map((selection) => `${name} ${selection}`)) {
       const argv = command.split(" ");
-      const listed = await answerOf([...argv, ...list]);
+      const listed = await reportOf([...argv, ...list]);
       expect(listed, command).toHaveProperty([{ jobs: "findings", cronjobs: "cronJobs" }[name] ?? name, 0]);
       for (const [source, flags] of Object.entries(sources) as [Source, readonly string[]][]) {
         const isRefused = name === "controllers" && source === "sidecar" && argv.includes("-l");
-        if (!isRefused) compare(command, source, listed, await answerOf([...argv, ...flags]));
+        if (!isRefused) compare(command, source, listed, await reportOf([...argv, ...flags]));
       }
       if (command !== "jobs -A") continue;
-      const { final } = (await answerOf(["replay", recording])) as ReplayAnswer;
-      compare("replay", "recording", { findings: (listed as JobsAnswer).findings }, { findings: final });
+      const { final } = (await reportOf(["replay", recording])) as ReplayReport;
+      compare("replay", "recording", { findings: (listed as JobsReport).findings }, { findings: final });
     }
   }
   vi.useRealTimers();

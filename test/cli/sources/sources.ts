@@ -40,7 +40,7 @@ export function dump(cluster: EmbeddedCluster): string {
 }
 
 /** Returns the first answer of a command. */
-export async function answerOf(argv: readonly string[]): Promise<unknown> {
+export async function reportOf(argv: readonly string[]): Promise<unknown> {
   const terminal = memoryTerminal();
   const stop = new AbortController();
   const out = (text: string): void => {

@@ -3,7 +3,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { ControllersAnswer } from "../../../src/monitor/controllers/index.ts";
+import type { ControllersReport } from "../../../src/monitor/controllers/index.ts";
 import { controllersFlag } from "../../../src/cli/flags/controllers.ts";
 import { controllersInFiles } from "../../monitor/answers.ts";
 import {
@@ -209,19 +209,19 @@ const UNTOLD: Readonly<Record<string, string>> = {
   "workflows-forgotten": "workflows.argoproj.io",
 };
 
-async function answerOf(name: string, file: "dump" | "healthy", hasProfile = false): Promise<ControllersAnswer> {
+async function reportOf(name: string, file: "dump" | "healthy", hasProfile = false): Promise<ControllersReport> {
   const path = join(folder, name, "profiles.yaml");
   const profiles = hasProfile
     ? controllersFlag.parse([path], { flag: "--controllers", warn: expect.unreachable, note: expect.unreachable })
     : [];
-  const answer = await controllersInFiles({ paths: [join(folder, name, `${file}.yaml.gz`)], at, profiles, limit: 100 });
+  const report = await controllersInFiles({ paths: [join(folder, name, `${file}.yaml.gz`)], at, profiles, limit: 100 });
   // An answer that lacks required data has no right to be quiet.
-  if (alarmsIn(answer).length === 0) expect(answer.unread.filter(({ required }) => required)).toEqual([]);
-  return answer;
+  if (alarmsIn(report).length === 0) expect(report.unread.filter(({ required }) => required)).toEqual([]);
+  return report;
 }
 
-function pagesIn(answer: ControllersAnswer): readonly string[] {
-  return answer.controllers.filter(({ status }) => status === "critical").map(describeView);
+function pagesIn(report: ControllersReport): readonly string[] {
+  return report.controllers.filter(({ status }) => status === "critical").map(describeView);
 }
 
 describe("constructed dumps of controllers", () => {
@@ -234,27 +234,27 @@ describe("constructed dumps of controllers", () => {
   });
 
   it.each(Object.entries(FAULTS))("%s is reported", async (name, fault) => {
-    expectFaults(await answerOf(name, "dump"), [fault]);
+    expectFaults(await reportOf(name, "dump"), [fault]);
   });
 
   it.each(Object.entries(WITH_PROFILE))("%s is reported with its profile", async (name, fault) => {
-    expectFaults(await answerOf(name, "dump", true), [fault as Fault]);
+    expectFaults(await reportOf(name, "dump", true), [fault as Fault]);
   });
 
   it.each(NO_ALARM)("%s raises no alarm", async (name) => {
-    expectFaults(await answerOf(name, "dump"), []);
+    expectFaults(await reportOf(name, "dump"), []);
   });
 
   it.each(NO_PAGE)("%s is not critical", async (name) => {
-    expect(pagesIn(await answerOf(name, "dump"))).toEqual([]);
+    expect(pagesIn(await reportOf(name, "dump"))).toEqual([]);
   });
 
   it("kopf-timers-only is not critical with its profile", async () => {
-    expect(pagesIn(await answerOf("kopf-timers-only", "dump", true))).toEqual([]);
+    expect(pagesIn(await reportOf("kopf-timers-only", "dump", true))).toEqual([]);
   });
 
   it.each(Object.entries(UNTOLD))("%s is named as unchecked, or is not called ok", async (name, type) => {
-    const { controllers, unchecked } = await answerOf(name, "dump");
+    const { controllers, unchecked } = await reportOf(name, "dump");
     const rows = controllers.filter(({ resources }) => resources.includes(type));
     const isNamed = unchecked.some((one) => one.type === type);
     expect(isNamed || rows.length > 0).toBe(true);
@@ -267,13 +267,13 @@ describe("constructed dumps of controllers", () => {
   });
 
   it.each(names)("%s is quiet when healthy", async (name) => {
-    expectFaults(await answerOf(name, "healthy"), []);
+    expectFaults(await reportOf(name, "healthy"), []);
   });
 
   it.each([...Object.keys(WITH_PROFILE), "kopf-timers-only"])(
     "%s is quiet when healthy, with its profile",
     async (name) => {
-      expectFaults(await answerOf(name, "healthy", true), []);
+      expectFaults(await reportOf(name, "healthy", true), []);
     },
   );
 });

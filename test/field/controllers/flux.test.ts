@@ -3,7 +3,7 @@
 // "Changed": two objects of each were changed over two minutes ago. The right answers are model-labelled.
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { ControllersAnswer, ControllerView } from "../../../src/monitor/controllers/index.ts";
+import type { ControllersReport, ControllerView } from "../../../src/monitor/controllers/index.ts";
 import { controllersInFiles } from "../../monitor/answers.ts";
 import { CHANGE, expectFaults, type Fault, IN_PROGRESS, named, PAGE, PROCESS, RUN, WARNING } from "./right-answer.ts";
 
@@ -43,14 +43,14 @@ function isBlocked({ name, finding }: ControllerView): boolean {
   return name === "kustomize-controller" && finding?.causedBy?.name.startsWith("source-controller") === true;
 }
 
-async function answerOf(name: string, time: string): Promise<ControllersAnswer> {
+async function reportOf(name: string, time: string): Promise<ControllersReport> {
   const paths = [join(import.meta.dirname, "recorded", `flux-${name}.yaml.gz`)];
   return await controllersInFiles({ paths, at: Date.parse(`2026-12-26T${time}Z`), limit: 100 });
 }
 
 describe("dumps of Flux and cert-manager", () => {
   it.each(DUMPS)("%s", async (name, time, faults) => {
-    const { controllers } = await answerOf(name, time);
+    const { controllers } = await reportOf(name, time);
     // The cluster has queues of Kueue, which never ran there.
     const ofFlux = controllers.filter((view) => view.name !== "kueue");
     const own = name.startsWith("source-") ? ofFlux.filter((view) => !isBlocked(view)) : ofFlux;
@@ -62,22 +62,22 @@ describe("dumps of Flux and cert-manager", () => {
 
     // All three are frozen, but a failing object and a young issuance are still excused.
     it("misses source-controller and cert-manager at first", async () => {
-      const answer = await answerOf("frozen-unchanged", "13:36:42");
-      const statuses = Object.fromEntries(answer.controllers.map(({ name, status }) => [name, status]));
-      expectFaults(answer, [ofKustomize]);
+      const report = await reportOf("frozen-unchanged", "13:36:42");
+      const statuses = Object.fromEntries(report.controllers.map(({ name, status }) => [name, status]));
+      expectFaults(report, [ofKustomize]);
       expect(statuses).toMatchObject({ "source-controller": "pending", "cert-manager": "ok" });
     });
 
     it("finds source-controller when the excuse of its failing objects has expired", async () => {
       const ofSource = { ...source, ...frozenInProgress, amongWaiting: named("GitRepository", "bad-url", "no-secret") };
-      expectFaults(await answerOf("frozen-unchanged", "13:37:16"), [ofKustomize]);
-      expectFaults(await answerOf("frozen-unchanged", "13:37:18"), [ofKustomize, ofSource]);
+      expectFaults(await reportOf("frozen-unchanged", "13:37:16"), [ofKustomize]);
+      expectFaults(await reportOf("frozen-unchanged", "13:37:18"), [ofKustomize, ofSource]);
     });
   });
 
   it("a change waits for a health check, but not beyond its timeout", async () => {
-    expectFaults(await answerOf("change-during-health-check", "13:18:00"), []);
-    expectFaults(await answerOf("change-during-health-check", "13:25:00"), [
+    expectFaults(await reportOf("change-during-health-check", "13:18:00"), []);
+    expectFaults(await reportOf("change-during-health-check", "13:25:00"), [
       { controller: kustomize.controller, status: WARNING, reason: ANY_WAIT, waiting: named("Kustomization", "slow") },
     ]);
   });

@@ -4,8 +4,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
-import { answersOfFiles } from "../../../src/monitor/answers/index.ts";
-import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
+import { fileReports } from "../../../src/monitor/answers/index.ts";
+import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
 import { folderOf } from "../../monitor/sources/files.ts";
 
 const AT = "2026-12-26T19:57:00Z";
@@ -14,13 +14,13 @@ const renewLease = (text: string): string => text.replaceAll(/renewTime: .*/g, `
 /** The lease is then not that of a pod, so only the controller has a finding. */
 const replacePod = (text: string): string => text.replaceAll(/(holderIdentity: kueue-controller-manager)-/g, "$1-old-");
 
-async function jobsIn(state: string, change = (text: string): string => text): Promise<JobsAnswer> {
+async function jobsIn(state: string, change = (text: string): string => text): Promise<JobsReport> {
   const text = gunzipSync(readFileSync(join(import.meta.dirname, "recorded", `kueue-${state}.yaml.gz`))).toString();
   const paths = [folderOf({ "dump.yaml": change(text) })];
-  return (await answersOfFiles("jobs", { paths, at: Date.parse(AT) })).jobs({ namespaces: ["batch"], all: true });
+  return (await fileReports("jobs", { paths, at: Date.parse(AT) })).jobs({ namespaces: ["batch"], all: true });
 }
 
-function rowsOf({ findings }: JobsAnswer): readonly string[] {
+function rowsOf({ findings }: JobsReport): readonly string[] {
   return findings
     .map(({ object, state, reason, cause, causedBy }) =>
       [object.name, state, reason, cause, causedBy && `by ${causedBy.kind}`].filter(Boolean).join(" "),
@@ -34,27 +34,27 @@ describe("Jobs in dumps of Kueue", () => {
   });
 
   it("are stuck if it is frozen, although it renews its lease", async () => {
-    const answer = await jobsIn("frozen-changed", renewLease);
-    expect(rowsOf(answer)).toEqual([
+    const report = await jobsIn("frozen-changed", renewLease);
+    expect(rowsOf(report)).toEqual([
       "first-2 stuck WorkloadIgnored manager Kueue",
       "long-2 queued Queued",
       "long-3 queued Queued",
       "second-2 stuck WorkloadIgnored manager Kueue",
     ]);
-    expect(answer).toMatchObject({ counts: { stuck: 2, queued: 2 }, groups: [{ cause: "manager Kueue", members: 2 }] });
+    expect(report).toMatchObject({ counts: { stuck: 2, queued: 2 }, groups: [{ cause: "manager Kueue", members: 2 }] });
   });
 
   it.each([
     ["Lease", undefined],
     ["Controller", replacePod],
   ])("follow from the finding of its %s if it is stopped, and do not wait for quota", async (kind, change) => {
-    const answer = await jobsIn("stopped-changed", change);
-    expect(rowsOf(answer)).toEqual([
+    const report = await jobsIn("stopped-changed", change);
+    expect(rowsOf(report)).toEqual([
       `first-3 stuck WorkloadMissing manager Kueue by ${kind}`,
       `long-2 queued Queued by ${kind}`,
       `long-3 queued Queued by ${kind}`,
       `second-3 stuck WorkloadMissing manager Kueue by ${kind}`,
     ]);
-    for (const { message } of answer.findings) expect(message).toMatch(/^Kueue is not responding/);
+    for (const { message } of report.findings) expect(message).toMatch(/^Kueue is not responding/);
   });
 });

@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import type { ControllersAnswer, ControllerView } from "../../../src/monitor/controllers/index.ts";
+import type { ControllersReport, ControllerView } from "../../../src/monitor/controllers/index.ts";
 
 type Status = ControllerView["status"];
 type Finding = NonNullable<ControllerView["finding"]>;
@@ -35,7 +35,7 @@ export function named(kind: string, ...names: readonly string[]): readonly strin
   return names.map((name) => `${kind}/${name}`);
 }
 
-export function alarmsIn({ controllers }: Pick<ControllersAnswer, "controllers">): readonly ControllerView[] {
+export function alarmsIn({ controllers }: Pick<ControllersReport, "controllers">): readonly ControllerView[] {
   return controllers.filter(({ status }) => status === PAGE || status === WARNING);
 }
 
@@ -44,14 +44,14 @@ export function describeView({ name, status, why }: ControllerView): string {
 }
 
 /** Each fault is found, and no other program has an alarm. */
-export function expectFaults(answer: Pick<ControllersAnswer, "controllers">, faults: readonly Fault[]): void {
-  const programs = new Set(faults.map((fault) => expectFault(answer, fault)));
-  const others = alarmsIn(answer).filter(({ program }) => !programs.has(program));
+export function expectFaults(report: Pick<ControllersReport, "controllers">, faults: readonly Fault[]): void {
+  const programs = new Set(faults.map((fault) => expectFault(report, fault)));
+  const others = alarmsIn(report).filter(({ program }) => !programs.has(program));
   expect(others.map(describeView)).toEqual([]);
 }
 
 /** Returns the program of the controller. */
-function expectFault({ controllers }: Pick<ControllersAnswer, "controllers">, fault: Fault): string | undefined {
+function expectFault({ controllers }: Pick<ControllersReport, "controllers">, fault: Fault): string | undefined {
   const { controller, status, reason, cause = [null], waiting, amongWaiting = [] } = fault;
   const view = controllers.find(({ name }) => controller.test(name));
   const found = view && {

@@ -83,7 +83,7 @@ describeReal("Flux and Kueue", [...stageTools, "prometheus", "prometheus-alertma
   beforeEach(async () => {
     await stage.recover();
     await stage.ask();
-    await stage.whenAnswered();
+    await stage.whenReconciled();
     const isQuiet = async (): Promise<true> => {
       expect([await profiled.problems(), await general.problems()]).toEqual([[], []]);
       return true;
@@ -100,7 +100,7 @@ describeReal("Flux and Kueue", [...stageTools, "prometheus", "prometheus-alertma
     const problems = new Set<string>();
     for (const end = performance.now() + OBSERVED_MS; performance.now() < end; await pause(2_000))
       for (const problem of await profiled.problems()) problems.add(problem.replaceAll(/\b(\d+[ms])+\b/g, "…"));
-    await stage.whenAnswered();
+    await stage.whenReconciled();
     await expectLife(() => true);
     await record("healthy");
     expect.soft([...problems]).toEqual([]);
@@ -124,7 +124,7 @@ describeReal("Flux and Kueue", [...stageTools, "prometheus", "prometheus-alertma
       for (const end = performance.now() + GRACE_MS; !isComplete() && performance.now() < end;) await pause(1_000);
 
       await expectLife((operator) => fault.state === "frozen" || !faulty.includes(operator));
-      if (fault.changes) for (const operator of faulty) expect(await stage.answersOf(operator)).not.toContain(true);
+      if (fault.changes) for (const operator of faulty) expect(await stage.allReconcile(operator)).not.toContain(true);
       await record(name);
       expect.soft(subjectsOf(profiled)).toEqual(notifies);
       // Only the profile of Kueue links its silence to the Jobs that wait for it, so they may have a notification of their own.

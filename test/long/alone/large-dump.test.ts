@@ -52,7 +52,7 @@ test.each([
   const { bin } = packedProduct();
   const argv = [`--max-old-space-size=${HEAP}`, bin, "jobs", "-f", "-", "--at", "2026-01-02T03:05:00Z", "-o", "json"];
   const child = spawn(process.execPath, argv, { stdio: ["pipe", "pipe", "inherit"] });
-  const answer = text(child.stdout);
+  const output = text(child.stdout);
   await pipeline(Readable.from(dump()), child.stdin);
-  expect(JSON.parse(await answer)).toMatchObject({ objects: { jobs: JOBS }, healthy: JOBS, findings: [] });
+  expect(JSON.parse(await output)).toMatchObject({ objects: { jobs: JOBS }, healthy: JOBS, findings: [] });
 });

@@ -3,7 +3,7 @@ import { delimiter, dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { isInhibited } from "../../../src/monitor/doctor/monitoring/routing.ts";
 import { alertmanagerFile, ruleFile } from "../../../src/monitor/mixin/index.ts";
-import type { CachesAnswer } from "../../../src/runtime/status/index.ts";
+import type { CachesReport } from "../../../src/runtime/status/index.ts";
 import { codeBlocks, read } from "../../docs/markdown.ts";
 import { scrapeJobs } from "../../real/alerts/monitoring.ts";
 import { queriesOf, resultsOf } from "../faults/alerts/panels.ts";
@@ -166,7 +166,7 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
       while (!(await Promise.race([looking, pause(2_000)])));
       const { stdout, stderr } = await looking;
       expect(stdout, stderr).not.toBe("");
-      const caches = (JSON.parse(stdout) as CachesAnswer).caches.filter(({ target }) => target === "reports");
+      const caches = (JSON.parse(stdout) as CachesReport).caches.filter(({ target }) => target === "reports");
       expect(Object.fromEntries(caches.map(({ resource, state }) => [resource, state])), stdout).toEqual({
         jobs: expect.stringMatching(/^(lagging|stalled)$/),
         reports: "fresh",

@@ -94,10 +94,10 @@ describeReal("the harness", clusterTools, () => {
     const jobs = watchNames(client, path);
     await createJob(cluster, namespace, "first");
 
-    proxy.answerDelayMs = 500;
+    proxy.responseDelayMs = 500;
     const sent = performance.now();
-    const answer = await client.exchange("DELETE", `${path}/first`, { preconditions: { uid: "other" } });
-    expect(answer.status).toBe(409);
+    const response = await client.exchange("DELETE", `${path}/first`, { preconditions: { uid: "other" } });
+    expect(response.status).toBe(409);
     expect(performance.now() - sent).toBeGreaterThan(490);
 
     proxy.refuse(503, { "retry-after": "7" });

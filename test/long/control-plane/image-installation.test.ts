@@ -4,7 +4,7 @@ import { Agent, request } from "undici";
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
 import { isOfKubernetes } from "../../../src/runtime/kube/index.ts";
 import type { CacheView } from "../../../src/runtime/status/index.ts";
-import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
 import { builtInProfiles } from "../../../src/monitor/profiles/index.ts";
 import type { DoctorResult } from "../../../src/monitor/doctor/index.ts";
 import { CHART, helm, installOperatorCrds, kubectl, MONITORING } from "../../real/chart/tools.ts";
@@ -198,7 +198,7 @@ async function api<T>(name: string): Promise<T> {
 
 async function brokenFeatures(): Promise<string[]> {
   const { caches } = await api<{ caches: CacheView[] }>("caches");
-  const { notes, findings } = await api<JobsAnswer>("jobs");
+  const { notes, findings } = await api<JobsReport>("jobs");
   const dispatcher = new Agent({ connect: { rejectUnauthorized: false } });
   const headers = { authorization: `Bearer ${prometheusToken}` };
   const { statusCode, body } = await request("https://127.0.0.1:8444/metrics", { dispatcher, headers });
@@ -219,7 +219,7 @@ async function brokenFeatures(): Promise<string[]> {
 /** Starts a pod, and returns the problems of doctor. Exactly these features must be broken before and after doctor runs. */
 async function problemsWithBroken(features: readonly string[]): Promise<string[]> {
   await using pod = await start();
-  await pod.whenReady(async () => (await api<JobsAnswer>("jobs")).at !== "");
+  await pod.whenReady(async () => (await api<JobsReport>("jobs")).at !== "");
   await expect.poll(brokenFeatures, { timeout: 40_000, interval: 500 }).toEqual(features);
   const problems = await doctorProblems();
   expect(await brokenFeatures()).toEqual(features);

@@ -13,7 +13,7 @@ import {
   stalewatch,
 } from "../../real/harness/index.ts";
 import {
-  type Answer,
+  type Report,
   dumpOf,
   type Finding,
   deployedPermissions,
@@ -33,10 +33,10 @@ const LATER = [
   {
     after: "12m",
     ms: 12 * 60_000,
-    young: ["suspended", "unschedulable", "volume-mount", "init-container", "crash-loop", "indexes-blocked"],
+    stillPending: ["suspended", "unschedulable", "volume-mount", "init-container", "crash-loop", "indexes-blocked"],
   },
-  { after: "1h", ms: 60 * 60_000, young: ["suspended"] },
-  { after: "25h", ms: 25 * 60 * 60_000, young: [] },
+  { after: "1h", ms: 60 * 60_000, stillPending: ["suspended"] },
+  { after: "25h", ms: 25 * 60 * 60_000, stillPending: [] },
 ];
 
 describeReal("stuck Jobs on a real cluster", [...clusterTools, "kubectl"], () => {
@@ -45,7 +45,7 @@ describeReal("stuck Jobs on a real cluster", [...clusterTools, "kubectl"], () =>
   let kubeconfig: string;
   let stage: ScenarioCluster;
   let sidecar: Sidecar;
-  let live: Answer;
+  let live: Report;
   let dump: string;
 
   beforeAll(async () => {
@@ -77,17 +77,17 @@ describeReal("stuck Jobs on a real cluster", [...clusterTools, "kubectl"], () =>
   }
 
   /** Waits until there are as many findings as scenarios. The error lists the differences. */
-  async function settled(): Promise<Answer> {
-    let answer: Answer | undefined;
+  async function settled(): Promise<Report> {
+    let report: Report | undefined;
     const evaluate = async (): Promise<boolean> => {
-      answer = ofScenarios(await sidecar.api<Answer>("jobs?all"));
-      const stuck = answer.findings.filter(({ state }) => state === "stuck");
-      return stuck.length === scenarios.length && stuck.length === answer.findings.length;
+      report = onlyScenarios(await sidecar.api<Report>("jobs?all"));
+      const stuck = report.findings.filter(({ state }) => state === "stuck");
+      return stuck.length === scenarios.length && stuck.length === report.findings.length;
     };
     await eventually("every scenario has a finding", evaluate, { timeoutMs: 60_000, everyMs: 500 }).catch(
       () => undefined,
     );
-    return answer as Answer;
+    return report as Report;
   }
 
   test.each(scenarios)("$name: $check $reason", async (scenario) => {
@@ -115,7 +115,7 @@ describeReal("stuck Jobs on a real cluster", [...clusterTools, "kubectl"], () =>
   });
 
   test("the Job that blocks its CronJob has a finding too", async () => {
-    const { findings } = await sidecar.api<Answer>("jobs?all");
+    const { findings } = await sidecar.api<Report>("jobs?all");
     expect(findings.filter(({ reason }) => reason === "BlocksNextRun")).toMatchObject([
       { object: { kind: "Job", namespace: "run-blocked" }, severity: "info" },
     ]);
@@ -124,7 +124,7 @@ describeReal("stuck Jobs on a real cluster", [...clusterTools, "kubectl"], () =>
   test("a dump with nodes leads to the same findings", async () => {
     const file = written("nodes.yaml", await dumpOf(stage.cluster, "nodes"));
     const found = await jobsInFile(file, `--thresholds=${thresholds}`, `--at=${live.at}`);
-    expect(linesOf(ofScenarios(found))).toEqual(linesOf(live));
+    expect(linesOf(onlyScenarios(found))).toEqual(linesOf(live));
   });
 
   test("a dump without nodes leads to the same findings, except those about nodes", async () => {
@@ -134,17 +134,17 @@ describeReal("stuck Jobs on a real cluster", [...clusterTools, "kubectl"], () =>
         ? expect.stringMatching(/^node-lost .* GracePeriodExceeded, .* has not terminated$/)
         : line.replace(/, and node \S+ is ready/, ""),
     );
-    expect(linesOf(ofScenarios(found))).toEqual(unknowing);
+    expect(linesOf(onlyScenarios(found))).toEqual(unknowing);
   });
 
   test.each(LATER)(
-    "$after later, with default thresholds, everything is stuck except $young and observed states",
-    async ({ ms, young }) => {
+    "$after later, with default thresholds, everything is stuck except $stillPending and observed states",
+    async ({ ms, stillPending }) => {
       const at = new Date(Date.parse(live.at) + ms).toISOString();
-      const { findings } = ofScenarios(await jobsInFile(dump, `--at=${at}`));
+      const { findings } = onlyScenarios(await jobsInFile(dump, `--at=${at}`));
       const pending = findings.filter(({ state }) => state === "pending");
       const names = new Set(pending.filter(({ sinceSource }) => sinceSource !== "unknown").map(({ check }) => check));
-      expect([...names].toSorted()).toEqual(young.toSorted());
+      expect([...names].toSorted()).toEqual(stillPending.toSorted());
       // A first pull must end too.
       const overdue = ms > 45 * 60_000 ? [PULLING] : [];
       expect(new Set(findings.map(({ object }) => object.namespace))).toEqual(
@@ -201,11 +201,11 @@ describeReal("edited CronJobs on a real cluster", [...clusterTools, "kubectl"], 
     expect(await jobs()).toHaveLength(1);
     const expected = [{ object: { name: "missed" }, severity: "critical", cause: "CronJob controller" }];
     for (const sidecar of [watching, restarted]) {
-      const problems = async (): Promise<readonly Finding[]> => problemsIn(await sidecar.api<Answer>("jobs?all"));
+      const problems = async (): Promise<readonly Finding[]> => problemsIn(await sidecar.api<Report>("jobs?all"));
       await expect.poll(problems, { timeout: 60_000 }).toMatchObject(expected);
     }
     const listed = await stalewatch("jobs", `--kubeconfig=${kubeconfig}`, "-A", "-o", "json");
-    expect(problemsIn(JSON.parse(listed.stdout) as Answer)).toMatchObject(expected);
+    expect(problemsIn(JSON.parse(listed.stdout) as Report)).toMatchObject(expected);
     const file = join(cluster.directory, "dump.yaml");
     writeFileSync(file, await dumpOf(cluster));
     expect(problemsIn(await jobsInFile(file, `--at=${new Date().toISOString()}`))).toMatchObject(expected);
@@ -216,14 +216,14 @@ function daily(time: Date): string {
   return `${time.getUTCMinutes()} ${time.getUTCHours()} * * *`;
 }
 
-function problemsIn({ findings }: Answer): readonly Finding[] {
+function problemsIn({ findings }: Report): readonly Finding[] {
   return findings.filter(({ object, state }) => object.kind === "CronJob" && state !== "pending");
 }
 
 /** Leaves one finding per scenario. A pod that pulls its image is pending, and a Job that blocks its CronJob is `info`. */
-function ofScenarios(answer: Answer): Answer {
-  const findings = answer.findings.filter(({ object, state }) => state !== "pending" || object.namespace !== PULLING);
-  return { ...answer, findings: findings.filter(({ reason }) => reason !== "BlocksNextRun") };
+function onlyScenarios(report: Report): Report {
+  const findings = report.findings.filter(({ object, state }) => state !== "pending" || object.namespace !== PULLING);
+  return { ...report, findings: findings.filter(({ reason }) => reason !== "BlocksNextRun") };
 }
 
 /** Returns the series that alerts use. */

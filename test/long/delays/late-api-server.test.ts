@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { ControllersAnswer } from "../../../src/monitor/controllers/index.ts";
+import type { ControllersReport } from "../../../src/monitor/controllers/index.ts";
 import { headOf, scrapeJobs, startMonitoring, textOf } from "../../real/alerts/monitoring.ts";
 import { clusterTools, describeReal, eventually, pause, stalewatch } from "../../real/harness/index.ts";
 import { TARGET } from "./lag-proof/proof.ts";
@@ -116,7 +116,7 @@ async function observeFault(scene: Scene) {
   const { cluster, sidecar } = scene;
   // Before Prometheus starts, because on a busy machine the controllers begin so late that they are rightly named.
   await eventually("kube-controller-manager has listed all types", () => hasListedAll(scene), START);
-  await eventually("both controllers answer", () => isAnswering(scene), START);
+  await eventually("both controllers answer", () => isResponding(scene), START);
   await using monitoring = await startMonitoring(
     { config: scrapeJobs({ stalewatch: sidecar.metricsAddress }, { scrape_interval: "5s", scrape_timeout: "5s" }) },
     SPEED,
@@ -153,17 +153,17 @@ function hasListedAll({ readings: { latest } }: Scene): boolean {
   return caches.length > 50 && caches.every(({ storeResourceVersion }) => Number(storeResourceVersion) > 0);
 }
 
-async function isAnswering(scene: Scene): Promise<boolean> {
+async function isResponding(scene: Scene): Promise<boolean> {
   const { raw } = scene.cluster;
   const deployment = await raw.get("/apis/apps/v1/namespaces/default/deployments/shop");
   const job = await raw.get("/apis/batch/v1/namespaces/default/jobs/work-1");
-  const hasAnswered = deployment["status"]?.observedGeneration > 0 && job["status"]?.startTime !== undefined;
-  return hasAnswered && (await blamedIn(scene)).length === 0;
+  const hasReconciled = deployment["status"]?.observedGeneration > 0 && job["status"]?.startTime !== undefined;
+  return hasReconciled && (await blamedIn(scene)).length === 0;
 }
 
 /** Returns the controllers with a finding, and the causes of other findings except the API server. */
 async function blamedIn({ sidecar }: Scene): Promise<readonly string[]> {
-  const { controllers } = await sidecar.api<ControllersAnswer>("controllers");
+  const { controllers } = await sidecar.api<ControllersReport>("controllers");
   const { findings } = await sidecar.api<{ findings: { check: string; cause?: string }[] }>("jobs");
   return [
     ...controllers.flatMap(({ name, finding }) => (finding ? `controller ${name}: ${finding.check}` : [])),

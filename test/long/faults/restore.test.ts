@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { CachesAnswer, CacheView } from "../../../src/runtime/status/index.ts";
+import type { CachesReport, CacheView } from "../../../src/runtime/status/index.ts";
 import {
   clusterTools,
   describeReal,
@@ -102,7 +102,7 @@ describeReal("etcd is restored from an older snapshot", clusterTools, () => {
   });
 
   async function caches(): Promise<readonly CacheView[]> {
-    return (await sidecar.api<CachesAnswer>("caches")).caches;
+    return (await sidecar.api<CachesReport>("caches")).caches;
   }
 
   async function counts(): Promise<Record<string, number>> {

@@ -1,7 +1,7 @@
 // Installs chart 0.2.0 in each mode on a real node, upgrades it, deletes its pod, rolls back and uninstalls.
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
-import type { ControllersAnswer } from "../../../src/monitor/controllers/index.ts";
+import type { ControllersReport } from "../../../src/monitor/controllers/index.ts";
 import { CHART, helm, run } from "../../real/chart/tools.ts";
 import type { Json } from "../../real/harness/index.ts";
 import { REGISTRIES } from "../../real/harness/node/index.ts";
@@ -75,7 +75,7 @@ test("rbac.installedTypes covers an operator with the next upgrade", async () =>
   const namespace = await NodeNamespace.create(node(), "stalewatch-types");
   const release = helmIn(namespace);
   const type = "backups.example.com";
-  const controllers = async (): Promise<ControllersAnswer> =>
+  const controllers = async (): Promise<ControllersReport> =>
     JSON.parse(await ask(namespace, namespace.name, "controllers", "-o=json"));
   await namespace.kubectl("apply", "-f", "examples/backup/crd.yaml");
   await whenEstablished(node(), type);
@@ -103,7 +103,7 @@ test("mode sidecar leaves a controller that starts, and its notes remove the con
     expect(await runAsPrinted(node(), command.replace("CONTROLLER", "controller"))).toMatchObject({ code: 0 });
     await namespace.kubectl("rollout", "status", "deploy/controller", "--timeout=2m");
   };
-  const expectAnswers = (): Promise<void> =>
+  const expectReports = (): Promise<void> =>
     expect.poll(() => ask(namespace, "controller", "jobs"), POLLING).toMatch(/Job/);
 
   await follow(
@@ -113,7 +113,7 @@ test("mode sidecar leaves a controller that starts, and its notes remove the con
   await release("upgrade", CHART, "--reset-then-reuse-values");
   await release("rollback", "1");
   await replacePods(namespace, "controller");
-  await expectAnswers();
+  await expectReports();
   // The pods still have the container of 0.2.0.
   const notes = await release("upgrade", CHART, "--reset-then-reuse-values");
   expect(await release("test", "--logs")).toMatch(/^ok +access +can list and watch jobs/m);

@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
 import { CHART, helm, objectsOf } from "../../real/chart/tools.ts";
 import { eventually, Sidecar, stalewatch } from "../../real/harness/index.ts";
 import { Jaeger } from "../../real/harness/jaeger.ts";
@@ -58,8 +58,8 @@ describe("a sidecar with the chart's logs.enabled on a real node", () => {
           await eventually("the Job has failed, and its pod is gone", isGone, { ...PATIENCE, everyMs: 1_000 });
         }
       };
-      const failuresIn = async (namespace: string): Promise<JobsAnswer["findings"]> => {
-        const { findings } = await sidecar.api<JobsAnswer>("jobs?logs");
+      const failuresIn = async (namespace: string): Promise<JobsReport["findings"]> => {
+        const { findings } = await sidecar.api<JobsReport>("jobs?logs");
         return findings.filter(({ object, state }) => object.namespace === namespace && state === "failed");
       };
       await Promise.all(Object.entries(LOSSES).map(play));

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { eventually, pause } from "../../real/harness/index.ts";
 import { NODE_NAME } from "../../real/harness/node/index.ts";
 import { runAsPrinted } from "../../real/node/faults/printed.ts";
-import { type Answers, SOURCES, startSources } from "../../real/node/faults/sources.ts";
+import { type Reports, SOURCES, startSources } from "../../real/node/faults/sources.ts";
 import { NodeNamespace, PATIENCE, WORKS } from "../../real/node/node-namespace.ts";
 import { useSharedNode } from "./shared-node.ts";
 
@@ -20,10 +20,10 @@ test("a lost node is one cause, as old as its last heartbeat, also after its pod
   const thresholds = join(node().directory, "lost-node.yaml");
   writeFileSync(thresholds, JSON.stringify(THRESHOLDS));
   const askAll = await startSources(node(), running, `--thresholds=${thresholds}`);
-  const ask = async (): Promise<Answers> => {
-    const answers = await askAll();
-    for (const source of SOURCES) answers[source] = answers[source].filter(({ object }) => object.namespace === "shop");
-    return answers;
+  const ask = async (): Promise<Reports> => {
+    const reports = await askAll();
+    for (const source of SOURCES) reports[source] = reports[source].filter(({ object }) => object.namespace === "shop");
+    return reports;
   };
   const shop = await NodeNamespace.create(node(), "shop");
   await shop.createJob("running", { script: WORKS });
@@ -39,16 +39,16 @@ test("a lost node is one cause, as old as its last heartbeat, also after its pod
     (await ask()).list.filter(({ state }) => state === "stuck").length === 2;
   await eventually("both Jobs are stuck", areStuck, { timeoutMs: 420_000, everyMs: 20_000 });
   await pause(15_000); // a recording ends with its last line
-  const answers = await ask();
+  const reports = await ask();
 
   const lease = await node().raw.get(LEASE);
   const since = `${lease["spec"].renewTime.slice(0, 19)}Z`;
   const lost = { reason: "NodeLost", state: "stuck", severity: "warning", cause: `node ${NODE_NAME}`, since };
-  const { recording, ...others } = answers;
+  const { recording, ...others } = reports;
   expect(others).toMatchObject({ list: [lost, lost], dump: [lost, lost], sidecar: [lost, lost] });
   // A recording has no Leases of nodes, and counts from when the pods showed the loss.
   const named = { reason: lost.reason, cause: lost.cause };
   expect(recording).toMatchObject([named, named]);
-  const advice = await runAsPrinted(node(), answers.list[0]?.next[0]?.command ?? "");
+  const advice = await runAsPrinted(node(), reports.list[0]?.next[0]?.command ?? "");
   expect(advice).toEqual({ code: 0, output: expect.stringContaining("NotReady") as string });
 });

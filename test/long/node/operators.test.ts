@@ -3,8 +3,8 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { kubectl } from "../../real/chart/tools.ts";
 import { pause } from "../../real/harness/index.ts";
 import {
-  expectAnswers,
-  expectCauseAndCure,
+  expectReconciles,
+  expectCauseAndFix,
   problemsOf,
   THRESHOLD_SECONDS,
 } from "../../real/node/operators/diagnosis.ts";
@@ -49,13 +49,13 @@ afterAll(async () => {
 
 describe.concurrent.for(PLANS)("$operator.name", { timeout: 20 * 60_000 }, ({ operator, scenarios }) => {
   test("is quiet with its bad objects", { concurrent: false }, async () => {
-    await expectAnswers(operator, installationOf(operator));
+    await expectReconciles(operator, installationOf(operator));
     await kubectl(node(), "get", "-n", operator.objectNamespace, ...operator.badObjects);
     await pause((THRESHOLD_SECONDS + 2) * 1_000);
     expect(await problemsOf(operator, installationOf(operator))).toEqual([]);
   });
 
   test.for(scenarios)("gets the cause and the cure of $name", { concurrent: false }, async (scenario) => {
-    await expectCauseAndCure(scenario, operator, installationOf(operator));
+    await expectCauseAndFix(scenario, operator, installationOf(operator));
   });
 });

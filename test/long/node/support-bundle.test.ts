@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
 import { MAX_PAUSE_MS } from "../../../src/monitor/sources/dump/dump-times.ts";
 import { run } from "../../real/chart/tools.ts";
 import { eventually, requireTool, stalewatch } from "../../real/harness/index.ts";
@@ -13,7 +13,7 @@ import { notStarting } from "../../real/node/faults/not-starting.ts";
 import { cause } from "../../real/node/faults/suite.ts";
 import { NodeNamespace } from "../../real/node/node-namespace.ts";
 
-const FAULTS = [...notStarting, ...failing].filter(({ answer, needsSidecar }) => answer && !needsSidecar);
+const FAULTS = [...notStarting, ...failing].filter(({ report, needsSidecar }) => report && !needsSidecar);
 const SPEC = {
   apiVersion: "troubleshoot.sh/v1beta2",
   kind: "SupportBundle",
@@ -25,24 +25,24 @@ const SPEC = {
 const node = useNode();
 const startedAt = performance.now();
 
-async function ask(...source: readonly string[]): Promise<{ answer: JobsAnswer; stderr: string }> {
+async function ask(...source: readonly string[]): Promise<{ report: JobsReport; stderr: string }> {
   const { stdout, stderr } = await stalewatch("jobs", ...source, "-A", "--all", "--logs", "-o=json");
-  return { answer: JSON.parse(stdout) as JobsAnswer, stderr };
+  return { report: JSON.parse(stdout) as JobsReport, stderr };
 }
 
-type Finding = JobsAnswer["findings"][number];
+type Finding = JobsReport["findings"][number];
 
 /** A bundle may catch a pod before the status of its Job counts it. What `crash-loop` says is then among the evidence and the steps. */
-function answersIn({ check, state, message, evidence, next }: Finding): string[] {
+function textsIn({ check, state, message, evidence, next }: Finding): string[] {
   const steps = next.map(({ text, command = "" }) => `Next: ${text} ${command}`);
   const isLag = state === "pending" && (check === "stale-status" || check === "uncounted-pods");
   const ofFailures = isLag ? evidence.flatMap((line) => steps.map((step) => `crash-loop: ${line} ${step}`)) : [];
   return [`${check}: ${message} ${steps[0]}`, ...ofFailures];
 }
 
-function findingOf(fault: Fault, { findings }: JobsAnswer): Finding | undefined {
+function findingOf(fault: Fault, { findings }: JobsReport): Finding | undefined {
   return findings.find(
-    (finding) => finding.object.namespace === fault.name && answersIn(finding).some((text) => fault.answer?.test(text)),
+    (finding) => finding.object.namespace === fault.name && textsIn(finding).some((text) => fault.report?.test(text)),
   );
 }
 
@@ -52,8 +52,8 @@ test("has the cause of each fault, and the lines of the logs", async () => {
   const live = await eventually(
     "the cluster shows each fault",
     async () => {
-      const { answer } = await ask(kubeconfig, "--request-timeout=2m");
-      return FAULTS.every((fault) => findingOf(fault, answer)) && answer;
+      const { report } = await ask(kubeconfig, "--request-timeout=2m");
+      return FAULTS.every((fault) => findingOf(fault, report)) && report;
     },
     { timeoutMs: 300_000, everyMs: 10_000 },
   );
@@ -71,12 +71,12 @@ test("has the cause of each fault, and the lines of the logs", async () => {
     `--output=${bundle}`,
   );
   const hasOldEvents = performance.now() - startedAt > MAX_PAUSE_MS;
-  const { answer, stderr } = await ask("-f", bundle);
+  const { report, stderr } = await ask("-f", bundle);
 
   expect(stderr).not.toMatch(hasOldEvents ? /^warning:(?! the dump does not show when it was made)/m : /^warning:/m);
-  expect(FAULTS.filter((fault) => !findingOf(fault, answer)).map(({ name }) => name)).toEqual([]);
+  expect(FAULTS.filter((fault) => !findingOf(fault, report)).map(({ name }) => name)).toEqual([]);
   const lines = FAULTS.flatMap((fault) => {
-    const line = findingOf(fault, answer)?.log?.line;
+    const line = findingOf(fault, report)?.log?.line;
     return line?.isCause ? [[line.text, findingOf(fault, live)?.log?.line?.text ?? line.text]] : [];
   });
   console.log(`${FAULTS.length} faults, ${lines.length} with the line of a log`);

@@ -79,7 +79,7 @@ describeReal("stalewatch demo, in real time", ["prometheus", "prometheus-alertma
       "A race that creates a Job twice",
       "Look around until you press Ctrl-C",
     ]);
-    const [skips, stuck, period, lagging, unanswered, hook, refused, race] = scenes;
+    const [skips, stuck, period, lagging, unreconciled, hook, refused, race] = scenes;
     expect(output.split("\n").indexOf("A stale cache in another process")).toBeLessThanOrEqual(60);
     // A copied command must not reach the cluster of the reader.
     expect(output.slice(0, output.indexOf("export KUBECONFIG"))).not.toMatch(/kubectl (?!--kubeconfig )/);
@@ -115,8 +115,8 @@ describeReal("stalewatch demo, in real time", ["prometheus", "prometheus-alertma
     expect(Number(lag)).toBeGreaterThanOrEqual(Number(min) - 0.05);
     expect(Number(lag)).toBeLessThanOrEqual(Number(max) + 0.05);
 
-    expect(unanswered).toMatch(/^\$ curl \S+\/healthz\nok$/m);
-    expect(unanswered).toMatch(/^job-runner +critical +3 .* No response since /m);
+    expect(unreconciled).toMatch(/^\$ curl \S+\/healthz\nok$/m);
+    expect(unreconciled).toMatch(/^job-runner +critical +3 .* No response since /m);
 
     expect(period).toMatch(
       /Queue depth at 1s:( [1-9]\d*)+\.[^]*too much work[^]*\nresyncs +\d+%[^]*--sync-period: 1s -> (\w+) [^]*Queue depth at \2:[ \d]* 0\./,

@@ -3,7 +3,7 @@ import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs } from "../../../src/testing/index.ts";
 import * as checkout from "../../monitor/sidecar/rig.ts";
@@ -21,11 +21,11 @@ it("the last release opens the state directory after a rollback, and the checkou
   const messagesOf = async (sidecar: checkout.Rig): Promise<string[]> => {
     await cluster.settle({ advance: 2_000 });
     await sidecar.get("metrics", "/metrics");
-    const answer = await sidecar.json<JobsAnswer>("/api/v1/jobs");
+    const report = await sidecar.json<JobsReport>("/api/v1/jobs");
     await sidecar.stop();
-    expect(JSON.stringify(answer)).not.toContain("undefined");
+    expect(JSON.stringify(report)).not.toContain("undefined");
     expect(sidecar.lines.filter(({ message }) => /saved|save /.test(message))).toEqual([]);
-    return answer.findings.map(({ object, message }) => `${object.name}: ${message}`).toSorted();
+    return report.findings.map(({ object, message }) => `${object.name}: ${message}`).toSorted();
   };
 
   const first = await checkout.startSidecar(cluster, options);

@@ -15,7 +15,7 @@ import { root } from "../../released/workspace.ts";
 import { LoopbackServer } from "../../runtime/kube/loopback-server.ts";
 
 /** Two versions agree on a line that both refuse, so a source that mostly has such lines would prove nothing. */
-const MIN_ANSWERED_SHARE = 0.3;
+const MIN_OUTPUT_SHARE = 0.3;
 
 const stack = new AsyncDisposableStack();
 const comparisons = new Map<Source, Comparison>();
@@ -53,9 +53,9 @@ function reportOf(differences: readonly Difference[]): string {
 
 describe("the checkout", () => {
   it.for(SOURCES)("breaks no command line of the source %s", async (source, { annotate }) => {
-    const { differences, answered } = await comparisonOf(source);
-    await annotate(`${lines[source].length} command lines, ${answered} answered, ${differences.length} differences`);
-    expect(answered).toBeGreaterThan(lines[source].length * MIN_ANSWERED_SHARE);
+    const { differences, withOutput } = await comparisonOf(source);
+    await annotate(`${lines[source].length} command lines, ${withOutput} answered, ${differences.length} differences`);
+    expect(withOutput).toBeGreaterThan(lines[source].length * MIN_OUTPUT_SHARE);
     expect(reportOf(withoutCorrected(differences, CORRECTED_RESULTS).breaks)).toBe("");
   });
 

@@ -37,9 +37,9 @@ function findingOf(pods: readonly Pod[], spec: Job["spec"] = {}, rules: Threshol
 
 it("retries no longer end soon after 30 minutes", () => {
   const subject = job({ spec: { backoffLimit: 9 }, status: { startTime: CREATED } });
-  const young = evaluateJob(subject, [crashed(8)], at(1_700));
-  const endMs = Date.parse(young.finding?.since ?? "") + 30 * 60_000;
-  expect(young).toMatchObject({ finding: { endsSoon: true }, dueAt: endMs });
+  const pending = evaluateJob(subject, [crashed(8)], at(1_700));
+  const endMs = Date.parse(pending.finding?.since ?? "") + 30 * 60_000;
+  expect(pending).toMatchObject({ finding: { endsSoon: true }, dueAt: endMs });
   expect(evaluateJob(subject, [crashed(8)], endMs).finding).not.toHaveProperty("endsSoon");
 });
 

@@ -74,8 +74,8 @@ describe("a blocked CronJob", () => {
   const own = findingOfCronJob(blocked, { jobs }, LAST_MS + 7_200_000) as Finding;
 
   function explainedBy(name: string): { cause: Finding; finding: Finding | undefined } {
-    const young = findingAt({ job: job(), pods: [waitingPod("ImagePullBackOff")] }, 5) as Finding;
-    const cause = { ...young, object: { ...young.object, name }, owner: own.owner };
+    const pending = findingAt({ job: job(), pods: [waitingPod("ImagePullBackOff")] }, 5) as Finding;
+    const cause = { ...pending, object: { ...pending.object, name }, owner: own.owner };
     return { cause, finding: explainByRuns([new RootCauses([cause]).link(own), cause])[0] };
   }
 

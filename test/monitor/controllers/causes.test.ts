@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { commandsOf, inspected, logOf, operator, POD, pod, running } from "./inspected.ts";
 import {
   ago,
-  answerOf,
+  reportOf,
   changed,
   condition,
   deployment,
@@ -161,11 +161,11 @@ describe("a condition that quotes the API server", () => {
   it("takes no account for a tenant's if the object has no namespace", async () => {
     const refused = failing("a", forbidden("update", { account: "undefined:operator" })) as { metadata: object };
     const clusterWide = { ...refused, metadata: { ...refused.metadata, namespace: undefined } };
-    expect((await answerOf([clusterWide])).controllers[0]?.finding?.cause).toBe("forbidden");
+    expect((await reportOf([clusterWide])).controllers[0]?.finding?.cause).toBe("forbidden");
   });
 
   it("grants nothing to an account that no workload is known to have", async () => {
-    const [row] = (await answerOf([failing("a", forbidden("update")), widget("b")])).controllers;
+    const [row] = (await reportOf([failing("a", forbidden("update")), widget("b")])).controllers;
     expect(row?.finding?.cause).toBe("forbidden");
     expect(JSON.stringify(row)).not.toContain("create role");
   });

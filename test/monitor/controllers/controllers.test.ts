@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { ControllersAnswer, ControllerView } from "../../../src/monitor/controllers/index.ts";
+import type { ControllersReport, ControllerView } from "../../../src/monitor/controllers/index.ts";
 import { frameworks } from "../../../src/monitor/profiles/index.ts";
 import { defineResource, parseLabelSelector, type Resource, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
@@ -26,10 +26,10 @@ const create = (type: Resource, name: string, spec: object = {}, metadata: objec
   void cluster.objects.create(type, { metadata: { name, namespace: "shop", ...metadata }, spec });
 const patch = (type: Resource, name: string, body: object): void =>
   void cluster.objects.patch(type, `shop/${name}`, body);
-const answerOf = (sidecar: Rig, query = ""): Promise<ControllersAnswer> => sidecar.json(`/api/v1/controllers${query}`);
+const reportOf = (sidecar: Rig, query = ""): Promise<ControllersReport> => sidecar.json(`/api/v1/controllers${query}`);
 
 async function rowOf(sidecar: Rig, name: string, query = ""): Promise<ControllerView | undefined> {
-  return (await answerOf(sidecar, query)).controllers.find((row) => row.name === name);
+  return (await reportOf(sidecar, query)).controllers.find((row) => row.name === name);
 }
 
 function refresh(name: string): void {
@@ -38,7 +38,7 @@ function refresh(name: string): void {
 }
 
 /** Starts a sidecar that sees external-secrets answer the objects a, b and c. */
-async function withAnswers(spec: object = {}, options: Parameters<typeof startSidecar>[1] = {}): Promise<Rig> {
+async function withReconciles(spec: object = {}, options: Parameters<typeof startSidecar>[1] = {}): Promise<Rig> {
   install(secrets);
   const sidecar = await startSidecar(cluster, options);
   for (const name of ["a", "b", "c"]) create(secrets, name, { refreshInterval: "1h", ...spec });
@@ -64,13 +64,13 @@ describe("a controller", () => {
     ["team=search", "critical"],
   ])("whose objects have team=payments, with a later threshold for %s, is %s", async (selector, status) => {
     const thresholds = [{ check: "no-answer", labels: parseLabelSelector(selector), ages: { warningMs: 9 * MINUTE } }];
-    await using sidecar = await withAnswers({}, { thresholds });
+    await using sidecar = await withReconciles({}, { thresholds });
     await changeAndWait(["a", "b"], { metadata: { labels: { team: "payments", tier: "gold" } } });
     expect(await rowOf(sidecar, "external-secrets")).toMatchObject({ status });
   });
 
   it("is idle without work, and ok with a response time after an answer", async () => {
-    await using sidecar = await withAnswers();
+    await using sidecar = await withReconciles();
     expect(await rowOf(sidecar, "deployment")).toMatchObject({ status: "idle", response: null });
     const row = await rowOf(sidecar, "external-secrets");
     expect(row).toMatchObject({ status: "ok", waiting: 0, response: { count: 3 } });
@@ -82,7 +82,7 @@ describe("a controller", () => {
     [["a"], "warning"],
     [["a", "b"], "critical"],
   ])("that does not acknowledge %j is %s until it does", async (names, status) => {
-    await using sidecar = await withAnswers();
+    await using sidecar = await withReconciles();
     for (const name of names) patch(secrets, name, { spec: { key: "new" } });
     await advance(2 * MINUTE - 1_000);
     expect(await rowOf(sidecar, "external-secrets")).toMatchObject({ status: "pending", finding: null });
@@ -105,7 +105,7 @@ describe("a controller", () => {
   });
 
   it("that answers a newer change has only forgotten the others", async () => {
-    await using sidecar = await withAnswers();
+    await using sidecar = await withReconciles();
     await changeAndWait(["a", "b"]);
     patch(secrets, "c", { spec: { key: "new" } });
     await advance(1_000);
@@ -121,7 +121,7 @@ describe("a controller", () => {
     ["failing", { status: { conditions: [{ type: "Ready", status: "False" }] } }],
     ["paused", { spec: { refreshInterval: "0s" } }],
   ])("is not silent about %s objects", async (state, body) => {
-    await using sidecar = await withAnswers();
+    await using sidecar = await withReconciles();
     await changeAndWait(["a", "b"], body);
     expect(await rowOf(sidecar, "external-secrets")).toMatchObject({
       finding: null,
@@ -131,7 +131,7 @@ describe("a controller", () => {
   });
 
   it("whose refreshes stop is critical without any change", async () => {
-    await using sidecar = await withAnswers({ refreshInterval: "1m" });
+    await using sidecar = await withReconciles({ refreshInterval: "1m" });
     await advance(4 * MINUTE);
     expect(await rowOf(sidecar, "external-secrets")).toMatchObject({
       status: "critical",
@@ -144,14 +144,14 @@ describe("a controller", () => {
     [0, "info", "scaled-to-zero"],
   ])("with %i replicas is %s", async (replicas, status, cause) => {
     addDeployment(replicas);
-    await using sidecar = await withAnswers();
+    await using sidecar = await withReconciles();
     await changeAndWait(["a", "b"]);
     expect(await rowOf(sidecar, "external-secrets")).toMatchObject({ status, finding: { cause } });
   });
 
   it("whose Deployment was deleted is uninstalled", async () => {
     addDeployment(1);
-    await using sidecar = await withAnswers();
+    await using sidecar = await withReconciles();
     cluster.objects.delete(resources.deployments, "shop/external-secrets");
     await changeAndWait(["a", "b"]);
     expect(await rowOf(sidecar, "external-secrets")).toMatchObject({
@@ -161,7 +161,7 @@ describe("a controller", () => {
   });
 
   it("is silenced by annotations on the objects that wait", async () => {
-    await using sidecar = await withAnswers();
+    await using sidecar = await withReconciles();
     await changeAndWait(["a", "b"], {
       metadata: { annotations: { "stalewatch.dev/silence": "no-answer=2999-01-01" } },
     });
@@ -170,7 +170,7 @@ describe("a controller", () => {
   });
 
   it("is not blamed for answers that Stalewatch's own watch has missed", async () => {
-    await using sidecar = await withAnswers();
+    await using sidecar = await withReconciles();
     for (const name of ["a", "b"]) patch(secrets, name, { spec: { key: "new" } });
     await advance(1_000);
     cluster.faults.delay(secrets, 60 * MINUTE);
@@ -267,8 +267,8 @@ describe("a type", () => {
   });
 
   it("that is not served, or has an invalid interval, is named, and the others work", async () => {
-    await using sidecar = await withAnswers({ refreshInterval: "daily" }, { profiles: kopf });
-    const { notes, unread } = await answerOf(sidecar);
+    await using sidecar = await withReconciles({ refreshInterval: "daily" }, { profiles: kopf });
+    const { notes, unread } = await reportOf(sidecar);
     expect(notes).toEqual([
       expect.stringContaining("ExternalSecret shop/a and 2 others: spec.refreshInterval is not a duration"),
     ]);
@@ -290,7 +290,7 @@ describe("a type", () => {
     await using sidecar = await startSidecar(cluster, {
       profiles: [{ ...frameworks.crossplane, group: "*.example.com", resource: "*" }],
     });
-    expect((await answerOf(sidecar)).unread).toMatchObject([
+    expect((await reportOf(sidecar)).unread).toMatchObject([
       { message: expect.stringContaining("124 types have a profile, but only 100") },
     ]);
     expect(await rowOf(sidecar, "deployment")).toMatchObject({ status: "idle" });

@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import {
   ago,
   ahead,
-  answered,
-  answerOf,
+  reconciled,
+  reportOf,
   changed,
   condition,
   deleted,
@@ -36,7 +36,7 @@ const annotated = (key: string, value: string): Shape => ({ metadata: { annotati
 const withCondition = (type: string, status: string): Shape => ({
   status: { ...READY, conditions: [condition(type, status)] },
 });
-const observed = (observedGeneration: unknown): Shape => ({ ...answered("20m"), status: { observedGeneration } });
+const observed = (observedGeneration: unknown): Shape => ({ ...reconciled("20m"), status: { observedGeneration } });
 
 describe("a generation", () => {
   describe.each<[string, (seen: number) => object]>([
@@ -106,9 +106,9 @@ describe("a deletion", () => {
     ["example.com/cleanup", "5h", DELETION],
     ["example.com/widget-protection", "5h", "info DeletionWaiting"],
   ])("that has waited for %s for %s: %s", async (finalizer, since, verdict) => {
-    const answer = await answerOf(among(widget("a", deleted(since, finalizer))));
-    expect(verdictIn(answer)).toBe(verdict);
-    const named = answer.controllers.filter(({ why }) => why.includes(`finalizer ${finalizer}`));
+    const report = await reportOf(among(widget("a", deleted(since, finalizer))));
+    expect(verdictIn(report)).toBe(verdict);
+    const named = report.controllers.filter(({ why }) => why.includes(`finalizer ${finalizer}`));
     expect(named).toHaveLength(verdict === QUIET ? 0 : 1);
   });
 
@@ -118,7 +118,7 @@ describe("a deletion", () => {
     [["foregroundDeletion", "example.com/cleanup"], "widget-operator"],
   ])("that waits for %j is blamed on %s", async (finalizers, name) => {
     const manager = lease("kube-system/kube-controller-manager", "node_1", "2s");
-    const { controllers } = await answerOf(among(widget("a", deleted("2h", ...finalizers)), manager));
+    const { controllers } = await reportOf(among(widget("a", deleted("2h", ...finalizers)), manager));
     expect(controllers.filter(({ finding }) => finding)).toMatchObject([
       { name, status: "warning", finding: { reason: "DeletionWaiting" } },
     ]);
@@ -264,11 +264,11 @@ describe("a type with bad input", () => {
     ["work with a time", { ...busy, written: "1m" }, undefined],
     ["work without a time", { ...busy, ...noWrites }, "no-times"],
   ])("such as %s", async (_, shape, reason) => {
-    const answer = await answerOf([widget("a", shape), gadget("a", changed("20m")), ...widgetOperator()]);
-    expect(answer.unchecked.find(({ type }) => type === WIDGETS)?.reason).toBe(reason);
-    expect(answer.checked.includes(WIDGETS)).toBe(reason === undefined);
+    const report = await reportOf([widget("a", shape), gadget("a", changed("20m")), ...widgetOperator()]);
+    expect(report.unchecked.find(({ type }) => type === WIDGETS)?.reason).toBe(reason);
+    expect(report.checked.includes(WIDGETS)).toBe(reason === undefined);
     // The other type is still checked.
-    expect(answer.controllers.filter(({ finding }) => finding)).toMatchObject([
+    expect(report.controllers.filter(({ finding }) => finding)).toMatchObject([
       { resources: ["gadgets.vendor.io"], status: "warning" },
     ]);
   });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import {
   ago,
-  answerOf,
+  reportOf,
   certificate,
   certManager,
   changed,
@@ -131,7 +131,7 @@ describe("an overdue run", () => {
     ["changed just now", changed("5s")],
   ])("keeps its age if the object was %s", async (_, shape) => {
     const status = { ...READY, nextScheduleTime: ago("20m") };
-    const { controllers } = await answerOf([widget("a", { ...shape, status }), ...widgetOperator()]);
+    const { controllers } = await reportOf([widget("a", { ...shape, status }), ...widgetOperator()]);
     expect(controllers[0]).toMatchObject({
       status: "warning",
       finding: { reason: "RunOverdue", since: ago("19m59s") },
@@ -150,7 +150,7 @@ describe("a controller whose objects wait", () => {
     "and need a %s, with source-controller last renewed %s ago, is %s and blames %s",
     async (kind, renewed, status, blamed) => {
       const shape = { ...changed("20m"), spec: { sourceRef: { kind, name: "fleet" } } };
-      const { controllers } = await answerOf([
+      const { controllers } = await reportOf([
         repository("fleet"),
         ...["a", "b"].map((name) => kustomization(name, shape)),
         ...flux("kustomize-controller"),

@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { resolveEnv, type SpanOptions, type Tracer } from "../../../src/runtime/base/index.ts";
 import { Informer } from "../../../src/runtime/cache/index.ts";
-import type { CachesAnswer, DelayView } from "../../../src/runtime/status/index.ts";
+import type { CachesReport, DelayView } from "../../../src/runtime/status/index.ts";
 import { Delays } from "../../../src/monitor/controllers/index.ts";
 import {
   defineResource,
@@ -38,8 +38,8 @@ beforeEach(async () => {
 afterEach(() => cluster[Symbol.asyncDispose]());
 
 async function delays(sidecar: Rig): Promise<Record<string, DelayView>> {
-  const answer = await sidecar.json<CachesAnswer>("/api/v1/caches");
-  return Object.fromEntries(answer.delays.map((view) => [view.delay, view]));
+  const report = await sidecar.json<CachesReport>("/api/v1/caches");
+  return Object.fromEntries(report.delays.map((view) => [view.delay, view]));
 }
 
 async function counts(sidecar: Rig): Promise<Record<string, number>> {

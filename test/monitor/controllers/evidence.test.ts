@@ -5,7 +5,7 @@ import { commandsOf, inspected, logOf, operator, pod, running } from "./inspecte
 import { binding, clusterRole, grant } from "./roles.ts";
 import {
   ago,
-  answerOf,
+  reportOf,
   changed,
   condition,
   deleted,
@@ -272,8 +272,8 @@ describe("the cause of a wait", () => {
   ])("of one object, with a %s Event in the namespace %s, gives the status %s", async (type, namespace, status) => {
     const invalid = widget("a", { created: "20m", status: undefined });
     const source = { component: "widget-controller" };
-    const answer = event({ type, source, message: "replicas must be 1", lastTimestamp: ago("20m") }, namespace);
-    expect((await inspected([invalid, widget("c"), ...operator(), pod(), answer])).status).toBe(status);
+    const reaction = event({ type, source, message: "replicas must be 1", lastTimestamp: ago("20m") }, namespace);
+    expect((await inspected([invalid, widget("c"), ...operator(), pod(), reaction])).status).toBe(status);
   });
 
   it("is not cured by a restart before the log was read", async () => {
@@ -401,7 +401,7 @@ describe("a Warning Event on the StatefulSet of an unready object", () => {
 it("does not take the process of the garbage collector for that of an operator", async () => {
   const collected = widget("a", { manager: "kr8s", ...deleted("1m", "foregroundDeletion") });
   const manager = lease("kube-system/kube-controller-manager", "node-1_x", "2s");
-  const { controllers } = await answerOf([collected, widget("b", { manager: "kr8s" }), manager]);
+  const { controllers } = await reportOf([collected, widget("b", { manager: "kr8s" }), manager]);
   expect(controllers.find(({ name }) => name === "kr8s")?.evidence[0]).toBe(
     "Workload unknown: no Lease or workload matches",
   );

@@ -3,8 +3,8 @@ import { describe, expect, it } from "vitest";
 import type { ControllerView } from "../../../src/monitor/controllers/index.ts";
 import {
   ago,
-  answered,
-  answerOf,
+  reconciled,
+  reportOf,
   changed,
   condition,
   deleted,
@@ -27,7 +27,7 @@ const BEHIND = "warning ChangeNotAcknowledged";
 const verdictOn = (...items: readonly object[]): Promise<string> => verdictOf([...items, ...widgetOperator()]);
 
 async function rowOf(...items: readonly object[]): Promise<ControllerView | undefined> {
-  return widgetRow(await answerOf([...items, ...widgetOperator()]));
+  return widgetRow(await reportOf([...items, ...widgetOperator()]));
 }
 
 function untouched(count: number, created: string): readonly object[] {
@@ -156,7 +156,7 @@ describe("an object that was passed over", () => {
       { manager, time: ago("10m"), fieldsV1: { "f:spec": {} } },
       { manager: "rollouts", time: ago("10m"), subresource: "status", fieldsV1: { "f:status": {} } },
     ];
-    const sibling = widget("a", { ...answered("10m"), metadata: { managedFields } });
+    const sibling = widget("a", { ...reconciled("10m"), metadata: { managedFields } });
     expect(await verdictOn(sibling, widget("b"), ...untouched(1, "20m"))).toBe(verdict);
   });
 
@@ -164,7 +164,7 @@ describe("an object that was passed over", () => {
     [6, QUIET],
     [7, NEW],
   ])("excuses one new object: six of them and %i new ones are %s", async (count, verdict) => {
-    expect(await verdictOn(widget("a", answered("5h")), ...untouched(6, "9h"), ...untouched(count, "20m"))).toBe(
+    expect(await verdictOn(widget("a", reconciled("5h")), ...untouched(6, "9h"), ...untouched(count, "20m"))).toBe(
       verdict,
     );
   });
@@ -213,7 +213,7 @@ describe("a change without a time", () => {
     ["101", "2h", "unknown", "first seen", null],
   ])("at version 100, with a workload at %s from %s ago, is %s", async (version, written, status, source, age) => {
     const workload = workloadOf("a", { written, metadata: { resourceVersion: version } });
-    expect(await rowOf(scaled, widget("b", answered("5h")), workload)).toMatchObject({
+    expect(await rowOf(scaled, widget("b", reconciled("5h")), workload)).toMatchObject({
       status,
       waiting: 1,
       waitingObjects: [{ name: "a", sinceSource: source, ageSeconds: age }],
@@ -247,7 +247,7 @@ describe.each([1, 2])("a deletion of 5m, with generation %i of 2 acknowledged,",
     ["10m", "warning"],
   ])("whose controller has only a Lease from %s ago: %s", async (renewed, severity) => {
     const object = widget("a", { ...deleted("5m", "example.com/cleanup"), status: { ...READY, observedGeneration } });
-    const row = widgetRow(await answerOf([object, lease("ops/86f835c3.example.com", podOf("operator"), renewed)]));
+    const row = widgetRow(await reportOf([object, lease("ops/86f835c3.example.com", podOf("operator"), renewed)]));
     expect([row?.finding?.severity, row?.finding?.reason]).toEqual([severity, severity && "DeletionWaiting"]);
   });
 });
@@ -260,7 +260,7 @@ it.each([
     spec: { containers: [], volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] },
     status: { phase: "Pending", conditions },
   });
-  const { controllers } = await answerOf([pod]);
+  const { controllers } = await reportOf([pod]);
   const row = controllers.find(({ name }) => name === "default-scheduler");
   expect(row).toMatchObject({ waiting: 0, objects: { total: 1, paused } });
 });

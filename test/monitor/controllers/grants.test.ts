@@ -5,7 +5,7 @@ import { dangerOf } from "../../../src/monitor/controllers/causes/permissions.ts
 import type { ControllerView } from "../../../src/monitor/controllers/index.ts";
 import { commandsOf, inspected, logOf, operator, pod } from "./inspected.ts";
 import { binding, clusterRole, grant } from "./roles.ts";
-import { ago, answerOf, changed, condition, deployment, event, lease, podOf, READY, widget } from "./small-dumps.ts";
+import { ago, reportOf, changed, condition, deployment, event, lease, podOf, READY, widget } from "./small-dumps.ts";
 
 const ACCOUNT = "ops:widget-operator";
 const manager = "widget-operator";
@@ -65,8 +65,8 @@ function adviceIn(row: ControllerView | undefined): string {
   return /-n (\S+) create role /.exec(steps)?.[1] ?? (steps.includes("apiGroups") ? RULE : NOTHING);
 }
 
-async function rowOf(items: readonly object[], profiles: Parameters<typeof answerOf>[1] = []) {
-  return (await answerOf(items, profiles)).controllers.find(({ finding }) => finding);
+async function rowOf(items: readonly object[], profiles: Parameters<typeof reportOf>[1] = []) {
+  return (await reportOf(items, profiles)).controllers.find(({ finding }) => finding);
 }
 
 function withLog(items: readonly object[], line: string): Promise<ControllerView> {
@@ -261,7 +261,7 @@ describe("whatever a tenant writes", () => {
       ];
       // The operator repeats the spec in its log.
       const logged = hasRoles ? [await withLog(items, reconcileError(texts.spec))] : [];
-      for (const row of [...(await answerOf(items)).controllers, ...logged]) {
+      for (const row of [...(await reportOf(items)).controllers, ...logged]) {
         const hasRule = JSON.stringify(row.finding).includes("apiGroups");
         if (hasRule) expect(row.why).toContain("ServiceAccount ops/widget-operator lacks");
         for (const command of commandsOf(row).filter((one) => one.includes("rolebinding "))) {

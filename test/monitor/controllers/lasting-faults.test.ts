@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { forbidden } from "./causes/facts.ts";
 import { inspected, logOf, operator, pod, running } from "./inspected.ts";
-import { ago, answered, changed, widget } from "./small-dumps.ts";
+import { ago, reconciled, changed, widget } from "./small-dumps.ts";
 
 const WAITING = [widget("a", changed("20m")), widget("b", changed("20m")), ...operator()];
 const DENIED = `pods "g" is forbidden: ValidatingAdmissionPolicy 'team' denied request`;
@@ -17,7 +17,7 @@ describe("objects that wait while another one is retried", () => {
   ])("if %s", async (_, error, lastMinute, succeeded, cause) => {
     const line = `[ERROR] [shop/g] Handler 'create' failed temporarily: ${error}`;
     const log = logOf(...Array.from({ length: 31 - lastMinute }, (__, index) => [`${30 - index}m`, line] as const));
-    const row = await inspected([...WAITING, widget("c", answered(succeeded)), pod()], { log });
+    const row = await inspected([...WAITING, widget("c", reconciled(succeeded)), pod()], { log });
     expect(row.finding?.cause).toBe(cause);
     expect(row.log?.line?.text.includes(error) ?? false).toBe(cause !== "frozen-watch");
   });

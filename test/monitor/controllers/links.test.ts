@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { binding, clusterRole, grant } from "./roles.ts";
-import { answerOf, changed, deployment, event, lease, maker, podOf, widget, WIDGETS } from "./small-dumps.ts";
+import { reportOf, changed, deployment, event, lease, maker, podOf, widget, WIDGETS } from "./small-dumps.ts";
 
 const STATUS = "widgets/status";
 const UNKNOWN = "not known";
 
 async function rowOf(objects: readonly object[], object = widget("a")) {
-  const { controllers } = await answerOf([object, ...objects]);
+  const { controllers } = await reportOf([object, ...objects]);
   const rows = controllers.filter(({ resources }) => resources.includes(WIDGETS));
   expect(rows).toHaveLength(1);
   return rows[0] as (typeof rows)[number];

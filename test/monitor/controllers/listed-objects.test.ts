@@ -23,7 +23,7 @@ it.each([
     };
     const widget = { apiVersion: "example.com/v1", kind: "Widget", metadata, spec: { size: 1 } };
     const stdin = Readable.from([Buffer.from(JSON.stringify(widget))]);
-    const answer = await controllersInFiles({ paths: ["-"], stdin, now, at: now, profiles, limit: 0 });
-    expect(answer.controllers).toMatchObject([{ status }]);
+    const report = await controllersInFiles({ paths: ["-"], stdin, now, at: now, profiles, limit: 0 });
+    expect(report.controllers).toMatchObject([{ status }]);
   },
 );

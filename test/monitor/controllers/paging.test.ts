@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import { frameworks, type Profile } from "../../../src/monitor/profiles/index.ts";
 import {
   ago,
-  answered,
-  answerOf,
+  reconciled,
+  reportOf,
   changed,
   condition,
   deleted,
@@ -17,7 +17,7 @@ import {
 
 /** That of the worst row. */
 async function statusOf(items: readonly object[], profiles?: readonly Profile[]): Promise<string | undefined> {
-  return (await answerOf(items, profiles)).controllers[0]?.status;
+  return (await reportOf(items, profiles)).controllers[0]?.status;
 }
 
 const NAMES = ["a", "b", "c"];
@@ -50,7 +50,7 @@ describe("a controller with a built-in profile", () => {
   });
 
   describe.each<[string, (since: string) => Shape]>([
-    ["an answer", answered],
+    ["an answer", reconciled],
     [
       "a failure condition",
       (since) => ({

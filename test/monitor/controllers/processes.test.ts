@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import {
-  answered,
-  answerOf,
+  reconciled,
+  reportOf,
   certificate,
   changed,
   deployment,
@@ -70,9 +70,9 @@ describe.each([
     ["10m", NO_LEADER],
     ["2s", QUIET],
   ])("and was last renewed %s ago: %s", async (renewed, verdict) => {
-    const answer = await answerOf([object, deployment(workload), lease(key, holder, renewed)]);
-    expect(verdictIn(answer)).toBe(verdict);
-    expect(answer.controllers.find(({ resources }) => resources.includes(type))?.evidence).toEqual(
+    const report = await reportOf([object, deployment(workload), lease(key, holder, renewed)]);
+    expect(verdictIn(report)).toBe(verdict);
+    expect(report.controllers.find(({ resources }) => resources.includes(type))?.evidence).toEqual(
       expect.arrayContaining([expect.stringContaining(`Lease ${key} `), `Deployment ops/${workload} wants 1 pod`]),
     );
   });
@@ -84,7 +84,7 @@ describe("a process without a leader", () => {
     ["gearbox", []],
   ])("named sprocketd has, if %s writes the status, the types %j", async (manager, resources) => {
     const items = [widget("a", { manager }), ...program("sprocketd", "86f835c3.vendor.io", "10m")];
-    const { controllers } = await answerOf(items);
+    const { controllers } = await reportOf(items);
     expect(controllers.filter(({ finding }) => finding)).toMatchObject([{ name: "sprocketd", resources }]);
   });
 
@@ -93,7 +93,7 @@ describe("a process without a leader", () => {
     ["1m", "pending"],
     ["10m", "warning"],
   ])("that has answered within the hour, and was last renewed %s ago, is %s", async (renewed, status) => {
-    const { controllers } = await answerOf([widget("a", answered("20m")), ...widgetOperator(renewed)]);
+    const { controllers } = await reportOf([widget("a", reconciled("20m")), ...widgetOperator(renewed)]);
     expect(controllers.find(({ name }) => name === "widget-operator")).toMatchObject({ status, waiting: 0 });
   });
 
@@ -102,9 +102,9 @@ describe("a process without a leader", () => {
     ["10m", "critical"],
   ])("that is kube-controller-manager, last renewed %s ago, is %s in each of its rows", async (renewed, status) => {
     const objects = ["Deployment", "StatefulSet", "ReplicaSet"].map((kind) =>
-      maker("apps/v1", kind)("a", answered("20m")),
+      maker("apps/v1", kind)("a", reconciled("20m")),
     );
-    const { controllers } = await answerOf([
+    const { controllers } = await reportOf([
       ...objects,
       lease("kube-system/kube-controller-manager", "node_1", renewed),
     ]);
@@ -115,7 +115,7 @@ describe("a process without a leader", () => {
   it.each([
     ["a change that waits", changed("20m"), "critical ChangeNotAcknowledged (no-leader)"],
     ["a new object", { created: "20m", status: undefined }, "critical NeverReconciled (no-leader)"],
-    ["a change that it has answered", answered("20m"), NO_LEADER],
+    ["a change that it has answered", reconciled("20m"), NO_LEADER],
     ["a change of a paused object", { ...changed("20m"), spec: { paused: true } }, NO_LEADER],
   ])("with %s", async (_, shape, verdict) => {
     expect(await verdictOf([widget("a", shape), widget("b"), ...widgetOperator("10m")])).toBe(verdict);
@@ -125,7 +125,7 @@ describe("a process without a leader", () => {
     ["before", "40m", NO_LEADER],
     ["after", "5m", QUIET],
   ])("whose last answer came %s its Lease expired", async (_, since, verdict) => {
-    expect(await verdictOf([widget("a", answered(since)), ...widgetOperator("30m")])).toBe(verdict);
+    expect(await verdictOf([widget("a", reconciled(since)), ...widgetOperator("30m")])).toBe(verdict);
   });
 });
 
@@ -190,7 +190,7 @@ describe("a Deployment", () => {
     [undefined, "no work", {}, QUIET],
     ["1m", "no work", {}, QUIET],
     ["30m", "no work", {}, "warning NotRunning (not-running)"],
-    ["30m", "a later answer", answered("20m"), QUIET],
+    ["30m", "a later answer", reconciled("20m"), QUIET],
     ["30m", "a change", changed("20m"), "critical ChangeNotAcknowledged (not-running)"],
     [undefined, "a change", changed("20m"), "warning ChangeNotAcknowledged"],
   ])("without a Lease, whose time without a ready pod is %s, with %s", async (down, _, shape, verdict) => {

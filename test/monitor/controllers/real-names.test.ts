@@ -12,7 +12,7 @@ import {
   saysPaused,
 } from "../../../src/monitor/profiles/meanings.ts";
 import type { Job } from "../../../src/runtime/kube/index.ts";
-import { answerOf, deployment, lease } from "./small-dumps.ts";
+import { reportOf, deployment, lease } from "./small-dumps.ts";
 
 const fits = (test: ReturnType<typeof namedAfter>) => (name: string) => test.fits(parseName(name));
 const isRandom = (name: string): boolean => namePatternOf({ metadata: { name } } as Job) !== undefined;
@@ -97,7 +97,7 @@ it.each([
   ["billing-worker-1_0b6c1f0e", false],
   ["ip-10-0-12-345_0b6c1f0e", false],
 ])("the holder %s is a pod of the Deployment billing: %s", async (holder, isPod) => {
-  const { controllers } = await answerOf([deployment("billing"), lease("ops/86f835c3.vendor.io", holder, "20m")]);
+  const { controllers } = await reportOf([deployment("billing"), lease("ops/86f835c3.vendor.io", holder, "20m")]);
   expect(controllers.some(({ name }) => name === "billing")).toBe(isPod);
 });
 

@@ -12,6 +12,6 @@ it.each([
   ["back from a long outage", [1, ...Array.from({ length: 15 }, () => 600)], 0],
 ])("a controller that is %s, with answers after %j s, gets %i s more", (_, seconds, more) => {
   const stats = new ResponseStats(ofKopf);
-  for (const took of seconds) stats.addAnswer(took * 1_000);
+  for (const took of seconds) stats.addReconcile(took * 1_000);
   expect(stats.graceMs).toBe(more * 1_000);
 });

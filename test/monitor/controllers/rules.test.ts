@@ -4,7 +4,7 @@ import { rules } from "../../../src/monitor/profiles/index.ts";
 import {
   ago,
   ahead,
-  answerOf,
+  reportOf,
   changed,
   condition,
   deleted,
@@ -125,7 +125,7 @@ const CASES: Readonly<Record<string, Case>> = {
 };
 
 async function warningAbout(shape: Shape, siblings: readonly object[] = others({})): Promise<string | undefined> {
-  const row = widgetRow(await answerOf([widget("a", shape), ...siblings, ...widgetOperator()]));
+  const row = widgetRow(await reportOf([widget("a", shape), ...siblings, ...widgetOperator()]));
   return row?.status === "warning" ? row.why : undefined;
 }
 
@@ -154,7 +154,7 @@ describe.each(["controller", "controllerName", "managedBy"])("a new object with 
     ["name none", {}],
   ])("is only listed, also with a second one, if the answered objects %s", async (_, shape) => {
     const waiting = [widget("a", newObject), widget("d", newObject)];
-    const row = widgetRow(await answerOf([...waiting, ...others(shape), ...widgetOperator()]));
+    const row = widgetRow(await reportOf([...waiting, ...others(shape), ...widgetOperator()]));
     expect(row).toMatchObject({ status: "info", waitingObjects: [{ name: "a" }, { name: "d" }] });
   });
 });

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { commandsOf, inspected, logOf, operator, pod, running } from "./inspected.ts";
 import { grant } from "./roles.ts";
-import { answered, changed, condition, deployment, widget } from "./small-dumps.ts";
+import { reconciled, changed, condition, deployment, widget } from "./small-dumps.ts";
 
 const WAITING = [widget("a", changed("20m")), widget("b", changed("20m"))];
 const SILENT = [...WAITING, widget("c"), ...operator(), pod()];
@@ -31,7 +31,7 @@ describe("the cause of a wait", () => {
     ["22m", "frozen-watch"],
     ["30m", "forbidden"],
   ])("with a refusal since 25m, and an answer %s ago, is %s", async (since, cause) => {
-    const items = [...WAITING, widget("c", answered(since)), ...operator(), pod()];
+    const items = [...WAITING, widget("c", reconciled(since)), ...operator(), pod()];
     expect(await causeOf(items, ["25m", REFUSAL], ["15m", REFUSAL])).toBe(cause);
   });
 
@@ -57,7 +57,7 @@ describe("the cause of a wait", () => {
   ])("with an unknown error that has begun %s the last answer quotes it", async (_, since, cause, restarts) => {
     const ages = Array.from({ length: 25 }, (__, index) => `${25 - index}m`);
     const log = logOf(...ages.map((age) => [age, "ERROR the vault is sealed"] as const));
-    const row = await inspected([...WAITING, widget("c", answered(since)), ...operator(), pod()], { log });
+    const row = await inspected([...WAITING, widget("c", reconciled(since)), ...operator(), pod()], { log });
     expect([row.finding?.cause, row.log?.line?.text]).toEqual([cause, "ERROR the vault is sealed"]);
     expect(JSON.stringify(row.finding?.next).includes("rollout restart")).toBe(restarts);
   });

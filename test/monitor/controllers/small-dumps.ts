@@ -1,7 +1,7 @@
 // Dumps of a few objects, each written in one line. Times are durations before the dump, such as "10m".
 import { Readable } from "node:stream";
 import { expect } from "vitest";
-import type { ControllersAnswer, ControllerView } from "../../../src/monitor/controllers/index.ts";
+import type { ControllersReport, ControllerView } from "../../../src/monitor/controllers/index.ts";
 import type { Profile } from "../../../src/monitor/profiles/index.ts";
 import { parseDuration } from "../../../src/runtime/base/index.ts";
 import { controllersInFiles } from "../answers.ts";
@@ -72,7 +72,7 @@ export const certificate: Maker = maker("cert-manager.io/v1", "Certificate", {
 export const changed = (since: string): Shape => ({ generation: 2, changed: since });
 
 /** The second generation, acknowledged at once. */
-export function answered(since: string): Shape {
+export function reconciled(since: string): Shape {
   return { ...changed(since), written: since, status: { ...READY, observedGeneration: 2 } };
 }
 
@@ -152,30 +152,30 @@ export const flux = (name: string, renewed?: string): readonly object[] =>
 
 export const certManager = (): readonly object[] => program("cert-manager", "cert-manager-controller");
 
-export async function answerOf(
+export async function reportOf(
   items: readonly object[],
   profiles: readonly Profile[] = [],
-): Promise<ControllersAnswer> {
+): Promise<ControllersReport> {
   const stdin = Readable.from([Buffer.from(JSON.stringify({ apiVersion: "v1", kind: "List", items }))]);
-  const answer = await controllersInFiles({ paths: ["-"], stdin, now: NOW, at: NOW, profiles, limit: 10 });
+  const report = await controllersInFiles({ paths: ["-"], stdin, now: NOW, at: NOW, profiles, limit: 10 });
   // An answer that lacks required data has no right to be quiet.
-  expect(answer.unread.filter(({ required }) => required)).toEqual([]);
-  return answer;
+  expect(report.unread.filter(({ required }) => required)).toEqual([]);
+  return report;
 }
 
-export function widgetRow({ controllers }: ControllersAnswer): ControllerView | undefined {
+export function widgetRow({ controllers }: ControllersReport): ControllerView | undefined {
   return controllers.find(({ resources }) => resources.includes(WIDGETS));
 }
 
 export const QUIET = "quiet";
 
 /** All findings, each as `SEVERITY REASON` or `SEVERITY REASON (CAUSE)`. */
-export function verdictIn({ controllers }: ControllersAnswer): string {
+export function verdictIn({ controllers }: ControllersReport): string {
   const findings = controllers.flatMap(({ finding }) => finding ?? []);
   const texts = findings.map(({ severity, reason, cause }) => `${severity} ${reason}${cause ? ` (${cause})` : ""}`);
   return texts.join(", ") || QUIET;
 }
 
 export async function verdictOf(items: readonly object[]): Promise<string> {
-  return verdictIn(await answerOf(items));
+  return verdictIn(await reportOf(items));
 }

@@ -16,7 +16,7 @@ beforeEach(async () => {
   cluster.register({ ...widgets, subresources: ["status"] });
   for (const name of ["a", "b"]) {
     create(name);
-    await answer(name);
+    await reconcile(name);
   }
   await advance(10 * MINUTE);
 });
@@ -29,7 +29,7 @@ function create(name: string): void {
   cluster.objects.create(widgets, { metadata, spec: { size: 0 } });
 }
 
-async function answer(name: string): Promise<void> {
+async function reconcile(name: string): Promise<void> {
   const patch = { type: "merge", body: { status: { observedGeneration: 1 } } } as const;
   await client.patch(widgets, { namespace: "shop", name }, patch, { subresource: "status", fieldManager: "sprocketd" });
 }
@@ -49,7 +49,7 @@ describe("new objects of one time, of which one is answered every two minutes,",
     }
     for (const index of order.slice(0, 3)) {
       await advance(2 * MINUTE);
-      await answer(`new-${index}`);
+      await reconcile(`new-${index}`);
     }
     await advance(1.5 * MINUTE);
     expect((await rowOf(sidecar))?.finding?.severity).toBe(severity);

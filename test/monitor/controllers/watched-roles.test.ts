@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { ControllersAnswer } from "../../../src/monitor/controllers/index.ts";
+import type { ControllersReport } from "../../../src/monitor/controllers/index.ts";
 import { defineResource, KubeClient, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { registerRoles } from "../logs/operators.ts";
@@ -35,8 +35,8 @@ it("a sidecar keeps a program linked whose binding is deleted, and sees that wit
   }
   cluster.objects.create(widgets, { metadata: { name: "a", namespace: "shop" }, spec: {} });
   const client = new KubeClient({ transport: cluster.transport(), env: { clock: cluster.clock } });
-  const answer = { type: "merge", body: { status: { observedGeneration: 1 } } } as const;
-  await client.patch(widgets, { name: "a", namespace: "shop" }, answer, {
+  const reaction = { type: "merge", body: { status: { observedGeneration: 1 } } } as const;
+  await client.patch(widgets, { name: "a", namespace: "shop" }, reaction, {
     subresource: "status",
     fieldManager: "manager",
   });
@@ -46,7 +46,7 @@ it("a sidecar keeps a program linked whose binding is deleted, and sees that wit
       await sidecar.get("metrics", "/metrics");
       await cluster.settle({ advance: SCRAPE_MS });
     }
-    const { controllers } = await sidecar.json<ControllersAnswer>("/api/v1/controllers");
+    const { controllers } = await sidecar.json<ControllersReport>("/api/v1/controllers");
     return controllers.find(({ name }) => name === "alpha")?.evidence.find((line) => line.startsWith("This is its"));
   };
   const allowed = "This is its workload: it is allowed to write the status of widgets.example.com";

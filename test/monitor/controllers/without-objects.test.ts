@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { ControllersAnswer } from "../../../src/monitor/controllers/index.ts";
+import type { ControllersReport } from "../../../src/monitor/controllers/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { type Rig, startSidecar } from "../sidecar/rig.ts";
 import { grant } from "./roles.ts";
-import { answerOf, deployment } from "./small-dumps.ts";
+import { reportOf, deployment } from "./small-dumps.ts";
 
 const MINUTE = 60_000;
 const widgets = { group: "example.com", resource: "widgets" };
@@ -25,7 +25,7 @@ describe("a workload whose type has no objects", () => {
     ["is scaled to zero", { down: "20m", replicas: 0 }, "widgets/status", []],
     ["has no ready pod, and may not write the status", { down: "20m" }, "widgets", []],
   ])("and that %s", async (_, shape, rule, rows) => {
-    const { controllers } = await answerOf([definition, deployment("alpha", shape), ...grant("alpha", rule)]);
+    const { controllers } = await reportOf([definition, deployment("alpha", shape), ...grant("alpha", rule)]);
     const own = controllers.filter(({ workload }) => workload !== null);
     expect(own.map(({ name, finding }) => `${name} ${finding?.cause}`)).toEqual(rows);
   });
@@ -51,7 +51,7 @@ describe("a type whose list fails", () => {
 
   async function rowsAfter(sidecar: Rig, ms: number): Promise<readonly string[]> {
     await cluster.settle({ advance: ms });
-    const { controllers } = await sidecar.json<ControllersAnswer>("/api/v1/controllers");
+    const { controllers } = await sidecar.json<ControllersReport>("/api/v1/controllers");
     const own = controllers.filter((row) => row.resources.includes("widgets.example.com"));
     return own.map(
       ({ status, finding, objects }) => finding?.message ?? (status === "unknown" ? status : `${objects.total} read`),

@@ -1,10 +1,10 @@
 // Custom types without the `status` subresource.
 import { describe, expect, it } from "vitest";
-import type { ControllersAnswer } from "../../../src/monitor/controllers/index.ts";
+import type { ControllersReport } from "../../../src/monitor/controllers/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { startSidecar } from "../sidecar/rig.ts";
 import { binding, clusterRole } from "./roles.ts";
-import { ago, ahead, answerOf, changed, deployment, verdictIn, widget, widgetRow, WIDGETS } from "./small-dumps.ts";
+import { ago, ahead, reportOf, changed, deployment, verdictIn, widget, widgetRow, WIDGETS } from "./small-dumps.ts";
 
 function definition(version: object = {}) {
   return {
@@ -41,12 +41,12 @@ it.each([
   ],
   ["lacks the right to its subresource", definition({ subresources: { status: {} } }), crashing("alpha", "*"), "quiet"],
 ])("a workload without a ready pod that %s", async (_, crd, items, verdict) => {
-  expect(verdictIn(await answerOf([crd, ...items]))).toBe(verdict);
+  expect(verdictIn(await reportOf([crd, ...items]))).toBe(verdict);
 });
 
 it("a program whose type has no status has a row that says so", async () => {
   const items = [definition(), widget("a", { status: undefined }), deployment("alpha"), ...role("alpha", "*")];
-  const row = (await answerOf(items)).controllers.find(({ name }) => name === "alpha");
+  const row = (await reportOf(items)).controllers.find(({ name }) => name === "alpha");
   expect(row).toMatchObject({ status: "idle", uncheckedTypes: [WIDGETS], why: expect.stringMatching(/^Only its pro/) });
 });
 
@@ -60,7 +60,7 @@ it.each([
   ];
   const object = widget("a", { generation: 61, status: { observedGeneration: 60 }, metadata: { managedFields } });
   const other = widget("b", { generation: 2, status: { observedGeneration: 2 } });
-  expect(verdictIn(await answerOf([object, other, deployment("alpha")]))).toBe(verdict);
+  expect(verdictIn(await reportOf([object, other, deployment("alpha")]))).toBe(verdict);
 });
 
 it.each([
@@ -71,7 +71,7 @@ it.each([
   const metadata = { managedFields: [...earlier, { manager: "alpha", time: ago("20m"), fieldsV1 }] };
   const object = widget("a", { generation: 3, status: { observedGeneration: 2 }, metadata });
   const other = widget("b", { generation: 2, status: { observedGeneration: 2 } });
-  expect(verdictIn(await answerOf([object, other, deployment("alpha")]))).toBe(verdict);
+  expect(verdictIn(await reportOf([object, other, deployment("alpha")]))).toBe(verdict);
 });
 
 it.each([
@@ -81,7 +81,7 @@ it.each([
   const fieldsV1 = { "f:spec": {}, "f:status": { "f:state": {} } };
   const metadata = { managedFields: [{ manager, time: ago("20m"), fieldsV1 }] };
   const object = widget("a", { created: "20m", status: { state: "pending" }, metadata });
-  expect(verdictIn(await answerOf([object, widget("b"), deployment("alpha")]))).toBe(verdict);
+  expect(verdictIn(await reportOf([object, widget("b"), deployment("alpha")]))).toBe(verdict);
 });
 
 it.each([
@@ -89,13 +89,13 @@ it.each([
   [{ subresources: { status: {} } }, null],
 ])("a status that was written to the subresource, in a version with %j, gives the cause %s", async (version, cause) => {
   const items = [definition(version), widget("a", changed("20m")), deployment("widget-operator")];
-  expect(widgetRow(await answerOf(items))?.finding?.cause).toBe(cause);
+  expect(widgetRow(await reportOf(items))?.finding?.cause).toBe(cause);
 });
 
 it("an object whose handler kopf retries is failing, also without a profile", async () => {
   const annotations = { "kopf.zalando.org/create": JSON.stringify({ delayed: ahead("1m") }) };
   const items = [widget("a", { metadata: { annotations } }), widget("b"), deployment("widget-operator")];
-  expect(widgetRow(await answerOf(items))?.objects).toMatchObject({ total: 2, failing: 1 });
+  expect(widgetRow(await reportOf(items))?.objects).toMatchObject({ total: 2, failing: 1 });
 });
 
 describe("a sidecar", () => {
@@ -120,7 +120,7 @@ describe("a sidecar", () => {
     cluster.objects.create(definitions, { metadata: { name: WIDGETS }, spec });
     await using sidecar = await startSidecar(cluster);
     await cluster.settle({ advance: 10_000 });
-    const { checked } = await sidecar.json<ControllersAnswer>("/api/v1/controllers");
+    const { checked } = await sidecar.json<ControllersReport>("/api/v1/controllers");
     expect(checked.includes(WIDGETS)).toBe(isChecked);
   });
 
@@ -131,7 +131,7 @@ describe("a sidecar", () => {
     await using sidecar = await startSidecar(cluster);
     const notesAfter = async (advance: number): Promise<readonly string[]> => {
       await cluster.settle({ advance });
-      return (await sidecar.json<ControllersAnswer>("/api/v1/controllers")).notes;
+      return (await sidecar.json<ControllersReport>("/api/v1/controllers")).notes;
     };
     expect(await notesAfter(10_000)).toEqual([]);
     cluster.faults.failRequests({ match: { resource: "widgets" }, status: 403 });

@@ -125,7 +125,7 @@ function withPodApis(
   { targets, shardTargets, activeAlertmanagers, config }: Installation,
 ): Transport {
   const original = typeof config === "string" ? config : stringify(config);
-  const answers: Record<string, object> = {
+  const responses: Record<string, object> = {
     "prometheus:9090/proxy/api/v1/targets": { data: { activeTargets: targets } },
     "shard:9090/proxy/api/v1/targets": { data: { activeTargets: shardTargets } },
     "prometheus:9090/proxy/api/v1/status/config": { data: { yaml: "global: {external_labels: {shard: 0}}" } },
@@ -134,9 +134,9 @@ function withPodApis(
   };
   return {
     async exchange(request) {
-      const answer = answers[/\/pods\/([^?]+)/.exec(request.path)?.[1] ?? ""];
-      if (!answer) return await others.exchange(request);
-      return { status: 200, headers: {}, body: Readable.from([Buffer.from(JSON.stringify(answer))]) };
+      const response = responses[/\/pods\/([^?]+)/.exec(request.path)?.[1] ?? ""];
+      if (!response) return await others.exchange(request);
+      return { status: 200, headers: {}, body: Readable.from([Buffer.from(JSON.stringify(response))]) };
     },
     close: () => others.close(),
   };

@@ -24,13 +24,13 @@ class Reading implements AsyncDisposable {
   readonly #stop: AbortController = new AbortController();
   readonly #running: Promise<void>;
 
-  constructor(answer: (list: List) => readonly KubeObject[]) {
+  constructor(respond: (list: List) => readonly KubeObject[]) {
     const { lists } = this;
     const client = {
       async *list<T extends KubeObject>(_: Resource<T>, { namespace, fieldSelector }: Partial<List> = {}) {
         const list = { namespace, fieldSelector };
         lists.push(list);
-        const items = answer(list) as readonly DeepReadonly<T>[];
+        const items = respond(list) as readonly DeepReadonly<T>[];
         for (let at = 0; at < items.length; at += PAGE) {
           yield { items: items.slice(at, at + PAGE), resourceVersion: "1", last: at + PAGE >= items.length };
         }

@@ -6,7 +6,7 @@ import { beforeEach, expect, test } from "vitest";
 import { resolveEnv } from "../../../src/runtime/base/index.ts";
 import type { Finding } from "../../../src/monitor/findings/index.ts";
 import { recordCluster } from "../../../src/monitor/sources/index.ts";
-import type { ReplayAnswer } from "../../../src/monitor/answers/index.ts";
+import type { ReplayReport } from "../../../src/monitor/answers/index.ts";
 import { Discovery, KubeClient, keyOf, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs } from "../../../src/testing/index.ts";
 import { folderOf } from "../sources/files.ts";
@@ -104,7 +104,7 @@ async function recordLive(
 }
 
 /** Alerts that a live evaluator would have raised at these transitions. */
-function alertsOf({ transitions }: ReplayAnswer): readonly Alert[] {
+function alertsOf({ transitions }: ReplayReport): readonly Alert[] {
   return transitions.map(({ at, change, finding }) => {
     const { object, check, reason, severity, since, state } = finding;
     const isReported = change !== "cleared" && (state === "stuck" || state === "failed");
@@ -144,7 +144,7 @@ if (isFullRun)
       asyncProperty(steps, async (story) => {
         const path = join(folderOf({}), "recording.ndjson");
         const live = await recordLive(path, (cluster) => simulate(cluster, story));
-        const replayed = alertsOf((await replayFile(path, { stepMs: 10_000 })).answer);
+        const replayed = alertsOf((await replayFile(path, { stepMs: 10_000 })).report);
         expect({ missing: missingIn(replayed, live), additional: missingIn(live, replayed) }).toEqual({
           missing: [],
           additional: [],
@@ -189,10 +189,10 @@ async function expectSameAsReplay(story: readonly Move[]): Promise<ReadonlySet<s
   });
   expect(linesOf(tooOld)).toEqual([]);
   for (const [until, findings] of seen) {
-    const { final } = (await replayFile(path, { stepMs: 1_000, until })).answer;
+    const { final } = (await replayFile(path, { stepMs: 1_000, until })).report;
     expect({ until, findings: linesOf(findings) }).toEqual({ until, findings: linesOf(final) });
   }
-  const replayed = alertsOf((await replayFile(path, { stepMs: 1_000 })).answer);
+  const replayed = alertsOf((await replayFile(path, { stepMs: 1_000 })).report);
   expect({ missing: missingIn(replayed, alerts), additional: missingIn(alerts, replayed) }).toEqual({
     missing: [],
     additional: [],

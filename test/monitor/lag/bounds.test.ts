@@ -10,11 +10,11 @@ import {
 
 function head(options?: ConstructorParameters<typeof HeadTable>[0]) {
   const table = new HeadTable(options);
-  const read = (version: number, sent: number, answered = sent, source: ReadSource = "probe"): string =>
+  const read = (version: number, sent: number, responded = sent, source: ReadSource = "probe"): string =>
     table.read({
       version: String(version),
       sentAt: sent * 1_000,
-      answeredAt: answered * 1_000,
+      respondedAt: responded * 1_000,
       source,
       newestBefore: table.newest,
     });
@@ -97,7 +97,7 @@ describe("lag bounds", () => {
 
   it("count events with versions above 2^53", () => {
     const { table } = head();
-    table.read({ version: big(1), sentAt: 0, answeredAt: 0, source: "list", newestBefore: 0n });
+    table.read({ version: big(1), sentAt: 0, respondedAt: 0, source: "list", newestBefore: 0n });
     table.event(big(3), 1_000);
     table.event(big(4), 2_000);
     const view = table.view();
@@ -234,7 +234,7 @@ describe("a counterexample", () => {
     const newestBefore = table.newest;
     read(120, 20);
     // 158 was reached by the history that no longer exists.
-    const outdated = { version: "158", sentAt: 19_000, answeredAt: 21_000, source: "probe", newestBefore } as const;
+    const outdated = { version: "158", sentAt: 19_000, respondedAt: 21_000, source: "probe", newestBefore } as const;
     expect(table.read(outdated)).toBe("outdated");
     event(158, 30);
     expect(lag(120, 40)).toMatchObject({ lowerBoundMs: 10_000, upperBoundMs: 20_000 });
@@ -246,8 +246,14 @@ describe("a counterexample", () => {
     const { table, read, lag } = head();
     read(100, 0);
     const both = table.newest;
-    table.read({ version: "120", sentAt: 2_000, answeredAt: 3_000, source: "list", newestBefore: both });
-    const outdated = { version: "110", sentAt: 1_000, answeredAt: 4_000, source: "probe", newestBefore: both } as const;
+    table.read({ version: "120", sentAt: 2_000, respondedAt: 3_000, source: "list", newestBefore: both });
+    const outdated = {
+      version: "110",
+      sentAt: 1_000,
+      respondedAt: 4_000,
+      source: "probe",
+      newestBefore: both,
+    } as const;
     expect(table.read(outdated)).toBe("kept");
     expect(lag(120, 5)).toMatchObject({ upperBoundMs: 3_000 });
   });
@@ -256,8 +262,8 @@ describe("a counterexample", () => {
     const { table, read, lag } = head();
     read(100, 0);
     const both = table.newest;
-    table.read({ version: "110", sentAt: 2_000, answeredAt: 3_000, source: "probe", newestBefore: both });
-    table.read({ version: "120", sentAt: 1_000, answeredAt: 4_000, source: "probe", newestBefore: both });
+    table.read({ version: "110", sentAt: 2_000, respondedAt: 3_000, source: "probe", newestBefore: both });
+    table.read({ version: "120", sentAt: 1_000, respondedAt: 4_000, source: "probe", newestBefore: both });
     // At 2 s the API server was at most at 110, and therefore below 120.
     expect(lag(120, 5)).toMatchObject({ upperBoundMs: 3_000 });
   });

@@ -23,10 +23,10 @@ export function followBusyType(hours: number): BusyType {
   feed(new HeadTable(), 0.1); // loads and compiles the code before the measurement
   const before = heapBytes();
   const table = new HeadTable();
-  const answer = feed(table, hours);
+  const result = feed(table, hours);
   const bytes = heapBytes() - before;
   if (table.newest === 0n) throw new Error("the table is empty");
-  return { ...answer, bytes };
+  return { ...result, bytes };
 }
 
 function feed(table: HeadTable, hours: number): Omit<BusyType, "bytes"> {
@@ -55,7 +55,7 @@ function versionAt(at: number): number {
 
 function read(table: HeadTable, sentAt: number): void {
   const newestBefore = table.newest;
-  table.read({ version: String(versionAt(sentAt)), sentAt, answeredAt: sentAt + 5, source: "probe", newestBefore });
+  table.read({ version: String(versionAt(sentAt)), sentAt, respondedAt: sentAt + 5, source: "probe", newestBefore });
 }
 
 function* agesUpTo(at: number): Iterable<number> {

@@ -178,7 +178,7 @@ describe("a cache that feeds its head table", () => {
     expect(stage.head.feed.isFeeding).toBe(true);
     stage.cluster.faults.rollback(snapshot);
     await stage.cluster.settle({ advance: 100 });
-    expect(stage.head.table.rewinds > 0 || stage.head.doubt !== undefined).toBe(true);
+    expect(stage.head.table.rewinds > 0 || stage.head.unreliableReason !== undefined).toBe(true);
     await stage.cluster.settle({ advance: 10_000 });
     expect(stage.head.table.rewinds).toBe(1);
     await stage.beBusy(10_000);

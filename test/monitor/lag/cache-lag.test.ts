@@ -10,7 +10,7 @@ function rig({ keepsReads = true, isRelistable = false, isTruncated = false, lag
   const table = new HeadTable({ keepsReads });
   const head = {
     table,
-    doubt: undefined as string | undefined,
+    unreliableReason: undefined as string | undefined,
     probeIntervalMs: 30_000,
     probes: 0,
     covered: [] as bigint[],
@@ -20,11 +20,11 @@ function rig({ keepsReads = true, isRelistable = false, isTruncated = false, lag
   const lag = new CacheLag({ head, scope: "all", lagBudgetMs, isRelistable, isTruncated, clock });
   return {
     head,
-    read: (version: number | string, sentAt: number, answeredAt = sentAt) =>
+    read: (version: number | string, sentAt: number, respondedAt = sentAt) =>
       table.read({
         version: String(version),
         sentAt: ms(sentAt),
-        answeredAt: ms(answeredAt),
+        respondedAt: ms(respondedAt),
         source: "probe",
         newestBefore: table.newest,
       }),
@@ -88,11 +88,11 @@ describe("the state of a cache", () => {
     const { head, read, observe } = rig();
     expect(observe(100, 1)).toMatchObject({ state: "unknown", message: "the API server has not responded yet" });
     read(100, 0);
-    head.doubt = "forbidden";
+    head.unreliableReason = "forbidden";
     const status = observe(100, 1);
     expect(status).toMatchObject({ state: "unknown", message: "forbidden" });
     expect(status.lowerBoundMs).toBeUndefined();
-    head.doubt = undefined;
+    head.unreliableReason = undefined;
     expect(observe(100, 1).state).toBe("fresh");
   });
 
@@ -164,10 +164,10 @@ describe("a cache after a restore", () => {
     read(100, 0);
     event(150, 5);
     observe(150, 6);
-    head.doubt = "connection lost";
+    head.unreliableReason = "connection lost";
     observe(155, 10, 2);
     read(125, 11);
-    head.doubt = undefined;
+    head.unreliableReason = undefined;
     event(155, 12);
     read(155, 13);
     expect(observe(155, 14, 2).state).toBe("fresh");

@@ -124,7 +124,7 @@ class ClusterTrial {
     const { signal } = this.#stop;
     const running = [this.#head.run({ signal }), this.#informer.run({ signal })];
     if (this.#feeder) running.push(this.#feeder.run({ signal }));
-    await this.#until(() => this.#informer.hasSynced() && this.#head.doubt === undefined);
+    await this.#until(() => this.#informer.hasSynced() && this.#head.unreliableReason === undefined);
     const faults = this.#faults();
     for (let i = 0; i < observations; i += 1) {
       if (this.#feeder) await this.#burst();
@@ -227,7 +227,7 @@ class ClusterTrial {
     this.#commits = this.#commits.filter(({ version }) => compareVersions(version, to) !== 1);
     // There are no writes while the API servers restart.
     await this.#options.wait(40_000);
-    await this.#until(() => this.#head.doubt === undefined);
+    await this.#until(() => this.#head.unreliableReason === undefined);
   }
 
   async #until(isDone: () => boolean): Promise<void> {

@@ -5,7 +5,7 @@ import { trials } from "../../trials.ts";
 
 function startedTable(options?: ConstructorParameters<typeof HeadTable>[0]): HeadTable {
   const table = new HeadTable(options);
-  table.read({ version: "100", sentAt: 0, answeredAt: 1, source: "list", newestBefore: table.newest });
+  table.read({ version: "100", sentAt: 0, respondedAt: 1, source: "list", newestBefore: table.newest });
   return table;
 }
 
@@ -31,7 +31,7 @@ describe("a head table", () => {
   it("starts at the read that shows a restore, even if it was extended before", () => {
     const table = startedTable();
     table.extendTo(40n);
-    table.read({ version: "50", sentAt: 10, answeredAt: 11, source: "probe", newestBefore: table.newest });
+    table.read({ version: "50", sentAt: 10, respondedAt: 11, source: "probe", newestBefore: table.newest });
     expect(table.view()).toMatchObject({ start: 50n, position: 50n });
   });
 
@@ -49,7 +49,7 @@ describe("a head table", () => {
     expect(table.event(version, 10)).toBe(false);
     table.bookmark(version);
     table.skipTo(version, 10);
-    const read = { version, sentAt: 5, answeredAt: 6, source: "probe", newestBefore: table.newest } as const;
+    const read = { version, sentAt: 5, respondedAt: 6, source: "probe", newestBefore: table.newest } as const;
     expect(table.read(read)).toBe("invalid");
     expect(table.view()).toMatchObject({ position: 100n, points: [], reads: [{ version: 100n }] });
   });
@@ -64,8 +64,8 @@ describe("a head table", () => {
 
   it("merges reads with the same version", () => {
     const table = startedTable();
-    table.read({ version: "100", sentAt: 50, answeredAt: 60, source: "probe", newestBefore: table.newest });
-    expect(table.view()?.reads).toEqual([{ version: 100n, sentAt: 50, answeredAt: 1, source: "probe" }]);
+    table.read({ version: "100", sentAt: 50, respondedAt: 60, source: "probe", newestBefore: table.newest });
+    expect(table.view()?.reads).toEqual([{ version: 100n, sentAt: 50, respondedAt: 1, source: "probe" }]);
   });
 
   it("takes less than 2 MB with 2,000 events per second, and keeps tight bounds", () => {
@@ -84,7 +84,7 @@ describe("a head table", () => {
       const at = index ** 2;
       table.event(String(100 + 2 * index), at);
       const version = String(101 + 2 * index);
-      table.read({ version, sentAt: at, answeredAt: at + 1, source: "probe", newestBefore: table.newest });
+      table.read({ version, sentAt: at, respondedAt: at + 1, source: "probe", newestBefore: table.newest });
       if (index % 7 === 0) table.skipTo(version, at + 2);
       const { points, reads } = table.view() ?? { points: [], reads: [] };
       if (points.length > 64 || reads.length > 64) expect([points.length, reads.length]).toEqual([]);

@@ -109,12 +109,12 @@ describe("a head watch", () => {
     const allow = cluster.forbid({ group: "batch", resource: "jobs" });
     const watch = await start();
     expect(watch.table.view()).toBeUndefined();
-    expect(watch.doubt).toContain(
+    expect(watch.unreliableReason).toContain(
       'add to a ClusterRole: {apiGroups: ["batch"], resources: ["jobs"], verbs: ["list", "watch"]}',
     );
     allow();
     await cluster.settle({ advance: 60_000 });
-    expect(watch.doubt).toBeUndefined();
+    expect(watch.unreliableReason).toBeUndefined();
     expect(watch.table.view()).toBeDefined();
   });
 
@@ -194,7 +194,7 @@ describe("a head watch", () => {
     await cluster.settle({ advance: 10_000 });
     const after = addJob();
     await cluster.settle({ advance: 100 });
-    expect(watch.doubt).toBeUndefined();
+    expect(watch.unreliableReason).toBeUndefined();
     expect(watch.table.view()?.points).toMatchObject([
       { last: BigInt(missed), events: 0 },
       { first: BigInt(after), events: 1 },
@@ -206,9 +206,9 @@ describe("a head watch", () => {
     cluster.faults.breakWatches(resources.jobs);
     const versions = [addJob(), addJob()];
     await cluster.settle();
-    expect(watch.doubt).toMatch(/jobs/);
+    expect(watch.unreliableReason).toMatch(/jobs/);
     await cluster.settle({ advance: 4_000 });
-    expect(watch.doubt).toBeUndefined();
+    expect(watch.unreliableReason).toBeUndefined();
     expect(watch.table.lastEvent?.version).toBe(versions.at(-1));
     expect(watch.table.view()?.points.map(({ first }) => String(first))).toEqual(versions);
     expect(restarts()).toEqual({ unreachable: 1 });
@@ -221,10 +221,10 @@ describe("a head watch", () => {
     await cluster.settle({ advance: 100 });
     cluster.faults.rollback(old);
     await cluster.settle();
-    expect(watch.doubt).toBeDefined();
+    expect(watch.unreliableReason).toBeDefined();
     await cluster.settle({ advance: 30_000 });
     expect(watch.table.rewinds).toBe(1);
-    expect(watch.doubt).toBeUndefined();
+    expect(watch.unreliableReason).toBeUndefined();
     const version = addJob();
     await cluster.settle({ advance: 100 });
     expect(watch.table.view()).toMatchObject({ start: BigInt(old), position: BigInt(version) });

@@ -35,7 +35,7 @@ export interface SimulationResult {
   readonly traits: Traits;
   readonly scrapes: readonly Scrape[];
   /** Scrapes while the head watch was in doubt. */
-  readonly doubtful: number;
+  readonly unreliable: number;
   /** Probes because of a suspected restore, although there was none. */
   readonly unnecessaryProbes: number;
 }

@@ -36,9 +36,9 @@ class Simulation {
   readonly #arrivals: Arrival[] = [];
   readonly #scrapes: Scrape[] = [];
   #now = EARLIEST_MS;
-  #doubtful = 0;
+  #isUnreliable = 0;
   #unnecessaryProbes = 0;
-  #doubt: string | undefined;
+  #unreliableReason: string | undefined;
   #lastVersion = "";
 
   constructor(random: Random) {
@@ -90,7 +90,7 @@ class Simulation {
     return {
       traits: this.#traits,
       scrapes: this.#scrapes,
-      doubtful: this.#doubtful,
+      unreliable: this.#isUnreliable,
       unnecessaryProbes: this.#unnecessaryProbes,
     };
   }
@@ -105,9 +105,9 @@ class Simulation {
       table: this.#table,
       cover: () => {},
       probe: () => void (this.#unnecessaryProbes += this.#restoredAt < SPAN_MS ? 0 : 1),
-      doubtNow: () => this.#doubt,
-      get doubt() {
-        return this.doubtNow();
+      makeUnreliable: () => this.#unreliableReason,
+      get unreliableReason() {
+        return this.makeUnreliable();
       },
     };
     const { filtered } = this.#traits;
@@ -129,7 +129,7 @@ class Simulation {
       const end = cut?.at ?? SPAN_MS;
       this.#readAt(begin, "list", () => {
         if (begin > beginsAt && breaks[0]?.forgets) this.#change((table) => table.skipTo(this.#lastVersion, this.#now));
-        this.#doubt = undefined;
+        this.#unreliableReason = undefined;
         this.#session(this.#now + 10, end, healthy ? readEveryMs + 2_000 : longBookmarks ? 60_000 : Infinity);
       });
       const slowest = Math.max(...this.#replicas);
@@ -137,7 +137,7 @@ class Simulation {
       const every = healthy ? readEveryMs + 2_000 : readEveryMs;
       if (this.#probes) for (let at = begin + 60 + phase; at < end; at += every) this.#readAt(at, "probe");
       if (cut) {
-        this.#at(cut.at, () => void (this.#doubt = "connection lost"));
+        this.#at(cut.at, () => void (this.#unreliableReason = "connection lost"));
         from = cut.at + this.#outageMs;
       }
     }
@@ -148,23 +148,23 @@ class Simulation {
     const isSlow = source === "probe" && !this.#traits.healthy && this.#chance(0.8);
     const servedAt = sentAt + this.#between(0, isSlow ? 3_000 : 25);
     const version = this.#server.versionAt(servedAt);
-    this.#answer(
-      { version, sentAt, answeredAt: servedAt + this.#between(0, 25) + this.#pick(this.#replicas) },
+    this.#respond(
+      { version, sentAt, respondedAt: servedAt + this.#between(0, 25) + this.#pick(this.#replicas) },
       source,
       then,
     );
   }
 
-  #answer(
-    { version, sentAt, answeredAt }: { version: number; sentAt: number; answeredAt: number },
+  #respond(
+    { version, sentAt, respondedAt }: { version: number; sentAt: number; respondedAt: number },
     source: ReadSource,
     then?: () => void,
   ): void {
     let newestBefore = 0n;
     this.#at(sentAt, () => void (newestBefore = this.#table.newest));
-    this.#at(answeredAt, () => {
+    this.#at(respondedAt, () => {
       this.#lastVersion = String(version);
-      const read = { version: this.#lastVersion, sentAt, answeredAt, source, newestBefore };
+      const read = { version: this.#lastVersion, sentAt, respondedAt, source, newestBefore };
       this.#change((table) => table.read(read));
       if (!then) return;
       then();
@@ -227,8 +227,8 @@ class Simulation {
       const status = this.#lag.status();
       const view = this.#table.view();
       const full = this.#full.view();
-      if (this.#doubt !== undefined || !view || !full) {
-        this.#doubtful += 1;
+      if (this.#unreliableReason !== undefined || !view || !full) {
+        this.#isUnreliable += 1;
         return;
       }
       const missed = this.#server.firstAbove(version, takenAt, ({ selected }) => selected);

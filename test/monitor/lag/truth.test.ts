@@ -44,7 +44,7 @@ function withArrivals(scrape: Scrape, isBookmark: boolean): HeadView {
   const arrivals: HeadRead[] = scrape
     .arrivals()
     .filter((arrival) => arrival.isBookmark === isBookmark && arrival.at >= view.beganAt)
-    .map(({ version, at }) => ({ version: BigInt(version), sentAt: at, answeredAt: Infinity, source: "probe" }));
+    .map(({ version, at }) => ({ version: BigInt(version), sentAt: at, respondedAt: Infinity, source: "probe" }));
   const reads = [...view.reads, ...arrivals].sort((a, b) => Number(a.version - b.version) || a.sentAt - b.sentAt);
   return { ...view, reads };
 }
@@ -55,7 +55,7 @@ function inWallTime({ view, wallOffset }: Scrape): HeadView {
   return {
     ...view,
     beganAt: wall(view.beganAt),
-    reads: view.reads.map((read) => ({ ...read, sentAt: wall(read.sentAt), answeredAt: wall(read.answeredAt) })),
+    reads: view.reads.map((read) => ({ ...read, sentAt: wall(read.sentAt), respondedAt: wall(read.respondedAt) })),
     points: view.points.map((point) => ({
       ...point,
       notBefore: wall(point.notBefore),
@@ -77,8 +77,8 @@ const mutations: Readonly<Record<string, Rule>> = {
     ...point,
     lastArrival: point.firstArrival,
   })),
-  "a read counts from its answer": overReads((read) => ({ ...read, sentAt: read.answeredAt })),
-  "a read is answered when it is sent": overReads((read) => ({ ...read, answeredAt: read.sentAt })),
+  "a read counts from its answer": overReads((read) => ({ ...read, sentAt: read.respondedAt })),
+  "a read is answered when it is sent": overReads((read) => ({ ...read, respondedAt: read.sentAt })),
   "a read counts before the watch has passed it": over(({ view }) => ({
     ...view,
     position: view.reads.at(-1)?.version ?? view.position,
@@ -187,10 +187,10 @@ function violationsOfStatus({ status, receivedAt, truth, wallOffset }: Scrape): 
 describe("the bounds of the lag", () => {
   it(`contain the true lag in ${TRIALS} random histories`, () => {
     const wrong: object[] = [];
-    let [evaluated, doubtful, withReads, bounded] = [0, 0, 0, 0];
+    let [evaluated, unreliable, withReads, bounded] = [0, 0, 0, 0];
     for (let seed = 1; seed <= TRIALS; seed += 1) {
       const result = simulate(seed);
-      doubtful += result.doubtful;
+      unreliable += result.unreliable;
       evaluated += result.scrapes.length;
       if (result.unnecessaryProbes > 0) wrong.push({ seed, violations: ["unnecessary probe"] });
       for (const scrape of result.scrapes) {
@@ -203,8 +203,8 @@ describe("the bounds of the lag", () => {
     }
     expect(wrong.slice(0, 3)).toEqual([]);
     expect(evaluated).toBeGreaterThan(TRIALS * 6);
-    expect(doubtful).toBeGreaterThan(0);
-    expect(doubtful / (evaluated + doubtful)).toBeLessThan(0.01);
+    expect(unreliable).toBeGreaterThan(0);
+    expect(unreliable / (evaluated + unreliable)).toBeLessThan(0.01);
     expect(bounded / withReads).toBeGreaterThanOrEqual(0.95);
   });
 

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { trace } from "@opentelemetry/api";
 import { InMemorySpanExporter, SimpleSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import type { ControllersAnswer, ControllerView } from "../../../src/monitor/controllers/index.ts";
+import type { ControllersReport, ControllerView } from "../../../src/monitor/controllers/index.ts";
 import type { SidecarOptions } from "../../../src/monitor/sidecar/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { addJob } from "../jobs/rig.ts";
@@ -54,7 +54,7 @@ async function waited(options?: Partial<SidecarOptions>): Promise<void> {
   await Promise.all([operator.change(), cluster.settle({ advance: 12 * MINUTE })]);
 }
 
-function rowIn({ controllers }: ControllersAnswer): ControllerView | undefined {
+function rowIn({ controllers }: ControllersReport): ControllerView | undefined {
   return controllers.find(({ name }) => name === NAME);
 }
 

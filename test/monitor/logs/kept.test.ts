@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { memoryTerminal } from "../../cli/memory-terminal.ts";
@@ -9,25 +9,25 @@ import { runCommand } from "../../cli/run-command.ts";
 import { addJob, addPod } from "../jobs/rig.ts";
 import { type Rig, startSidecar } from "../sidecar/rig.ts";
 import { folderOf } from "../sources/files.ts";
-import { type Answer, type Logs, withLogs } from "./kubelet.ts";
+import { type LogResponse, type Logs, withLogs } from "./kubelet.ts";
 
 const LINE = "FATAL: <b>marker</b> is missing";
 
 let cluster: EmbeddedCluster;
 let sidecar: Rig;
 let transport: Logs;
-let answer: Answer;
+let response: LogResponse;
 let stateDir: string;
 
 async function start(keepLogs = true): Promise<void> {
-  transport = withLogs(() => answer, cluster.transport());
+  transport = withLogs(() => response, cluster.transport());
   stateDir = folderOf({});
   sidecar = await startSidecar(cluster, { cluster: { server: "embedded", transport }, keepLogs, stateDir });
 }
 
 beforeEach(async () => {
   cluster = await EmbeddedCluster.start();
-  answer = `starting\n${LINE}\n`;
+  response = `starting\n${LINE}\n`;
 });
 afterEach(async () => {
   await sidecar.stop();
@@ -67,8 +67,8 @@ async function jobs(isOutputTerminal: boolean, ...flags: string[]): Promise<stri
   return err + out;
 }
 
-const findings = async (): Promise<JobsAnswer["findings"]> =>
-  (await sidecar.json<JobsAnswer>("/api/v1/jobs?all&logs")).findings;
+const findings = async (): Promise<JobsReport["findings"]> =>
+  (await sidecar.json<JobsReport>("/api/v1/jobs?all&logs")).findings;
 
 async function failed({ keepLogs = true, reason = "BackoffLimitExceeded" } = {}): Promise<void> {
   await start(keepLogs);
@@ -119,7 +119,7 @@ describe("a sidecar with --keep-logs", () => {
   });
 
   it("keeps the excerpt and the last lines within one limit", async () => {
-    answer = Array.from("abcdefghijklmnopqrst", (letter) => `${`${letter} `.repeat(200)}.\n`).join("");
+    response = Array.from("abcdefghijklmnopqrst", (letter) => `${`${letter} `.repeat(200)}.\n`).join("");
     await failed();
     const { excerpt = [], lines = [] } = (await findings())[0]?.log ?? {};
     expect([excerpt.length, lines.length]).toEqual([5, 6]);
@@ -166,7 +166,7 @@ describe("a sidecar with --keep-logs", () => {
     [404, "it was deleted before Stalewatch could save it"],
     [403, "reading it requires permission to get pods/log"],
   ])("names status %d", async (status, why) => {
-    answer = status;
+    response = status;
     await failed();
     expect(await jobs(true)).toContain(`note: no log for Job default/a: ${why}\n`);
   });
@@ -179,7 +179,7 @@ describe("a sidecar with --keep-logs", () => {
     run("a");
     crash("a");
     await second();
-    answer = 404;
+    response = 404;
     crash("a", exitCode);
     await second();
     await failAndRemove("a");
@@ -189,7 +189,7 @@ describe("a sidecar with --keep-logs", () => {
 
   it("limits its requests and each log if many Jobs fail at once", async () => {
     await start();
-    answer = `${"x".repeat(900)}\n`.repeat(30) + LINE;
+    response = `${"x".repeat(900)}\n`.repeat(30) + LINE;
     for (let index = 0; index < 200; index++) run(`j${index}`);
     for (let index = 0; index < 200; index++) crash(`j${index}`);
     await cluster.settle({ advance: 10_000 });

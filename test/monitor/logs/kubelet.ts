@@ -3,7 +3,7 @@ import type { LogFiles } from "../../../src/monitor/logs/index.ts";
 import type { ExchangeRequest, Transport } from "../../../src/runtime/base/index.ts";
 
 /** The text "hangs" means that no response comes. */
-export type Answer = string | number | Iterable<Uint8Array>;
+export type LogResponse = string | number | Iterable<Uint8Array>;
 
 export interface Logs extends Transport {
   /** The paths of the requests for logs. */
@@ -11,7 +11,7 @@ export interface Logs extends Transport {
 }
 
 /** Answers requests for logs with a text or a status, and passes the others on. */
-export function withLogs(answer: (pod: string, path: string) => Answer, others?: Transport): Logs {
+export function withLogs(respond: (pod: string, path: string) => LogResponse, others?: Transport): Logs {
   const paths: string[] = [];
   return {
     paths,
@@ -19,7 +19,7 @@ export function withLogs(answer: (pod: string, path: string) => Answer, others?:
       const pod = /\/pods\/([^/]+)\/log\?/.exec(request.path)?.[1];
       if (pod === undefined) return await (others as Transport).exchange(request);
       paths.push(request.path);
-      const given = answer(pod, request.path);
+      const given = respond(pod, request.path);
       if (given === "hangs") return await untilAborted(request);
       if (typeof given === "number") return { status: given, headers: {}, body: Readable.from([]) };
       const chunks = typeof given === "string" ? [Buffer.from(given)] : given;

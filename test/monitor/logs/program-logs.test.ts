@@ -8,7 +8,7 @@ import {
 } from "../../../src/monitor/logs/index.ts";
 import { loggerTime } from "../../../src/monitor/logs/reading/line-times.ts";
 import { seededRandom, VirtualClock } from "../../../src/runtime/base/index.ts";
-import { type Answer, inFile, withLogs } from "./kubelet.ts";
+import { type LogResponse, inFile, withLogs } from "./kubelet.ts";
 import { logAt, ordinaryLine, refusedLine, type Writer } from "./operators.ts";
 
 const MINUTE = 60_000;
@@ -63,7 +63,10 @@ describe("the logs that a command reads", () => {
   const clock = new VirtualClock();
   const now = clock.now();
 
-  async function read(wantedLogs: readonly WantedLog[], source: LogFiles | ((pod: string, path: string) => Answer)) {
+  async function read(
+    wantedLogs: readonly WantedLog[],
+    source: LogFiles | ((pod: string, path: string) => LogResponse),
+  ) {
     const logs = new CommandLogs();
     const transport = typeof source === "function" ? withLogs(source) : source;
     const ask = () => wantedLogs.map((wanted) => logs.logOf(wanted));
@@ -145,14 +148,14 @@ describe("the logs that a sidecar follows", () => {
 
   function follow(wantedLogs: WantedLog[], namespaces: readonly string[] = []) {
     const clock = new VirtualClock();
-    const answers = new Map<string, Writer | Answer>();
+    const responses = new Map<string, Writer | LogResponse>();
     const requests: Request[] = [];
     const outdated: string[] = [];
     const transport = withLogs((pod, path) => {
-      const given = answers.get(pod) ?? "";
-      const answer = typeof given === "object" && "from" in given ? logAt(given, path, clock) : given;
-      requests.push({ pod, at: clock.now(), bytes: typeof answer === "string" ? answer.length : 0 });
-      return answer;
+      const given = responses.get(pod) ?? "";
+      const response = typeof given === "object" && "from" in given ? logAt(given, path, clock) : given;
+      requests.push({ pod, at: clock.now(), bytes: typeof response === "string" ? response.length : 0 });
+      return response;
     });
     const ask = () => wantedLogs.map((wanted) => logs.logOf(wanted));
     const logs = new FollowedLogs({
@@ -166,7 +169,7 @@ describe("the logs that a sidecar follows", () => {
     const running = logs.run(stop);
     return {
       start: clock.now(),
-      answers,
+      responses,
       requests,
       outdated,
       ask,
@@ -183,7 +186,7 @@ describe("the logs that a sidecar follows", () => {
     await using rig = follow([wantedLog("a")]);
     const { start } = rig;
     const times = [start - 5 * MINUTE, start + 30_000, start + 60_000, start + 60_250];
-    rig.answers.set("a", writer(start - 10 * MINUTE, 250, ...times));
+    rig.responses.set("a", writer(start - 10 * MINUTE, 250, ...times));
     await rig.pass(2 * MINUTE);
     expect(rig.first().errors).toMatchObject(times.map((at) => ({ at, attempts: 1 })));
     expect(rig.first()).toMatchObject({ coveredFrom: start - 10 * MINUTE, readAt: start + 2 * MINUTE });
@@ -198,7 +201,7 @@ describe("the logs that a sidecar follows", () => {
     await using rig = follow(wantedLogs);
     for (const { log } of wantedLogs) {
       const text = "x".repeat(100 + Math.floor(random() * 900));
-      rig.answers.set(log.pod, { from: rig.start - 60 * MINUTE, everyMs: 10, textAt: () => text });
+      rig.responses.set(log.pod, { from: rig.start - 60 * MINUTE, everyMs: 10, textAt: () => text });
     }
     await rig.pass(2 * MINUTE);
     for (const round of Map.groupBy(rig.requests, ({ at }) => at).values()) {
@@ -226,7 +229,7 @@ describe("the logs that a sidecar follows", () => {
     const wantedLogs = [wantedLog("a")];
     await using rig = follow(wantedLogs);
     const at = rig.start + 20_000;
-    rig.answers.set("a", {
+    rig.responses.set("a", {
       from: rig.start,
       everyMs: 1_000,
       textAt: (time) => (time === at ? "Reconciling web" : "idle"),
@@ -240,9 +243,9 @@ describe("the logs that a sidecar follows", () => {
   it("keep their errors after a rotation, but not after a restart", async () => {
     const wantedLogs = [wantedLog("a")];
     await using rig = follow(wantedLogs);
-    rig.answers.set("a", writer(rig.start, 1_000, rig.start));
+    rig.responses.set("a", writer(rig.start, 1_000, rig.start));
     await rig.pass(40_000);
-    rig.answers.set("a", writer(rig.start + 40_000, 1_000));
+    rig.responses.set("a", writer(rig.start + 40_000, 1_000));
     await rig.pass(MINUTE);
     expect(rig.first()).toMatchObject({ errors: [{ at: rig.start }], coveredFrom: rig.start + 40_000 });
     expect(rig.outdated).toEqual(["a"]);
@@ -254,7 +257,7 @@ describe("the logs that a sidecar follows", () => {
   it("have the masked cause and excerpt of a crash, and no other line", async () => {
     const log = { pod: "a", container: "manager", previous: true };
     await using rig = follow([wantedLog("a", { log, startedAt: undefined })]);
-    rig.answers.set("a", "starting\npanic: cannot log in with password=hunter2\n");
+    rig.responses.set("a", "starting\npanic: cannot log in with password=hunter2\n");
     await rig.pass(MINUTE);
     expect(rig.first().log).toEqual({
       ...log,
@@ -265,19 +268,19 @@ describe("the logs that a sidecar follows", () => {
 
   it("are asked for once in ten minutes while they are forbidden", async () => {
     await using rig = follow([wantedLog("a", { isTroubled: true })]);
-    rig.answers.set("a", 403);
+    rig.responses.set("a", 403);
     await rig.pass(10 * MINUTE);
     expect([rig.ask(), rig.requests.length]).toEqual([["Forbidden"], 1]);
-    rig.answers.set("a", "");
+    rig.responses.set("a", "");
     await rig.pass(MINUTE);
     expect(rig.first().errors).toEqual([]);
   });
 
   it("outlast a slow request, but not a kubelet that stays slow, which delays no other", async () => {
     await using rig = follow([wantedLog("a", { isTroubled: true }), wantedLog("b")]);
-    rig.answers.set("a", writer(rig.start, 1_000, rig.start));
+    rig.responses.set("a", writer(rig.start, 1_000, rig.start));
     await rig.pass(30_000);
-    rig.answers.set("a", "hangs");
+    rig.responses.set("a", "hangs");
     await rig.pass(MINUTE);
     expect(rig.first()).toMatchObject({ errors: [{}], readAt: rig.start + 30_000 });
     await rig.pass(2 * MINUTE);

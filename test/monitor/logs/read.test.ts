@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { type LogFiles, type LogSubject, withLogs as read } from "../../../src/monitor/logs/index.ts";
 import { Tail } from "../../../src/monitor/logs/excerpt/tail.ts";
 import { type Transport, VirtualClock } from "../../../src/runtime/base/index.ts";
-import { type Answer, inFile, withLogs } from "./kubelet.ts";
+import { type LogResponse, inFile, withLogs } from "./kubelet.ts";
 
 const subjectOf = (pod: string): LogSubject => ({
   object: { namespace: "shop" },
@@ -15,7 +15,7 @@ async function readFrom(transport: Transport | LogFiles): Promise<LogSubject | u
   return (await read([subjectOf("a")], options))[0];
 }
 
-const readOne = (answer: Answer): Promise<LogSubject | undefined> => readFrom(withLogs(() => answer));
+const readOne = (response: LogResponse): Promise<LogSubject | undefined> => readFrom(withLogs(() => response));
 
 function* repeated(text: string, times: number, end: string): Generator<Uint8Array> {
   const chunk = Buffer.from(text);
@@ -54,8 +54,8 @@ describe("reading a log", () => {
     ["unable to retrieve container logs for containerd://1f", "Deleted"],
     [String.raw`failed to get parse function: unsupported log format: "\x00\n"`, "Unavailable"],
     ['failed to open log file "/var/log/pods/shop_a_1/main/0.log": permission denied', "Unavailable"],
-  ])("says why there is none after %s", async (answer, noLog) => {
-    expect(await readOne(answer)).toEqual({ ...subjectOf("a"), noLog });
+  ])("says why there is none after %s", async (response, noLog) => {
+    expect(await readOne(response)).toEqual({ ...subjectOf("a"), noLog });
   });
 
   it("quotes a program that cannot open a log file of its own", async () => {

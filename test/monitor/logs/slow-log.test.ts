@@ -24,12 +24,12 @@ async function rowWith(logTimeoutMs: number | undefined): Promise<ControllerView
     env: { clock },
     inspect: { logTimeoutMs, readMetrics: undefined, named: undefined },
   };
-  const answer = askCluster("controllers", options, (answers) => answers.controllers({ limit: 1 }));
+  const report = askCluster("controllers", options, (reports) => reports.controllers({ limit: 1 }));
   for (let seconds = 0; seconds < 80; seconds += 2) {
     objects.patch(resources.leases, metadata, { spec: renewed() });
     await cluster.settle({ advance: 2_000 });
   }
-  return (await answer).controllers.find(({ name }) => name === "widget-operator");
+  return (await report).controllers.find(({ name }) => name === "widget-operator");
 }
 
 it("a slow log leaves the row of a command as it is without the log", async () => {

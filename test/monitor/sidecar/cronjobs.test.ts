@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { CronJobsAnswer } from "../../../src/monitor/cronjobs/index.ts";
+import type { CronJobsReport } from "../../../src/monitor/cronjobs/index.ts";
 import { type CronJob, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { type Rig, startSidecar } from "./rig.ts";
@@ -74,19 +74,19 @@ describe("CronJobs in a sidecar", () => {
       cluster.objects.delete(resources.jobs, { namespace: "shop", name });
     }
     await cluster.settle();
-    const answer = await sidecar.json<CronJobsAnswer>("/api/v1/cronjobs");
-    expect(answer).toMatchObject({
+    const report = await sidecar.json<CronJobsReport>("/api/v1/cronjobs");
+    expect(report).toMatchObject({
       observedSince,
       cronJobs: [{ ...export1, state: "failed", lastSuccessAt, usualDurationSeconds: 300, missedRuns: 0 }],
       notes: [],
     });
-    expect(answer.cronJobs[0]?.runs.map(({ job, result }) => [job, result])).toEqual([
+    expect(report.cronJobs[0]?.runs.map(({ job, result }) => [job, result])).toEqual([
       ["export-3", "deleted"],
       ["export-2", "failed"],
       ["export-1", "succeeded"],
     ]);
     const { out } = await stalewatch("cronjobs", "--sidecar", sidecar.urls.status ?? "", "-o", "json");
-    expect(JSON.parse(out)).toEqual(answer);
+    expect(JSON.parse(out)).toEqual(report);
     expect(await metricsOf(sidecar)).toEqual({
       last_success_timestamp_seconds: Date.parse(lastSuccessAt) / 1_000,
       last_duration_seconds: 300,

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { ControllersAnswer } from "../../../src/monitor/controllers/index.ts";
+import type { ControllersReport } from "../../../src/monitor/controllers/index.ts";
 import { type DoctorResult, examine } from "../../../src/monitor/doctor/index.ts";
 import { genericOwner } from "../../../src/monitor/objects/index.ts";
-import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { DiscoveryFaults, type GroupFault } from "../../runtime/kube/discovery-faults.ts";
@@ -37,15 +37,15 @@ function addDeployments(): void {
   }
 }
 
-function findingIn({ controllers }: ControllersAnswer): string | undefined {
+function findingIn({ controllers }: ControllersReport): string | undefined {
   return controllers.find(({ name }) => name === "deployment")?.finding?.check;
 }
 
-function controllersOf(sidecar: Rig): Promise<ControllersAnswer> {
-  return sidecar.json<ControllersAnswer>("/api/v1/controllers");
+function controllersOf(sidecar: Rig): Promise<ControllersReport> {
+  return sidecar.json<ControllersReport>("/api/v1/controllers");
 }
 
-async function checkOnce(faults: DiscoveryFaults): Promise<ControllersAnswer> {
+async function checkOnce(faults: DiscoveryFaults): Promise<ControllersReport> {
   const options = { namespaces: [], profiles: [], limit: 5, timeoutMs: 30_000, userAgent: "test" };
   const checking = controllersInCluster({ ...options, cluster: faults.connection, env: { clock: cluster.clock } });
   await cluster.settle({ advance: 6_000 });
@@ -93,7 +93,7 @@ describe.each(FAILURES)("a group that fails (%s, %s)", (form, fault) => {
     await using sidecar = await startSidecar(cluster, { cluster: failing(METRICS).connection });
     await cluster.settle({ advance: 5 * MINUTE });
     expect((await controllersOf(sidecar)).unread).toMatchObject([{ what: `${METRICS}/v1beta1`, required: false }]);
-    expect((await sidecar.json<JobsAnswer>("/api/v1/jobs")).unread).toEqual([]);
+    expect((await sidecar.json<JobsReport>("/api/v1/jobs")).unread).toEqual([]);
     expect((await sidecar.get("status", "/")).body).toContain("There are no Jobs");
     expect(sidecar.lines.filter(({ level }) => level !== "info")).toMatchObject([
       { message: "Skipping unavailable API versions" },
@@ -103,9 +103,9 @@ describe.each(FAILURES)("a group that fails (%s, %s)", (form, fault) => {
   it("hides no finding of another group from a command", async () => {
     addDeployments();
     await cluster.settle({ advance: 10 * MINUTE });
-    const answer = await checkOnce(failing(METRICS));
-    expect(findingIn(answer)).toBe("no-answer");
-    expect(answer.unread).toMatchObject([{ what: `${METRICS}/v1beta1`, required: false }]);
+    const report = await checkOnce(failing(METRICS));
+    expect(findingIn(report)).toBe("no-answer");
+    expect(report.unread).toMatchObject([{ what: `${METRICS}/v1beta1`, required: false }]);
   });
 
   it("is required input of a command if it has a profile", async () => {
@@ -117,7 +117,7 @@ describe.each(FAILURES)("a group that fails (%s, %s)", (form, fault) => {
     const faults = failing(runs.group);
     const ownerRules = [genericOwner({ ...runs, namespaced: true })];
     await using sidecar = await startSidecar(cluster, { cluster: faults.connection, ownerRules });
-    const unread = async (): Promise<unknown> => (await sidecar.json<JobsAnswer>("/api/v1/jobs")).unread;
+    const unread = async (): Promise<unknown> => (await sidecar.json<JobsReport>("/api/v1/jobs")).unread;
     await cluster.settle({ advance: 10_000 });
     expect(await unread()).toMatchObject([{ what: "runs.example.com", required: true }]);
     faults.groups.clear();
@@ -131,9 +131,9 @@ describe.each(FAILURES)("a group that fails (%s, %s)", (form, fault) => {
     await using sidecar = await startSidecar(cluster, { cluster: faults.connection });
     faults.groups.set("apps", fault);
     await cluster.settle({ advance: 15 * MINUTE });
-    const answer = await controllersOf(sidecar);
-    expect(findingIn(answer)).toBe("no-answer");
-    expect(answer).toMatchObject({ notes: [], unread: [{ what: "apps/v1", required: false }] });
+    const report = await controllersOf(sidecar);
+    expect(findingIn(report)).toBe("no-answer");
+    expect(report).toMatchObject({ notes: [], unread: [{ what: "apps/v1", required: false }] });
   });
 
   it.each([

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { answersOfFiles } from "../../../src/monitor/answers/index.ts";
-import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
+import { fileReports } from "../../../src/monitor/answers/index.ts";
+import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
 import { KubeClient, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { jobsInCluster } from "../answers.ts";
@@ -14,7 +14,7 @@ const HOUR = 60 * MINUTE;
 const DAY = 24 * HOUR;
 const BLAMED = "critical CronJob controller";
 
-function alertsIn({ findings }: JobsAnswer): string[] {
+function alertsIn({ findings }: JobsReport): string[] {
   return findings
     .filter(({ state }) => state === "stuck")
     .map(({ severity, cause = "" }) => `${severity} ${cause}`.trim());
@@ -53,7 +53,7 @@ describe("in a cluster", () => {
 
   async function alertsAt(ms: number, sidecar: Rig): Promise<string[]> {
     await advanceTo(ms);
-    return alertsIn(await sidecar.json<JobsAnswer>("/api/v1/jobs"));
+    return alertsIn(await sidecar.json<JobsReport>("/api/v1/jobs"));
   }
 
   describe.each([
@@ -87,9 +87,9 @@ describe("in a cluster", () => {
         cluster: { server: "embedded", transport: cluster.transport() },
         env: { clock: cluster.clock },
       };
-      const answer = jobsInCluster({ ...options, namespaces: [], timeoutMs: MINUTE, all: true });
+      const report = jobsInCluster({ ...options, namespaces: [], timeoutMs: MINUTE, all: true });
       await cluster.settle();
-      expect(alertsIn(await answer)).toEqual([]);
+      expect(alertsIn(await report)).toEqual([]);
     });
   });
 
@@ -134,8 +134,8 @@ describe("in a dump of a CronJob that last ran on Monday at 02:00", () => {
 
   async function causesAt(ms: number, ...items: object[]): Promise<(string | undefined)[]> {
     const folder = folderOf({ "dump.json": JSON.stringify({ apiVersion: "v1", kind: "List", items }) });
-    const answers = await answersOfFiles("jobs", { paths: [join(folder, "dump.json")], at: monday + ms });
-    return answers.jobs({}).findings.map(({ cause }) => cause);
+    const reports = await fileReports("jobs", { paths: [join(folder, "dump.json")], at: monday + ms });
+    return reports.jobs({}).findings.map(({ cause }) => cause);
   }
 
   it.each([

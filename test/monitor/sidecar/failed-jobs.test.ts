@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import type { ServerResponse } from "node:http";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
 import { systemClock } from "../../../src/runtime/base/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
@@ -54,9 +54,9 @@ async function finish(
   await cluster.settle({ advance: 1_000 });
 }
 
-const answer = (rig = sidecar): Promise<JobsAnswer> => rig.json("/api/v1/jobs");
+const report = (rig = sidecar): Promise<JobsReport> => rig.json("/api/v1/jobs");
 const reported = async (rig = sidecar): Promise<string[]> =>
-  (await answer(rig)).findings.map(({ object, state, severity }) => `${object.name} ${state} ${severity}`);
+  (await report(rig)).findings.map(({ object, state, severity }) => `${object.name} ${state} ${severity}`);
 const metrics = async (): Promise<string> => (await sidecar.get("metrics", "/metrics")).body;
 
 const page = async (): Promise<string> =>
@@ -95,7 +95,7 @@ describe("a failed Job", () => {
   ])("has the reason %s: %s", async (reason, message, pod) => {
     await start("a", pod);
     await finish("a");
-    expect((await answer()).findings).toMatchObject([
+    expect((await report()).findings).toMatchObject([
       { check: "job-failed", reason, message, owner: { name: "export" } },
     ]);
   });
@@ -105,13 +105,13 @@ describe("a failed Job", () => {
     await finish("a");
     await start("b");
     expect(await reported()).toEqual(["a failed warning"]);
-    expect(await answer()).toMatchObject({ healthy: 1, counts: { running: 1, failed: 1, stuck: 0 } });
+    expect(await report()).toMatchObject({ healthy: 1, counts: { running: 1, failed: 1, stuck: 0 } });
     expect(await metrics()).toMatch(
       /^stalewatch_failed_since_timestamp_seconds\{check="job-failed",reason="Error",.*name="a"/m,
     );
     expect(await metrics()).not.toMatch(/^stalewatch_stuck_/m);
     await finish("b", "Complete");
-    expect(await answer()).toMatchObject({ findings: [], healthy: 1, counts: { succeeded: 1, failed: 1 } });
+    expect(await report()).toMatchObject({ findings: [], healthy: 1, counts: { succeeded: 1, failed: 1 } });
     expect(await metrics()).not.toMatch(/^stalewatch_failed_/m);
   });
 
@@ -175,14 +175,14 @@ describe("a failed Job", () => {
     cluster.objects.patch(resources.pods, "a-x", { status: WITH_MESSAGE.status });
     cluster.objects.delete(resources.pods, "a-x", { gracePeriodSeconds: 0 });
     await finish("a");
-    const [finding] = (await answer()).findings;
+    const [finding] = (await report()).findings;
     expect(finding?.message).toContain("code 3");
     expect(finding?.next).toMatchObject([
       { command: "kubectl -n default describe job a" },
       { text: expect.stringContaining("--keep-logs") },
     ]);
     await using later = await startSidecar(cluster);
-    expect((await answer(later)).findings).toMatchObject([{ reason: "BackoffLimitExceeded" }]);
+    expect((await report(later)).findings).toMatchObject([{ reason: "BackoffLimitExceeded" }]);
   });
 
   it("shows its termination message only in the API and the command, unless it is turned off", async () => {
@@ -198,7 +198,7 @@ describe("a failed Job", () => {
     const others = [
       await metrics(),
       sidecar.lines,
-      await answer(without),
+      await report(without),
       await jobs(url, "--output=json", "--termination-messages=false"),
     ];
     expect(JSON.stringify(others)).not.toContain("hunter2");
@@ -228,7 +228,7 @@ describe("a failed Job with a TTL", () => {
   it("stays although it is gone at once, is replaced by a later failure, and ends with a success that is gone too", async () => {
     run("a", "Failed");
     await remove("a");
-    expect((await answer()).findings).toMatchObject([
+    expect((await report()).findings).toMatchObject([
       { message: "Container main exited with code 3", owner: { name: "export" } },
     ]);
     run("b", "Failed");
@@ -249,7 +249,7 @@ describe("a failed Job with a TTL", () => {
 
     await remove("a");
     expect(await metrics()).toMatch(mark);
-    expect(await answer()).toMatchObject({ findings: [{ deleted: true }], counts: { failed: 0 } });
+    expect(await report()).toMatchObject({ findings: [{ deleted: true }], counts: { failed: 0 } });
     expect(await summary()).toBe("0 of 1 Job healthy, 1 failed (1 deleted).");
 
     const conditions = [{ type: "Failed", status: "True", lastTransitionTime: time() }];
@@ -319,7 +319,7 @@ describe("a failed Job with a TTL", () => {
       if (when === "during") await remove("a");
       expect(readFileSync(join(stateDir, "observed-states.json"), "utf8")).not.toContain("hunter2");
       await using second = await startSidecar(cluster, { stateDir });
-      expect((await answer(second)).findings).toMatchObject([
+      expect((await report(second)).findings).toMatchObject([
         { severity: "warning", message: "Container main exited with code 3" },
       ]);
     },
@@ -340,12 +340,12 @@ describe("the events of a deleted pod", () => {
     });
     await finish("a");
     const expected = [{ reason: "Evicted", message: "The pod was evicted: deleting pod for node scale down" }];
-    expect((await answer()).findings).toMatchObject(expected);
+    expect((await report()).findings).toMatchObject(expected);
     cluster.objects.delete(resources.events, "down");
     await cluster.settle({ advance: 180_000 });
     const before = await lookups();
     await cluster.settle({ advance: 180_000 });
-    expect((await answer()).findings).toMatchObject(expected);
+    expect((await report()).findings).toMatchObject(expected);
     expect(before).toBeDefined();
     expect(await lookups()).toBe(before);
   });
@@ -369,7 +369,7 @@ it.each([
   await finish("a");
   if (isDeleted) cluster.objects.delete(resources.pods, "a-x");
   await cluster.settle({ advance: 1_000 });
-  expect((await answer()).findings[0]?.next[0]?.text).toMatch(step);
+  expect((await report()).findings[0]?.next[0]?.text).toMatch(step);
 });
 
 describe("stalewatch jobs", () => {
@@ -416,7 +416,7 @@ describe("stalewatch jobs", () => {
   });
 });
 
-const selected = (team: string): Promise<JobsAnswer> => sidecar.json(`/api/v1/jobs?selector=team%3D${team}`);
+const selected = (team: string): Promise<JobsReport> => sidecar.json(`/api/v1/jobs?selector=team%3D${team}`);
 
 it("a selector finds a failed Job that its TTL has removed", async () => {
   const metadata = { ownerReferences, labels: { team: "a" } };
@@ -432,7 +432,7 @@ it("a Job is unknown while its finding waits for Events", async () => {
   cluster.faults.slowRequests({ match: { resource: "events" }, ms: 5_000 });
   addJob(cluster, "a", { status: { startTime: time(3_600_000) } });
   await cluster.settle({ advance: 1_000 });
-  expect(await answer()).toMatchObject({ findings: [], healthy: 0, counts: { unknown: 1 } });
+  expect(await report()).toMatchObject({ findings: [], healthy: 0, counts: { unknown: 1 } });
   expect(await jobs(`--sidecar=${sidecar.urls.status}`)).toMatchObject({
     err: expect.stringContaining("Job default/a is still being evaluated") as string,
   });
@@ -477,9 +477,9 @@ describe.for([
     "waits for the finding with $argv",
     async ({ argv }) => {
       const evaluating = [{ namespace: "default", name: "a", uid }];
-      expect(await answer()).toMatchObject({ findings: [], counts: { unknown }, evaluating });
+      expect(await report()).toMatchObject({ findings: [], counts: { unknown }, evaluating });
       expect(await jobsWithExitCode(argv)).toMatchObject({ code: 10, hasWaited: true });
-      expect((await answer()).findings).toMatchObject([{ object: { name: "a" } }]);
+      expect((await report()).findings).toMatchObject([{ object: { name: "a" } }]);
     },
   );
 
@@ -490,7 +490,7 @@ describe.for([
       addJobWithoutPod("b");
     });
     expect(await jobsWithExitCode([], recover)).toMatchObject({ code: 0, hasWaited: true });
-    expect((await answer()).evaluating).toMatchObject([{ name: "b" }]);
+    expect((await report()).evaluating).toMatchObject([{ name: "b" }]);
   });
 
   it("exits with 1 if the lookup outlasts the timeout", async () => {

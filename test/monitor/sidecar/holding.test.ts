@@ -15,7 +15,7 @@ async function measuredBy(sidecar: Rig): Promise<readonly string[]> {
     .toSorted();
 }
 
-async function answersOf(sidecar: Rig): Promise<readonly unknown[]> {
+async function reportsOf(sidecar: Rig): Promise<readonly unknown[]> {
   return [await sidecar.json("/api/v1/jobs?all=true"), await sidecar.json("/api/v1/cronjobs")];
 }
 
@@ -33,7 +33,7 @@ test.for([
     runs.next();
     await cluster.settle({ advance: 500 });
   }
-  expect(await answersOf(holding)).toEqual(await answersOf(prompt));
+  expect(await reportsOf(holding)).toEqual(await reportsOf(prompt));
   const measured = await measuredBy(holding);
   expect(measured).toEqual(await measuredBy(prompt));
   expect(measured).toContain('stalewatch_controller_response_seconds_count{controller="default-scheduler"} 4');

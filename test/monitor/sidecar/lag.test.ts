@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Clock } from "../../../src/runtime/base/index.ts";
-import type { CachesAnswer, CacheView } from "../../../src/runtime/status/index.ts";
+import type { CachesReport, CacheView } from "../../../src/runtime/status/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { delayCacheWatches } from "../lag/delayed-watches.ts";
@@ -25,7 +25,7 @@ function addJob(name: string): void {
 }
 
 async function jobsCache(sidecar: Rig): Promise<CacheView> {
-  const { caches } = await sidecar.json<CachesAnswer>("/api/v1/caches");
+  const { caches } = await sidecar.json<CachesReport>("/api/v1/caches");
   return caches.find(({ resource }) => resource === "jobs") as CacheView;
 }
 
@@ -155,7 +155,7 @@ describe("the lag of the sidecar's own caches", () => {
     for (let minute = 0; minute < 60; minute += 1) {
       cluster.objects.create(resources.configMaps, { metadata: { name: `m${minute}`, namespace: "shop" } });
       await cluster.settle({ advance: 60_000 });
-      const { caches } = await sidecar.json<CachesAnswer>("/api/v1/caches");
+      const { caches } = await sidecar.json<CachesReport>("/api/v1/caches");
       for (const { state } of caches) states.add(state);
     }
     expect([...states]).toEqual(["fresh"]);

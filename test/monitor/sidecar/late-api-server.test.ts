@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { type ControllersAnswer, hasProblem } from "../../../src/monitor/controllers/index.ts";
-import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
+import { type ControllersReport, hasProblem } from "../../../src/monitor/controllers/index.ts";
+import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { addJob } from "../jobs/rig.ts";
@@ -22,7 +22,7 @@ async function pageOf(sidecar: Rig): Promise<string> {
 }
 
 async function blamedBy(sidecar: Rig): Promise<readonly string[]> {
-  const { controllers } = await sidecar.json<ControllersAnswer>("/api/v1/controllers");
+  const { controllers } = await sidecar.json<ControllersReport>("/api/v1/controllers");
   return controllers
     .filter(hasProblem)
     .map(({ name }) => name)
@@ -30,7 +30,7 @@ async function blamedBy(sidecar: Rig): Promise<readonly string[]> {
 }
 
 /** Nothing answers a new Job and a changed Deployment for some minutes, while the watch cache has this lag. */
-async function unanswered(lagMs: number, minutes: number): Promise<Rig> {
+async function unreconciled(lagMs: number, minutes: number): Promise<Rig> {
   const sidecar = await startSidecar(cluster);
   cluster.objects.create(deployments, { metadata: { name: "cart" }, spec: { replicas: 1 } });
   cluster.objects.patch(deployments, "cart", { status: { observedGeneration: 1 } });
@@ -47,18 +47,18 @@ async function unanswered(lagMs: number, minutes: number): Promise<Rig> {
 
 describe("objects without an answer", () => {
   it("blame their controllers while the API server is up to date", async () => {
-    await using sidecar = await unanswered(0, 11);
+    await using sidecar = await unreconciled(0, 11);
     expect(await blamedBy(sidecar)).toEqual(["deployment", "job"]);
-    expect((await sidecar.json<JobsAnswer>("/api/v1/jobs")).findings).toMatchObject([{ cause: "Job controller" }]);
+    expect((await sidecar.json<JobsReport>("/api/v1/jobs")).findings).toMatchObject([{ cause: "Job controller" }]);
     expect(await pageOf(sidecar)).not.toContain("watch cache");
   });
 
   it("blame the API server in all reports while its lag explains them", async () => {
-    await using sidecar = await unanswered(6 * MINUTE, 11);
-    const { controllers } = await sidecar.json<ControllersAnswer>("/api/v1/controllers");
+    await using sidecar = await unreconciled(6 * MINUTE, 11);
+    const { controllers } = await sidecar.json<ControllersReport>("/api/v1/controllers");
     expect(new Set(controllers.map(({ status }) => status))).toEqual(new Set(["unknown"]));
     for (const { why } of controllers) expect(why).toContain("API server's watch cache");
-    expect((await sidecar.json<JobsAnswer>("/api/v1/jobs")).findings).toMatchObject([
+    expect((await sidecar.json<JobsReport>("/api/v1/jobs")).findings).toMatchObject([
       {
         check: "job-ignored",
         cause: "the API server",
@@ -75,12 +75,12 @@ describe("objects without an answer", () => {
   });
 
   it("blame their controllers only when they have had time for the backlog after that lag", async () => {
-    await using sidecar = await unanswered(6 * MINUTE, 11);
+    await using sidecar = await unreconciled(6 * MINUTE, 11);
     for (const replica of cluster.replicas) replica.lagMs = 0;
     while ((await sidecar.get("status", "/api/v1/caches")).body.includes("watch-cache"))
       await cluster.settle({ advance: 1_000 });
     expect(await blamedBy(sidecar)).toEqual([]);
-    const { controllers } = await sidecar.json<ControllersAnswer>("/api/v1/controllers");
+    const { controllers } = await sidecar.json<ControllersReport>("/api/v1/controllers");
     expect(new Set(controllers.map(({ status }) => status))).toEqual(new Set(["unknown"]));
     expect(await pageOf(sidecar)).toMatch(/statefulset\. The API server's watch cache .* has only just caught up\./);
     await cluster.settle({ advance: 30_000 });
@@ -88,7 +88,7 @@ describe("objects without an answer", () => {
   });
 
   it("blame their controllers if they have waited much longer than the API server lags", async () => {
-    await using sidecar = await unanswered(MINUTE, 11);
+    await using sidecar = await unreconciled(MINUTE, 11);
     expect(await blamedBy(sidecar)).toEqual(["deployment", "job"]);
   });
 });
@@ -110,7 +110,7 @@ describe("writes that arrive together while the API server catches up", () => {
       cluster.objects.patch(deployments, "cart", { metadata: { annotations: { second: String(second) } } });
       await cluster.settle({ advance: everySeconds * 1_000 });
       if (second < catchesUpAt) continue;
-      const { controllers } = await sidecar.json<ControllersAnswer>("/api/v1/controllers");
+      const { controllers } = await sidecar.json<ControllersReport>("/api/v1/controllers");
       for (const { finding } of controllers) if (finding) checks.add(finding.check);
     }
     expect([...checks]).toEqual(expected);

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { CronJobsAnswer } from "../../../src/monitor/cronjobs/index.ts";
-import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
+import type { CronJobsReport } from "../../../src/monitor/cronjobs/index.ts";
+import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
 import type { ExchangeRequest } from "../../../src/runtime/base/index.ts";
 import { type Resource, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
@@ -53,7 +53,7 @@ async function stuckAmongHealthyJobs(): Promise<readonly string[]> {
     startJob(`healthy-${step}`);
     if (step >= 12) finishJob(`healthy-${step - 12}`);
     await cluster.settle({ advance: STEP_MS });
-    const { findings } = await sidecar.json<JobsAnswer>("/api/v1/jobs");
+    const { findings } = await sidecar.json<JobsReport>("/api/v1/jobs");
     for (const { object, check } of findings) stuck.add(`${object.name} ${check}`);
   }
   return [...stuck];
@@ -87,6 +87,6 @@ it("counts no missed run while its cache of CronJobs is late", async () => {
   await cluster.settle({ advance: 50_000 });
   cluster.objects.patch(resources.cronJobs, "export", { status: { lastScheduleTime: time() } });
   await cluster.settle({ advance: STEP_MS });
-  const { cronJobs } = await sidecar.json<CronJobsAnswer>("/api/v1/cronjobs");
+  const { cronJobs } = await sidecar.json<CronJobsReport>("/api/v1/cronjobs");
   expect(cronJobs.find(({ name }) => name === "export")).toMatchObject({ missedRuns: 0 });
 });

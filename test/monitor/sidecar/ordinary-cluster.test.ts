@@ -3,8 +3,8 @@ import { Readable } from "node:stream";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type ExchangeRequest, seededRandom, type Transport } from "../../../src/runtime/base/index.ts";
 import { type Resource, resources } from "../../../src/runtime/kube/index.ts";
-import type { CachesAnswer, CacheView } from "../../../src/runtime/status/index.ts";
-import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
+import type { CachesReport, CacheView } from "../../../src/runtime/status/index.ts";
+import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
 import type { SidecarOptions } from "../../../src/monitor/sidecar/index.ts";
 import { connectionReset } from "../../../src/testing/errors.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
@@ -72,7 +72,7 @@ async function pass(seconds: number, each?: () => unknown): Promise<void> {
 }
 
 async function cachesOf(sidecar: Rig): Promise<readonly CacheView[]> {
-  return (await sidecar.json<CachesAnswer>("/api/v1/caches")).caches;
+  return (await sidecar.json<CachesReport>("/api/v1/caches")).caches;
 }
 
 async function jobsCache(sidecar: Rig, target = "self"): Promise<CacheView | undefined> {
@@ -83,7 +83,7 @@ async function statesDuring(sidecar: Rig, seconds: number): Promise<readonly str
   const states = new Set<string>();
   await pass(seconds, async () => {
     for (const { state } of await cachesOf(sidecar)) states.add(state);
-    const { unread } = await sidecar.json<JobsAnswer>("/api/v1/jobs");
+    const { unread } = await sidecar.json<JobsReport>("/api/v1/jobs");
     for (const { message } of unread) states.add(message);
   });
   return [...states].toSorted();
@@ -255,7 +255,7 @@ describe("a restart of one API server", () => {
     await pass(40);
     cluster.faults.breakWatches();
     await cluster.settle();
-    expect((await sidecar.json<JobsAnswer>("/api/v1/jobs")).outage).toBeUndefined();
+    expect((await sidecar.json<JobsReport>("/api/v1/jobs")).outage).toBeUndefined();
     expect(["fresh", "following"]).toEqual(expect.arrayContaining([...(await statesDuring(sidecar, 30))]));
   });
 });

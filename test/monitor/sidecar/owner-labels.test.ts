@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
 import { ruleFile } from "../../../src/monitor/mixin/index.ts";
 import { lookupResources } from "../../../src/monitor/objects/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
@@ -109,9 +109,9 @@ describe("--owner-labels", () => {
     await using sidecar = await startSidecar(cluster, { ownerLabels, namespaces: ["default"] });
     await addFailed("a", { labels: { "app.kubernetes.io/name": "shop" } });
     expect(await exported(sidecar)).toEqual(["a - shop"]);
-    const answer = await sidecar.json<JobsAnswer>("/api/v1/jobs");
-    expect(answer.findings).toHaveLength(1);
-    expect(JSON.stringify([answer, sidecar.lines])).not.toMatch(/list namespaces|Lookup failed/);
+    const report = await sidecar.json<JobsReport>("/api/v1/jobs");
+    expect(report.findings).toHaveLength(1);
+    expect(JSON.stringify([report, sidecar.lines])).not.toMatch(/list namespaces|Lookup failed/);
   });
 
   it("has no metric and reads no namespace without the flag", async () => {

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Transport } from "../../../src/runtime/base/index.ts";
-import type { CachesAnswer, DelayView } from "../../../src/runtime/status/index.ts";
-import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
+import type { CachesReport, DelayView } from "../../../src/runtime/status/index.ts";
+import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
 import { captfOwners, genericOwner } from "../../../src/monitor/objects/index.ts";
 import { apiVersionOf, defineResource, type Resource, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
@@ -56,14 +56,14 @@ function start(more: Parameters<typeof startSidecar>[1] = {}): Promise<Rig> {
 }
 
 async function ownersIn(sidecar: Rig): Promise<readonly string[]> {
-  const { findings } = await sidecar.json<JobsAnswer>("/api/v1/jobs?all");
+  const { findings } = await sidecar.json<JobsReport>("/api/v1/jobs?all");
   return findings
     .filter(({ object }) => object.kind !== "Job")
     .map(({ check, object, reason }) => `${object.kind} ${object.name} ${check} ${reason}`);
 }
 
 async function notesOf(sidecar: Rig): Promise<readonly string[]> {
-  return (await sidecar.json<JobsAnswer>("/api/v1/jobs")).notes;
+  return (await sidecar.json<JobsReport>("/api/v1/jobs")).notes;
 }
 
 describe("a discovered owner type", () => {
@@ -75,7 +75,7 @@ describe("a discovered owner type", () => {
     await cluster.settle({ advance: 2_000 });
     expect(await ownersIn(sidecar)).toEqual(["Run export owner-status ReadyWithFailedJob"]);
     await cluster.settle({ advance: 5 * MINUTE });
-    const { findings } = await sidecar.json<JobsAnswer>("/api/v1/jobs");
+    const { findings } = await sidecar.json<JobsReport>("/api/v1/jobs");
     expect(findings.find(({ object }) => object.kind === "Run")).toMatchObject({
       state: "stuck",
       owner: { name: "export" },
@@ -139,7 +139,7 @@ describe("a discovered owner type", () => {
     expect(await ownersIn(sidecar)).toEqual([]);
     addJob("after", {}, "Complete");
     await cluster.settle();
-    expect((await sidecar.json<JobsAnswer>("/api/v1/jobs")).objects["jobs"]).toBe(2);
+    expect((await sidecar.json<JobsReport>("/api/v1/jobs")).objects["jobs"]).toBe(2);
   });
 
   it("is discovered again soon after a failed request", async () => {
@@ -226,7 +226,7 @@ describe("a custom owner type below k8s.io", () => {
   it("keeps the name of its cache with --watch-resource, and a note says how to evaluate it", async () => {
     await using sidecar = await start({ watchResources: [tasks] });
     await cluster.settle({ advance: 2_000 });
-    const { caches } = await sidecar.json<CachesAnswer>("/api/v1/caches");
+    const { caches } = await sidecar.json<CachesReport>("/api/v1/caches");
     expect(caches.filter(({ resource }) => resource === "tasks")).toMatchObject([{ name: "stalewatch" }]);
     expect(await notesOf(sidecar)).toEqual([expect.stringMatching(/^Task\..* name the type in a file for --owners$/)]);
   });
@@ -250,7 +250,7 @@ describe("--owners with --watch-resource", () => {
     await cluster.settle({ advance: MINUTE });
     cluster.objects.patch(runs, "shop/export", { status: { observedGeneration: 2 } });
     await cluster.settle({ advance: MINUTE });
-    const { caches, delays } = await sidecar.json<CachesAnswer & { delays: readonly DelayView[] }>("/api/v1/caches");
+    const { caches, delays } = await sidecar.json<CachesReport & { delays: readonly DelayView[] }>("/api/v1/caches");
     expect(caches.flatMap(({ resource, name }) => (resource === "runs" ? [name] : [])).toSorted()).toEqual(names);
     expect(delays.find(({ resource }) => resource === "runs")).toMatchObject({
       delay: "observed_generation",

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { ControllersAnswer } from "../../../src/monitor/controllers/index.ts";
-import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
+import type { ControllersReport } from "../../../src/monitor/controllers/index.ts";
+import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { samplesOf } from "../../real/harness/sidecar.ts";
@@ -47,13 +47,13 @@ async function renewFor(ms: number, ...leases: readonly Ref[]): Promise<void> {
 }
 
 async function findingsOf(sidecar: Rig): Promise<readonly string[]> {
-  const { findings } = await sidecar.json<JobsAnswer>("/api/v1/jobs");
+  const { findings } = await sidecar.json<JobsReport>("/api/v1/jobs");
   return findings.map(({ reason, state }) => `${reason} ${state}`);
 }
 
 /** Returns the status of each controller whose Lease seems to have no leader. */
 async function leaderless(sidecar: Rig): Promise<readonly string[]> {
-  const { controllers } = await sidecar.json<ControllersAnswer>("/api/v1/controllers");
+  const { controllers } = await sidecar.json<ControllersReport>("/api/v1/controllers");
   return controllers.filter(({ why }) => /leader|lease/i.test(why)).map(({ status }) => status);
 }
 
@@ -220,7 +220,7 @@ describe("the Lease cache", () => {
     expect(await metricOf(sidecar, "stalewatch_cache_state", { state: "unknown" })).toBe(1);
     expect(await metricOf(sidecar, "stalewatch_cache_lag_upper_bound_seconds")).toBe(300);
     expect(await metricOf(sidecar, "stalewatch_list_failures_total", { purpose: "cache" })).toBeGreaterThan(5);
-    const { unread } = await sidecar.json<JobsAnswer>("/api/v1/jobs");
+    const { unread } = await sidecar.json<JobsReport>("/api/v1/jobs");
     expect(unread.map(({ what }) => what)).toEqual(["leases.coordination.k8s.io"]);
     fault.stop();
     await cluster.settle({ advance: 30_000 });
@@ -232,7 +232,7 @@ describe("the Lease cache", () => {
     addLease({ namespace: "kube-node-lease", name: "node-1" });
     addLease(MANAGER);
     await cluster.settle({ advance: 10_000 });
-    expect((await sidecar.json<JobsAnswer>("/api/v1/jobs")).objects).toMatchObject({ leases: 1 });
+    expect((await sidecar.json<JobsReport>("/api/v1/jobs")).objects).toMatchObject({ leases: 1 });
   });
 
   it("keeps its watches for several namespaces, which would each need a list", async () => {

@@ -56,8 +56,8 @@ export async function startSidecar(cluster: EmbeddedCluster, more: Partial<Sidec
   const urls = await sidecar.whenListening();
   await cluster.settle();
   const get = async (listener: keyof ListenerUrls, path: string): Promise<Page> => {
-    const answer = await fetch(`${urls[listener]}${path}`, { headers: { connection: "close" } });
-    return { status: answer.status, body: await answer.text() };
+    const response = await fetch(`${urls[listener]}${path}`, { headers: { connection: "close" } });
+    return { status: response.status, body: await response.text() };
   };
   const stop = async (): Promise<void> => {
     stopping.abort();

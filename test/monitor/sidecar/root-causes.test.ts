@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
 import { apiVersionOf, type Resource, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { folderOf, jsonList } from "../sources/files.ts";
@@ -60,7 +60,7 @@ function exceedQuota(runs: readonly Run[]): void {
 }
 
 async function listed(sidecar: Rig): Promise<readonly string[]> {
-  const { findings } = await sidecar.json<JobsAnswer>("/api/v1/jobs");
+  const { findings } = await sidecar.json<JobsReport>("/api/v1/jobs");
   return findings
     .map(({ check, causedBy }) => (causedBy ? `${check} by ${causedBy.check} of ${causedBy.name}` : check))
     .toSorted();

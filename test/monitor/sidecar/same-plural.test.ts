@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
 import { genericOwner } from "../../../src/monitor/objects/index.ts";
 import { apiVersionOf, defineResource, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
@@ -24,7 +24,7 @@ it("counts jobs.batch.volcano.sh separately from jobs.batch", async () => {
   });
   await using sidecar = await startSidecar(cluster, { ownerRules: [genericOwner({ ...others, namespaced: true })] });
   await cluster.settle({ advance: 3_600_000 });
-  const { objects, counts, findings } = await sidecar.json<JobsAnswer>("/api/v1/jobs");
+  const { objects, counts, findings } = await sidecar.json<JobsReport>("/api/v1/jobs");
   expect(findings.map(({ object }) => `${object.apiVersion} ${object.kind} ${object.name}`)).toEqual([
     "batch.volcano.sh/v1alpha1 Job train",
     "batch/v1 Job train-1",

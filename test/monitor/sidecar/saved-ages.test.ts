@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
 import { captfOwners } from "../../../src/monitor/objects/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
@@ -101,7 +101,7 @@ function start(stateDir: string = dir): Promise<Rig> {
 }
 
 async function findingsOf(sidecar: Rig): Promise<readonly string[]> {
-  const { findings } = await sidecar.json<JobsAnswer>("/api/v1/jobs?all");
+  const { findings } = await sidecar.json<JobsReport>("/api/v1/jobs?all");
   return findings.map(({ check, state, severity, since, sinceSource }) =>
     [check, state, severity, since, sinceSource].join(" "),
   );

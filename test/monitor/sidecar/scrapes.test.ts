@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { CachesAnswer, CacheView } from "../../../src/runtime/status/index.ts";
-import { ScrapeError, type TargetsAnswer, type TargetView } from "../../../src/monitor/targets/index.ts";
+import type { CachesReport, CacheView } from "../../../src/runtime/status/index.ts";
+import { ScrapeError, type TargetsReport, type TargetView } from "../../../src/monitor/targets/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { FakeTarget } from "./fake-target.ts";
@@ -41,12 +41,12 @@ function uniqueCounters(scrape: number): string {
 }
 
 async function about(sidecar: Rig): Promise<TargetView> {
-  const { targets } = await sidecar.json<TargetsAnswer>("/api/v1/targets");
+  const { targets } = await sidecar.json<TargetsReport>("/api/v1/targets");
   return targets[0] as TargetView;
 }
 
 async function theCache(sidecar: Rig): Promise<CacheView | undefined> {
-  const { caches } = await sidecar.json<CachesAnswer>("/api/v1/caches");
+  const { caches } = await sidecar.json<CachesReport>("/api/v1/caches");
   return caches.find((cache) => cache.target === "kcm");
 }
 
@@ -152,7 +152,7 @@ describe("a failing target", () => {
     broken.failure = new ScrapeError("forbidden", "it refuses", "allow it");
     await using sidecar = await startSidecar(cluster, { targets: [broken.as("broken"), target.as("kcm")] });
     await cluster.settle({ advance: 1_000 });
-    const { targets } = await sidecar.json<TargetsAnswer>("/api/v1/targets");
+    const { targets } = await sidecar.json<TargetsReport>("/api/v1/targets");
     expect(targets.map(({ name, up }) => [name, up])).toEqual([
       ["broken", false],
       ["kcm", true],
@@ -334,7 +334,7 @@ describe("the metrics of a target", () => {
     }
     await using sidecar = await start();
     await nextScrape(2);
-    const { caches } = await sidecar.json<CachesAnswer>("/api/v1/caches");
+    const { caches } = await sidecar.json<CachesReport>("/api/v1/caches");
     const found = caches.filter(({ group }) => group === "policy.example");
     expect(found.map(({ resource, state }) => [resource, state])).toEqual([["policies", "fresh"]]);
     expect((await about(sidecar)).notes).toEqual(["ignored 1 cache with a different plural for the same type"]);
@@ -349,7 +349,7 @@ describe("the metrics of a target", () => {
       [],
     );
     expect(body).toContain(`${SKIPS}{target="kcm",controller="a\\nb",group="",resource="\\\\x1b[31m"} 1`);
-    const { caches } = await sidecar.json<CachesAnswer>("/api/v1/caches");
+    const { caches } = await sidecar.json<CachesReport>("/api/v1/caches");
     expect(caches.find(({ name }) => name.includes("evil"))).toMatchObject({ state: "unknown" });
   });
 

@@ -1,8 +1,8 @@
 import { createServer } from "node:net";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Transport } from "../../../src/runtime/base/index.ts";
-import type { CachesAnswer, QueuesAnswer, RequeuesAnswer } from "../../../src/runtime/status/index.ts";
-import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
+import type { CachesReport, QueuesReport, RequeuesReport } from "../../../src/runtime/status/index.ts";
+import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
 import { defineResource, resources } from "../../../src/runtime/kube/index.ts";
 import { Sidecar } from "../../../src/monitor/sidecar/index.ts";
 import { EmbeddedCluster, simulateJobs } from "../../../src/testing/index.ts";
@@ -47,8 +47,8 @@ function recorded(transport: Transport): { transport: Transport; received: () =>
   return {
     transport: {
       exchange: async (request) => {
-        const answer = await transport.exchange(request);
-        return { ...answer, body: recording(answer.body) };
+        const response = await transport.exchange(request);
+        return { ...response, body: recording(response.body) };
       },
       close: () => transport.close(),
     },
@@ -63,7 +63,7 @@ describe("a sidecar", () => {
     const thresholds = [{ check: "job-ignored", ages: { criticalMs: 300_000 } }];
     await using sidecar = await startSidecar(cluster, { thresholds, probeIntervalMs: 15_000 });
     await cluster.settle({ advance: 90_000 });
-    const { caches } = await sidecar.json<CachesAnswer>("/api/v1/caches");
+    const { caches } = await sidecar.json<CachesReport>("/api/v1/caches");
     expect(caches.map(({ group, resource, informer }) => [group, resource, informer?.objects])).toEqual([
       ["batch", "jobs", 1],
       ["", "pods", 0],
@@ -79,7 +79,7 @@ describe("a sidecar", () => {
       eventsBehind: 0,
       confirmedBy: "probe",
     });
-    const { controllers } = await sidecar.json<QueuesAnswer>("/api/v1/queues");
+    const { controllers } = await sidecar.json<QueuesReport>("/api/v1/queues");
     expect(controllers.map(({ controller }) => controller)).toEqual([
       "jobs",
       "pods",
@@ -93,7 +93,7 @@ describe("a sidecar", () => {
       interval: "NextThreshold",
       dueInSeconds: 210,
     });
-    const [requeues] = (await sidecar.json<RequeuesAnswer>("/api/v1/requeues")).controllers;
+    const [requeues] = (await sidecar.json<RequeuesReport>("/api/v1/requeues")).controllers;
     expect(requeues).toMatchObject({
       controller: "jobs",
       recoveredTriggers: { resync: 0, requeue: 0 },
@@ -106,7 +106,7 @@ describe("a sidecar", () => {
       source: "compiled in",
       requeues: { requested: 4, fired: 2, superseded: 1, dropped: 0, waiting: 1 },
     });
-    const jobs = await sidecar.json<JobsAnswer>("/api/v1/jobs");
+    const jobs = await sidecar.json<JobsReport>("/api/v1/jobs");
     expect(jobs).toMatchObject({ objects: { jobs: 1, pods: 0 }, healthy: 0 });
     expect(jobs.findings[0]).toMatchObject({ check: "job-ignored", state: "stuck", ageSeconds: 90 });
     const { body } = await sidecar.get("metrics", "/metrics");
@@ -117,12 +117,12 @@ describe("a sidecar", () => {
   it("does not count Jobs below their thresholds as healthy, and lists them with ?all", async () => {
     addJob("young");
     await using sidecar = await startSidecar(cluster);
-    expect(await sidecar.json<JobsAnswer>("/api/v1/jobs")).toMatchObject({
+    expect(await sidecar.json<JobsReport>("/api/v1/jobs")).toMatchObject({
       healthy: 0,
       young: { "job-ignored": 1 },
       findings: [],
     });
-    expect(await sidecar.json<JobsAnswer>("/api/v1/jobs?all")).toMatchObject({
+    expect(await sidecar.json<JobsReport>("/api/v1/jobs?all")).toMatchObject({
       healthy: 0,
       findings: [{ state: "pending" }],
     });
@@ -137,7 +137,7 @@ describe("a sidecar", () => {
     });
     await using sidecar = await startSidecar(cluster);
     await cluster.settle({ advance: 1_000 });
-    expect(await sidecar.json<JobsAnswer>("/api/v1/jobs")).toMatchObject({ objects: { jobs: 1, pods: 1 }, healthy: 1 });
+    expect(await sidecar.json<JobsReport>("/api/v1/jobs")).toMatchObject({ objects: { jobs: 1, pods: 1 }, healthy: 1 });
     stopJobs();
   });
 
@@ -146,10 +146,10 @@ describe("a sidecar", () => {
     cluster.forbid({ resource: "pods", namespace: "bank" });
     await using sidecar = await startSidecar(cluster, { namespaces: ["shop", "bank"] });
     await cluster.settle({ advance: 90_000 });
-    const { controllers } = await sidecar.json<QueuesAnswer>("/api/v1/queues");
+    const { controllers } = await sidecar.json<QueuesReport>("/api/v1/queues");
     const names = controllers.map(({ controller }) => controller);
     expect(names.filter((name) => name.startsWith("jobs"))).toEqual(["jobs-shop", "jobs-bank"]);
-    const { objects, findings } = await sidecar.json<JobsAnswer>("/api/v1/jobs");
+    const { objects, findings } = await sidecar.json<JobsReport>("/api/v1/jobs");
     expect(objects["jobs"]).toBe(2);
     expect(findings.map(({ object }) => object.namespace)).toEqual(["shop"]);
   });
@@ -167,7 +167,7 @@ describe("a sidecar", () => {
   ])("gives the caches of the namespaces $namespaces unique names", async ({ namespaces, names }) => {
     const watchResources = [{ group: "", version: "v1", resource: "pods" }];
     await using sidecar = await startSidecar(cluster, { namespaces, watchResources });
-    const { caches } = await sidecar.json<CachesAnswer>("/api/v1/caches");
+    const { caches } = await sidecar.json<CachesReport>("/api/v1/caches");
     const namesOf = (plural: string): string[] =>
       caches.filter(({ resource }) => resource === plural).map(({ name }) => name);
     expect({ jobs: namesOf("jobs"), pods: namesOf("pods") }).toEqual(names);
@@ -189,7 +189,7 @@ describe("a sidecar", () => {
     await using sidecar = await startSidecar(cluster, { cluster: { server: "embedded", transport }, watchResources });
     cluster.objects.patch(widgets, "shop/gadget", { spec: { password: "marlin" } });
     await cluster.settle();
-    const { caches } = await sidecar.json<CachesAnswer>("/api/v1/caches");
+    const { caches } = await sidecar.json<CachesReport>("/api/v1/caches");
     expect(caches.map(({ resource, informer }) => [resource, informer?.objects])).toEqual([
       ["jobs", 0],
       ["pods", 0],
@@ -304,7 +304,7 @@ describe("bad input", () => {
     for (const line of lines) expect(line).toMatch(/^[^\n]+$/);
     expect(lines[0]).toContain(rule);
     expect((await sidecar.get("health", "/readyz?verbose")).body).toContain(rule);
-    const { caches } = await sidecar.json<CachesAnswer>("/api/v1/caches");
+    const { caches } = await sidecar.json<CachesReport>("/api/v1/caches");
     expect(caches.find(({ resource }) => resource === "jobs")?.informer?.synced).toBe(true);
     allow();
     await cluster.settle({ advance: 120_000 });
@@ -331,7 +331,7 @@ describe("bad input", () => {
     await cluster.settle({ advance: 60_000 });
     expect(await failedLists(sidecar, "widgets")).toBe(3);
     expect(await failedLists(sidecar, "cronjbos")).toBe(4);
-    const { caches } = await sidecar.json<CachesAnswer>("/api/v1/caches");
+    const { caches } = await sidecar.json<CachesReport>("/api/v1/caches");
     expect(caches.map(({ resource }) => resource)).toContain("widgets");
   });
 

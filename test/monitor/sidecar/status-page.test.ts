@@ -6,8 +6,8 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vit
 import { main } from "../../../src/cli/index.ts";
 import { noopLog, sleep } from "../../../src/runtime/base/index.ts";
 import { Controller, defineInterval } from "../../../src/runtime/controller/index.ts";
-import type { CachesAnswer, RequeuesAnswer } from "../../../src/runtime/status/index.ts";
-import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
+import type { CachesReport, RequeuesReport } from "../../../src/runtime/status/index.ts";
+import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
 import { EventStream } from "../../../src/runtime/status/page/event-stream.ts";
 import type { JobsPage } from "../../../src/monitor/jobs/page/state.ts";
 import { monitorLayout } from "../../../src/monitor/sidecar/page/layout.ts";
@@ -111,7 +111,7 @@ describe("the status page", () => {
     addPod(cluster, "export", uid, { spec: { nodeName: "worker" }, status: { phase: "Pending", containerStatuses } });
     await using sidecar = await startSidecar(cluster);
     await cluster.settle({ advance: 11 * MINUTE });
-    expect((await sidecar.json<JobsAnswer>("/api/v1/jobs")).findings).toMatchObject([{ timeline }]);
+    expect((await sidecar.json<JobsReport>("/api/v1/jobs")).findings).toMatchObject([{ timeline }]);
     expect(await pageOf(sidecar, "/?finding=default/Job/export/image-pull")).toMatch(
       />3\ss<.*Created.*>7\ss<.*Started.*stuck for .*>11\smin<.*First pod/,
     );
@@ -121,7 +121,7 @@ describe("the status page", () => {
     await cluster.settle({ advance: 30_000 - (cluster.clock.monotonic() % 30_000) }); // samples are taken at such ticks
     await using sidecar = await startSidecar(cluster);
     await cluster.settle({ advance: 35 * MINUTE });
-    const { caches } = await sidecar.json<CachesAnswer>("/api/v1/caches");
+    const { caches } = await sidecar.json<CachesReport>("/api/v1/caches");
     expect(new Set(caches.map(({ history }) => history.length))).toEqual(new Set([60]));
     expect(caches[0]?.history.map(({ at }) => cluster.clock.now() - Date.parse(at))).toEqual(
       Array.from({ length: 60 }, (_, index) => (59 - index) * 30_000),
@@ -201,7 +201,7 @@ describe("the controllers on the status page", () => {
   const NAMES = ["cart", "checkout"];
 
   /** Creates Deployments that their controller answers, and changes them. */
-  async function changeDeployments({ isAnswered = false, annotations = {} } = {}): Promise<void> {
+  async function changeDeployments({ isReconciled = false, annotations = {} } = {}): Promise<void> {
     const patchAll = async (patch: object): Promise<void> => {
       for (const name of NAMES) cluster.objects.patch(deployments, name, patch);
       await cluster.settle({ advance: 2_000 });
@@ -210,7 +210,7 @@ describe("the controllers on the status page", () => {
       cluster.objects.create(deployments, { metadata: { name, annotations }, spec: { replicas: 1 } });
     await patchAll({ status: { observedGeneration: 1 } });
     await patchAll({ spec: { replicas: 2 } });
-    if (isAnswered) await patchAll({ status: { observedGeneration: 2 } });
+    if (isReconciled) await patchAll({ status: { observedGeneration: 2 } });
     await cluster.settle({ advance: 5 * MINUTE });
   }
 
@@ -242,17 +242,17 @@ describe("the controllers on the status page", () => {
   it.each([
     [false, /^Controller deployment /],
     [true, /^Job import /],
-  ])("with a failed Job, and a controller that answers: %s, has the headline %s", async (isAnswered, headline) => {
+  ])("with a failed Job, and a controller that answers: %s, has the headline %s", async (isReconciled, headline) => {
     await using sidecar = await startSidecar(cluster);
     addFailedJob();
-    await changeDeployments({ isAnswered });
+    await changeDeployments({ isReconciled });
     expect(headlineOf(await pageOf(sidecar))).toMatch(headline);
   });
 
   it("shows a controller as idle until it has answered", async () => {
     await using sidecar = await startSidecar(cluster);
     expect(statusOf(await pageOf(sidecar))).toBe("calm idle");
-    await changeDeployments({ isAnswered: true });
+    await changeDeployments({ isReconciled: true });
     const page = await pageOf(sidecar);
     expect([statusOf(page), countOf(page, "controllers")]).toEqual(["ok ok", 0]);
     expect(page).not.toContain('id="ok-controllers"');
@@ -578,7 +578,7 @@ it("a Manager's page shows late requeues and advice on the sync period", async (
     expect(await read("/")).toContain("No advice yet");
 
     await cluster.settle({ advance: 2 * MINUTE });
-    const { lateRequeues } = JSON.parse(await read("/api/v1/requeues")) as RequeuesAnswer;
+    const { lateRequeues } = JSON.parse(await read("/api/v1/requeues")) as RequeuesReport;
     expect(lateRequeues).toMatchObject([{ controller: "payments", interval: "Poll" }]);
     expect(JSON.parse(await read("/api/v1/caches"))).toMatchObject({ lateRequeues });
     const page = await read("/");

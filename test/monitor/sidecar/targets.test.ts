@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { CachesAnswer, CacheView } from "../../../src/runtime/status/index.ts";
-import type { TargetsAnswer, TargetView } from "../../../src/monitor/targets/index.ts";
+import type { CachesReport, CacheView } from "../../../src/runtime/status/index.ts";
+import type { TargetsReport, TargetView } from "../../../src/monitor/targets/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { apiServices } from "../../../src/monitor/lag/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
@@ -36,8 +36,8 @@ function jobsStore(more: Partial<FakeStore> = {}): FakeStore {
 }
 
 async function caches(sidecar: Rig): Promise<readonly CacheView[]> {
-  const answer = await sidecar.json<CachesAnswer>("/api/v1/caches");
-  return answer.caches.filter((cache) => cache.target !== "self");
+  const report = await sidecar.json<CachesReport>("/api/v1/caches");
+  return report.caches.filter((cache) => cache.target !== "self");
 }
 
 async function cacheOf(sidecar: Rig, resource = "jobs"): Promise<CacheView> {
@@ -47,7 +47,7 @@ async function cacheOf(sidecar: Rig, resource = "jobs"): Promise<CacheView> {
 }
 
 async function about(sidecar: Rig): Promise<TargetView> {
-  const { targets } = await sidecar.json<TargetsAnswer>("/api/v1/targets");
+  const { targets } = await sidecar.json<TargetsReport>("/api/v1/targets");
   expect(targets).toHaveLength(1);
   return targets[0] as TargetView;
 }

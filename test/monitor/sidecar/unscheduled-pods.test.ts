@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { builtInProfiles, type Profile } from "../../../src/monitor/profiles/index.ts";
-import type { ControllersAnswer, ControllerView } from "../../../src/monitor/controllers/index.ts";
+import type { ControllersReport, ControllerView } from "../../../src/monitor/controllers/index.ts";
 import type { SidecarOptions } from "../../../src/monitor/sidecar/index.ts";
 import type { Transport } from "../../../src/runtime/base/index.ts";
 import { JOB_NAME_LABEL, KubeClient, parseLabelSelector, resources } from "../../../src/runtime/kube/index.ts";
@@ -50,7 +50,7 @@ async function showScheduler(): Promise<void> {
 }
 
 async function schedulers(sidecar: Rig): Promise<readonly ControllerView[]> {
-  const { controllers } = await sidecar.json<ControllersAnswer>("/api/v1/controllers");
+  const { controllers } = await sidecar.json<ControllersReport>("/api/v1/controllers");
   return controllers.filter(({ resources: types }) => types.includes("pods"));
 }
 

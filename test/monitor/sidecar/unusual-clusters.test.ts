@@ -16,7 +16,7 @@ beforeEach(async () => {
 afterEach(() => cluster[Symbol.asyncDispose]());
 
 /** Connects to the cluster, but replaces the responses for these paths. */
-function answering(paths: RegExp, status: number, text: string, inner = cluster.transport()): Connection {
+function responding(paths: RegExp, status: number, text: string, inner = cluster.transport()): Connection {
   const headers = { "content-type": status === 200 ? "application/json" : "text/plain" };
   const transport: Transport = {
     exchange: async (request) =>
@@ -37,13 +37,13 @@ async function diagnoses(connection: Connection): Promise<DoctorResult[]> {
 }
 
 function withVersion(gitVersion: string): Connection {
-  return answering(/^\/version/, 200, JSON.stringify({ gitVersion }));
+  return responding(/^\/version/, 200, JSON.stringify({ gitVersion }));
 }
 
 function withoutBatch(): Connection {
   const unlisted = new DiscoveryFaults(cluster);
   unlisted.groups.set("batch", "omitted");
-  return answering(/^\/apis\/batch\b/, 404, "404 page not found", unlisted);
+  return responding(/^\/apis\/batch\b/, 404, "404 page not found", unlisted);
 }
 
 describe("the version of the API server", () => {

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Transport } from "../../../src/runtime/base/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
-import type { CachesAnswer, CacheView } from "../../../src/runtime/status/index.ts";
+import type { CachesReport, CacheView } from "../../../src/runtime/status/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { FakeTarget } from "./fake-target.ts";
 import { type Rig, startSidecar } from "./rig.ts";
@@ -30,7 +30,7 @@ function changeOtherType(): string {
 }
 
 async function cachesOf(sidecar: Rig): Promise<readonly CacheView[]> {
-  return (await sidecar.json<CachesAnswer>("/api/v1/caches")).caches;
+  return (await sidecar.json<CachesReport>("/api/v1/caches")).caches;
 }
 
 async function podsOf(sidecar: Rig, name: string): Promise<CacheView | undefined> {

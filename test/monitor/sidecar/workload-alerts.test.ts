@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { rfc3339 } from "../../../src/monitor/findings/index.ts";
-import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
 import { lookupResources } from "../../../src/monitor/objects/index.ts";
 import type { SidecarOptions } from "../../../src/monitor/sidecar/index.ts";
 import { type ObjectMeta, resources } from "../../../src/runtime/kube/index.ts";
@@ -92,7 +92,7 @@ describe("a failed Job that is deleted", () => {
     await run("fails 1s", seconds);
     await remove();
     expect(await alertsOf(sidecar)).toEqual(expected);
-    const { findings } = await sidecar.json<JobsAnswer>("/api/v1/jobs");
+    const { findings } = await sidecar.json<JobsReport>("/api/v1/jobs");
     const kept = { message: "Container main exited with code 1", deletedBy: "program" };
     expect(findings).toMatchObject(expected.map(() => kept));
   });
@@ -363,7 +363,7 @@ describe("frequent work", () => {
     await using sidecar = await start();
     await runEvery(6, [GOOD, GOOD, BAD, BAD, BAD, BAD]);
     expect(await alertsOf(sidecar)).toEqual([]);
-    const { findings } = await sidecar.json<JobsAnswer>("/api/v1/jobs");
+    const { findings } = await sidecar.json<JobsReport>("/api/v1/jobs");
     expect(findings).toMatchObject([
       { severity: "warning", failedInARow: 4, ageSeconds: expect.closeTo(24 * 60, -1.5) },
     ]);
@@ -485,7 +485,7 @@ describe("a later success", () => {
     expect(await alertsOf(sidecar)).toEqual([FAILED]);
     await run("succeeds 1s", 30, {}, { name: "migrate-8be41d7" });
     expect(await alertsOf(sidecar)).toEqual([]);
-    const { findings } = await sidecar.json<JobsAnswer>("/api/v1/jobs");
+    const { findings } = await sidecar.json<JobsReport>("/api/v1/jobs");
     expect(findings).toMatchObject([{ severity: "warning", laterSuccess: "migrate-8be41d7" }]);
   });
 
@@ -524,7 +524,7 @@ describe("a later success", () => {
     await run("fails 1s", 30, {}, { name: "first", annotations });
     await run("succeeds 1s", 30, {}, { name: "second", annotations });
     expect(await alertsOf(sidecar)).toEqual(expected);
-    expect((await sidecar.json<JobsAnswer>("/api/v1/jobs")).notes).toEqual(notes);
+    expect((await sidecar.json<JobsReport>("/api/v1/jobs")).notes).toEqual(notes);
   });
 });
 

@@ -119,14 +119,14 @@ test.each([{}, { name: "e2e-btf7q" }, { owner: "e2e-btf7q" }, { selector: "team=
   async (query) => {
     const done = runOf("e2e-btf7q", 0, complete(95));
     const pods = [succeededPod(done), succeededPod(runOf("deleted", 0, {}))];
-    const answerWith = async (some: readonly Pod[]): Promise<object> => {
+    const reportWith = async (some: readonly Pod[]): Promise<object> => {
       const items = some.map((pod) => ({ apiVersion: "v1", kind: "Pod", ...pod }));
       const dump = await dumpOf(jsonList([{ apiVersion: "batch/v1", kind: "Job", ...done }, ...items]));
       const source = new DumpSource(dump, new DumpedDigests([], true), "earliest");
-      const { at: _, atSource: __, ...answer } = new Features(source, () => evaluateDump(source, {}), {}).jobs(query);
-      return answer;
+      const { at: _, atSource: __, ...report } = new Features(source, () => evaluateDump(source, {}), {}).jobs(query);
+      return report;
     };
-    expect(await answerWith(pods.map(cached))).toEqual(await answerWith(pods));
+    expect(await reportWith(pods.map(cached))).toEqual(await reportWith(pods));
   },
 );
 

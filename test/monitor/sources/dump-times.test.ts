@@ -23,7 +23,7 @@ interface Reading {
 }
 
 /** Evaluates files by their paths, and returns one line per finding. */
-async function answerOf(
+async function reportOf(
   files: Readonly<Record<string, string>>,
   { modifiedMs, now = CREATED_MS + 99 * DAY, at }: Reading,
 ) {
@@ -34,12 +34,12 @@ async function answerOf(
   }
   const options = { paths: [folder], stdin: Readable.from([]), now, ...(at === undefined ? {} : { at }) };
   const dump = await readDump(options);
-  return { answer: jobsInDump(dump), times: dump.times, dump, options };
+  return { report: jobsInDump(dump), times: dump.times, dump, options };
 }
 
 /** Evaluates one file at a known time. */
-function answerAt(at: number, objects: readonly object[]) {
-  return answerOf({ "dump.json": jsonList(objects) }, { modifiedMs: at, at });
+function reportAt(at: number, objects: readonly object[]) {
+  return reportOf({ "dump.json": jsonList(objects) }, { modifiedMs: at, at });
 }
 
 function wireEvent(about: string, firstMs: number, lastMs: number): object {
@@ -116,11 +116,11 @@ describe("a dump of a live cluster", () => {
     const files = Object.fromEntries(lists.map((list, index) => [`${index}.yaml`, yamlList(list)]));
     for (const later of [MINUTE, HOUR, 7 * DAY]) {
       const now = madeMs + later;
-      expect((await answerOf(oneFile, { modifiedMs: now, now })).answer).toMatchObject(live);
-      expect((await answerOf(files, { modifiedMs: madeMs, now })).answer).toMatchObject(live);
+      expect((await reportOf(oneFile, { modifiedMs: now, now })).report).toMatchObject(live);
+      expect((await reportOf(files, { modifiedMs: madeMs, now })).report).toMatchObject(live);
       // The copies of files without leases are only known to be as new as their content.
       const ageless = live.findings.map(({ ageSeconds: _age, ...finding }) => finding);
-      expect((await answerOf(files, { modifiedMs: now, now })).answer).toMatchObject({ ...live, findings: ageless });
+      expect((await reportOf(files, { modifiedMs: now, now })).report).toMatchObject({ ...live, findings: ageless });
     }
   });
 });
@@ -129,11 +129,11 @@ describe("a dump is evaluated as of", () => {
   const modifiedMs = CREATED_MS + 9 * DAY;
 
   it("its newest time, and never of its modification time", async () => {
-    const { answer, times } = await answerOf({ "dump.json": jsonList(stuck) }, { modifiedMs });
-    expect(linesOf(answer)).toEqual(["Job a image-pull pending unknown"]);
-    expect(answer).toMatchObject({ healthy: 0, counts: { unknown: 1 }, findings: [{ severity: "info" }] });
+    const { report, times } = await reportOf({ "dump.json": jsonList(stuck) }, { modifiedMs });
+    expect(linesOf(report)).toEqual(["Job a image-pull pending unknown"]);
+    expect(report).toMatchObject({ healthy: 0, counts: { unknown: 1 }, findings: [{ severity: "info" }] });
     const message = expect.stringMatching(/Job shop\/a may be stuck: .* --at \(2026-01-11T03:04:05Z at the latest\)/);
-    expect(answer.unread).toEqual([{ what: "time", namespace: null, required: true, message }]);
+    expect(report.unread).toEqual([{ what: "time", namespace: null, required: true, message }]);
     expect(times.range()).toEqual([CREATED_MS, CREATED_MS]);
   });
 
@@ -141,8 +141,8 @@ describe("a dump is evaluated as of", () => {
     ["rules out a problem", CREATED_MS + MINUTE, 0],
     ["is older than the content, and so means nothing", 0, 1],
   ])("its newest time if its modification time %s", async (_, ms, unknown) => {
-    const { answer } = await answerOf({ "dump.json": jsonList(stuck) }, { modifiedMs: ms });
-    expect([answer.counts.unknown, answer.unread.length]).toEqual([unknown, unknown]);
+    const { report } = await reportOf({ "dump.json": jsonList(stuck) }, { modifiedMs: ms });
+    expect([report.counts.unknown, report.unread.length]).toEqual([unknown, unknown]);
   });
 
   const later = iso(CREATED_MS + 20 * MINUTE);
@@ -153,9 +153,9 @@ describe("a dump is evaluated as of", () => {
     { metadata: {}, status: { conditions: [{ lastUpdateTime: later }], notAfter: iso(CREATED_MS + DAY) } },
   ])("the last write of an object of any type: %j", async (fields) => {
     const other = { apiVersion: "example.com/v1", kind: "Widget", ...fields };
-    const { answer } = await answerOf({ "dump.json": jsonList([...stuck, other]) }, { modifiedMs });
-    expect(linesOf(answer)).toEqual(["Job a image-pull warning 1200"]);
-    expect(answer.unread).toMatchObject([{ what: "time", required: false }]);
+    const { report } = await reportOf({ "dump.json": jsonList([...stuck, other]) }, { modifiedMs });
+    expect(linesOf(report)).toEqual(["Job a image-pull warning 1200"]);
+    expect(report.unread).toMatchObject([{ what: "time", required: false }]);
   });
 
   it.each([
@@ -164,8 +164,8 @@ describe("a dump is evaluated as of", () => {
     ["b-x", 0, "pending unknown"],
   ])("a warning in another file only if it repeats what the file shows (%s, minute %i)", async (pod, minute, line) => {
     const event = wireEvent(pod, CREATED_MS + minute * MINUTE, CREATED_MS + 20 * MINUTE);
-    const { answer } = await answerOf({ "a.json": jsonList(stuck), "b.json": jsonList([event]) }, { modifiedMs });
-    expect(linesOf(answer)).toEqual([`Job a image-pull ${line}`]);
+    const { report } = await reportOf({ "a.json": jsonList(stuck), "b.json": jsonList([event]) }, { modifiedMs });
+    expect(linesOf(report)).toEqual([`Job a image-pull ${line}`]);
   });
 
   it.each([
@@ -174,14 +174,14 @@ describe("a dump is evaluated as of", () => {
   ])("the time that makes a failure least urgent, up to %i ms later", async (ms, severity) => {
     const conditions = [{ type: "Failed", status: "True", lastTransitionTime: iso(CREATED_MS) }];
     const files = { "a.json": jsonList([wireJob("a", { status: { conditions } })]) };
-    const { answer } = await answerOf(files, { modifiedMs: CREATED_MS + ms });
-    expect(linesOf(answer)).toEqual([`Job a job-failed ${severity} unknown`]);
+    const { report } = await reportOf(files, { modifiedMs: CREATED_MS + ms });
+    expect(linesOf(report)).toEqual([`Job a job-failed ${severity} unknown`]);
   });
 
   it("the last renewal of a lease", async () => {
     const lease = wireLease("kube-scheduler", CREATED_MS + 20 * MINUTE);
-    const { answer, times } = await answerOf({ "dump.json": jsonList([...stuck, lease]) }, { modifiedMs });
-    expect(linesOf(answer)).toEqual(["Job a image-pull warning 1200"]);
+    const { report, times } = await reportOf({ "dump.json": jsonList([...stuck, lease]) }, { modifiedMs });
+    expect(linesOf(report)).toEqual(["Job a image-pull warning 1200"]);
     expect(times.source).toBe("newest time in the dump");
   });
 
@@ -195,8 +195,8 @@ describe("a dump is evaluated as of", () => {
   ])("an uncertain time if its only lease %s", async (_, spec) => {
     const lease = wireLease("operator", CREATED_MS, "operator-1", "shop");
     const files = { "dump.json": jsonList([...stuck, { ...lease, spec: { ...lease.spec, ...spec } }]) };
-    const { answer } = await answerOf(files, { modifiedMs: CREATED_MS + 20 * MINUTE });
-    expect(linesOf(answer)).toEqual(["Job a image-pull pending unknown"]);
+    const { report } = await reportOf(files, { modifiedMs: CREATED_MS + 20 * MINUTE });
+    expect(linesOf(report)).toEqual(["Job a image-pull pending unknown"]);
   });
 
   it.each([
@@ -206,8 +206,8 @@ describe("a dump is evaluated as of", () => {
     const metadata = { name: "a.1", namespace: "shop", uid: "event", creationTimestamp: iso(CREATED_MS) };
     const involvedObject = { kind: "Pod", namespace: "shop", name: "a-x", uid: "uid-of-a-x" };
     const event = { apiVersion: "v1", kind: "Event", metadata, involvedObject, reason: "BackOff", ...time };
-    const { answer } = await answerOf({ "dump.json": jsonList([...stuck, event]) }, { modifiedMs });
-    expect(linesOf(answer)).toEqual(["Job a image-pull warning 1200"]);
+    const { report } = await reportOf({ "dump.json": jsonList([...stuck, event]) }, { modifiedMs });
+    expect(linesOf(report)).toEqual(["Job a image-pull warning 1200"]);
   });
 
   it("the timestamp of a must-gather, unless the caller sets the time", async () => {
@@ -216,16 +216,16 @@ describe("a dump is evaluated as of", () => {
         "2026-01-02 03:24:05.75036013 +0000 UTC m=+0.347883109\n2026-01-02 03:59:05 +0000 UTC m=+9",
       "must-gather/jobs.yaml": yamlList(stuck),
     };
-    const { answer, times } = await answerOf(files, { modifiedMs });
-    expect(linesOf(answer)).toEqual(["Job a image-pull warning 1200"]);
+    const { report, times } = await reportOf(files, { modifiedMs });
+    expect(linesOf(report)).toEqual(["Job a image-pull warning 1200"]);
     expect(times.source).toBe("timestamp file");
-    const later = await answerOf(files, { modifiedMs, at: CREATED_MS + HOUR });
-    expect(linesOf(later.answer)).toEqual(["Job a image-pull warning 3600"]);
+    const later = await reportOf(files, { modifiedMs, at: CREATED_MS + HOUR });
+    expect(linesOf(later.report)).toEqual(["Job a image-pull warning 3600"]);
   });
 
   it("its newest time if a file named timestamp contains something else", async () => {
     const files = { timestamp: "yesterday\n", "jobs.yaml": yamlList(stuck) };
-    const { times } = await answerOf(files, { modifiedMs });
+    const { times } = await reportOf(files, { modifiedMs });
     expect(times.source).toBe("newest time in the dump");
   });
 });
@@ -255,8 +255,8 @@ describe("a dump that took two hours", () => {
   const files = { "a.yaml": yamlList(leases), "b.yaml": yamlList([cronJob]), "c.yaml": yamlList([late]) };
 
   it("is evaluated file by file", async () => {
-    const { answer, times } = await answerOf(files, { modifiedMs: CREATED_MS + 9 * DAY });
-    expect(linesOf(answer)).toEqual([]);
+    const { report, times } = await reportOf(files, { modifiedMs: CREATED_MS + 9 * DAY });
+    expect(linesOf(report)).toEqual([]);
     expect(times.range()).toEqual([CREATED_MS, CREATED_MS + 2 * HOUR]);
   });
 
@@ -265,8 +265,8 @@ describe("a dump that took two hours", () => {
       wireLease("kube-controller-manager", CREATED_MS - 10 * MINUTE),
       wireLease("kube-scheduler", CREATED_MS),
     ];
-    const { answer } = await answerOf({ ...files, "a.yaml": yamlList(dead) }, { modifiedMs: CREATED_MS + 9 * DAY });
-    expect(linesOf(answer)).toEqual(["Lease kube-controller-manager stale-lock critical 585"]);
+    const { report } = await reportOf({ ...files, "a.yaml": yamlList(dead) }, { modifiedMs: CREATED_MS + 9 * DAY });
+    expect(linesOf(report)).toEqual(["Lease kube-controller-manager stale-lock critical 585"]);
   });
 
   it.each([
@@ -281,13 +281,13 @@ describe("a dump that took two hours", () => {
       "leases.json": jsonList([wireLease("kube-scheduler", endMs)]),
     };
     const modifiedMs = { "jobs.json": endMs, "pods.json": CREATED_MS + podsMs, "leases.json": endMs };
-    const { answer } = await answerOf(original, { modifiedMs });
-    expect([linesOf(answer), answer.unread]).toEqual([lines, []]);
+    const { report } = await reportOf(original, { modifiedMs });
+    expect([linesOf(report), report.unread]).toEqual([lines, []]);
   });
 
   const healthy = yamlList([cronJob]);
   const endMs = CREATED_MS + 2 * HOUR;
-  const doubt = [{ what: "time", required: true, message: expect.stringContaining("--at") }];
+  const unreliableReason = [{ what: "time", required: true, message: expect.stringContaining("--at") }];
   const deployment = {
     apiVersion: "apps/v1",
     kind: "Deployment",
@@ -301,21 +301,21 @@ describe("a dump that took two hours", () => {
     ["a later lease", { "z.yaml": yamlList([wireLease("kube-controller-manager", endMs)]) }],
   ])("has no finding in any command for copied files that %s dates", async (_, more) => {
     const copied = { "a.yaml": healthy, "b.yaml": yamlList([deployment]), ...more };
-    const { answer, dump, options } = await answerOf(copied, { modifiedMs: CREATED_MS + 9 * DAY });
-    expect(answer).toMatchObject({ findings: [], unread: doubt });
+    const { report, dump, options } = await reportOf(copied, { modifiedMs: CREATED_MS + 9 * DAY });
+    expect(report).toMatchObject({ findings: [], unread: unreliableReason });
     const list = cronJobsInDump(dump, { namespaces: [] });
-    expect(list).toMatchObject({ cronJobs: [{ state: "succeeded", missedRuns: 0 }], unread: doubt });
+    expect(list).toMatchObject({ cronJobs: [{ state: "succeeded", missedRuns: 0 }], unread: unreliableReason });
     const { controllers, unread } = await controllersInFiles({ ...options, profiles: [], namespaces: [], limit: 10 });
     expect(controllers).toMatchObject([{ finding: null }, { finding: null }]);
-    expect(unread).toMatchObject(doubt);
+    expect(unread).toMatchObject(unreliableReason);
   });
 
   it("lists each CronJob as of its own file", async () => {
     const other = { ...cronJob, metadata: { ...cronJob.metadata, name: "late", uid: "late" } };
     const original = { "a.yaml": healthy, "z.yaml": yamlList([other, wireLease("kube-scheduler", endMs)]) };
     const earlyMs = CREATED_MS + 32 * MINUTE;
-    const { answer, dump } = await answerOf(original, { modifiedMs: { "a.yaml": earlyMs, "z.yaml": endMs } });
-    expect(answer.findings).toMatchObject([{ check: "run-overdue", object: { name: "late" } }]);
+    const { report, dump } = await reportOf(original, { modifiedMs: { "a.yaml": earlyMs, "z.yaml": endMs } });
+    expect(report.findings).toMatchObject([{ check: "run-overdue", object: { name: "late" } }]);
     expect(cronJobsInDump(dump, { namespaces: [] })).toMatchObject({
       cronJobs: [
         { name: "late", state: "missed" },
@@ -330,15 +330,15 @@ describe("a problem without a timestamp", () => {
   const other = { ...wirePod("web-1", wireJob("a"), ""), metadata: { name: "web-1", namespace: "shop", uid: "web" } };
 
   it("is reported with an unknown age", async () => {
-    const { answer } = await answerAt(CREATED_MS + DAY, [wireJob("a"), other]);
-    expect(answer.findings).toMatchObject([
+    const { report } = await reportAt(CREATED_MS + DAY, [wireJob("a"), other]);
+    expect(report.findings).toMatchObject([
       { check: "stale-status", severity: "info", state: "stuck", since: null, ageSeconds: null },
     ]);
   });
 
   it("is not reported if it must be younger than its threshold", async () => {
-    const { answer } = await answerAt(CREATED_MS + 59_000, [wireJob("a"), other]);
-    expect(answer.findings).toEqual([]);
+    const { report } = await reportAt(CREATED_MS + 59_000, [wireJob("a"), other]);
+    expect(report.findings).toEqual([]);
   });
 });
 
@@ -367,8 +367,8 @@ describe("a pod without its Job", () => {
       [],
     ],
   ])("%s", async (_, objects, expected) => {
-    const { answer } = await answerAt(madeMs, objects);
-    expect(linesOf(answer).filter((line) => line.startsWith("Pod"))).toEqual(expected);
+    const { report } = await reportAt(madeMs, objects);
+    expect(linesOf(report).filter((line) => line.startsWith("Pod"))).toEqual(expected);
   });
 });
 
@@ -397,7 +397,7 @@ describe("a Job alone in a dump", () => {
       { status: { startTime: iso(CREATED_MS), active: 1, conditions: [done] } },
     ],
   ])("%s", async (_, more, ...expected) => {
-    const { answer } = await answerAt(CREATED_MS + 24 * HOUR, [wireJob("a", more)]);
-    expect(linesOf(answer)).toEqual(expected);
+    const { report } = await reportAt(CREATED_MS + 24 * HOUR, [wireJob("a", more)]);
+    expect(linesOf(report)).toEqual(expected);
   });
 });

@@ -5,17 +5,17 @@ import { describe, expect, it } from "vitest";
 import { folderOf, jsonList, NOW, wireJob, type WireObject } from "./files.ts";
 import { after } from "./recordings.ts";
 import { controllersInFiles } from "../answers.ts";
-import type { ControllersAnswer } from "../../../src/monitor/controllers/index.ts";
+import type { ControllersReport } from "../../../src/monitor/controllers/index.ts";
 
 type Options = Partial<Parameters<typeof controllersInFiles>[0]>;
 
 /** Evaluates them at minute 60. */
-function answerFor(objects: readonly WireObject[], more: Options = {}): Promise<ControllersAnswer> {
+function reportFor(objects: readonly WireObject[], more: Options = {}): Promise<ControllersReport> {
   const stdin = Readable.from([Buffer.from(jsonList(objects))]);
   return controllersInFiles({ paths: ["-"], stdin, now: NOW, profiles: [], namespaces: [], limit: 10, ...more });
 }
 
-function rows({ controllers }: ControllersAnswer): readonly string[] {
+function rows({ controllers }: ControllersReport): readonly string[] {
   return controllers.map(({ name, status, waiting }) => `${name} ${status} ${waiting}`);
 }
 
@@ -52,32 +52,32 @@ describe("the controllers in a dump", () => {
     [1, "deployment critical 2"],
     [2, "deployment ok 0"],
   ])("have a row only for its types (observedGeneration %i)", async (observed, row) => {
-    const answer = await answerFor([deployment("a", observed), deployment("b", observed), manager]);
-    expect(rows(answer)).toEqual([row]);
-    expect(answer).toMatchObject({ at: after(60), atSource: "newest time in the dump", notes: [], unread: [] });
+    const report = await reportFor([deployment("a", observed), deployment("b", observed), manager]);
+    expect(rows(report)).toEqual([row]);
+    expect(report).toMatchObject({ at: after(60), atSource: "newest time in the dump", notes: [], unread: [] });
   });
 
   it("are checked next to an object whose JSON is too deep, which is named", async () => {
     const annotations = { state: `{"seen":${"[".repeat(5_000)}${"]".repeat(5_000)}}` };
     const objects = [deployment("a", 1), deployment("b", 1), deployment("deep", 1, { annotations }), manager];
     const profile = { group: "apps", resource: "deployments", lease: "kube-controller-manager" };
-    const answer = await answerFor(objects, { profiles: [{ ...profile, paused: ["metadata.annotations[state].x"] }] });
-    expect(rows(answer)).toEqual(["deployment warning 2"]);
-    expect(answer.unread).toMatchObject([{ what: "deployments.apps", required: true }]);
-    expect(answer.unread[0]?.message).toMatch(/^Deployment shop\/deep in .* deeper than 100 levels/);
+    const report = await reportFor(objects, { profiles: [{ ...profile, paused: ["metadata.annotations[state].x"] }] });
+    expect(rows(report)).toEqual(["deployment warning 2"]);
+    expect(report.unread).toMatchObject([{ what: "deployments.apps", required: true }]);
+    expect(report.unread[0]?.message).toMatch(/^Deployment shop\/deep in .* deeper than 100 levels/);
   });
 
   it("are evaluated as of --at", async () => {
-    const answer = await answerFor([deployment("a", 1), deployment("b", 1)], { at: Date.parse(after(51)) });
-    expect(rows(answer)).toEqual(["deployment pending 2"]);
-    expect(answer.controllers[0]?.waitingObjects[0]).toMatchObject({ ageSeconds: 59 });
+    const report = await reportFor([deployment("a", 1), deployment("b", 1)], { at: Date.parse(after(51)) });
+    expect(rows(report)).toEqual(["deployment pending 2"]);
+    expect(report.controllers[0]?.waitingObjects[0]).toMatchObject({ ageSeconds: 59 });
   });
 
   it("are unknown without managedFields, and the answer says how to get them", async () => {
-    const answer = await answerFor([deployment("a", 1, {}), deployment("b", 1, {}), manager]);
-    expect(rows(answer)).toEqual(["deployment unknown 2"]);
-    expect(answer.unread).toMatchObject([{ what: "deployments.apps", required: true }]);
-    expect(answer.unread[0]?.message).toContain("--show-managed-fields");
+    const report = await reportFor([deployment("a", 1, {}), deployment("b", 1, {}), manager]);
+    expect(rows(report)).toEqual(["deployment unknown 2"]);
+    expect(report.unread).toMatchObject([{ what: "deployments.apps", required: true }]);
+    expect(report.unread[0]?.message).toContain("--show-managed-fields");
   });
 
   it.each([
@@ -92,32 +92,32 @@ describe("the controllers in a dump", () => {
     ],
   ])("include the scheduler: %s", async (_, minute, more, status) => {
     const bound = pod("bound", minute, { nodeName: "n" }, more);
-    const answer = await answerFor([pod("a", 50), pod("b", 50), bound, lease("kube-scheduler")]);
-    expect(rows(answer)).toEqual([`default-scheduler ${status} 2`]);
-    expect(answer.controllers[0]?.objects.total).toBe(2);
+    const report = await reportFor([pod("a", 50), pod("b", 50), bound, lease("kube-scheduler")]);
+    expect(rows(report)).toEqual([`default-scheduler ${status} 2`]);
+    expect(report.controllers[0]?.objects.total).toBe(2);
   });
 
   it("include the Job controller", async () => {
-    const answer = await answerFor([wireJob("a", { status: {} }), wireJob("b", { status: {} }), manager]);
-    expect(rows(answer)).toEqual(["job critical 2"]);
+    const report = await reportFor([wireJob("a", { status: {} }), wireJob("b", { status: {} }), manager]);
+    expect(rows(report)).toEqual(["job critical 2"]);
   });
 
   it("use the newest version of a duplicate", async () => {
     const newer = deployment("a", 2, { resourceVersion: "11" });
-    expect((await answerFor([newer, deployment("a", 1)])).controllers).toMatchObject([{ waiting: 0 }]);
+    expect((await reportFor([newer, deployment("a", 1)])).controllers).toMatchObject([{ waiting: 0 }]);
   });
 
   it("use the newest version of a pod that was bound", async () => {
     const bound = ["a", "b"].map((name) => pod(name, 50, { nodeName: "n" }, { resourceVersion: "11" }));
-    expect((await answerFor([...bound, pod("a", 50), pod("b", 50)])).controllers).toMatchObject([{ waiting: 0 }]);
+    expect((await reportFor([...bound, pod("a", 50), pod("b", 50)])).controllers).toMatchObject([{ waiting: 0 }]);
   });
 
   it.each([
     ["a", []],
     ["of-another-cluster", [{ what: "files", required: true }]],
   ])("are incomplete only if a duplicate has another UID (%s)", async (uid, unread) => {
-    const answer = await answerFor([deployment("a", 1), deployment("a", 2, { uid, resourceVersion: "11" })]);
-    expect(answer).toMatchObject({ notes: unread.map(() => expect.stringContaining("is a duplicate")), unread });
+    const report = await reportFor([deployment("a", 1), deployment("a", 2, { uid, resourceVersion: "11" })]);
+    expect(report).toMatchObject({ notes: unread.map(() => expect.stringContaining("is a duplicate")), unread });
   });
 
   it.each([
@@ -131,13 +131,13 @@ describe("the controllers in a dump", () => {
       [...events, ...objects],
     ]) {
       const stdin = Readable.from([Buffer.from(jsonList([...all, manager]))]);
-      expect(rows(await answerFor([], { stdin }))).toEqual([row]);
+      expect(rows(await reportFor([], { stdin }))).toEqual([row]);
     }
   });
 
   it("name one command for a new dump", async () => {
     const stdin = Readable.from([Buffer.from("Name:   web\n")]);
-    await expect(answerFor([], { stdin })).rejects.toThrow(
+    await expect(reportFor([], { stdin })).rejects.toThrow(
       /^standard input: is the output of kubectl describe: create a dump with kubectl get deployments[^:]*$/,
     );
   });
@@ -149,9 +149,9 @@ describe("the controllers in a dump", () => {
     });
     const paths = ["a.json", "b.json"].map((name) => join(folder, name));
     for (const path of paths) utimesSync(path, NOW / 1_000, NOW / 1_000);
-    const answer = await answerFor([], { paths });
-    expect(rows(answer)).toEqual(["deployment pending 2"]);
-    expect(answer).toMatchObject({ oldestAt: after(51), at: after(60) });
+    const report = await reportFor([], { paths });
+    expect(rows(report)).toEqual(["deployment pending 2"]);
+    expect(report).toMatchObject({ oldestAt: after(51), at: after(60) });
   });
 
   it.each<[string, readonly WireObject[], Options]>([
@@ -160,6 +160,6 @@ describe("the controllers in a dump", () => {
     ["only a manifest", [{ apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "a" }, spec: {} }], {}],
     ["only another namespace", [deployment("a", 2)], { namespaces: ["other"] }],
   ])("are not an all-clear if it has %s", async (_, objects, options) => {
-    await expect(answerFor(objects, options)).rejects.toMatchObject({ code: "NO_OBJECTS" });
+    await expect(reportFor(objects, options)).rejects.toMatchObject({ code: "NO_OBJECTS" });
   });
 });

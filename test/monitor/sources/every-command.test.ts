@@ -1,7 +1,7 @@
 import { Readable } from "node:stream";
 import { constants, gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
-import type { ReplayAnswer } from "../../../src/monitor/answers/index.ts";
+import type { ReplayReport } from "../../../src/monitor/answers/index.ts";
 import { memoryTerminal } from "../../cli/memory-terminal.ts";
 import { type Files, tar, zip } from "./archives.ts";
 import { doneJob, fileOf, folderOf, jsonList, wireJob, wirePod } from "./files.ts";
@@ -113,7 +113,7 @@ describe("the controllers of a replay", () => {
     ["cut", -4, ["profiles", "files"]],
   ])("say what is unread if the archive around the recording is %s", async (_, length, unread) => {
     const archive = gzipSync(await tar({ "r.ndjson": recording })).subarray(0, length);
-    const { controllers } = JSON.parse((await run(["replay", "-o", "json", "-"], archive)).out) as ReplayAnswer;
+    const { controllers } = JSON.parse((await run(["replay", "-o", "json", "-"], archive)).out) as ReplayReport;
     expect(controllers.final.unread.map(({ what }) => what)).toEqual(unread);
   });
 });

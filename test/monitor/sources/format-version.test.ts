@@ -6,9 +6,9 @@ const job = wireJob("a");
 const stuck = listed(0, [job, wirePod("a-x", job, "ImagePullBackOff")]);
 
 async function checksAtEnd(...lines: readonly Line[]): Promise<readonly string[]> {
-  const { answer, failure } = await replay([...lines, end(60)]);
+  const { report, failure } = await replay([...lines, end(60)]);
   expect(failure).toBeUndefined();
-  return answer.final.map(({ check }) => check);
+  return report.final.map(({ check }) => check);
 }
 
 describe("the format version of a recording", () => {
@@ -28,9 +28,9 @@ describe("the format version of a recording", () => {
   it("ends the replay of joined recordings where a newer one starts", async () => {
     const empty = listed(15, [], "JobList");
     expect(await checksAtEnd(stuck, { ...empty, formatVersion: 2 })).toEqual([]);
-    const { answer, failure } = await replay([stuck, { ...empty, formatVersion: 3 }, end(60)], until(60));
+    const { report, failure } = await replay([stuck, { ...empty, formatVersion: 3 }, end(60)], until(60));
     expect(failure?.code).toBe("RECORDING_TOO_NEW");
-    expect(answer.final).toMatchObject([{ check: "image-pull" }]);
+    expect(report.final).toMatchObject([{ check: "image-pull" }]);
   });
 
   it.each(["2", 0, 1.5, null])("is invalid if it is %j", async (formatVersion) => {

@@ -13,7 +13,7 @@ const job = wireJob("export");
 const pod = wirePod("export-x", job, "ImagePullBackOff");
 const objects = [job, pod];
 
-function answerOf(dump: Dump): object {
+function reportOf(dump: Dump): object {
   const { findings } = jobsInDump(dump, { all: true });
   return { found: findings.map(({ check }) => check), kept: dump.kept, notes: dump.notes() };
 }
@@ -33,7 +33,7 @@ describe.each(FILE_FORMS)("with %s", (_, save) => {
       documents.join(""),
       linesOf(objects),
     ];
-    for (const text of layouts) expect(answerOf(await dumpOf(save(text), 256))).toEqual(CLEAN);
+    for (const text of layouts) expect(reportOf(await dumpOf(save(text), 256))).toEqual(CLEAN);
   });
 
   it("a recording gives the same answer", async () => {
@@ -41,7 +41,7 @@ describe.each(FILE_FORMS)("with %s", (_, save) => {
     const { recording } = await readDumpOrRecording({ paths: [path], stdin: Readable.from([]), now: 0 });
     expect(recording).toMatchObject({
       failure: undefined,
-      answer: { final: [{ check: "image-pull" }], unread: [] },
+      report: { final: [{ check: "image-pull" }], unread: [] },
     });
   });
 });
@@ -64,7 +64,7 @@ describe("a file with the output of several commands", () => {
     ],
     ["two byte order marks", `\uFEFF${yamlList(jobs)}\uFEFF${yamlList(pods)}`],
   ])("can have %s", async (_, text) => {
-    expect(answerOf(await dumpOf(text))).toEqual(CLEAN);
+    expect(reportOf(await dumpOf(text))).toEqual(CLEAN);
   });
 
   const status = { apiVersion: "v1", kind: "Status", status: "Failure", reason: "Forbidden" };
@@ -77,7 +77,7 @@ describe("a file with the output of several commands", () => {
   ])("says that line 2 %s, and loses nothing else (%#)", async (problem, text) => {
     for (const rest of [yamlList(objects), jsonList(objects), stringify(job) + stringify(pod)]) {
       const dump = await dumpOf(`$ kubectl get all\n${text}${rest}`);
-      expect(answerOf(dump)).toEqual({ ...CLEAN, notes: [expect.anything()] });
+      expect(reportOf(dump)).toEqual({ ...CLEAN, notes: [expect.anything()] });
       expect(dump.unread.list()).toMatchObject([
         { required: true, message: expect.stringContaining(`line 2: ${problem}`) },
       ]);
@@ -175,21 +175,21 @@ describe("an object beyond a limit", () => {
     ["an object nested deeper than 100 levels", () => nested(200)],
     ["an object larger than 16 MiB", () => `{"items":[{"a":"${"x".repeat(17 << 20)}"}]}`],
   ])("is skipped in a recording at a line with %s (%#)", async (problem, value) => {
-    const { answer, failure } = await replay([listed(0, []), lineWith(value()), listed(2, objects), end(60)]);
-    expect([failure, answer.final.length]).toEqual([undefined, 1]);
+    const { report, failure } = await replay([listed(0, []), lineWith(value()), listed(2, objects), end(60)]);
+    expect([failure, report.final.length]).toEqual([undefined, 1]);
     const message = expect.stringContaining(`line 2 is skipped: it has ${problem}`) as string;
-    expect(answer.unread).toMatchObject([{ what: "files", required: true, message }]);
+    expect(report.unread).toMatchObject([{ what: "files", required: true, message }]);
   });
 
   it("is not a list in a recording whose items together exceed it", async () => {
     const item = `[${'"0123456789",'.repeat(700_000)}0]`;
-    const { answer } = await replay([listed(0, objects), lineWith(`{"items":[${item},${item}]}`)]);
-    expect(answer.unread.some(({ required }) => required)).toBe(false);
+    const { report } = await replay([listed(0, objects), lineWith(`{"items":[${item},${item}]}`)]);
+    expect(report.unread.some(({ required }) => required)).toBe(false);
   });
 
   it("is not a line of a recording whose brackets are text", async () => {
-    const { answer } = await replay([listed(0, objects), lineWith(`"\\"${nested(200)}"`)]);
-    expect(answer.unread.some(({ required }) => required)).toBe(false);
+    const { report } = await replay([listed(0, objects), lineWith(`"\\"${nested(200)}"`)]);
+    expect(report.unread.some(({ required }) => required)).toBe(false);
   });
 
   it.each([
@@ -197,9 +197,9 @@ describe("an object beyond a limit", () => {
     [200, [expect.stringMatching(/^a part of .* line 1 is skipped: it has an object nested deeper than 100 levels$/)]],
   ])("hides no other item of a recorded list (%d levels)", async (levels, messages) => {
     const line = JSON.stringify(listed(0, [{ ...doneJob("deep"), extra: "HERE" }, job, pod]));
-    const { answer } = await replay([line.replace('"HERE"', nested(levels)), end(60)]);
-    expect(answer.final).toMatchObject([{ check: "image-pull" }]);
-    expect(answer.unread.filter(({ required }) => required).map(({ message }) => message)).toEqual(messages);
+    const { report } = await replay([line.replace('"HERE"', nested(levels)), end(60)]);
+    expect(report.final).toMatchObject([{ check: "image-pull" }]);
+    expect(report.unread.filter(({ required }) => required).map(({ message }) => message)).toEqual(messages);
   });
 
   it("is named if a recording has nothing else", async () => {
@@ -211,9 +211,9 @@ describe("a recording without its END line", () => {
   it("has a remark, unless the replay ends before", async () => {
     const lines = [listed(0, objects), listed(5, objects)];
     const message = expect.stringMatching(`has no END line, .* nothing after ${after(5)}$`) as string;
-    expect((await replay(lines)).answer.unread).toMatchObject([{ what: "files", required: false, message }]);
-    expect((await replay([...lines, end(5)])).answer.unread).toEqual([]);
-    expect((await replay(lines, { until: Date.parse(after(4)) })).answer.unread).toEqual([]);
+    expect((await replay(lines)).report.unread).toMatchObject([{ what: "files", required: false, message }]);
+    expect((await replay([...lines, end(5)])).report.unread).toEqual([]);
+    expect((await replay(lines, { until: Date.parse(after(4)) })).report.unread).toEqual([]);
   });
 });
 
@@ -221,16 +221,16 @@ describe("joined recordings", () => {
   const lines = [listed(0, [doneJob("a"), job, pod]), end(5), listed(120, objects), end(140)];
 
   it("are each evaluated, but not the time between them", async () => {
-    const { answer, failure } = await replay(lines);
+    const { report, failure } = await replay(lines);
     expect(failure).toBeUndefined();
-    expect(answer.transitions).toMatchObject([{ at: after(120), change: "raised", finding: { check: "image-pull" } }]);
-    expect(answer.unread).toMatchObject([
+    expect(report.transitions).toMatchObject([{ at: after(120), change: "raised", finding: { check: "image-pull" } }]);
+    expect(report.unread).toMatchObject([
       { required: false, message: expect.stringContaining(`from ${after(5)} to ${after(120)}`) },
     ]);
   });
 
   it("end like the first one at a time between them", async () => {
-    expect((await replay(lines, until(60))).answer).toEqual((await replay(lines.slice(0, 2), until(60))).answer);
+    expect((await replay(lines, until(60))).report).toEqual((await replay(lines.slice(0, 2), until(60))).report);
   });
 
   it("fail at the first line that is out of order", async () => {

@@ -46,13 +46,13 @@ describe("a replay postpones the evaluation of a Job with many pods", () => {
   const lines = [listed(20, [job, ...pods]), event(21, "DELETED", job)];
 
   it("by at most a step", async () => {
-    const { transitions } = (await replay([...lines, end(30)])).answer;
+    const { transitions } = (await replay([...lines, end(30)])).report;
     expect(transitions.map(({ change }) => change)).toEqual(["raised", "cleared"]);
     expect(Date.parse(transitions[1]?.at ?? "") - Date.parse(after(21))).toBeLessThanOrEqual(10_000);
   });
 
   it("but not beyond the end of the recording", async () => {
-    const { transitions, final } = (await replay(lines)).answer;
+    const { transitions, final } = (await replay(lines)).report;
     expect([transitions.at(-1), final]).toMatchObject([{ change: "cleared", at: after(21) }, []]);
   });
 });

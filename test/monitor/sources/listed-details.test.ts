@@ -21,15 +21,15 @@ async function refresh(): Promise<void> {
 }
 
 describe("the routine list of a workload's pods", () => {
-  const USUAL = { state: "running", afterMs: MINUTE, isRoutine: true, isDoubted: false };
+  const USUAL = { state: "running", afterMs: MINUTE, isRoutine: true, isUncertain: false };
 
   it.each([
     { ...USUAL, when: "after a minute", isNew: false },
     { ...USUAL, when: "after ten minutes", afterMs: 10 * MINUTE, isNew: true },
     { ...USUAL, when: "if its pod waits", state: "waiting", isNew: true },
     { ...USUAL, when: "for a problem", isRoutine: false, isNew: true },
-    { ...USUAL, when: "if its pod is in doubt", isDoubted: true, isNew: true },
-  ])("is repeated $when: $isNew", async ({ state, afterMs, isRoutine, isDoubted, isNew }) => {
+    { ...USUAL, when: "if its pod is in doubt", isUncertain: true, isNew: true },
+  ])("is repeated $when: $isNew", async ({ state, afterMs, isRoutine, isUncertain, isNew }) => {
     const status = { containerStatuses: [{ name: "main", state: { [state]: {} } }] };
     const spec = { containers: [{ name: "main", image: "a" }] };
     cluster.objects.create(resources.pods, { metadata: { ...POD, labels: { app: "a" } }, spec, status });
@@ -37,7 +37,7 @@ describe("the routine list of a workload's pods", () => {
     await refresh();
     cluster.objects.delete(resources.pods, POD);
     await cluster.settle({ advance: afterMs });
-    if (isDoubted) details.invalidatePod("ops", "a");
+    if (isUncertain) details.invalidatePod("ops", "a");
     expect(details.pods("ops", "app=a", isRoutine).items).toHaveLength(1);
     await refresh();
     expect(details.pods("ops", "app=a", isRoutine).items).toHaveLength(isNew ? 0 : 1);

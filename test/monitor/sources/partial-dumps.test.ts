@@ -47,8 +47,8 @@ describe("a dump without Jobs", () => {
   });
 
   it("gets one if an empty JobList shows that there are none", async () => {
-    const answer = await jobs(events + NO_PODS.replace("v1", "batch/v1").replace("Pod", "Job"));
-    expect(answer).toMatchObject({ out: expect.stringContaining("No stuck Jobs found"), err: "" });
+    const report = await jobs(events + NO_PODS.replace("v1", "batch/v1").replace("Pod", "Job"));
+    expect(report).toMatchObject({ out: expect.stringContaining("No stuck Jobs found"), err: "" });
   });
 
   it("is named by cronjobs, like one without CronJobs", async () => {

@@ -7,7 +7,7 @@ import { apiVersionOf, resources } from "../../../src/runtime/kube/index.ts";
 import { arbitraryOf } from "../../runtime/kube/arbitrary-objects.ts";
 import { dumpOf, folderOf, jobNames, jsonList, NOW, wireJob, yamlList } from "./files.ts";
 import { jobsInDump } from "../answers.ts";
-import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
 import { replayFile } from "./replay-file.ts";
 
 type Json = Record<string, unknown>;
@@ -47,7 +47,7 @@ const texts: fc.Arbitrary<Uint8Array> = fc.oneof(
 );
 
 /** Notes name lines, which differ between formats. */
-function evaluated(dump: Dump): JobsAnswer {
+function evaluated(dump: Dump): JobsReport {
   return { ...jobsInDump(dump, { all: true }), notes: [], remarks: [] };
 }
 

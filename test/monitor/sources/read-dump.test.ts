@@ -316,8 +316,8 @@ describe("a problem affects no other object:", () => {
 
   it("a Job whose resourceVersion was removed", async () => {
     const { resourceVersion: _removed, ...metadata } = wireJob("a").metadata;
-    const answer = jobsInDump(await dumpOf(jsonList([wireJob("a", { metadata }), two[1]]) + NO_PODS), { all: true });
-    expect(answer.findings.map(({ check, object: { name } }) => `${check} ${name}`)).toEqual([
+    const report = jobsInDump(await dumpOf(jsonList([wireJob("a", { metadata }), two[1]]) + NO_PODS), { all: true });
+    expect(report.findings.map(({ check, object: { name } }) => `${check} ${name}`)).toEqual([
       "stale-status a",
       "stale-status b",
     ]);
@@ -336,8 +336,8 @@ describe("a problem affects no other object:", () => {
       },
     };
     const dump = await dumpOf(jsonList([lease, two[0]]));
-    const answer = jobsInDump(dump, { all: true });
-    const found = answer.findings.map(({ check, object: { name }, since }) => `${check} ${name} ${since}`);
+    const report = jobsInDump(dump, { all: true });
+    const found = report.findings.map(({ check, object: { name }, since }) => `${check} ${name} ${since}`);
     expect(found).toContain("stale-lock kube-controller-manager 0000-01-01T00:00:00Z");
   });
 });

@@ -16,8 +16,8 @@ function listedAt(minutes: number, resourceVersion: string, more: object = {}): 
 }
 
 async function cachesOf(...lines: readonly Line[]) {
-  const { answer } = await replay([...lines, end(10)]);
-  return answer.caches.map(({ target, resource, storeVersion, lag }) => {
+  const { report } = await replay([...lines, end(10)]);
+  return report.caches.map(({ target, resource, storeVersion, lag }) => {
     const { state, lowerBoundMs, upperBoundMs, eventsBehind, message } = lag;
     return { target, resource, storeVersion, state, lowerBoundMs, upperBoundMs, eventsBehind, message };
   });

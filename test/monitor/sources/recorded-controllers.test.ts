@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
-import type { ControllersAnswer } from "../../../src/monitor/controllers/index.ts";
+import type { ControllersReport } from "../../../src/monitor/controllers/index.ts";
 import type { Profile } from "../../../src/monitor/profiles/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
@@ -31,12 +31,12 @@ async function recorded(
   return { path, notes };
 }
 
-function answerAt(path: string, at?: number, others: readonly string[] = []): Promise<ControllersAnswer> {
+function reportAt(path: string, at?: number, others: readonly string[] = []): Promise<ControllersReport> {
   const options = { stdin: Readable.from([]), now: 0, profiles: [], namespaces: [], limit: 10 };
   return controllersInFiles({ ...options, paths: [path, ...others], ...(at !== undefined && { at }) });
 }
 
-function widgetIn({ controllers }: ControllersAnswer): string | undefined {
+function widgetIn({ controllers }: ControllersReport): string | undefined {
   return controllers.find(({ name }) => name === "widget")?.status;
 }
 
@@ -44,7 +44,7 @@ function create({ objects }: EmbeddedCluster): void {
   for (const name of ["a", "b"]) objects.create(widgets, { metadata: { name, namespace: "shop" }, spec: { size: 1 } });
 }
 
-function answer({ objects }: EmbeddedCluster): void {
+function reconcile({ objects }: EmbeddedCluster): void {
   for (const { metadata } of objects.list(widgets)) {
     objects.patch(widgets, metadata, { status: { seen: metadata.generation } });
   }
@@ -63,7 +63,7 @@ async function clusterWithWidgets(): Promise<EmbeddedCluster> {
 describe("the controllers in a recording", () => {
   it("are those of the live sidecar at each instant", async () => {
     await using cluster = await clusterWithWidgets();
-    const live: ControllersAnswer[] = [];
+    const live: ControllersReport[] = [];
     const { path } = await recorded(cluster, async () => {
       await using sidecar = await startSidecar(cluster, { profiles: [profile] });
       const createJob = (): unknown => cluster.objects.create(resources.jobs, { metadata: { name: "a" }, spec: {} });
@@ -73,31 +73,31 @@ describe("the controllers in a recording", () => {
         });
       const story = [
         [create, 3],
-        [answer, 3],
+        [reconcile, 3],
         [createJob, 2],
         [startJob, 2],
         [change, 60],
         [() => {}, 240],
-        [answer, 20],
+        [reconcile, 20],
       ] as const;
       await cluster.settle({ advance: 1_000 });
       for (const [act, seconds] of story) {
         act(cluster);
         await cluster.settle({ advance: seconds * 1_000 - 500 });
-        live.push(await sidecar.json<ControllersAnswer>("/api/v1/controllers?limit=10"));
+        live.push(await sidecar.json<ControllersReport>("/api/v1/controllers?limit=10"));
         await cluster.settle({ advance: 500 });
       }
     });
     expect(live.map(widgetIn)).toEqual(["pending", "ok", "ok", "ok", "pending", "critical", "ok"]);
-    for (const expected of live) expect(await answerAt(path, Date.parse(expected.at))).toEqual(expected);
+    for (const expected of live) expect(await reportAt(path, Date.parse(expected.at))).toEqual(expected);
 
     const { out } = await stalewatch("replay", path);
     expect(out).toMatch(/Controllers:\n.*\n.* widget +raised +critical +no-answer .*\n.* widget +cleared /);
 
     // An earlier release skips the new lines.
     const lines = readFileSync(path, "utf8").trimEnd().split("\n");
-    const { answer: earlier } = await replay(lines.filter((line) => !/"type":"(?:PROFILES|DIGEST)/.test(line)));
-    const { answer: whole } = await replayFile(path, { stepMs: 10_000 });
+    const { report: earlier } = await replay(lines.filter((line) => !/"type":"(?:PROFILES|DIGEST)/.test(line)));
+    const { report: whole } = await replayFile(path, { stepMs: 10_000 });
     expect({ ...whole, controllers: null }).toEqual({ ...earlier, controllers: null });
   });
 
@@ -107,7 +107,7 @@ describe("the controllers in a recording", () => {
   ])("are not blamed for answers that the recorder may have missed (forbidden: %s)", async (isForbidden, status) => {
     await using cluster = await clusterWithWidgets();
     const { path, notes } = await recorded(cluster, async () => {
-      for (const act of [create, answer, change]) {
+      for (const act of [create, reconcile, change]) {
         act(cluster);
         await cluster.settle({ advance: 2_000 });
       }
@@ -115,7 +115,7 @@ describe("the controllers in a recording", () => {
       cluster.faults.endWatches(widgets);
       await cluster.settle({ advance: 200_000 });
     });
-    expect(widgetIn(await answerAt(path))).toBe(status);
+    expect(widgetIn(await reportAt(path))).toBe(status);
     expect(notes.filter((note) => note.includes("widgets"))).toHaveLength(isForbidden ? 1 : 0);
   });
 
@@ -137,10 +137,10 @@ describe("the controllers in a recording", () => {
     expect(text).toContain('"denial":{"cause":"denied"');
     expect(text).not.toContain('"refusal"');
 
-    const shown = await answerAt(path);
+    const shown = await reportAt(path);
     expect(JSON.stringify(shown)).toContain("finalizers");
     const asOf040 = fileOf(text.replaceAll('"denial":', '"refusal":'), "0.4.0.ndjson");
-    expect(await answerAt(asOf040)).toEqual(shown);
+    expect(await reportAt(asOf040)).toEqual(shown);
   });
 
   it("include a type that is installed later, and end with the recording", async () => {
@@ -152,7 +152,7 @@ describe("the controllers in a recording", () => {
       await cluster.settle({ advance: 1_000 });
     });
     expect(notes).toEqual([expect.stringContaining("widgets")]);
-    const late = await answerAt(path, cluster.clock.now() + 3_600_000);
+    const late = await reportAt(path, cluster.clock.now() + 3_600_000);
     expect(widgetIn(late)).toBe("pending");
     expect(late.unread.map(({ message }) => message)).toEqual([expect.stringContaining("the recording ends at")]);
   });
@@ -160,16 +160,16 @@ describe("the controllers in a recording", () => {
   const old = [listed(0, [doneJob("a")]), end(1)];
 
   it("are only those of Jobs if it is old, and the answer says so", async () => {
-    const { controllers, unread } = await answerAt(recordingFile(old));
+    const { controllers, unread } = await reportAt(recordingFile(old));
     expect(controllers).toMatchObject([{ name: "job", status: "ok" }]);
     expect(unread).toMatchObject([{ what: "profiles", required: false }]);
     expect(unread[0]?.message).toContain("doesn't include any resource types that have a controller profile");
   });
 
   it("are not an all-clear before its start, without objects, or next to other files", async () => {
-    await expect(answerAt(recordingFile(old), Date.parse(after(-1)))).rejects.toMatchObject({ code: "NO_OBJECTS" });
-    await expect(answerAt(recordingFile([end(0)]))).rejects.toMatchObject({ code: "NO_OBJECTS" });
-    await expect(answerAt(recordingFile(old), undefined, ["-"])).rejects.toMatchObject({ code: "BAD_RECORDING" });
+    await expect(reportAt(recordingFile(old), Date.parse(after(-1)))).rejects.toMatchObject({ code: "NO_OBJECTS" });
+    await expect(reportAt(recordingFile([end(0)]))).rejects.toMatchObject({ code: "NO_OBJECTS" });
+    await expect(reportAt(recordingFile(old), undefined, ["-"])).rejects.toMatchObject({ code: "BAD_RECORDING" });
   });
 
   const type = { ...widgets, namespaced: true, profile };
@@ -186,7 +186,7 @@ describe("the controllers in a recording", () => {
   }
 
   it("are not hidden by an invalid digest", async () => {
-    const { controllers, unread } = await answerAt(recordingFile(silent(2, 10, [{ metadata: { uid: "bad" } }])));
+    const { controllers, unread } = await reportAt(recordingFile(silent(2, 10, [{ metadata: { uid: "bad" } }])));
     expect(controllers).toMatchObject([{ name: "widget", waiting: 2 }]);
     expect(unread).toMatchObject([{ what: "widgets.example.com", required: true }]);
   });
@@ -212,7 +212,7 @@ describe("the controllers in a recording", () => {
         return Reflect.get(target, key);
       },
     });
-    const { answer: result } = await replay(silent(count, count / 512), { stepMs: 1_000, thresholds });
+    const { report: result } = await replay(silent(count, count / 512), { stepMs: 1_000, thresholds });
     expect(result.controllers.final.controllers).toMatchObject([{ waiting: count }]);
     return reads;
   }
@@ -228,7 +228,7 @@ describe("the controllers in a recording", () => {
     [{ type: "DIGESTS", resource: "other", object: { items: [] } }, "no earlier line defines a profile"],
     [{ ...profiles, types: [{ ...type, profile: { ...profile, paused: ["?"] } }] }, "profile of widgets is invalid"],
   ])("stop at the invalid line %j", async (line, message) => {
-    const { failure, answer: result } = await replay([profiles, { at: after(1), ...line }]);
+    const { failure, report: result } = await replay([profiles, { at: after(1), ...line }]);
     expect(failure?.message).toContain(message);
     expect(result.controllers.final.unread).toContainEqual(expect.objectContaining({ what: "files", required: true }));
   });

@@ -5,8 +5,8 @@ import { doneJob, wireJob, type WireObject, wirePod } from "./files.ts";
 import { after, end, event, listed, replay, until } from "./recordings.ts";
 
 /** Returns for example `raised image-pull warning 10`, with the minutes since `CREATED`. */
-function changesIn({ answer }: ReplayResult): readonly string[] {
-  return answer.transitions.map(({ at, change, finding: { check, severity } }) => {
+function changesIn({ report }: ReplayResult): readonly string[] {
+  return report.transitions.map(({ at, change, finding: { check, severity } }) => {
     return `${change} ${check} ${severity} ${(Date.parse(at) - Date.parse(CREATED)) / 60_000}`;
   });
 }
@@ -31,7 +31,7 @@ describe("a replay", () => {
       "escalated image-pull critical 30",
       "cleared image-pull critical 41",
     ]);
-    expect(replayed.answer.final).toEqual([]);
+    expect(replayed.report.final).toEqual([]);
     expect(replayed.failure).toBeUndefined();
   });
 
@@ -44,8 +44,8 @@ describe("a replay", () => {
   });
 
   it("returns the findings at the end, with their ages at that time", async () => {
-    const { answer } = await replay([listed(0, [job, pulling]), end(20)]);
-    expect(answer.final).toMatchObject([
+    const { report } = await replay([listed(0, [job, pulling]), end(20)]);
+    expect(report.final).toMatchObject([
       { check: "image-pull", object: { name: "a" }, since: CREATED, ageSeconds: 1_200 },
     ]);
   });
@@ -101,10 +101,10 @@ describe("a replay", () => {
       event(2, "ADDED", other),
       end(3),
     ];
-    const { source, answers: _, ...replayed } = await replay(lines);
+    const { source, reports: _, ...replayed } = await replay(lines);
     expect(source.now()).toBe(Date.parse(after(3)));
     expect(replayed).toEqual({
-      answer: {
+      report: {
         transitions: [],
         final: [],
         caches: [],
@@ -153,8 +153,8 @@ describe("a replay", () => {
   it("counts a state without a timestamp from its latest start", async () => {
     const pod = wirePod("a-x", job, "ContainerCreating");
     const lines = [listed(0, [job]), event(0.5, "ADDED", pod), event(20, "DELETED", pod), end(22)];
-    const { answer } = await replay(lines);
-    expect(answer.final).toMatchObject([{ check: "stale-status", sinceSource: "observed", ageSeconds: 120 }]);
+    const { report } = await replay(lines);
+    expect(report.final).toMatchObject([{ check: "stale-status", sinceSource: "observed", ageSeconds: 120 }]);
   });
 
   describe("remembers the start of a state", () => {
@@ -184,13 +184,13 @@ describe("a replay", () => {
       };
       const created = { ...refusal, type: "Normal", reason: "SuccessfulCreate", lastTimestamp: after(8) };
       const lines = [listed(0, [blocked]), noPods, event(5, "ADDED", refusal), event(8, "MODIFIED", created), end(60)];
-      const { answer } = await replay(lines);
-      expect(answer.transitions.map(({ finding: { check: kind } }) => kind)).toEqual([
+      const { report } = await replay(lines);
+      expect(report.transitions.map(({ finding: { check: kind } }) => kind)).toEqual([
         "quota-exceeded",
         "quota-exceeded",
         "indexes-blocked",
       ]);
-      expect(answer.final).toMatchObject([{ check: "indexes-blocked", since: seconds(after(0)) }]);
+      expect(report.final).toMatchObject([{ check: "indexes-blocked", since: seconds(after(0)) }]);
     });
 
     it("only until the state ends", async () => {
@@ -202,7 +202,7 @@ describe("a replay", () => {
         event(0.5, "MODIFIED", blocked),
         end(90),
       ];
-      expect((await replay(lines)).answer.final).toMatchObject([
+      expect((await replay(lines)).report.final).toMatchObject([
         { check: "indexes-blocked", since: seconds(after(0.5)) },
       ]);
     });
@@ -214,7 +214,7 @@ describe("a replay", () => {
     expect(changesIn(replayed)).toEqual(["raised image-pull warning 10"]);
     expect(replayed).toMatchObject({
       failure: undefined,
-      answer: { unread: [{ required: true, message: expect.stringContaining("Job shop/bad cannot be decoded") }] },
+      report: { unread: [{ required: true, message: expect.stringContaining("Job shop/bad cannot be decoded") }] },
     });
   });
 
@@ -231,7 +231,7 @@ describe("a replay", () => {
       "a sample has no name",
     ],
   ])("ends with an error at a line with %s", async (_, line, why) => {
-    const { answer, failure } = await replay([
+    const { report, failure } = await replay([
       listed(0, [job, pulling]),
       event(10, "ADDED", doneJob("b")),
       line,
@@ -242,6 +242,6 @@ describe("a replay", () => {
       message: expect.stringMatching(/ line 3\b/) as string,
     });
     expect(failure?.message).toContain(why);
-    expect(answer.transitions.map(({ change }) => change)).toEqual(["raised"]);
+    expect(report.transitions.map(({ change }) => change)).toEqual(["raised"]);
   });
 });

@@ -28,8 +28,8 @@ describe("a custom resource with the plural of Jobs", () => {
     const deleted = volcanoJob("a", { deletionTimestamp: CREATED, finalizers: ["example.com/destroy"] });
     const stdin = Readable.from([Buffer.from(jsonList([owned, deleted]))]);
     const dump = await readDump({ paths: ["-"], stdin, ownerRules, now: NOW });
-    const answer = jobsInDump(dump);
-    expect(answer).toMatchObject({
+    const report = jobsInDump(dump);
+    expect(report).toMatchObject({
       objects: { jobs: 1, pods: 0, "jobs.batch.volcano.sh": 1 },
       healthy: 1,
       findings: [{ check: "owner-deletion-blocked", object: { apiVersion: "batch.volcano.sh/v1alpha1", name: "a" } }],
@@ -39,7 +39,7 @@ describe("a custom resource with the plural of Jobs", () => {
   it("does not affect the Job with its name in a replay", async () => {
     const job = wireJob("a");
     const list = listed(0, [job, wirePod("a-x", job, "ImagePullBackOff"), volcanoJob("a")]);
-    const { answer } = await replay([list, end(20)], { ownerRules });
-    expect(answer.final.map(({ check }) => check)).toEqual(["image-pull"]);
+    const { report } = await replay([list, end(20)], { ownerRules });
+    expect(report.final.map(({ check }) => check)).toEqual(["image-pull"]);
   });
 });

@@ -124,7 +124,7 @@ describe("a target from Prometheus, which drops empty labels", () => {
       { name: "store_resource_version", labels: cache, value: Number(add("pods")) },
       { name: metric, labels: { ...cache, ...more }, value },
     ];
-    const answer = (promql: string): readonly PromSeries[] => {
+    const respond = (promql: string): readonly PromSeries[] => {
       const now = cluster.clock.now() / 1_000;
       if (promql.startsWith("up{")) return [{ labels: PROCESS, samples: [[now, 1]] }];
       if (promql === "vector(time())") return [{ labels: {}, samples: [[now, now]] }];
@@ -134,7 +134,7 @@ describe("a target from Prometheus, which drops empty labels", () => {
         .map((one) => ({ labels: { ...one.labels, stalewatch_metric: one.name }, samples: [[now, one.value]] }));
     };
     const connection = {
-      query: (promql: string) => Promise.resolve(answer(promql)),
+      query: (promql: string) => Promise.resolve(respond(promql)),
       scrapedTargets: () => Promise.resolve([PROCESS]),
       [Symbol.asyncDispose]: () => Promise.resolve(),
     };

@@ -11,10 +11,10 @@ export class MetricsServer implements AsyncDisposable {
     this.url = new URL("/metrics", loopback.url);
   }
 
-  static async start(answer: RequestListener | string, options: { tls?: boolean } = {}): Promise<MetricsServer> {
+  static async start(respond: RequestListener | string, options: { tls?: boolean } = {}): Promise<MetricsServer> {
     const listener: RequestListener = (request, response) => {
-      if (typeof answer === "string") response.writeHead(200, { "content-type": "text/plain" }).end(answer);
-      else answer(request, response);
+      if (typeof respond === "string") response.writeHead(200, { "content-type": "text/plain" }).end(respond);
+      else respond(request, response);
     };
     return new MetricsServer(await LoopbackServer.start(listener, options));
   }

@@ -4,7 +4,7 @@ import { noopLog, seededRandom } from "../../../src/runtime/base/index.ts";
 import { Controller } from "../../../src/runtime/controller/index.ts";
 import { resources, type Scope } from "../../../src/runtime/kube/index.ts";
 import { Manager } from "../../../src/runtime/manager/index.ts";
-import { type CachesAnswer, ownCacheView } from "../../../src/runtime/status/index.ts";
+import { type CachesReport, ownCacheView } from "../../../src/runtime/status/index.ts";
 import { PrometheusMeter } from "../../../src/runtime/telemetry/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { UnreliableTransport } from "../../runtime/cache/unreliable-transport.ts";
@@ -273,7 +273,7 @@ describe("the state of a cache in a Manager and in the sidecar", () => {
     expect(await (await get("/")).text()).not.toContain("is stale");
     scene.delayMs = 45_000;
     await scene.run(36, 100);
-    const { caches } = (await (await get("/api/v1/caches")).json()) as CachesAnswer;
+    const { caches } = (await (await get("/api/v1/caches")).json()) as CachesReport;
     expect(caches.filter(({ state }) => state !== "unknown")).toMatchObject([
       {
         resource: "configmaps",

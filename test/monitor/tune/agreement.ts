@@ -3,10 +3,10 @@ import { renderRecommendation } from "../../../src/cli/tables/tune.ts";
 import type { Recommendation } from "../../../src/runtime/tuning/index.ts";
 
 /** Checks that the fields of an answer agree with each other, and with its text. */
-export function expectAgreement(answer: Recommendation): void {
-  const { remedy, decision, changes, guesses, apply, workers, inputs } = answer;
-  const text = renderRecommendation(answer).replaceAll(/\s+/g, " ");
-  expect(renderRecommendation(answer, true)).not.toMatch(/NaN|undefined|Infinity|null/);
+export function expectAgreement(advice: Recommendation): void {
+  const { remedy, decision, changes, guesses, apply, workers, inputs } = advice;
+  const text = renderRecommendation(advice).replaceAll(/\s+/g, " ");
+  expect(renderRecommendation(advice, true)).not.toMatch(/NaN|undefined|Infinity|null/);
   expect(text).toMatch(/Wait\b.*: .*Calls\b.*: /);
 
   const ofWorkers = changes.find(({ setting }) => setting === "workers");
@@ -21,7 +21,7 @@ export function expectAgreement(answer: Recommendation): void {
     expect(text).toContain(change.apply.replaceAll(/\s+/g, " "));
   }
   for (const guess of guesses) expect(text).toContain(guess.text);
-  expectGoalsAgree(answer, text);
+  expectGoalsAgree(advice, text);
 }
 
 function expectGoalsAgree({ goals, wait, remedy, state }: Recommendation, text: string): void {

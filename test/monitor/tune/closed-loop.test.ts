@@ -26,25 +26,25 @@ function randomSetup(random) {
 }
 
 /** Does what the answer says. Undefined if it says nothing that can be set. */
-function followed(setup, answer) {
-  if (answer.decision === "lengthen-interval") return withIntervals(setup, answer);
-  if (answer.workers !== null) return { ...setup, workers: answer.workers };
-  if (answer.remedy === "use-priority-queue") return { ...setup, hasPriorities: true };
-  if (answer.apply) return { ...setup, period: answer.recommendedSeconds };
-  const added = /lengthen it: add (\S+), and multiply by 1\.5/.exec(answer.missing[0])?.[1];
+function followed(setup, advice) {
+  if (advice.decision === "lengthen-interval") return withIntervals(setup, advice);
+  if (advice.workers !== null) return { ...setup, workers: advice.workers };
+  if (advice.remedy === "use-priority-queue") return { ...setup, hasPriorities: true };
+  if (advice.apply) return { ...setup, period: advice.recommendedSeconds };
+  const added = /lengthen it: add (\S+), and multiply by 1\.5/.exec(advice.missing[0])?.[1];
   if (!added) return undefined;
   const longer = (length) => length && 1.5 * (length + parseDuration(added) / 1_000);
   return { ...setup, intervals: { Drift: longer(setup.intervals.Drift), Health: longer(setup.intervals.Health) } };
 }
 
 /** Plain controller-runtime does not export these, so the answer may ask for them. */
-async function answerFor(controller, setup) {
-  const answer = await controller.tune();
-  if (answer.decision === "change" && answer.guesses.length > 0)
+async function adviceFor(controller, setup) {
+  const advice = await controller.tune();
+  if (advice.decision === "change" && advice.guesses.length > 0)
     return controller.tune({ syncPeriodSeconds: setup.period });
-  const asks = /--sync-period|--objects/.test([...answer.missing, ...answer.notRuledOut].join());
-  const isStuck = answer.limit === "external" || !followed(setup, answer);
-  return asks && isStuck ? controller.tune({ syncPeriodSeconds: setup.period, objects: setup.objects.length }) : answer;
+  const asks = /--sync-period|--objects/.test([...advice.missing, ...advice.notRuledOut].join());
+  const isStuck = advice.limit === "external" || !followed(setup, advice);
+  return asks && isStuck ? controller.tune({ syncPeriodSeconds: setup.period, objects: setup.objects.length }) : advice;
 }
 
 const settingsOf = ({ workers, period, intervals }) => [workers, period, intervals.Drift, intervals.Health];
@@ -58,14 +58,14 @@ test.each(SEEDS)("the queue of controller %i drains within three changes, and no
   let state;
   for (let changes = 0; setup && changes <= 3; changes += 1) {
     state = controller.run(setup, 70);
-    const answer = await answerFor(controller, setup);
+    const advice = await adviceFor(controller, setup);
     story.push(
-      `${settingsOf(setup).join()} busy ${state.busy.toFixed(2)}: ${answer.limit} ${answer.reasons[0] ?? answer.missing[0]}`,
+      `${settingsOf(setup).join()} busy ${state.busy.toFixed(2)}: ${advice.limit} ${advice.reasons[0] ?? advice.missing[0]}`,
     );
-    expectAgreement(answer);
-    if (answer.limit === "external") expect(setup.limit, story.join("\n")).toBeDefined();
+    expectAgreement(advice);
+    if (advice.limit === "external") expect(setup.limit, story.join("\n")).toBeDefined();
     const before = settingsOf(setup);
-    setup = followed(setup, answer);
+    setup = followed(setup, advice);
     const lowered = setup ? settingsOf(setup).filter((value, at) => value < before[at]) : [];
     expect(lowered, story.join("\n")).toEqual([]);
   }
@@ -92,13 +92,13 @@ function demandingSetup(random, hasPackage) {
 }
 
 /** Confirms what the answer has guessed or asks for, as a user would. */
-async function confirmedAnswer(controller, { budget, period, intervals }) {
+async function confirmedAdvice(controller, { budget, period, intervals }) {
   const goals = budget
     ? { callsQuery: "cloud_calls_total{}", callBudgetPerSecond: budget, callBudgetWindowSeconds: 3_600 }
     : {};
-  const answer = await controller.tune(goals);
-  expectAgreement(answer);
-  if (answer.guesses.length === 0 && !answer.verdict.includes("--requeue-after")) return answer;
+  const advice = await controller.tune(goals);
+  expectAgreement(advice);
+  if (advice.guesses.length === 0 && !advice.verdict.includes("--requeue-after")) return advice;
   return controller.tune({ ...goals, syncPeriodSeconds: period, requeueAfterSeconds: intervals.Drift || undefined });
 }
 
@@ -117,8 +117,8 @@ function pasted(setup, { changes, remedy }) {
   return changes.length > 0 ? next : undefined;
 }
 
-function expectNoFalseAllClear(answer, state, budget, story) {
-  const results = Object.fromEntries(answer.goals.map(({ name, result }) => [name, result]));
+function expectNoFalseAllClear(advice, state, budget, story) {
+  const results = Object.fromEntries(advice.goals.map(({ name, result }) => [name, result]));
   if (state.worstWait > 120) expect(results["max-wait"], story.join("\n")).not.toBe("met");
   if (state.calls > 1.3 * budget) expect(results["call-budget"], story.join("\n")).toBe("missed");
 }
@@ -136,17 +136,17 @@ test.each(DEMANDING)(
     let previous;
     for (let changes = 0; setup; changes += 1) {
       const state = controller.run(setup, 70);
-      const answer = await confirmedAnswer(controller, setup);
-      story.push(`${settingsOf(setup).join()} ${JSON.stringify(state)}: ${answer.verdict}`);
-      expectAgreement(answer);
-      const next = pasted(setup, answer);
+      const advice = await confirmedAdvice(controller, setup);
+      story.push(`${settingsOf(setup).join()} ${JSON.stringify(state)}: ${advice.verdict}`);
+      expectAgreement(advice);
+      const next = pasted(setup, advice);
       const waitsLonger = previous && state.worstWait > Math.max(60, 1.5 * previous.state.worstWait);
       const spendsMore = previous && state.calls > 1.2 * Math.max(budget, previous.state.calls);
       if (waitsLonger || spendsMore) {
-        const isTakenBack = answer.changes.some(({ from, to }) => to < from);
+        const isTakenBack = advice.changes.some(({ from, to }) => to < from);
         expect(isTakenBack, story.join("\n")).toBe(true);
       }
-      expectNoFalseAllClear(answer, state, budget, story);
+      expectNoFalseAllClear(advice, state, budget, story);
       // A full queue hides whether resyncs arrive. So do other bursts, unless a library counts the causes.
       const showsResyncs = state.drains && (hasPackage || (setup.pushes.length === 0 && !setup.intervals.Drift));
       if (setup.dropsResyncs && showsResyncs) expect(next?.period ?? setup.period, story.join("\n")).toBe(setup.period);
@@ -202,18 +202,18 @@ test.each(FAULTY)("following the advice for %s (%i) ends it, and never increases
   const states = [];
   for (let changes = 0; setup && changes <= 2; changes += 1) {
     let state = controller.run(setup, 5);
-    let answer = await controller.tune();
+    let advice = await controller.tune();
     // Five minutes are too few for reconciles that take two.
-    if (answer.askAgainSeconds !== null || random() < 0.5) {
+    if (advice.askAgainSeconds !== null || random() < 0.5) {
       state = controller.run(setup, 15);
-      answer = await controller.tune();
+      advice = await controller.tune();
     }
-    story.push(`${setup.workers} workers, ${JSON.stringify(state)}: ${answer.verdict}`);
+    story.push(`${setup.workers} workers, ${JSON.stringify(state)}: ${advice.verdict}`);
     expect(state.useless, story.join("\n")).toBeLessThanOrEqual(states.at(-1)?.useless ?? Infinity);
-    expect(answer.workers ?? 0, story.join("\n")).toBeLessThanOrEqual(Math.max(setup.objects.length, setup.workers));
-    if (fault === "a long start") expect([answer.state, answer.workers], story.join("\n")).toEqual(["starting", null]);
+    expect(advice.workers ?? 0, story.join("\n")).toBeLessThanOrEqual(Math.max(setup.objects.length, setup.workers));
+    if (fault === "a long start") expect([advice.state, advice.workers], story.join("\n")).toEqual(["starting", null]);
     states.push(state);
-    setup = fixed(setup, answer);
+    setup = fixed(setup, advice);
   }
   expect(setup, story.join("\n")).toBeUndefined();
   expect(states.at(-1).useless, story.join("\n")).toBe(0);

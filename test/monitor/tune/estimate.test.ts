@@ -34,23 +34,23 @@ async function tune(history: readonly QueueScrape[], gauges: Gauges = {}, given:
     return Promise.resolve(samples.length > 0 ? [{ labels: { name: "orders", job: "shop" }, samples }] : []);
   };
   const measured = await measureWithPrometheus("orders", given, { query, selector: "", historySeconds: 86_400 });
-  const answer = recommend("orders", measured);
-  expect(renderRecommendation(answer, true)).not.toMatch(/NaN|undefined|null|Infinity/);
-  return answer;
+  const advice = recommend("orders", measured);
+  expect(renderRecommendation(advice, true)).not.toMatch(/NaN|undefined|null|Infinity/);
+  return advice;
 }
 
-function textOf(answer: Recommendation): string {
-  return renderDetails(answer).replaceAll(/\s+/g, " ");
+function textOf(advice: Recommendation): string {
+  return renderDetails(advice).replaceAll(/\s+/g, " ");
 }
 
-function rankingOf(answer: Recommendation): string {
-  return renderRanking({ controllers: [{ ...answer, labels: {} }], leftOut: [], missing: [] }).replaceAll(/\s+/g, " ");
+function rankingOf(advice: Recommendation): string {
+  return renderRanking({ controllers: [{ ...advice, labels: {} }], leftOut: [], missing: [] }).replaceAll(/\s+/g, " ");
 }
 
 describe("before the first resync of a controller with go/stalewatch", () => {
   it("estimates, says so, and names the line of the period", async () => {
-    const answer = await tune(started(20));
-    expect(answer).toMatchObject({
+    const advice = await tune(started(20));
+    expect(advice).toMatchObject({
       decision: "keep",
       isEstimate: true,
       apply: null,
@@ -62,10 +62,10 @@ describe("before the first resync of a controller with go/stalewatch", () => {
         resync: { value: "batch" },
       },
     });
-    expect(textOf(answer)).toMatch(
+    expect(textOf(advice)).toMatch(
       /^--sync-period: keep 10h \(estimate: 10m to 24h; .*an estimate from 2000 objects and 40ms .* SyncPeriod: ptr\.To\(10 \* time\.Hour\) .*Owns or Watches/,
     );
-    expect(rankingOf(answer)).toContain("For 1 of them, the period looks fine, but that is an estimate");
+    expect(rankingOf(advice)).toContain("For 1 of them, the period looks fine, but that is an estimate");
   });
 
   it("does not ask about polling, which the history would show", async () => {
@@ -81,11 +81,11 @@ describe("before the first resync of a controller with go/stalewatch", () => {
   });
 
   it("prints the setting if the period will be too short", async () => {
-    const answer = await tune(started(20), { [PERIOD]: 600, [SECONDS]: 0.25 });
-    expect(answer).toMatchObject({ decision: "change", limit: "period", isEstimate: true });
-    expect(answer.apply).toBe("SyncPeriod: ptr.To(1 * time.Hour)  // controller-runtime's cache.Options");
-    expect(answer.inputs.changesPerSecond?.value).toBe(1);
-    expect(rankingOf(answer)).toContain("period: 10m -> 1h (estimate)");
+    const advice = await tune(started(20), { [PERIOD]: 600, [SECONDS]: 0.25 });
+    expect(advice).toMatchObject({ decision: "change", limit: "period", isEstimate: true });
+    expect(advice.apply).toBe("SyncPeriod: ptr.To(1 * time.Hour)  // controller-runtime's cache.Options");
+    expect(advice.inputs.changesPerSecond?.value).toBe(1);
+    expect(rankingOf(advice)).toContain("period: 10m -> 1h (estimate)");
   });
 
   it("waits for 20 scrapes, and not for two periods", async () => {

@@ -28,8 +28,8 @@ describe("the history of a controller", () => {
     ["with a new pod", [life(0, 5_010), life(5_100, 9_300)]],
     ["with missed scrapes", [life(0, 14_400).filter((_, at) => at % 97 !== 40)]],
   ])("%s gives the same inputs and answer", (_, instances) => {
-    const answer = recommend("orders", measureHistory(instances, {}));
-    expect(answer.inputs).toMatchObject({
+    const advice = recommend("orders", measureHistory(instances, {}));
+    expect(advice.inputs).toMatchObject({
       objects: near(3_000),
       workers: near(1),
       syncPeriodSeconds: near(600),
@@ -37,7 +37,7 @@ describe("the history of a controller", () => {
       changeSeconds: near(0.25),
       changesPerSecond: near(1),
     });
-    expect(answer).toMatchObject({ decision: "keep", rangeSeconds: [750, 86_400], measuredDrainSeconds: 210 });
+    expect(advice).toMatchObject({ decision: "keep", rangeSeconds: [750, 86_400], measuredDrainSeconds: 210 });
   });
 
   it("has the objects of its latest resyncs", () => {

@@ -31,9 +31,9 @@ describe("a controller that polls too much", () => {
 
   it.each([true, false])("is as busy as forecast with the longer interval (package: %s)", async (hasPackage) => {
     const controller = after({ hasPackage });
-    const answer = await controller.tune();
-    const forecast = Number(/would then be busy (\d+)%/.exec(answer.reasons.join())[1]) / 100;
-    const { busy, drains } = controller.run(withIntervals(controller.setup, answer), 120);
+    const advice = await controller.tune();
+    const forecast = Number(/would then be busy (\d+)%/.exec(advice.reasons.join())[1]) / 100;
+    const { busy, drains } = controller.run(withIntervals(controller.setup, advice), 120);
     expect(drains).toBe(true);
     expect(Math.abs(busy - forecast)).toBeLessThan(0.07);
     expect((await controller.tune()).limit).toBeNull();
@@ -49,10 +49,10 @@ describe("a controller that polls too much", () => {
   it.each([/stalewatch_work_/, /requeues_total/, /requeue_delay/, /requeue_lateness/, /queue_duration/])(
     "gets enough workers, and few spare ones, without %s",
     async (dropped) => {
-      const answer = await after({}).tune({}, dropped);
-      expect(answer.workers).toBeGreaterThanOrEqual(12);
-      expect(answer.workers).toBeLessThan(17);
-      expect(renderRecommendation(answer, true)).not.toMatch(/NaN|undefined|Infinity|null/);
+      const advice = await after({}).tune({}, dropped);
+      expect(advice.workers).toBeGreaterThanOrEqual(12);
+      expect(advice.workers).toBeLessThan(17);
+      expect(renderRecommendation(advice, true)).not.toMatch(/NaN|undefined|Infinity|null/);
     },
   );
 
@@ -94,8 +94,8 @@ describe("a controller that has got more workers", () => {
   });
 
   it("gets no setting if drift must not last longer", async () => {
-    const answer = await after(few, more).tune({ repairWithinSeconds: 120 });
-    expect(answer).toMatchObject({ apply: null, missing: [expect.stringContaining("within --repair-within")] });
+    const advice = await after(few, more).tune({ repairWithinSeconds: 120 });
+    expect(advice).toMatchObject({ apply: null, missing: [expect.stringContaining("within --repair-within")] });
   });
 });
 
@@ -105,9 +105,9 @@ it.each([
 ])("a budget counts requeues after %i s", (interval, decision, requeueAfterSeconds) => {
   const flags = { objects: 6_000, reconcileSeconds: 0.1, workers: 20, syncPeriodSeconds: 36_000 };
   const inputs = inputsFrom("flag", { ...flags, callBudgetPerSecond: 5, requeueAfterSeconds: interval });
-  const answer = recommend("orders", { inputs, missing: [] });
-  expect(answer).toMatchObject({ decision, requeueAfterSeconds });
-  expect(answer.reasons.join()).toMatch(/shortest safe requeue interval is 21m|make 3.5 calls per second/);
+  const advice = recommend("orders", { inputs, missing: [] });
+  expect(advice).toMatchObject({ decision, requeueAfterSeconds });
+  expect(advice.reasons.join()).toMatch(/shortest safe requeue interval is 21m|make 3.5 calls per second/);
 });
 
 it.each([true, false])("names a predicate if it drops the resyncs (%s)", async (dropsResyncs) => {
@@ -124,13 +124,13 @@ it.each([true, false])("names a predicate if it drops the resyncs (%s)", async (
 describe("a period that is not exported", () => {
   it("is not inferred from the bursts that slow objects cause", async () => {
     const objects = [...objectsOf(4, 300, "Drift"), ...objectsOf(100, 0.1, "Drift")];
-    const answer = await after({ objects, workers: 2, hasPackage: false, minutes: 120 }).tune();
-    expect(answer).toMatchObject({ syncPeriodSeconds: null, decision: "add-workers" });
+    const advice = await after({ objects, workers: 2, hasPackage: false, minutes: 120 }).tune();
+    expect(advice).toMatchObject({ syncPeriodSeconds: null, decision: "add-workers" });
   });
 
   it("is inferred from bursts that requeues cannot cause", async () => {
-    const answer = await after({ intervals: { Drift: 3_600 }, period: 420, hasPackage: false, minutes: 90 }).tune();
-    expect(answer).toMatchObject({ syncPeriodSeconds: 420, limit: "period" });
+    const advice = await after({ intervals: { Drift: 3_600 }, period: 420, hasPackage: false, minutes: 90 }).tune();
+    expect(advice).toMatchObject({ syncPeriodSeconds: 420, limit: "period" });
   });
 
   it("is replaced only if a requirement asks for it, and once it has been given", async () => {
@@ -176,8 +176,8 @@ describe("longer intervals", () => {
     [200, 43],
     [100, null],
   ])("come with the workers that %i changes per second need", (changesPerSecond, workers) => {
-    const answer = planned({ syncPeriodSeconds: 36_000, requeueAfterSeconds: 60, changesPerSecond });
-    expect(answer).toMatchObject({ decision: "lengthen-interval", workers });
+    const advice = planned({ syncPeriodSeconds: 36_000, requeueAfterSeconds: 60, changesPerSecond });
+    expect(advice).toMatchObject({ decision: "lengthen-interval", workers });
   });
 });
 
@@ -187,10 +187,10 @@ it("shortens no period before the workers for it are there", async () => {
 });
 
 it("takes no wave of requeues for the number of objects", async () => {
-  const answer = await after({ workers: 20, hasPackage: false, minutes: 90 }).tune();
-  expect(answer.inputs.objects).toBeUndefined();
-  expect(renderRecommendation(answer)).toContain("has kept up");
-  expect(answer.missing.join()).toContain("could be either resyncs or requeues");
+  const advice = await after({ workers: 20, hasPackage: false, minutes: 90 }).tune();
+  expect(advice.inputs.objects).toBeUndefined();
+  expect(renderRecommendation(advice)).toContain("has kept up");
+  expect(advice.missing.join()).toContain("could be either resyncs or requeues");
 });
 
 it("takes slow objects that get their turn more often for no limit elsewhere", async () => {

@@ -73,9 +73,9 @@ function prometheus(changes: Metrics, scrapes = 20, names = ["orders"]): PromQue
 
 async function tune(changes: Metrics, scrapes = 20, name = "orders"): Promise<Recommendation> {
   const options = { query: prometheus(changes, scrapes), selector: "", historySeconds: 30 * 86_400 };
-  const answer = recommend(name, await measureWithPrometheus(name, {}, options));
-  expect(renderRecommendation(answer, true)).not.toMatch(/NaN|undefined|null|Infinity/);
-  return answer;
+  const advice = recommend(name, await measureWithPrometheus(name, {}, options));
+  expect(renderRecommendation(advice, true)).not.toMatch(/NaN|undefined|null|Infinity/);
+  return advice;
 }
 
 /** A resync adds nothing to a full queue. */
@@ -102,9 +102,9 @@ describe("a controller whose cache is 45 s late", () => {
   };
 
   it("gets no workers, unlike one whose reconciles are that slow for another reason", async () => {
-    const answer = await tune(readYourWrites);
-    expect(answer).toMatchObject({ limit: "cache", workers: null, apply: null, workerTime: { cache: 0.999 } });
-    expect(renderDetails(answer).replaceAll(/\s+/g, " ")).toMatch(
+    const advice = await tune(readYourWrites);
+    expect(advice).toMatchObject({ limit: "cache", workers: null, apply: null, workerTime: { cache: 0.999 } });
+    expect(renderDetails(advice).replaceAll(/\s+/g, " ")).toMatch(
       /^Limit: cache \(more workers do not help\).* 45s per reconcile\..*stalewatch lag.*Time in reconciles: 100% cache;/,
     );
     expect(await tune({ ...readYourWrites, [READ_WAITS]: 0 })).toMatchObject({
@@ -205,12 +205,12 @@ describe("an overloaded controller", () => {
     ["fails", "errors", { [ERRORS]: 6 }, { [ERRORS]: 1 }],
     ["has conflicts", "errors", { 409: 8 }, { 409: 1 }],
   ])("that %s is limited by %s, and its twin by its workers", async (_, limit, metrics, twin) => {
-    const answer = await tune(metrics);
-    expect(answer.limit).toBe(limit);
-    expect(answer.apply).toEqual(
+    const advice = await tune(metrics);
+    expect(advice.limit).toBe(limit);
+    expect(advice.apply).toEqual(
       limit === "rate-limiter" ? expect.stringMatching(/^QPS: 100, Burst: 200 [^\n]*$/) : null,
     );
-    expect(answer.workers ?? 5).toBe(5);
+    expect(advice.workers ?? 5).toBe(5);
     expect(await tune({ ...metrics, ...twin })).toMatchObject({
       limit: "workers",
       decision: "add-workers",
@@ -219,9 +219,9 @@ describe("an overloaded controller", () => {
   });
 
   it("gets the flags of kube-controller-manager, which exports neither workers nor errors", async () => {
-    const answer = await tune({ ...THROTTLED, [WORKERS]: undefined, [ERRORS]: undefined, 409: 8 }, 20, "deployment");
-    expect(answer).toMatchObject({ workers: 5, workerTime: { rateLimiter: 0.892, apiServer: 0.06, cpu: 0.01 } });
-    expect(renderRecommendation(answer, true)).toMatch(
+    const advice = await tune({ ...THROTTLED, [WORKERS]: undefined, [ERRORS]: undefined, 409: 8 }, 20, "deployment");
+    expect(advice).toMatchObject({ workers: 5, workerTime: { rateLimiter: 0.892, apiServer: 0.06, cpu: 0.01 } });
+    expect(renderRecommendation(advice, true)).toMatch(
       /\n {2}--kube-api-qps=100 --kube-api-burst=200 [^]*\nRaise the client's rate limit/,
     );
   });
@@ -337,14 +337,14 @@ describe("an overloaded controller", () => {
     [true, "period", { apply: null, recommendedSeconds: 600, guesses: [{ seconds: 120 }] }],
     [false, "workers", { apply: expect.stringMatching(/^MaxConcurrentReconciles: /) }],
   ])("with jumps of the adds (%s) is limited by its %s", async (jumps, limit, advice) => {
-    const answer = await tune(
+    const report = await tune(
       {
         workqueue_adds_total: (at) => (at === 0 ? 54 : !jumps ? 12 : at % 4 ? 0 : 48),
         workqueue_depth: (at) => 1_260 - (jumps ? 360 * (at % 4) : 0),
       },
       24,
     );
-    expect(answer).toMatchObject({ limit, ...advice });
+    expect(report).toMatchObject({ limit, ...advice });
   });
 });
 

@@ -4,7 +4,7 @@ import { measureHistory, type QueueScrape } from "../../../src/monitor/tune/inde
 import { inputsFrom, recommend, type Recommendation, type Values } from "../../../src/runtime/tuning/index.ts";
 import { NOTHING, scrapes } from "./scrapes.ts";
 
-const answerTo = (history: readonly QueueScrape[], known: Partial<Values> = {}): Recommendation =>
+const adviceFor = (history: readonly QueueScrape[], known: Partial<Values> = {}): Recommendation =>
   recommend("orders", measureHistory([history], { workers: 1, ...known }));
 const only = (...causes: string[]): object[] => [{ causes, share: 1 }];
 
@@ -28,7 +28,7 @@ describe("a recording of external-secrets", () => {
   const healthy = recording.slice(0, 124);
 
   it("shows the refresh interval, and no period", () => {
-    const { inputs, load, missing, notes } = answerTo(healthy);
+    const { inputs, load, missing, notes } = adviceFor(healthy);
     // The interval is exact to one scrape.
     expect([14, 15]).toContain(inputs.requeueAfterSeconds?.value);
     expect(inputs.syncPeriodSeconds).toBeUndefined();
@@ -36,28 +36,28 @@ describe("a recording of external-secrets", () => {
   });
 
   it("needs no two periods of history", () => {
-    expect(answerTo(healthy, { syncPeriodSeconds: 36_000 })).toMatchObject({ missing: [], notes: [] });
+    expect(adviceFor(healthy, { syncPeriodSeconds: 36_000 })).toMatchObject({ missing: [], notes: [] });
   });
 
   it("contradicts a wrong --requeue-after", () => {
-    expect(answerTo(healthy, { requeueAfterSeconds: 16 }).notes).toEqual([]);
-    expect(answerTo(healthy, { requeueAfterSeconds: 60 }).notes).toEqual([
+    expect(adviceFor(healthy, { requeueAfterSeconds: 16 }).notes).toEqual([]);
+    expect(adviceFor(healthy, { requeueAfterSeconds: 60 }).notes).toEqual([
       expect.stringMatching(/requeues after 1[45]s/),
     ]);
   });
 
   it.each([145, 190])("has retries as its load at scrape %i", (end) => {
-    expect(answerTo(recording.slice(0, end)).load?.largest).toBe("retries");
+    expect(adviceFor(recording.slice(0, end)).load?.largest).toBe("retries");
   });
 });
 
 describe("waves that come within one scrape", () => {
   it("are resyncs if no reconcile requeues", () => {
-    expect(answerTo(waves(0))).toMatchObject({ syncPeriodSeconds: 300, notes: [], load: { parts: only("resyncs") } });
+    expect(adviceFor(waves(0))).toMatchObject({ syncPeriodSeconds: 300, notes: [], load: { parts: only("resyncs") } });
   });
 
   it("can also be requeues if all do", () => {
-    expect(answerTo(waves(100))).toMatchObject({
+    expect(adviceFor(waves(100))).toMatchObject({
       notes: [expect.stringContaining("do not show whether those are resyncs or requeues")],
       load: { largest: null, parts: only("resyncs", "requeues") },
     });
@@ -68,11 +68,11 @@ describe("waves that come within one scrape", () => {
     [{ syncPeriodSeconds: 36_000 }, "requeues"],
     [{ requeueAfterSeconds: 300 }, "requeues"],
   ])("with %o are %s", (known, cause) => {
-    expect(answerTo(waves(100), known)).toMatchObject({ notes: [], load: { parts: only(cause) } });
+    expect(adviceFor(waves(100), known)).toMatchObject({ notes: [], load: { parts: only(cause) } });
   });
 
   it("are requeues if the first comes one interval after the first list", () => {
-    expect(answerTo(waves(100, 0))).toMatchObject({
+    expect(adviceFor(waves(100, 0))).toMatchObject({
       syncPeriodSeconds: null,
       inputs: { requeueAfterSeconds: { value: 300 } },
     });
@@ -87,7 +87,7 @@ describe("a steady load", () => {
     [{ delayedAdds: 60 }, only("requeues", "retries", "changes")],
     [{ depth: 500 }, only("resyncs", "changes")],
   ])("with %o has the parts %j, and no interval", (more, parts) => {
-    const { load, inputs } = answerTo(scrapes(200, () => ({ adds: 60, ...more })));
+    const { load, inputs } = adviceFor(scrapes(200, () => ({ adds: 60, ...more })));
     expect(load?.parts).toEqual(parts);
     expect([inputs.requeueAfterSeconds, inputs.syncPeriodSeconds]).toEqual([undefined, undefined]);
   });
@@ -98,12 +98,12 @@ describe("a steady load", () => {
       seed = (seed * 48_271) % 2_147_483_647;
       return { adds: seed % 40, requestedRequeues: seed % 40 };
     });
-    expect(answerTo(history).inputs.requeueAfterSeconds).toBeUndefined();
+    expect(adviceFor(history).inputs.requeueAfterSeconds).toBeUndefined();
   });
 
   it("of the library is split by its triggers", () => {
     const history = scrapes(200, () => ({ adds: 100, resyncs: 10, requeues: 40, changes: 70, errors: 20 }));
-    expect(answerTo(history, { resync: "spread" }).load?.parts).toEqual([
+    expect(adviceFor(history, { resync: "spread" }).load?.parts).toEqual([
       { causes: ["requeues"], share: 0.4 },
       { causes: ["changes"], share: 0.3 },
       { causes: ["retries"], share: 0.2 },
@@ -112,7 +112,7 @@ describe("a steady load", () => {
   });
 
   it("is known after a few scrapes, with the time until the rest is", () => {
-    expect(answerTo(scrapes(10, () => ({ adds: 300, errors: 30 })))).toMatchObject({
+    expect(adviceFor(scrapes(10, () => ({ adds: 300, errors: 30 })))).toMatchObject({
       missing: [expect.stringContaining("Try again in 55m")],
       waitSeconds: 3_300,
       load: { utilization: 0.5, headroom: 0.5, errorShare: 0.1 },
@@ -122,11 +122,11 @@ describe("a steady load", () => {
   it("is that of the new process if that hangs in its first list", () => {
     const stuck = scrapes(130, (at) => ({ adds: at ? 0 : 500, reconciles: 0, depth: 500 }));
     const later = stuck.map((scrape) => ({ ...scrape, atSeconds: scrape.atSeconds + 6_000 }));
-    expect(answerTo([...scrapes(200, () => ({ adds: 60 })), ...later]).load?.headroom).toBe(0);
+    expect(adviceFor([...scrapes(200, () => ({ adds: 60 })), ...later]).load?.headroom).toBe(0);
   });
 
   it("leaves no headroom if keys wait and no reconcile ends", () => {
-    expect([0, 500].map((depth) => answerTo(hanging(depth)).load?.headroom)).toEqual([1, 0]);
+    expect([0, 500].map((depth) => adviceFor(hanging(depth)).load?.headroom)).toEqual([1, 0]);
   });
 });
 
@@ -177,7 +177,7 @@ describe("workers that hang", () => {
     [40, 500],
     [150, 3],
   ])("for %i scrapes while %i keys wait leave no headroom", (count, depth) => {
-    expect(answerTo(hangingFor(count, depth)).load).toMatchObject({ headroom: 0, isBacklogged: true });
+    expect(adviceFor(hangingFor(count, depth)).load).toMatchObject({ headroom: 0, isBacklogged: true });
   });
 
   it.each([
@@ -185,7 +185,7 @@ describe("workers that hang", () => {
     ["it has just begun", hangingFor(5, 3)],
     ["reconciles always take that long", hangingFor(15, 3, 60 * 400)],
   ])("are not assumed if %s", (_, history) => {
-    expect(answerTo(history).load?.isBacklogged).toBe(false);
+    expect(adviceFor(history).load?.isBacklogged).toBe(false);
   });
 });
 

@@ -11,21 +11,21 @@ const PUSHES = { pushes: [15, 27, 45] };
 async function ask(lives, flags = {}, dropped = /^$/) {
   const controller = new SimulatedController(seededRandom(1));
   for (const life of [lives].flat()) controller.run({ ...USUAL, ...life }, life.minutes ?? USUAL.minutes);
-  const answer = await controller.tune(flags, dropped);
-  expectAgreement(answer);
-  return answer;
+  const advice = await controller.tune(flags, dropped);
+  expectAgreement(advice);
+  return advice;
 }
 
 const resultOf = ({ goals }, name) => goals.find((goal) => goal.name === name)?.result;
 
 describe.each([true, false])("the wait (package: %s)", (hasPackage) => {
   it("gets a remedy although the queue is empty now, and the remedy meets the goal", async () => {
-    const answer = await ask({ ...PUSHES, hasPackage });
-    expect(answer).toMatchObject({ state: "impaired", remedy: "add-workers", wait: { nowSeconds: null } });
-    expect(answer.wait.worstSeconds).toBeGreaterThan(75);
+    const advice = await ask({ ...PUSHES, hasPackage });
+    expect(advice).toMatchObject({ state: "impaired", remedy: "add-workers", wait: { nowSeconds: null } });
+    expect(advice.wait.worstSeconds).toBeGreaterThan(75);
     const fixed = await ask([
       { ...PUSHES, hasPackage },
-      { ...PUSHES, hasPackage, workers: answer.workers },
+      { ...PUSHES, hasPackage, workers: advice.workers },
     ]);
     expect([fixed.state, resultOf(fixed, "max-wait")]).toEqual(["keeps-up", "met"]);
   });
@@ -37,13 +37,13 @@ describe.each([true, false])("the wait (package: %s)", (hasPackage) => {
     ["of a resync that no change waits behind", { period: 900 }, { syncPeriodSeconds: 900 }],
     ["of a resync that changes overtake", { period: 900, changesPerSecond: 0.2, hasPriorities: true }, {}],
   ])("is no miss if it's that %s", async (_, setup, flags) => {
-    const answer = await ask({ ...setup, hasPackage }, flags);
-    expect(answer).toMatchObject({ state: expect.stringMatching(/keeps-up|idle/), remedy: null });
+    const advice = await ask({ ...setup, hasPackage }, flags);
+    expect(advice).toMatchObject({ state: expect.stringMatching(/keeps-up|idle/), remedy: null });
   });
 
   it("behind resyncs gets a priority queue", async () => {
-    const answer = await ask({ period: 900, changesPerSecond: 0.2, hasPackage }, { syncPeriodSeconds: 900 });
-    expect(answer).toMatchObject({ remedy: "use-priority-queue", limit: "resyncs" });
+    const advice = await ask({ period: 900, changesPerSecond: 0.2, hasPackage }, { syncPeriodSeconds: 900 });
+    expect(advice).toMatchObject({ remedy: "use-priority-queue", limit: "resyncs" });
   });
 
   it.each([
@@ -51,13 +51,13 @@ describe.each([true, false])("the wait (package: %s)", (hasPackage) => {
     [2, null],
   ])("behind a blocked worker, of %i, gets %s workers", async (workers, advised) => {
     const objects = [...objectsOf(20, 0.1, "Poll"), ...objectsOf(1, 7_200)];
-    const answer = await ask({ objects, workers, intervals: { Poll: 60 }, minutes: 15, hasPackage });
-    expect(answer).toMatchObject({ remedy: "set-timeout", workers: advised });
+    const advice = await ask({ objects, workers, intervals: { Poll: 60 }, minutes: 15, hasPackage });
+    expect(advice).toMatchObject({ remedy: "set-timeout", workers: advised });
   });
 
   it("for an object's own reconcile gets no workers", async () => {
-    const answer = await ask({ objects: objectsOf(1, 200), workers: 8, changesPerSecond: 0.01, hasPackage });
-    expect(answer).toMatchObject({ remedy: "reduce-work", limit: "slow-reconciles", apply: null });
+    const advice = await ask({ objects: objectsOf(1, 200), workers: 8, changesPerSecond: 0.01, hasPackage });
+    expect(advice).toMatchObject({ remedy: "reduce-work", limit: "slow-reconciles", apply: null });
   });
 
   it.each([
@@ -83,8 +83,8 @@ it("calls one burst a guess on plain metrics, until the period shows that it was
 });
 
 it("says that the wait isn't measured without its histogram", async () => {
-  const answer = await ask(PUSHES, {}, /queue_duration/);
-  expect([answer.wait, resultOf(answer, "max-wait")]).toEqual([null, "not-checked"]);
+  const advice = await ask(PUSHES, {}, /queue_duration/);
+  expect([advice.wait, resultOf(advice, "max-wait")]).toEqual([null, "not-checked"]);
 });
 
 const provider = (count) => ({
@@ -100,9 +100,9 @@ describe("a Crossplane provider", () => {
     [1_200, 20],
     [300, null],
   ])("that reconciles %i times per minute gets a rate of %s, and its wait is hidden", async (count, workers) => {
-    const answer = await ask({ ...provider(count), period: Infinity }, { name });
-    expect(answer).toMatchObject({ workers, wait: { isHidden: true } });
-    expect(resultOf(answer, "max-wait")).toBe("not-checked");
+    const advice = await ask({ ...provider(count), period: Infinity }, { name });
+    expect(advice).toMatchObject({ workers, wait: { isHidden: true } });
+    expect(resultOf(advice, "max-wait")).toBe("not-checked");
   });
 
   it.each([
@@ -131,9 +131,9 @@ describe("the calls", () => {
   });
 
   it("of ACK are found without a flag, and get ACK's flag", async () => {
-    const answer = await ask({ ...POLLER, isAck: true }, { ...hourly(4_000), requeueAfterSeconds: 60 });
-    expect(answer.calls.source).toBe("ack_outbound_api_requests_total");
-    expect(answer.apply).toMatch(/^--reconcile-default-resync-seconds=300 /);
+    const advice = await ask({ ...POLLER, isAck: true }, { ...hourly(4_000), requeueAfterSeconds: 60 });
+    expect(advice.calls.source).toBe("ack_outbound_api_requests_total");
+    expect(advice.apply).toMatch(/^--reconcile-default-resync-seconds=300 /);
   });
 
   it.each([
@@ -141,8 +141,8 @@ describe("the calls", () => {
     [hourly(9_500), "missed", "lengthen-interval"],
     [{ callBudgetPerSecond: 20_000 / 3_600 }, "missed", "limit-calls"],
   ])("against %j are %s", async (budget, result, remedy) => {
-    const answer = await ask({ ...POLLER, hasPackage: true }, { callsQuery, ...budget });
-    expect([resultOf(answer, "call-budget"), answer.remedy]).toEqual([result, remedy]);
+    const advice = await ask({ ...POLLER, hasPackage: true }, { callsQuery, ...budget });
+    expect([resultOf(advice, "call-budget"), advice.remedy]).toEqual([result, remedy]);
   });
 
   it("aren't called within the budget on an assumption", async () => {
@@ -167,8 +167,8 @@ it.each([
   [false, expect.stringMatching(/^SyncPeriod/), "missed"],
 ])("gives no period to a plain controller whose resyncs are dropped (%s)", async (dropsResyncs, apply, result) => {
   const setup = { objects: objectsOf(100, 0.1), period: 1_200, changesPerSecond: 0.05, dropsResyncs, minutes: 130 };
-  const answer = await ask(setup, { objects: 100, syncPeriodSeconds: 1_200, repairWithinSeconds: 600 });
-  expect([answer.dropsResyncs, answer.apply, resultOf(answer, "repair-within")]).toEqual([dropsResyncs, apply, result]);
+  const advice = await ask(setup, { objects: 100, syncPeriodSeconds: 1_200, repairWithinSeconds: 600 });
+  expect([advice.dropsResyncs, advice.apply, resultOf(advice, "repair-within")]).toEqual([dropsResyncs, apply, result]);
 });
 
 it.each([
@@ -179,8 +179,8 @@ it.each([
   const controller = new SimulatedController(seededRandom(1));
   controller.run({ ...USUAL, objects: objectsOf(100, 0.1), period: 600, changesPerSecond: 0.05, dropsResyncs }, 130);
   // The history begins after the first list, which would show the number of objects.
-  const answer = await controller.tune({ syncPeriodSeconds: 600, repairWithinSeconds: 1_200, ...flags }, /^$/, 7_200);
-  expect(resultOf(answer, "repair-within")).toBe(result);
+  const advice = await controller.tune({ syncPeriodSeconds: 600, repairWithinSeconds: 1_200, ...flags }, /^$/, 7_200);
+  expect(resultOf(advice, "repair-within")).toBe(result);
 });
 
 it.each([
@@ -196,9 +196,9 @@ it.each([
   [10, "add-workers"],
 ])("with 20 objects and %i workers, the remedy is %s", (workers, remedy) => {
   const flags = { objects: 20, reconcileSeconds: 30, workers, syncPeriodSeconds: 36_000, requeueAfterSeconds: 10 };
-  const answer = recommend("orders", { inputs: inputsFrom("flag", flags), missing: [] });
-  expect(answer.remedy).toBe(remedy);
-  expectAgreement(answer);
+  const advice = recommend("orders", { inputs: inputsFrom("flag", flags), missing: [] });
+  expect(advice.remedy).toBe(remedy);
+  expectAgreement(advice);
 });
 
 it.each([

@@ -25,17 +25,17 @@ function after(...lives: readonly Life[]): Promise<Recommendation> {
   return controller.tune();
 }
 
-function rankingOf(answer: Recommendation): string {
-  return renderRanking({ controllers: [{ ...answer, labels: {} }], leftOut: [], missing: [] }).replaceAll(/\s+/g, " ");
+function rankingOf(advice: Recommendation): string {
+  return renderRanking({ controllers: [{ ...advice, labels: {} }], leftOut: [], missing: [] }).replaceAll(/\s+/g, " ");
 }
 
 describe("after a change of the workers", () => {
   it.each([2, 4])("evaluates only the %i minutes since, and says when to ask again", async (minutes) => {
-    const answer = await after([1, 30], [9, minutes]);
-    expect(answer).toMatchObject({ apply: null, waitSeconds: (10 - minutes) * 60 });
-    expect(answer.load?.headroom).toBeCloseTo(0.28, 1);
-    expect(rankingOf(answer).includes("ask again in 90s")).toBe(minutes === 2);
-    expect(rankingOf(answer)).not.toContain("stuck worker");
+    const advice = await after([1, 30], [9, minutes]);
+    expect(advice).toMatchObject({ apply: null, waitSeconds: (10 - minutes) * 60 });
+    expect(advice.load?.headroom).toBeCloseTo(0.28, 1);
+    expect(rankingOf(advice).includes("ask again in 90s")).toBe(minutes === 2);
+    expect(rankingOf(advice)).not.toContain("stuck worker");
   });
 
   it("takes no advice from the old process at the first scrape of the new one", async () => {
@@ -51,9 +51,9 @@ describe("after a change of the workers", () => {
     const controller = new SimulatedController(seededRandom(1));
     controller.run({ ...setup, workers: 8 }, 400);
     controller.run({ ...setup, workers: 1 }, 115);
-    const answer = await controller.tune(flags);
-    expect(answer).toMatchObject({ limit: "period", syncPeriodSeconds: 3_600, measuredDrainSeconds: null });
-    expect(rankingOf(answer)).toMatch(/^1 of 1 controller/);
+    const advice = await controller.tune(flags);
+    expect(advice).toMatchObject({ limit: "period", syncPeriodSeconds: 3_600, measuredDrainSeconds: null });
+    expect(rankingOf(advice)).toMatch(/^1 of 1 controller/);
   });
 
   it("keeps the time before a restart with the same workers", async () => {
@@ -94,9 +94,9 @@ it.each([true, false])("counts each polling object once (starved: %s)", async (p
 
 describe.each([true, false])("workers for which no key waits (package: %s)", (hasPackage) => {
   it("stay if they are 72% busy", async () => {
-    const answer = await after([1, 20, { hasPackage }], [9, 20, { hasPackage }]);
-    expect(answer).toMatchObject({ apply: null, limit: null, workers: null });
-    expect(rankingOf(answer)).toMatch(/^0 of 1 controller/);
+    const advice = await after([1, 20, { hasPackage }], [9, 20, { hasPackage }]);
+    expect(advice).toMatchObject({ apply: null, limit: null, workers: null });
+    expect(rankingOf(advice)).toMatch(/^0 of 1 controller/);
   });
 
   it("are too few if they are 81% busy", async () => {

@@ -227,12 +227,12 @@ export class SimulatedController {
   async tune(flags = {}, dropped = /^$/, historySeconds = 604_800) {
     const { callsQuery, name = "orders", ...values } = flags;
     const query = (promql, at) =>
-      Promise.resolve(this.answer(promql, at).filter(({ labels }) => !dropped.test(labels["__name__"] ?? promql)));
+      Promise.resolve(this.evaluate(promql, at).filter(({ labels }) => !dropped.test(labels["__name__"] ?? promql)));
     const options = { query, selector: "", historySeconds, callsQuery };
     return recommend(name, await measureWithPrometheus(name, inputsFrom("flag", values), options));
   }
 
-  answer(promql, at = (this.scrapes.length - 1) * SCRAPE_SECONDS) {
+  evaluate(promql, at = (this.scrapes.length - 1) * SCRAPE_SECONDS) {
     const index = Math.floor(at / SCRAPE_SECONDS);
     const scrape = this.scrapes[index] ?? {};
     if (promql.startsWith("timestamp"))

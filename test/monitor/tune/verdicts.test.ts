@@ -26,7 +26,7 @@ function after(setup, minutes = 5, dropped = /^$/) {
   return controller.tune({}, dropped);
 }
 
-const textOf = (answer) => renderRecommendation(answer).replaceAll(/\s+/g, " ");
+const textOf = (advice) => renderRecommendation(advice).replaceAll(/\s+/g, " ");
 
 it.each([
   ["a hot loop", { objects: looping(12) }, "overloaded", "skip-own-writes", /GenerationChangedPredicate/],
@@ -73,20 +73,20 @@ it.each([
   ["light noise", { objects: objectsOf(60, 0.01), noiseSeconds: 4 }, "keeps-up", null, /filter that watch/],
   ["a fixed retry", polling(30, 0.05, 5), "keeps-up", null, /every 5s.* back off/],
 ])("%s", async (_, setup, state, remedy, text) => {
-  const answer = await after(setup);
-  expect(answer, textOf(answer)).toMatchObject({ state, remedy });
-  expect(textOf(answer)).toMatch(text);
-  expect(answer.workers === null).toBe(remedy !== "add-workers");
-  expect(answer.decision === "change-code").toBe(
+  const advice = await after(setup);
+  expect(advice, textOf(advice)).toMatchObject({ state, remedy });
+  expect(textOf(advice)).toMatch(text);
+  expect(advice.workers === null).toBe(remedy !== "add-workers");
+  expect(advice.decision === "change-code").toBe(
     ["skip-own-writes", "filter-watch", "use-priority-queue"].includes(remedy),
   );
-  expect(renderRecommendation(answer, true)).not.toMatch(/NaN|undefined|Infinity|null/);
+  expect(renderRecommendation(advice, true)).not.toMatch(/NaN|undefined|Infinity|null/);
   // The JSON has each warning of the text.
   const [, warnings = ""] =
     /Check first: (.*?) (Set:|Change the|Only if|Not ruled out|Whether the sync|The sync period)/.exec(
-      textOf(answer),
+      textOf(advice),
     ) ?? [];
-  expect(warnings).toBe(answer.checkFirst.map((check) => `- ${check}`).join(" "));
+  expect(warnings).toBe(advice.checkFirst.map((check) => `- ${check}`).join(" "));
 });
 
 describe.each([
@@ -94,9 +94,9 @@ describe.each([
   ["a library of 0.7.0", {}, /stalewatch_(change|write_loop)/],
 ])("with %s", (_, setup, dropped) => {
   it("a hot loop gets the way to tell it from real changes, and no more workers than objects", async () => {
-    const answer = await after({ objects: looping(12), workers: 4, ...setup }, 15, dropped);
-    expect(answer.workers).toBe(12);
-    expect(textOf(answer)).toMatch(/just like a hot loop.*"kubectl get .* Only if the work is real, change/);
+    const advice = await after({ objects: looping(12), workers: 4, ...setup }, 15, dropped);
+    expect(advice.workers).toBe(12);
+    expect(textOf(advice)).toMatch(/just like a hot loop.*"kubectl get .* Only if the work is real, change/);
   });
 
   it("a calm controller gets no such warning", async () => {
@@ -104,9 +104,9 @@ describe.each([
   });
 
   it("a start needs no change, and isn't called changes", async () => {
-    const answer = await after({ ...LONG_LIST, ...setup }, 5, dropped);
-    expect(answer.ledger.entries[0].causes).toEqual(["first list"]);
-    expect(renderRanking({ controllers: [{ ...answer, labels: {} }], leftOut: [], missing: [] })).toMatch(
+    const advice = await after({ ...LONG_LIST, ...setup }, 5, dropped);
+    expect(advice.ledger.entries[0].causes).toEqual(["first list"]);
+    expect(renderRanking({ controllers: [{ ...advice, labels: {} }], leftOut: [], missing: [] })).toMatch(
       /^0 of 1 controller needs a change[^]*orders is starting/,
     );
   });
@@ -114,8 +114,8 @@ describe.each([
 
 it.each([true, false])("a wave of requeues is no overload at any moment (package: %s)", async (hasPackage) => {
   for (let minutes = 16; minutes < 31; minutes += 1) {
-    const answer = await after({ ...polling(300, 1, 900), hasPackage }, minutes);
-    expect(answer.remedy, textOf(answer)).toBeNull();
+    const advice = await after({ ...polling(300, 1, 900), hasPackage }, minutes);
+    expect(advice.remedy, textOf(advice)).toBeNull();
   }
 });
 
@@ -158,9 +158,9 @@ describe("without a library, a sync period as short as the scrape interval", () 
   const setup = { ...USUAL, objects: objectsOf(800, 0.06), period: 30, hasPackage: false, hasPriorities: false };
 
   it("isn't called a hot loop if the controller has never written", async () => {
-    const answer = await after({ ...setup, countsCalls: true }, 5, /PATCH/);
-    expect(textOf(answer)).toMatch(/If the work turns out to be real.* A sync period that is too short/);
-    expect(textOf(answer)).not.toMatch(/hot loop/);
+    const advice = await after({ ...setup, countsCalls: true }, 5, /PATCH/);
+    expect(textOf(advice)).toMatch(/If the work turns out to be real.* A sync period that is too short/);
+    expect(textOf(advice)).not.toMatch(/hot loop/);
   });
 
   it.each([
@@ -169,8 +169,8 @@ describe("without a library, a sync period as short as the scrape interval", () 
   ])("gets its remedy from the flags (%i s)", async (syncPeriodSeconds, limit) => {
     const controller = new SimulatedController(seededRandom(1));
     controller.run(setup, 6);
-    const answer = await controller.tune({ syncPeriodSeconds, objects: 800 });
-    expect(answer, textOf(answer)).toMatchObject({ limit });
+    const advice = await controller.tune({ syncPeriodSeconds, objects: 800 });
+    expect(advice, textOf(advice)).toMatchObject({ limit });
   });
 });
 
@@ -183,9 +183,9 @@ it("forgets a short overload three minutes after the restart that ended it", asy
 
 it("doesn't call more workers than objects safe", () => {
   const inputs = inputsFrom("flag", { objects: 2_000, reconcileSeconds: 30, syncPeriodSeconds: 30 });
-  const answer = recommend("", { inputs, missing: [] });
-  expect(answer.workers).toBe(2_000);
-  expect(answer.reasons.filter((reason) => reason.startsWith("With "))).toEqual([
+  const advice = recommend("", { inputs, missing: [] });
+  expect(advice.workers).toBe(2_000);
+  expect(advice.reasons.filter((reason) => reason.startsWith("With "))).toEqual([
     expect.stringMatching(/^With 2000 workers, the period must be at least/),
   ]);
 });

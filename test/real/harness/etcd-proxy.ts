@@ -60,9 +60,9 @@ export class EtcdProxy implements AsyncDisposable {
       stream.on("error", () => request.destroy()).on("close", () => request.destroy());
       request.on("error", () => stream.destroy());
       // gRPC has its status in the trailers, or in the headers of a response without a body.
-      request.on("response", (answer) => {
-        const endStream = "grpc-status" in answer;
-        send(() => stream.respond(answer, { endStream, waitForTrailers: !endStream }));
+      request.on("response", (response) => {
+        const endStream = "grpc-status" in response;
+        send(() => stream.respond(response, { endStream, waitForTrailers: !endStream }));
       });
       request.on("data", (chunk: Buffer) => send(() => stream.write(chunk)));
       request.on("trailers", (received: IncomingHttpHeaders) => (trailers = received));

@@ -99,9 +99,9 @@ export class FreezingProxy implements AsyncDisposable {
     incoming.pipe(request);
     request.on("error", () => outgoing.destroy());
     outgoing.on("close", () => request.destroy());
-    request.on("response", (answer) => {
+    request.on("response", (response) => {
       // A client of a quiet watch waits for the headers, which HTTP/1.1 sends only with the first write.
-      outgoing.writeHead(answer[":status"] ?? 502, passed(answer)).write("");
+      outgoing.writeHead(response[":status"] ?? 502, passed(response)).write("");
       request.pipe(outgoing);
       const { pathname, searchParams } = new URL(incoming.url, "https://localhost");
       if (!["true", "1"].includes(searchParams.get("watch") ?? "")) return;

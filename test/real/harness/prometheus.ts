@@ -88,9 +88,9 @@ export class Prometheus implements AsyncDisposable {
 /** Runs an instant query. Throws with the message of Prometheus if it is invalid. */
 export async function queryPrometheus(url: string, expression: string): Promise<Sample[]> {
   const response = await fetch(`${url}/api/v1/query?query=${encodeURIComponent(expression)}`);
-  const answer = (await response.json()) as { data?: { result: Sample[] }; error?: string };
-  if (answer.data === undefined) throw new Error(`${answer.error}: ${expression}`);
-  return answer.data.result;
+  const reply = (await response.json()) as { data?: { result: Sample[] }; error?: string };
+  if (reply.data === undefined) throw new Error(`${reply.error}: ${expression}`);
+  return reply.data.result;
 }
 
 /** The configuration in docs/install.md. */

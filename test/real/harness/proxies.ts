@@ -29,7 +29,7 @@ export class DelayingProxy implements AsyncDisposable {
   /** Delay of current and future watches. Chunks that are already waiting keep their time. */
   delayMs: number;
   /** Delay of the answers to all requests except watches. */
-  answerDelayMs = 0;
+  responseDelayMs = 0;
   readonly #held: readonly string[];
   readonly #upstream: URL;
   readonly #agent: Agent;
@@ -99,19 +99,19 @@ export class DelayingProxy implements AsyncDisposable {
     const length = { "content-length": Buffer.byteLength(body) };
     const outgoing = request(url, { method, headers: { ...headers, ...length }, agent: this.#agent, signal });
     outgoing.on("error", () => broken.abort()).end(body);
-    const [answer] = (await once(outgoing, "response")) as [IncomingMessage];
-    answer.on("error", () => broken.abort());
-    const head = { status: answer.statusCode ?? 502, headers: answer.headers as ExchangeResponse["headers"] };
-    if (!isWatch(url) && this.answerDelayMs > 0) await pause(this.answerDelayMs);
+    const [response] = (await once(outgoing, "response")) as [IncomingMessage];
+    response.on("error", () => broken.abort());
+    const head = { status: response.statusCode ?? 502, headers: response.headers as ExchangeResponse["headers"] };
+    if (!isWatch(url) && this.responseDelayMs > 0) await pause(this.responseDelayMs);
     const isHeld = isWatch(url) && url.pathname.split("/").some((part) => this.#held.includes(part));
-    return { ...head, body: isHeld ? this.#hold(answer, broken, signal) : answer };
+    return { ...head, body: isHeld ? this.#hold(response, broken, signal) : response };
   }
 
-  async *#hold(answer: IncomingMessage, broken: AbortController, signal: AbortSignal): AsyncIterable<Uint8Array> {
+  async *#hold(response: IncomingMessage, broken: AbortController, signal: AbortSignal): AsyncIterable<Uint8Array> {
     const watch: Watch = { broken, isSilent: false };
     this.#watches.add(watch);
     try {
-      for await (const chunk of delayed(answer, { clock: systemClock, delayMs: () => this.delayMs, signal })) {
+      for await (const chunk of delayed(response, { clock: systemClock, delayMs: () => this.delayMs, signal })) {
         if (!watch.isSilent) yield chunk;
       }
       if (watch.isSilent) await whenAborted(signal);

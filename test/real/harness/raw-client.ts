@@ -10,7 +10,7 @@ export interface Credentials {
   token?: string;
 }
 
-export interface Answer {
+export interface RawResponse {
   status: number;
   headers: IncomingHttpHeaders;
   body: Buffer;
@@ -60,7 +60,12 @@ export class RawClient {
   }
 
   /** Sends a request and returns any response, whatever its status. */
-  async exchange(method: string, path: string, body?: unknown, headers: Record<string, string> = {}): Promise<Answer> {
+  async exchange(
+    method: string,
+    path: string,
+    body?: unknown,
+    headers: Record<string, string> = {},
+  ): Promise<RawResponse> {
     const response = await this.#send(method, path, body, headers);
     const chunks: Buffer[] = [];
     for await (const chunk of response) chunks.push(chunk as Buffer);
@@ -69,9 +74,9 @@ export class RawClient {
 
   /** Sends a request and returns its JSON. Throws if the request fails. */
   async call<T = Json>(method: string, path: string, body?: unknown, headers?: Record<string, string>): Promise<T> {
-    const answer = await this.exchange(method, path, body, headers);
-    const text = answer.body.toString();
-    if (answer.status >= 400) throw new Error(`${method} ${path}: ${answer.status} ${text.slice(0, 500)}`);
+    const response = await this.exchange(method, path, body, headers);
+    const text = response.body.toString();
+    if (response.status >= 400) throw new Error(`${method} ${path}: ${response.status} ${text.slice(0, 500)}`);
     return JSON.parse(text) as T;
   }
 

@@ -70,9 +70,9 @@ export class VictoriaMetrics implements AsyncDisposable {
     const filter = `{write!="${this.#writes}"}`;
     const body = new URLSearchParams({ query, time: `${atSeconds}`, step: "5m", "extra_filters[]": filter });
     const response = await fetch(`${this.url}/api/v1/query`, { method: "POST", body });
-    const answer = (await response.json()) as { data?: { result: Sample[] }; error?: string };
-    if (answer.data === undefined) throw new Error(answer.error);
-    return answer.data.result;
+    const reply = (await response.json()) as { data?: { result: Sample[] }; error?: string };
+    if (reply.data === undefined) throw new Error(reply.error);
+    return reply.data.result;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

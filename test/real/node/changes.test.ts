@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { changes, type NextStep } from "../../../src/monitor/findings/index.ts";
-import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
 import type { KubeObject } from "../../../src/runtime/kube/index.ts";
 import { eventually, type Json, stalewatch } from "../harness/index.ts";
 import { useNode } from "../harness/node/index.ts";
@@ -16,10 +16,10 @@ type Scenario = (namespace: NodeNamespace) => Promise<void>;
 const KUEUE = "/apis/kueue.x-k8s.io/v1beta2";
 
 /** installation.test.ts runs these in the faults that they cure. */
-const CURES_OF_CONTROLLERS = ["grantPermission", "raiseMemoryLimit", "restartWorkload", "undoRollout"];
+const CONTROLLER_FIXES = ["grantPermission", "raiseMemoryLimit", "restartWorkload", "undoRollout"];
 
 /** The long suite wait-faults runs these after Helm has failed. */
-const CURES_OF_RELEASES = ["rollBackWithoutHooks", "uninstallWithoutHooks"];
+const RELEASE_FIXES = ["rollBackWithoutHooks", "uninstallWithoutHooks"];
 
 const node = useNode();
 
@@ -227,7 +227,7 @@ const scenarios: Record<string, Scenario> = {
 
 describe("a step that changes something", { timeout: 300_000 }, () => {
   test("has a test", () => {
-    expect([...Object.keys(scenarios), ...CURES_OF_CONTROLLERS, ...CURES_OF_RELEASES].toSorted()).toEqual(
+    expect([...Object.keys(scenarios), ...CONTROLLER_FIXES, ...RELEASE_FIXES].toSorted()).toEqual(
       Object.keys(changes).toSorted(),
     );
   });
@@ -248,7 +248,7 @@ describe("a step that changes something", { timeout: 300_000 }, () => {
       writeFileSync(dump, objects);
       const { findings } = JSON.parse(
         (await stalewatch("jobs", "-f", dump, "--all", "-o", "json")).stdout,
-      ) as JobsAnswer;
+      ) as JobsReport;
       return findings.flatMap(({ next }) => next).find(({ text }) => text.includes("use the new image"));
     };
     const { command = "" } = await eventually("the deletion is printed", printedDeletion, PATIENCE);

@@ -9,7 +9,7 @@ import { NodeNamespace, PATIENCE, WORKS } from "./node-namespace.ts";
 
 const jobsCache = { name: "stalewatch", group: "batch", version: "v1", resource: "jobs" };
 
-interface CachesAnswer {
+interface CachesReport {
   caches: { resource: string; storeResourceVersion: string }[];
 }
 
@@ -78,7 +78,7 @@ describe("stalewatch run on a real cluster", () => {
         return version >= last && version;
       });
       expect(stored).toBeLessThanOrEqual(Number(await access.version("/apis/batch/v1/jobs")));
-      const { caches } = await sidecar.api<CachesAnswer>("caches");
+      const { caches } = await sidecar.api<CachesReport>("caches");
       const shown = Number(caches.find(({ resource }) => resource === "jobs")?.storeResourceVersion);
       expect(shown).toBeGreaterThanOrEqual(stored);
       expect(shown).toBeLessThanOrEqual(Number(await access.version("/apis/batch/v1/jobs")));

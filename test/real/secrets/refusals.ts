@@ -102,8 +102,8 @@ export async function plantSecrets(access: ClusterAccess, namespace: string): Pr
   await addAdmission(access, namespace, (server.address() as AddressInfo).port);
   for (const judge of ["policy", "webhook"]) {
     await eventually(`the ${judge} quotes the Secret`, async () => {
-      const answer = await access.raw.patch(`${secrets}/login?dryRun=All`, labeled(judge)).then(() => "", String);
-      return PLANTED.some((value) => answer.includes(value));
+      const response = await access.raw.patch(`${secrets}/login?dryRun=All`, labeled(judge)).then(() => "", String);
+      return PLANTED.some((value) => response.includes(value));
     });
   }
   return { [Symbol.dispose]: () => server.close().closeAllConnections() };

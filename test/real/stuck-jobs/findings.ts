@@ -20,7 +20,7 @@ export interface Finding {
   readonly message: string;
 }
 
-export interface Answer {
+export interface Report {
   readonly at: string;
   readonly findings: readonly Finding[];
 }
@@ -41,14 +41,14 @@ export async function dumpOf(access: ClusterAccess, ...more: readonly string[]):
 }
 
 /** Returns the output of `stalewatch jobs -f` with --all. */
-export async function jobsInFile(file: string, ...args: readonly string[]): Promise<Answer> {
+export async function jobsInFile(file: string, ...args: readonly string[]): Promise<Report> {
   const { code, stdout, stderr } = await stalewatch("jobs", "-f", file, "-o", "json", "--all", ...args);
   if (code !== 0) throw new Error(`stalewatch jobs exited with ${code}: ${stderr}`);
-  return JSON.parse(stdout) as Answer;
+  return JSON.parse(stdout) as Report;
 }
 
 /** Returns one line per finding, without age and severity. A time that is `observed` in a cluster is `unknown` in a dump. */
-export function linesOf({ findings }: Answer): string[] {
+export function linesOf({ findings }: Report): string[] {
   return findings
     .map(({ check, reason, object, owner, since, sinceSource, message }) => {
       const what = `${object.namespace} ${object.kind}/${object.name} of ${owner.kind}/${owner.name}`;

@@ -75,8 +75,8 @@ export class Webhooks implements AsyncDisposable {
   async #untilRefused({ name: namespace }: TestNamespace, method: string, path: string, body: object): Promise<void> {
     const headers = method === "PATCH" ? { "content-type": "application/merge-patch+json" } : {};
     await waitUntil(`the API server calls the webhook of ${namespace}`, async () => {
-      const { body: answer } = await this.#access.raw.exchange(method, path, body, headers);
-      return answer.toString().includes(`${namespace}.example.com`);
+      const { body: response } = await this.#access.raw.exchange(method, path, body, headers);
+      return response.toString().includes(`${namespace}.example.com`);
     });
   }
 }

@@ -27,7 +27,7 @@ test.each([
   expect(rig.meter.total("stalewatch_list_failures_total", { reason })).toBe(1);
   expect(rig.lines).toHaveLength(1);
   await rig.clock.advance(2_000);
-  await rig.answer("9", [object("a", 3)]);
+  await rig.respond("9", [object("a", 3)]);
   await rig.informer.whenSynced();
   expect([rig.keys(), rig.informer.status().lastError]).toEqual([["a@3"], undefined]);
 });
@@ -50,7 +50,7 @@ test("requests a damaged event again, then skips it and relists after the watch"
   await rig.clock.advance(60_000);
   rig.server.lastWatch.end();
   await rig.rest();
-  await rig.answer("20", [object("a", 11), object("b", 15), object("c", 13), object("d", 16)]);
+  await rig.respond("20", [object("a", 11), object("b", 15), object("c", 13), object("d", 16)]);
   expect([rig.keys()[1], rig.relists("decode_error")]).toEqual(["b@15", 1]);
   await rig.clock.advance(60_000);
   rig.server.lastWatch.send(bookmark(21));
@@ -95,9 +95,9 @@ test("does not treat an undecodable object of a relist as deleted, and reports w
     rig.server.lastWatch.fail(expired());
     await rig.clock.advance(10_000);
     const undecodable = { object: object("a", 3), why: "bad" };
-    if (decodable) rig.server.lastList.answer(version, [object("a", 3)]);
+    if (decodable) rig.server.lastList.respond(version, [object("a", 3)]);
     else
-      rig.server.lastList.answer(version, [], {
+      rig.server.lastList.respond(version, [], {
         undecodable: [undecodable, { object: undefined, why: "no metadata" }],
       });
     await rig.rest();
@@ -112,7 +112,7 @@ test("does not treat an undecodable object of a relist as deleted, and reports w
 
 test("counts resourceVersions that are not numbers, logs the first one, and never blocks on them", async () => {
   await rig.start();
-  await rig.answer("v-one", [object("a", "x1"), object("b", 5)]);
+  await rig.respond("v-one", [object("a", "x1"), object("b", 5)]);
   await rig.send(modified("a", "x2"), deleted("b", "x3"));
   expect(rig.keys()).toEqual(["a@x2"]);
   expect(rig.informer.lastStoreSyncResourceVersion()).toBe("x3");
@@ -136,7 +136,7 @@ test("keeps its position if an object or a bookmark has no resourceVersion", asy
 
 test("rejects a list without a resourceVersion", async () => {
   await rig.start();
-  await rig.answer("", [object("a", 3)]);
+  await rig.respond("", [object("a", 3)]);
   expect(rig.informer.hasSynced()).toBe(false);
   expect(rig.informer.status().lastError).toMatch(/no resourceVersion/);
   expect(rig.meter.total("stalewatch_list_failures_total", { reason: "decode_error" })).toBe(1);
@@ -147,6 +147,6 @@ test("discards the whole WatchList if one of its initial events is damaged", asy
   await rig.send(added("a", 3), garbage, bookmark(9, true));
   expect([rig.informer.hasSynced(), rig.server.lists.length]).toEqual([false, 1]);
   expect(rig.meter.total("stalewatch_list_failures_total", { reason: "decode_error" })).toBe(1);
-  await rig.answer("9", [object("a", 3), object("b", 4)]);
+  await rig.respond("9", [object("a", 3), object("b", 4)]);
   expect(rig.keys()).toEqual(["a@3", "b@4"]);
 });

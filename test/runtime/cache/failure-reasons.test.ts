@@ -19,7 +19,7 @@ interface Row {
 const table = new URL("../../../go/stalewatch/testdata/failure-reasons.json", import.meta.url);
 const rows: Row[] = JSON.parse(readFileSync(table, "utf8"));
 
-function answer({ status, response, fault }: Row, out: ServerResponse): void {
+function respond({ status, response, fault }: Row, out: ServerResponse): void {
   if (status) sendJson(out, { kind: "Status", apiVersion: "v1", status: "Failure", ...status }, status.code);
   else if (response) out.writeHead(response.code, { "content-type": response.type }).end(response.body);
   else if (fault === "closed-connection") out.destroy();
@@ -27,7 +27,7 @@ function answer({ status, response, fault }: Row, out: ServerResponse): void {
 }
 
 it.each(rows)("$name has the reason '$reason'", async (row) => {
-  await using server = await LoopbackServer.start((_, out) => answer(row, out), { tls: true });
+  await using server = await LoopbackServer.start((_, out) => respond(row, out), { tls: true });
   const trust = row.fault !== "untrusted-server" && { caData: btoa(certificate) };
   const credentials = row.plugin && { exec: { command: row.plugin, interactiveMode: "Never" } };
   const kubeconfig = {

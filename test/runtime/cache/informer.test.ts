@@ -32,7 +32,7 @@ test("lists and watches, and changes the cache before it calls the event handler
     );
   });
   await rig.start();
-  await rig.answer("10", [object("a", 3), object("b", 7)]);
+  await rig.respond("10", [object("a", 3), object("b", 7)]);
   await rig.send(modified("a", 11), deleted("b", 12), added("c", 13));
   expect(rig.server.lastWatch.options).toMatchObject({ resourceVersion: "10", sendInitialEvents: false });
   expect(rig.events).toEqual([
@@ -65,7 +65,7 @@ test("has the resourceVersion of the last event, bookmark or list, but not that 
   const atTombstone: string[] = [];
   informer.addHandler(({ type }) => type === "delete" && atTombstone.push(informer.lastStoreSyncResourceVersion()));
   await rig.rest();
-  await rig.answer("50", []);
+  await rig.respond("50", []);
   expect(rig.events.at(-1)).toBe("delete b@4 (tombstone, relist)");
   expect(atTombstone).toEqual(["50"]);
 });
@@ -94,10 +94,10 @@ test("shows readers either the old or the new list, however long the event handl
   server.lastWatch.fail(expired());
   await rig.clock.advance(2_000);
   const items = Array.from({ length: 2_000 }, (_, index) => object(`n${index}`, 20 + index));
-  server.lastList.answer("3000", items.slice(0, 1_000), { last: false });
+  server.lastList.respond("3000", items.slice(0, 1_000), { last: false });
   await rig.rest();
   expect(informer.lister.list()).toHaveLength(1);
-  server.lastList.answer("3000", items.slice(1_000));
+  server.lastList.respond("3000", items.slice(1_000));
   await rig.until(() => server.lastWatch.open);
   expect(sizes).toEqual(new Set([1, 2_000]));
   expect(rig.events).toHaveLength(2_001);
@@ -113,7 +113,7 @@ test("yields to the event loop after 500 handler calls", async () => {
   });
   await rig.start();
   const items = Array.from({ length: 5_000 }, (_, index) => object(`n${index}`, index + 1));
-  rig.server.lastList.answer("5000", items);
+  rig.server.lastList.respond("5000", items);
   await rig.until(() => rig.informer.status().state === "watching");
   await rig.rest();
   expect(perTurn.reduce((sum, count) => sum + count, 0)).toBe(5_000);
@@ -135,7 +135,7 @@ test("syncs a handler once it has received the first list, even an empty one", a
   const registration = rig.informer.addHandler(() => {});
   await rig.start();
   expect([rig.informer.hasSynced(), registration.hasSynced()]).toEqual([false, false]);
-  rig.server.lastList.answer("10", []);
+  rig.server.lastList.respond("10", []);
   await rig.informer.whenSynced();
   await rig.rest();
   expect([rig.informer.hasSynced(), registration.hasSynced()]).toEqual([true, true]);
@@ -179,7 +179,7 @@ test("counts and logs rejections of async handlers and listeners, and calls the 
   await rig.started(10, [object("a", 3)]);
   rig.informer.relist("rewind");
   await rig.rest();
-  await rig.answer("5", [object("a", 3)]);
+  await rig.respond("5", [object("a", 3)]);
   expect(after).toEqual(["add a@3 (list)", "update a@3 -> a@3 (relist)"]);
   expect(rig.meter.total("stalewatch_event_handler_errors_total")).toBe(3);
   const names = { level: "error", message: expect.any(String), resource: "things.v1", name: "stalewatch", thrownAt };
@@ -208,7 +208,7 @@ test("reports a recreated object after a relist as an update with both UIDs", as
   await rig.rest();
   rig.server.lastWatch.fail(expired());
   await rig.clock.advance(2_000);
-  await rig.answer("20", [object("a", 15, { uid: "uid-second" })]);
+  await rig.respond("20", [object("a", 15, { uid: "uid-second" })]);
   expect(uids).toEqual(["uid-a", "uid-second"]);
 });
 
@@ -218,7 +218,7 @@ test("counts and reports only the differences that a relist finds", async () => 
   expect(["added", "updated", "deleted"].map(differences)).toEqual([0, 0, 0]);
   rig.server.lastWatch.fail(expired());
   await rig.clock.advance(2_000);
-  await rig.answer("20", [object("same", 1), object("changed", 12), object("new", 13), object("newer", 14)]);
+  await rig.respond("20", [object("same", 1), object("changed", 12), object("new", 13), object("newer", 14)]);
   expect(rig.events).toEqual([
     "delete gone@3 (tombstone, relist)",
     "update changed@2 -> changed@12 (relist)",
@@ -235,7 +235,7 @@ test("keeps no second copy of an object that a relist finds unchanged", async ()
   const changed = object("changed", 12);
   rig.server.lastWatch.fail(expired());
   await rig.clock.advance(2_000);
-  await rig.answer("20", [object("same", 1), changed]);
+  await rig.respond("20", [object("same", 1), changed]);
   expect(lister.get("shop/same")).toBe(before);
   expect(lister.get("shop/changed")).toBe(changed);
 });
@@ -248,7 +248,7 @@ test.each([
   const restored = { ...object("a", 3), spec: after };
   rig.informer.relist("rewind");
   await rig.rest();
-  await rig.answer("5", [restored]);
+  await rig.respond("5", [restored]);
   expect(rig.informer.lister.get("shop/a")).toBe(restored);
 });
 
@@ -264,7 +264,7 @@ test.each([
   const listed = { ...object("a", 3), spec: specOf("blue") };
   rig.server.lastWatch.fail(expired());
   await rig.clock.advance(2_000);
-  await rig.answer("20", [listed]);
+  await rig.respond("20", [listed]);
   expect(rig.informer.lister.get("shop/a") === listed).toBe(true);
 });
 
@@ -274,7 +274,7 @@ test("relists an object that is nested too deeply to compare", async () => {
   await rig.started(10, [deep()]);
   rig.server.lastWatch.fail(expired());
   await rig.clock.advance(2_000);
-  await rig.answer("20", [deep(), object("new", 15)]);
+  await rig.respond("20", [deep(), object("new", 15)]);
   expect(rig.keys()).toEqual(["deep@1", "new@15"]);
 });
 
@@ -301,7 +301,7 @@ test("finds objects by key, namespace, owner and label after every change", asyn
 
   rig.server.lastWatch.fail(expired());
   await rig.clock.advance(2_000);
-  await rig.answer("20", [object("d", 15, { ...owner("two"), labels: { app: "x", tier: "t" } })]);
+  await rig.respond("20", [object("d", 15, { ...owner("two"), labels: { app: "x", tier: "t" } })]);
   expect(names(lister.ownedBy("two"))).toEqual(["d"]);
   expect(["app", "tier"].map((label) => names(lister.byLabel(label, label === "app" ? "x" : "t")))).toEqual([
     ["d"],

@@ -17,7 +17,7 @@ function startBeforeRestore(): Promise<void> {
 async function failAgain(error: Error, version: string): Promise<void> {
   rig.server.lastWatch.fail(error);
   await rig.clock.advance(4_000);
-  await rig.answer(version, []);
+  await rig.respond(version, []);
 }
 
 describe("the first list", () => {
@@ -42,8 +42,8 @@ describe("the first list", () => {
     await rig.start({ streams: true });
     await rig.failWatch(rejected());
     expect(rig.server.lastList.options).not.toHaveProperty("resourceVersion");
-    rig.server.lastList.answer("9", [object("a", 3)], { last: false });
-    await rig.answer("9", [object("b", 4)]);
+    rig.server.lastList.respond("9", [object("a", 3)], { last: false });
+    await rig.respond("9", [object("b", 4)]);
     expect(rig.keys()).toEqual(["a@3", "b@4"]);
     expect(rig.meter.total("stalewatch_list_failures_total", { reason: "rejected" })).toBe(0);
     rig.server.lastWatch.fail(expired());
@@ -56,7 +56,7 @@ describe("the first list", () => {
     rig.server.lastWatch.send(added("ghost", 3));
     rig.server.lastWatch.end();
     await rig.rest();
-    await rig.answer("9", []);
+    await rig.respond("9", []);
     expect(rig.events).toEqual([]);
     rig.server.lastWatch.fail(expired());
     await rig.clock.advance(2_000);
@@ -83,7 +83,7 @@ describe("the first list", () => {
     await rig.clock.advance(1_000);
     expect([stream.open, rig.server.lists.length]).toEqual([false, 1]);
     expect(rig.informer.status().lastError).toMatch(/no end bookmark/);
-    await rig.answer("9", [object("a", 3)]);
+    await rig.respond("9", [object("a", 3)]);
     expect([rig.keys(), rig.informer.status().lastError]).toEqual([["a@3"], undefined]);
   });
 
@@ -104,7 +104,7 @@ describe("the first list", () => {
     expect(Math.max(...gaps)).toBeGreaterThan(12_000);
     expect(Math.max(...gaps)).toBeLessThanOrEqual(24_000);
     expect(rig.meter.total("stalewatch_list_failures_total", { reason: "unreachable" })).toBe(12);
-    await rig.answer("9", []);
+    await rig.respond("9", []);
     expect(rig.informer.status()).toMatchObject({ state: "watching", synced: true, lastError: undefined });
   });
 });
@@ -145,7 +145,7 @@ describe("a watch", () => {
     expect(watch.open).toBe(true);
     await rig.clock.advance(1);
     expect([watch.open, rig.restarts("idle_timeout")]).toEqual([false, 1]);
-    await rig.answer("12", []);
+    await rig.respond("12", []);
     expect(rig.server.lastList.options.limit).toBe(1);
     expect(rig.server.lastWatch.options.resourceVersion).toBe("12");
   });
@@ -161,7 +161,7 @@ describe("a watch", () => {
     await rig.failWatch(broken());
     expect(rig.informer.status()).toMatchObject({ state: "backing-off", lastError: "list things.v1: Unreachable" });
     await rig.clock.advance(1_600);
-    await rig.answer("11", []);
+    await rig.respond("11", []);
     expect(rig.server.lastList.options.limit).toBe(1);
     expect(rig.server.lastWatch.options.resourceVersion).toBe("11");
     expect(rig.keys()).toEqual(["a@11"]);
@@ -171,7 +171,7 @@ describe("a watch", () => {
   test("clears the last error once the API server accepts it", async () => {
     rig.server.lastWatch.fail(apiError(403, "Forbidden"));
     await rig.clock.advance(2_000);
-    await rig.answer("10", []);
+    await rig.respond("10", []);
     expect(rig.informer.status().lastError).toMatch(/Forbidden/);
     rig.server.lastWatch.accept();
     expect(rig.informer.status().lastError).toBeUndefined();
@@ -201,12 +201,12 @@ describe("a watch", () => {
     await rig.failWatch(throttled);
     expect(rig.informer.status().lastError).toBeUndefined();
     await rig.clock.advance(6_000);
-    await rig.answer("10", []);
+    await rig.respond("10", []);
     rig.server.lastWatch.accept();
     await rig.failWatch(throttled);
     expect(rig.informer.status().lastError).toMatch(/TooManyRequests/);
     await rig.clock.advance(12_000);
-    await rig.answer("10", []);
+    await rig.respond("10", []);
     await rig.send(bookmark(11));
     await rig.failWatch(throttled);
     expect(rig.informer.status().lastError).toBeUndefined();
@@ -217,7 +217,7 @@ describe("a watch", () => {
     await rig.clock.advance(8_999);
     expect(rig.server.lists).toHaveLength(1);
     await rig.clock.advance(1);
-    await rig.answer("10", []);
+    await rig.respond("10", []);
     expect(rig.server.lastList.options.limit).toBe(1);
     expect(rig.server.lastWatch.open).toBe(true);
     expect(rig.restarts("throttled")).toBe(1);
@@ -227,7 +227,7 @@ describe("a watch", () => {
     rig.server.lastWatch.fail(expired());
     await rig.clock.advance(1_600);
     expect(rig.server.lastList.options.limit).toBeUndefined();
-    await rig.answer("90", []);
+    await rig.respond("90", []);
     expect(rig.server.lastWatch.options.resourceVersion).toBe("90");
     expect([rig.relists("expired"), rig.restarts("expired")]).toEqual([1, 1]);
   });
@@ -237,7 +237,7 @@ describe("a watch", () => {
     ["after a delay if the version expires again right after a list", false],
   ])("is followed by a relist if its version has expired, %s", async (_, hadEvents) => {
     await rig.failWatch(expired());
-    await rig.answer("90", []);
+    await rig.respond("90", []);
     if (hadEvents) rig.server.lastWatch.send(bookmark(91));
     await rig.rest();
     const lists = rig.server.lists.length;
@@ -257,7 +257,7 @@ describe("a watch", () => {
     expect(rig.server.lists).toHaveLength(2);
     await rig.failWatch(error);
     expect(rig.server.lastList.options.limit).toBeUndefined();
-    await rig.answer("14", [object("a", 11), object("b", 14)]);
+    await rig.respond("14", [object("a", 11), object("b", 14)]);
     expect([rig.keys(), rig.server.lastWatch.options.resourceVersion]).toEqual([["a@11", "b@14"], "14"]);
     expect([rig.relists("watch_failed"), rig.restarts(reason)]).toEqual([1, 2]);
   });
@@ -279,11 +279,11 @@ describe("a watch", () => {
   test("is followed by a relist if it ends immediately and without events, twice at the same version", async () => {
     rig.server.lastWatch.end();
     await rig.clock.advance(2_000);
-    await rig.answer("14", []);
+    await rig.respond("14", []);
     expect(rig.server.lastList.options.limit).toBe(1);
     rig.server.lastWatch.end();
     await rig.rest();
-    await rig.answer("14", [object("b", 14)]);
+    await rig.respond("14", [object("b", 14)]);
     expect([rig.keys(), rig.relists("watch_failed"), rig.restarts("ended_early")]).toEqual([["b@14"], 1, 2]);
   });
 
@@ -292,7 +292,7 @@ describe("a watch", () => {
     while (rig.clock.monotonic() < failsUntil) {
       if (rig.server.lastWatch.open) rig.server.lastWatch.fail(apiError(500, "InternalError"));
       await rig.rest();
-      await rig.answer("10", []);
+      await rig.respond("10", []);
       if (!rig.server.lastWatch.open) await rig.clock.advance(100);
     }
     expect(rig.relists("watch_failed")).toBeGreaterThan(10);
@@ -309,7 +309,7 @@ describe("a watch", () => {
       await rig.rest();
       while (rig.server.watches.length === watches) {
         await rig.clock.advance(100);
-        if (rig.server.lists.length > lists) rig.server.lastList.answer(String(version), []);
+        if (rig.server.lists.length > lists) rig.server.lastList.respond(String(version), []);
       }
     }
     expect(openedAt.length).toBeGreaterThan(5);
@@ -333,7 +333,7 @@ describe("a watch of a cache with objects", () => {
     await rig.started(10, [object("a", 3)]);
     rig.server.lastWatch.fail(error);
     await rig.clock.advance(2_000);
-    if (rig.server.lists.length > 1) rig.server.lastList.answer("10", []);
+    if (rig.server.lists.length > 1) rig.server.lastList.respond("10", []);
     await rig.rest();
     await rig.send(added("b", 11));
     expect(rig.keys()).toEqual(["a@3", "b@11"]);
@@ -353,9 +353,9 @@ describe("a resourceVersion regression", () => {
     const waiting = rig.informer.whenAtVersion("60");
     rig.server.lastWatch.fail(broken());
     await rig.clock.advance(2_000);
-    await rig.answer("30", []);
+    await rig.respond("30", []);
     expect(rig.server.lastList.options.limit).toBeUndefined();
-    rig.server.lastList.answer("31", [object("kept", 20), object("rewritten", 25, { labels: { other: "state" } })]);
+    rig.server.lastList.respond("31", [object("kept", 20), object("rewritten", 25, { labels: { other: "state" } })]);
     await waiting;
     await rig.rest();
     expect(rewinds).toEqual(["31"]);
@@ -373,8 +373,8 @@ describe("a resourceVersion regression", () => {
     await rig.clock.advance(500_000);
     rig.server.lastWatch.end();
     await rig.rest();
-    await rig.answer("30", []);
-    await rig.answer("30", []);
+    await rig.respond("30", []);
+    await rig.respond("30", []);
     expect(rig.relists("rewind")).toBe(1);
   });
 
@@ -390,7 +390,7 @@ describe("a resourceVersion regression", () => {
   test("is not assumed if the API server is at the version of the cache", async () => {
     rig.server.lastWatch.fail(broken());
     await rig.clock.advance(2_000);
-    await rig.answer("50", []);
+    await rig.respond("50", []);
     expect(rig.server.lastWatch.options.resourceVersion).toBe("50");
     expect([rig.keys().length, rig.relists("rewind")]).toEqual([3, 0]);
   });
@@ -403,7 +403,7 @@ describe("a requested relist", () => {
     rig.informer.relist("verification");
     await rig.rest();
     expect(watch.open).toBe(false);
-    await rig.answer("20", []);
+    await rig.respond("20", []);
     expect(rig.events).toEqual(["delete a@3 (tombstone, relist)"]);
     expect([rig.relists("verification"), rig.restarts("relist"), rig.informer.status().state]).toEqual([
       1,
@@ -415,9 +415,9 @@ describe("a requested relist", () => {
   test("does not reuse a list in progress", async () => {
     await rig.start();
     rig.informer.relist("verification");
-    await rig.answer("10", []);
+    await rig.respond("10", []);
     expect(rig.server.lists).toHaveLength(2);
-    await rig.answer("11", []);
+    await rig.respond("11", []);
     expect([rig.server.lists.length, rig.relists("verification")]).toEqual([2, 1]);
     expect(rig.server.lastWatch.options.resourceVersion).toBe("11");
   });
@@ -429,10 +429,10 @@ describe("a requested relist", () => {
     await startBeforeRestore();
     rig.server.lastWatch.fail(broken());
     await rig.clock.advance(2_000);
-    await rig.answer("30", []);
+    await rig.respond("30", []);
     const earlier = rig.server.lists.length - 1;
     rig.informer.relist("rewind");
-    await rig.answer(version, []);
+    await rig.respond(version, []);
     expect(rig.server.lists.length - earlier).toBe(lists);
   });
 });
@@ -466,7 +466,7 @@ test("reports the size of the cache and the last contact with the API server in 
   });
   await rig.start();
   expect(rig.informer.status().state).toBe("listing");
-  await rig.answer("10", [object("a", 3)]);
+  await rig.respond("10", [object("a", 3)]);
   const listedAt = rig.clock.now();
   await rig.clock.advance(5_000);
   expect(rig.informer.status()).toMatchObject({

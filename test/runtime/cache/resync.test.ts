@@ -12,7 +12,7 @@ test("resyncs every object once per period, evenly spread, with one timer", asyn
   await using rig = new Rig({ resyncPeriodMs: PERIOD_MS });
   await rig.start();
   await rig.until(() => rig.informer.status().state === "listing");
-  rig.server.lastList.answer("9000", many(6_000));
+  rig.server.lastList.respond("9000", many(6_000));
   await rig.until(() => rig.informer.status().state === "watching");
   await rig.clock.advance(5_000); // the log waits for more failures
   // One for the resync, one for the watch.
@@ -56,7 +56,7 @@ test("passes the current state, skips deleted objects, and continues after a rel
   expect(rig.events.some((event) => event.includes(" b@"))).toBe(false);
   rig.server.lastWatch.fail(expired());
   await rig.clock.advance(2_000);
-  rig.server.lastList.answer("20", [object("a", 11), object("e", 14)]);
+  rig.server.lastList.respond("20", [object("a", 11), object("e", 14)]);
   await rig.clock.advance(PERIOD_MS * 2.2);
   expect(rig.events).toContain("update e@14 -> e@14 (resync)");
 });

@@ -36,13 +36,13 @@ export class Rig implements AsyncDisposable {
   /** Starts the informer and answers its first list. */
   async started(version: number, items: readonly KubeObject[] = []): Promise<void> {
     await this.start();
-    await this.answer(String(version), items);
+    await this.respond(String(version), items);
     this.events.length = 0;
   }
 
   /** Answers the last list. Like `send` and `failWatch`, waits until the informer has reacted. */
-  answer(version: string, items: readonly KubeObject[]): Promise<void> {
-    this.server.lastList.answer(version, items);
+  respond(version: string, items: readonly KubeObject[]): Promise<void> {
+    this.server.lastList.respond(version, items);
     return this.rest();
   }
 

@@ -27,7 +27,7 @@ export class ListCall {
   }
 
   /** Sends a page. It is the last one by default. */
-  answer(
+  respond(
     resourceVersion: string,
     items: readonly KubeObject[],
     more: { last?: boolean; undecodable?: UndecodableObject[] } = {},

@@ -40,7 +40,7 @@ export class MemoryWriter {
 
   create<T extends KubeObject>(_resource: Resource<T>, draft: object, options: WriteOptions = {}): Promise<Live<T>> {
     const { metadata } = draft as KubeObject;
-    return this.#answer({ verb: "create", key: keyOf(metadata), body: draft, options }, draft as T);
+    return this.#respond({ verb: "create", key: keyOf(metadata), body: draft, options }, draft as T);
   }
 
   patch<T extends KubeObject>(
@@ -50,10 +50,10 @@ export class MemoryWriter {
     options: PatchOptions = {},
   ): Promise<Live<T>> {
     const call = { verb: "patch" as const, key: keyOf(ref), body: patch.body, options };
-    return this.#answer(call, { metadata: ref } as T);
+    return this.#respond(call, { metadata: ref } as T);
   }
 
-  async #answer<T>(call: WriteCall, object: T): Promise<Live<T>> {
+  async #respond<T>(call: WriteCall, object: T): Promise<Live<T>> {
     this.calls.push(call);
     await this.#held?.promise;
     const failure = this.#failures.shift();

@@ -104,13 +104,13 @@ export class SimulatedProcess implements Clock, Transport {
     request.beforeSend?.();
     this.#onSend(request);
     if (request.pool === "watches") return this.#watch(request);
-    const answer = this.#deliver(request);
-    answer.catch(() => {}); // may fail after the caller has aborted
+    const response = this.#deliver(request);
+    response.catch(() => {}); // may fail after the caller has aborted
     const { promise: aborted, reject } = Promise.withResolvers<never>();
     const onAbort = (): void => reject(request.signal?.reason as Error);
     request.signal?.addEventListener("abort", onAbort);
     try {
-      return await Promise.race([answer, aborted]);
+      return await Promise.race([response, aborted]);
     } finally {
       request.signal?.removeEventListener("abort", onAbort);
     }

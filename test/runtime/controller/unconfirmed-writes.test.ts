@@ -180,9 +180,9 @@ describe("the API server is read after a write", () => {
 });
 
 /** Deletes the Job of a Run while the cache of Jobs is stale, then triggers more reconciles. */
-async function deleting(featureGates: string, finalizers: string[] = []): Promise<{ rig: Rig; answers: string[] }> {
+async function deleting(featureGates: string, finalizers: string[] = []): Promise<{ rig: Rig; responses: string[] }> {
   const rig = await Rig.make({ featureGates });
-  const answers: string[] = [];
+  const responses: string[] = [];
   await rig.run(
     runner({
       async reconcile({ object: run, cached, write }) {
@@ -196,10 +196,10 @@ async function deleting(featureGates: string, finalizers: string[] = []): Promis
           if (metadata.deletionTimestamp) continue;
           try {
             const left = await write.delete(jobs, metadata, { propagationPolicy: "Background" });
-            answers.push(left ? "terminating" : "deleted");
+            responses.push(left ? "terminating" : "deleted");
           } catch (error) {
             if (!isNotFound(error)) throw error;
-            answers.push("not found");
+            responses.push("not found");
           }
         }
       },
@@ -217,14 +217,14 @@ async function deleting(featureGates: string, finalizers: string[] = []): Promis
     await rig.settle(10);
   }
   await rig.settle(10_000);
-  return { rig, answers };
+  return { rig, responses };
 }
 
 describe("a delete", () => {
   test("blocks the next reconcile until the cache no longer contains the object", async () => {
-    const { rig, answers } = await deleting("");
+    const { rig, responses } = await deleting("");
     await using _ = rig;
-    expect(answers).toEqual(["deleted"]);
+    expect(responses).toEqual(["deleted"]);
     expect(rig.status.reconciles.skipped).toBe(2);
     expect(rig.status.waitingForCache).toBe(0);
     expect(rig.meter.observed("stale_sync_wait_seconds", stale)).toEqual([0.49]);
@@ -232,15 +232,15 @@ describe("a delete", () => {
   });
 
   test("is repeated if the feature gate is off", async () => {
-    const { rig, answers } = await deleting(OFF);
+    const { rig, responses } = await deleting(OFF);
     await using _ = rig;
-    expect(answers).toEqual(["deleted", "not found", "not found"]);
+    expect(responses).toEqual(["deleted", "not found", "not found"]);
   });
 
   test("of an object with a finalizer blocks the next reconcile until the cache shows the deletionTimestamp", async () => {
-    const { rig, answers } = await deleting("", ["example.com/hold"]);
+    const { rig, responses } = await deleting("", ["example.com/hold"]);
     await using _ = rig;
-    expect(answers).toEqual(["terminating"]);
+    expect(responses).toEqual(["terminating"]);
     expect(rig.jobs()).toHaveLength(1);
     expect(rig.status.waitingForCache).toBe(0);
   });

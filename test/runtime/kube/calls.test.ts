@@ -123,8 +123,8 @@ describe("an invalid response", () => {
     ["HTML", { headers: { "content-type": "text/html" }, body: ["<h1>Log in</h1>"] }, /text\/html.*proxy/],
     ["truncated JSON", { body: ['{"metadata":{"na'] }, /incomplete or invalid JSON/],
     ["an array", { body: ["[]"] }, /metadata is missing/],
-  ])("with %s is an ApiError", async (_what, answer, message) => {
-    const { client } = clientFor([answer]);
+  ])("with %s is an ApiError", async (_what, response, message) => {
+    const { client } = clientFor([response]);
     await expect(client.get(jobs, ref)).rejects.toMatchObject({
       code: "API_INVALID_RESPONSE",
       resource: "jobs.v1.batch shop/a",
@@ -139,13 +139,13 @@ describe("Retry-After", () => {
 
   it("delays the retry", async () => {
     const { client, clock, transport, count, sum } = clientFor([busy, down, json(job)]);
-    const answer = client.get(jobs, ref);
+    const response = client.get(jobs, ref);
     await clock.advance(1_999);
     expect(transport.requests).toHaveLength(1);
     await clock.advance(1);
     expect(transport.requests).toHaveLength(2);
     await clock.advance(2_000);
-    await expect(answer).resolves.toEqual(job);
+    await expect(response).resolves.toEqual(job);
     expect(count("rest_client_requests_total", { code: "429", method: "GET", host })).toBe(1);
     expect(count("rest_client_requests_total", { code: "200", method: "GET", host })).toBe(1);
     expect(count("rest_client_request_retries_total", { code: "503", verb: "GET", host })).toBe(1);
@@ -155,8 +155,8 @@ describe("Retry-After", () => {
 
   it("is respected for ten attempts", async () => {
     const { client, clock, transport } = clientFor(Array.from({ length: 12 }, () => busy));
-    const answer = client.get(jobs, ref);
-    const settled = expect(answer).rejects.toSatisfy(isTooManyRequests);
+    const response = client.get(jobs, ref);
+    const settled = expect(response).rejects.toSatisfy(isTooManyRequests);
     await clock.advance(60_000);
     await settled;
     expect(transport.requests).toHaveLength(10);
@@ -165,8 +165,8 @@ describe("Retry-After", () => {
   it.each([
     ["retries a create after 429", busy, 2],
     ["does not retry a create after 503, because it may have succeeded", down, 1],
-  ])("%s", async (_what, answer, requests) => {
-    const { client, clock, transport } = clientFor([answer, json(job)]);
+  ])("%s", async (_what, response, requests) => {
+    const { client, clock, transport } = clientFor([response, json(job)]);
     const created = client.create(jobs, { metadata: ref }).catch((error: unknown) => error);
     await clock.advance(2_000);
     await created;
@@ -196,8 +196,8 @@ describe("Retry-After", () => {
   it("stops when the signal aborts", async () => {
     const { client, clock } = clientFor([busy]);
     const stop = new AbortController();
-    const answer = client.get(jobs, ref, { signal: stop.signal });
-    const settled = expect(answer).rejects.toThrow("enough");
+    const response = client.get(jobs, ref, { signal: stop.signal });
+    const settled = expect(response).rejects.toThrow("enough");
     await clock.advance(1_000);
     stop.abort(new Error("enough"));
     await settled;

@@ -234,8 +234,8 @@ describe("a JSON page", () => {
     ["truncated JSON", { body: ['{"metadata":{"resourceVersion":"9"},"items":[{"metadata":'] }, /invalid JSON/],
     ["an empty object", { body: ["{}"] }, /not a list/],
     ["an array", { body: ["[]"] }, /not a list/],
-  ])("rejects %s", async (_what, answer, message) => {
-    const { thrown } = await listed([answer]);
+  ])("rejects %s", async (_what, response, message) => {
+    const { thrown } = await listed([response]);
     expect(thrown).toMatchObject({ reason: "InvalidResponse", message: expect.stringMatching(message) });
   });
 
@@ -254,8 +254,8 @@ describe("a JSON page", () => {
       { ...job("big"), more: { notes: "x".repeat(9 << 20) } },
       { ...job("c"), more: { notes } },
     ];
-    const answer = json({ items, kind: "List", metadata: { continue: "", resourceVersion: "9" } });
-    const { pages, undecodable, warnings } = await listed([answer], { resource: whole });
+    const response = json({ items, kind: "List", metadata: { continue: "", resourceVersion: "9" } });
+    const { pages, undecodable, warnings } = await listed([response], { resource: whole });
     expect(pages).toEqual([
       {
         items: [items[0], items[1], items[3]],

@@ -57,7 +57,7 @@ export class LoopbackNetwork implements AsyncDisposable {
 
   private constructor() {
     const cert = readFileSync(tlsFile("issued.crt"), "utf8") + readFileSync(tlsFile("intermediate.crt"), "utf8");
-    const api = this.#answer.bind(this);
+    const api = this.#respond.bind(this);
     this.#servers = {
       api: createHttpsServer({ cert, key, requestCert: true, rejectUnauthorized: false }, api),
       plainApi: createHttpServer(api),
@@ -89,7 +89,7 @@ export class LoopbackNetwork implements AsyncDisposable {
     await Promise.all(closed);
   }
 
-  #answer({ url = "", headers, headersDistinct, socket }: IncomingMessage, response: ServerResponse): void {
+  #respond({ url = "", headers, headersDistinct, socket }: IncomingMessage, response: ServerResponse): void {
     const certificate = (socket as Partial<TLSSocket>).getPeerCertificate?.().subject?.CN;
     const as = Object.entries(headersDistinct).flatMap(([name, values = []]) => {
       const texts = values.map((value) => Buffer.from(value, "latin1").toString());

@@ -47,11 +47,13 @@ export class LoopbackServer implements AsyncDisposable {
   }
 
   static async start(
-    answer: RequestListener,
+    respond: RequestListener,
     options: { tls?: boolean; needsCertificate?: boolean } = {},
   ): Promise<LoopbackServer> {
     const clients = options.needsCertificate && { requestCert: true, ca: certificate };
-    const server = options.tls ? createTlsServer({ cert: certificate, key, ...clients }, answer) : createServer(answer);
+    const server = options.tls
+      ? createTlsServer({ cert: certificate, key, ...clients }, respond)
+      : createServer(respond);
     server.keepAliveTimeout = 120_000;
     server.listen(0, "127.0.0.1");
     await once(server, "listening");

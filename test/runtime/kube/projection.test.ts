@@ -20,8 +20,8 @@ import { trials } from "../../trials.ts";
 type Json = Record<string, unknown>;
 
 /** Lists objects with a scripted response. */
-async function listed(resource: Resource, answer: ScriptedResponse): Promise<readonly unknown[]> {
-  for await (const page of new KubeClient({ transport: new ScriptedTransport(answer) }).list(resource))
+async function listed(resource: Resource, response: ScriptedResponse): Promise<readonly unknown[]> {
+  for await (const page of new KubeClient({ transport: new ScriptedTransport(response) }).list(resource))
     return page.items;
   throw new Error("no page");
 }
@@ -230,8 +230,8 @@ describe("shapes", () => {
       spec: { parallelism: 3 },
     }));
     const encoded = objects.map((object) => encode(resources.jobs.shape as Shape<unknown>, object));
-    for (const answer of [jsonList(...objects), protobufList(...encoded)]) {
-      const [a, b] = (await listed(resources.jobs, answer)) as Job[];
+    for (const response of [jsonList(...objects), protobufList(...encoded)]) {
+      const [a, b] = (await listed(resources.jobs, response)) as Job[];
       expect(a).not.toEqual(b);
       expect(a?.spec).toBe(b?.spec);
       expect(a?.metadata.ownerReferences).toBe(b?.metadata.ownerReferences);

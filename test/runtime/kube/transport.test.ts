@@ -89,8 +89,8 @@ describe("a connection", () => {
     await using server = await LoopbackServer.start(() => {});
     const { transport } = await clusterOf({ server: server.url });
     const stop = new AbortController();
-    const answer = transport.exchange(request({ signal: stop.signal }));
-    const settled = expect(answer).rejects.toThrow("enough");
+    const response = transport.exchange(request({ signal: stop.signal }));
+    const settled = expect(response).rejects.toThrow("enough");
     await expect.poll(() => server.requests).toHaveLength(1);
     stop.abort(new Error("enough"));
     await settled;

@@ -26,7 +26,7 @@ type Batches = (readonly WatchEvent<Job>[])[];
 
 /** Reads a watch to its end or failure. */
 async function watched(
-  answer: ScriptedResponse | Error,
+  response: ScriptedResponse | Error,
   { resource = resources.jobs, ...more }: Partial<WatchOptions> & { resource?: Resource<Job> } = {},
 ): Promise<{
   batches: Batches;
@@ -35,7 +35,7 @@ async function watched(
   undecodable: number;
   transport: ScriptedTransport;
 }> {
-  const transport = new ScriptedTransport(answer);
+  const transport = new ScriptedTransport(response);
   const recorded = recordingEnv();
   const client = new KubeClient({ transport, env: recorded.env });
   const batches: Batches = [];
@@ -217,8 +217,8 @@ describe("an ERROR event", () => {
   it.each([
     ["JSON", { body: [`${JSON.stringify({ type: "ERROR", object: status })}\n`] }],
     ["protobuf", { headers: PROTOBUF, body: [watchFrame("ERROR", Buffer.concat(fields))] }],
-  ])("is thrown as an ApiError, from %s", async (_, answer) => {
-    const { thrown } = await watched(answer);
+  ])("is thrown as an ApiError, from %s", async (_, response) => {
+    const { thrown } = await watched(response);
     expect(isExpired(thrown)).toBe(true);
     expect(thrown).toMatchObject({ message: expect.stringContaining("too old resource version: 7 (99)") });
   });

@@ -69,8 +69,8 @@ async function start(options: Partial<ManagerOptions> = {}): Promise<RunningMana
     reconciled,
     warnings,
     async get(listener, path) {
-      const answer = await fetch(`${urls[listener]}${path}`);
-      return { status: answer.status, text: await answer.text() };
+      const response = await fetch(`${urls[listener]}${path}`);
+      return { status: response.status, text: await response.text() };
     },
     async [Symbol.asyncDispose]() {
       await manager[Symbol.asyncDispose]();
@@ -224,10 +224,10 @@ describe("/metrics", () => {
 describe("/api/v1", () => {
   test("has caches, queues and requeues, but no Jobs", async () => {
     await using manager = await start({ statusBindAddress: "127.0.0.1:0" });
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       ["caches", "queues", "requeues"].map((path) => manager.get("status", `/api/v1/${path}`)),
     );
-    expect(answers.map(({ text }) => JSON.parse(text) as unknown)).toMatchObject([
+    expect(responses.map(({ text }) => JSON.parse(text) as unknown)).toMatchObject([
       { caches: [{ resource: "runs", informer: { synced: true, objects: 1 } }] },
       { controllers: [{ controller: "runner", totals: { depth: 0, processing: 0, waiting: 0 } }] },
       {

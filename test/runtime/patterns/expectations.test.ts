@@ -165,20 +165,20 @@ test("forgets a deleted object", () => {
 class NaiveExpectations {
   #sent = 0;
   #failed = 0;
-  #answered: string[] = [];
+  #responded: string[] = [];
   #deletions: { uid: string; seen: boolean }[] = [];
   readonly #seen: Set<string> = new Set();
   #lastExpectation = Number.NEGATIVE_INFINITY;
 
   get isFulfilled(): boolean {
-    const areAnswered = this.#sent === this.#answered.length + this.#failed;
+    const haveResponses = this.#sent === this.#responded.length + this.#failed;
     return (
-      areAnswered && this.#answered.every((uid) => this.#seen.has(uid)) && this.#deletions.every(({ seen }) => seen)
+      haveResponses && this.#responded.every((uid) => this.#seen.has(uid)) && this.#deletions.every(({ seen }) => seen)
     );
   }
 
-  get pendingAnswers(): number {
-    return this.#sent - this.#failed - this.#answered.length;
+  get pendingResponses(): number {
+    return this.#sent - this.#failed - this.#responded.length;
   }
 
   satisfied(now: number): boolean {
@@ -187,7 +187,7 @@ class NaiveExpectations {
 
   expect(now: number, { creations = 0, deletions = [] }: { creations?: number; deletions?: string[] }): void {
     if (this.satisfied(now)) {
-      [this.#sent, this.#failed, this.#answered, this.#deletions] = [0, 0, [], []];
+      [this.#sent, this.#failed, this.#responded, this.#deletions] = [0, 0, [], []];
       this.#seen.clear();
     }
     this.#sent += creations;
@@ -198,8 +198,8 @@ class NaiveExpectations {
     this.#lastExpectation = now;
   }
 
-  answer(uid: string): void {
-    this.#answered.push(uid);
+  respond(uid: string): void {
+    this.#responded.push(uid);
   }
 
   fail(): void {
@@ -240,15 +240,15 @@ test("behaves like a naive model", () => {
         if (step.do === "create") {
           ours.expectCreations(KEY, step.count);
           naive.expect(now, { creations: step.count });
-        } else if (step.do === "answer" && naive.pendingAnswers > 0) {
+        } else if (step.do === "answer" && naive.pendingResponses > 0) {
           ours.created(KEY, `made-${made}`);
-          naive.answer(`made-${made}`);
+          naive.respond(`made-${made}`);
           made += 1;
-        } else if (step.do === "fail" && naive.pendingAnswers > Math.max(0, highestSeen - made + 1)) {
+        } else if (step.do === "fail" && naive.pendingResponses > Math.max(0, highestSeen - made + 1)) {
           // An object that was observed cannot fail.
           ours.creationFailed(KEY);
           naive.fail();
-        } else if (step.do === "see" && step.nth < made + naive.pendingAnswers) {
+        } else if (step.do === "see" && step.nth < made + naive.pendingResponses) {
           ours.creationObserved(KEY, `made-${step.nth}`);
           naive.see(`made-${step.nth}`);
           highestSeen = Math.max(highestSeen, step.nth);

@@ -4,10 +4,10 @@ import { request } from "undici";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { defineInterval } from "../../../src/runtime/controller/index.ts";
 import {
-  type CachesAnswer,
+  type CachesReport,
   type CacheView,
-  type QueuesAnswer,
-  type RequeuesAnswer,
+  type QueuesReport,
+  type RequeuesReport,
   statusApp,
 } from "../../../src/runtime/status/index.ts";
 import { healthApp, type HealthChecks, Listener, metricsApp } from "../../../src/runtime/server/index.ts";
@@ -21,7 +21,7 @@ async function serve(handler: RequestListener): Promise<string> {
   return listener.url;
 }
 
-interface Answer {
+interface RawResponse {
   status: number;
   headers: Record<string, string | string[] | undefined>;
   body: Buffer;
@@ -32,10 +32,10 @@ async function get(
   url: string,
   headers: Record<string, string> = {},
   method: "GET" | "HEAD" | "POST" = "GET",
-): Promise<Answer> {
-  const answer = await request(url, { headers, method, reset: true });
-  const body = Buffer.from(await answer.body.arrayBuffer());
-  return { status: answer.statusCode, headers: answer.headers, body, text: body.toString() };
+): Promise<RawResponse> {
+  const response = await request(url, { headers, method, reset: true });
+  const body = Buffer.from(await response.body.arrayBuffer());
+  return { status: response.statusCode, headers: response.headers, body, text: body.toString() };
 }
 
 describe("every app", () => {
@@ -46,9 +46,9 @@ describe("every app", () => {
 
   it("logs an error and hides it from the client", async () => {
     const env = testEnv();
-    const answer = await get(`${await serve(metricsApp(failing, env))}/metrics`);
-    expect(answer.status).toBe(500);
-    expect(JSON.parse(answer.text)).toEqual({
+    const response = await get(`${await serve(metricsApp(failing, env))}/metrics`);
+    expect(response.status).toBe(500);
+    expect(JSON.parse(response.text)).toEqual({
       error: { code: "INTERNAL", message: "internal error: see the log" },
     });
     expect(env.lines).toEqual([
@@ -64,15 +64,15 @@ describe("every app", () => {
     ["GET", "/", 404, "NOT_FOUND"],
     ["POST", "/metrics", 405, "METHOD_NOT_ALLOWED"],
   ] as const)("answers %s %s with %i", async (method, path, status, code) => {
-    const answer = await get(`${await serve(metricsApp(failing, testEnv()))}${path}`, {}, method);
-    expect(answer.status).toBe(status);
-    expect(JSON.parse(answer.text)).toMatchObject({ error: { code } });
+    const response = await get(`${await serve(metricsApp(failing, testEnv()))}${path}`, {}, method);
+    expect(response.status).toBe(status);
+    expect(JSON.parse(response.text)).toMatchObject({ error: { code } });
   });
 
   it("rejects a path that cannot be decoded", async () => {
-    const answer = await get(`${await serve(healthApp({ healthz: [], readyz: [] }, testEnv()))}/readyz/%E0%A4%A`);
-    expect(answer.status).toBe(400);
-    expect(JSON.parse(answer.text)).toEqual({ error: { code: "BAD_REQUEST", message: "invalid request" } });
+    const response = await get(`${await serve(healthApp({ healthz: [], readyz: [] }, testEnv()))}/readyz/%E0%A4%A`);
+    expect(response.status).toBe(400);
+    expect(JSON.parse(response.text)).toEqual({ error: { code: "BAD_REQUEST", message: "invalid request" } });
   });
 
   it("sends security headers and does not reveal its framework", async () => {
@@ -100,12 +100,12 @@ describe("/metrics", () => {
   };
 
   it("sends the metrics with their content type", async () => {
-    const answer = await get(`${await serve(metricsApp(source, testEnv()))}/metrics`, { accept: "text/plain;q=0.5" });
+    const response = await get(`${await serve(metricsApp(source, testEnv()))}/metrics`, { accept: "text/plain;q=0.5" });
     expect(accepted.at(-1)).toBe("text/plain;q=0.5");
-    expect(answer.headers["content-type"]).toBe("text/plain; version=0.0.4; charset=utf-8");
-    expect(answer.headers["vary"]).toMatch(/accept, accept-encoding/i);
-    expect(answer.headers).not.toHaveProperty("content-encoding");
-    expect(answer.body.equals(page)).toBe(true);
+    expect(response.headers["content-type"]).toBe("text/plain; version=0.0.4; charset=utf-8");
+    expect(response.headers["vary"]).toMatch(/accept, accept-encoding/i);
+    expect(response.headers).not.toHaveProperty("content-encoding");
+    expect(response.body.equals(page)).toBe(true);
   });
 
   it("uses gzip if the scraper accepts it", async () => {
@@ -119,10 +119,10 @@ describe("/metrics", () => {
   });
 
   it("answers HEAD without a body", async () => {
-    const answer = await get(`${await serve(metricsApp(source, testEnv()))}/metrics`, {}, "HEAD");
-    expect(answer.status).toBe(200);
-    expect(answer.body).toHaveLength(0);
-    expect(answer.headers["content-length"]).toBe(String(page.length));
+    const response = await get(`${await serve(metricsApp(source, testEnv()))}/metrics`, {}, "HEAD");
+    expect(response.status).toBe(200);
+    expect(response.body).toHaveLength(0);
+    expect(response.headers["content-length"]).toBe(String(page.length));
   });
 });
 
@@ -189,9 +189,9 @@ describe("/healthz and /readyz", () => {
       "[-]sync failed: pods not listed yet\nreadyz check failed\n",
     ],
   ])("%s", async (_name, list, path, status, text) => {
-    const answer = await get(`${await serve(healthApp(list, testEnv()))}${path}`);
-    expect([answer.status, answer.text]).toEqual([status, text]);
-    expect(answer.headers["content-type"]).toBe("text/plain; charset=utf-8");
+    const response = await get(`${await serve(healthApp(list, testEnv()))}${path}`);
+    expect([response.status, response.text]).toEqual([status, text]);
+    expect(response.headers["content-type"]).toBe("text/plain; charset=utf-8");
   });
 
   it("returns 404 for an unknown check", async () => {
@@ -236,9 +236,9 @@ describe("/api/v1", () => {
 
   it("returns caches", async () => {
     const app = statusApp(statusOf({ ...nothing, caches: () => [cache] }), testEnv());
-    const answer = await get(`${await serve(app)}/api/v1/caches`);
-    expect(answer.headers["content-type"]).toBe("application/json; charset=utf-8");
-    expect(JSON.parse(answer.text) as CachesAnswer).toEqual({
+    const response = await get(`${await serve(app)}/api/v1/caches`);
+    expect(response.headers["content-type"]).toBe("application/json; charset=utf-8");
+    expect(JSON.parse(response.text) as CachesReport).toEqual({
       at: "2026-01-02T03:04:05.000Z",
       delays: [],
       lateRequeues: [],
@@ -253,8 +253,8 @@ describe("/api/v1", () => {
     ["?all=false", false],
   ])("gives %j to the route of a part", async (query, all) => {
     const app = statusApp(statusOf(nothing, testEnv(), { jobs: (passed) => passed }), testEnv());
-    const answer = await get(`${await serve(app)}/api/v1/jobs${query}`);
-    expect(JSON.parse(answer.text)).toEqual({
+    const response = await get(`${await serve(app)}/api/v1/jobs${query}`);
+    expect(JSON.parse(response.text)).toEqual({
       at: "2026-01-02T03:04:05.000Z",
       limit: 500,
       all,
@@ -265,8 +265,8 @@ describe("/api/v1", () => {
 
   it("returns queues with ready, processed and waiting keys", async () => {
     const app = statusApp(statusOf(sourcesOf(queue)), testEnv());
-    const answer = await get(`${await serve(app)}/api/v1/queues`);
-    expect(JSON.parse(answer.text) as QueuesAnswer).toEqual({
+    const response = await get(`${await serve(app)}/api/v1/queues`);
+    expect(JSON.parse(response.text) as QueuesReport).toEqual({
       at: "2026-01-02T03:04:05.000Z",
       controllers: [
         {
@@ -303,10 +303,10 @@ describe("/api/v1", () => {
 
   it("limits the lists, but not the totals", async () => {
     const app = statusApp(statusOf(sourcesOf(queue)), testEnv());
-    const answer = JSON.parse((await get(`${await serve(app)}/api/v1/queues?limit=1`)).text) as QueuesAnswer;
-    expect(answer.controllers[0]?.totals).toEqual({ depth: 42, processing: 2, waiting: 2 });
-    expect(answer.controllers[0]?.processing.map(({ key }) => key)).toEqual(["shop/a"]);
-    expect(answer.controllers[0]?.waiting.map(({ key }) => key)).toEqual(["shop/c"]);
+    const response = JSON.parse((await get(`${await serve(app)}/api/v1/queues?limit=1`)).text) as QueuesReport;
+    expect(response.controllers[0]?.totals).toEqual({ depth: 42, processing: 2, waiting: 2 });
+    expect(response.controllers[0]?.processing.map(({ key }) => key)).toEqual(["shop/a"]);
+    expect(response.controllers[0]?.waiting.map(({ key }) => key)).toEqual(["shop/c"]);
   });
 
   const Approval = defineInterval({ name: "Approval", type: "wait", duration: "90s", source: "flag --approval" });
@@ -339,8 +339,8 @@ describe("/api/v1", () => {
 
   it("returns the requeues of each controller by interval", async () => {
     const app = statusApp(statusOf(sourcesOf(requeues)), testEnv());
-    const answer = await get(`${await serve(app)}/api/v1/requeues?limit=1`);
-    expect(JSON.parse(answer.text) as RequeuesAnswer).toEqual({
+    const response = await get(`${await serve(app)}/api/v1/requeues?limit=1`);
+    expect(JSON.parse(response.text) as RequeuesReport).toEqual({
       at: "2026-01-02T03:04:05.000Z",
       lateRequeues: [],
       controllers: [
@@ -383,9 +383,9 @@ describe("/api/v1", () => {
   it.each(["limit=-1", "limit=1.5", "limit=x", "limit=10001", "limit="])("rejects ?%s", async (query) => {
     const url = await serve(statusApp(statusOf(sourcesOf(queue)), testEnv()));
     for (const path of ["queues", "requeues"]) {
-      const answer = await get(`${url}/api/v1/${path}?${query}`);
-      expect(answer.status).toBe(400);
-      expect(JSON.parse(answer.text)).toMatchObject({ error: { code: "BAD_QUERY" } });
+      const response = await get(`${url}/api/v1/${path}?${query}`);
+      expect(response.status).toBe(400);
+      expect(JSON.parse(response.text)).toMatchObject({ error: { code: "BAD_QUERY" } });
     }
   });
 });

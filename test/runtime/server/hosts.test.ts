@@ -16,8 +16,8 @@ function listen(address: string, metricsSecure?: boolean): Promise<ListenerUrls>
 async function ask(url: string | undefined, ...lines: readonly string[]): Promise<readonly (string | undefined)[]> {
   using client = await RawClient.open(url ?? "");
   client.write([...lines, "Authorization: Bearer valid", "Connection: close", "", ""].join("\r\n"));
-  const answer = (await client.read()).split("\r\n");
-  return [answer[0], answer.at(-1)];
+  const response = (await client.read()).split("\r\n");
+  return [response[0], response.at(-1)];
 }
 
 const ALLOWED = ["HTTP/1.1 200 OK", "data"];

@@ -71,8 +71,8 @@ describe.each(protocols)("a client over %s", (_protocol, address) => {
     const client = await served.connect("metrics");
     client.send({ path: "/metrics", headers: { ...TOKEN, accept: "one" } });
     client.send({ path: "/metrics", headers: { ...TOKEN, accept: "two", connection: "close" } });
-    const answers = await client.read();
-    expect(answers.match(/HTTP\/1.1 200 OK/g)).toHaveLength(2);
+    const responses = await client.read();
+    expect(responses.match(/HTTP\/1.1 200 OK/g)).toHaveLength(2);
     expect(served.rendered).toEqual(["one 1", "two 2"]);
   });
 
@@ -80,7 +80,7 @@ describe.each(protocols)("a client over %s", (_protocol, address) => {
     const served = await serve({ address, size: 8 * MIB });
     const client = await served.connect("metrics");
     client.send({ path: "/metrics", headers: TOKEN });
-    await client.answering();
+    await client.responding();
     client.send({ path: "/unknown", headers: { ...TOKEN, connection: "close" } });
     expect((await client.read()).match(/HTTP\/1.1 \d+/g)).toEqual(["HTTP/1.1 200", "HTTP/1.1 404"]);
   });
@@ -114,7 +114,7 @@ describe.each(protocols)("a client over %s", (_protocol, address) => {
     const served = await serve({ address, size: 16 * MIB });
     const client = await served.connect("metrics");
     client.send({ path: "/metrics", headers: TOKEN });
-    await client.answering();
+    await client.responding();
     served.env.clock.advance(60_000);
     expect((await client.read()).length).toBeLessThan(16 * MIB);
     expect(closedLines(served)).toEqual([{ listener: "metrics", reason: "client reads too slowly", count: 1 }]);
@@ -138,8 +138,8 @@ describe("pages", () => {
     for (const [at, client] of clients.entries()) {
       client.send({ path: "/metrics", headers: { accept: at % 2 === 0 ? "even" : "odd", connection: "close" } });
     }
-    const answers = await Promise.all(clients.map((client) => client.read()));
-    expect(answers.filter((answer) => answer.includes("200 OK"))).toHaveLength(40);
+    const responses = await Promise.all(clients.map((client) => client.read()));
+    expect(responses.filter((response) => response.includes("200 OK"))).toHaveLength(40);
     expect(served.rendered).toEqual(["even 1", "odd 2"]);
   });
 
@@ -150,11 +150,11 @@ describe("pages", () => {
     for (let count = 0; count < 5; count += 1) {
       const client = await served.connect("metrics");
       client.send({ path: "/metrics", headers: { connection: "close" } });
-      await client.answering();
+      await client.responding();
       clients.push(client);
     }
-    const answers = await Promise.all(clients.map((client) => client.read()));
-    expect(answers.map(({ length }) => length > size)).toEqual([false, false, false, true, true]);
+    const responses = await Promise.all(clients.map((client) => client.read()));
+    expect(responses.map(({ length }) => length > size)).toEqual([false, false, false, true, true]);
     expect(closedLines(served)).toEqual([{ listener: "metrics", reason: "client reads too slowly", count: 3 }]);
   });
 
@@ -174,8 +174,10 @@ describe("pages", () => {
     for (const [limit, client] of clients.entries()) {
       client.send({ path: `/api/v1/queues?limit=${limit}`, headers: { connection: "close" } });
     }
-    const answers = await Promise.all(clients.map((client) => client.read()));
-    const refused = answers.filter((answer) => /503 Service Unavailable[^]*retry-after: 1\r\n[^]*"BUSY"/i.test(answer));
+    const responses = await Promise.all(clients.map((client) => client.read()));
+    const refused = responses.filter((response) =>
+      /503 Service Unavailable[^]*retry-after: 1\r\n[^]*"BUSY"/i.test(response),
+    );
     expect([served.rendered.length, refused.length]).toEqual([16, 4]);
   });
 });

@@ -106,11 +106,11 @@ describe("Listener", () => {
   it("waits for a request in progress before it closes", async () => {
     const { promise: asked, resolve: onRequest } = Promise.withResolvers<ServerResponse>();
     const listener = await opened({ handler: (_request, response) => onRequest(response) });
-    const answer = fetch(listener.url);
+    const reply = fetch(listener.url);
     const response = await asked;
     const closed = listener.close(60_000);
     response.end("complete");
-    expect(await (await answer).text()).toBe("complete");
+    expect(await (await reply).text()).toBe("complete");
     await closed;
     await expect(fetch(listener.url)).rejects.toThrow();
   });
@@ -119,13 +119,13 @@ describe("Listener", () => {
     const env = testEnv();
     const { promise: asked, resolve: onRequest } = Promise.withResolvers<void>();
     const listener = await opened({ clock: env.clock, handler: () => onRequest() });
-    const answer = fetch(listener.url);
+    const response = fetch(listener.url);
     await asked;
     const closed = listener.close(5_000);
     expect(listener.close(5_000)).toBe(closed);
     env.clock.advance(5_000);
     await closed;
-    await expect(answer).rejects.toThrow();
+    await expect(response).rejects.toThrow();
   });
 
   it("closes although a connection is idle", async () => {

@@ -44,7 +44,7 @@ export class RawClient implements Disposable {
   }
 
   /** Resolves when an answer has started to arrive, which is not read yet, or when the connection is closed. */
-  async answering(): Promise<void> {
+  async responding(): Promise<void> {
     await Promise.race([new Promise<void>((resolve) => this.#socket.once("readable", () => resolve())), this.#closed]);
   }
 

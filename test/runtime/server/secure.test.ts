@@ -55,13 +55,13 @@ function listen({ metrics = ":0", status = "0", ...more }: Setup = {}): Promise<
   return openForTest(listeners, { security: more, reviewer: more.reviewer ?? reviewer(), env });
 }
 
-interface Answer {
+interface RawResponse {
   readonly status: number;
   readonly text: string;
   readonly challenge: unknown;
 }
 
-async function get(url: string | undefined, authorization?: string): Promise<Answer> {
+async function get(url: string | undefined, authorization?: string): Promise<RawResponse> {
   const headers = authorization === undefined ? {} : { authorization };
   const { statusCode, headers: received, body } = await request(url ?? "", { dispatcher: agent, headers });
   return { status: statusCode, text: await body.text(), challenge: received["www-authenticate"] };
@@ -163,8 +163,8 @@ describe("a decision", () => {
 
   it("is shared by concurrent requests with the same token", async () => {
     const { metrics } = await listen();
-    const answers = await Promise.all(Array.from({ length: 5 }, () => get(metrics, "Bearer valid")));
-    expect(answers.map(({ status }) => status)).toEqual([200, 200, 200, 200, 200]);
+    const responses = await Promise.all(Array.from({ length: 5 }, () => get(metrics, "Bearer valid")));
+    expect(responses.map(({ status }) => status)).toEqual([200, 200, 200, 200, 200]);
     expect(reviews).toEqual(["tokenreviews", "subjectaccessreviews"]);
   });
 
@@ -248,9 +248,9 @@ describe("reviews", () => {
     env.clock.advance(59_999);
     expect(await statuses(metrics, ["valid"])).toEqual([200]);
     env.clock.advance(1);
-    const answer = get(metrics, "Bearer valid");
+    const response = get(metrics, "Bearer valid");
     await asked;
     env.clock.advance(5_000);
-    expect(await answer).toMatchObject({ status: 503 });
+    expect(await response).toMatchObject({ status: 503 });
   });
 });

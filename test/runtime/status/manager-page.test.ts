@@ -122,7 +122,7 @@ describe("the page of a Manager", () => {
       caches: [{ target: "self", resource, state: "lagging", lower: 40, message: "it has lacked a write for 40s" }],
       ownControllers: [{ name: "runner", skips: [{ resource, count: 1, waitSeconds }] }],
     } as unknown as ManagerState;
-    expect(ownCachesSection.answers?.(state)).toMatchObject([
+    expect(ownCachesSection.summaries?.(state)).toMatchObject([
       { headline: `The cache of jobs.batch is stale: ${evidence}` },
     ]);
   });

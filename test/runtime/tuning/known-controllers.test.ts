@@ -118,9 +118,9 @@ test.each([
     "the advice is capped at 1000",
   ],
 ])("%s with %j gets %d workers", (controller, values, workers, apply, reason) => {
-  const answer = advice(controller, { ...SLOW, ...values });
-  expect(answer).toMatchObject({ decision: "add-workers", limit: "workers", workers, apply });
-  expect(answer.reasons.join(" ")).toContain(reason);
+  const report = advice(controller, { ...SLOW, ...values });
+  expect(report).toMatchObject({ decision: "add-workers", limit: "workers", workers, apply });
+  expect(report.reasons.join(" ")).toContain(reason);
 });
 
 test.each([
@@ -166,9 +166,9 @@ test.each([
   ["resyncs", { objects: 60, changesPerSecond: 2, reconcileSeconds: 0.001 }],
 ])("the reconcile after a status write of external-secrets belongs to its refresh: %s", (source, values) => {
   const measured = inputsFrom(source, { ...values, changeSeconds: 0.08, requeueAfterSeconds: 30 });
-  const answer = advice("externalsecret", {}, measured);
-  expect(answer).toMatchObject({ inputs: { objects: { value: 60 } }, mostObjects: 131 });
-  expect(answer.reasons[2]).toContain("the shortest safe requeue interval is 14s");
+  const report = advice("externalsecret", {}, measured);
+  expect(report).toMatchObject({ inputs: { objects: { value: 60 } }, mostObjects: 131 });
+  expect(report.reasons[2]).toContain("the shortest safe requeue interval is 14s");
   expect(advice("orders", {}, measured).mostObjects).toBeGreaterThan(250);
 });
 

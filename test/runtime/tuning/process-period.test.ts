@@ -8,7 +8,7 @@ import {
 } from "../../../src/runtime/tuning/index.ts";
 
 /** The answers for a controller whose resync takes 100 s of its period of 60 s, and for a light one. */
-function answers(light: Partial<Values>, heavy: Partial<Values> = {}): ProcessRecommendation[] {
+function adviceFor(light: Partial<Values>, heavy: Partial<Values> = {}): ProcessRecommendation[] {
   const process = Object.entries({ heavy: { objects: 100, ...heavy }, light }).map(([name, values]) => {
     const inputs = inputsFrom("flag", {
       objects: 1,
@@ -23,7 +23,7 @@ function answers(light: Partial<Values>, heavy: Partial<Values> = {}): ProcessRe
 }
 
 it("gives all the longest period that one needs, and names that one", () => {
-  const [heavy, light] = answers({});
+  const [heavy, light] = adviceFor({});
   expect(light).toMatchObject({
     decision: "change",
     recommendedSeconds: 600,
@@ -33,23 +33,23 @@ it("gives all the longest period that one needs, and names that one", () => {
 });
 
 it("leaves a controller with a period of its own alone", () => {
-  expect(answers({ syncPeriodSeconds: 61 })).toMatchObject([{ recommendedSeconds: 600 }, { decision: "keep" }]);
+  expect(adviceFor({ syncPeriodSeconds: 61 })).toMatchObject([{ recommendedSeconds: 600 }, { decision: "keep" }]);
 });
 
 it("stops at the upper limit of a neighbor", () => {
-  expect(answers({ repairWithinSeconds: 400 })).toMatchObject([
+  expect(adviceFor({ repairWithinSeconds: 400 })).toMatchObject([
     { recommendedSeconds: 300, periodDecidedBy: "light" },
     { recommendedSeconds: 300 },
   ]);
 });
 
 it.each([1, 0])("advises workers if a neighbor with %i objects allows no safe period", (objects) => {
-  const [heavy] = answers({ externalDrift: true, objects });
+  const [heavy] = adviceFor({ externalDrift: true, objects });
   expect(heavy).toMatchObject({ decision: "add-workers", workers: 3, recommendedSeconds: null });
   expect(heavy?.reasons[0]).toMatch(/light allows at most 1m.*--repair-within/);
 });
 
 it("takes the period that comes with more workers", () => {
-  const lines = answers({ repairWithinSeconds: 50 }, { repairWithinSeconds: 50 }).map(({ apply }) => apply);
+  const lines = adviceFor({ repairWithinSeconds: 50 }, { repairWithinSeconds: 50 }).map(({ apply }) => apply);
   expect(lines.join("\n").match(/syncPeriod: \S+/g)).toEqual(['syncPeriod: "45s"', 'syncPeriod: "45s"']);
 });

@@ -1,7 +1,7 @@
 // Decides which findings share a row of the list. JSON, alerts and the other formats keep each finding.
 import { omitUndefined } from "../../../runtime/base/index.ts";
 import type { Finding } from "../../../monitor/findings/index.ts";
-import type { YoungProblem } from "../../../monitor/jobs/index.ts";
+import type { PendingProblem } from "../../../monitor/jobs/index.ts";
 import { problemKeyOf, statusOf } from "../finding.ts";
 import { byStatus, byTrouble } from "./order.ts";
 
@@ -17,15 +17,15 @@ export interface Problem {
   /** Gives the row its status. */
   readonly worst: Finding;
   /** The cause, if it is too young to be listed itself. */
-  readonly youngCause?: YoungProblem;
+  readonly pendingCause?: PendingProblem;
   /** Another row has the cause. */
   readonly isEffect: boolean;
 }
 
 /** Returns the worst first. Equally bad problems stay in the order of their findings. */
-export function problemsOf(findings: readonly Finding[], young: readonly YoungProblem[] = []): readonly Problem[] {
+export function problemsOf(findings: readonly Finding[], pending: readonly PendingProblem[] = []): readonly Problem[] {
   const listed = new Map(findings.map((finding) => [idOf(finding), finding]));
-  const youngById = new Map(young.map((problem) => [idOf(problem), problem]));
+  const pendingById = new Map(pending.map((problem) => [idOf(problem), problem]));
   const rootOf = (finding: Finding): Finding => {
     const parent = parentOf(finding, listed);
     return parent ? rootOf(parent) : finding;
@@ -39,8 +39,8 @@ export function problemsOf(findings: readonly Finding[], young: readonly YoungPr
     const related = [...Map.groupBy(others, relatedKeyOf).values()] as [Finding][];
     const cause = causeIdOf(main[0]);
     const isEffect = listed.has(cause);
-    const youngCause = isEffect ? undefined : youngById.get(cause);
-    return { main, related, worst, isEffect, ...omitUndefined({ youngCause }) };
+    const pendingCause = isEffect ? undefined : pendingById.get(cause);
+    return { main, related, worst, isEffect, ...omitUndefined({ pendingCause }) };
   });
   return problems.sort(
     (a, b) => byStatus(a.worst, b.worst) || Number(a.isEffect) - Number(b.isEffect) || byTrouble(a.main[0], b.main[0]),

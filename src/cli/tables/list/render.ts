@@ -2,7 +2,7 @@
 import { oneLine, pluralize } from "../../../runtime/base/index.ts";
 import { keyOf } from "../../../runtime/kube/index.ts";
 import type { Finding } from "../../../monitor/findings/index.ts";
-import type { JobsAnswer, YoungProblem } from "../../../monitor/jobs/index.ts";
+import type { JobsReport, PendingProblem } from "../../../monitor/jobs/index.ts";
 import { renderTable } from "../../output.ts";
 import type { Terminal } from "../../terminal.ts";
 import { paintFindings, statusOf } from "../finding.ts";
@@ -17,7 +17,7 @@ const MAX_UNCOUNTED_LINES = 16;
 /** A pipe gets the header first, and one line per row. `young` counts the findings that are not listed. */
 export function renderProblems(
   problems: readonly Problem[],
-  young: number,
+  pending: number,
   terminal: Pick<Terminal, "color" | "width">,
 ): string {
   const { width } = terminal;
@@ -29,15 +29,15 @@ export function renderProblems(
   const rows = problems.map((problem) => ({ cells: cellsOf(problem), lines: whyInLines(problem) }));
   const table = renderWrapped(HEADER, rows, paint, width);
   const isLong = problems.length > 1 && table.trimEnd().split("\n").length > MAX_UNCOUNTED_LINES;
-  return isLong ? `${fitted(countOf(problems, young), width)}\n${table}` : table;
+  return isLong ? `${fitted(countOf(problems, pending), width)}\n${table}` : table;
 }
 
-function countOf(problems: readonly Problem[], young: number): string {
+function countOf(problems: readonly Problem[], pending: number): string {
   const byWord = Map.groupBy(problems, ({ main, worst }) =>
     statusOf(worst) === "warning" ? troubleOf(main[0]) : statusOf(worst),
   );
   const counts = Array.from(byWord, ([word, { length }]) => `${length} ${word}`);
-  const more = young > 0 ? ` And ${pluralize(young, "pending one")}.` : "";
+  const more = pending > 0 ? ` And ${pluralize(pending, "pending one")}.` : "";
   return `${pluralize(problems.length, "problem")}, worst first: ${counts.join(", ")}.${more}`;
 }
 
@@ -53,26 +53,26 @@ export function renderNext(problems: readonly Problem[], { width }: Pick<Termina
 }
 
 /** Counts the pending findings that the table leaves out. */
-export function unlistedYoung({ young = {}, findings }: JobsAnswer): number {
+export function unlistedPending({ young: pending = {}, findings }: JobsReport): number {
   if (findings.some(({ state }) => state === "pending")) return 0;
-  return Object.values(young).reduce((sum, one) => sum + one, 0);
+  return Object.values(pending).reduce((sum, one) => sum + one, 0);
 }
 
 /** One line for each cause of the pending findings that the table leaves out. */
-export function renderYoungProblems(
-  answer: JobsAnswer,
+export function renderPendingProblems(
+  report: JobsReport,
   problems: readonly Problem[],
   { width }: Pick<Terminal, "width">,
 ): string {
-  const { youngProblems = [] } = answer;
-  const count = unlistedYoung(answer);
+  const { youngProblems = [] } = report;
+  const count = unlistedPending(report);
   if (count === 0) return "";
-  const inRows = new Set(problems.map(({ youngCause }) => youngCause));
+  const inRows = new Set(problems.map(({ pendingCause }) => pendingCause));
   const rest = youngProblems.filter((problem) => !inRows.has(problem));
   const lines = Array.from(
     Map.groupBy(rest, ({ message }) => message),
     ([message, same]) => {
-      const [{ object }] = same as [YoungProblem];
+      const [{ object }] = same as [PendingProblem];
       const others = same.length > 1 ? ` and ${same.length - 1} more` : "";
       const row = problems.find(({ main }) => same.every((one) => hasSameCause(one, main[0])));
       const why = row ? `the same as ${nameOf(row.main)}` : message;
@@ -85,7 +85,7 @@ export function renderYoungProblems(
 }
 
 /** One line for each Job that has no finding, but whose log only repeats an error. */
-export function renderRepeating({ repeating = [] }: JobsAnswer, { width }: Pick<Terminal, "width">): string {
+export function renderRepeating({ repeating = [] }: JobsReport, { width }: Pick<Terminal, "width">): string {
   const lines = repeating.map((job) => fitted(`  Job ${keyOf(job)}: ${job.log?.line?.text}`, width));
   return lines.length > 0
     ? `These are still running, but their logs keep repeating an error:\n${lines.join("")}\n`
@@ -93,11 +93,11 @@ export function renderRepeating({ repeating = [] }: JobsAnswer, { width }: Pick<
 }
 
 /** The same exit code is the same cause only for runs of one CronJob. A young problem has no owner, but a run has its name. */
-function hasSameCause(young: YoungProblem, { cause, message, object, owner }: Finding): boolean {
-  const { namespace, name } = young.object;
+function hasSameCause(pending: PendingProblem, { cause, message, object, owner }: Finding): boolean {
+  const { namespace, name } = pending.object;
   const isSameCronJob =
     owner.kind === "CronJob" && namespace === object.namespace && name.replace(/-\d+$/, "") === owner.name;
-  return young.message === message && (cause !== undefined || isSameCronJob);
+  return pending.message === message && (cause !== undefined || isSameCronJob);
 }
 
 function fitted(text: string, width: number = Number.POSITIVE_INFINITY): string {

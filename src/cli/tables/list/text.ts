@@ -63,10 +63,10 @@ function logOf({ main, related }: Problem): ContainerLog | undefined {
   return [main[0], ...blocking].find(({ log }) => log?.line)?.log;
 }
 
-function causeOf({ youngCause }: Problem, finding: Finding): string {
-  if (!youngCause) return whyOf(finding);
+function causeOf({ pendingCause }: Problem, finding: Finding): string {
+  if (!pendingCause) return whyOf(finding);
   const { causedBy: _, ...unlinked } = finding;
-  const { message, check, object } = youngCause;
+  const { message, check, object } = pendingCause;
   const effect = whyOf({ ...unlinked, message: finding.ownMessage ?? finding.message });
   return `${message.replace(/\.$/, "")} (${check} of ${object.kind}/${object.name}). ${effect}`;
 }

@@ -14,7 +14,7 @@ export interface Arguments {
   /** The subcommand and its operands. */
   readonly operands: readonly string[];
   /** The positions in `operands` of those that follow an unknown flag, and may be its value. */
-  readonly doubtful: ReadonlySet<number>;
+  readonly ambiguous: ReadonlySet<number>;
   /** The values of each flag by its long name, in their order. A switch has the value `true`. */
   readonly flags: ReadonlyMap<string, readonly string[]>;
 }
@@ -23,12 +23,12 @@ export function parseArguments(args: readonly string[], { withValue, switches, l
   const words = [...args];
   const operands: string[] = [];
   const flags = new Map<string, readonly string[]>();
-  const doubtful = new Set<number>();
-  const doubtNextWord = (): void => {
-    if (words[0]?.startsWith("-") === false) doubtful.add(operands.length);
+  const ambiguous = new Set<number>();
+  const markNextWordAmbiguous = (): void => {
+    if (words[0]?.startsWith("-") === false) ambiguous.add(operands.length);
   };
   const add = (name: string, attached: string | undefined): void => {
-    if (attached === undefined && !withValue.has(name) && !switches?.has(name)) doubtNextWord();
+    if (attached === undefined && !withValue.has(name) && !switches?.has(name)) markNextWordAmbiguous();
     const value = attached ?? (withValue.has(name) ? words.shift() : "true");
     if (value !== undefined) flags.set(name, [...(flags.get(name) ?? []), value]);
   };
@@ -36,7 +36,7 @@ export function parseArguments(args: readonly string[], { withValue, switches, l
   const addLetters = (joined: string): void => {
     const name = letters[joined.charAt(0)];
     const rest = joined.slice(1);
-    if (name === undefined) return doubtNextWord();
+    if (name === undefined) return markNextWordAmbiguous();
     if (rest !== "" && (withValue.has(name) || rest.startsWith("="))) return add(name, rest.replace(/^=/, ""));
     add(name, undefined);
     if (rest !== "") addLetters(rest);
@@ -48,5 +48,5 @@ export function parseArguments(args: readonly string[], { withValue, switches, l
     else if (/^-./.test(word)) addLetters(word.slice(1));
     else operands.push(word);
   }
-  return { operands, doubtful, flags };
+  return { operands, ambiguous, flags };
 }

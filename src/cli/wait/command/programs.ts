@@ -123,8 +123,8 @@ export function scopeOf([path = "", ...args]: readonly string[], env: Terminal["
   const parsed = parseArguments(args, isHelmInstall ? HELM_INSTALL : program);
   const valuesOf = (setting: Setting): readonly string[] => {
     const [flag = "", variable = ""] = program.settings[setting] ?? [];
-    const ofVariable = env[variable] ?? "";
-    return parsed.flags.get(flag) ?? (setting === "asGroups" ? ofVariable.split(",") : [ofVariable]);
+    const fromEnv = env[variable] ?? "";
+    return parsed.flags.get(flag) ?? (setting === "asGroups" ? fromEnv.split(",") : [fromEnv]);
   };
   const valueOf = (setting: Setting): string | undefined => valuesOf(setting).at(-1) || undefined;
   const groups = valuesOf("asGroups").filter(Boolean);
@@ -162,15 +162,15 @@ const RELEASE_OPERANDS: ReadonlyMap<string, number> = new Map([
   ["test", 1],
 ]);
 
-function helmCallOf({ operands: [typed = "", ...operands], doubtful, flags }: Arguments): HelmCall {
+function helmCallOf({ operands: [typed = "", ...operands], ambiguous, flags }: Arguments): HelmCall {
   const subcommand = UNINSTALL_ALIASES.has(typed) ? "uninstall" : typed;
   const hasSeveral = subcommand === "uninstall" && operands.length > 1;
   const needed = RELEASE_OPERANDS.get(subcommand) ?? Number.POSITIVE_INFINITY;
   const generatesName = flags.has("generate-name") || flags.has("name-template");
   // If Helm needs every operand, none of them is the value of a flag.
   const hasSpare = operands.length > needed || generatesName;
-  const isDoubtful = hasSpare && (doubtful.has(1) || (subcommand === "rollback" && doubtful.has(2)));
-  const hasRelease = operands.length >= needed && !hasSeveral && !isDoubtful;
+  const isAmbiguous = hasSpare && (ambiguous.has(1) || (subcommand === "rollback" && ambiguous.has(2)));
+  const hasRelease = operands.length >= needed && !hasSeveral && !isAmbiguous;
   return {
     subcommand,
     release: hasRelease ? operands[0] : undefined,

@@ -27,7 +27,7 @@ export const cronJobSuspended: Check<CronJob> = {
     return {
       reason: "CronJobSuspended",
       ...since,
-      isNormalWhileYoung: true,
+      isNormalAtFirst: true,
       headline: `CronJob ${quoted(metadata.name)} is suspended`,
       message: `The CronJob is suspended, and has had no scheduled run since ${rfc3339(since.sinceMs)}`,
       evidence: [

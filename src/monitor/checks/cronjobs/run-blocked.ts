@@ -106,18 +106,18 @@ export const runBlockedJob: Check<Job> = {
   startsAt(job, cluster, now) {
     const facts = blockedBy(job, cluster, now);
     const overdue = facts && overdueRun(facts, now);
-    return overdue ? overdue.doubtUntilMs : facts && firstDue(facts, now);
+    return overdue ? overdue.uncertainUntilMs : facts && firstDue(facts, now);
   },
   evaluate(job, cluster, now, pending = []) {
     const facts = pending.length > 0 ? undefined : blockedBy(job, cluster, now);
     const overdue = facts && overdueRun(facts, now);
-    if (!overdue || now < (overdue.doubtUntilMs ?? now)) return undefined;
+    if (!overdue || now < (overdue.uncertainUntilMs ?? now)) return undefined;
     const { cronJob } = facts;
     return {
       reason: "BlocksNextRun",
       ...overdueTimes(overdue),
       infoFromMs: Number.NEGATIVE_INFINITY,
-      isNormalWhileYoung: true,
+      isNormalAtFirst: true,
       message: `The Job is still running, so CronJob ${quoted(cronJob.metadata.name)} cannot start another run`,
       evidence: [
         `${nameOf("Job", job)}: startTime ${quoted(job.status.startTime)}`,
@@ -139,9 +139,9 @@ function blockedBy(job: DeepReadonly<Job>, cluster: ClusterView, now: number): C
 function overdueTimes({
   since,
   graceMs,
-  doubtUntilMs,
+  uncertainUntilMs,
 }: OverdueRun): Pick<RawFinding, "sinceMs" | "sinceSource" | "thresholds" | "pendingUntilMs"> {
-  return { ...since, thresholds: warningAfter(graceMs), ...omitUndefined({ pendingUntilMs: doubtUntilMs }) };
+  return { ...since, thresholds: warningAfter(graceMs), ...omitUndefined({ pendingUntilMs: uncertainUntilMs }) };
 }
 
 function stepsForIdle(job: DeepReadonly<Job> | null | undefined): readonly NextStep[] {

@@ -140,7 +140,7 @@ function invalidSchedule(cronJob: DeepReadonly<CronJob>, reason: string, why: st
 
 function describeOverdue(facts: CronJobFacts, overdue: OverdueRun, cluster: ClusterView, now: number): RawFinding {
   const { cronJob } = facts;
-  const { since, graceMs, doubtUntilMs, editedByMs, isCertain, skippedMs } = overdue;
+  const { since, graceMs, uncertainUntilMs, editedByMs, isCertain, skippedMs } = overdue;
   // A run that is a little late is not worth a lookup.
   const events = now < since.sinceMs + graceMs ? [] : cluster.eventsAbout(cronJob);
   const rejection = newestRejection(events ?? [], since.sinceMs);
@@ -160,13 +160,13 @@ function describeOverdue(facts: CronJobFacts, overdue: OverdueRun, cluster: Clus
     ...since,
     thresholds: isControllerAtFault ? criticalAfter(graceMs) : warningAfter(graceMs),
     // A rejection proves that the run was due.
-    ...omitUndefined({ pendingUntilMs: rejection ? undefined : doubtUntilMs, untilMs: skippedMs }),
+    ...omitUndefined({ pendingUntilMs: rejection ? undefined : uncertainUntilMs, untilMs: skippedMs }),
     ...text,
     evidence: [
       `${nameOf("CronJob", cronJob)}: schedule "${quoted(cronJob.spec.schedule)}", lastScheduleTime ${quoted(cronJob.status.lastScheduleTime) || "not set"}`,
       ...(rejection ? [`Event FailedCreate: ${quoted(rejection.message)}`] : []),
       ...excuseLines(isControllerWorking, rejection ? undefined : editedByMs),
-      ...zoneLines(facts, overdue.isZoneInDoubt),
+      ...zoneLines(facts, overdue.isZoneUncertain),
     ],
   };
 }
@@ -185,11 +185,11 @@ function excuseLines(isControllerWorking: boolean, editedByMs: number | undefine
   ];
 }
 
-function zoneLines({ schedule, isZoneGuessed, hasOtherRules }: CronJobFacts, isInDoubt: boolean): readonly string[] {
+function zoneLines({ schedule, isZoneGuessed, hasOtherRules }: CronJobFacts, isUncertain: boolean): readonly string[] {
   const shifted = `The last run was an hour off the schedule in ${schedule?.zone}: the controller has different time zone data, or the schedule has changed`;
   const guessed = `The controller's time zone is assumed to be ${schedule?.zone}: set spec.timeZone or --cron-time-zone`;
   if (hasOtherRules) return [shifted];
-  return isZoneGuessed || isInDoubt ? [guessed] : [];
+  return isZoneGuessed || isUncertain ? [guessed] : [];
 }
 
 type OverdueText = Pick<RawFinding, "reason" | "message" | "next" | "cause">;

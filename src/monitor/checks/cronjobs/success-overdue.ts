@@ -62,7 +62,7 @@ export const successOverdue: Check<CronJob> = {
     return {
       reason: "NoRecentSuccess",
       ...since,
-      isNormalWhileYoung: true,
+      isNormalAtFirst: true,
       ...(limitMs !== undefined && { annotatedThresholds: warningAfter(limitMs) }),
       message: `${spec.suspend ? "The CronJob is suspended, and no" : "No"} run has succeeded${hasSucceeded ? ` since ${rfc3339(lastSuccessMs)}` : ""}${limit}`,
       evidence: [

@@ -139,7 +139,7 @@ function firstCause(
     pods.filter((pod) => hasIndexIn(pod, failedIndexes)),
     indexOfPod,
   );
-  const ends = [...byIndex.values()].flatMap((ofIndex) => lastFailureIn(ofIndex) ?? []);
+  const ends = [...byIndex.values()].flatMap((indexPods) => lastFailureIn(indexPods) ?? []);
   const [first] = ends.toSorted((a, b) => a.atMs - b.atMs);
   return first && !first.stopped ? first : last;
 }

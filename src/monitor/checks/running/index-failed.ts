@@ -38,7 +38,7 @@ export const indexFailed: Check<Job> = {
     const pod = pods.find(({ metadata }) => metadata.name === failure?.pod);
     const described = pod && describePodFailure(pod, job, cluster);
     const ends = [...Map.groupBy(pods, indexOfPod).values()].flatMap(
-      (ofIndex) => latestOf(...ofIndex.map(endOf)) ?? [],
+      (indexPods) => latestOf(...indexPods.map(endOf)) ?? [],
     );
     const failed = countIndexes(indexes) === 1 ? `Index ${quoted(indexes)} has` : `Indexes ${quoted(indexes)} have`;
     return {

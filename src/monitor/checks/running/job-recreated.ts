@@ -98,9 +98,9 @@ function predecessorsOf(job: DeepReadonly<Job>, events: readonly DeepReadonly<Ev
     0,
   );
   return [...Map.groupBy(earlier, ({ involvedObject }) => involvedObject?.uid).values()]
-    .flatMap((ofJob) => {
-      const [start] = ofJob.flatMap((event) => firstSeen(event) ?? []).sort(bySince);
-      return start ? { ...start, failure: ofJob.find(({ reason = "" }) => FAILED.test(reason))?.reason } : [];
+    .flatMap((jobEvents) => {
+      const [start] = jobEvents.flatMap((event) => firstSeen(event) ?? []).sort(bySince);
+      return start ? { ...start, failure: jobEvents.find(({ reason = "" }) => FAILED.test(reason))?.reason } : [];
     })
     .filter(({ sinceMs }) => sinceMs > completedMs)
     .sort(bySince);

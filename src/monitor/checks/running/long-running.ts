@@ -155,7 +155,7 @@ function firstRunFinding(
     ...(isHook(job) ? { reason: "HookRunsLong" } : { reason: "RunsLong", mayBeHealthy: true }),
     ...since,
     thresholds: warningAfter(limitOf(job)),
-    isNormalWhileYoung: true,
+    isNormalAtFirst: true,
     headline: `Job ${oneLine(job.metadata.name)} ${hasRun}`,
     message: `The ${isHook(job) ? "hook" : "Job"} ${hasRun}, and there is no earlier run to compare it with`,
     evidence: [

@@ -87,7 +87,7 @@ export const sidecarNotExiting: Check<Job> = {
         ...facts,
         reason: "ContainerRunning",
         thresholds: MAY_WORK,
-        isNormalWhileYoung: true,
+        isNormalAtFirst: true,
         next: [readLog],
         log: unfinishedLog(pod, sidecar),
       };

@@ -81,7 +81,7 @@ interface ProblemScope {
   /** The affected objects, as NAMESPACE/NAME or NAME. */
   readonly objects: ReadonlySet<string>;
   /** The last answer to an object of their type. */
-  readonly lastAnswerAt: number;
+  readonly lastReconcileAt: number;
   /** The last write of their status before they began to wait. If all objects of the type wait, no answer is left to see, but this is. */
   readonly lastStatusAt: number;
 }
@@ -96,11 +96,11 @@ export function stateEvidence(kind: EvidenceKind, explanation: CauseText, now: n
 
 /** Returns the start and the objects of a problem that has begun at `since` and has the waits `due`. */
 export function problemScope(since: number, due: readonly Wait[], byType: readonly ControllerObjects[]): ProblemScope {
-  const ofType = byType.find(({ waits }) => waits.get(due[0]?.object.metadata.uid ?? ""));
+  const dueType = byType.find(({ waits }) => waits.get(due[0]?.object.metadata.uid ?? ""));
   return {
     since: due.reduce((first, wait) => Math.min(first, countedFrom(wait)), since),
     objects: new Set(due.map(({ object }) => keyOf(object.metadata))),
-    lastAnswerAt: ofType?.waits.lastTraceAt ?? Number.NEGATIVE_INFINITY,
+    lastReconcileAt: dueType?.waits.lastTraceAt ?? Number.NEGATIVE_INFINITY,
     lastStatusAt: due.reduce((last, wait) => Math.max(last, statusWriteBefore(wait)), Number.NEGATIVE_INFINITY),
   };
 }
@@ -129,7 +129,7 @@ function belongsTo(trouble: ProblemScope, evidence: CauseEvidence): boolean {
   if (lastAt < trouble.since - SLACK_MS) return false;
   if (namesObjectOf(trouble, evidence)) return true;
   // A refusal or an unclear error is not the cause if the program has answered since it began.
-  if ((report || about === "unknown") && trouble.lastAnswerAt > firstAt + SLACK_MS) return false;
+  if ((report || about === "unknown") && trouble.lastReconcileAt > firstAt + SLACK_MS) return false;
   // An unclear error has not kept it from working on these objects either. A refusal may have: a timer also writes without a watch.
   if (!report && about === "unknown" && trouble.lastStatusAt > firstAt + SLACK_MS) return false;
   // Evidence about other objects counts only if it is as new as the problem: then one fault may have hit them all.

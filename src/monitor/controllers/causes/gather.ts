@@ -58,7 +58,7 @@ export function gatherEvidence(
     metrics: metricsOf(row, context),
     waits,
     byType: row.byType,
-    lastAnswerAt: Math.max(...row.byType.map((objects) => objects.waits.lastTraceAt)),
+    lastReconcileAt: Math.max(...row.byType.map((objects) => objects.waits.lastTraceAt)),
   };
   // Refusals are not why a program has stopped, unless its log says so.
   const refusals = process.stoppedAt === undefined ? [...inObjects, ...evidenceInRoles(program, context)] : [];

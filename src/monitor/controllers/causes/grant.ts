@@ -26,13 +26,13 @@ export function adviseGrant(
 function adviceFor(report: RefusalReport<RbacDenial>, process: ControllerProcess): GrantAdvice {
   const { refusal, source } = report;
   // A report from RBAC needs no proof of the account: the role that would prove it is the one that is lost.
-  const doubt = source === "roles" ? undefined : doubtAboutAccount(report, process);
-  if (doubt !== undefined)
-    return { report, gives: "nothing", steps: [{ text: `Don't grant anything yet: ${doubt}.` }] };
+  const caveat = source === "roles" ? undefined : accountCaveat(report, process);
+  if (caveat !== undefined)
+    return { report, gives: "nothing", steps: [{ text: `Don't grant anything yet: ${caveat}.` }] };
   const { group, resource, namespace } = refusal;
   const verbs = source === "roles" ? WRITE_VERBS : neededVerbs(refusal);
   const rule = `{apiGroups: ${yamlList([group])}, resources: ${yamlList([resource])}, verbs: ${yamlList(verbs)}}`;
-  const objection = dangerOf(refusal) ?? doubtAboutScope(report);
+  const objection = dangerOf(refusal) ?? scopeCaveat(report);
   if (objection !== undefined) {
     const text = `Restore this rule only if the operator's own manifests include it: ${rule}. Be careful: ${objection}.`;
     return { report, gives: "rule", steps: [{ text }] };
@@ -48,10 +48,7 @@ function adviceFor(report: RefusalReport<RbacDenial>, process: ControllerProcess
 
 const HOW_TO_PROVE = "set workload to NAMESPACE/NAME in a profile";
 
-function doubtAboutAccount(
-  report: RefusalReport<RbacDenial>,
-  { workload, proof }: ControllerProcess,
-): string | undefined {
+function accountCaveat(report: RefusalReport<RbacDenial>, { workload, proof }: ControllerProcess): string | undefined {
   const { refusal, source } = report;
   const { account, namespace } = refusal;
   if (account !== accountOf(workload))
@@ -66,7 +63,7 @@ function doubtAboutAccount(
     : `only a name links ServiceAccount ${account} to this controller, and anyone can choose a name. If it is the right account, let Stalewatch read the roles, or ${HOW_TO_PROVE}`;
 }
 
-function doubtAboutScope({ refusal, source, namespace, isOfClient }: RefusalReport<RbacDenial>): string | undefined {
+function scopeCaveat({ refusal, source, namespace, isOfClient }: RefusalReport<RbacDenial>): string | undefined {
   if (source === "roles") return "someone may have removed the rule on purpose";
   if (isOfClient || (namespace !== undefined && refusal.namespace === namespace)) return undefined;
   return source === "log"

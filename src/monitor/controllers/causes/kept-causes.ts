@@ -16,10 +16,10 @@ export class KeptCauses {
     const { startedAt = 0, failure, log } = program.pods;
     // While the pod is down, only the log of its last run counts, as soon as that was read.
     const isDownOtherwise = failure !== undefined && (log === undefined || program.log !== undefined);
-    const hasAnswered = typeof kept.about === "string" && program.lastAnswerAt > kept.lastAt;
+    const hasReconciledSince = typeof kept.about === "string" && program.lastReconcileAt > kept.lastAt;
     const isOfOldRun = startedAt > kept.lastAt;
     const hasOtherCause = isOfOldRun && (now - startedAt > NEW_RUN_MS || current.some(({ line }) => line));
-    if (!hasAnswered && !hasOtherCause && !isDownOtherwise) return [...current, kept];
+    if (!hasReconciledSince && !hasOtherCause && !isDownOtherwise) return [...current, kept];
     this.#causes.delete(row);
     return current;
   }

@@ -179,11 +179,11 @@ function onlyExplains(error: ClientError): boolean {
 }
 
 function isStrong(error: ClientError, logged: LoggedProgram): boolean {
-  const { log, lastAnswerAt, process } = logged;
+  const { log, lastReconcileAt, process } = logged;
   const { activity, trust, at } = error;
   if (onlyExplains(error)) return false;
   // A program that answers may have replaced the watch.
-  if (trust === "final") return at > lastAnswerAt;
+  if (trust === "final") return at > lastReconcileAt;
   if (activity === "throttled" && !hasBacklog(logged)) return false;
   // Any program can panic, and a guessed one may not be a controller.
   if (activity === "panic" && process.link?.isGuess) return false;

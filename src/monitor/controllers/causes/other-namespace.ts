@@ -28,7 +28,7 @@ function limitInLog(waits: readonly Wait[], program: ProgramFacts, now: number):
   if (words.size === 0 || words.values().some((word) => ALL.test(word))) return [];
   if (waits.some(({ object: { metadata } }) => metadata.namespace === undefined || words.has(metadata.namespace)))
     return [];
-  if (lastAnswerIn(program, (namespace) => !words.has(namespace)) > (pods.startedAt ?? 0) + HANDOVER_MS) return [];
+  if (lastWriteIn(program, (namespace) => !words.has(namespace)) > (pods.startedAt ?? 0) + HANDOVER_MS) return [];
   const objects = [workload.object, ...byType.flatMap((one) => [...one.waits.objects()])];
   const known = new Set(objects.map(({ metadata }) => metadata.namespace));
   const said = log.scope.find((line) => line.namespaces.some((name) => known.has(name)));
@@ -53,26 +53,26 @@ function limitInSettings(waits: readonly Wait[], program: ProgramFacts, now: num
   if (!workload || !scope || others.includes(undefined)) return [];
   const { setting, namespaces, isAmbiguous } = scope;
   const startedAt = program.pods.startedAt ?? Number.POSITIVE_INFINITY;
-  if (isAmbiguous && mayHaveAnsweredOutside(scope, program)) return [];
+  if (isAmbiguous && mayHaveWrittenOutside(scope, program)) return [];
   // An answer refutes any setting. That of another container, for example, means nothing to the program.
-  const ofWaits = new Set(waits.map(({ object }) => object.metadata.namespace));
-  const answeredAt = lastAnswerIn(program, (namespace) => ofWaits.has(namespace));
-  if (answeredAt > startedAt + HANDOVER_MS) return [];
+  const waitingIn = new Set(waits.map(({ object }) => object.metadata.namespace));
+  const writtenAt = lastWriteIn(program, (namespace) => waitingIn.has(namespace));
+  if (writtenAt > startedAt + HANDOVER_MS) return [];
   const where = namespacesText(namespaces);
   const read = { text: `Read ${setting} in its pod template.`, command: describeCommand(workload) };
-  if (answeredAt > startedAt) {
-    const doubt = `${setting} may limit it to ${where}, if the writes just after it started came from an earlier pod`;
-    return [stateEvidence("possible-namespace", { text: doubt, next: [read] }, now)];
+  if (writtenAt > startedAt) {
+    const caveat = `${setting} may limit it to ${where}, if the writes just after it started came from an earlier pod`;
+    return [stateEvidence("possible-namespace", { text: caveat, next: [read] }, now)];
   }
   if (isAmbiguous && !namesSelection(setting)) {
-    const doubt = `${setting} may limit it to ${where}, and it has reconciled nothing elsewhere since it started`;
-    return [stateEvidence("possible-namespace", { text: doubt, next: [read] }, now)];
+    const caveat = `${setting} may limit it to ${where}, and it has reconciled nothing elsewhere since it started`;
+    return [stateEvidence("possible-namespace", { text: caveat, next: [read] }, now)];
   }
-  const cure = {
+  const fix = {
     text: `Move the objects, or change ${setting} in the workload's manifest. A restart won't help.`,
   };
   const text = `it ${isAmbiguous ? "probably " : ""}watches only ${where}, because of ${setting}`;
-  return [stateEvidence("other-namespace", { cause: "other-namespace", text, next: [read, cure] }, now)];
+  return [stateEvidence("other-namespace", { cause: "other-namespace", text, next: [read, fix] }, now)];
 }
 
 function namespacesText(namespaces: readonly string[]): string {
@@ -83,13 +83,13 @@ function describeCommand(workload: AppsWorkload): string {
   return kubectl(workload.object)`describe ${kubectlKind(workload)}/${workload.object.metadata.name}`;
 }
 
-function mayHaveAnsweredOutside({ namespaces }: NamespaceScope, program: ProgramFacts): boolean {
+function mayHaveWrittenOutside({ namespaces }: NamespaceScope, program: ProgramFacts): boolean {
   const { startedAt } = program.pods;
-  return startedAt === undefined || lastAnswerIn(program, (namespace) => !namespaces.includes(namespace)) > startedAt;
+  return startedAt === undefined || lastWriteIn(program, (namespace) => !namespaces.includes(namespace)) > startedAt;
 }
 
 /** Returns when the program last wrote to a reconciled object in such a namespace, or 0. */
-function lastAnswerIn({ byType }: ProgramFacts, includes: (namespace: string) => boolean): number {
+function lastWriteIn({ byType }: ProgramFacts, includes: (namespace: string) => boolean): number {
   return byType
     .flatMap(({ waits }) => [...waits.objects()])
     .filter(

@@ -18,5 +18,5 @@ export interface ProgramFacts {
   /** The waits of all its types that are at least ten seconds old, without remarks. Oldest first. */
   readonly waits: readonly Wait[];
   /** When it last answered a change. */
-  readonly lastAnswerAt: number;
+  readonly lastReconcileAt: number;
 }

@@ -115,11 +115,11 @@ export function describeWebhook({ webhook, service, problem }: FailedWebhook): C
     text: "Check that its Service has endpoints.",
     command: shell`kubectl -n ${namespace} get endpointslices -l kubernetes.io/service-name=${name}`,
   };
-  const ofService = service === undefined ? "" : ` of Service ${service}`;
+  const serviceText = service === undefined ? "" : ` of Service ${service}`;
   const isAboutCertificate = problem === "certificate" || problem === "expired";
   return {
     cause: "webhook-failed",
-    text: `the API server cannot call webhook ${webhook}${ofService}${problem ? WEBHOOK_PROBLEMS[problem] : ""}`,
+    text: `the API server cannot call webhook ${webhook}${serviceText}${problem ? WEBHOOK_PROBLEMS[problem] : ""}`,
     next: service === undefined || isAboutCertificate ? [find] : [endpoints, find],
   };
 }

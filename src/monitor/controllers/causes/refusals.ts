@@ -38,7 +38,7 @@ export function evidenceInObjects(
     return { refusal, source: "condition", namespace: metadata.namespace, object, since };
   });
   const troubled = troubledObjects(objects, waits, context);
-  const ofChildren = [...troubled.values()].flatMap(({ object }) =>
+  const childRefusals = [...troubled.values()].flatMap(({ object }) =>
     refusalsOfChildren(object, process, context).map((found): QuotedRefusal => ({
       ...found,
       source: "child",
@@ -46,7 +46,7 @@ export function evidenceInObjects(
       object,
     })),
   );
-  const all = [...inConditions, ...refusalsInEvents(objects, troubled, startedAt, context), ...ofChildren];
+  const all = [...inConditions, ...refusalsInEvents(objects, troubled, startedAt, context), ...childRefusals];
   const lackingType = new Set(
     all.filter(({ refusal }) => refusal.cause === "type-not-served").map(({ object }) => object),
   );

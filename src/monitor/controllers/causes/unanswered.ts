@@ -90,8 +90,8 @@ function reactionTo(silent: SilentProgram, context: QueryContext): readonly Caus
   // An Event about a user's mistake does not show that the program has seen later changes of other objects.
   const open = assessment.due.filter(({ object }) => !failures.has(object));
   // The object whose reconcile hangs shows some activity (`isHeld`), so it may not be among the due waits.
-  const sinceAnswer = silent.waits.filter(({ isHeld, sinceMs }) => isHeld && sinceMs > silent.lastAnswerAt);
-  const all = [...(open.length > 0 ? open : waiting.assessment.due), ...sinceAnswer];
+  const sinceReconcile = silent.waits.filter(({ isHeld, sinceMs }) => isHeld && sinceMs > silent.lastReconcileAt);
+  const all = [...(open.length > 0 ? open : waiting.assessment.due), ...sinceReconcile];
   const due = all.filter(({ reason }) => FROM_WATCH.has(reason));
   const changedAt = new Map(due.map(({ object, sinceMs }) => [keyOf(object.metadata), sinceMs]));
   const follows = (event: DeepReadonly<Event>): boolean => {
@@ -123,7 +123,7 @@ function suspectWatch(silent: SilentProgram, context: QueryContext): readonly Ca
   const checks = ruledOutCauses(waiting, silent, context);
   const restart = restartStep(workload, "If the log shows no other cause");
   // A wait with several unanswered changes counts from the last answer, and its first change may be much younger.
-  const isDated = waiting.assessment.due.some(({ unansweredChanges }) => unansweredChanges === undefined);
+  const isDated = waiting.assessment.due.some(({ missedChanges }) => missedChanges === undefined);
   const advice: Omit<CauseText, "text"> =
     isDated && coversRetries(waiting, silent, now)
       ? { cause: "frozen-watch", next: [saveLogStep(workload, pods), restart] }

@@ -14,12 +14,12 @@ export interface CommitBounds {
  * it was sent, and before it arrived or a read with it returned. Undefined if no read lacks it, or if it is older than the table.
  */
 export function commitBoundsOf(
-  { table, doubt }: Pick<HeadWatch, "table" | "doubt">,
+  { table, unreliableReason }: Pick<HeadWatch, "table" | "unreliableReason">,
   { metadata: { resourceVersion } }: KubeObject,
   arrivedAt: number,
 ): CommitBounds | undefined {
   const view = table.view();
-  if (!view || doubt !== undefined || !isComparableVersion(resourceVersion)) return undefined;
+  if (!view || unreliableReason !== undefined || !isComparableVersion(resourceVersion)) return undefined;
   const { start, points, reads } = view;
   const version = BigInt(resourceVersion);
   const without = countBefore(reads, (read) => read.version < version);
@@ -27,6 +27,6 @@ export function commitBoundsOf(
   if (after === undefined || version <= start) return undefined;
   const point = points[countBefore(points, ({ last }) => last < version)];
   const headArrival = point?.first === version ? point.firstArrival : Number.POSITIVE_INFINITY;
-  const by = Math.min(arrivedAt, headArrival, reads[without]?.answeredAt ?? Number.POSITIVE_INFINITY);
+  const by = Math.min(arrivedAt, headArrival, reads[without]?.respondedAt ?? Number.POSITIVE_INFINITY);
   return { after, by, rewinds: table.rewinds };
 }

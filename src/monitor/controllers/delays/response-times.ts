@@ -8,7 +8,7 @@ import { DelayAccount, type DelayBounds } from "./delay-account.ts";
 
 export interface ResponseTimesOptions {
   /** Returns the tracker of the type's latest resourceVersion, if there is one. It bounds a commit even if Stalewatch's watch lags. */
-  readonly headOf?: (type: ProfiledType, object: Digest) => Pick<HeadWatch, "table" | "doubt"> | undefined;
+  readonly headOf?: (type: ProfiledType, object: Digest) => Pick<HeadWatch, "table" | "unreliableReason"> | undefined;
   /** Receives the delay of each acknowledged generation, and returns its exemplar. */
   readonly onGeneration?: (type: ProfiledType, object: Digest, measured: DelayBounds) => SpanContext | undefined;
   readonly env: Pick<Env, "meter" | "clock">;
@@ -44,7 +44,7 @@ export class ResponseTimes {
         const committed = head ? commitBoundsOf(head, object, env.clock.monotonic()) : null;
         if (committed !== undefined && counts()) this.#committed.set(change, committed);
       },
-      onAnswer: (change, object, at) => {
+      onReconcile: (change, object, at) => {
         const measured = this.#measure(type, change, object, at);
         if (!measured) return;
         const controller = nameOf();

@@ -1,11 +1,11 @@
 import { noAnswer } from "../../checks/index.ts";
-import { BURST_MS, type Digest, MIN_GRACE_MS, awaitedAnswer, type ProfiledType } from "../../profiles/index.ts";
+import { BURST_MS, type Digest, MIN_GRACE_MS, awaitedReconcile, type ProfiledType } from "../../profiles/index.ts";
 
 const MAX_SAMPLES = 15;
 const MAX_FIELDS = 20;
 const MAX_CONTROLLERS = 100;
 /** A later write of the status is a new event, and not the answer to the last change. */
-const MAX_ANSWER_MS = 3_600_000;
+const MAX_RESPONSE_MS = 3_600_000;
 /** The grace period of a type without a profile: while its usual time is unknown, at least, and at most. */
 const GRACE_MS = { unknown: 8 * 60_000, min: MIN_GRACE_MS, max: 30 * 60_000 };
 /** An answer may take this many times as long as usual. */
@@ -20,7 +20,7 @@ const ALIKE = 1.5;
 const MIN_DELETION_MS = 7 * 60_000;
 
 /** The time from the last change of a listed object to the last write of its status. The answer may have come earlier. */
-interface ListedAnswer {
+interface ListedReconcile {
   readonly changedAt: number;
   readonly tookMs: number;
 }
@@ -40,12 +40,12 @@ export class ResponseStats {
   /** The fields whose status equals their spec in some object. */
   readonly copiedFields: Set<string> = new Set();
   /** The controllers that reconciled objects ask for. */
-  readonly answeringControllers: Set<string> = new Set();
+  readonly activeControllers: Set<string> = new Set();
   /** The field manager of the latest write of a status. */
   manager: string | undefined;
   readonly #type: ProfiledType;
   readonly #samples: number[] = [];
-  readonly #listed: ListedAnswer[] = [];
+  readonly #listed: ListedReconcile[] = [];
   #shortestListedMs: number = Number.POSITIVE_INFINITY;
   #longestDeletionMs: number | undefined;
   #managerAt: number = Number.NEGATIVE_INFINITY;
@@ -66,7 +66,7 @@ export class ResponseStats {
     this.#addController(object);
     if (statusWrite?.at !== undefined && statusWrite.at > this.#managerAt)
       [this.#managerAt, this.manager] = [statusWrite.at, statusWrite.managers.split("\n")[0]];
-    if (isListed && object.isReconciled && awaitedAnswer(object) === undefined) this.#addListed(object);
+    if (isListed && object.isReconciled && awaitedReconcile(object) === undefined) this.#addListed(object);
   }
 
   #addCopied({ copies }: Digest): void {
@@ -75,15 +75,15 @@ export class ResponseStats {
 
   #addController({ isReconciled, namedController }: Digest): void {
     if (!isReconciled || namedController === undefined) return;
-    if (this.answeringControllers.size < MAX_CONTROLLERS) this.answeringControllers.add(namedController);
+    if (this.activeControllers.size < MAX_CONTROLLERS) this.activeControllers.add(namedController);
   }
 
   /** Timers and later events move the time of a write, so one long time proves nothing. */
   #addListed(object: Digest): void {
-    const tookMs = timeOfAnswer(object);
-    if (this.#answersLast) return tookMs <= PROMPT_MS ? this.#addSample(tookMs) : undefined;
+    const tookMs = responseTime(object);
+    if (this.#writesStatusLast) return tookMs <= PROMPT_MS ? this.#addSample(tookMs) : undefined;
     // A controller rejects or skips an object faster than it does its work.
-    if (object.state !== "active" || !(tookMs >= 0 && tookMs <= MAX_ANSWER_MS)) return;
+    if (object.state !== "active" || !(tookMs >= 0 && tookMs <= MAX_RESPONSE_MS)) return;
     this.#shortestListedMs = Math.min(this.#shortestListedMs, tookMs);
     if (this.#listed.push({ changedAt: object.specWrite?.at ?? 0, tookMs }) > MAX_SAMPLES) this.#listed.shift();
   }
@@ -92,10 +92,10 @@ export class ResponseStats {
    * Records the time of an answer. Ignores one that ends a finding, or one outage would delay the report of the next. Also ignores a slow
    * one that `wasQueued` (other changes of that time were answered while it waited), or a backlog would extend its own grace period.
    */
-  addAnswer(tookMs: number, wasQueued = false): void {
+  addReconcile(tookMs: number, wasQueued = false): void {
     if (wasQueued && tookMs > PROMPT_MS) return;
     // Only the first answer shows how long a controller works before it writes anything.
-    const isFirstWork = this.#answersLast && this.usualMs === undefined;
+    const isFirstWork = this.#writesStatusLast && this.usualMs === undefined;
     if (isFirstWork || tookMs <= this.graceMs + noAnswer.thresholds.warningMs) this.#addSample(tookMs);
   }
 
@@ -105,14 +105,14 @@ export class ResponseStats {
   }
 
   #addSample(tookMs: number): void {
-    if (!(tookMs >= 0 && tookMs <= MAX_ANSWER_MS)) return;
+    if (!(tookMs >= 0 && tookMs <= MAX_RESPONSE_MS)) return;
     if (this.#samples.push(tookMs) > MAX_SAMPLES) this.#samples.shift();
   }
 
   /** The usual time of an answer, if any: the lower median, or with `#answersLast` the shortest, so one slow handler excuses no others. */
   get usualMs(): number | undefined {
     const samples = [...this.#provenByList(), ...this.#samples].slice(-MAX_SAMPLES);
-    return this.#answersLast && samples.length > 0 ? Math.min(...samples) : lowerMedian(samples);
+    return this.#writesStatusLast && samples.length > 0 ? Math.min(...samples) : lowerMedian(samples);
   }
 
   /** Returns the samples from listed objects. A long time counts only if most show it, after changes on separate occasions. */
@@ -134,29 +134,29 @@ export class ResponseStats {
   }
 
   /** Whether the controller writes nothing until it has finished its work. */
-  get #answersLast(): boolean {
+  get #writesStatusLast(): boolean {
     return this.#type.profile.handledSpec !== undefined;
   }
 
   /** Whether a silence of this length may still be work, because nothing shows how long that takes. */
   mayBeWork(silentMs: number): boolean {
-    return this.#answersLast && this.usualMs === undefined && silentMs < GRACE_MS.max;
+    return this.#writesStatusLast && this.usualMs === undefined && silentMs < GRACE_MS.max;
   }
 
   /** How long an answer may take before the threshold starts. A profile names what its controller writes at once. */
   get graceMs(): number {
     const { usualMs } = this;
     const learnedMs = Math.min(GRACE_MS.max, MARGIN * (usualMs ?? 0));
-    if (!this.#type.policy.answersAtOnce)
+    if (!this.#type.policy.reactsAtOnce)
       return usualMs === undefined ? GRACE_MS.unknown : Math.max(GRACE_MS.min, learnedMs);
-    return this.#answersLast && (usualMs ?? 0) > PROMPT_MS ? learnedMs : 0;
+    return this.#writesStatusLast && (usualMs ?? 0) > PROMPT_MS ? learnedMs : 0;
   }
 }
 
 /** Returns the time from the last write of the spec to the answer, or NaN without managedFields. A handled spec is in the metadata. */
-function timeOfAnswer({ handled, specWrite, otherWrite, statusWrite }: Digest): number {
-  const answer = typeof handled === "string" ? otherWrite : statusWrite;
-  return (answer?.at ?? Number.NaN) - (specWrite?.at ?? Number.NaN);
+function responseTime({ handled, specWrite, otherWrite, statusWrite }: Digest): number {
+  const reaction = typeof handled === "string" ? otherWrite : statusWrite;
+  return (reaction?.at ?? Number.NaN) - (specWrite?.at ?? Number.NaN);
 }
 
 function hasRightCount({ counts }: Digest): boolean {

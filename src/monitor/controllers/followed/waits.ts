@@ -1,13 +1,13 @@
 import { isOfKubernetes } from "../../../runtime/kube/index.ts";
 import {
-  answeredChangeAt,
+  reconciledChangeAt,
   BURST_MS,
   isAcknowledged,
   type Digest,
   type ErrorReport,
   mayWait,
-  type AwaitedAnswer,
-  awaitedAnswer,
+  type AwaitedReconcile,
+  awaitedReconcile,
   type ObjectHistory,
   type ObjectArrival,
   PRECISION_MS,
@@ -30,7 +30,7 @@ export interface WaitsListener {
   /** A watch has delivered this change. */
   onChange(change: OpenChange, object: Digest): void;
   /** A watch has delivered the answer to it. */
-  onAnswer(change: OpenChange, object: Digest, at: number): void;
+  onReconcile(change: OpenChange, object: Digest, at: number): void;
   onRun(run: ScheduledRun, lateMs: number): void;
 }
 
@@ -62,7 +62,7 @@ const NEVER = Number.NEGATIVE_INFINITY;
 export class Waits {
   readonly type: ProfiledType;
   /** When an answer, and a run, was last seen to happen. */
-  lastAnswerAt: number = NEVER;
+  lastReconcileAt: number = NEVER;
   lastRunAt: number = NEVER;
   /** The latest answer or run, including those that listed objects show. */
   lastTraceAt: number = NEVER;
@@ -83,7 +83,7 @@ export class Waits {
   readonly #surroundings: WaitsContext;
   readonly #entries: Map<string, TrackedObject> = new Map();
   /** The time of the newest change that has an answer, and the due time of the newest run. */
-  #answeredUpTo: number = NEVER;
+  #reconciledUpTo: number = NEVER;
   #ranUpTo: number = NEVER;
   /** The time of the newest change that the controller has seen, although it has not acknowledged it. */
   #sawUpTo: number = NEVER;
@@ -128,9 +128,9 @@ export class Waits {
     this.#entries.set(uid, entry);
     this.#noteErrors(object);
     this.#usesFinalizer ||= object.hasFinalizer;
-    const need = this.isPaused(object) ? undefined : awaitedAnswer(object);
+    const need = this.isPaused(object) ? undefined : awaitedReconcile(object);
     if (old) this.#compare(entry, old, need, observation);
-    if (!observation.isLive) this.#inferPastAnswers(object, need);
+    if (!observation.isLive) this.#inferPastReconciles(object, need);
     this.hasReconciled ||= object.isReconciled;
     this.lastStatusAt = Math.max(this.lastStatusAt, object.statusWrite?.at ?? NEVER);
     this.#sawUpTo = Math.max(this.#sawUpTo, seenChangeAt(object) ?? NEVER);
@@ -149,19 +149,19 @@ export class Waits {
     const { deletedAt, hasFinalizer } = entry.object;
     if (deletedAt !== undefined && hasFinalizer) this.stats.addDeletion(observation.at - deletedAt);
     const hasLeftSelection = this.type.profile.fieldSelector !== undefined && last.deletedAt === undefined;
-    if (hasLeftSelection || awaitedAnswer(entry.object) === "DeletionWaiting")
-      this.#answer(entry, entry.changes.length, observation);
+    if (hasLeftSelection || awaitedReconcile(entry.object) === "DeletionWaiting")
+      this.#markHandled(entry, entry.changes.length, observation);
     // A scheduler also answers when it binds a pod that it had found unschedulable.
     if (hasLeftSelection) this.hasReconciled = true;
   }
 
   at(now: number): readonly Wait[] {
-    const { type, stats, lastAnswerAt, lastRunAt, lastStatusAt, hasReconciled, isUninstalled } = this;
-    const progress = { answeredUpTo: this.#answeredUpTo, ranUpTo: this.#ranUpTo, sawUpTo: this.#sawUpTo };
+    const { type, stats, lastReconcileAt, lastRunAt, lastStatusAt, hasReconciled, isUninstalled } = this;
+    const progress = { reconciledUpTo: this.#reconciledUpTo, ranUpTo: this.#ranUpTo, sawUpTo: this.#sawUpTo };
     const controller = {
       type,
       stats,
-      lastAnswerAt,
+      lastReconcileAt,
       lastRunAt,
       lastStatusAt,
       hasReconciled,
@@ -182,45 +182,45 @@ export class Waits {
     else if (!object.work) this.failingSince.delete(uid);
   }
 
-  #compare(entry: TrackedObject, old: Digest, need: AwaitedAnswer | undefined, observation: ObjectArrival): void {
+  #compare(entry: TrackedObject, old: Digest, need: AwaitedReconcile | undefined, observation: ObjectArrival): void {
     const { object, changes } = entry;
-    const hasAnswered = isAnswer(object, old);
-    if (hasAnswered) {
-      const answered = need
+    const hasReacted = isReaction(object, old);
+    if (hasReacted) {
+      const handled = need
         ? changes.findLastIndex(({ wanted }) => isAcknowledged(object.handled, wanted)) + 1
         : changes.length;
-      this.#answer(entry, answered, observation);
+      this.#markHandled(entry, handled, observation);
     }
     this.#compareActivity(entry, old, observation.at);
     // A change that has no answer yet must not make an overdue run younger.
-    if ((changes.length > 0 && hasAnswered) || object.state !== old.state) entry.activeSinceMs = observation.at;
+    if ((changes.length > 0 && hasReacted) || object.state !== old.state) entry.activeSinceMs = observation.at;
     if (observation.isLive && object.run?.dueAt !== old.run?.dueAt)
       this.#noteRun(entry, old, changes.length === 0, observation.at);
   }
 
   #compareActivity(entry: TrackedObject, old: Digest, at: number): void {
     const { work, request } = entry.object;
-    if (old.request && !request) this.#noteAnswer(old.request.at ?? entry.changedAt, at);
+    if (old.request && !request) this.#noteReconcile(old.request.at ?? entry.changedAt, at);
     if (work?.name !== old.work?.name || Boolean(request) !== Boolean(old.request)) entry.changedAt = at;
   }
 
-  #answer(entry: TrackedObject, count: number, { at, isLive }: ObjectArrival): void {
-    const answered = entry.changes.slice(0, count);
-    const [first] = answered;
+  #markHandled(entry: TrackedObject, count: number, { at, isLive }: ObjectArrival): void {
+    const handled = entry.changes.slice(0, count);
+    const [first] = handled;
     if (!first) return;
     entry.changes = entry.changes.slice(count);
-    const wasQueued = this.lastAnswerAt > first.sinceMs && this.#answeredUpTo < first.sinceMs + BURST_MS;
-    this.#noteAnswer(Math.max(...answered.map(({ sinceMs }) => sinceMs)), at);
+    const wasQueued = this.lastReconcileAt > first.sinceMs && this.#reconciledUpTo < first.sinceMs + BURST_MS;
+    this.#noteReconcile(Math.max(...handled.map(({ sinceMs }) => sinceMs)), at);
     if (!isLive) return;
-    if (entry.object.deletedAt === undefined) this.stats.addAnswer(at - first.sinceMs, wasQueued);
-    this.#listener.onAnswer(first, entry.object, at);
+    if (entry.object.deletedAt === undefined) this.stats.addReconcile(at - first.sinceMs, wasQueued);
+    this.#listener.onReconcile(first, entry.object, at);
   }
 
-  #noteAnswer(changedAt: number, at: number): void {
-    this.#answeredUpTo = Math.max(this.#answeredUpTo, changedAt);
+  #noteReconcile(changedAt: number, at: number): void {
+    this.#reconciledUpTo = Math.max(this.#reconciledUpTo, changedAt);
     // Answers that have waited in the cache arrive in any order.
-    this.lastAnswerAt = Math.max(this.lastAnswerAt, at);
-    this.lastTraceAt = this.lastAnswerAt;
+    this.lastReconcileAt = Math.max(this.lastReconcileAt, at);
+    this.lastTraceAt = this.lastReconcileAt;
   }
 
   #noteRun(entry: TrackedObject, { run: before, wanted }: Digest, isScheduled: boolean, at: number): void {
@@ -231,17 +231,17 @@ export class Waits {
     entry.skewMs = skewOf(run, at);
     if (!before || !run) return;
     this.lastRunAt = this.lastTraceAt = at;
-    if (this.type.profile.schedule?.provesWatch) this.#answeredUpTo = Math.max(this.#answeredUpTo, provenUntil);
+    if (this.type.profile.schedule?.provesWatch) this.#reconciledUpTo = Math.max(this.#reconciledUpTo, provenUntil);
     else this.#ranUpTo = Math.max(this.#ranUpTo, Math.min(before.dueAt, at));
     if (isScheduled) this.#listener.onRun(before, Math.max(0, (run.lastAt ?? at) - before.dueAt));
   }
 
   /** Infers past answers from a listed object. A periodic run proves no watch: with a dead one, it may be the last of its object. */
-  #inferPastAnswers(object: Digest, need: AwaitedAnswer | undefined): void {
+  #inferPastReconciles(object: Digest, need: AwaitedReconcile | undefined): void {
     const changedAt =
-      need || object.state !== "active" ? NEVER : (answeredChangeAt(object, this.#isKnownProgram) ?? NEVER);
+      need || object.state !== "active" ? NEVER : (reconciledChangeAt(object, this.#isKnownProgram) ?? NEVER);
     const ranAt = object.run?.lastAt ?? NEVER;
-    this.#answeredUpTo = Math.max(this.#answeredUpTo, changedAt);
+    this.#reconciledUpTo = Math.max(this.#reconciledUpTo, changedAt);
     // Such a run shows that the cache had the run before it, one interval earlier.
     const intervalMs = this.type.profile.schedule?.provesWatch ? (object.run?.dueAt ?? 0) - ranAt : 0;
     const provenAt = ranAt - intervalMs;
@@ -250,20 +250,20 @@ export class Waits {
     if (object.isReconciled) this.lastListedWriteAt = Math.max(this.lastListedWriteAt, object.otherWrite?.at ?? NEVER);
   }
 
-  #addChange(entry: TrackedObject, need: AwaitedAnswer, old: Digest | undefined, observation: ObjectArrival): void {
+  #addChange(entry: TrackedObject, need: AwaitedReconcile, old: Digest | undefined, observation: ObjectArrival): void {
     const { object } = entry;
     if (need === "DeletionWaiting" && old?.deletedAt === undefined) entry.changes = NONE;
     const last = entry.changes.at(-1);
     if (last && (last.wanted === object.wanted || need === "DeletionWaiting" || entry.changes.length >= MAX_CHANGES))
       return;
-    const known = { isKnown: old !== undefined, mayWriteFirst: !this.type.policy.answersAtOnce };
+    const known = { isKnown: old !== undefined, mayWriteFirst: !this.type.policy.reactsAtOnce };
     const change = { ...waitStartOf(object, need, observation, known), wanted: object.wanted };
     entry.changes = [...entry.changes, change];
     if (observation.isLive) this.#listener.onChange(change, object);
   }
 }
 
-function isAnswer(object: Digest, old: Digest): boolean {
+function isReaction(object: Digest, old: Digest): boolean {
   return (
     object.handled !== old.handled ||
     (object.isReconciled && !old.isReconciled) ||

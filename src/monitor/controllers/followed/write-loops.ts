@@ -96,8 +96,8 @@ function loopOf(window: WriteWindow): WriteLoop | undefined {
   const { object, startedAt, writes, spec, other, loop } = window;
   if (writes < MIN_WRITES * (writingMs(window) / LOOP_WINDOW_MS)) return undefined;
   // A controller that answers a loop of the spec is not part of it.
-  const ofSpec = frequentWriters(spec);
-  const managers = ofSpec.length > 0 ? ofSpec : frequentWriters(other);
+  const specWriters = frequentWriters(spec);
+  const managers = specWriters.length > 0 ? specWriters : frequentWriters(other);
   const writesPerSecond = writes / (LOOP_WINDOW_MS / 1_000);
   const isFight = new Set(managers.map(programOfManager)).size > 1;
   return { object, sinceMs: loop?.sinceMs ?? startedAt, writesPerSecond, managers, isFight };

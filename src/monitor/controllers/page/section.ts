@@ -1,6 +1,6 @@
 import {
   age,
-  type Answer,
+  type Summary,
   badge,
   command,
   type Content,
@@ -35,7 +35,7 @@ export const controllersSection: Section<ControllersPage["state"]> = {
   place: "wide",
   render: renderControllers,
   lists: (page) => ({ [ID]: () => renderControllers(page) }),
-  answers: ({ controllers }) => problemSummaries(controllers.listed.filter(({ hasProblem }) => hasProblem)),
+  summaries: ({ controllers }) => problemSummaries(controllers.listed.filter(({ hasProblem }) => hasProblem)),
   counters({ controllers: { listed } }) {
     const stopped = listed.filter(({ hasProblem, finding }) => hasProblem && finding?.check !== "write-loop");
     const unknown = listed.filter(({ status }) => status === "unknown").length;
@@ -57,7 +57,7 @@ export const controllersSection: Section<ControllersPage["state"]> = {
 
 /** A broken controller harms more than one Job, so its answer comes first, unless it only sums up the findings of Jobs. */
 export const brokenControllersSection: Section<ControllersPage["state"]> = {
-  answers: ({ controllers }) => problemSummaries(controllers.listed.filter(isBroken)),
+  summaries: ({ controllers }) => problemSummaries(controllers.listed.filter(isBroken)),
 };
 
 function isBroken({ hasProblem, finding }: PageController): boolean {
@@ -71,13 +71,13 @@ function toneOf({ status, hasProblem }: PageController): Tone {
 }
 
 /** A program that has stopped is one problem, however many controllers it runs. */
-function problemSummaries(problems: readonly PageController[]): readonly Answer[] {
+function problemSummaries(problems: readonly PageController[]): readonly Summary[] {
   const isRepeated = (one: PageController): boolean =>
     isStopped(one) && problems.find((other) => isStopped(other) && other.program === one.program) !== one;
   return problems.filter((one) => !isRepeated(one)).map(problemSummary);
 }
 
-function problemSummary(controller: PageController): Answer {
+function problemSummary(controller: PageController): Summary {
   const { name, why, finding, resources, waiting } = controller;
   const link = waiting > 0 || controller.loops.length > 0 ? "Objects and next steps" : "Evidence and next steps";
   return {
@@ -103,15 +103,15 @@ function typesOf(resources: readonly string[]): string {
   return more > 1 ? `${resources.slice(0, SHOWN_TYPES).join(", ")} and ${more} more` : resources.join(", ");
 }
 
-function renderControllers(page: ControllersPage, answer?: Answer): Content {
+function renderControllers(page: ControllersPage, shown?: Summary): Content {
   const all = page.state.controllers.listed.filter(({ name, program, status, why, resources, ...lists }) => {
     const objects = [...lists.waitingObjects, ...lists.loops].map(objectLabel);
     return matches(page, name, program, status, why, ...resources, ...objects);
   });
   const foldable = page.view.show || page.view.q ? [] : all.filter(({ observations }) => !observations);
   const idle = foldable.filter(({ status }) => status === "idle");
-  const answering = foldable.filter(({ status }) => status === "ok");
-  const ok = answer?.tone === "ok" && answering.length <= SHOWN_OK ? [] : answering;
+  const working = foldable.filter(({ status }) => status === "ok");
+  const ok = shown?.tone === "ok" && working.length <= SHOWN_OK ? [] : working;
   const others = joinStopped(all.filter((controller) => !idle.includes(controller) && !ok.includes(controller)));
   const summary = `${pluralize(idle.length, "idle controller")}, with nothing to do`;
   const coverage = renderCoverage(page);

@@ -19,7 +19,7 @@ export function noAnswerProblem(given: WaitsOfType, context: QueryContext): Cont
   const { severity, cause, remark, next, isOwnFault } = rateWaits(given, context);
   if (severity === undefined) return undefined;
   const { leaseFinding, stoppedAt } = row.process;
-  const ofDependency = stoppedAt === undefined ? dependency : undefined;
+  const blamedDependency = stoppedAt === undefined ? dependency : undefined;
   const { silencedUntilMs: untilMs } = assessment;
   const until = untilMs === undefined ? silencedUntil(objectsOf(row.process), noAnswer.id, now) : rfc3339(untilMs);
   return {
@@ -29,10 +29,10 @@ export function noAnswerProblem(given: WaitsOfType, context: QueryContext): Cont
     since: rfc3339(oldest.sinceMs),
     message: oneLine(`${describeWaits(type, assessment, oldest, now)}${reportRemark(oldest)}${remark}`),
     cause,
-    next: isOwnFault || ofDependency ? next : [],
-    waiting: { type, assessment, isAboutObjects: !isOwnFault && !ofDependency },
-    dependsOnOther: ofDependency !== undefined,
-    ...causeOfController({ stoppedDependency: ofDependency?.name, lease: isOwnFault ? leaseFinding : undefined }),
+    next: isOwnFault || blamedDependency ? next : [],
+    waiting: { type, assessment, isAboutObjects: !isOwnFault && !blamedDependency },
+    dependsOnOther: blamedDependency !== undefined,
+    ...causeOfController({ stoppedDependency: blamedDependency?.name, lease: isOwnFault ? leaseFinding : undefined }),
     ...omitUndefined({ silencedUntil: until }),
   };
 }
@@ -53,7 +53,7 @@ function describeWaits(
   const which = `${objectText(kind, object)}${due.length > 1 ? " and others" : ""}`;
   const sentence = rule.describe(oldest, which, since);
   const others = pattern === "forgotten" ? ", although it has reconciled others" : "";
-  if (reason === "WorkOverdue" || oldest.unansweredChanges !== undefined) return `${sentence}${others}`;
+  if (reason === "WorkOverdue" || oldest.missedChanges !== undefined) return `${sentence}${others}`;
   if (reason === "DeletionWaiting" && detail) return sentence;
   if (pattern === "ignored") return `It has never touched ${which}, but has reconciled newer objects`;
   if (pattern === "slow")

@@ -80,9 +80,9 @@ function rateByProcess(
 function rateByObjects(given: WaitsOfType, { remark }: ProcessDiagnosis, context: QueryContext): CappedRating {
   const { objects, row, assessment } = given;
   const { pattern, due } = assessment;
-  const { answersAtOnce, isRequested } = objects.waits.type.policy;
+  const { reactsAtOnce, isRequested } = objects.waits.type.policy;
   // Without a profile, one object may be one that its controller cannot handle.
-  const isAboutObjects = (pattern !== "silent" && pattern !== "slow") || (!answersAtOnce && due.length === 1);
+  const isAboutObjects = (pattern !== "silent" && pattern !== "slow") || (!reactsAtOnce && due.length === 1);
   const presence = presenceOf(objects, row.process, context.recentFrom);
   // A deletion that hangs is a problem even if its controller is gone.
   const isDeletion = due.every(({ reason }) => reason === "DeletionWaiting");
@@ -102,8 +102,8 @@ function presenceOf(
   { state }: ControllerProcess,
   recentFrom: number,
 ): "certain" | "likely" | "none" {
-  const { type, hasReconciled, lastAnswerAt, lastRunAt, lastTraceAt, lastListedWriteAt } = waits;
-  if (state !== "unknown" || Math.max(lastAnswerAt, lastRunAt) >= recentFrom) return "certain";
+  const { type, hasReconciled, lastReconcileAt, lastRunAt, lastTraceAt, lastListedWriteAt } = waits;
+  if (state !== "unknown" || Math.max(lastReconcileAt, lastRunAt) >= recentFrom) return "certain";
   // A part of the control plane that has ever answered was not uninstalled.
   const isPermanent = hasReconciled && type.profile.lease?.startsWith("kube-system/") === true;
   return isPermanent || Math.max(lastTraceAt, lastListedWriteAt) >= recentFrom ? "likely" : "none";
@@ -114,7 +114,7 @@ function mayBeCritical(
   { objects, row: { process }, assessment }: WaitsOfType,
   { now, recentFrom }: QueryContext,
 ): boolean {
-  const { type, stats, lastAnswerAt, lastRunAt } = objects.waits;
+  const { type, stats, lastReconcileAt, lastRunAt } = objects.waits;
   if (
     process.state !== "no-leader" &&
     process.stoppedAt === undefined &&
@@ -122,12 +122,12 @@ function mayBeCritical(
   )
     return false;
   if (type.policy.isBuiltIn) return objects.controller === type.controller;
-  return isTested(objects) && (process.isNamed || Math.max(lastAnswerAt, lastRunAt) >= recentFrom);
+  return isTested(objects) && (process.isNamed || Math.max(lastReconcileAt, lastRunAt) >= recentFrom);
 }
 
 function notInstalled({ waits: { type, hasReconciled } }: ControllerObjects): Partial<WaitRating> {
-  const isDoubtful = !hasReconciled && !type.profile.tested && type.policy.isRequested && !type.policy.isBuiltIn;
-  const wrongPath = isDoubtful ? `, or its profile is wrong: ${missingAcknowledgement(type)}` : "";
+  const isUncertain = !hasReconciled && !type.profile.tested && type.policy.isRequested && !type.policy.isBuiltIn;
+  const wrongPath = isUncertain ? `, or its profile is wrong: ${missingAcknowledgement(type)}` : "";
   return { cause: "not-installed", remark: `: nothing shows that it is installed${wrongPath}` };
 }
 

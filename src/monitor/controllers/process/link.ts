@@ -100,14 +100,14 @@ function fitting(
     workload && isLease?.(lease.metadata.name) ? workload : [],
   );
   const fits = [...new Set([...(workloads?.(candidates) ?? []), ...holders])].filter(
-    (workload) => mayAnswer(workload, type) && (candidates.length === 0 || candidates.includes(workload)),
+    (workload) => mayBeController(workload, type) && (candidates.length === 0 || candidates.includes(workload)),
   );
   const existing = fits.filter(({ isDeleted }) => !isDeleted);
   return existing.length > 0 ? existing : fits;
 }
 
 /** Whether a workload can be the type's controller: it is not Stalewatch, and no object of the type owns it. */
-export function mayAnswer({ object }: AppsWorkload, type: ServedApiType): boolean {
+export function mayBeController({ object }: AppsWorkload, type: ServedApiType): boolean {
   return !object.workload?.isStalewatch && object.workload?.owner?.type !== linkKey(type);
 }
 
@@ -118,23 +118,23 @@ function rulesFor(clues: ControllerClues, sources: LinkSources): readonly Worklo
   const { byName = [], byGroup = [], releases = [], lacksSubresource } = links.types[linkKey(type)] ?? {};
   const withAccounts = (accounts: readonly string[]): readonly AppsWorkload[] =>
     accounts.flatMap((account) => workloads.withAccount(account));
-  const ofManager = `is named after their field manager ${manager}`;
+  const managerReason = `is named after their field manager ${manager}`;
   const isExact = distinctWords(manager).length > 0 || manager.startsWith("kube-");
   const byManager = [
     {
-      reason: ofManager,
+      reason: managerReason,
       workloads: () => (isExact ? workloads.called(manager) : []),
       isLease: (name: string) => isExact && name === manager,
     },
-    byNames(ofManager, namedAfter(manager), workloads),
-    byNames(ofManager, hasPart(manager), workloads),
+    byNames(managerReason, namedAfter(manager), workloads),
+    byNames(managerReason, hasPart(manager), workloads),
   ];
   if (isOfKubernetes(type.group)) return byManager;
   const byProfile = byNames("is named after the controller in their profile", namedAfter(controller), workloads);
   return [
     {
       // Another program may have a more exact role that it never uses.
-      ...mayWrite(`their status, and ${ofManager}`),
+      ...mayWrite(`their status, and ${managerReason}`),
       isRole: true,
       workloads() {
         const writers = withAccounts([...byName, ...byGroup, ...links.admins]);
@@ -142,7 +142,7 @@ function rulesFor(clues: ControllerClues, sources: LinkSources): readonly Worklo
       },
     },
     {
-      reason: `${ofManager}, and holds a Lease`,
+      reason: `${managerReason}, and holds a Lease`,
       workloads: (left) =>
         left.length > 0 ? [] : formerWriters(withAccounts([...byName, ...byGroup]), clues, sources),
     },
@@ -215,32 +215,32 @@ function guessesFor(
   { workloads, isSharedDomain }: LinkSources,
 ): readonly WorkloadRule[] {
   const domain = domainOf(group);
-  const ofKind = spellsKind(kind, resource);
-  const ofGroup = spellsGroup(group, domain);
+  const kindTest = spellsKind(kind, resource);
+  const groupTest = spellsGroup(group, domain);
   const inNamespace = (test: NameTest): readonly AppsWorkload[] => workloads.fitting(test, "namespace");
-  const byKind = byNames(`is named after the kind ${kind}`, ofKind, workloads);
+  const byKind = byNames(`is named after the kind ${kind}`, kindTest, workloads);
   const byKindOfNamespace = {
     reason: `is in a namespace named after the kind ${kind}`,
-    workloads: () => inNamespace(ofKind),
+    workloads: () => inNamespace(kindTest),
   };
   if (isSharedDomain(domain)) return [byKind, byKindOfNamespace];
-  const namedAfterKind = workloads.fitting(ofKind);
-  const namedAfterGroup = workloads.fitting(ofGroup);
+  const namedAfterKind = workloads.fitting(kindTest);
+  const namedAfterGroup = workloads.fitting(groupTest);
   const agree = namedAfterKind.some((workload) => namedAfterGroup.includes(workload));
   // Two projects can have a kind with the same name, such as Snapshot.
   if (namedAfterKind.length > 0 && namedAfterGroup.length > 0 && !agree)
     return [{ reason: "is named after their kind or group", workloads: () => [...namedAfterKind, ...namedAfterGroup] }];
   // A namespace that is only named after a project may have just what the operator manages.
-  const ofOperator: NameTest = { ...ofGroup, fits: (name) => name.isOfController && ofGroup.fits(name) };
+  const operatorTest: NameTest = { ...groupTest, fits: (name) => name.isOfController && groupTest.fits(name) };
   return [
     byKind,
     {
       reason: `holds a Lease named after ${domain}`,
       isLease: (name) => isBelow(group, domainOfLease(name)) && isBelow(domainOfLease(name), domain),
     },
-    byNames(`is named after the group ${group}`, ofGroup, workloads),
+    byNames(`is named after the group ${group}`, groupTest, workloads),
     byKindOfNamespace,
-    { reason: `is in a namespace named after the group ${group}`, workloads: () => inNamespace(ofOperator) },
+    { reason: `is in a namespace named after the group ${group}`, workloads: () => inNamespace(operatorTest) },
   ];
 }
 

@@ -102,10 +102,10 @@ async function usedBy(
   all: readonly DeepReadonly<Alertmanager>[],
   sources: ClusterApis,
 ): Promise<readonly DeepReadonly<Alertmanager>[] | string> {
-  const answers = await Promise.all(all.map((alertmanager) => sendsTo(sender, alertmanager, sources)));
-  const certain = all.filter((_, index) => answers[index] === true);
+  const responses = await Promise.all(all.map((alertmanager) => sendsTo(sender, alertmanager, sources)));
+  const certain = all.filter((_, index) => responses[index] === true);
   if (certain.length > 0) return certain;
-  const possible = all.filter((_, index) => answers[index] === undefined);
+  const possible = all.filter((_, index) => responses[index] === undefined);
   if (possible.length === 0) return "their Alertmanager is not managed by Prometheus Operator";
   if (possible.length === 1) return possible;
   const names = possible.map(({ metadata }) => keyOf(metadata)).join(", ");

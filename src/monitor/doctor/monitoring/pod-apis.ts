@@ -97,11 +97,11 @@ export class PodApis {
     const path = `${spec?.routePrefix ?? ""}/${apiPath}`.replace(/^\/*/, "/").replaceAll("//", "/");
     const proxied = await this.#throughServer(
       `/api/v1/namespaces/${namespace}/pods/${pod.metadata.name}:${PORTS[program]}/proxy${path}`,
-    ).catch(describeNoAnswer);
+    ).catch(describeNoResponse);
     const podIP = pod.status?.podIP;
     if (typeof proxied !== "string" || podIP === undefined) return proxied;
     const host = podIP.includes(":") ? `[${podIP}]` : podIP;
-    return await this.#directly(new URL(`http://${host}:${PORTS[program]}${path}`)).catch(describeNoAnswer);
+    return await this.#directly(new URL(`http://${host}:${PORTS[program]}${path}`)).catch(describeNoResponse);
   }
 
   async #throughServer(path: string): Promise<Json | string> {
@@ -122,7 +122,7 @@ export class PodApis {
   }
 }
 
-function describeNoAnswer(error: unknown): string {
+function describeNoResponse(error: unknown): string {
   return `its API does not respond: ${messageOf(error)}`;
 }
 

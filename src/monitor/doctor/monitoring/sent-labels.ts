@@ -25,11 +25,11 @@ function declaredLabels({ metadata, spec }: TitledReader): LabelMap {
 
 /** Only Prometheus knows the value of a variable such as `$(SHARD)`. Returns no labels if it cannot be asked. */
 async function loadedLabels(reader: TitledReader, apis: PodApis): Promise<LabelMap> {
-  const answer = await apis.get("prometheus", reader, "api/v1/status/config");
-  if (typeof answer === "string" || !isRecord(answer["data"])) return {};
+  const response = await apis.get("prometheus", reader, "api/v1/status/config");
+  if (typeof response === "string" || !isRecord(response["data"])) return {};
   try {
     // The failsafe schema reads every value as a string.
-    const config = parse(String(answer["data"]["yaml"]), { logLevel: "error", schema: "failsafe" }) as {
+    const config = parse(String(response["data"]["yaml"]), { logLevel: "error", schema: "failsafe" }) as {
       readonly global?: { readonly external_labels?: LabelMap };
     };
     return config.global?.external_labels ?? {};

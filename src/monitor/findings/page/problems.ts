@@ -56,12 +56,12 @@ export function openProblem({
   const workload = id.slice(0, id.lastIndexOf("/"));
   const check = id.slice(workload.length + 1);
   // The links of dashboards and of earlier releases' rules lack the work.
-  const ofOwner = problems.filter(({ finding }) => workloadKeyOf(finding).split("/", 3).join("/") === workload);
+  const sameOwner = problems.filter(({ finding }) => workloadKeyOf(finding).split("/", 3).join("/") === workload);
   return (
     problems.find((problem) => problem.id === id) ??
     problems.find(({ finding, members }) => ownerIdOf(finding) === id || members.some((member) => member.id === id)) ??
     problems.find(({ finding }) => workloadKeyOf(finding) === workload) ??
-    ofOwner.find(({ finding }) => finding.check === check) ??
-    ofOwner[0]
+    sameOwner.find(({ finding }) => finding.check === check) ??
+    sameOwner[0]
   );
 }

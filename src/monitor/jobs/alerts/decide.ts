@@ -60,14 +60,13 @@ export class AlertDecider {
     });
   }
 
-  #raises(finding: Finding, ofWorkload: readonly Finding[], now: number): boolean {
+  #raises(finding: Finding, siblings: readonly Finding[], now: number): boolean {
     // A missing leader has a rule of its own, whatever its age.
     if (!needsAttention(finding) || finding.reason === "LeaseNotRenewed" || isExcused(finding, now)) return false;
     if (raisesAlert(finding)) return !this.#lastCaused.has(symptomKey(finding));
     const { causedBy, ...alone } = finding;
     if (!causedBy) return false;
-    if (causedBy.check === alertedCheckOf(finding))
-      return raisesAlert(alone) && addsToFailure(finding, ofWorkload, now);
+    if (causedBy.check === alertedCheckOf(finding)) return raisesAlert(alone) && addsToFailure(finding, siblings, now);
     this.#lastCaused.set(symptomKey(finding), now);
     return false;
   }
@@ -132,8 +131,8 @@ function sharesAlert(finding: Finding): boolean {
  * Whether a finding that follows from a failed run still concerns a user who has muted failed Jobs. Lasting retries do, and so do runs
  * whose Jobs a history limit deletes. Runs that a TTL deletes are just failed Jobs.
  */
-function addsToFailure({ object }: Finding, ofWorkload: readonly Finding[], now: number): boolean {
+function addsToFailure({ object }: Finding, siblings: readonly Finding[], now: number): boolean {
   const isDeletedFailure = (finding: Finding): boolean =>
     finding.deletedBy === "program" && raisesAlert(finding) && !isExcused(finding, now);
-  return object.kind === "Job" || ofWorkload.some(isDeletedFailure);
+  return object.kind === "Job" || siblings.some(isDeletedFailure);
 }

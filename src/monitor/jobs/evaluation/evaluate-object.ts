@@ -84,11 +84,11 @@ export function evaluateObject<T extends KubeObject>(
 ): ObjectResult {
   const { object, order } = subject;
   const times: (number | undefined)[] = [];
-  const young: RawFinding[] = [];
+  const earlier: RawFinding[] = [];
   let pending: Finding | undefined;
   let lostNode: CheckMatch | undefined;
   let isWhole = true;
-  const context = { subject, cluster, now, rules, young, times };
+  const context = { subject, cluster, now, rules, earlier, times };
   for (const stage of stagesOf(order, object, cluster)) {
     const match = firstFinding(stage, context);
     if (!match) continue;
@@ -99,7 +99,7 @@ export function evaluateObject<T extends KubeObject>(
     }
     if (finding.state !== "pending" && raw.isNodeLost) lostNode ??= match;
     pending = pendingAfter(pending, match, stage, context);
-    if (!raw.isNodeLost) young.push(raw);
+    if (!raw.isNodeLost) earlier.push(raw);
     isWhole &&= check === stage.checks.at(-1);
   }
   return { finding: lostNode?.finding ?? pending, dueAt: nextAfter(now, times), isWhole };
@@ -116,16 +116,16 @@ interface CheckContext<T extends KubeObject> {
   readonly now: number;
   readonly rules: ThresholdRules;
   /** The pending findings of earlier stages. */
-  readonly young: readonly RawFinding[];
+  readonly earlier: readonly RawFinding[];
   /** Receives the times at which the result may change. */
   readonly times: (number | undefined)[];
 }
 
 function firstFinding<T extends KubeObject>(stage: CheckStage<T>, context: CheckContext<T>): CheckMatch | undefined {
-  const { subject, cluster, now, rules, young, times } = context;
+  const { subject, cluster, now, rules, earlier, times } = context;
   const { object } = subject;
   for (const check of stage.checks) {
-    const found = lacksThreshold(check, object, rules) ? undefined : check.evaluate(object, cluster, now, young);
+    const found = lacksThreshold(check, object, rules) ? undefined : check.evaluate(object, cluster, now, earlier);
     const dated = found && withInheritedAge(withEarlyWarning(found, check, rules), check, context);
     const raw = dated && withAlertThreshold(dated, check, context);
     // Only objects in dumps have invalid times.
@@ -136,7 +136,7 @@ function firstFinding<T extends KubeObject>(stage: CheckStage<T>, context: Check
     const defaults = { id: check.id, thresholds: raw.thresholds ?? check.thresholds };
     const thresholds = raw.annotatedThresholds ?? thresholdsFor(object, defaults, cluster, rules);
     times.push(nextThresholdAt(raw.sinceMs, now, thresholds));
-    if (raw.isNormalWhileYoung && severityAt(now - raw.sinceMs, thresholds) === undefined) continue;
+    if (raw.isNormalAtFirst && severityAt(now - raw.sinceMs, thresholds) === undefined) continue;
     const silence = isJobType(subject.resource)
       ? silenceOfJob(object as DeepReadonly<KubeObject> as DeepReadonly<Job>, check.id, cluster, now)
       : silenceOf(object, check.id, now);

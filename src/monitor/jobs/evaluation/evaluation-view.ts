@@ -128,7 +128,7 @@ export class EvaluationView implements ClusterView {
 
   failureEventOf(job: DeepReadonly<Job>): FailureEvent | undefined {
     const { runs, objects, now } = this.#parts;
-    const read = runs.lastWordsAbout(job, now, () => objects.eventsOfRun(job, this.gaps));
+    const read = runs.failureEventFor(job, now, () => objects.eventsOfRun(job, this.gaps));
     // A failed lookup may be a long list, so only the next evaluation tries it again.
     const hasFailed = this.gaps.some(({ note }) => note !== undefined);
     if (!read?.isFinal && !hasFailed) this.#dependencies.add(runEventsOf(job));

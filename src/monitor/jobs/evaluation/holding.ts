@@ -39,8 +39,8 @@ export function holdPolicyOf(
 ): HoldPolicy<KubeObject, RoutineEvent> | undefined {
   const { thresholds, affectsSuspect, clock } = options;
   // A failure is never a routine event.
-  const ofSteps = thresholds.filter(({ check }) => check !== jobFailed.id);
-  const isShort = ofSteps.some(({ ages }) => Object.values(ages).some((ms) => ms < MIN_THRESHOLD_MS));
+  const stepThresholds = thresholds.filter(({ check }) => check !== jobFailed.id);
+  const isShort = stepThresholds.some(({ ages }) => Object.values(ages).some((ms) => ms < MIN_THRESHOLD_MS));
   const continues = continuationOf(resource, options);
   if (isShort || !continues) return undefined;
   return {

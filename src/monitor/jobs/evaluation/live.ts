@@ -112,8 +112,8 @@ export class LiveEvaluation implements JobsEvaluation {
   }
 
   notes(): readonly string[] {
-    const ofOwners = this.#discoveries().flatMap((discovery) => discovery.notes());
-    return [...this.#lookups.notes(), ...ofOwners, ...(this.#savedStates?.notes() ?? [])];
+    const ownerNotes = this.#discoveries().flatMap((discovery) => discovery.notes());
+    return [...this.#lookups.notes(), ...ownerNotes, ...(this.#savedStates?.notes() ?? [])];
   }
 
   get isStarting(): boolean {

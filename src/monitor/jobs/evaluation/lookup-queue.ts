@@ -60,8 +60,8 @@ export class LookupQueue {
       return undefined;
     }
     const [family, lookups] = next;
-    const ofCluster = this.#takeCluster(first);
-    if (ofCluster) return ofCluster;
+    const clusterLookups = this.#takeCluster(first);
+    if (clusterLookups) return clusterLookups;
     const { namespace } = first;
     this.#families.delete(family);
     lookups.delete(first);

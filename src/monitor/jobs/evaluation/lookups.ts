@@ -60,7 +60,7 @@ export interface LookupReaderOptions {
   readonly once?: boolean;
 }
 
-type LookupAnswer = { readonly objects: readonly DeepReadonly<KubeObject>[] } | { readonly note: string };
+type LookupResult = { readonly objects: readonly DeepReadonly<KubeObject>[] } | { readonly note: string };
 
 /** An evaluation waits this long for an answer before it does without. */
 const WAIT_MS = 10_000;
@@ -86,13 +86,13 @@ export class LookupReader {
   readonly #log: Env["log"];
   readonly #reads: Family<keyof typeof lookupsTotal.labels, Counter>;
   readonly #users: LookupConsumer[] = [];
-  readonly #answers: Map<Dependency, { readonly lookup: Lookup; readonly answer: LookupAnswer }> = new Map();
+  readonly #results: Map<Dependency, { readonly lookup: Lookup; readonly result: LookupResult }> = new Map();
   /** Lookups without an answer, and when each was first requested (wall time). */
   readonly #pending: Map<Dependency, { readonly lookup: Lookup; readonly since: number }> = new Map();
   readonly #queues: Map<string, LookupQueue> = new Map();
   readonly #reading: Map<string, Promise<void>> = new Map();
   /** Answers for whole types and namespaces that cannot be read, and until when (monotonic time). */
-  readonly #unreadable: Map<string, { readonly answer: LookupAnswer; readonly until: number }> = new Map();
+  readonly #unreadable: Map<string, { readonly result: LookupResult; readonly until: number }> = new Map();
   readonly #failures: Map<string, { readonly error: string; readonly namespace: string | undefined }> = new Map();
   #signal: AbortSignal | undefined;
   /** Why no more lookups are answered. */
@@ -114,25 +114,25 @@ export class LookupReader {
   /** Returns the objects of a lookup. If they are not known, returns undefined and adds the reason to `gaps`. */
   read<T extends KubeObject>(lookup: Lookup, gaps: ReadGap[]): readonly DeepReadonly<T>[] | undefined {
     const dependency = dependencyOf(lookup);
-    const answer = this.#answers.get(dependency)?.answer ?? this.#unreadableAnswer(lookup);
+    const result = this.#results.get(dependency)?.result ?? this.#unreadableResult(lookup);
     // The lookup's resource type is that of T.
-    if (answer && "objects" in answer) return answer.objects as readonly DeepReadonly<T>[];
-    gaps.push(answer ?? this.#request(lookup, dependency));
+    if (result && "objects" in result) return result.objects as readonly DeepReadonly<T>[];
+    gaps.push(result ?? this.#request(lookup, dependency));
     return undefined;
   }
 
   /** Why some types cannot be read, and the rule to add: one line each. */
   notes(): readonly string[] {
     const now = this.#clock.monotonic();
-    return [...this.#unreadable.values()].flatMap(({ answer, until }) =>
-      until > now && "note" in answer ? [answer.note] : [],
+    return [...this.#unreadable.values()].flatMap(({ result, until }) =>
+      until > now && "note" in result ? [result.note] : [],
     );
   }
 
   /** Adds the lookups that have failed. */
   addUnread(unread: UnreadParts): void {
-    for (const { lookup, answer } of this.#answers.values()) {
-      if ("note" in answer) unread.addLookup(lookup.resource, lookup.namespace, answer.note);
+    for (const { lookup, result } of this.#results.values()) {
+      if ("note" in result) unread.addLookup(lookup.resource, lookup.namespace, result.note);
     }
   }
 
@@ -149,7 +149,7 @@ export class LookupReader {
   /** Answers the waiting lookups, and all later ones, with a note. Call this after `run` has ended. */
   giveUp(why: string): void {
     this.#gaveUp = why;
-    for (const { lookup } of this.#pending.values()) this.#answer(lookup, { note: cannotList(lookup.resource, why) });
+    for (const { lookup } of this.#pending.values()) this.#resolve(lookup, { note: cannotList(lookup.resource, why) });
   }
 
   /** Sends the lookups, which wait until then, and refreshes their answers. Resolves after the abort. */
@@ -163,9 +163,9 @@ export class LookupReader {
   #refresh(): void {
     const now = this.#clock.monotonic();
     for (const [key, { until }] of this.#unreadable) if (until <= now) this.#unreadable.delete(key);
-    for (const [dependency, { lookup }] of this.#answers) {
-      if (!this.#users.some((user) => user.hasSuspect(dependency))) this.#answers.delete(dependency);
-      else if (!this.#unreadableAnswer(lookup)) this.#request(lookup, dependency);
+    for (const [dependency, { lookup }] of this.#results) {
+      if (!this.#users.some((user) => user.hasSuspect(dependency))) this.#results.delete(dependency);
+      else if (!this.#unreadableResult(lookup)) this.#request(lookup, dependency);
     }
   }
 
@@ -204,7 +204,7 @@ export class LookupReader {
     const { group, resource } = type;
     const count = (result: "success" | "forbidden" | "not_served" | "error"): void =>
       this.#reads.labels({ group, resource, result }).inc();
-    const matches = new BatchAnswers(batch);
+    const matches = new BatchResults(batch);
     let pages = 0;
     try {
       for await (const page of this.#client.list(type, { ...listScope(batch), signal })) {
@@ -216,7 +216,7 @@ export class LookupReader {
       }
       count("success");
       if (this.#failures.get(typeKey(type))?.namespace === batch.namespace) this.#failures.delete(typeKey(type));
-      for (const each of batch.lookups) this.#answer(each, matches.answerTo(each));
+      for (const each of batch.lookups) this.#resolve(each, matches.resultFor(each));
       return Math.max(1, pages);
     } catch (error) {
       if (signal.aborted) return pages;
@@ -230,43 +230,43 @@ export class LookupReader {
     if (batch.lookups[0].by !== "stem" || batch.namespace === undefined) return queue.putBack(batch);
     // No selector matches a part of a name, so there is no shorter list.
     const note = `did not read the events of deleted pods: namespace ${batch.namespace} has too many events`;
-    for (const lookup of batch.lookups) this.#answer(lookup, { note });
+    for (const lookup of batch.lookups) this.#resolve(lookup, { note });
   }
 
   #failed({ lookups, namespace }: LookupBatch, error: unknown): void {
     const [{ resource }] = lookups;
-    if (isNotFound(error)) return this.#answerAll(lookups, typeKey(resource), { objects: [] });
+    if (isNotFound(error)) return this.#resolveAll(lookups, typeKey(resource), { objects: [] });
     const isDenied = isForbidden(error);
     const note = isDenied
       ? describeMissingPermission({ ...resource, verbs: ["list"], namespace })
       : cannotList(resource, messageOf(error));
     if (this.#failures.get(typeKey(resource))?.error !== note) this.#log.warn("Lookup failed", { error: note });
     this.#failures.set(typeKey(resource), { error: note, namespace });
-    if (isDenied) return this.#answerAll(lookups, `${typeKey(resource)} ${namespace ?? ""}`, { note });
+    if (isDenied) return this.#resolveAll(lookups, `${typeKey(resource)} ${namespace ?? ""}`, { note });
     // An old answer is better than none.
-    for (const lookup of lookups) this.#answer(lookup, this.#answers.get(dependencyOf(lookup))?.answer ?? { note });
+    for (const lookup of lookups) this.#resolve(lookup, this.#results.get(dependencyOf(lookup))?.result ?? { note });
   }
 
   /** The answer holds for every lookup of the type, or of the type in one namespace. */
-  #answerAll(lookups: readonly Lookup[], key: string, answer: LookupAnswer): void {
-    this.#unreadable.set(key, { answer, until: this.#clock.monotonic() + RETRY_MS });
-    for (const lookup of lookups) this.#answer(lookup, answer);
+  #resolveAll(lookups: readonly Lookup[], key: string, result: LookupResult): void {
+    this.#unreadable.set(key, { result, until: this.#clock.monotonic() + RETRY_MS });
+    for (const lookup of lookups) this.#resolve(lookup, result);
   }
 
-  #unreadableAnswer({ resource, namespace }: Lookup): LookupAnswer | undefined {
+  #unreadableResult({ resource, namespace }: Lookup): LookupResult | undefined {
     if (isSecret(resource)) return { note: NEVER_READS_SECRETS };
     if (this.#gaveUp !== undefined) return { note: cannotList(resource, this.#gaveUp) };
     const type = typeKey(resource);
     const known = this.#unreadable.get(type) ?? this.#unreadable.get(`${type} ${namespace ?? ""}`);
-    return known && known.until > this.#clock.monotonic() ? known.answer : undefined;
+    return known && known.until > this.#clock.monotonic() ? known.result : undefined;
   }
 
-  #answer(lookup: Lookup, answer: LookupAnswer): void {
+  #resolve(lookup: Lookup, result: LookupResult): void {
     const dependency = dependencyOf(lookup);
-    const before = this.#answers.get(dependency)?.answer;
+    const before = this.#results.get(dependency)?.result;
     this.#pending.delete(dependency);
-    this.#answers.set(dependency, { lookup, answer });
-    if (before && fingerprint(before) === fingerprint(answer)) return;
+    this.#results.set(dependency, { lookup, result });
+    if (before && fingerprint(before) === fingerprint(result)) return;
     for (const user of this.#users) user.changed(dependency);
   }
 }
@@ -275,9 +275,9 @@ function cannotList(resource: Resource, why: string): string {
   return `cannot list ${pluralOf(resource)}: ${why}`;
 }
 
-function fingerprint(answer: LookupAnswer): string {
-  if ("note" in answer) return answer.note;
-  return answer.objects.map(({ metadata }) => `${metadata.uid}@${metadata.resourceVersion}`).join(" ");
+function fingerprint(result: LookupResult): string {
+  if ("note" in result) return result.note;
+  return result.objects.map(({ metadata }) => `${metadata.uid}@${metadata.resourceVersion}`).join(" ");
 }
 
 function dependencyOf({ resource, namespace = "", by, label = "", value }: Lookup): Dependency {
@@ -304,13 +304,13 @@ function listScope({ lookups, namespace }: LookupBatch): Scope {
 }
 
 /** Keeps only the objects of a list that its lookups ask for, so that a long list needs no more memory. */
-class BatchAnswers {
+class BatchResults {
   readonly #batch: LookupBatch;
-  readonly #answers: Map<string, { objects: DeepReadonly<KubeObject>[] } | { note: string }>;
+  readonly #results: Map<string, { objects: DeepReadonly<KubeObject>[] } | { note: string }>;
 
   constructor(batch: LookupBatch) {
     this.#batch = batch;
-    this.#answers = new Map(
+    this.#results = new Map(
       batch.lookups.map(({ namespace, value }) => [this.#keyOf(namespace, value), { objects: [] }]),
     );
   }
@@ -318,18 +318,18 @@ class BatchAnswers {
   add({ items, undecodable = [] }: ListPage<KubeObject>): void {
     const [first] = this.#batch.lookups;
     for (const object of items) {
-      const answer = this.#answers.get(this.#keyOf(object.metadata.namespace, valueIn(first, object)));
-      if (answer && "objects" in answer) answer.objects.push(object);
+      const result = this.#results.get(this.#keyOf(object.metadata.namespace, valueIn(first, object)));
+      if (result && "objects" in result) result.objects.push(object);
     }
     for (const { object, why } of undecodable) {
       const key = object && this.#keyOf(object.metadata.namespace, valueIn(first, object));
-      if (key === undefined || !this.#answers.has(key)) continue;
-      this.#answers.set(key, { note: describeUndecodable(first.resource, { object, why }) });
+      if (key === undefined || !this.#results.has(key)) continue;
+      this.#results.set(key, { note: describeUndecodable(first.resource, { object, why }) });
     }
   }
 
-  answerTo({ namespace, value }: Lookup): LookupAnswer {
-    return this.#answers.get(this.#keyOf(namespace, value)) ?? { objects: [] };
+  resultFor({ namespace, value }: Lookup): LookupResult {
+    return this.#results.get(this.#keyOf(namespace, value)) ?? { objects: [] };
   }
 
   #keyOf(namespace = "", value = ""): string {

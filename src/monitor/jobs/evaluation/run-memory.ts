@@ -52,7 +52,7 @@ export interface KeptFailure {
   readonly sawOwner: boolean;
 }
 
-export interface LastWordsRead {
+export interface FailureEventRead {
   readonly words: FailureEvent | undefined;
   /** Whether no later Event can change `words`, which is what Events say about the end of the Job's pod. */
   readonly isFinal: boolean;
@@ -70,7 +70,7 @@ interface KeptJob {
 /** What explains the end of one Job, and may be gone by then. */
 interface JobEvidence {
   readonly failure?: PodFailure | undefined;
-  readonly words?: LastWordsRead | undefined;
+  readonly words?: FailureEventRead | undefined;
   readonly lastFinding?: FailureEvent | undefined;
 }
 
@@ -155,11 +155,11 @@ export class RunMemory {
   }
 
   /** Returns what Events say about the end of a failed Job's pod. Calls `read` until they are complete, and never again. */
-  lastWordsAbout(
+  failureEventFor(
     job: DeepReadonly<Job>,
     now: number,
     read: () => readonly DeepReadonly<Event>[] | undefined,
-  ): LastWordsRead | undefined {
+  ): FailureEventRead | undefined {
     const { uid } = job.metadata;
     const known = this.#evidence.get(uid)?.words;
     const ageMs = now - (finishedSince(job)?.sinceMs ?? now);

@@ -102,7 +102,7 @@ export function namedPods(name: string): EvaluatedType<Pod> {
   return {
     resource: resources.pods,
     order: [
-      ...podOrder.map((ofOrphans) => ({ ...ofOrphans, final: false })),
+      ...podOrder.map((stage) => ({ ...stage, final: false })),
       { stage: "finished", applies: isFinishedPod, checks: [podFailed], final: true },
       ...[podNotTerminating, ...jobChecks].map((check) => ({
         stage: "any",

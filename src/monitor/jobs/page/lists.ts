@@ -116,11 +116,11 @@ function rows(page: Page, problems: readonly PageProblem[]): Content {
 }
 
 /** Renders the stuck and failed workloads as one list. Omits `answered`, which heads the page already. */
-export function problemList(page: Page, answered?: PageProblem): Content {
-  const problems = problemsIn(page, "stuck", "failed").filter((problem) => problem !== answered);
+export function problemList(page: Page, summarized?: PageProblem): Content {
+  const problems = problemsIn(page, "stuck", "failed").filter((problem) => problem !== summarized);
   const { q } = page.view;
   if (problems.length === 0 && !q) return false;
-  const title = answered ? "Other problems" : "Problems";
+  const title = summarized ? "Other problems" : "Problems";
   const note = `${pluralize(problems.length, "problem")}, worst and newest first`;
   const isCut = !q && problems.length > FIRST_ROWS;
   // The links are queries, which also work without the script.

@@ -1,4 +1,4 @@
-import { type Answer, html, type PageState, pluralize, type Section } from "../../../runtime/status/page/index.ts";
+import { type Summary, html, type PageState, pluralize, type Section } from "../../../runtime/status/page/index.ts";
 import { logLines, type PageProblem, type ProblemList, errorFirst } from "../../findings/page/index.ts";
 import {
   alertText,
@@ -20,9 +20,9 @@ const FEW_PROBLEMS = 3;
 /** The part of the status page that lists failed and stuck objects. `answers` offers its worst problem as the page's headline. */
 export const stuckSection: Section<PageState & JobsState> = {
   place: "top",
-  render: (page, answer) => [answer && problemList(page, answered(page, answer)), foldedProblems(page)],
+  render: (page, summary) => [summary && problemList(page, summarized(page, summary)), foldedProblems(page)],
   lists: (page) => ({ stuck: () => stuckList(page), queued: () => queuedList(page) }),
-  answers: (state) => worstOf(state, "stuck"),
+  summaries: (state) => worstOf(state, "stuck"),
   counters({ findings: { totals } }) {
     const warnings = totals.stuck - totals.critical;
     // "0 critical" would contradict a critical problem of another section.
@@ -45,14 +45,14 @@ export const stuckSection: Section<PageState & JobsState> = {
 
 export const failedSection: Section<PageState & JobsState> = {
   lists: (page) => ({ failed: () => failedList(page) }),
-  answers: (state) => worstOf(state, "failed"),
+  summaries: (state) => worstOf(state, "failed"),
 };
 
-function answered({ state }: JobsPage, answer: Answer | undefined): PageProblem | undefined {
-  return state.findings.problems.find(({ id }) => id === answer?.id);
+function summarized({ state }: JobsPage, summary: Summary | undefined): PageProblem | undefined {
+  return state.findings.problems.find(({ id }) => id === summary?.id);
 }
 
-function worstOf({ findings }: JobsState, list: ProblemList): readonly Answer[] {
+function worstOf({ findings }: JobsState, list: ProblemList): readonly Summary[] {
   const problem = findings.problems.find((one) => one.list === list);
   if (!problem) return [];
   const { next, since, check, log } = problem.finding;
@@ -60,7 +60,7 @@ function worstOf({ findings }: JobsState, list: ProblemList): readonly Answer[] 
   // An excerpt of one line is in `why` already.
   const hasRoom = findings.totals.stuck + findings.totals.failed <= FEW_PROBLEMS;
   const quote = hasRoom && log?.excerpt && log.excerpt.length > 1 && logLines(log.excerpt);
-  const more: Answer["more"] = (view) =>
+  const more: Summary["more"] = (view) =>
     html`${openLink(view, problem, "Evidence and next steps", "needs-js")}<span class="soft">${whereOf(problem)}, ${alertText(problem)}, check ${check}</span>`;
   return [
     {

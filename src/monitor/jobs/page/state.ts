@@ -1,11 +1,11 @@
 import type { Page, PageState } from "../../../runtime/status/page/index.ts";
 import type { FindingsState } from "../../findings/page/index.ts";
-import type { JobsAnswer } from "../answer.ts";
+import type { JobsReport } from "../answer.ts";
 
 /** What the page knows about Jobs. */
 export interface JobsState extends FindingsState {
   /** `young`: the number of pending findings. `isStarting`: some objects still wait for their first evaluation. */
-  readonly jobs: Pick<JobsAnswer, "objects" | "notes" | "unread"> & {
+  readonly jobs: Pick<JobsReport, "objects" | "notes" | "unread"> & {
     readonly young: number;
     readonly isStarting: boolean;
   };

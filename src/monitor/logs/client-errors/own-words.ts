@@ -56,15 +56,15 @@ function parseJsonLine(message: string, record: unknown): LineMessage {
 }
 
 function parseTextLine(text: string): LineMessage {
-  const [, ofZap = "", json = ""] = ZAP_CONSOLE.exec(text) ?? [];
+  const [, zapMessage = "", json = ""] = ZAP_CONSOLE.exec(text) ?? [];
   const fields = parseJson(json);
-  if (isRecord(fields)) return fromFields(ofZap, fields);
-  const [quoted, ofKlog = ""] = KLOG_MESSAGE.exec(text) ?? [];
+  if (isRecord(fields)) return fromFields(zapMessage, fields);
+  const [quoted, klogMessage = ""] = KLOG_MESSAGE.exec(text) ?? [];
   if (quoted === undefined) return { text, subject: subjectInText(text) };
   const values = text.slice(quoted.length);
   // klog writes an error of several lines as a block, and a shortened line may have lost the closing quote.
   const [, err] = / err="?(.*)/.exec(values) ?? [];
-  return fromFields(ofKlog, { err, ...pairsIn(values) });
+  return fromFields(klogMessage, { err, ...pairsIn(values) });
 }
 
 function pairsIn(text: string): LineFields {

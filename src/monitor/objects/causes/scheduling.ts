@@ -217,8 +217,8 @@ export function withTaints(message: string, cluster: Pick<ClusterView, "nodes">)
 
 export function schedulingSteps(message: string, subject: PodOrJob): readonly NextStep[] {
   const why = message.replace(NO_VICTIMS, "");
-  const ofClaim = stepsByRules(CLAIMS, why, subject);
-  if (ofClaim) return ofClaim;
+  const claimSteps = stepsByRules(CLAIMS, why, subject);
+  if (claimSteps) return claimSteps;
   const obstacles = OBSTACLES.map((rule) => stepsByRules([rule], why, subject) ?? []).filter(
     ({ length }) => length > 0,
   );

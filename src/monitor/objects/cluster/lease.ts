@@ -41,8 +41,9 @@ const MAX_ELECTION_SECONDS = 300;
 export function leaseClassOf(lease: DeepReadonly<Lease>): LeaseClass {
   const { metadata, spec } = lease;
   if (isDeclaredLock(lease)) return "lock";
-  const ofNode = metadata.namespace === NODE_LEASES || metadata.ownerReferences?.some(({ kind }) => kind === "Node");
-  if (ofNode || metadata.labels?.[API_SERVER_LABEL] !== undefined) return "heartbeat";
+  const isNodeLease =
+    metadata.namespace === NODE_LEASES || metadata.ownerReferences?.some(({ kind }) => kind === "Node");
+  if (isNodeLease || metadata.labels?.[API_SERVER_LABEL] !== undefined) return "heartbeat";
   return isRenewed(spec) ? "election" : "lock";
 }
 

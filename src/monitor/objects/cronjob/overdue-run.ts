@@ -73,12 +73,12 @@ export interface OverdueRun {
   /** How late it may be without a warning. */
   readonly graceMs: number;
   /** Until this time it may not be overdue: the controller may run in a zone in which it is due later, or see `editedByMs`. */
-  readonly doubtUntilMs: number | undefined;
+  readonly uncertainUntilMs: number | undefined;
   /** Set while the run may never have been due, because the schedule may have changed as late as this. */
   readonly editedByMs: number | undefined;
   /** Whether it is due later in another zone in which the controller may run. */
-  readonly isZoneInDoubt: boolean;
-  /** Whether it is overdue in every possible zone of the controller, at the latest at `doubtUntilMs`. */
+  readonly isZoneUncertain: boolean;
+  /** Whether it is overdue in every possible zone of the controller, at the latest at `uncertainUntilMs`. */
   readonly isCertain: boolean;
   /** When its starting deadline expires. Undefined if it has none, or if the next run follows soon. */
   readonly skippedMs: number | undefined;
@@ -93,27 +93,27 @@ export function overdueRun(facts: CronJobFacts, now: number): OverdueRun | undef
   return {
     since: { sinceMs: dueMs, sinceSource: `${from.sinceSource} + spec.schedule` },
     graceMs: isBlocked(cronJob) ? blockedGraceMs(facts, dueMs) : graceMs,
-    ...doubtAbout(facts, from.sinceMs, dueMs, now),
+    ...assessUncertainty(facts, from.sinceMs, dueMs, now),
     skippedMs,
   };
 }
 
-type Doubt = Pick<OverdueRun, "doubtUntilMs" | "editedByMs" | "isZoneInDoubt" | "isCertain">;
+type Uncertainty = Pick<OverdueRun, "uncertainUntilMs" | "editedByMs" | "isZoneUncertain" | "isCertain">;
 
 /** Returns the reasons to doubt that a run was due, which are an unseen edit and the controller's time zone. */
-function doubtAbout(facts: CronJobFacts, fromMs: number, dueMs: number, now: number): Doubt {
+function assessUncertainty(facts: CronJobFacts, fromMs: number, dueMs: number, now: number): Uncertainty {
   const edit = unseenEdit(facts, dueMs);
   const editedByMs = edit && now < edit.plausibleUntilMs ? edit.byMs : undefined;
   const sureFromMs = editedByMs ?? fromMs;
   const sureDueMs = facts.schedule?.next(sureFromMs) ?? dueMs;
-  const zoneDoubtMs = (facts.dueEverywhere(sureFromMs) ?? sureDueMs) - sureDueMs;
-  const provenMs = sureDueMs + Math.min(Math.max(0, zoneDoubtMs) + OVERDUE_AFTER_MS, MAX_GRACE_MS);
+  const zoneMarginMs = (facts.dueEverywhere(sureFromMs) ?? sureDueMs) - sureDueMs;
+  const provenMs = sureDueMs + Math.min(Math.max(0, zoneMarginMs) + OVERDUE_AFTER_MS, MAX_GRACE_MS);
   const sureMs = edit && editedByMs !== undefined ? Math.min(provenMs, edit.plausibleUntilMs) : provenMs;
   return {
-    doubtUntilMs: zoneDoubtMs > 0 || editedByMs !== undefined ? sureMs : undefined,
+    uncertainUntilMs: zoneMarginMs > 0 || editedByMs !== undefined ? sureMs : undefined,
     editedByMs: now < sureMs ? editedByMs : undefined,
-    isZoneInDoubt: zoneDoubtMs > 0,
-    isCertain: !facts.isZoneGuessed && zoneDoubtMs + OVERDUE_AFTER_MS <= MAX_GRACE_MS,
+    isZoneUncertain: zoneMarginMs > 0,
+    isCertain: !facts.isZoneGuessed && zoneMarginMs + OVERDUE_AFTER_MS <= MAX_GRACE_MS,
   };
 }
 

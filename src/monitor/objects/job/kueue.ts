@@ -56,12 +56,12 @@ export function kueueWaitOf(
   const { since, pod, lookupMs } = start;
   const object = pod ?? job;
   const own = now < lookupMs ? undefined : workloadOf(object, cluster);
-  const ofOwner = own === null && !pod ? workloadOfOwner(job, cluster) : undefined;
-  const workload = ofOwner ?? own;
+  const ownerWorkload = own === null && !pod ? workloadOfOwner(job, cluster) : undefined;
+  const workload = ownerWorkload ?? own;
   const label = [object, ...ancestorsOf(job, cluster)].map(queueOf).find((name) => name !== undefined);
   const queue = workload?.spec.queueName ?? label;
   if (pod) return { ...since, held: "pod", queue, workload };
-  const isOwnerHeld = workload ? workload === ofOwner : label !== queueOf(job);
+  const isOwnerHeld = workload ? workload === ownerWorkload : label !== queueOf(job);
   return { ...since, held: isOwnerHeld ? "owner" : "job", queue, workload };
 }
 

@@ -103,35 +103,35 @@ export function evictionsOf(
     podEventsOf(job, events).filter((event) => isEviction(event) && lastMs(event) > fromMs),
     podOf,
   );
-  const evictions = [...byPod.values()].flatMap((ofPod) => ofPod.slice(0, 1));
+  const evictions = [...byPod.values()].flatMap((onePodEvents) => onePodEvents.slice(0, 1));
   return Map.groupBy(evictions, (event) => indexOf(job, podOf(event)));
 }
 
 /** Returns the event that explains the end of a failed Job's last pod or, if no event is about a pod, why none was created. */
 export function findFailureEvent(job: DeepReadonly<Job>, events: EventList): FailureEvent | undefined {
-  const ofPods = podEventsOf(job, events);
-  const [latest] = ofPods;
+  const podEvents = podEventsOf(job, events);
+  const [latest] = podEvents;
   if (!latest) {
     const rejections = candidatesOf(job, events).filter(({ involvedObject, reason }) => {
       return involvedObject?.uid === job.metadata.uid && reason === "FailedCreate";
     });
     return toFailureEvent("notCreated", rejections.toSorted(latestFirst)[0]);
   }
-  const ofPod = ofPods.filter((event) => podOf(event) === podOf(latest));
-  const timeline = podTimeline(undefined, ofPod);
-  const kill = ofPod.find(({ reason }) => reason === "Killing");
+  const onePodEvents = podEvents.filter((event) => podOf(event) === podOf(latest));
+  const timeline = podTimeline(undefined, onePodEvents);
+  const kill = onePodEvents.find(({ reason }) => reason === "Killing");
   // The kubelet reports `Killing` only for a container that runs.
   const obstacle = kill
     ? undefined
     : timeline.open.find(({ step, reason }) => step !== undefined && reason !== "BackOff");
   return (
-    toFailureEvent("evicted", ofPod.find(isEviction)) ??
+    toFailureEvent("evicted", onePodEvents.find(isEviction)) ??
     toFailureEvent("notStarted", obstacle?.event) ??
     toFailureEvent("killed", whyKilled(timeline, "")?.event) ??
-    unfinishedInit(ofPod) ??
+    unfinishedInit(onePodEvents) ??
     toFailureEvent(
       "deleted",
-      ofPod.find((event) => isDeletionByOthers(event, job, events)),
+      onePodEvents.find((event) => isDeletionByOthers(event, job, events)),
     )
   );
 }

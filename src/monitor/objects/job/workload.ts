@@ -102,8 +102,9 @@ function identifyOwned(job: DeepReadonly<Job>, owner: { kind: string; name: stri
   // The placeholder keeps the owner's name from being read as a part of the Job's.
   const hide = (text: string): string => `-${text}-`.replace(`-${owner.name}-`, "-@-").slice(1, -1);
   const pattern = findPatterns(hide(name), { ...hints, generateName: generateName && hide(generateName) }).guessed;
-  const ofOwner = findPatterns(owner.name, { createdMs: hints.createdMs, hasOwner: true });
-  const guessedOwner = pattern.includes("*") && ofOwner.proven === owner.name ? owner.name : ofOwner.guessed;
+  const ownerPatterns = findPatterns(owner.name, { createdMs: hints.createdMs, hasOwner: true });
+  const guessedOwner =
+    pattern.includes("*") && ownerPatterns.proven === owner.name ? owner.name : ownerPatterns.guessed;
   const keyFor = (ownerName: string): string => {
     const jobName = pattern.replace("@", () => ownerName);
     const isNamedAfterOwner = pattern === "@" || pattern === "@-*";

@@ -144,10 +144,10 @@ export function jobsOfOwner(
   const { namespace = "", name } = metadata;
   const labeled = cluster.byLabel(resources.jobs, { namespace, label: nameLabel, value: name });
   if (!labeled) return undefined;
-  const ofKind = labeled.filter(({ metadata: { labels } }) => {
+  const sameKind = labeled.filter(({ metadata: { labels } }) => {
     return kindLabel === undefined || labels?.[kindLabel] === resource.kind;
   });
-  return [...new Map([...owned, ...ofKind].map((job) => [job.metadata.uid, job])).values()].toSorted(newestJobFirst);
+  return [...new Map([...owned, ...sameKind].map((job) => [job.metadata.uid, job])).values()].toSorted(newestJobFirst);
 }
 
 function newestJobFirst({ metadata: a }: DeepReadonly<Job>, { metadata: b }: DeepReadonly<Job>): number {

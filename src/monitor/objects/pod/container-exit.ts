@@ -154,8 +154,8 @@ const MISSING_FILE = /exec: "([^"]+)": .*(?:no such file|not found)|executable f
 
 /** Returns the command that an image lacks, if the error of the container runtime is about that. */
 export function missingExecutableIn(error: string): string | undefined {
-  const [, ofRunc, ofCrun] = MISSING_FILE.exec(error) ?? [];
-  return ofRunc ?? ofCrun;
+  const [, runcFile, crunFile] = MISSING_FILE.exec(error) ?? [];
+  return runcFile ?? crunFile;
 }
 
 /** Each layer of the container runtime says that it has failed, before the innermost says why. */

@@ -15,8 +15,8 @@ export function podTimeline(
   pod: DeepReadonly<Pod> | undefined,
   events: readonly DeepReadonly<Event>[] = [],
 ): PodTimeline {
-  const ofEvents = events.flatMap((event) => entryOfEvent(event) ?? []);
-  const entries = [...ofEvents, ...(pod ? entriesOfStatus(pod) : [])].sort(inOrder);
+  const eventEntries = events.flatMap((event) => entryOfEvent(event) ?? []);
+  const entries = [...eventEntries, ...(pod ? entriesOfStatus(pod) : [])].sort(inOrder);
   // Only the latest of its kind can end another entry.
   const progress = [...new Map(entries.filter(isProgress).map((entry) => [entryKey(entry), entry])).values()];
   const open = entries.filter((entry) => isObstacle(entry) && !progress.some((later) => ends(later, entry)));

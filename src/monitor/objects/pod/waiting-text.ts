@@ -57,7 +57,7 @@ function isOwnFault(waiting: WaitingPod, last: TimelineEntry | undefined): boole
 }
 
 /** A scheduler that has written about the pod runs. The API server writes the reason `SchedulingGated`. */
-function hasSchedulerAnswered({ pod, step }: WaitingPod, last: TimelineEntry | undefined): boolean {
+function hasSchedulerWritten({ pod, step }: WaitingPod, last: TimelineEntry | undefined): boolean {
   const { reason = "SchedulingGated" } = podCondition(pod, "PodScheduled") ?? {};
   return step === "scheduled" && (reason !== "SchedulingGated" || last?.reason === "FailedScheduling");
 }
@@ -108,9 +108,7 @@ function plainText(waiting: WaitingPod, last: TimelineEntry | undefined): StepTe
     const next = [stepForMissing(missing, { pod }), readEvents("Pod", pod)];
     return { reason: "PodNotScheduled", message: `${LACKS_OBJECT}: ${words}`, next };
   }
-  const text = hasSchedulerAnswered(waiting, last)
-    ? schedulerErrorText(pod)
-    : TEXTS[step](pod, quoted(container?.name));
+  const text = hasSchedulerWritten(waiting, last) ? schedulerErrorText(pod) : TEXTS[step](pod, quoted(container?.name));
   return words ? { ...text, message: `${text.message}: ${words}`, sharedText: words } : text;
 }
 

@@ -20,14 +20,14 @@ export function waitsAmong(
   siblings: SiblingFacts,
   now: number,
 ): readonly Wait[] {
-  const unanswered = histories.filter(
-    ({ changes: [first] }) => first && first.sinceMs + BURST_MS > siblings.answeredUpTo,
+  const unreconciled = histories.filter(
+    ({ changes: [first] }) => first && first.sinceMs + BURST_MS > siblings.reconciledUpTo,
   );
-  const areMany = unanswered.length >= MANY;
+  const areMany = unreconciled.length >= MANY;
   const busyUntil = otherWorkUntil(histories, siblings, areMany);
   const context = { ...siblings, graceMs: siblings.stats.graceMs, now, busyUntil, areMany };
   const waits = oldestWaits(histories, context).map((wait) => withReport(wait, siblings));
-  const handlesOnlySome = !siblings.type.policy.answersAtOnce && leavesManyAlone(waits, total);
+  const handlesOnlySome = !siblings.type.policy.reactsAtOnce && leavesManyAlone(waits, total);
   // Then a new object without a status may be one of the others.
   return handlesOnlySome ? waits.filter(({ reason }) => reason !== "NeverReconciled") : waits;
 }

@@ -17,7 +17,7 @@ export function ownWorkUntil(history: ObjectHistory, siblings: SiblingFacts): nu
 
 /** Returns until when work on another object may occupy the only worker. If many objects wait, this needs recent, clear evidence. */
 export function otherWorkUntil(histories: readonly ObjectHistory[], siblings: SiblingFacts, areMany: boolean): number {
-  if (siblings.type.policy.answersAtOnce) return NEVER;
+  if (siblings.type.policy.reactsAtOnce) return NEVER;
   const untilOf = (history: ObjectHistory): number => {
     const seenAt = lastSeenAt(history);
     // A later write of another object shows that a worker was free.
@@ -31,9 +31,9 @@ export function otherWorkUntil(histories: readonly ObjectHistory[], siblings: Si
 
 /** Returns until when one of a few waiting objects may be queued: while the controller answers older ones in its usual time. */
 export function queueUntil({ sinceMs }: WaitStart, context: RuleContext): number {
-  const { type, areMany, answeredUpTo, lastAnswerAt, graceMs } = context;
-  if (type.policy.answersAtOnce || areMany || answeredUpTo > sinceMs) return NEVER;
-  return Math.min(lastAnswerAt + graceMs, sinceMs + EXCUSE_MS);
+  const { type, areMany, reconciledUpTo, lastReconcileAt, graceMs } = context;
+  if (type.policy.reactsAtOnce || areMany || reconciledUpTo > sinceMs) return NEVER;
+  return Math.min(lastReconcileAt + graceMs, sinceMs + EXCUSE_MS);
 }
 
 /** Whether the work occupies a worker. `Progressing` or `Pending` usually waits for something else, forever after a user's mistake. */

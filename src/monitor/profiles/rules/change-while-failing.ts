@@ -17,7 +17,7 @@ export const changeWhileFailing: WaitRule = {
     if (specWrite?.at === undefined || specWrite.at <= (statusWrite?.at ?? Number.POSITIVE_INFINITY)) return undefined;
     const start = startAt(specWrite.at, 0, "metadata.managedFields");
     const wait = timerWait(object, "ChangeNotAcknowledged", start, EXCUSE_MS, context);
-    const isAlive = context.answeredUpTo > start.sinceMs || context.ranUpTo > start.sinceMs;
+    const isAlive = context.reconciledUpTo > start.sinceMs || context.ranUpTo > start.sinceMs;
     return wait && { ...wait, detail: "failing", isHeld: true, isRemark: isAlive };
   },
   describe: (_, objects, since) => `No response to a change to the failing ${objects} since ${since}`,

@@ -1,10 +1,10 @@
 import type { Digest } from "../digest.ts";
 import { protectsFromDeletion } from "../meanings.ts";
-import { awaitedAnswer } from "../starts.ts";
+import { awaitedReconcile } from "../starts.ts";
 import { eventWait, EXCUSE_MS, timerWait, type WaitRule, startAt, type Wait } from "./rule.ts";
 import { isWrittenAfter } from "./unanswered-change.ts";
 
-export const unansweredDeletion: WaitRule = {
+export const unhandledDeletion: WaitRule = {
   name: "unanswered-deletion",
   evidence: "It has a `deletionTimestamp`, and still has the controller's finalizer",
   healthyCase: "The type has no profile, and the finalizer's name says that it protects an object that is in use",
@@ -14,7 +14,7 @@ export const unansweredDeletion: WaitRule = {
     const { object, changes } = history;
     const { policy, deletionMs } = context.type;
     const [deletion] = changes;
-    if (!deletion || awaitedAnswer(object) !== "DeletionWaiting") return undefined;
+    if (!deletion || awaitedReconcile(object) !== "DeletionWaiting") return undefined;
     const wait = eventWait(object, "DeletionWaiting", deletion, context);
     const isWritten = isWrittenAfter(deletion, history, context);
     const graceMs = isWritten ? Math.max(deletionMs, EXCUSE_MS) : context.stats.deletionGraceMs;
@@ -23,7 +23,7 @@ export const unansweredDeletion: WaitRule = {
       graceMs: context.isUninstalled ? 0 : graceMs,
       detail: finalizerOf(object),
       isHeld: wait.isHeld || isWritten,
-      isRemark: !policy.answersAtOnce && protectsFromDeletion(object.finalizer ?? ""),
+      isRemark: !policy.reactsAtOnce && protectsFromDeletion(object.finalizer ?? ""),
     };
   },
   describe: describeDeletion,
@@ -39,7 +39,7 @@ export const blockedDeletion: WaitRule = {
   mayApply: ({ object }) => object.finalizer !== undefined,
   waitOf({ object }, context) {
     const { deletedAt, finalizer } = object;
-    if (finalizer === undefined || awaitedAnswer(object)) return undefined;
+    if (finalizer === undefined || awaitedReconcile(object)) return undefined;
     const start = startAt(deletedAt, 0, "metadata.deletionTimestamp");
     const graceMs = context.isUninstalled && object.hasFinalizer ? 0 : Math.max(context.type.deletionMs, EXCUSE_MS);
     const wait = timerWait(object, "DeletionWaiting", start, graceMs, context);

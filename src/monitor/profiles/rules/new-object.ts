@@ -1,5 +1,5 @@
 import { isOfKubernetes } from "../../../runtime/kube/index.ts";
-import { isSeen, awaitedAnswer, type WaitStart } from "../starts.ts";
+import { isSeen, awaitedReconcile, type WaitStart } from "../starts.ts";
 import { ownWorkUntil, queueUntil } from "./busy.ts";
 import { eventWait, BURST_MS, EXCUSE_MS, type WaitRule, type RuleContext } from "./rule.ts";
 
@@ -15,7 +15,7 @@ export const newObject: WaitRule = {
     const { object, changes } = history;
     const { type, hasReconciled } = context;
     const [creation] = changes;
-    if (!creation || awaitedAnswer(object) !== "NeverReconciled") return undefined;
+    if (!creation || awaitedReconcile(object) !== "NeverReconciled") return undefined;
     // The type may have no status that a controller writes.
     if (type.isAssumed && !hasReconciled) return undefined;
     const plain = eventWait(object, "NeverReconciled", creation, context);
@@ -27,7 +27,7 @@ export const newObject: WaitRule = {
     );
     const graceMs = Math.max(wait.graceMs, busyUntil - creation.sinceMs);
     const { namedController } = object;
-    const isForOther = namedController !== undefined && !context.stats.answeringControllers.has(namedController);
+    const isForOther = namedController !== undefined && !context.stats.activeControllers.has(namedController);
     if (isForOther) return { ...wait, graceMs, isHeld: true, isRemark: true };
     // An operator may leave objects to another instance. The controllers of the control plane have none.
     const mayIgnore = !type.policy.isBuiltIn || !isOfKubernetes(type.group);
@@ -40,7 +40,7 @@ export const newObject: WaitRule = {
 /** Whether the controller still works through the objects that were created with this one, so it has not skipped it. */
 function isInBacklog(
   { sinceMs }: WaitStart,
-  { areMany, answeredUpTo, lastAnswerAt, graceMs, now }: RuleContext,
+  { areMany, reconciledUpTo, lastReconcileAt, graceMs, now }: RuleContext,
 ): boolean {
-  return areMany && answeredUpTo < sinceMs + BURST_MS && now - lastAnswerAt < graceMs;
+  return areMany && reconciledUpTo < sinceMs + BURST_MS && now - lastReconcileAt < graceMs;
 }

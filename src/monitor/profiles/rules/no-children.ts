@@ -1,4 +1,4 @@
-import { awaitedAnswer } from "../starts.ts";
+import { awaitedReconcile } from "../starts.ts";
 import { eventWait, type WaitRule } from "./rule.ts";
 
 const GRACE_MS = 15 * 60_000;
@@ -13,7 +13,7 @@ export const noChildren: WaitRule = {
     "A newer object of the type owns a Deployment, StatefulSet or DaemonSet. In that case the controller is working, and this " +
     "object may not need one",
   deadline: "after 15 minutes",
-  mayApply: ({ object, changes }) => changes.length > 0 && awaitedAnswer(object) === "NeverReconciled",
+  mayApply: ({ object, changes }) => changes.length > 0 && awaitedReconcile(object) === "NeverReconciled",
   suspectsAmong(histories, { hasReconciled, type, workloadsOf }) {
     if (hasReconciled || !type.isAssumed) return [];
     const owners = histories.filter(({ object }) => workloadsOf(object).length > 0);

@@ -1,6 +1,6 @@
 import type { Digest, ReportedError } from "../digest.ts";
 import type { ProfiledType } from "../profiled-type.ts";
-import { FIRST_SEEN, isSeen, type AwaitedAnswer, PRECISION_MS, type WaitStart } from "../starts.ts";
+import { FIRST_SEEN, isSeen, type AwaitedReconcile, PRECISION_MS, type WaitStart } from "../starts.ts";
 
 /** Finds one way in which an object can wait for its controller. All times in this file are wall time in milliseconds. */
 export interface WaitRule {
@@ -24,10 +24,10 @@ export interface WaitRule {
 export interface Wait extends WaitStart {
   readonly rule: WaitRule;
   readonly object: Digest;
-  readonly reason: AwaitedAnswer | "RunOverdue" | "RequestNotHandled" | "WorkOverdue" | "StatusOutdated";
+  readonly reason: AwaitedReconcile | "RunOverdue" | "RequestNotHandled" | "WorkOverdue" | "StatusOutdated";
   /** What it waits in or for, such as a phase or a finalizer. */
   readonly detail?: string | undefined;
-  /** This much of its age is normal. With `unansweredChanges` it can be negative, because the first change came before `sinceMs`. */
+  /** This much of its age is normal. With `missedChanges` it can be negative, because the first change came before `sinceMs`. */
   readonly graceMs: number;
   /** Whether the controller has handled something newer, so it has forgotten or ignores this one. */
   readonly isOvertaken: boolean;
@@ -38,7 +38,7 @@ export interface Wait extends WaitStart {
   /** Since when the controller has not answered anything like it. */
   readonly silentSinceMs: number;
   /** The number of changes since the last answer, if the object dates only the last of them. `earliestMs` is then that answer. */
-  readonly unansweredChanges?: number;
+  readonly missedChanges?: number;
   /** An error that the controller has reported about itself since the wait began. */
   readonly report?: ErrorReport;
 }
@@ -85,7 +85,7 @@ export interface SiblingFacts {
     /** The fields whose status equals their spec in some object. */
     readonly copiedFields: ReadonlySet<string>;
     /** The `namedController` of each reconciled object: the controller that its spec asks for. */
-    readonly answeringControllers: ReadonlySet<string>;
+    readonly activeControllers: ReadonlySet<string>;
   };
   /** The Deployments, StatefulSets and DaemonSets that an object owns. */
   readonly workloadsOf: (object: Digest) => readonly Digest[];
@@ -98,10 +98,10 @@ export interface SiblingFacts {
   /** The latest write of any status. */
   readonly lastStatusAt: number;
   readonly hasReconciled: boolean;
-  readonly lastAnswerAt: number;
+  readonly lastReconcileAt: number;
   readonly lastRunAt: number;
   /** The time of the newest change that has an answer. */
-  readonly answeredUpTo: number;
+  readonly reconciledUpTo: number;
   /** The time of the newest change that the controller has reacted to with only a finalizer or a failure. */
   readonly sawUpTo: number;
   /** The due time of the newest run. */
@@ -128,8 +128,8 @@ export const BURST_MS = 60_000;
 export const MIN_GRACE_MS: number = 3 * 60_000;
 
 /** The time from which the threshold of a wait counts, apart from its grace period. */
-export function countedFrom({ sinceMs, earliestMs = sinceMs, unansweredChanges }: Wait): number {
-  return unansweredChanges === undefined ? sinceMs : earliestMs;
+export function countedFrom({ sinceMs, earliestMs = sinceMs, missedChanges }: Wait): number {
+  return missedChanges === undefined ? sinceMs : earliestMs;
 }
 
 /** Returns a wait that the controller should end as soon as it receives the watch event. */
@@ -141,10 +141,10 @@ export function eventWait(object: Digest, reason: Wait["reason"], start: WaitSta
     object,
     reason,
     graceMs: context.graceMs,
-    isOvertaken: context.answeredUpTo > sinceMs,
+    isOvertaken: context.reconciledUpTo > sinceMs,
     isHeld: isSeen(object) || context.sawUpTo > sinceMs,
     isRemark: false,
-    silentSinceMs: Math.max(start.sinceMs, context.lastAnswerAt),
+    silentSinceMs: Math.max(start.sinceMs, context.lastReconcileAt),
   };
 }
 
@@ -163,10 +163,10 @@ export function timerWait(
     object,
     reason,
     graceMs,
-    isOvertaken: Math.max(context.answeredUpTo, context.ranUpTo) > deadline,
+    isOvertaken: Math.max(context.reconciledUpTo, context.ranUpTo) > deadline,
     isHeld: context.sawUpTo > deadline,
     isRemark: false,
-    silentSinceMs: Math.max(start.sinceMs, context.lastAnswerAt, context.lastRunAt),
+    silentSinceMs: Math.max(start.sinceMs, context.lastReconcileAt, context.lastRunAt),
   };
 }
 

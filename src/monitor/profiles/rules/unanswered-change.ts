@@ -1,8 +1,8 @@
-import { datedByWorkloads, awaitedAnswer, OF_WORKLOAD, PRECISION_MS, type WaitStart } from "../starts.ts";
+import { datedByWorkloads, awaitedReconcile, OF_WORKLOAD, PRECISION_MS, type WaitStart } from "../starts.ts";
 import { ownWorkUntil, queueUntil } from "./busy.ts";
 import { eventWait, type ObjectHistory, type WaitRule, type RuleContext } from "./rule.ts";
 
-export const unansweredChange: WaitRule = {
+export const unreconciledChange: WaitRule = {
   name: "unanswered-change",
   evidence:
     "Its `observedGeneration` is lower than `metadata.generation`. The field may be nested up to five levels " +
@@ -14,7 +14,7 @@ export const unansweredChange: WaitRule = {
   mayApply: ({ changes }) => changes.length > 0,
   waitOf(history, context) {
     const { object, changes } = history;
-    if (awaitedAnswer(object) !== "ChangeNotAcknowledged") return undefined;
+    if (awaitedReconcile(object) !== "ChangeNotAcknowledged") return undefined;
     // Many controllers write the status, and acknowledge a generation only now and then.
     const first = changes.find((one) => context.stats.acknowledgesChanges || !isWrittenAfter(one, history, context));
     if (!first) return undefined;
@@ -26,44 +26,44 @@ export const unansweredChange: WaitRule = {
     const deadline = Math.max((bound?.earliestMs ?? change.sinceMs) + wait.graceMs, busyUntil);
     return { ...wait, ...bound, graceMs: deadline - change.sinceMs, isHeld: wait.isHeld || hasReacted };
   },
-  describe: ({ unansweredChanges }, objects, since) =>
-    unansweredChanges === undefined
+  describe: ({ missedChanges }, objects, since) =>
+    missedChanges === undefined
       ? `No response to a change to ${objects} since ${since}`
-      : `No response to ${unansweredChanges} changes to ${objects}, counting from its last response at ${since}`,
+      : `No response to ${missedChanges} changes to ${objects}, counting from its last response at ${since}`,
 };
 
 /** Two generations may be only one change, if an operator fills in defaults. */
 const MIN_REPEATED_CHANGES = 3;
 /** A burst of changes may still be on its way to the controller. An old answer says less about when the first came. */
-const MIN_LAST_WAIT_MS = { afterRecentAnswer: 20_000, otherwise: 90_000 };
-const RECENT_ANSWER_MS = 3_600_000;
+const MIN_LAST_WAIT_MS = { afterRecentReconcile: 20_000, otherwise: 90_000 };
+const RECENT_RECONCILE_MS = 3_600_000;
 
 /** Dates several unanswered changes by the last answer. Users retry when nothing happens, and managedFields date only the last change. */
 function boundOfFirstChange(
   { sinceMs, source }: WaitStart,
   { object: { wanted, handled, statusWrite } }: ObjectHistory,
   { isOnce, now, stats }: RuleContext,
-): { readonly earliestMs: number; readonly unansweredChanges: number } | undefined {
+): { readonly earliestMs: number; readonly missedChanges: number } | undefined {
   if (!isOnce || source !== "metadata.managedFields" || !statusWrite?.isToStatus) return undefined;
   if (typeof wanted !== "number" || typeof handled !== "number") return undefined;
-  const unansweredChanges = wanted - handled;
+  const missedChanges = wanted - handled;
   const earliestMs = statusWrite.at ?? sinceMs;
-  const minWaitMs = MIN_LAST_WAIT_MS[now - earliestMs < RECENT_ANSWER_MS ? "afterRecentAnswer" : "otherwise"];
+  const minWaitMs = MIN_LAST_WAIT_MS[now - earliestMs < RECENT_RECONCILE_MS ? "afterRecentReconcile" : "otherwise"];
   const isOverdue = now - sinceMs >= Math.max(minWaitMs, 2 * (stats.usualMs ?? 0));
-  const isRepeated = unansweredChanges >= MIN_REPEATED_CHANGES && earliestMs < sinceMs;
-  return isOverdue && isRepeated ? { earliestMs, unansweredChanges } : undefined;
+  const isRepeated = missedChanges >= MIN_REPEATED_CHANGES && earliestMs < sinceMs;
+  return isOverdue && isRepeated ? { earliestMs, missedChanges } : undefined;
 }
 
 /** Whether a controller that need not acknowledge at once has written the status after a change. */
 export function isWrittenAfter({ sinceMs }: WaitStart, { object }: ObjectHistory, { type }: RuleContext): boolean {
-  return !type.policy.answersAtOnce && (object.statusWrite?.at ?? 0) >= sinceMs - PRECISION_MS;
+  return !type.policy.reactsAtOnce && (object.statusWrite?.at ?? 0) >= sinceMs - PRECISION_MS;
 }
 
 /** Whether the writer of the status has since changed a workload of the object, so its watch has delivered the change. */
 function hasChangedWorkload({ sinceMs, source }: WaitStart, { object }: ObjectHistory, context: RuleContext): boolean {
-  const { managers, at: answeredAt = Number.POSITIVE_INFINITY } = object.statusWrite ?? {};
+  const { managers, at: writtenAt = Number.POSITIVE_INFINITY } = object.statusWrite ?? {};
   // A change without a time is only known to be later than the last answer.
-  const from = source === OF_WORKLOAD ? answeredAt + PRECISION_MS : sinceMs - PRECISION_MS;
+  const from = source === OF_WORKLOAD ? writtenAt + PRECISION_MS : sinceMs - PRECISION_MS;
   return context
     .workloadsOf(object)
     .some(({ specWrite }) => specWrite?.at !== undefined && specWrite.managers === managers && specWrite.at >= from);

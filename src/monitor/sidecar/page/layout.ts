@@ -54,24 +54,26 @@ function ownProblem(state: SidecarPageState): string | undefined {
 }
 
 function allClear({
-  jobs: { objects, young },
+  jobs: { objects, young: pending },
   caches,
   controllers: { listed, coverage },
 }: SidecarPageState): ReturnType<Layout["allClear"]> {
   const { jobs = 0, pods = 0, cronjobs = 0 } = objects;
-  const ofTargets = caches.filter(({ target, isServer }) => target !== "self" && !isServer);
-  const healthy = ofTargets.filter(isHealthyCache).length;
+  const targetCaches = caches.filter(({ target, isServer }) => target !== "self" && !isServer);
+  const healthy = targetCaches.filter(isHealthyCache).length;
   const following =
-    ofTargets.length > 0 ? `${healthy} of ${ofTargets.length} target caches are keeping up with the API server. ` : "";
+    targetCaches.length > 0
+      ? `${healthy} of ${targetCaches.length} target caches are keeping up with the API server. `
+      : "";
   const checked = `${pluralize(jobs, "Job")}, ${pluralize(pods, "pod")} and ${pluralize(cronjobs, "CronJob")}`;
-  const unlisted = young > 0 ? `Run stalewatch jobs --all to see ${pluralize(young, "pending problem")}. ` : "";
+  const unlisted = pending > 0 ? `Run stalewatch jobs --all to see ${pluralize(pending, "pending problem")}. ` : "";
   const ok = listed.filter(({ status }) => status === "ok").length;
   const unknown = listed.filter(({ status }) => status === "unknown").length;
-  const answering = `${ok} of ${listed.length} controllers are known to respond${unknown > 0 ? `, and ${unknown} cannot be checked` : ""}`;
+  const working = `${ok} of ${listed.length} controllers are known to respond${unknown > 0 ? `, and ${unknown} cannot be checked` : ""}`;
   const caveat = coverage.caveat === undefined ? "" : `${coverage.caveat}. `;
   return {
     headline: jobs + cronjobs === 0 ? "There are no Jobs" : "Nothing is stuck",
-    why: `${caveat}Stalewatch checked ${checked}. ${unlisted}${following}${answering}. ${coverage.brief}.`,
+    why: `${caveat}Stalewatch checked ${checked}. ${unlisted}${following}${working}. ${coverage.brief}.`,
   };
 }
 

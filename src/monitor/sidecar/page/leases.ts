@@ -33,11 +33,11 @@ function pageWithoutLeases(page: Page<LeasesPageState>): Page<LeasesPageState> {
 
 export const stuckObjectsSection: Section<LeasesPageState> = {
   ...stuckSection,
-  render: (page, answer) => stuckSection.render?.(pageWithoutLeases(page), answer),
+  render: (page, summary) => stuckSection.render?.(pageWithoutLeases(page), summary),
   lists: (page) => stuckSection.lists?.(pageWithoutLeases(page)) ?? {},
   counters: (state) => stuckSection.counters?.(withoutControllerLeases(state)) ?? [],
-  answers(state) {
+  summaries(state) {
     const worst = state.findings.problems.find(({ list }) => list === "stuck");
-    return worst && isOfController(worst, state) ? [] : (stuckSection.answers?.(state) ?? []);
+    return worst && isOfController(worst, state) ? [] : (stuckSection.summaries?.(state) ?? []);
   },
 };

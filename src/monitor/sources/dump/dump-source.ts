@@ -29,8 +29,8 @@ export class DumpSource extends SavedSource {
     const { types, unread, unchecked, unreadable, links } = digests.list();
     const timeOf = (file: string): number => dump.times.fileTime(file, bound);
     const readAt = new Map(types.map((type) => [type.type, timesOf(type, timeOf)]));
-    const ofOthers = dump.kept > 0 || types.length === 0 ? dump.times.range(bound) : [];
-    const times = [...readAt.values(), ofOthers].flat().toSorted((a, b) => a - b);
+    const otherTimes = dump.kept > 0 || types.length === 0 ? dump.times.range(bound) : [];
+    const times = [...readAt.values(), otherTimes].flat().toSorted((a, b) => a - b);
     const now = times.at(-1) ?? dump.times.range(bound)[1];
     this.#dump = dump;
     this.#bound = bound;
@@ -60,8 +60,8 @@ export class DumpSource extends SavedSource {
   override knownUntil(types: readonly Resource[], object?: DeepReadonly<KubeObject>): number {
     if (!object) return this.now();
     const { times } = this.#dump;
-    const ofTypes = types.map((type) => times.typeTime(type, object.metadata.namespace, this.#bound));
-    return Math.min(times.objectTime(object, this.#bound), ...ofTypes);
+    const typeTimes = types.map((type) => times.typeTime(type, object.metadata.namespace, this.#bound));
+    return Math.min(times.objectTime(object, this.#bound), ...typeTimes);
   }
 
   /** Returns the Leases with each `renewTime` moved by the age of its file, so that a newer file does not make a Lease look expired. */
@@ -90,13 +90,13 @@ export class DumpSource extends SavedSource {
 }
 
 /** The times of the files that contain a type, oldest first. */
-function timesOf({ objects, answered }: DumpedType, timeOf: (file: string) => number): readonly number[] {
-  const files = new Set([...objects.values(), ...answered.values()].map(({ file }) => file));
+function timesOf({ objects, handled }: DumpedType, timeOf: (file: string) => number): readonly number[] {
+  const files = new Set([...objects.values(), ...handled.values()].map(({ file }) => file));
   return Array.from(files, timeOf).toSorted((a, b) => a - b);
 }
 
 function deliver(
-  { type, objects, known, answered }: DumpedType,
+  { type, objects, known, handled }: DumpedType,
   observer: DigestObserver,
   timeOf: (file: string) => number,
 ): void {
@@ -104,7 +104,7 @@ function deliver(
   if (known.size === 0) observer.addType(type);
   for (const { object, file } of objects.values()) observer.set(type, object, { at: timeOf(file), isLive: false });
   // A bound pod shows only that the scheduler has answered its creation. Its later writes are those of the kubelet.
-  for (const { object, file } of answered.values()) {
+  for (const { object, file } of handled.values()) {
     const observation = { at: timeOf(file), isLive: false };
     const writes = { specWrite: undefined, otherWrite: undefined, statusWrite: undefined, deletedAt: undefined };
     observer.set(type, { ...object, ...writes, state: "active", isReconciled: true }, observation);

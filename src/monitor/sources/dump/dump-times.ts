@@ -116,9 +116,9 @@ export class DumpTimes {
       file.latest = this.#at ?? latestTimeOf(file, this.#startedMs ?? updatedMs);
       file.earliest = this.#at !== undefined || isDated || file.newestMs === NEVER ? file.latest : file.newestMs;
     }
-    for (const [type, ofType] of this.#byType) {
+    for (const [type, typeTimes] of this.#byType) {
       const newest = (bound: TimeBound): number =>
-        ofType.values().reduce((ms, file) => Math.max(ms, file[bound]), NEVER);
+        typeTimes.values().reduce((ms, file) => Math.max(ms, file[bound]), NEVER);
       this.#readMs.set(type, { earliest: newest("earliest"), latest: newest("latest") });
     }
   }
@@ -138,7 +138,7 @@ export class DumpTimes {
   }
 
   /** Returns an unread part saying that the result for these objects, if any, depends on the time. `problem` follows their names. */
-  doubtAbout(names: readonly string[], problem: string, required: boolean = true): readonly Unread[] {
+  timeCaveatFor(names: readonly string[], problem: string, required: boolean = true): readonly Unread[] {
     const [first] = names;
     if (first === undefined) return [];
     const uncertain = this.#files.values().filter(({ earliest, latest }) => earliest < latest);

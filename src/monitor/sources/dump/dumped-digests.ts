@@ -34,7 +34,7 @@ export interface DumpedType {
   /** The UID and version of each object, including those outside the profile's `fieldSelector`. */
   readonly known: Map<string, ObjectVersion>;
   /** The newest object per controller that has left the profile's `fieldSelector`, such as a bound pod. It proves a reaction. */
-  readonly answered: Map<string | undefined, DumpedDigest>;
+  readonly handled: Map<string | undefined, DumpedDigest>;
   /** The namespaces of all its objects. "" represents none. */
   readonly namespaces: Set<string>;
   hasStatus: boolean;
@@ -200,7 +200,7 @@ export class DumpedDigests {
       resource: digestResource(type, "all"),
       objects: new Map(),
       known: new Map(),
-      answered: new Map(),
+      handled: new Map(),
       namespaces: new Set(),
       hasStatus: false,
     };
@@ -221,14 +221,14 @@ function ownersOfWorkloads(
   return new Set(owners.filter((owner) => !except.has(owner)));
 }
 
-function keep({ type, objects, known, answered }: DumpedType, digest: DumpedDigest, json: Json): void {
+function keep({ type, objects, known, handled }: DumpedType, digest: DumpedDigest, json: Json): void {
   const { metadata, controller, createdAt = 0 } = digest.object;
   const key = keyOf(metadata);
   known.set(key, { uid: metadata.uid, resourceVersion: metadata.resourceVersion });
   if (isSelected(type, json)) return void objects.set(key, digest);
   objects.delete(key);
-  const newest = answered.get(controller)?.object.createdAt ?? 0;
-  if (createdAt > newest && !wasCreatedOnNode(json)) answered.set(controller, digest);
+  const newest = handled.get(controller)?.object.createdAt ?? 0;
+  if (createdAt > newest && !wasCreatedOnNode(json)) handled.set(controller, digest);
 }
 
 function isSelected({ profile: { fieldSelector = "" } }: ProfiledType, json: Json): boolean {

@@ -27,9 +27,9 @@ const TYPES: ReadonlyMap<string, ItemType> = new Map(
 
 /** Returns the type of an object from its own fields, its list, its shape or the path of its file. Undefined if none shows it. */
 export function inferType(json: Json, list: unknown, file: string): ItemType | undefined {
-  const ofList = itemTypeOf(list);
-  const apiVersion = scalarText(json["apiVersion"]) || ofList?.apiVersion;
-  const kind = scalarText(json["kind"]) || ofList?.kind;
+  const listItemType = itemTypeOf(list);
+  const apiVersion = scalarText(json["apiVersion"]) || listItemType?.apiVersion;
+  const kind = scalarText(json["kind"]) || listItemType?.kind;
   const known = TYPES.get(kind?.toLowerCase() ?? "");
   if (apiVersion && kind) return known?.apiVersion === apiVersion ? known : { apiVersion, kind };
   if (kind || !isRecord(json["metadata"]) || json["metadata"]["name"] === undefined) return undefined;

@@ -67,22 +67,22 @@ export class RoleIndex {
 
   /** Returns the likely controllers of the custom types. Those of built-in types have no workload, and others may write their status. */
   linksOf(types: readonly LinkedType[], problem: string | undefined): RbacLinks {
-    const ofStatus = this.#scopesOf("statuses");
-    const ofType = this.#scopesOf("updates");
+    const statusScopes = this.#scopesOf("statuses");
+    const updateScopes = this.#scopesOf("updates");
     const watchers = this.#accountsBy("watches");
     const entries = types.flatMap((type): readonly (readonly [string, TypeLinks])[] => {
       if (isOfKubernetes(type.group)) return [];
       const scope = type.namespaced ? "somewhere" : "everywhere";
       const lacksSubresource = type.hasStatus === false;
-      const isByType = lacksSubresource && accountsFor(type, ofStatus[scope]).length === 0;
-      const writers = isByType ? ofType : ofStatus;
+      const isByType = lacksSubresource && accountsFor(type, statusScopes[scope]).length === 0;
+      const writers = isByType ? updateScopes : statusScopes;
       // The tools of people may write a type too, but only a controller has to watch it.
       const isController = (account: string): boolean => !isByType || accountsFor(type, watchers).includes(account);
       const byName = accountsFor(type, writers[scope]).filter(isController);
-      const byGroup = [...(ofStatus[scope].get(`${type.group}/*`) ?? [])].toSorted();
+      const byGroup = [...(statusScopes[scope].get(`${type.group}/*`) ?? [])].toSorted();
       const inCluster = accountsFor(type, writers.everywhere).filter(isController);
       const clusterWide = [
-        ...new Set([...inCluster, ...(ofStatus.everywhere.get(`${type.group}/*`) ?? [])]),
+        ...new Set([...inCluster, ...(statusScopes.everywhere.get(`${type.group}/*`) ?? [])]),
       ].toSorted();
       const name = pluralOf(type);
       const releases = this.#releases.get(name) ?? [];
@@ -93,7 +93,7 @@ export class RoleIndex {
     // The copy does not keep the text of a file or a response in memory.
     return structuredClone({
       types: Object.fromEntries(entries),
-      admins: [...(ofStatus.somewhere.get("*/*") ?? [])].toSorted(),
+      admins: [...(statusScopes.somewhere.get("*/*") ?? [])].toSorted(),
       problem,
     });
   }
@@ -115,11 +115,11 @@ export class RoleIndex {
 
   #statusRights(
     types: readonly LinkedType[],
-    ofMissingRole: readonly string[],
+    missingRoleScopes: readonly string[],
     limitOf: (type: ServedApiType) => Pick<TypeRights, "provenFor">,
   ): StatusRights {
     const grants = [...Map.groupBy(this.#bindings, ({ role }) => role)].flatMap(([role, bindings]) => {
-      const statuses = this.#roleNames.has(role) ? [...this.#allowedBy(role, "someStatuses")] : ofMissingRole;
+      const statuses = this.#roleNames.has(role) ? [...this.#allowedBy(role, "someStatuses")] : missingRoleScopes;
       const subjects = new Set(bindings.flatMap(({ accounts, groups }) => [...accounts, ...groups]));
       return statuses.length > 0 ? { statuses, subjects: [...subjects] } : [];
     });

@@ -44,9 +44,9 @@ function typesIn(rules: readonly Json[], verbs: ReadonlySet<string>, wanted: str
   });
 }
 
-/** Returns the ServiceAccount of a subject as NAMESPACE/NAME. `ofBinding` is the namespace of its binding. */
-export function accountOf({ kind, name, namespace }: Json, ofBinding: string): string | undefined {
-  if (kind === "ServiceAccount") return `${scalarText(namespace) || ofBinding}/${scalarText(name)}`;
+/** Returns the ServiceAccount of a subject as NAMESPACE/NAME. `bindingNamespace` is the namespace of its binding. */
+export function accountOf({ kind, name, namespace }: Json, bindingNamespace: string): string | undefined {
+  if (kind === "ServiceAccount") return `${scalarText(namespace) || bindingNamespace}/${scalarText(name)}`;
   const user = kind === "User" ? /^system:serviceaccount:([^:]+):([^:]+)$/.exec(scalarText(name) ?? "") : null;
   return user ? `${user[1]}/${user[2]}` : undefined;
 }

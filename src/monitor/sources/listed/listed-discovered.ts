@@ -57,7 +57,7 @@ export class ListedDiscovered implements DiscoveredDigests {
   readonly #results: Map<ProfiledType, DigestList | Exclusion> = new Map();
   #objects = 0;
   /** When the API server last responded to a list, on the monotonic clock. */
-  #answeredAt = 0;
+  #respondedAt = 0;
 
   constructor(options: ListedDiscoveredOptions) {
     this.#options = options;
@@ -74,7 +74,7 @@ export class ListedDiscovered implements DiscoveredDigests {
     if (!this.#delivery) return;
     const { observer, keptLabels } = this.#delivery;
     const { clock, signal } = this.#options;
-    this.#answeredAt = clock.monotonic();
+    this.#respondedAt = clock.monotonic();
     await runInParallel(this.#types, clock, async (type) => {
       this.#results.set(type, await this.#list(type, keptLabels));
       this.#report();
@@ -110,7 +110,7 @@ export class ListedDiscovered implements DiscoveredDigests {
 
   async #list(type: ProfiledType, keptLabels: KeptLabels): Promise<DigestList | Exclusion> {
     const { namespaces, timeoutMs, clock } = this.#options;
-    if (clock.monotonic() - this.#answeredAt >= timeoutMs)
+    if (clock.monotonic() - this.#respondedAt >= timeoutMs)
       return asUnreadable(
         "the API server has stopped responding to list requests: try again, or increase --request-timeout",
       );
@@ -142,13 +142,13 @@ export class ListedDiscovered implements DiscoveredDigests {
     try {
       for await (const page of this.#client.list(resource, { ...scope, signal: deadline.signal })) {
         deadline.clear();
-        this.#answeredAt = clock.monotonic();
+        this.#respondedAt = clock.monotonic();
         yield page;
         deadline.set(ms, () => noResponse(ms));
       }
     } catch (error) {
       if (deadline.hasPassed) throw deadline.signal.reason;
-      this.#answeredAt = clock.monotonic();
+      this.#respondedAt = clock.monotonic();
       throw error;
     }
   }

@@ -258,7 +258,7 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
     });
     const { cluster } = this.#options;
     // While etcd hangs, the API server still reports its version, so that does not prove that it answers.
-    if (!outageOf(cluster, this.env.clock) && !Availability.of(cluster.transport).hasAnswered)
+    if (!outageOf(cluster, this.env.clock) && !Availability.of(cluster.transport).hasResponded)
       throw apiTimeout(cluster);
   }
 
@@ -287,7 +287,7 @@ function asFieldValue(text: string): string {
 }
 
 export function apiTimeout({ server, transport }: Pick<Cluster, "server" | "transport">): StalewatchError {
-  if (!Availability.of(transport).hasAnswered) {
+  if (!Availability.of(transport).hasResponded) {
     const remedy = "check it and the network, or increase --request-timeout";
     return new StalewatchError("EVALUATION_TIMEOUT", `the API server ${server} did not respond in time`, remedy);
   }

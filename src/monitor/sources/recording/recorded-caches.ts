@@ -86,10 +86,10 @@ export class RecordedCaches {
     if (!head) return;
     const { table } = head;
     if (namespace !== undefined) head.isPartial = true;
-    const [version, answeredAt] = [resourceVersionIn(list), this.#now];
-    const outcome = table.read({ version, sentAt, answeredAt, source: "list", newestBefore: table.newest });
+    const [version, respondedAt] = [resourceVersionIn(list), this.#now];
+    const outcome = table.read({ version, sentAt, respondedAt, source: "list", newestBefore: table.newest });
     // Events between the end of the watch and this list are unknown.
-    if (outcome === "kept") table.skipTo(version, answeredAt);
+    if (outcome === "kept") table.skipTo(version, respondedAt);
   }
 
   #headOf({ apiVersion, kind }: Json): TypeHead | undefined {
@@ -129,7 +129,7 @@ export class RecordedCaches {
         get table() {
           return head()?.table ?? EMPTY;
         },
-        get doubt() {
+        get unreliableReason() {
           if (head()?.isPartial) return "the recording contains only some namespaces";
           return head() ? undefined : "the recording contains no list of this type";
         },

@@ -203,7 +203,7 @@ export class WatchedDigests implements DigestSource {
     return Array.from(this.#removed, noLongerServed);
   }
 
-  headOf(type: ProfiledType, object: Digest): Pick<HeadWatch, "table" | "doubt"> | undefined {
+  headOf(type: ProfiledType, object: Digest): Pick<HeadWatch, "table" | "unreliableReason"> | undefined {
     return this.#options.headOf?.(type, object);
   }
 }

@@ -142,8 +142,8 @@ export class WatchedSource implements ObjectSource {
     const resource: Resource = resources.leases;
     const leases = { resource, scope: cachedScope(resource, undefined) };
     if (options.triesAllLeases && namespaces.length > 0) this.#allLeases = new Informer({ ...leases, client, env });
-    const ofLeases = new CachedObjects(() => (this.#allLeases ? [this.#allLeases] : []));
-    this.#allLeasesSeenUntil = ofLeases.seenUntil(LEASES, env.clock);
+    const cachedLeases = new CachedObjects(() => (this.#allLeases ? [this.#allLeases] : []));
+    this.#allLeasesSeenUntil = cachedLeases.seenUntil(LEASES, env.clock);
   }
 
   /** Returns the loops that the caller must run, each until the signal aborts. */

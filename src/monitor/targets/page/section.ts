@@ -1,6 +1,6 @@
 import {
   age,
-  type Answer,
+  type Summary,
   type Content,
   html,
   icon,
@@ -45,10 +45,10 @@ export const targetsSection: Section<TargetsPageState> = {
   render: renderTargets,
   lists: (page) => ({ targets: () => renderTargets(page) }),
   // Answers are the headlines of the page. The section of the caches has the one for a stale cache.
-  answers: (state) =>
+  summaries: (state) =>
     unmeasured(state)
       .filter(({ status }) => status !== "stale")
-      .map(unmeasuredAnswer),
+      .map(unmeasuredSummary),
   counters(state) {
     const down = state.targets.filter(({ up }) => up === false).length;
     const note = `of ${state.targets.length}${down > 0 ? `, ${down} down` : ""}`;
@@ -123,7 +123,7 @@ function unmeasured(state: TargetsPageState): readonly TargetRow[] {
   return targetRows(state).filter(({ target }) => !isMeasured(target, state.targets, measurable));
 }
 
-function unmeasuredAnswer({ target: { name }, status, text }: TargetRow): Answer {
+function unmeasuredSummary({ target: { name }, status, text }: TargetRow): Summary {
   if (status === "down") {
     return { tone: "warning", headline: `Target ${name} is down`, why: text, next: runbook("StalewatchTargetDown") };
   }

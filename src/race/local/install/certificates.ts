@@ -14,17 +14,19 @@ const USUAL_KEYS: readonly string[] = ["tls.crt", "tls.key", "ca.crt"];
 /** Returns the Secrets that the pod's namespace lacks, each with the usual keys and those that the container names. */
 export function certificateSecrets(objects: readonly Json[], workload: OperatorPod, pair: KeyPair): readonly Json[] {
   const { namespace, pod } = workload;
-  const ofKind = (kind: string): readonly Json[] =>
+  const withKind = (kind: string): readonly Json[] =>
     objects.filter((object) => object["kind"] === kind && namespaceOf(object, namespace) === namespace);
   const issued = [
-    ...ofKind("Certificate").map((certificate) => textAt(fieldsAt(certificate, "spec"), "secretName")),
-    ...ofKind("Service").map((each) => textAt(fieldsAt(fieldsAt(each, "metadata"), "annotations"), OF_OPENSHIFT)),
+    ...withKind("Certificate").map((certificate) => textAt(fieldsAt(certificate, "spec"), "secretName")),
+    ...withKind("Service").map((each) => textAt(fieldsAt(fieldsAt(each, "metadata"), "annotations"), OF_OPENSHIFT)),
   ];
-  const ofJobs = new Set(ofKind("Job").flatMap(namesInCertificateJob));
+  const jobSecrets = new Set(withKind("Job").flatMap(namesInCertificateJob));
   const mounted = recordsIn(valueAt(pod, "spec", "volumes")).flatMap(secretsOf);
-  const expected = mounted.filter(({ name, isOptional }) => ofJobs.has(name) || (!isOptional && /cert|tls/.test(name)));
+  const expected = mounted.filter(
+    ({ name, isOptional }) => jobSecrets.has(name) || (!isOptional && /cert|tls/.test(name)),
+  );
   const names = new Set([...issued, ...expected.map(({ name }) => name)]);
-  const missing = [...names].filter((name) => name !== "" && !ofKind("Secret").map(readName).includes(name));
+  const missing = [...names].filter((name) => name !== "" && !withKind("Secret").map(readName).includes(name));
   return missing.map((name) => {
     const named = mounted.filter((secret) => secret.name === name).flatMap((secret) => keysNamed(secret, workload));
     const keys = [...USUAL_KEYS, ...named.filter((key) => PEM_FILE.test(key))];

@@ -159,10 +159,10 @@ function workloadNotes(
     return [`the controller does not replace any container in --install, ${loss}. To get those, ${advice}`];
   }
   const { title, container } = workload;
-  const ofShell = "that container runs a shell, so the controller gets only the arguments from the command line";
+  const shellNote = "that container runs a shell, so the controller gets only the arguments from the command line";
   return [
     `the controller replaces the container ${title}`,
-    ...(containerArguments(container, program) ? [] : [ofShell]),
+    ...(containerArguments(container, program) ? [] : [shellNote]),
     ...clusterFlagsIn([...wordsAt(container, "command"), ...wordsAt(container, "args")]).map(
       (name) =>
         `leaving out --${name} from that container, because it selects a cluster. The controller uses the trial's cluster`,

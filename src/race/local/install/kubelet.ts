@@ -148,8 +148,8 @@ export class Kubelet {
     const named = containers.find((each) => each["name"] === reference["containerName"]);
     const resources = fieldsAt(named ?? container, "resources");
     const written = textAt(fieldsAt(resources, bound), name) || textAt(fieldsAt(resources, "limits"), name);
-    const ofMachine = name === "cpu" ? availableParallelism() : totalmem();
-    const unset = bound === "limits" ? ofMachine : 0;
+    const machineTotal = name === "cpu" ? availableParallelism() : totalmem();
+    const unset = bound === "limits" ? machineTotal : 0;
     return String(Math.ceil((parseQuantity(written) || unset) / (parseQuantity(textAt(reference, "divisor")) || 1)));
   }
 

@@ -38,9 +38,9 @@ export function launchAsContainer(
   const root = new PodRoot(scratch);
   // With a token, kopf calls kubernetes.default.svc, whatever the variables say.
   const hasToken = unshare !== undefined && !program.some((word) => basename(word) === "kopf");
-  const ofCluster = hasToken ? serviceVariables(proxyAsService(url)) : [];
+  const clusterVariables = hasToken ? serviceVariables(proxyAsService(url)) : [];
   // A Service of the trial leads nowhere, so a variable of the user with such a name stays.
-  const links = new Map([...[...kubelet.serviceLinks()].filter(([name]) => !(name in env)), ...ofCluster]);
+  const links = new Map([...[...kubelet.serviceLinks()].filter(([name]) => !(name in env)), ...clusterVariables]);
   let variables = kubelet.variables(links);
   const temporary = temporaryFolder(variables.get("TMPDIR"));
   const mountPaths = mountVolumes(workload, (mount) => kubelet.files(mount, variables), root, mirror);
@@ -54,13 +54,13 @@ export function launchAsContainer(
       const isMounted = root.hasWritten(path) || (relative.includes("/") && mountPaths.includes(path));
       return isMounted && !existsSync(relative) ? path : relative;
     });
-  const ofContainer = (): { args: readonly string[]; passed: readonly (readonly [string, string])[] } => {
+  const containerLaunch = (): { args: readonly string[]; passed: readonly (readonly [string, string])[] } => {
     unlessMissing(() => (variables = kubelet.variables(links)));
     const known = new Map([...links, ...variables]);
     const args = (containerArguments(container, program) ?? []).map((word) => anchor(expand(word, known)));
     // controller-runtime looks for the certificate of its webhooks below TMPDIR.
     const own = [...known.set("TMPDIR", temporary)].filter(([name]) => !OF_TRIAL.test(name));
-    return { args, passed: [...own.map(([name, value]) => [name, anchor(value)] as const), ...ofCluster] };
+    return { args, passed: [...own.map(([name, value]) => [name, anchor(value)] as const), ...clusterVariables] };
   };
 
   if (!unshare) {
@@ -69,7 +69,7 @@ export function launchAsContainer(
         ownPaths.some((own) => isWithin(path, own)) ? root.locate(path) : path,
       );
     return () => {
-      const { args, passed } = ofContainer();
+      const { args, passed } = containerLaunch();
       const relocated = Object.fromEntries(passed.map(([name, value]) => [name, relocate(value)]));
       return {
         words: [...program, ...args.map((word) => relocate(word).replace(LEADER_ELECTION, "$1=false"))],
@@ -84,14 +84,16 @@ export function launchAsContainer(
   // The files of the trial stay out of the pod's folders, so the program still has them after it has emptied /tmp.
   const { KUBECONFIG = "", HOME = "", ...others } = env;
   const home = root.reach(HOME);
-  const ofTrial = { KUBECONFIG: root.reach(KUBECONFIG), HOME: home, USERPROFILE: home };
-  const ofUser = { ...others, USERPROFILE: undefined, TMPDIR: undefined };
-  root.link(neededPaths({ words: program, env: ofUser }, process.cwd()));
+  const trialVariables = { KUBECONFIG: root.reach(KUBECONFIG), HOME: home, USERPROFILE: home };
+  const userVariables = { ...others, USERPROFILE: undefined, TMPDIR: undefined };
+  root.link(neededPaths({ words: program, env: userVariables }, process.cwd()));
   const entry = root.enter(unshare, process.cwd());
   return () => {
-    const { args, passed } = ofContainer();
-    const words = [...program, ...args].map((word) => word.replaceAll(KUBECONFIG_PLACEHOLDER, ofTrial.KUBECONFIG));
-    const all = { ...ofUser, ...ofTrial, ...Object.fromEntries(passed) };
+    const { args, passed } = containerLaunch();
+    const words = [...program, ...args].map((word) =>
+      word.replaceAll(KUBECONFIG_PLACEHOLDER, trialVariables.KUBECONFIG),
+    );
+    const all = { ...userVariables, ...trialVariables, ...Object.fromEntries(passed) };
     return { words: [...entry, ...restoring(all), ...words], env: all };
   };
 }
@@ -108,8 +110,8 @@ function restoring(variables: LaunchSpec["env"]): readonly string[] {
 }
 
 /** The root and a relative path would lead to files of the machine. */
-function temporaryFolder(ofContainer: string = ""): string {
-  return isAbsolute(ofContainer) && resolve(ofContainer) !== "/" ? resolve(ofContainer) : "/tmp";
+function temporaryFolder(containerLaunch: string = ""): string {
+  return isAbsolute(containerLaunch) && resolve(containerLaunch) !== "/" ? resolve(containerLaunch) : "/tmp";
 }
 
 /** Writes the files, and again when their object changes. Returns the paths of the mounts. */

@@ -16,12 +16,12 @@ export function referencedNamespace(objects: readonly Json[], workload: Operator
     ...objects.flatMap(webhooksIn).map(({ clientConfig }) => fieldsAt(clientConfig, "service")),
     ...objects.filter(({ kind }) => kind === "APIService").map((each) => fieldsAt(fieldsAt(each, "spec"), "service")),
   ];
-  const ofServices = services.filter(({ name }) => namespacesOf("Service", name).includes(""));
+  const ownServices = services.filter(({ name }) => namespacesOf("Service", name).includes(""));
   const used = objectsUsedBy(workload).map(([kind, name]) => namespacesOf(kind, name));
-  const ofUsed = used.filter((found) => found.length === 1).flat();
+  const usedNamespaces = used.filter((found) => found.length === 1).flat();
   // A binding has no effect in a trial, and a program that may watch only its own namespace would lose the samples.
   const subjects = readsNamespace(workload) ? [] : subjectsFor(objects, workload.pod);
-  return [...ofServices.map(namespaceIn), ...ofUsed, ...subjects.map(namespaceIn)].find(Boolean);
+  return [...ownServices.map(namespaceIn), ...usedNamespaces, ...subjects.map(namespaceIn)].find(Boolean);
 }
 
 function namespaceIn(reference: Json): string {

@@ -10,18 +10,18 @@ export function serviceVariables(service: Json): readonly Variable[] {
   const address = textAt(spec, "clusterIP");
   if (address === "" || address === "None") return [];
   const prefix = variableName(readName(service));
-  const ofPorts = recordsIn(spec["ports"]).flatMap((entry, index): readonly Variable[] => {
+  const portVariables = recordsIn(spec["ports"]).flatMap((entry, index): readonly Variable[] => {
     const port = textAt(entry, "port");
     const name = textAt(entry, "name");
     const protocol = (textAt(entry, "protocol") || "TCP").toLowerCase();
     const url = `${protocol}://${address}:${port}`;
     const link = `${prefix}_PORT_${port}_${protocol.toUpperCase()}`;
-    const ofFirst: readonly Variable[] = [
+    const firstPortVariables: readonly Variable[] = [
       [`${prefix}_SERVICE_PORT`, port],
       [`${prefix}_PORT`, url],
     ];
     return [
-      ...(index === 0 ? ofFirst : []),
+      ...(index === 0 ? firstPortVariables : []),
       ...(name ? [[`${prefix}_SERVICE_PORT_${variableName(name)}`, port] as const] : []),
       [link, url],
       [`${link}_PROTO`, protocol],
@@ -29,7 +29,7 @@ export function serviceVariables(service: Json): readonly Variable[] {
       [`${link}_ADDR`, address],
     ];
   });
-  return [[`${prefix}_SERVICE_HOST`, address], ...ofPorts];
+  return [[`${prefix}_SERVICE_HOST`, address], ...portVariables];
 }
 
 function variableName(name: string): string {

@@ -78,9 +78,9 @@ async function ensureObject(object: Json, fallback: string, api: Api): Promise<b
   const namespace = type.namespaced ? namespaceOf(object, fallback) : undefined;
   if (namespace) await api.send("POST", "/api/v1/namespaces", { metadata: { name: namespace } });
   const metadata = { ...fieldsAt(object, "metadata"), namespace, resourceVersion: undefined };
-  const answer = await api.send("POST", pathOf(type, namespace), { ...object, metadata });
-  if (!isSuccess(answer) && answer.status !== 409) {
-    const message = `the API server rejected the ${type.kind} ${readName(object)}: ${statusMessage(answer)}`;
+  const response = await api.send("POST", pathOf(type, namespace), { ...object, metadata });
+  if (!isSuccess(response) && response.status !== 409) {
+    const message = `the API server rejected the ${type.kind} ${readName(object)}: ${statusMessage(response)}`;
     throw badInstallation(message, "fix the manifest in --install");
   }
   return true;

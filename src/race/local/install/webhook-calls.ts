@@ -26,7 +26,7 @@ import {
 } from "./webhooks.ts";
 
 /** How long the first run waits for a webhook before it doubts that the program will serve it. */
-const DOUBT_MS = 15_000;
+const SERVE_WAIT_MS = 15_000;
 /** Where the API server asks for the log of a pod. */
 const KUBELET_PORT = 10_250;
 
@@ -114,7 +114,7 @@ export class WebhookCalls {
       this.#findings.set(name, this.#findings.get(name) ?? "answers");
       return undefined;
     }
-    const finding = this.#findings.get(name) ?? this.#doubt(webhook, target, certificate);
+    const finding = this.#findings.get(name) ?? this.#diagnose(webhook, target, certificate);
     if (finding) this.#findings.set(name, finding);
     if (finding === "unserved") {
       this.#leftOut.set(name, `the controller registered it, but does not respond on port ${target.port} (${problem})`);
@@ -130,9 +130,9 @@ export class WebhookCalls {
   }
 
   /** Returns undefined while only waiting can help. */
-  #doubt(webhook: Webhook, target: LocalTarget, served: string | undefined): WebhookFinding | undefined {
+  #diagnose(webhook: Webhook, target: LocalTarget, served: string | undefined): WebhookFinding | undefined {
     this.#silentSince ??= this.#clock.monotonic();
-    if (this.#clock.monotonic() - this.#silentSince < DOUBT_MS) return undefined;
+    if (this.#clock.monotonic() - this.#silentSince < SERVE_WAIT_MS) return undefined;
     const { types, objects, certificate } = this.#installation;
     if (![...types, ...objects].flatMap(webhooksIn).some(({ name }) => name === webhook.name)) return "unserved";
     if (served) return [undefined, certificate].includes(authorityOf(webhook)) ? "untrusted" : undefined;

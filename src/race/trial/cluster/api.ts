@@ -55,10 +55,10 @@ export class Api {
    */
   async send(method: ExchangeRequest["method"], path: string, body?: object): Promise<ApiResponse> {
     for (let attempt = 0; ; attempt++) {
-      let answer = await this.#sendOnce(method, path, body);
-      if (isRetriableWebhookFailure(method, answer)) answer = await this.#sendOnce(method, path, body);
+      let response = await this.#sendOnce(method, path, body);
+      if (isRetriableWebhookFailure(method, response)) response = await this.#sendOnce(method, path, body);
       // The API server answers so until it has filled its cache of a type.
-      if (answer.status !== 429 || attempt === ATTEMPTS) return answer;
+      if (response.status !== 429 || attempt === ATTEMPTS) return response;
       await sleep(this.#clock, PAUSE_MS, this.#signal);
     }
   }
@@ -77,9 +77,9 @@ export class Api {
 
   /** Sends a request and returns the body. Rejects with `RACE_CLUSTER` unless it succeeds, or has one of the `tolerated` statuses. */
   async require(method: ExchangeRequest["method"], path: string, body?: object, ...tolerated: number[]): Promise<Json> {
-    const answer = await this.send(method, path, body);
-    if (isSuccess(answer) || tolerated.includes(answer.status)) return answer.body;
-    throw requestFailed(`${method} ${path}`, statusMessage(answer));
+    const response = await this.send(method, path, body);
+    if (isSuccess(response) || tolerated.includes(response.status)) return response.body;
+    throw requestFailed(`${method} ${path}`, statusMessage(response));
   }
 
   /** Returns the first resource type of an API version that `fits`, or undefined if the API server serves none. */
@@ -119,9 +119,9 @@ export class Api {
 }
 
 /** A webhook can close an idle connection just as the API server uses it again. The API server does not repeat that call. */
-function isRetriableWebhookFailure(method: ExchangeRequest["method"], answer: ApiResponse): boolean {
-  const message = statusMessage(answer);
-  if (answer.status !== 500 || !message.includes(': Post "https://')) return false;
+function isRetriableWebhookFailure(method: ExchangeRequest["method"], response: ApiResponse): boolean {
+  const message = statusMessage(response);
+  if (response.status !== 500 || !message.includes(': Post "https://')) return false;
   // A conversion can fail after the object was stored, so a second create could duplicate it.
   return message.includes("failed calling webhook") || (message.includes("conversion webhook") && method !== "POST");
 }

@@ -175,8 +175,8 @@ export class Baseline {
   }
 
   #counted(key: string, facts: readonly Fact[]): CountedRun {
-    const ofKey = this.#withoutLeftChildren(facts).filter((fact) => keyOfGroup(this.#named(fact)) === key);
-    return { facts, counted: ofKey.filter(isCompared), excused: ofKey.filter((fact) => !isCompared(fact)) };
+    const keyFacts = this.#withoutLeftChildren(facts).filter((fact) => keyOfGroup(this.#named(fact)) === key);
+    return { facts, counted: keyFacts.filter(isCompared), excused: keyFacts.filter((fact) => !isCompared(fact)) };
   }
 
   /** Groups the facts that are counted together. */

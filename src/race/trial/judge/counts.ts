@@ -27,16 +27,16 @@ export function countsOfReport(example: Fact, run: CountedRun, usual: readonly C
     expected: Math.max(...usual.map(count)),
     actual: count(run),
   });
-  const ofGroup = countsBy((one) => fullCount(one, run));
-  if (example.name !== "*" || example.field !== undefined) return { ...ofGroup, extraNames: [] };
+  const groupCounts = countsBy((one) => fullCount(one, run));
+  if (example.name !== "*" || example.field !== undefined) return { ...groupCounts, extraNames: [] };
 
-  const ofType = countsBy((one) => fullCount(one, run) + othersOfType(example, one));
-  const surplus = ofGroup.actual - ofGroup.expected;
+  const typeCounts = countsBy((one) => fullCount(one, run) + othersOfType(example, one));
+  const surplus = groupCounts.actual - groupCounts.expected;
   const usualNames = new Set(usual.flatMap(({ counted }) => counted.map(({ name }) => name)));
   const names = run.counted.flatMap(({ name = "" }) => (usualNames.has(name) ? [] : name));
   // If one object has taken the place of another, the counts of the type show nothing.
-  const isTelling = Math.sign(ofType.actual - ofType.expected) === Math.sign(surplus);
-  return { ...(isTelling ? ofType : ofGroup), extraNames: names.length <= surplus ? names : [] };
+  const isTelling = Math.sign(typeCounts.actual - typeCounts.expected) === Math.sign(surplus);
+  return { ...(isTelling ? typeCounts : groupCounts), extraNames: names.length <= surplus ? names : [] };
 }
 
 /** Adds the excused writes only of objects that count in the `deviating` run: `*` also matches unrelated ones. */

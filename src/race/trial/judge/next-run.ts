@@ -65,8 +65,8 @@ export function assess(runs: readonly RunRecord[], rules: TrialRules): TrialAsse
   const scenes = withFurtherAttempts({ ...first, evaluations }, runs, rules);
   // A further scene may fail, but a program that no longer starts ends the trial.
   const last = runs.at(-1);
-  const ofLast = scenes.find(({ scene }) => last && isFailedStart(last) && isSameScene(scene, last.plan.scene));
-  return { scenes, error: first.error ?? ofLast?.error };
+  const lastScene = scenes.find(({ scene }) => last && isFailedStart(last) && isSameScene(scene, last.plan.scene));
+  return { scenes, error: first.error ?? lastScene?.error };
 }
 
 /** Whether further scenes and kinds of lateness are skipped: runs wait for a timer of the program, and the user has not narrowed them. */

@@ -22,7 +22,7 @@ export type DelayResult =
   | ({ readonly state: "cleared" } & DelayEffect);
 
 /** How many delayed runs must have a deviation. It is doubtful if there is a sign that it is chance. */
-const HITS = { action: 2, state: 4, factorIfDoubtful: 2 };
+const HITS = { action: 2, state: 4, factorIfUncertain: 2 };
 /** How many repetitions may try to wait a state out. They fail if they lack it, or if it comes and goes. */
 const MAX_TRIES = 4;
 /** How many repetitions may lack a state in all. Each of them costs further controls. */
@@ -64,7 +64,7 @@ export function evaluateDelay(
     })
     .filter((suspect) => !isRefuted(suspect, delayed));
   const neededHits = ({ deviation }: Suspect): number =>
-    (isState(deviation) ? HITS.state : HITS.action) * (isDoubtful(deviation, earlier) ? HITS.factorIfDoubtful : 1);
+    (isState(deviation) ? HITS.state : HITS.action) * (isUncertain(deviation, earlier) ? HITS.factorIfUncertain : 1);
   const lackingHits = (suspect: Suspect): number => neededHits(suspect) - suspect.hits.length;
   // Actions decide if there are any, because states follow from them. The suspect that is closest to its proof leads.
   const actions = suspects.filter(({ deviation }) => !isState(deviation));
@@ -77,7 +77,7 @@ export function evaluateDelay(
   if (next) return open(next);
 
   const witness = lead.hits.findLast(hasWaitedInFull) ?? lead.hits.at(-1) ?? first;
-  const confirmed = deviations.filter(({ isDisputed }) => !isDisputed || isDoubtful(lead.deviation, earlier));
+  const confirmed = deviations.filter(({ isDisputed }) => !isDisputed || isUncertain(lead.deviation, earlier));
   const shown = deviationsIn(witness).filter((one) => includes(confirmed, one));
   return { state: "race", delay, deviations: shown, run: witness, shownIn: lead.hits };
 }
@@ -156,7 +156,7 @@ function isRefuted({ deviation, hits, misses }: Suspect, delayed: readonly RunRe
 }
 
 /** Whether a run without a delay has the deviation too, or it is an action that has come and gone with another delay. */
-function isDoubtful(deviation: Deviation, earlier: readonly DelayResult[]): boolean {
+function isUncertain(deviation: Deviation, earlier: readonly DelayResult[]): boolean {
   const unconfirmed = earlier.flatMap((other) => (other.state === "cleared" ? other.deviations : []));
   return deviation.isDisputed || (!isState(deviation) && includes(unconfirmed, deviation));
 }

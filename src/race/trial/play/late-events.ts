@@ -16,7 +16,7 @@ export function unseenBy(write: RunWrite, run: RunRecord): readonly RunEvent[] {
     uid === write.uid && (version === write.version || arrivedAt >= write.sentAt);
   const unseen = events
     .filter(isLate)
-    .filter((event) => event.arrivedAt <= write.answeredAt && event.deliveredAt > write.sentAt && !isOwnResult(event));
+    .filter((event) => event.arrivedAt <= write.respondedAt && event.deliveredAt > write.sentAt && !isOwnResult(event));
   return [...new Map(unseen.map((event) => [event.version, event])).values()];
 }
 
@@ -24,7 +24,7 @@ export function unseenBy(write: RunWrite, run: RunRecord): readonly RunEvent[] {
 export function overtakersOf(write: RunWrite, { events }: RunRecord): readonly RunEvent[] {
   const isBetween = (at: number): boolean => at >= write.sentAt && at < write.deliveredAt;
   const all = events.filter(({ uid, deliveredAt }) => uid === write.uid && isBetween(deliveredAt));
-  return write.deliveredAt > write.answeredAt ? all : [];
+  return write.deliveredAt > write.respondedAt ? all : [];
 }
 
 function isLate({ arrivedAt, deliveredAt }: RunEvent): boolean {

@@ -35,8 +35,8 @@ export interface RunWrite {
   /** What a change has changed, such as `status.phase`. Known only in the record of a run. */
   readonly fields?: readonly string[];
   readonly sentAt: number;
-  readonly answeredAt: number;
-  /** When the writer got the response, which is later than `answeredAt` if responses are delayed. */
+  readonly respondedAt: number;
+  /** When the writer got the response, which is later than `respondedAt` if responses are delayed. */
   readonly deliveredAt: number;
 }
 
@@ -173,14 +173,22 @@ export class RunRecorder {
       const changedVerb = response.status === 201 ? "created" : "changed";
       const verb = request.method === "DELETE" ? "deleted" : changedVerb;
       const resource = typeName(path);
-      const answeredAt = this.#clock.monotonic();
-      const isLate = actor === "program" && this.#delay && PERTURBATIONS[this.#delay.lateness].delaysAnswers;
-      const deliveredAt = answeredAt + (isLate && isSuccess(response) ? this.delayOf(resource) : 0);
-      const common = { actor, verb, resource, subresource: path.subresource, sentAt, answeredAt, deliveredAt } as const;
+      const respondedAt = this.#clock.monotonic();
+      const isLate = actor === "program" && this.#delay && PERTURBATIONS[this.#delay.lateness].delaysResponses;
+      const deliveredAt = respondedAt + (isLate && isSuccess(response) ? this.delayOf(resource) : 0);
+      const common = {
+        actor,
+        verb,
+        resource,
+        subresource: path.subresource,
+        sentAt,
+        respondedAt,
+        deliveredAt,
+      } as const;
       if (actor === "program" && response.status === 409) this.#noteConflict(common, path, jsonIn(bytes));
       for (const subject of isSuccess(response) ? subjectsOf(jsonIn(bytes)) : [])
         await this.#noteWrite({ ...common, ...subject });
-      if (deliveredAt > answeredAt) await sleep(this.#clock, deliveredAt - answeredAt, this.#signal);
+      if (deliveredAt > respondedAt) await sleep(this.#clock, deliveredAt - respondedAt, this.#signal);
       return { ...response, body: bodyOf(bytes) };
     } finally {
       this.writesInProgress--;
@@ -193,9 +201,9 @@ export class RunRecorder {
     for (const listener of this.#listeners) await listener(write);
   }
 
-  #noteConflict(write: Omit<RunWrite, "name" | "uid" | "version">, path: ApiPath, answer: Json): void {
-    const refusal = answer["reason"] === "AlreadyExists" ? "AlreadyExists" : "Conflict";
-    const name = path.name ?? String(fieldsAt(answer, "details")["name"]);
+  #noteConflict(write: Omit<RunWrite, "name" | "uid" | "version">, path: ApiPath, response: Json): void {
+    const refusal = response["reason"] === "AlreadyExists" ? "AlreadyExists" : "Conflict";
+    const name = path.name ?? String(fieldsAt(response, "details")["name"]);
     this.conflicts.push({ ...write, name, uid: "", version: undefined, refusal });
   }
 }
@@ -205,10 +213,11 @@ function isCompared(path: ApiPath): boolean {
 }
 
 /** Returns the objects that the response to a write names. For a deletion, that is the object, a list, or a Status. */
-function subjectsOf(answer: Json): readonly Pick<RunWrite, "name" | "uid" | "version">[] {
-  const { name, uid } = fieldsAt(answer, "details");
-  if (answer["kind"] === "Status" && typeof uid === "string") return [{ name: String(name), uid, version: undefined }];
-  const objects = [answer, ...recordsIn(answer["items"])].filter(isObject);
+function subjectsOf(response: Json): readonly Pick<RunWrite, "name" | "uid" | "version">[] {
+  const { name, uid } = fieldsAt(response, "details");
+  if (response["kind"] === "Status" && typeof uid === "string")
+    return [{ name: String(name), uid, version: undefined }];
+  const objects = [response, ...recordsIn(response["items"])].filter(isObject);
   return objects.map(({ metadata }) => ({ name: metadata.name, uid: metadata.uid, version: metadata.resourceVersion }));
 }
 

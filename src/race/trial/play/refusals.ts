@@ -38,11 +38,11 @@ export class FailedRequests {
   }
 
   /** Records a failure, unless healthy runs have it too. `answer` is the Status, or empty if that is not in JSON. */
-  add(request: RefusedRequest, status: number, answer: Json): void {
+  add(request: RefusedRequest, status: number, response: Json): void {
     const path = parsePath(request.path);
     // A program works on without its Events, and a dry run only asks.
     if (ORDINARY.has(status) || path?.resource === "events" || path?.query.has("dryRun")) return;
-    const refusal = describeRefusal(request, status, answer);
+    const refusal = describeRefusal(request, status, response);
     const key = `${request.method} ${refusal.subject} ${status}`;
     const count = (this.#refusals.get(key)?.count ?? 0) + 1;
     this.#refusals.delete(key);
@@ -53,14 +53,14 @@ export class FailedRequests {
 function describeRefusal(
   { method, path: pathAndQuery, headers }: RefusedRequest,
   status: number,
-  answer: Json,
+  response: Json,
 ): Omit<FailedRequest, "count"> {
   const [plainPath = ""] = pathAndQuery.split("?");
   const path = parsePath(pathAndQuery);
   const isForObjects = path !== undefined && path.subresource === undefined;
   const isApply = headers["content-type"]?.startsWith("application/apply-patch") === true;
-  const isMissingObject = fieldsAt(answer, "details")["name"] !== undefined || (isForObjects && method === "GET");
-  const message = statusMessage({ status, body: answer });
+  const isMissingObject = fieldsAt(response, "details")["name"] !== undefined || (isForObjects && method === "GET");
+  const message = statusMessage({ status, body: response });
   return {
     request: `${method} ${plainPath}`,
     subject: path ? [typeName(path), path.subresource].filter(Boolean).join("/") : plainPath,

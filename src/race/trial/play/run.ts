@@ -91,9 +91,9 @@ class TrialRun implements Disposable {
   /** The longest wait that has not corrected a state. Later steps do not wait that long again. */
   #waitedInVainMs = 0;
 
-  constructor(ofTrial: TrialSetup, plan: RunPlan, conditions: RunConditions, cluster: TrialCluster) {
-    const signal = AbortSignal.any([ofTrial.signal, this.#stop.signal]);
-    const setup = { ...ofTrial, signal };
+  constructor(trialSetup: TrialSetup, plan: RunPlan, conditions: RunConditions, cluster: TrialCluster) {
+    const signal = AbortSignal.any([trialSetup.signal, this.#stop.signal]);
+    const setup = { ...trialSetup, signal };
     const { clock } = setup;
     const { namespace, isShared } = cluster;
     const plain = new Api(cluster.transport, clock, signal);
@@ -101,8 +101,8 @@ class TrialRun implements Disposable {
     const mirror = new Mirror(api, isShared ? namespace : undefined, signal);
     const upstream = isShared ? cluster.transport : withLeaseNamespaces(api);
     const recorder = new RunRecorder(upstream, mirror, appliedDelayOf(plan), clock, signal);
-    const ofScenario = new Api(recorder.transportFor("scenario"), clock, signal);
-    const samples = new Samples(ofScenario, cluster, setup.note, setup.installed);
+    const scenarioApi = new Api(recorder.transportFor("scenario"), clock, signal);
+    const samples = new Samples(scenarioApi, cluster, setup.note, setup.installed);
     const pace = new RunPacer(setup, mirror, recorder, conditions.slowness);
     const endsPods = plan.scene.name === "ending-pods";
     const mayEndTask = (task: SimulatedTask): boolean => !plan.holdsTasks || pace.isQuietForShare(QUIET_SHARES[task]);

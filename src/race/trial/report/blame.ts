@@ -23,11 +23,11 @@ export function findBlame(
   const isStale = (write: RunWrite): boolean => isStaleWrite(write, run);
   const [harm] = deviations;
   const until = endOfStep(harm?.fact, run);
-  const ofProgram = run.writes.filter(({ actor, sentAt }) => actor === "program" && sentAt < until);
-  const overtaken = ofProgram.filter((write) => overtakersOf(write, run).length > 0);
+  const controllerWrites = run.writes.filter(({ actor, sentAt }) => actor === "program" && sentAt < until);
+  const overtaken = controllerWrites.filter((write) => overtakersOf(write, run).length > 0);
   // An answer that a newer change has overtaken does more harm than one that is only behind its own event.
-  const [lateAnswer] = overtaken.toSorted((a, b) => overtakersOf(b, run).length - overtakersOf(a, run).length);
-  if (lateAnswer) return blame(lateAnswer);
+  const [lateResponse] = overtaken.toSorted((a, b) => overtakersOf(b, run).length - overtakersOf(a, run).length);
+  if (lateResponse) return blame(lateResponse);
 
   const writesOf = (some: readonly Deviation[]): readonly RunWrite[] =>
     some.flatMap((deviation) => writeThatSet(deviation, run) ?? []).filter(({ sentAt }) => sentAt < until);
@@ -35,16 +35,17 @@ export function findBlame(
   const causes = deviations.filter((deviation) => deviation === harm || deviation.fact.step === undefined);
   const refused = run.conflicts.filter(({ sentAt }) => sentAt < until);
   // A missing thing has no write. Then the program has most likely missed the object that lacks it.
-  const lateCreates = ofProgram.filter((write) => write.verb === "created" && lateEventOf(write, run));
+  const lateCreates = controllerWrites.filter((write) => write.verb === "created" && lateEventOf(write, run));
   const missed = lateCreates.find(({ resource }) => deviations.some(({ fact }) => fact.resource === resource));
   // A write of the usual fields can still have a wrong value, or be refused.
-  const traced = inOrder(writesOf(causes)).find(isStale) ?? (harm && lastRefusalFor(harm.fact, refused, ofProgram));
+  const traced =
+    inOrder(writesOf(causes)).find(isStale) ?? (harm && lastRefusalFor(harm.fact, refused, controllerWrites));
   const unusual = harm && (harm.fact.write || !missed) ? firstUnusualWrite(harm.fact, run, usual) : undefined;
   const write = [
     inOrder([traced, unusual].filter((candidate) => candidate !== undefined))[0],
     inOrder(writesOf(deviations)).find(isStale),
     missed,
-    inOrder([...ofProgram, ...refused]).findLast(isStale),
+    inOrder([...controllerWrites, ...refused]).findLast(isStale),
     lateCreates[0],
     writesOf(deviations)[0],
   ].find((candidate) => candidate !== undefined);

@@ -37,9 +37,9 @@ export function countExercised(scene: SceneStatus): readonly Exercised[] {
 
 /** Returns the titles of what differs between runs without a delay, unless it is part of a race. */
 export function unstableTitles(scenes: readonly SceneStatus[], races: readonly Race[]): readonly string[] {
-  const ofRaces = new Set(races.flatMap(({ differences }) => differences.map(({ title }) => title)));
+  const racedTitles = new Set(races.flatMap(({ differences }) => differences.map(({ title }) => title)));
   const titles = new Set(scenes.flatMap(({ baseline }) => baseline.unstable.map(factTitle)));
-  return [...titles].filter((title) => !ofRaces.has(title));
+  return [...titles].filter((title) => !racedTitles.has(title));
 }
 
 /** Returns all that the trial has skipped or not compared, each with its reason. `stop` is the error that has ended it early, if any. */

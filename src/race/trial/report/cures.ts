@@ -7,20 +7,20 @@ import type { Blame } from "./blame.ts";
 
 const LIVE_READ =
   "Before an action that cannot be repeated or undone, read the objects from the API server instead of the cache.";
-const LATE_ANSWER =
+const LATE_RESPONSE =
   "Objects can change while the controller waits for a response. Record what you expect before you send the write, never let a response replace a newer object, and retry a write after a conflict.";
 const MERGED_EVENTS =
   "A reconcile may never see an object that was created and deleted. Clear expectations in the event handler, including on deletion, and give them a timeout.";
 const FIXED_NAME = "Give each child a fixed name, so that the API server rejects a duplicate.";
 
-interface GoCure {
+interface GoFix {
   readonly library: GoLibrary["name"];
   /** The first minor version with which it works. */
   readonly since: number;
   readonly text: string;
 }
 
-const GO_CURES: readonly GoCure[] = [
+const GO_FIXES: readonly GoFix[] = [
   {
     library: "controller-runtime",
     since: 20,
@@ -44,7 +44,7 @@ const GO_CURES: readonly GoCure[] = [
 ];
 
 /** The advice for other frameworks, by their User-Agent. */
-export const FRAMEWORK_CURES: readonly (readonly [agent: RegExp, cure: string])[] = [
+export const FRAMEWORK_FIXES: readonly (readonly [agent: RegExp, fix: string])[] = [
   [
     /^stalewatch(?:\/|$)/,
     "Keep the controller's consistency gate enabled (the default), and send every write through `write`: see docs/consistency.md.",
@@ -65,17 +65,17 @@ const AGENT_OF_CLIENT_GO = / \(\w+\/\w+\) kubernetes\//;
 const ACCEPT_OF_CLIENT_GO = /^application\/(?:json|vnd\.kubernetes\.protobuf), \*\/\*$/;
 
 /** Returns the advice for the program's framework, which `goLibrary` or else the `headers` of one of its requests reveal. */
-export function curesOfFramework(headers: RunRecord["headers"], goLibrary: GoLibrary | undefined): readonly string[] {
+export function frameworkFixes(headers: RunRecord["headers"], goLibrary: GoLibrary | undefined): readonly string[] {
   const { "user-agent": agent = "", accept = "" } = headers ?? {};
-  const fits = ({ library, since }: GoCure): boolean =>
+  const fits = ({ library, since }: GoFix): boolean =>
     !goLibrary || (library === goLibrary.name && since <= (goLibrary.minorVersion ?? Infinity));
   if (goLibrary || AGENT_OF_CLIENT_GO.test(agent) || ACCEPT_OF_CLIENT_GO.test(accept))
-    return GO_CURES.filter(fits).map(({ text }) => text);
-  return FRAMEWORK_CURES.filter(([pattern]) => pattern.test(agent)).map(([, cure]) => cure);
+    return GO_FIXES.filter(fits).map(({ text }) => text);
+  return FRAMEWORK_FIXES.filter(([pattern]) => pattern.test(agent)).map(([, fix]) => fix);
 }
 
 /** Returns all advice for a race. That of the framework, to wait for own writes, is left out if the cache lacked only changes by others. */
-export function curesFor(
+export function fixesFor(
   deviations: readonly Deviation[],
   run: RunRecord,
   blame: Blame | undefined,
@@ -87,10 +87,10 @@ export function curesFor(
     ({ fact, expected }) => fact.kind === "created" && expected > 0 && fact.name?.endsWith("*"),
   );
   const lateness = run.plan.delay?.lateness;
-  if (lateness === "answers") return [LATE_ANSWER];
-  const ofFramework = isForeign ? [] : curesOfFramework(run.headers, goLibrary);
+  if (lateness === "answers") return [LATE_RESPONSE];
+  const frameworkAdvice = isForeign ? [] : frameworkFixes(run.headers, goLibrary);
   return [
-    ...ofFramework,
+    ...frameworkAdvice,
     ...(isDuplicate ? [FIXED_NAME] : []),
     ...(lateness === "together" ? [MERGED_EVENTS] : []),
     LIVE_READ,

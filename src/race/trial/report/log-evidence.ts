@@ -42,12 +42,12 @@ export function linesOnlyIn(
 }
 
 /** Returns the summary of the last line before a write, or else of the first after it. Its text leads to the code that has sent it. */
-export function lineAt({ sentAt, answeredAt }: RunWrite, log: RunLog): OutputLine | undefined {
+export function lineAt({ sentAt, respondedAt }: RunWrite, log: RunLog): OutputLine | undefined {
   const near = log.filter(
-    (line) => line.at >= sentAt - NEAR_MS && line.at <= answeredAt + NEAR_MS && !isStackFrame(line),
+    (line) => line.at >= sentAt - NEAR_MS && line.at <= respondedAt + NEAR_MS && !isStackFrame(line),
   );
   // The line and the request arrive on different ways.
-  const before = near.findLast(({ at }) => at <= answeredAt);
+  const before = near.findLast(({ at }) => at <= respondedAt);
   if (before) return { at: Math.min(before.at, sentAt), text: summaryOf(before, log) };
   return near[0] && { at: near[0].at, text: summaryOf(near[0], log) };
 }

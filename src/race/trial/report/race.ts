@@ -1,7 +1,7 @@
 // Turns the deviations of a run into the texts of the report: what differs, how it came about, and how to fix it.
 import type { Race, SceneName } from "../result.ts";
 import { FACT_KINDS } from "../play/facts/kinds.ts";
-import { curesFor } from "./cures.ts";
+import { fixesFor } from "./cures.ts";
 import type { DelayResult } from "../judge/suspects.ts";
 import { linesOnlyIn } from "./log-evidence.ts";
 import { type AppliedDelay, describeDelay } from "../delays.ts";
@@ -33,7 +33,7 @@ export function describeRace(
     differences: sorted.map(differenceOf),
     timeline: blame ? timelineOf(blame, run) : [],
     ...linesOnlyIn(racyLogs, usualLogs, blame?.write.sentAt ?? 0),
-    cures: curesFor(sorted, run, blame, goLibrary),
+    cures: fixesFor(sorted, run, blame, goLibrary),
     log: run.problem?.kind === "ended" ? run.log : [],
   };
 }

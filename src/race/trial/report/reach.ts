@@ -25,8 +25,8 @@ export function describeReach(
 }
 
 function hasWrittenOnlyStatus(run: RunRecord): boolean {
-  const ofScenario = new Set(run.writes.filter(({ actor }) => actor === "scenario").map(({ uid }) => uid));
+  const scenarioUids = new Set(run.writes.filter(({ actor }) => actor === "scenario").map(({ uid }) => uid));
   return programWrites(run).every(
-    ({ uid, fields }) => ofScenario.has(uid) && fields?.every((field) => /^status\b/.test(field)) === true,
+    ({ uid, fields }) => scenarioUids.has(uid) && fields?.every((field) => /^status\b/.test(field)) === true,
   );
 }

@@ -55,9 +55,9 @@ export function withNamespaceDefaults(api: Api): Transport {
       const isTaken = response.status === 409 && request.method === "POST" && Object.hasOwn(DEFAULTS, typeName(path));
       if (!isNewNamespace && !isTaken) return response;
       const bytes = await readBody(response.body, MAX_BODY_BYTES);
-      const answer = jsonIn(bytes);
-      if (isNewNamespace && isObject(answer)) await addDefaults(api, answer.metadata.name);
-      if (isTaken && (await removeDefault(api, path, fieldsAt(answer, "details")["name"])))
+      const result = jsonIn(bytes);
+      if (isNewNamespace && isObject(result)) await addDefaults(api, result.metadata.name);
+      if (isTaken && (await removeDefault(api, path, fieldsAt(result, "details")["name"])))
         return await transport.exchange(request);
       return { ...response, body: bodyOf(bytes) };
     },

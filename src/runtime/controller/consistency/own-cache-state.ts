@@ -97,8 +97,8 @@ export class OwnCacheState {
     const explained = { ...stale, message: ADVICE[stale.reason].cause, remedy: remedyOf(stale.reason) };
     if (stale.reason !== "silent" && stale.reason !== "late") return explained;
     const writes = writeEvidenceOf(this.#cache);
-    const ofWrites = writes && stateOfWrites(writes, LAG_BUDGET_MS);
-    if (ofWrites?.state === stale.state) return { ...explained, ...ofWrites };
+    const writeState = writes && stateOfWrites(writes, LAG_BUDGET_MS);
+    if (writeState?.state === stale.state) return { ...explained, ...writeState };
     if (stale.reason === "late") return explained;
     const silentMs = Math.floor((this.#env.clock.monotonic() - evidence.confirmedAt) / 1_000) * 1_000;
     return { ...explained, message: `${explained.message} for ${formatDuration(silentMs)}` };

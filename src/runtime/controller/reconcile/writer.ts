@@ -105,37 +105,37 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
 
   /**
    * Records a write of another client. `send` returns the stored object, if the response has one, and rejects with an `ApiError` for a
-   * failure status. Calls `onDoubt` if only a consistent read can show what has changed. Such a client ignores the signal, so its writes
+   * failure status. Calls `onWarning` if only a consistent read can show what has changed. Such a client ignores the signal, so its writes
    * are also recorded after an abort.
    */
   async record(
     { verb, resource, ref, body, subresource }: ForeignWrite,
-    onDoubt: () => void,
+    onWarning: () => void,
     send: () => Promise<KubeObject | undefined>,
   ): Promise<void> {
     const uid = verb === "delete" ? this.#uidOf(resource, ref as ObjectRef) : undefined;
     const deleted = (stage: DeletionStage): void =>
       this.#options.gate.deleted(this.#options.object, resource, ref as ObjectRef, uid, stage);
-    let answer: KubeObject | undefined;
+    let response: KubeObject | undefined;
     try {
       await this.#observe({ verb, resource, ref }, {}, async ({ beforeSend }: WriteOptions) => {
         beforeSend?.();
-        answer = await send();
-        this.#wrote(resource, answer);
-        if (answer && verb !== "delete") this.#revised(resource, answer, { body, subresource });
+        response = await send();
+        this.#wrote(resource, response);
+        if (response && verb !== "delete") this.#revised(resource, response, { body, subresource });
       });
     } catch (error) {
       if (isNotFound(error) && uid !== undefined) deleted("gone");
-      if (!isRejection(error) || verb === "deletecollection") onDoubt();
+      if (!isRejection(error) || verb === "deletecollection") onWarning();
       throw error;
     }
     if (uid !== undefined) deleted("terminating");
-    else if (verb === "delete" && !answer) {
+    else if (verb === "delete" && !response) {
       // The cache did not have the object yet, and may still add it.
-      onDoubt();
+      onWarning();
       deleted("terminating");
     } else if (verb === "deletecollection") {
-      onDoubt();
+      onWarning();
       this.#lostResponse(resource);
     }
   }
@@ -192,11 +192,12 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
       : this.#advance(resource, metadata, metadata.resourceVersion);
     // The client rejects a copy of a live object.
     if (resourceVersion !== metadata.resourceVersion) Object.assign(metadata, { resourceVersion });
-    const answer = await this.#write({ verb: "update", resource, ref: metadata }, options, (options) =>
+    const response = await this.#write({ verb: "update", resource, ref: metadata }, options, (options) =>
       this.#options.client.update(resource, object, this.#named(options)),
     );
-    if (!options.dryRun) this.#revised(resource, answer, { body: object, precondition: resourceVersion, subresource });
-    return answer;
+    if (!options.dryRun)
+      this.#revised(resource, response, { body: object, precondition: resourceVersion, subresource });
+    return response;
   }
 
   async patch<O extends KubeObject>(
@@ -207,12 +208,12 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
   ): Promise<Live<O>> {
     requireArguments("patch", resource, ref, patch);
     const advanced = this.#advanced(resource, ref, options);
-    const answer = await this.#write({ verb: "patch", resource, ref }, advanced, (options) =>
+    const response = await this.#write({ verb: "patch", resource, ref }, advanced, (options) =>
       this.#options.client.patch(resource, ref, patch, this.#named(options, patch)),
     );
     const { resourceVersion: precondition, subresource } = advanced;
-    if (!options.dryRun) this.#revised(resource, answer, { body: patch.body, precondition, subresource });
-    return answer;
+    if (!options.dryRun) this.#revised(resource, response, { body: patch.body, precondition, subresource });
+    return response;
   }
 
   async patchStatus(object: DeepReadonly<T>, status: StatusPatch<T>, options: PatchOptions = {}): Promise<Live<T>> {
@@ -311,13 +312,13 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     return { ...options, resourceVersion: this.#advance(resource, ref, resourceVersion, subresource) };
   }
 
-  #revised(resource: Resource, answer: KubeObject, sent: Sent): void {
+  #revised(resource: Resource, response: KubeObject, sent: Sent): void {
     // A scale lacks most of the metadata.
     if (resource.subresource) return;
-    const { metadata } = answer;
+    const { metadata } = response;
     const { resource: own, object } = this.#options;
     // Another declaration of the same type may keep other fields.
-    if (resource === own && metadata.uid === object.metadata.uid) this.latest = answer;
+    if (resource === own && metadata.uid === object.metadata.uid) this.latest = response;
     const key = writtenKey(resource, metadata);
     getOrCreate((this.#revisions ??= new Map()), key, () => new Revisions(metadata)).add(metadata, sent);
   }
@@ -341,9 +342,9 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     send: (options: W) => Promise<A>,
   ): Promise<A> {
     return this.#send(call, options, async (options) => {
-      const answer = await send(options);
-      if (!options.dryRun) this.#wrote(call.resource, answer);
-      return answer;
+      const response = await send(options);
+      if (!options.dryRun) this.#wrote(call.resource, response);
+      return response;
     });
   }
 
@@ -390,14 +391,14 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
   }
 
   /** `answer` is undefined if the object was deleted. */
-  #wrote(resource: Resource, answer: KubeObject | undefined): void {
-    if (!answer) return void (this.#changed = true);
+  #wrote(resource: Resource, response: KubeObject | undefined): void {
+    if (!response) return void (this.#changed = true);
     const { calls, gate, object, origins, writeSpans } = this.#options;
-    const key = writtenKey(resource, answer.metadata);
+    const key = writtenKey(resource, response.metadata);
     // A scale lacks the labels, which decide whether a cache will contain the object.
-    const metadata = { ...(resource.subresource && this.#written.get(key)), ...answer.metadata };
+    const metadata = { ...(resource.subresource && this.#written.get(key)), ...response.metadata };
     // A write that removes the last finalizer gets no new version.
-    const wasRemoved = answer.metadata.deletionTimestamp !== undefined && isGone(answer);
+    const wasRemoved = response.metadata.deletionTimestamp !== undefined && isGone(response);
     const isNew = !calls.hasSeen(resource, metadata.resourceVersion);
     if (wasRemoved || isNew) this.#changed = true;
     if (isNew) origins.wrote(metadata.resourceVersion);

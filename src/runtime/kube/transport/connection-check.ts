@@ -49,7 +49,7 @@ export class ConnectionCheck {
     while ((hasWatches() || failedSince !== undefined) && !this.#stop.signal.aborted) {
       const sentAt = clock.monotonic();
       let delayMs = INTERVAL_MS;
-      if (!(await this.#isAnswered())) {
+      if (!(await this.#getsResponse())) {
         if (failedSince === undefined) delayMs = RETRY_MS;
         // The interruption may have begun while the ping was in progress, so data from shortly after its start proves nothing.
         failedSince ??= (sentAt + clock.monotonic()) / 2;
@@ -63,10 +63,10 @@ export class ConnectionCheck {
     this.#isRunning = false;
   }
 
-  async #isAnswered(): Promise<boolean> {
+  async #getsResponse(): Promise<boolean> {
     const { clock, ping } = this.#options;
     try {
-      await withTimeout({ clock, ms: TIMEOUT_MS, signal: this.#stop.signal, timeoutError: noAnswer }, ping);
+      await withTimeout({ clock, ms: TIMEOUT_MS, signal: this.#stop.signal, timeoutError: noResponse }, ping);
       return true;
     } catch {
       return false; // whatever the reason, the next ping uses another connection
@@ -74,6 +74,6 @@ export class ConnectionCheck {
   }
 }
 
-function noAnswer(): Error {
+function noResponse(): Error {
   return new Error("no answer");
 }

@@ -13,7 +13,7 @@ export {
   type Tone,
   UNKNOWN,
 } from "./html.ts";
-export { type Answer, type FindingList, type Layout, runbook, type Section } from "./layout.ts";
+export { type Summary, type FindingList, type Layout, runbook, type Section } from "./layout.ts";
 export {
   apiServerSection,
   cachesSection,

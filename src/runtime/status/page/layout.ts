@@ -5,7 +5,7 @@ import type { Page, View } from "./view.ts";
 // A layout and its sections run on the server and in the browser, so they import only types from other code.
 
 /** The top of the page: the worst problem, why it happens, and what to type. */
-export interface Answer {
+export interface Summary {
   readonly tone: Tone;
   readonly headline: string;
   readonly why: string;
@@ -26,11 +26,11 @@ type Counter = readonly [id: string, name: string, count: number, tone: Tone, no
 export interface Section<S extends PageState = PageState> {
   /** `top` is below the answer, the others are two columns below that. A section with a problem moves to the top of the wide one. */
   readonly place?: "top" | "wide" | "narrow";
-  render?(page: Page<S>, answer?: Answer): Content;
+  render?(page: Page<S>, summary?: Summary): Content;
   /** Its lists that `?show=` shows alone, by their ids. */
   lists?(page: Page<S>): Readonly<Record<string, () => Content>>;
   /** Its problems, worst first. */
-  answers?(state: S): readonly Answer[];
+  summaries?(state: S): readonly Summary[];
   counters?(state: S): readonly Counter[];
   /** Reasons why it is incomplete. */
   notes?(state: S): readonly string[];
@@ -67,13 +67,13 @@ export interface Layout<S extends PageState = PageState> {
   readonly reconnect?: string;
   /** Returns why this process may not show the cluster as it is now. */
   ownProblem(state: S): string | undefined;
-  allClear(state: S): Pick<Answer, "headline" | "why">;
+  allClear(state: S): Pick<Summary, "headline" | "why">;
 }
 
 /** Never returns "all clear" while this process cannot see the cluster. */
-export function answerOf(layout: Layout, state: PageState): Answer {
-  if (state.outage) return outageAnswer(state.outage);
-  const candidates = layout.sections.flatMap((section) => section.answers?.(state) ?? []);
+export function chooseSummary(layout: Layout, state: PageState): Summary {
+  if (state.outage) return outageSummary(state.outage);
+  const candidates = layout.sections.flatMap((section) => section.summaries?.(state) ?? []);
   const worst = candidates.find(({ tone }) => tone === "critical") ?? candidates[0];
   if (worst) return worst;
   if (layout.ownProblem(state) === undefined) return { tone: "ok", ...layout.allClear(state) };
@@ -88,7 +88,7 @@ export function answerOf(layout: Layout, state: PageState): Answer {
 export const MAY_BE_OUTDATED = "New problems may be missing here, and fixed ones may still be listed.";
 
 /** Comes before all other problems, because a user needs the API server to confirm and fix them. */
-export function outageAnswer({ server, since, until, error }: NonNullable<PageState["outage"]>): Answer {
+export function outageSummary({ server, since, until, error }: NonNullable<PageState["outage"]>): Summary {
   if (until !== null) {
     const why = `${server} is responding again, and the caches are catching up. ${MAY_BE_OUTDATED}`;
     return { tone: "warning", headline: "The API server was unavailable", why };
@@ -102,6 +102,6 @@ export function outageAnswer({ server, since, until, error }: NonNullable<PageSt
   };
 }
 
-export function runbook(alert: string): Answer["next"] {
+export function runbook(alert: string): Summary["next"] {
   return { text: "Read how to confirm and fix it.", command: `stalewatch explain ${alert}` };
 }

@@ -1,6 +1,6 @@
 // The status page. These functions run on the server and in the browser.
 import { age, clockText, command, type Content, html, type Html, icon, type Tone } from "./html.ts";
-import { type Answer, answerOf, type Layout, MAY_BE_OUTDATED, outageAnswer, type Section } from "./layout.ts";
+import { type Summary, chooseSummary, type Layout, MAY_BE_OUTDATED, outageSummary, type Section } from "./layout.ts";
 import type { PageState } from "./state.ts";
 import { linkTo, type Page, stateLine } from "./view.ts";
 
@@ -17,27 +17,27 @@ export function renderMain(layout: Layout, page: Page): Html {
 
 function everything(layout: Layout, page: Page): Html {
   const { findings, sections } = layout;
-  const answer = page.view.q && findings ? undefined : answerOf(layout, page.state);
+  const summary = page.view.q && findings ? undefined : chooseSummary(layout, page.state);
   const troubled = withProblems(sections, page.state);
-  const render = (section: Section): Content => section.render?.(page, answer);
+  const render = (section: Section): Content => section.render?.(page, summary);
   const at = (place: Section["place"]): Content =>
     sections.filter((section) => section.place === place && !troubled.includes(section)).map(render);
-  return html`<div class="top" id="top">${answer ? answerSection(page, answer) : findings?.matches(page)}${counters(layout, page)}</div>
+  return html`<div class="top" id="top">${summary ? summarySection(page, summary) : findings?.matches(page)}${counters(layout, page)}</div>
     ${at("top")}${notes(layout, page)}
     <div class="lower" id="lower"><div>${troubled.map(render)}${at("wide")}</div>
     <div class="narrow">${at("narrow")}</div></div>`;
 }
 
-/** Returns the sections of the two columns that have a problem, in the order in which `answerOf` chooses. */
+/** Returns the sections of the two columns that have a problem, in the order in which `chooseSummary` chooses. */
 function withProblems(sections: readonly Section[], state: PageState): readonly Section[] {
-  const tonesOf = (section: Section): readonly Tone[] => section.answers?.(state).map(({ tone }) => tone) ?? [];
+  const tonesOf = (section: Section): readonly Tone[] => section.summaries?.(state).map(({ tone }) => tone) ?? [];
   const isCritical = (section: Section): boolean => tonesOf(section).includes("critical");
   return sections
     .filter((section) => section.place !== "top" && tonesOf(section).length > 0)
     .toSorted((a, b) => Number(isCritical(b)) - Number(isCritical(a)));
 }
 
-function answerSection(page: Page, { tone, headline, why, quote, next, since, more }: Answer): Html {
+function summarySection(page: Page, { tone, headline, why, quote, next, since, more }: Summary): Html {
   return html`<section class="answer" id="answer-section" aria-labelledby="answer">${stateLine(page, tone, since)}
     <h1 id="answer" tabindex="-1">${headline}</h1><p class="why">${why}</p>${quote}
     ${next && html`<div class="next"><p>${next.text}</p>${command(next.command)}</div>`}
@@ -94,7 +94,7 @@ function bannerOf(layout: Layout, page: Page): readonly [Content, Content] | und
     ];
   }
   if (state.outage) {
-    const { headline, why } = outageAnswer(state.outage);
+    const { headline, why } = outageSummary(state.outage);
     // Without a filter, a list or a finding, the answer says it.
     return view.q || view.show || view.finding ? [headline, html`<p aria-live="off">${why}</p>`] : undefined;
   }
@@ -110,6 +110,6 @@ function bannerOf(layout: Layout, page: Page): readonly [Content, Content] | und
 }
 
 export function renderTitle(layout: Layout, { state, isOld }: Page): string {
-  const title = (state.outage ? undefined : layout.findings?.title(state)) ?? answerOf(layout, state).headline;
+  const title = (state.outage ? undefined : layout.findings?.title(state)) ?? chooseSummary(layout, state).headline;
   return `${isOld ? "Old data: " : ""}${title} - Stalewatch`;
 }

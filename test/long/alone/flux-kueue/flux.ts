@@ -91,7 +91,7 @@ export const sourceController: Program = {
       else await raw.patch(`${REPOSITORIES}/${name}`, { spec: { ignore: `/revision-${revision}` } });
     }
   },
-  answers: (cluster) => areReady(cluster, REPOSITORIES),
+  hasReconciled: (cluster) => areReady(cluster, REPOSITORIES),
   async disturb({ raw }) {
     await raw.patch(`${REPOSITORIES}/slow`, { spec: { ignore: "/disturbed" } });
   },
@@ -120,7 +120,7 @@ export const kustomizeController: Program = {
       else await raw.patch(`${KUSTOMIZATIONS}/${name}`, { spec });
     }
   },
-  answers: (cluster) => areReady(cluster, KUSTOMIZATIONS),
+  hasReconciled: (cluster) => areReady(cluster, KUSTOMIZATIONS),
   async disturb({ raw }) {
     await raw.patch(`${KUSTOMIZATIONS}/slow`, { spec: { commonMetadata: { labels: { disturbed: "true" } } } });
   },

@@ -25,7 +25,7 @@ export async function serveGit(folder: string, files: Record<string, object>, de
   for (const args of [["init", "--initial-branch=main"], ["add", "."], commit])
     execFileSync(git, args, { cwd: folder, env });
 
-  const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
+  const respond = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const [, repository = ""] = (request.url ?? "").split("/");
     if (!["fast", "slow"].includes(repository)) return void response.writeHead(404).end();
     const lists = request.method === "GET";
@@ -40,7 +40,7 @@ export async function serveGit(folder: string, files: Record<string, object>, de
     child.stdout.pipe(response);
     response.on("close", () => child.kill());
   };
-  const server = createServer((request, response) => void answer(request, response));
+  const server = createServer((request, response) => void respond(request, response));
   await once(server.listen(0, "127.0.0.1"), "listening");
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,

@@ -96,11 +96,11 @@ export const kueue: Program = {
       await createJob(cluster, "batch", `${name}-${revision}`, name);
     }
   },
-  async answers({ raw }, revision) {
-    const answers = ASKED.map(async (name) => [
+  async hasReconciled({ raw }, revision) {
+    const hasReconciled = ASKED.map(async (name) => [
       shows(await raw.get(`${API}/clusterqueues/${name}`), "Active"),
       (await raw.get(`/apis/batch/v1/namespaces/batch/jobs/${name}-${revision}`))["spec"].suspend === false,
     ]);
-    return (await Promise.all(answers)).flat();
+    return (await Promise.all(hasReconciled)).flat();
   },
 };

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type ControllersAnswer, hasProblem } from "../../../../src/monitor/controllers/index.ts";
+import { type ControllersReport, hasProblem } from "../../../../src/monitor/controllers/index.ts";
 import { withoutTimes } from "../../../monitor/mixin/evaluate.ts";
 import { type Monitoring, scrapeJobs, startMonitoring } from "../../../real/alerts/monitoring.ts";
 import { Sidecar } from "../../../real/harness/index.ts";
@@ -82,7 +82,7 @@ export class Observer implements AsyncDisposable {
 
   /** The rows that need attention. */
   async problems(): Promise<string[]> {
-    const { controllers } = await this.#sidecar.api<ControllersAnswer>("controllers");
+    const { controllers } = await this.#sidecar.api<ControllersReport>("controllers");
     return controllers.filter(hasProblem).map(({ name, status, why }) => `${name} ${status}: ${why}`);
   }
 

@@ -33,7 +33,7 @@ export interface Program {
   /** Creates the objects in `ASKED`, or changes them from revision 1 on. */
   ask(cluster: RealCluster, revision: number, gitUrl: string): Promise<void>;
   /** For each thing that `ask` has asked, whether the program has answered it. */
-  answers(cluster: RealCluster, revision: number): Promise<boolean[]>;
+  hasReconciled(cluster: RealCluster, revision: number): Promise<boolean[]>;
   /** Changes an object whose work takes longer than the threshold, while that work is in progress. */
   disturb?(cluster: RealCluster): Promise<void>;
   /** By the path of an object or a list: a reason that its conditions show after `populate`, or undefined for no conditions. */

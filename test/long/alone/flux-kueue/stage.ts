@@ -51,7 +51,7 @@ export class Stage implements AsyncDisposable {
     await this.recover();
     for (const program of PROGRAMS) await program.populate(cluster, this.#gitUrl);
     await this.ask();
-    await this.whenAnswered();
+    await this.whenReconciled();
     for (const [path, reason] of PROGRAMS.flatMap(({ states }) => Object.entries(states)))
       await this.#whenIn(path, reason);
   }
@@ -62,14 +62,14 @@ export class Stage implements AsyncDisposable {
     for (const program of PROGRAMS) await program.ask(this.cluster, this.#revision, this.#gitUrl);
   }
 
-  answersOf({ program }: Operator): Promise<boolean[]> {
-    return program.answers(this.cluster, this.#revision);
+  allReconcile({ program }: Operator): Promise<boolean[]> {
+    return program.hasReconciled(this.cluster, this.#revision);
   }
 
-  async whenAnswered(): Promise<void> {
+  async whenReconciled(): Promise<void> {
     for (const operator of this.operators) {
-      const hasAnswered = async (): Promise<boolean> => !(await this.answersOf(operator)).includes(false);
-      await eventually(`${operator.program.name} has answered`, hasAnswered, WAIT);
+      const isReconciled = async (): Promise<boolean> => !(await this.allReconcile(operator)).includes(false);
+      await eventually(`${operator.program.name} has answered`, isReconciled, WAIT);
     }
   }
 

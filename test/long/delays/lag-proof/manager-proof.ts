@@ -132,9 +132,9 @@ async function createDeployment({ raw }: RealCluster): Promise<void> {
   const template = { metadata: { labels }, spec: { containers: [{ name: "main", image: "example.test/main" }] } };
   const spec = { replicas: 0, selector: { matchLabels: labels }, template };
   await raw.post(DEPLOYMENTS, { metadata: { name: "web" }, spec });
-  const isAnswered = async (): Promise<boolean> =>
+  const isReconciled = async (): Promise<boolean> =>
     (await raw.get(`${DEPLOYMENTS}/web`))["status"].observedGeneration === 1;
-  await eventually("the controllers run", isAnswered, PATIENCE);
+  await eventually("the controllers run", isReconciled, PATIENCE);
 }
 
 /** Gives the Deployment and CronJob controllers something to answer while the command measures. */

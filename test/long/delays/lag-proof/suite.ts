@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, test } from "vitest";
-import type { CachesAnswer } from "../../../../src/runtime/status/index.ts";
+import type { CachesReport } from "../../../../src/runtime/status/index.ts";
 import { clusterTools, describeReal } from "../../../real/harness/index.ts";
 import { type Proof, type ProofOptions, proofTable, prove, type Run } from "./manager-proof.ts";
 import { type CheckedReading, TARGET } from "./proof.ts";
@@ -10,7 +10,7 @@ const BUDGET_SECONDS = 30;
 export function describeLagProof(options: ProofOptions): void {
   describeReal("the lag of kube-controller-manager", clusterTools, () => {
     let proof: Proof;
-    const answer = (): CachesAnswer => JSON.parse(proof.command.stdout) as CachesAnswer;
+    const report = (): CachesReport => JSON.parse(proof.command.stdout) as CachesReport;
 
     beforeAll(async () => {
       proof = await prove(options);
@@ -23,14 +23,14 @@ export function describeLagProof(options: ProofOptions): void {
         expect(stderr).toBe(
           `Measuring for 1m30s\nnote: the lag of secrets in ${TARGET} is not measured: Stalewatch never reads Secrets\n`,
         );
-        const evaluated = answer().caches.filter(({ resource }) => resource !== "secrets");
+        const evaluated = report().caches.filter(({ resource }) => resource !== "secrets");
         expect(evaluated.filter(({ target }) => target === TARGET).length).toBeGreaterThan(50);
         expect(evaluated.filter(({ state }) => state !== "fresh")).toEqual([]);
         expect(code).toBe(0);
       });
 
       test.each(["cronjob_schedule", "job_start", "job_completion", "observed_generation"])("measures %s", (delay) => {
-        const measured = answer().delays.find((view) => view.delay === delay);
+        const measured = report().delays.find((view) => view.delay === delay);
         expect(measured?.count).toBeGreaterThan(0);
         const { lowerBoundSeconds = NaN, upperBoundSeconds = NaN } = measured?.percentiles.p50 ?? {};
         // The controllers have little to do. Whole Jobs show how much a busy machine slows them.

@@ -125,7 +125,7 @@ export interface Span {
 interface Beat {
   readonly version: number;
   readonly sentAt: number;
-  readonly answeredAt: number;
+  readonly respondedAt: number;
 }
 
 interface BeatOptions {
@@ -171,7 +171,7 @@ export class CommitTimes implements AsyncDisposable {
     }
     const after = this.#beats[next];
     const before = after?.version === version ? after : this.#beats[next - 1];
-    return { from: before?.sentAt ?? Number.NEGATIVE_INFINITY, to: after?.answeredAt ?? Number.POSITIVE_INFINITY };
+    return { from: before?.sentAt ?? Number.NEGATIVE_INFINITY, to: after?.respondedAt ?? Number.POSITIVE_INFINITY };
   }
 
   async stop(): Promise<void> {
@@ -195,7 +195,7 @@ export class CommitTimes implements AsyncDisposable {
     const sentAt = Date.now();
     const { metadata } = await call();
     // Date.now() is rounded down to milliseconds.
-    this.#beats.push({ version: Number(metadata.resourceVersion), sentAt, answeredAt: Date.now() + 1 });
+    this.#beats.push({ version: Number(metadata.resourceVersion), sentAt, respondedAt: Date.now() + 1 });
   }
 }
 
@@ -264,8 +264,8 @@ export class Readings implements AsyncDisposable {
           lagUpperBoundSeconds,
         } = reading;
         const cache = [target, name, group, version, resource];
-        const answer = [...cache, state, observedAt, lagLowerBoundSeconds, lagUpperBoundSeconds].join(" ");
-        if (!this.#seen.has(answer)) this.#seen.set(answer, { reading, seenAt });
+        const result = [...cache, state, observedAt, lagLowerBoundSeconds, lagUpperBoundSeconds].join(" ");
+        if (!this.#seen.has(result)) this.#seen.set(result, { reading, seenAt });
       }
       await pause(everyMs);
     }

@@ -71,7 +71,7 @@ export async function startStage(stack: AsyncDisposableStack): Promise<Stage> {
   const behindManagerJobs = new ClusterAccess({ server: managerJobs.server, directory: cluster.directory });
   const pods = stack.use(await DelayingProxy.start(behindManagerJobs, { resource: "pods", delayMs: 0 }));
   const slow = stack.use(await DelayingProxy.start(cluster, { resource: [], delayMs: 0 }));
-  slow.answerDelayMs = METRONOME_LATENCY_MS;
+  slow.responseDelayMs = METRONOME_LATENCY_MS;
 
   const controllerManager = stack.use(
     await ControllerManager.start(cluster, { controllers: CONTROLLERS, server: pods.server, newest: true }),

@@ -39,17 +39,17 @@ async function expectRaceOnlyIn(
   const { delayed, difference } = RACES[race];
   const trials = [trial(faulty), ...twins.map(trial)] as const;
   await Promise.allSettled(trials);
-  const [found, ...cured] = await Promise.all(trials);
+  const [found, ...fixed] = await Promise.all(trials);
   const common = { cluster: "control-plane", delayed: watched };
-  for (const clean of cured) expect(clean).toMatchObject({ ...common, code: 0, races: [] });
+  for (const clean of fixed) expect(clean).toMatchObject({ ...common, code: 0, races: [] });
   expect(found).toMatchObject({ ...common, code: 10, races: [{ delayed }] });
   expect(found.races[0]?.differences[0]?.message).toMatch(difference);
   return found.races[0]?.cures ?? [];
 }
 
 /** The frameworks that the cures are for. */
-function frameworksOf(cures: readonly string[]): readonly string[] {
-  return cures.flatMap((cure) => /^With ([^,]+),/.exec(cure)?.[1] ?? []);
+function frameworksOf(fixes: readonly string[]): readonly string[] {
+  return fixes.flatMap((fix) => /^With ([^,]+),/.exec(fix)?.[1] ?? []);
 }
 
 export function describeControllerRuntime(...races: readonly Race[]): void {
@@ -59,17 +59,17 @@ export function describeControllerRuntime(...races: readonly Race[]): void {
       onTestFinished(() => rmSync(folder, { recursive: true }));
       const log = join(folder, "requests");
       const faulty = [requireTool("racer"), `--race=${race}`, `--requests=${log}`];
-      const twins = ["--gate", "--read-your-writes"].map((cure) => [...faulty, cure]);
-      const cures = await expectRaceOnlyIn(faulty, twins, race, [JOBS, PRIORITY_CLASSES, TASKS]);
+      const twins = ["--gate", "--read-your-writes"].map((fix) => [...faulty, fix]);
+      const fixes = await expectRaceOnlyIn(faulty, twins, race, [JOBS, PRIORITY_CLASSES, TASKS]);
 
-      expect(frameworksOf(cures)).toEqual(["controller-runtime 0.20 or later", "controller-runtime 0.25"]);
+      expect(frameworksOf(fixes)).toEqual(["controller-runtime 0.20 or later", "controller-runtime 0.25"]);
       for (const call of [
         "stalewatch.NewManager(",
         "gate := stalewatch.NewGate(",
         ".WithOptions(gate.Options(mgr)).Complete(gate)",
       ])
-        for (const text of [cures[0], readFileSync(GO_SOURCE, "utf8")]) expect(text).toContain(call);
-      const [, printed] = /: (Client: .*)$/.exec(cures[1] ?? "") ?? [];
+        for (const text of [fixes[0], readFileSync(GO_SOURCE, "utf8")]) expect(text).toContain(call);
+      const [, printed] = /: (Client: .*)$/.exec(fixes[1] ?? "") ?? [];
       expect(readFileSync(GO_SOURCE, "utf8")).toContain(`return ctrl.Options{\n\t\t${printed},\n\t}`);
 
       const requests = readFileSync(log, "utf8");
@@ -98,12 +98,12 @@ export function describeClientNode(): void {
   describeReal("client-node", CONTROL_PLANE, () => {
     test("duplicate gives 10, and 0 with a fixed name", async () => {
       const program = [process.execPath, join(FOLDER, "client-node.ts")];
-      const cures = await expectRaceOnlyIn([...program, "generateName"], [[...program, "name"]], "duplicate", [
+      const fixes = await expectRaceOnlyIn([...program, "generateName"], [[...program, "name"]], "duplicate", [
         JOBS,
         TASKS,
       ]);
-      expect(frameworksOf(cures)).toEqual([]);
-      expect(cures[0]).toContain("fixed name");
+      expect(frameworksOf(fixes)).toEqual([]);
+      expect(fixes[0]).toContain("fixed name");
     });
   });
 }

@@ -34,7 +34,7 @@ export interface Overload {
   readonly objects: number;
   readonly changesPerSecond: number;
   /** By how much the API server's answers are late. */
-  readonly answerDelayMs?: number;
+  readonly responseDelayMs?: number;
   /** The settings that `tune` can only guess. */
   readonly given?: readonly string[];
   /** What `tune` must find. */
@@ -153,14 +153,14 @@ export const SLOW_API_SERVER: Overload = {
   flags: ["--workers=4", "--reconcile-time=50ms", "--api-calls=2"],
   objects: 80,
   changesPerSecond: 3.5,
-  answerDelayMs: 1_000,
+  responseDelayMs: 1_000,
   limit: "API server",
 };
 
 /** Returns a proxy if the overload needs one. */
 export async function proxyFor(cluster: ClusterAccess, overload: Overload): Promise<DelayingProxy | undefined> {
-  if (overload.answerDelayMs === undefined) return undefined;
+  if (overload.responseDelayMs === undefined) return undefined;
   const proxy = await DelayingProxy.start(cluster, { resource: [], delayMs: 0 });
-  proxy.answerDelayMs = overload.answerDelayMs;
+  proxy.responseDelayMs = overload.responseDelayMs;
   return proxy;
 }

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
 import { catalog } from "../../../../src/monitor/sidecar/index.ts";
-import type { TargetsAnswer } from "../../../../src/monitor/targets/index.ts";
+import type { TargetsReport } from "../../../../src/monitor/targets/index.ts";
 import { Informer } from "../../../../src/runtime/cache/index.ts";
 import { type Job, KubeClient, loadCluster, resources } from "../../../../src/runtime/kube/index.ts";
 import { PrometheusMeter } from "../../../../src/runtime/telemetry/index.ts";
@@ -88,7 +88,7 @@ export class FaultBed implements AsyncDisposable {
   async recovered(timeoutSeconds: number): Promise<void> {
     const isEqual = async (): Promise<boolean> => {
       expect(versionsOf(this.jobs.lister.list())).toEqual(await serverVersions(this.cluster, "/apis/batch/v1/jobs"));
-      const { targets } = await this.sidecar.sidecar.api<TargetsAnswer>("targets");
+      const { targets } = await this.sidecar.sidecar.api<TargetsReport>("targets");
       expect(targets.filter(({ up }) => !up)).toEqual([]);
       expect(await this.sidecar.differences(this.cluster, CACHES)).toEqual([]);
       return true;

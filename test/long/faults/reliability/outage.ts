@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import type { CachesAnswer } from "../../../../src/runtime/status/index.ts";
+import type { CachesReport } from "../../../../src/runtime/status/index.ts";
 import { eventually, sampleOf, stalewatch } from "../../../real/harness/index.ts";
 import { createJob, forEach, jobNames, serverVersions } from "../../../real/jobs.ts";
 import type { Fault } from "./fault-bed.ts";
@@ -43,7 +43,7 @@ export const outage: Fault = {
       const version = sampleOf(await sidecar.metrics(), "store_resource_version", { ...labels, name: "stalewatch" });
       return version >= Math.max(...versions);
     });
-    const { caches } = await sidecar.api<CachesAnswer>("caches");
+    const { caches } = await sidecar.api<CachesReport>("caches");
     const own = caches.find(({ target, resource }) => target === "self" && resource === "jobs");
     expect(own?.informer?.objects).toBe(versions.length);
     expect((await sidecar.readyz()).status).toBe(200);

@@ -2,7 +2,7 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
-import type { ControllersAnswer } from "../../../../src/monitor/controllers/index.ts";
+import type { ControllersReport } from "../../../../src/monitor/controllers/index.ts";
 import {
   ControllerManager,
   eventually,
@@ -121,7 +121,7 @@ export function describeFalsePages(stage: Stage): void {
       await eventually("the sidecar is ready", async () => (await sidecar.readyz()).status === 200, WAIT);
       await provoke(cluster);
       for (const end = performance.now() + 2 * THRESHOLD_SECONDS * 1_000; performance.now() < end; await pause(1_000))
-        rows.sidecar.push(...(await sidecar.api<ControllersAnswer>("controllers")).controllers);
+        rows.sidecar.push(...(await sidecar.api<ControllersReport>("controllers")).controllers);
       const { stdout, stderr } = await stalewatch(
         "controllers",
         `--kubeconfig=${kubeconfig}`,
@@ -130,7 +130,7 @@ export function describeFalsePages(stage: Stage): void {
         ...flags,
       );
       expect(stdout, stderr).not.toBe("");
-      rows.command.push(...(JSON.parse(stdout) as ControllersAnswer).controllers);
+      rows.command.push(...(JSON.parse(stdout) as ControllersReport).controllers);
       writeFileSync(join(cluster.directory, "backups.may-finish"), "");
       await whenBoth(cluster, pathOf("backups"), "has finished", ({ status }) => status?.back_up === "done");
     }, 600_000);

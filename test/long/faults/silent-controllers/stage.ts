@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ControllersAnswer } from "../../../../src/monitor/controllers/index.ts";
+import type { ControllersReport } from "../../../../src/monitor/controllers/index.ts";
 import { type Monitoring, scrapeJobs, startMonitoring } from "../../../real/alerts/monitoring.ts";
 import {
   clusterTools,
@@ -15,7 +15,7 @@ import {
 } from "../../../real/harness/index.ts";
 import type { Program } from "./programs.ts";
 
-export type Row = ControllersAnswer["controllers"][number];
+export type Row = ControllersReport["controllers"][number];
 
 export interface StageOptions {
   readonly programs: readonly Program[];
@@ -115,10 +115,10 @@ export class Stage implements AsyncDisposable {
   }
 
   /** Waits until the row of each controller of the programs has this property. Returns their answer. */
-  until(what: string, holds: (row: Row) => boolean, sidecar: Sidecar = this.sidecar): Promise<ControllersAnswer> {
+  until(what: string, holds: (row: Row) => boolean, sidecar: Sidecar = this.sidecar): Promise<ControllersReport> {
     const names = this.#programs.flatMap(({ controllers }) => controllers);
-    const check = async (): Promise<ControllersAnswer> => {
-      const answer = await sidecar.api<ControllersAnswer>("controllers");
+    const check = async (): Promise<ControllersReport> => {
+      const answer = await sidecar.api<ControllersReport>("controllers");
       const controllers = answer.controllers.filter(({ name }) => names.includes(name));
       if (controllers.filter(holds).length === names.length) return { ...answer, controllers };
       throw new Error(JSON.stringify(controllers.filter((row) => !holds(row))));

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { type ControllersAnswer, hasProblem } from "../../../../src/monitor/controllers/index.ts";
+import { type ControllersReport, hasProblem } from "../../../../src/monitor/controllers/index.ts";
 import { ruleFile } from "../../../../src/monitor/mixin/index.ts";
 import {
   headOf,
@@ -33,7 +33,7 @@ export function describeSilentControllers(options: StageOptions): void {
   describeReal(`${names.join(", ")} stop answering`, toolsOf(options), () => defineTests(options));
 }
 
-function expectTrueAges({ at, controllers }: ControllersAnswer, fault: Fault): void {
+function expectTrueAges({ at, controllers }: ControllersReport, fault: Fault): void {
   for (const { waitingObjects } of controllers) {
     const asked = waitingObjects.filter(({ name }) => fault.waiting.includes(name));
     expect(asked).toHaveLength(2);
@@ -159,8 +159,8 @@ function testFaults(stage: Stage, options: StageOptions): void {
 
   test("a handler that triggers itself is a loop with its manager, unlike timers and retries", async () => {
     await stage.cluster.raw.post(WIDGETS, widget("looping", { loops: true }));
-    const looping = async (): Promise<ControllersAnswer["controllers"] | false> => {
-      const { controllers } = await stage.sidecar.api<ControllersAnswer>("controllers");
+    const looping = async (): Promise<ControllersReport["controllers"] | false> => {
+      const { controllers } = await stage.sidecar.api<ControllersReport>("controllers");
       return controllers.some(({ finding }) => finding?.check === "write-loop") && controllers;
     };
     const loops = (await eventually("the loop is reported", looping, WAIT)).flatMap((row) => row.loops);

@@ -67,6 +67,6 @@ export async function burst(
     await eventually("all Jobs have succeeded", haveSucceeded, WAIT);
   }
   await eventually(`all ${pods} pods are replaced and available`, isRolledOut, WAIT);
-  await programs.whenAnswered(sidecar);
+  await programs.whenReconciled(sidecar);
   progress("the burst is over");
 }

@@ -1,9 +1,9 @@
-import type { ControllersAnswer } from "../../../../src/monitor/controllers/index.ts";
+import type { ControllersReport } from "../../../../src/monitor/controllers/index.ts";
 import { eventually, FreezingProxy, kubernetesMinor, pause } from "../../../real/harness/index.ts";
 import { createJob, jobSpec } from "../../../real/jobs.ts";
 import { TARGET } from "../../delays/lag-proof/proof.ts";
 import type { Reading } from "../../delays/lag-proof/true-lag.ts";
-import type { Answer } from "../../../real/stuck-jobs/findings.ts";
+import type { Report } from "../../../real/stuck-jobs/findings.ts";
 import { cachesOf, progress } from "./health.ts";
 import { failingLives } from "./lives.ts";
 import { live } from "./load.ts";
@@ -30,7 +30,7 @@ const FAULTS: readonly Fault[] = [
       const { spec } = (jobSpec as { template: { spec: object } }).template;
       await createJob(cluster, "shop", "export", { template: { spec: { ...spec, serviceAccountName: "missing" } } });
       return async () => {
-        const { findings } = await sidecar.api<Answer>("jobs");
+        const { findings } = await sidecar.api<Report>("jobs");
         return findings.some(
           ({ check, object, state }) =>
             check === "service-account-missing" && object.name === "export" && state === "stuck",
@@ -45,7 +45,7 @@ const FAULTS: readonly Fault[] = [
       await programs.deploymentController.kill();
       for (const name of DEPLOYMENT_NAMES) await cluster.raw.patch(`${DEPLOYMENTS}/${name}`, { spec: { replicas: 4 } });
       return async () => {
-        const { controllers } = await sidecar.api<ControllersAnswer>("controllers");
+        const { controllers } = await sidecar.api<ControllersReport>("controllers");
         return controllers.some(({ name, status }) => name === "deployment" && status === "critical");
       };
     },
@@ -103,7 +103,7 @@ export async function failJobs({ place, sidecar }: Scene, jobsPerLife: number): 
   const reported = new Set<string>();
   const living = live(place, failingLives, jobsPerLife).then(() => true);
   const look = async (): Promise<boolean> => {
-    for (const { check, object } of (await sidecar.api<Answer>("jobs")).findings)
+    for (const { check, object } of (await sidecar.api<Report>("jobs")).findings)
       if (object.namespace === place.namespace) reported.add(`${check} ${object.name}`);
     return reported.size >= failingLives.length * jobsPerLife;
   };

@@ -1,7 +1,7 @@
 import { expect } from "vitest";
-import { type ControllersAnswer, hasProblem } from "../../../../src/monitor/controllers/index.ts";
+import { type ControllersReport, hasProblem } from "../../../../src/monitor/controllers/index.ts";
 import { kubernetesMinor, pause, type RealCluster, type Sidecar, stalewatch } from "../../../real/harness/index.ts";
-import type { Answer } from "../../../real/stuck-jobs/findings.ts";
+import type { Report } from "../../../real/stuck-jobs/findings.ts";
 import { TARGET } from "../../delays/lag-proof/proof.ts";
 import { isHealthy, type Reading } from "../../delays/lag-proof/true-lag.ts";
 import { Disturbances } from "./disturbances.ts";
@@ -21,7 +21,7 @@ const SETTLED_MS = 20_000;
 const SETTLE_TIMEOUT_MS = 180_000;
 
 /** Something that the sidecar must not say about a healthy cluster. */
-interface Doubt {
+interface Concern {
   readonly what: string;
   readonly detail: string;
   /** A finding. A restart is no reason for one. */
@@ -77,12 +77,12 @@ export class HealthWatch {
   /** Waits for an all-clear that lasts. Does not fail without one, because the next phase shows what is missing. */
   async settle(): Promise<void> {
     const from = Date.now();
-    let last: Doubt | undefined;
+    let last: Concern | undefined;
     let clearSince = from;
     while (Date.now() - clearSince < SETTLED_MS && Date.now() - from < SETTLE_TIMEOUT_MS) {
       await pause(SAMPLE_EVERY_MS);
-      const { doubts } = await this.#sample(false);
-      if (doubts[0]) [last, clearSince] = [doubts[0], Date.now()];
+      const { concerns } = await this.#sample(false);
+      if (concerns[0]) [last, clearSince] = [concerns[0], Date.now()];
     }
     const seconds = Math.round((clearSince - from) / 1_000);
     progress(last ? `last doubt after ${seconds} s: ${last.what}: ${last.detail}` : "all-clear at once");
@@ -117,8 +117,8 @@ export class HealthWatch {
       const total = [...states.values()].reduce((sum, count) => sum + count, 0);
       const shares = [...states].map(([state, count]) => `${((100 * count) / total).toFixed(1)} % ${state}`);
       return (
-        `${name}, ${Math.round((Date.now() - from) / 1_000)} s: doubts in ${judged.doubtful} of ${judged.samples} samples, and in ` +
-        `${excused.doubtful} of ${excused.samples} during a restart or stall. ` +
+        `${name}, ${Math.round((Date.now() - from) / 1_000)} s: concerns in ${judged.withConcerns} of ${judged.samples} samples, and in ` +
+        `${excused.withConcerns} of ${excused.samples} during a restart or stall. ` +
         `${Math.round(total / Math.max(1, judged.samples))} caches: ${shares.join(", ")}`
       );
     };
@@ -127,24 +127,24 @@ export class HealthWatch {
       const hasEnough = judged.samples * SAMPLE_EVERY_MS * 3 >= seconds * 1_000;
       return Date.now() - from >= seconds * (hasEnough ? 1_000 : 3_000);
     };
-    const note = (doubts: readonly Doubt[]): void => {
-      for (const { what, detail } of judged.note(doubts)) progress(`${name}: VIOLATION ${what}: ${detail}`);
+    const note = (concerns: readonly Concern[]): void => {
+      for (const { what, detail } of judged.note(concerns)) progress(`${name}: VIOLATION ${what}: ${detail}`);
     };
     for (let count = 0, reportedAt = from; !isOver(); count += 1) {
       const next = pause(SAMPLE_EVERY_MS);
       const wasDisturbed = disturbances.isDisturbed;
       const withCommand = (wasDisturbed ? count : judged.samples) % COMMAND_EVERY === 0;
-      const { caches, doubts } = await this.#sample(withCommand);
+      const { caches, concerns } = await this.#sample(withCommand);
       const seen = await look?.().catch((thrown: unknown) => {
-        doubts.push({ what: "a look has failed", detail: String(thrown) });
+        concerns.push({ what: "a look has failed", detail: String(thrown) });
       });
       if (wasDisturbed || disturbances.isDisturbed) {
-        excused.count(doubts);
-        excused.note(doubts);
-        if (!disturbances.isOutage) note(doubts.filter(({ isAlarm }) => isAlarm));
+        excused.count(concerns);
+        excused.note(concerns);
+        if (!disturbances.isOutage) note(concerns.filter(({ isAlarm }) => isAlarm));
       } else {
-        judged.count(doubts);
-        note(doubts);
+        judged.count(concerns);
+        note(concerns);
         if (seen !== undefined) looks.push(seen);
         for (const { state } of caches) states.set(state, (states.get(state) ?? 0) + 1);
       }
@@ -163,22 +163,22 @@ export class HealthWatch {
     return { judged: judged.samples, looks, violations, errors };
   }
 
-  async #sample(withCommand: boolean): Promise<{ caches: readonly Reading[]; doubts: Doubt[] }> {
+  async #sample(withCommand: boolean): Promise<{ caches: readonly Reading[]; concerns: Concern[] }> {
     const sidecar = this.#sidecar;
     try {
       const caches = await cachesOf(sidecar);
-      const doubts = doubtsOf(caches);
-      doubts.push(...(await doubtsOfPage(sidecar, this.#minor)));
-      for (const ask of [doubtsOfControllers, doubtsOfJobs]) doubts.push(...(await ask(sidecar)));
-      if (withCommand) doubts.push(...(await doubtsOfCommand(sidecar)));
-      return { caches, doubts };
+      const concerns = concernsIn(caches);
+      concerns.push(...(await pageConcerns(sidecar, this.#minor)));
+      for (const ask of [controllerConcerns, jobConcerns]) concerns.push(...(await ask(sidecar)));
+      if (withCommand) concerns.push(...(await commandConcerns(sidecar)));
+      return { caches, concerns };
     } catch (thrown) {
-      return { caches: [], doubts: [{ what: "the sidecar does not answer", detail: String(thrown) }] };
+      return { caches: [], concerns: [{ what: "the sidecar does not answer", detail: String(thrown) }] };
     }
   }
 }
 
-function doubtsOf(caches: readonly Reading[]): Doubt[] {
+function concernsIn(caches: readonly Reading[]): Concern[] {
   if (caches.length === 0) return [{ what: "there are no caches", detail: "" }];
   const kinds = Map.groupBy(
     caches.filter((cache) => !isHealthy(cache)),
@@ -195,15 +195,15 @@ function withoutDetails(message: string): string {
   return message.replaceAll(/\S*\d\S*/g, "…");
 }
 
-async function doubtsOfPage({ urls }: Sidecar, minor: number): Promise<Doubt[]> {
+async function pageConcerns({ urls }: Sidecar, minor: number): Promise<Concern[]> {
   const page = await (await fetch(urls.status)).text();
   const [, headline = "", why = ""] = /<h1[^>]*>(.*?)<\/h1>(?:<p class="why">(.*?)<\/p>)?/s.exec(page) ?? [];
   const isUnmeasured = minor < 37 && `${headline}: ${why}`.startsWith(UNMEASURED_TARGET);
   return ALL_CLEAR.has(headline) || isUnmeasured ? [] : [{ what: `the page says "${headline}"`, detail: why }];
 }
 
-async function doubtsOfControllers(sidecar: Sidecar): Promise<Doubt[]> {
-  const { controllers } = await sidecar.api<ControllersAnswer>("controllers");
+async function controllerConcerns(sidecar: Sidecar): Promise<Concern[]> {
+  const { controllers } = await sidecar.api<ControllersReport>("controllers");
   if (!controllers.some(({ name }) => name === "deployment")) return [{ what: "controllers are missing", detail: "" }];
   return controllers
     .filter(({ status }) => !["ok", "idle", "pending"].includes(status))
@@ -211,19 +211,19 @@ async function doubtsOfControllers(sidecar: Sidecar): Promise<Doubt[]> {
     .map((row) => ({ what: `controller ${row.name} is ${row.status}`, detail: row.why, isAlarm: hasProblem(row) }));
 }
 
-function isAboutIgnored({ status, waitingObjects }: ControllersAnswer["controllers"][number]): boolean {
+function isAboutIgnored({ status, waitingObjects }: ControllersReport["controllers"][number]): boolean {
   return status === "info" && waitingObjects.some(({ name }) => IGNORED.includes(name));
 }
 
-async function doubtsOfJobs(sidecar: Sidecar): Promise<Doubt[]> {
-  const { findings } = await sidecar.api<Answer>("jobs");
+async function jobConcerns(sidecar: Sidecar): Promise<Concern[]> {
+  const { findings } = await sidecar.api<Report>("jobs");
   return Array.from(
     Map.groupBy(findings, ({ check }) => check),
     ([check, [first]]) => ({ what: `a finding of ${check}`, detail: JSON.stringify(first), isAlarm: true }),
   );
 }
 
-async function doubtsOfCommand({ urls }: Sidecar): Promise<Doubt[]> {
+async function commandConcerns({ urls }: Sidecar): Promise<Concern[]> {
   const { code, stdout, stderr } = await stalewatch("jobs", `--sidecar=${urls.status}`, "--exit-code");
   return code === 0 ? [] : [{ what: `jobs --exit-code exits with ${code}`, detail: (stderr + stdout).slice(0, 500) }];
 }
@@ -231,19 +231,19 @@ async function doubtsOfCommand({ urls }: Sidecar): Promise<Doubt[]> {
 /** Counts samples, and keeps the first doubt of each kind. */
 class Tally {
   samples = 0;
-  doubtful = 0;
+  withConcerns = 0;
   readonly #kinds = new Map<string, { count: number; first: string; last: string; detail: string }>();
 
-  count(doubts: readonly Doubt[]): void {
+  count(concerns: readonly Concern[]): void {
     this.samples += 1;
-    if (doubts.length > 0) this.doubtful += 1;
+    if (concerns.length > 0) this.withConcerns += 1;
   }
 
   /** Returns the doubts of new kinds. */
-  note(doubts: readonly Doubt[]): Doubt[] {
+  note(concerns: readonly Concern[]): Concern[] {
     const now = new Date().toISOString().slice(11, 19);
-    const added = doubts.filter(({ what }) => !this.#kinds.has(what));
-    for (const { what, detail } of doubts) {
+    const added = concerns.filter(({ what }) => !this.#kinds.has(what));
+    for (const { what, detail } of concerns) {
       const kind = this.#kinds.get(what) ?? { count: 0, first: now, last: now, detail };
       this.#kinds.set(what, { ...kind, count: kind.count + 1, last: now });
     }

@@ -83,14 +83,14 @@ export function describeIdle(sceneOf: () => Scene, seconds: number): void {
 
     test("forbidden resource types have no lag, and the answer says why", (context) => {
       needsTarget(context);
-      const answers = readings(true).map(({ target, resource, state, message }) => {
+      const reports = readings(true).map(({ target, resource, state, message }) => {
         // A cache tries a watch with initial events, and then a list.
         const why = message
           ?.replace(/at least [\w.]+/, "at least AGE")
           .replaceAll(/watch (?=limitranges|resource)/g, "list ");
         return `${target} ${resource}: ${state}, ${why}`;
       });
-      expect([...new Set(answers)].sort()).toEqual([
+      expect([...new Set(reports)].sort()).toEqual([
         expect.stringMatching(
           /^kcm limitranges: unknown, .*(forbidden|cannot list).* add to a ClusterRole: .*limitranges/,
         ),

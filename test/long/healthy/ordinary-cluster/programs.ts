@@ -1,4 +1,4 @@
-import type { ControllersAnswer } from "../../../../src/monitor/controllers/index.ts";
+import type { ControllersReport } from "../../../../src/monitor/controllers/index.ts";
 import {
   ControllerManager,
   Daemon,
@@ -57,9 +57,9 @@ export class Programs implements AsyncDisposable {
   }
 
   /** Waits until the sidecar shows an answer of each controller. */
-  async whenAnswered(sidecar: Sidecar): Promise<void> {
-    const haveAnswered = async (): Promise<true> => {
-      const { controllers } = await sidecar.api<ControllersAnswer>("controllers");
+  async whenReconciled(sidecar: Sidecar): Promise<void> {
+    const haveReconciled = async (): Promise<true> => {
+      const { controllers } = await sidecar.api<ControllersReport>("controllers");
       for (const name of this.#all.flatMap((program) => program.controllers)) {
         const row = controllers.find((one) => one.name === name);
         const isKnown = row !== undefined && ["ok", "pending", "info"].includes(row.status);
@@ -68,7 +68,7 @@ export class Programs implements AsyncDisposable {
       }
       return true;
     };
-    await eventually("all controllers have answered", haveAnswered, WAIT);
+    await eventually("all controllers have answered", haveReconciled, WAIT);
   }
 
   /** The jobs with which Prometheus scrapes the Go programs. */

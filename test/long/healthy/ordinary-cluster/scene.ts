@@ -61,7 +61,7 @@ export async function startScene(operators: readonly Program[]): Promise<Scene> 
     scrape_configs: [...scrapeJobs({ stalewatch: sidecar.metricsAddress }).scrape_configs, ...programs.scrapeJobs()],
   };
   const monitoring = stack.use(await startMonitoring({ config }, 1));
-  await programs.whenAnswered(sidecar);
+  await programs.whenReconciled(sidecar);
   const health = new HealthWatch(cluster, sidecar);
   const all = stack.move();
   return {

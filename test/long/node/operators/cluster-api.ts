@@ -41,7 +41,7 @@ export const clusterApi: Operator = {
       async change() {
         for (const name of CHANGED) await resize(node, `${DEPLOYMENTS}/${name}`);
       },
-      async answered() {
+      async reconciled() {
         const objects = await Promise.all(CHANGED.map((name) => node.raw.get(`${DEPLOYMENTS}/${name}`)));
         return objects.every(isResized);
       },

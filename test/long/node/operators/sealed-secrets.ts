@@ -49,7 +49,7 @@ export const sealedSecrets: Operator = {
       async change() {
         for (const name of CHANGED) await node.raw.patch(`${OBJECTS}/${name}`, { spec: specFor(name) });
       },
-      async answered() {
+      async reconciled() {
         return (await Promise.all(CHANGED.map((name) => node.raw.get(`${OBJECTS}/${name}`)))).every(isSynced);
       },
     };

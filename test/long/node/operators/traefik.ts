@@ -13,7 +13,7 @@ const ROUTES = `/apis/${GROUP}/v1/namespaces/${OBJECT_NAMESPACE}/httproutes`;
 const CHANGED = ["shop", "blog"];
 const PORT = 8000;
 const READ = ["get", "list", "watch"];
-const ANSWERED_TYPES = ["gatewayclasses", "gateways", "httproutes", "grpcroutes", "tlsroutes", "backendtlspolicies"];
+const RECONCILED_TYPES = ["gatewayclasses", "gateways", "httproutes", "grpcroutes", "tlsroutes", "backendtlspolicies"];
 
 export const traefik: Operator = {
   name: NAME,
@@ -45,7 +45,7 @@ export const traefik: Operator = {
           await node.raw.patch(`${ROUTES}/${name}`, { spec: { hostnames: [`${name}-${changes}.example.com`] } });
         }
       },
-      async answered() {
+      async reconciled() {
         return (await Promise.all(CHANGED.map((name) => node.raw.get(`${ROUTES}/${name}`)))).every(isAccepted);
       },
     };
@@ -65,8 +65,8 @@ function permissions(): object[] {
   const rules = [
     { apiGroups: [""], resources: ["namespaces", "services", "secrets", "configmaps"], verbs: READ },
     { apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"], verbs: READ },
-    { apiGroups: [GROUP], resources: [...ANSWERED_TYPES, "referencegrants"], verbs: READ },
-    { apiGroups: [GROUP], resources: ANSWERED_TYPES.map((type) => `${type}/status`), verbs: ["update"] },
+    { apiGroups: [GROUP], resources: [...RECONCILED_TYPES, "referencegrants"], verbs: READ },
+    { apiGroups: [GROUP], resources: RECONCILED_TYPES.map((type) => `${type}/status`), verbs: ["update"] },
   ];
   return [
     { apiVersion: "v1", kind: "ServiceAccount", metadata: { namespace: NAME, name: NAME } },

@@ -6,7 +6,7 @@ import { RUNNER } from "../../../../src/demo/job-runner.ts";
 import { startRoutine } from "../../../../src/demo/routine.ts";
 import { EXTERNAL, openStage, type Stage } from "../../../../src/demo/stage.ts";
 import { noopLog, systemClock } from "../../../../src/runtime/base/index.ts";
-import type { CachesAnswer } from "../../../../src/runtime/status/index.ts";
+import type { CachesReport } from "../../../../src/runtime/status/index.ts";
 import { Daemon, eventually, freePort, Kubelet, RealCluster, requireTool } from "../../../real/harness/index.ts";
 import { createMachine, createObjects } from "../../delays/one-verdict/workload.ts";
 import { scrapeJob, sidecarJob } from "./scrape-jobs.ts";
@@ -72,7 +72,7 @@ async function startWork(
 /** The sidecar can date only a change that it has seen. */
 async function untilCacheIsFresh({ urls }: Stage): Promise<void> {
   const isFresh = async (): Promise<boolean> => {
-    const { caches } = (await (await fetch(`${urls.status}/api/v1/caches`)).json()) as CachesAnswer;
+    const { caches } = (await (await fetch(`${urls.status}/api/v1/caches`)).json()) as CachesReport;
     return caches.some(({ name, state }) => name === EXTERNAL && state === "fresh");
   };
   await eventually(`the cache of ${EXTERNAL} is fresh`, isFresh, { timeoutMs: 180_000, everyMs: 1_000 });

@@ -21,7 +21,7 @@ type AgeOf = (minute: number, ...kinds: readonly Kind[]) => number | undefined;
 interface Target {
   readonly labels: Labels;
   readonly life: Period;
-  readonly answers: (minute: number) => boolean;
+  readonly responds: (minute: number) => boolean;
   readonly metrics: readonly Metric[];
 }
 
@@ -128,13 +128,13 @@ function targetsOf(program: Program, day: Day): Target[] {
     isElected ? ageOf(minute, "crash loop", "outage", "blip") : undefined;
   const lives = generations(day, name);
   return lives.flatMap((life, generation) => {
-    const answers = (minute: number): boolean => {
+    const responds = (minute: number): boolean => {
       const isStarting = minute === life.from && minute > 0;
       return !isStarting && ageOf(minute, "dead") === undefined && (crashAge(minute) ?? 3) % 4 === 3;
     };
     const starts: number[] = [];
     for (let minute = life.from; minute < life.until; minute++) {
-      const hasRestarted = answers(minute) && !answers(minute - 1);
+      const hasRestarted = responds(minute) && !responds(minute - 1);
       starts[minute] = hasRestarted ? minute : (starts[minute - 1] ?? life.from - 1);
     }
     const predecessorEnds = lives[generation - 1]?.until ?? 0;
@@ -148,7 +148,7 @@ function targetsOf(program: Program, day: Day): Target[] {
       ];
       if (isElected) metrics.push(["leader_election_master_status", { name }, (minute) => Number(leads(minute))]);
       const pod = `${name}-7d9f8b6c${generation}-x2k4${replica}`;
-      return program.jobs.map((job) => ({ labels: { namespace, job, pod, instance: pod }, life, answers, metrics }));
+      return program.jobs.map((job) => ({ labels: { namespace, job, pod, instance: pod }, life, responds, metrics }));
     });
   });
 }
@@ -190,7 +190,7 @@ function sidecarOf(day: Day): Target {
     ...measured(backupCache, "stalled", (minute) => backupAge(minute, "forbidden", "stale API server")),
   ];
   const labels = { job: "stalewatch", instance: "sidecar" };
-  return { labels, life: { from: 0, until: DAY + 1 }, answers: () => true, metrics };
+  return { labels, life: { from: 0, until: DAY + 1 }, responds: () => true, metrics };
 }
 
 /** Writes the values in the notation of promtool. A series that ends gets a stale marker, but not while Prometheus is down. */
@@ -213,8 +213,8 @@ function cumulative(increaseAt: ValueAt): ValueAt {
 
 export function seriesOfDay(day: Day, restart: Period): Series[] {
   const targets = [sidecarOf(day), ...PROGRAMS.flatMap((program) => targetsOf(program, day))];
-  return targets.flatMap(({ labels, life, answers, metrics }, index) => {
-    const isScraped = (minute: number): boolean => answers(minute) && !day.isLost(index, minute);
+  return targets.flatMap(({ labels, life, responds, metrics }, index) => {
+    const isScraped = (minute: number): boolean => responds(minute) && !day.isLost(index, minute);
     const sampled = (metric: string, own: Labels, valueAt: ValueAt): Series => {
       const samples = samplesOf((minute) => (isDuring(life, minute) ? valueAt(minute) : undefined), restart);
       return { metric, labels: { ...labels, ...own }, value: undefined, samples };

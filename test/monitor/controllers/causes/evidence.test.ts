@@ -42,7 +42,7 @@ describe("the scope of a problem", () => {
     expect(problemScope(ago("5m"), [wait("shop/a", "9m"), wait("shop/b", "7m")], byType)).toEqual({
       since: ago("9m"),
       objects: new Set(["shop/a", "shop/b"]),
-      lastAnswerAt: ago("1h"),
+      lastReconcileAt: ago("1h"),
       lastStatusAt: -Infinity,
     });
   });
@@ -59,14 +59,19 @@ describe("the scope of a problem", () => {
     expect(problemScope(ago("5m"), [], byType)).toEqual({
       since: ago("5m"),
       objects: new Set(),
-      lastAnswerAt: -Infinity,
+      lastReconcileAt: -Infinity,
       lastStatusAt: -Infinity,
     });
   });
 });
 
 describe("if all objects of a type wait, and got their last status 20m ago", () => {
-  const scope = { since: ago("10m"), objects: new Set(["shop/a"]), lastAnswerAt: -Infinity, lastStatusAt: ago("20m") };
+  const scope = {
+    since: ago("10m"),
+    objects: new Set(["shop/a"]),
+    lastReconcileAt: -Infinity,
+    lastStatusAt: ago("20m"),
+  };
   const older = { about: "unknown", firstAt: ago("20m3s") };
 
   it.each([
@@ -80,21 +85,21 @@ describe("if all objects of a type wait, and got their last status 20m ago", () 
 });
 
 describe("for objects that have waited since 10m, after an answer 20m ago", () => {
-  const scope = { since: ago("10m"), objects: new Set(["shop/a"]), lastAnswerAt: ago("20m") };
-  const beforeAnswer = { firstAt: ago("20m3s") };
+  const scope = { since: ago("10m"), objects: new Set(["shop/a"]), lastReconcileAt: ago("20m") };
+  const beforeReconcile = { firstAt: ago("20m3s") };
 
   it.each([
     ["an error that ended 2s before the wait", true, evidence({ lastAt: ago("10m2s") })],
     ["an error that ended 3s before the wait", false, evidence({ lastAt: ago("10m3s") })],
-    ["an error of the program from before the answer", true, evidence(beforeAnswer)],
-    ["an unclear error from before the answer", false, evidence({ ...beforeAnswer, about: "unknown" })],
-    ["a refusal from 3s before the answer", false, refused(denial(), beforeAnswer)],
+    ["an error of the program from before the answer", true, evidence(beforeReconcile)],
+    ["an unclear error from before the answer", false, evidence({ ...beforeReconcile, about: "unknown" })],
+    ["a refusal from 3s before the answer", false, refused(denial(), beforeReconcile)],
     ["a refusal from 2s before the answer", true, refused(denial(), { firstAt: ago("20m2s") })],
     ["a refusal without a start", true, refused(denial(), { firstAt: undefined })],
     [
       "an old refusal that names one of them",
       true,
-      refused(denial(), { ...beforeAnswer, about: ["shop/z", "shop/a"] }),
+      refused(denial(), { ...beforeReconcile, about: ["shop/z", "shop/a"] }),
     ],
     [
       "an error of another object from 2s before the wait",
@@ -224,8 +229,8 @@ describe("a cause that was logged 10m ago", () => {
   const CAUSE = evidence({ line: LINE, lastAt: ago("10m") });
 
   it.each([
-    ["an answer at that time", true, { lastAnswerAt: ago("10m") }, []],
-    ["a later answer", false, { lastAnswerAt: ago("9m") }, []],
+    ["an answer at that time", true, { lastReconcileAt: ago("10m") }, []],
+    ["a later answer", false, { lastReconcileAt: ago("9m") }, []],
     ["another line of the same run", true, started("10m"), [evidence({ line: LINE })]],
     ["a restart 3m ago", true, started("3m"), [evidence()]],
     ["a restart 181s ago", false, started("181s"), []],
@@ -236,12 +241,12 @@ describe("a cause that was logged 10m ago", () => {
 
   it("is kept after an answer if it is about one object", () => {
     const cause = { ...CAUSE, about: ["shop/a"] };
-    expect(keeping(cause).add("row", [], factsOf({ lastAnswerAt: NOW }), NOW)).toEqual([cause]);
+    expect(keeping(cause).add("row", [], factsOf({ lastReconcileAt: NOW }), NOW)).toEqual([cause]);
   });
 
   it("does not return once it is contradicted", () => {
     const causes = keeping(CAUSE);
-    causes.add("row", [], factsOf({ lastAnswerAt: NOW }), NOW);
+    causes.add("row", [], factsOf({ lastReconcileAt: NOW }), NOW);
     expect(causes.add("row", [], factsOf(), NOW)).toEqual([]);
   });
 

@@ -61,7 +61,7 @@ export function objectsOf(objects: readonly Digest[], fields: object = {}): Cont
 
 export function factsOf(fields: object = {}): ProgramFacts {
   const unread = { log: undefined, metrics: undefined };
-  return { process: processOf(), byType: [], pods: {}, waits: [], lastAnswerAt: ago("72h"), ...unread, ...fields };
+  return { process: processOf(), byType: [], pods: {}, waits: [], lastReconcileAt: ago("72h"), ...unread, ...fields };
 }
 
 export function contextOf(fields: object = {}): QueryContext {

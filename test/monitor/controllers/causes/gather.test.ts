@@ -112,7 +112,7 @@ it("searches the log for the names of the 20 oldest waits", () => {
 });
 
 it("has the log that was read, and the latest answer of all types", () => {
-  expect(gather({ context: WITH_LOGS }).program).toMatchObject({ log: logOf(), lastAnswerAt: ago("5m") });
+  expect(gather({ context: WITH_LOGS }).program).toMatchObject({ log: logOf(), lastReconcileAt: ago("5m") });
 });
 
 it("has no log without a pod", () => {

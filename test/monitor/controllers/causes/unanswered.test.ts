@@ -123,9 +123,9 @@ const normal = (shape: EventShape): Scene => ({ events: [{ type: "Normal", last:
 const mentions = (name: string): Scene => ({ log: logOf([], { mentioned: [name] }) });
 
 describe("a reaction to a change 10m ago", () => {
-  const besides = (other: Wait, lastAnswer: string): Scene => ({
+  const besides = (other: Wait, lastReconcile: string): Scene => ({
     waits: [a(), other],
-    lastAnswerAt: ago(lastAnswer),
+    lastReconcileAt: ago(lastReconcile),
     ...mentions("b"),
   });
 
@@ -204,8 +204,8 @@ describe("a watch that is suspected", () => {
       true,
       { due: [a(), wait("shop/b", "4m")], pods: { startedAt: ago("5m") }, ...covered("5m") },
     ],
-    ["only changes of an unknown age", false, { due: [a({ unansweredChanges: 3 })], ...covered("1h") }],
-    ["one change of a known age", true, { due: [a({ unansweredChanges: 3 }), b()], ...covered("1h") }],
+    ["only changes of an unknown age", false, { due: [a({ missedChanges: 3 })], ...covered("1h") }],
+    ["one change of a known age", true, { due: [a({ missedChanges: 3 }), b()], ...covered("1h") }],
   ])("with %s is the cause, and justifies a restart: %s", (_, expected, scene) => {
     expect(suspicion(scene)?.cause).toBe(expected ? "frozen-watch" : undefined);
     expect(commandsOf(suspicion(scene))).toEqual(expected ? [SAVE_LOG, RESTART] : [READ_LOG]);
@@ -278,7 +278,7 @@ it("does not call a log unread if logs are off", () => {
   expect(whyLogIsUnread(factsOf())).toBeUndefined();
 });
 
-const answered = (key: string, fields: object = {}): object => ({
+const reconciled = (key: string, fields: object = {}): object => ({
   byType: [objectsOf([digest("shop/a"), digest(key, { statusWrite: { at: ago("59m") }, ...fields })])],
 });
 
@@ -323,16 +323,16 @@ describe("a setting that limits the namespaces", () => {
   });
 
   it.each([
-    ["a status outside since the start", false, answered("shop/c")],
+    ["a status outside since the start", false, reconciled("shop/c")],
     [
       "another write outside since the start",
       false,
-      answered("shop/c", { statusWrite: undefined, otherWrite: { at: NOW } }),
+      reconciled("shop/c", { statusWrite: undefined, otherWrite: { at: NOW } }),
     ],
-    ["a status outside from the start", true, answered("shop/c", { statusWrite: { at: ago("1h") } })],
-    ["a status outside, of an object that was not reconciled", true, answered("shop/c", { isReconciled: false })],
-    ["a status inside", true, answered("ops/c")],
-    ["a status of a cluster-scoped object", true, answered("c")],
+    ["a status outside from the start", true, reconciled("shop/c", { statusWrite: { at: ago("1h") } })],
+    ["a status outside, of an object that was not reconciled", true, reconciled("shop/c", { isReconciled: false })],
+    ["a status inside", true, reconciled("ops/c")],
+    ["a status of a cluster-scoped object", true, reconciled("c")],
     ["an unknown start", false, { pods: {} }],
   ])("that is ambiguous counts with %s: %s", (_, expected, program) => {
     expect(found(LIKELY, program)).toHaveLength(Number(expected));
@@ -346,10 +346,10 @@ describe("a setting that limits the namespaces", () => {
     ["that object while the earlier pod may have run", "shop/a", ago("58m"), ["possible-namespace"]],
     ["that object just after that", "shop/a", ago("58m") + 1, []],
   ])("that is known, if the program has answered %s", (_, key, at, kinds) => {
-    expect(kindsOf(found(KNOWN, answered(key, { statusWrite: { at } })))).toEqual(kinds);
+    expect(kindsOf(found(KNOWN, reconciled(key, { statusWrite: { at } })))).toEqual(kinds);
   });
 
   it("that is known counts if the start of the program is unknown", () => {
-    expect(kindsOf(found(KNOWN, { ...answered("shop/a"), pods: {} }))).toEqual(["other-namespace"]);
+    expect(kindsOf(found(KNOWN, { ...reconciled("shop/a"), pods: {} }))).toEqual(["other-namespace"]);
   });
 });

@@ -31,8 +31,8 @@ export async function startComponents(access: ClusterAccess): Promise<void> {
   const etcd = start(access, "etcd", ["--data-dir=/var/lib/etcd", "--unsafe-no-fsync", "--log-level=warn"]);
   const registry = startRegistry(access);
   const containerd = startContainerd(access);
-  await etcd.whenReady(() => answers(`${ETCD}/health`), READY_MS);
-  await registry.whenReady(() => answers(`http://${REGISTRIES.working}/v2/`), READY_MS);
+  await etcd.whenReady(() => responds(`${ETCD}/health`), READY_MS);
+  await registry.whenReady(() => responds(`http://${REGISTRIES.working}/v2/`), READY_MS);
   await containerd.whenReady(async () => containerd.tail(200).includes("successfully booted"), READY_MS);
   await startApiServer(access);
 
@@ -52,7 +52,7 @@ export async function startComponents(access: ClusterAccess): Promise<void> {
   };
   await kubelet.whenReady(isReady, READY_MS);
   await scheduler.whenReady(() => exists("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler"));
-  await proxy.whenReady(() => answers("http://127.0.0.1:10256/healthz"), READY_MS);
+  await proxy.whenReady(() => responds("http://127.0.0.1:10256/healthz"), READY_MS);
   await manager.whenReady(() => exists("/api/v1/namespaces/default/serviceaccounts/default"), READY_MS);
   await manager.whenReady(async () => (await raw.get(node))["spec"].taints === undefined, READY_MS);
 }
@@ -157,6 +157,6 @@ function written(path: string, text: string): string {
   return path;
 }
 
-async function answers(url: string): Promise<boolean> {
+async function responds(url: string): Promise<boolean> {
   return (await fetch(url)).ok;
 }

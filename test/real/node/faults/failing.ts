@@ -8,7 +8,7 @@ export const failing: readonly Fault[] = [
     name: "missing-command",
     main: { command: ["python", "migrate.py"] },
     spec: NO_RETRY,
-    answer: /^job-failed: Container main could not start: its image has no executable python Next: Correct the command/,
+    report: /^job-failed: Container main could not start: its image has no executable python Next: Correct the command/,
     shows: /python/,
   },
   {
@@ -19,7 +19,7 @@ export const failing: readonly Fault[] = [
     main: { ...mounting({}).main, command: ["/v/app"] },
     pod: { volumes: [{ name: "v", configMap: { name: "bin", defaultMode: 0o755 } }] },
     spec: NO_RETRY,
-    answer: /^job-failed: Container main exited with code (1|255) Next: .* logs work-\S+ -c main/,
+    report: /^job-failed: Container main exited with code (1|255) Next: .* logs work-\S+ -c main/,
     shows: /exec format error/,
   },
   {
@@ -27,7 +27,7 @@ export const failing: readonly Fault[] = [
     script: "echo x > /tmp/out",
     main: { securityContext: { readOnlyRootFilesystem: true } },
     spec: NO_RETRY,
-    answer: /^job-failed: Container main exited with code 1\b.* Next: .* logs work-\S+ -c main/,
+    report: /^job-failed: Container main exited with code 1\b.* Next: .* logs work-\S+ -c main/,
     shows: /Read-only file system/,
   },
   {
@@ -35,14 +35,14 @@ export const failing: readonly Fault[] = [
     script: `sleep 3; exec ${ALLOCATES}`,
     main: SMALL,
     spec: NO_RETRY,
-    answer: /^job-failed: Container main ran out of memory with a limit of 32Mi .* Next: .*memory limit/,
+    report: /^job-failed: Container main ran out of memory with a limit of 32Mi .* Next: .*memory limit/,
     shows: /OOMKilled[^]*32Mi/,
   },
   {
     name: "oom-init",
     pod: { initContainers: [container("load", `sleep 3; exec ${ALLOCATES}`, SMALL)] },
     spec: NO_RETRY,
-    answer: /^job-failed: Init container load ran out of memory .* Next: .*memory limit/,
+    report: /^job-failed: Init container load ran out of memory .* Next: .*memory limit/,
     shows: /OOMKilled[^]*32Mi/,
   },
   {
@@ -50,7 +50,7 @@ export const failing: readonly Fault[] = [
     script: `sleep 3; ${ALLOCATES} || { sleep 2; exit 1; }`,
     main: SMALL,
     spec: NO_RETRY,
-    answer: /^job-failed: Container main ran out of memory .* Next: .*memory limit/,
+    report: /^job-failed: Container main ran out of memory .* Next: .*memory limit/,
     shows: /OOMKilled[^]*32Mi/,
   },
   {
@@ -58,7 +58,7 @@ export const failing: readonly Fault[] = [
     script: FATAL,
     pod: { restartPolicy: "OnFailure" },
     spec: { backoffLimit: 1 },
-    answer:
+    report:
       /^job-failed: .*(the Job controller deleted its pod|exited with code 1).* Next: Run the Job again with restartPolicy Never/,
     shows: /restartPolicy: OnFailure/,
   },
@@ -66,7 +66,7 @@ export const failing: readonly Fault[] = [
     name: "sysctl",
     pod: { securityContext: { sysctls: [{ name: "net.core.somaxconn", value: "1024" }] } },
     spec: NO_RETRY,
-    answer: /^job-failed: .*forbidden sysctl: "net.core.somaxconn"/,
+    report: /^job-failed: .*forbidden sysctl: "net.core.somaxconn"/,
     shows: /somaxconn/,
   },
   {
@@ -74,21 +74,21 @@ export const failing: readonly Fault[] = [
     main: { resources: { requests: { cpu: "1000" } } },
     pod: { nodeName: NODE_NAME },
     spec: NO_RETRY,
-    answer: /^job-failed: The pod failed with OutOfcpu.* Next: .*Let the scheduler set nodeName/,
+    report: /^job-failed: The pod failed with OutOfcpu.* Next: .*Let the scheduler set nodeName/,
     shows: /cpu:/,
   },
   {
     name: "failure-policy",
     script: "echo invalid input; exit 42",
     spec: { podFailurePolicy: { rules: [{ action: "FailJob", onExitCodes: { operator: "In", values: [42] } }] } },
-    answer: /^job-failed: Container main exited with code 42 Next: .* logs work-\S+ -c main/,
+    report: /^job-failed: Container main exited with code 42 Next: .* logs work-\S+ -c main/,
     shows: /invalid input/,
   },
   {
     name: "sidecar-main-failed",
     script: FATAL,
     others: [container("proxy", WORKS)],
-    answer:
+    report:
       /^sidecar-not-exiting: Container main exited with code 1, but proxy is still running Next: .* logs work-\S+ -c main/,
     shows: /FATAL/,
   },
@@ -97,7 +97,7 @@ export const failing: readonly Fault[] = [
     script: WORKS,
     pod: { activeDeadlineSeconds: 10 },
     spec: NO_RETRY,
-    answer: /^job-failed: The pod exceeded its own activeDeadlineSeconds/,
+    report: /^job-failed: The pod exceeded its own activeDeadlineSeconds/,
     shows: /DeadlineExceeded/,
   },
   {
@@ -105,13 +105,13 @@ export const failing: readonly Fault[] = [
     script: "echo 'ERROR: relation orders does not exist'; exit 3",
     main: { terminationMessagePolicy: "FallbackToLogsOnError" },
     spec: NO_RETRY,
-    answer: /^job-failed: Container main exited with code 3 Next: .* logs work-/,
+    report: /^job-failed: Container main exited with code 3 Next: .* logs work-/,
     shows: /relation orders/,
   },
   {
     name: "exit-log-only",
     script: FATAL,
-    answer: /^crash-loop: \d pods? ha(s|ve) failed: Container main exited with code 1\b.* Next: .* logs work-/,
+    report: /^crash-loop: \d pods? ha(s|ve) failed: Container main exited with code 1\b.* Next: .* logs work-/,
     shows: /FATAL/,
   },
   {
@@ -119,14 +119,14 @@ export const failing: readonly Fault[] = [
     script: FATAL,
     pod: { restartPolicy: "OnFailure" },
     spec: { backoffLimit: 1000 },
-    answer: /^crash-loop: Container main .*exited with code 1 Next: .* logs work-/,
+    report: /^crash-loop: Container main .*exited with code 1 Next: .* logs work-/,
     shows: /FATAL/,
   },
   {
     name: "policy-ignores-forever",
     script: "echo lock is held; exit 75",
     spec: { podFailurePolicy: { rules: [{ action: "Ignore", onExitCodes: { operator: "In", values: [75] } }] } },
-    answer: /^crash-loop: .*podFailurePolicy ignores: Container main exited with code 75\b/,
+    report: /^crash-loop: .*podFailurePolicy ignores: Container main exited with code 75\b/,
     shows: /lock is held/,
   },
   {
@@ -135,7 +135,7 @@ export const failing: readonly Fault[] = [
     pod: {
       initContainers: [container("proxy", "sleep 10; echo bad credentials; exit 2", { restartPolicy: "Always" })],
     },
-    answer: /^crash-loop: Container proxy .*exited with code 2\b.* logs work-\S+ -c proxy/,
+    report: /^crash-loop: Container proxy .*exited with code 2\b.* logs work-\S+ -c proxy/,
     shows: /bad credentials/,
   },
   {
@@ -143,7 +143,7 @@ export const failing: readonly Fault[] = [
     script: "trap 'exit 1' TERM; sleep 7200 & wait",
     main: { livenessProbe: { httpGet: { path: "/healthz", port: 8080 }, periodSeconds: 2 } },
     spec: NO_RETRY,
-    answer: /^job-failed: Container main was killed because it failed its liveness probe/,
+    report: /^job-failed: Container main was killed because it failed its liveness probe/,
     shows: /Liveness probe failed/,
   },
   {
@@ -152,7 +152,7 @@ export const failing: readonly Fault[] = [
     main: { lifecycle: { postStart: { exec: { command: ["sh", "-c", "sleep 1; exit 7"] } } } },
     pod: { terminationGracePeriodSeconds: 2 },
     spec: NO_RETRY,
-    answer: /^job-failed: Container main was killed because it failed its postStart hook/,
+    report: /^job-failed: Container main was killed because it failed its postStart hook/,
     shows: /FailedPostStartHook/,
   },
   {
@@ -160,13 +160,13 @@ export const failing: readonly Fault[] = [
     script: WORKS,
     spec: NO_RETRY,
     after: async (namespace) => evict(namespace, await namespace.podIn("Running")),
-    answer: /^job-failed: The pod was (evicted|removed while running).* Next: .*podFailurePolicy/,
+    report: /^job-failed: The pod was (evicted|removed while running).* Next: .*podFailurePolicy/,
     shows: /Killing/,
   },
   {
     name: "classic-sidecar",
     others: [container("proxy", WORKS)],
-    answer:
+    report:
       /^sidecar-not-exiting: Container main has finished, but proxy is still running Next: Make proxy a native sidecar/,
     shows: /main .*"terminated".*\nproxy .*"running"/,
   },
@@ -174,14 +174,14 @@ export const failing: readonly Fault[] = [
     name: "failed-indexes",
     script: `case $JOB_COMPLETION_INDEX in 1|3) echo bad shard; exit 5;; 4) ${WORKS};; esac`,
     spec: { completionMode: "Indexed", completions: 5, parallelism: 3, backoffLimitPerIndex: 0, maxFailedIndexes: 1 },
-    answer: /^job-failed: Container main exited with code 5; failed indexes: 1,3 Next: .* logs work-[13]-/,
+    report: /^job-failed: Container main exited with code 5; failed indexes: 1,3 Next: .* logs work-[13]-/,
     shows: /bad shard/,
   },
   {
     name: "needed-index",
     script: `[ $JOB_COMPLETION_INDEX = 0 ] && { echo bad shard; exit 5; }; ${WORKS}`,
     spec: { completionMode: "Indexed", completions: 2, parallelism: 2, backoffLimitPerIndex: 0 },
-    answer: /^index-failed: Index 0 has failed permanently: Container main exited with code 5\b/,
+    report: /^index-failed: Index 0 has failed permanently: Container main exited with code 5\b/,
     shows: /bad shard/,
   },
   {
@@ -192,7 +192,7 @@ export const failing: readonly Fault[] = [
       await namespace.podIn("Running");
       await namespace.node.raw.patch(`${namespace.batch}/jobs/work`, { spec: { activeDeadlineSeconds: 1 } });
     },
-    answer: /^failure-not-recorded: The Job failed with DeadlineExceeded.* is still running/,
+    report: /^failure-not-recorded: The Job failed with DeadlineExceeded.* is still running/,
     shows: /^3600$/,
   },
   {
@@ -200,7 +200,7 @@ export const failing: readonly Fault[] = [
     script: FATAL,
     spec: { ...NO_RETRY, ttlSecondsAfterFinished: 0 },
     needsSidecar: true,
-    answer: /^job-failed: Container main exited with code 1\b(?!.* logs )/,
+    report: /^job-failed: Container main exited with code 1\b(?!.* logs )/,
     shows: /BackoffLimitExceeded/,
   },
 ];

@@ -13,7 +13,7 @@ export interface Fault extends JobDraft {
   /** If true, the Job is deleted, so only a sidecar has the answer. */
   readonly needsSidecar?: boolean;
   /** Matches `CHECK: MESSAGE Next: FIRST STEP AND ITS COMMAND` of a finding. */
-  readonly answer?: RegExp;
+  readonly report?: RegExp;
   /** Matches the output of the first command, which must show the cause. */
   readonly shows?: RegExp;
   /** For a healthy Job instead: matches the statuses of its pods once the odd thing has happened. It must never raise an alarm. */

@@ -73,11 +73,11 @@ function resized(name: string, memory: string): Fault {
         { spec: { containers: [{ name: "main", resources }] } },
         "strategic-merge",
       );
-      const hasAnswer = async (): Promise<boolean> =>
+      const hasReport = async (): Promise<boolean> =>
         new RegExp(`PodResizePending|"limits":\\{"memory":"${memory}"`).test(
           JSON.stringify((await namespace.node.raw.get(path))["status"]),
         );
-      await eventually("the kubelet answers the resize", hasAnswer, PATIENCE);
+      await eventually("the kubelet answers the resize", hasReport, PATIENCE);
       await namespace.exit(pod, 0);
     },
   };
@@ -103,33 +103,33 @@ export const withHistory: readonly Fault[] = [
     before: admitOnlyLeader,
     main: { resources: { limits: { "example.com/tpu": "4" } } },
     spec: THREE_INDEXES,
-    answer:
+    report:
       /^admission-denied: No node fits .*Insufficient example.com\/tpu\. Also: Only 1 of 3 .* Next: Check that a node/,
     shows: /example.com\/tpu/,
   },
   { name: "ok-leader-placed", spec: THREE_INDEXES, healthyWith: /("phase":"Succeeded".*){3}/ },
   {
     ...replaced("replaced-after-failures", FATAL),
-    answer: /^job-recreated: 5 earlier Jobs with this name failed .* BackoffLimitExceeded Next: The earlier logs/,
+    report: /^job-recreated: 5 earlier Jobs with this name failed .* BackoffLimitExceeded Next: The earlier logs/,
     shows: /step 1/,
   },
   { ...replaced("ok-replaced-after-successes", "true"), healthyWith: /"phase":"Running"/ },
   {
     ...afterTwoFailures("owner-keeps-failing", FATAL),
-    answer: /^job-failed: No success in 3 runs: Container main exited with code 1/,
+    report: /^job-failed: No success in 3 runs: Container main exited with code 1/,
     shows: /FATAL/,
   },
   { ...afterTwoFailures("ok-owner-recovers", "true"), healthyWith: /"phase":"Succeeded"/ },
   {
     name: "one-index",
     ...inIndexOne(FATAL),
-    answer: /^crash-loop: \d+ pods have failed for index 1: Container main exited with code 1/,
+    report: /^crash-loop: \d+ pods have failed for index 1: Container main exited with code 1/,
     shows: /FATAL/,
   },
   { name: "ok-one-index", ...inIndexOne("exit 0"), healthyWith: /"phase":"Succeeded"/ },
   {
     ...resized("resize-infeasible", "900Gi"),
-    answer: /^job-failed: Container main ran out of memory with a limit of 32Mi/,
+    report: /^job-failed: Container main ran out of memory with a limit of 32Mi/,
     shows: /OOMKilled/,
   },
   { ...resized("ok-resize", "256Mi"), healthyWith: /"phase":"Succeeded"/ },
@@ -137,7 +137,7 @@ export const withHistory: readonly Fault[] = [
     name: "claim-template-missing",
     before: createEmptyTemplate,
     ...claiming("gpus"),
-    answer: /^no-progress: The pod needs an object that does not exist: .*"gpus" not found Next: If the pod refers to/,
+    report: /^no-progress: The pod needs an object that does not exist: .*"gpus" not found Next: If the pod refers to/,
     shows: /^gpu /m,
   },
   { name: "ok-claim-template", before: createEmptyTemplate, ...claiming("gpu"), healthyWith: /"phase":"Succeeded"/ },

@@ -27,20 +27,20 @@ export const slow: readonly Fault[] = [
   {
     name: "secret-volume",
     ...mounting({ secret: { secretName: "tls" } }),
-    answer: /^volume-mount: .*secret "tls" not found Next: Create Secret tls/,
+    report: /^volume-mount: .*secret "tls" not found Next: Create Secret tls/,
     shows: /No resources found/,
   },
   {
     name: "configmap-key-volume",
     before: withConfigMap("settings", { data: { "app.yml": "x" } }),
     ...mounting({ configMap: { name: "settings", items: [{ key: "app.yaml", path: "app.yaml" }] } }),
-    answer: /^volume-mount: .*non-existent config key: app.yaml Next: Add key app.yaml/,
+    report: /^volume-mount: .*non-existent config key: app.yaml Next: Add key app.yaml/,
     shows: /app.yaml/,
   },
   {
     name: "hostpath-missing",
     ...mounting({ hostPath: { path: "/srv/no-such-exports", type: "Directory" } }, { readOnly: true }),
-    answer: /^volume-mount: .*is not a directory Next: Create \/srv\/no-such-exports on the node/,
+    report: /^volume-mount: .*is not a directory Next: Create \/srv\/no-such-exports on the node/,
     shows: /no-such-exports/,
   },
   {
@@ -48,7 +48,7 @@ export const slow: readonly Fault[] = [
     before: ({ node }) =>
       node.raw.post("/apis/node.k8s.io/v1/runtimeclasses", { metadata: { name: "gvisor" }, handler: "runsc" }),
     pod: { runtimeClassName: "gvisor" },
-    answer: /no runtime for "runsc" is configured Next: Install runtime runsc/,
+    report: /no runtime for "runsc" is configured Next: Install runtime runsc/,
     shows: /handler: runsc/,
   },
   {
@@ -56,7 +56,7 @@ export const slow: readonly Fault[] = [
     script: `dd if=/dev/zero of=/v/f bs=1M count=20; ${WORKS}`,
     ...mounting({ emptyDir: { sizeLimit: "5Mi" } }),
     spec: NO_RETRY,
-    answer: /^job-failed: The pod was evicted: .*"v" exceeds the limit "5Mi".* Next: Raise the pod's storage limit/,
+    report: /^job-failed: The pod was evicted: .*"v" exceeds the limit "5Mi".* Next: Raise the pod's storage limit/,
     shows: /exceeds the limit/,
   },
   {
@@ -64,21 +64,21 @@ export const slow: readonly Fault[] = [
     script: `dd if=/dev/zero of=/tmp/f bs=1M count=20; ${WORKS}`,
     main: { resources: { limits: { "ephemeral-storage": "5Mi" } } },
     spec: NO_RETRY,
-    answer: /^job-failed: The pod was evicted: .*5Mi.* Next: Raise the pod's storage limit/,
+    report: /^job-failed: The pod was evicted: .*5Mi.* Next: Raise the pod's storage limit/,
     shows: /5Mi/,
   },
   {
     name: "job-deadline",
     script: WORKS,
     spec: { activeDeadlineSeconds: 120 },
-    answer: /^job-failed: The Job exceeded its deadline of 2m Next: .*raise activeDeadlineSeconds/,
+    report: /^job-failed: The Job exceeded its deadline of 2m Next: .*raise activeDeadlineSeconds/,
     shows: /DeadlineExceeded/,
   },
   {
     name: "deadline-no-image",
     main: { image: `${BUSYBOX}:v8` },
     spec: { activeDeadlineSeconds: 120 },
-    answer: /^job-failed: .*while its pod could not start: Failed to pull image .* Next: Push the image/,
+    report: /^job-failed: .*while its pod could not start: Failed to pull image .* Next: Push the image/,
     shows: /busybox:v8/,
   },
   {
@@ -86,7 +86,7 @@ export const slow: readonly Fault[] = [
     shows: /pods need the label team/,
     before: (namespace) =>
       requireOfPods(namespace, { expression: "'team' in object.metadata.labels", message: "pods need the label team" }),
-    answer: /^admission-denied: .*rule-of-admission-policy/,
+    report: /^admission-denied: .*rule-of-admission-policy/,
   },
   {
     name: "namespace-terminating",
@@ -96,14 +96,14 @@ export const slow: readonly Fault[] = [
       await namespace.podIn("Running");
       await namespace.node.raw.delete(namespace.core);
     },
-    answer: /^job-deletion-blocked: .*example.com\/archive/m,
+    report: /^job-deletion-blocked: .*example.com\/archive/m,
     shows: /example.com\/archive/,
   },
   {
     name: "cron-forbid-hangs",
     script: `echo waiting for lock; ${WORKS}`,
     cronJob: { concurrencyPolicy: "Forbid" },
-    answer: /^run-blocked: Job work-\d+ is still active.* Next: Read the log of the Job/m,
+    report: /^run-blocked: Job work-\d+ is still active.* Next: Read the log of the Job/m,
     shows: /waiting for lock/,
   },
   {
@@ -111,33 +111,33 @@ export const slow: readonly Fault[] = [
     script: FATAL,
     spec: NO_RETRY,
     cronJob: { concurrencyPolicy: "Forbid" },
-    answer: /^job-failed: No success in (?:[2-9]|\d\d) runs: Container main exited with code 1 Next: .* logs work-/,
+    report: /^job-failed: No success in (?:[2-9]|\d\d) runs: Container main exited with code 1 Next: .* logs work-/,
     shows: /FATAL/,
   },
   {
     name: "memory-unit",
     main: { resources: { limits: { memory: "128m" } } },
-    answer: /with a memory limit of only 128m.* Next: Raise the pod's memory limit/,
+    report: /with a memory limit of only 128m.* Next: Raise the pod's memory limit/,
     shows: /"memory":"128m"/,
   },
   {
     name: "registry-hangs",
     main: { image: `${REGISTRIES.hanging}/app:v1` },
-    answer: /^no-progress: The pull of image .* has not finished Next: Check that the node can reach the registry/,
+    report: /^no-progress: The pull of image .* has not finished Next: Check that the node can reach the registry/,
     shows: /Pulling image/,
   },
   {
     name: "poststart-hangs",
     script: WORKS,
     main: { lifecycle: { postStart: { exec: { command: ["sleep", "7200"] } } } },
-    answer: /^no-progress: Container main has started, but its postStart hook has not returned/,
+    report: /^no-progress: Container main has started, but its postStart hook has not returned/,
     shows: /postStart.*7200/,
   },
   {
     name: "cron-replace-hangs",
     script: `echo waiting for lock; ${WORKS}`,
     cronJob: { concurrencyPolicy: "Replace" },
-    answer: /^no-success: .*Replace deletes each one.* Next: Read the log of the Job/,
+    report: /^no-success: .*Replace deletes each one.* Next: Read the log of the Job/,
     shows: /waiting for lock/,
   },
   {
@@ -153,7 +153,7 @@ export const slow: readonly Fault[] = [
       const create = (): Promise<unknown> => raw.post(`${namespace.core}/pods`, { metadata: { name: "urgent" }, spec });
       await eventually("the class applies", create, PATIENCE);
     },
-    answer: /^job-failed: The pod (failed with PreemptionByScheduler|was (evicted|preempted)).* Next: /,
+    report: /^job-failed: The pod (failed with PreemptionByScheduler|was (evicted|preempted)).* Next: /,
     shows: /Preempted/,
   },
   {

@@ -11,14 +11,14 @@ import { PATIENCE } from "../node-namespace.ts";
 
 export const SOURCES = ["list", "dump", "sidecar", "recording"] as const;
 
-export type Answers = Record<(typeof SOURCES)[number], readonly Finding[]>;
+export type Reports = Record<(typeof SOURCES)[number], readonly Finding[]>;
 
 /** Starts a sidecar and a recorder, which `running` stops. Returns a function that asks each source for all findings, with these flags. */
 export async function startSources(
   node: NodeAccess,
   running: AsyncDisposableStack,
   ...flags: readonly string[]
-): Promise<() => Promise<Answers>> {
+): Promise<() => Promise<Reports>> {
   const name = `stalewatch-${randomUUID()}`;
   const kubeconfig = node.kubeconfig({ credentials: await node.user(name, deployedPermissions()) });
   const sidecar = running.use(await Sidecar.start({ kubeconfig, args: flags }));

@@ -5,12 +5,12 @@ import type { NodeAccess } from "../../harness/node/index.ts";
 import { jobSpecOf, NodeNamespace } from "../node-namespace.ts";
 import type { Fault } from "./fault.ts";
 import { runAsPrinted } from "./printed.ts";
-import { type Answers, SOURCES, startSources } from "./sources.ts";
+import { type Reports, SOURCES, startSources } from "./sources.ts";
 
 /** What was last seen of a case. */
 interface Seen {
   /** The lines of each source that has not yet given the right answer. */
-  readonly wrong: Map<keyof Answers, string>;
+  readonly wrong: Map<keyof Reports, string>;
   statuses: string;
   /** The first command of the right answer, and what it has printed. */
   advice?: { readonly command: string; readonly code: number; readonly output: string };
@@ -49,15 +49,15 @@ export function describeFaults(
         const pods = (await node().raw.get("/api/v1/pods")).items ?? [];
         const excused = new Set<string>();
         for (const [fault, namespace] of played) if (await fault.mayWarn?.(namespace)) excused.add(fault.name);
-        const answers = await ask();
-        for (const { state, object } of Object.values(answers).flat())
+        const reports = await ask();
+        for (const { state, object } of Object.values(reports).flat())
           if (state !== "pending" && !excused.has(object.namespace)) alarms.add(object.namespace);
         for (const fault of open()) {
           const own = seen.get(fault) as Seen;
           own.statuses = JSON.stringify(
             pods.filter(({ metadata }) => metadata.namespace === fault.name).map((pod) => pod["status"]),
           );
-          await note(fault, own, answers, (command) => runAsPrinted(node(), command, reader));
+          await note(fault, own, reports, (command) => runAsPrinted(node(), command, reader));
         }
         await pause(everyMs);
       }
@@ -66,7 +66,7 @@ export function describeFaults(
 
     test.for(faults)("$name", (fault) => {
       const { wrong, statuses, advice } = seen.get(fault) as Seen;
-      if (!fault.answer) {
+      if (!fault.report) {
         expect(statuses).toMatch(fault.healthyWith as RegExp);
         expect(alarms).not.toContain(fault.name);
         return;
@@ -78,9 +78,9 @@ export function describeFaults(
   });
 }
 
-function sourcesOf({ answer, needsSidecar }: Fault): Seen["wrong"] {
+function sourcesOf({ report, needsSidecar }: Fault): Seen["wrong"] {
   const sources = needsSidecar ? (["sidecar", "recording"] as const) : SOURCES;
-  return new Map(answer ? sources.map((source) => [source, "not asked"]) : []);
+  return new Map(report ? sources.map((source) => [source, "not asked"]) : []);
 }
 
 export async function cause(fault: Fault, namespace: NodeNamespace): Promise<void> {
@@ -98,12 +98,12 @@ export async function cause(fault: Fault, namespace: NodeNamespace): Promise<voi
 async function note(
   fault: Fault,
   seen: Seen,
-  answers: Answers,
+  reports: Reports,
   run: (command: string) => ReturnType<typeof runAsPrinted>,
 ): Promise<void> {
   for (const source of SOURCES) {
-    const own = answers[source].filter(({ object }) => object.namespace === fault.name);
-    const right = own.find((finding) => fault.answer?.test(lineOf(finding)));
+    const own = reports[source].filter(({ object }) => object.namespace === fault.name);
+    const right = own.find((finding) => fault.report?.test(lineOf(finding)));
     if (right) seen.wrong.delete(source);
     else if (seen.wrong.has(source)) seen.wrong.set(source, own.map(lineOf).join("\n"));
     const command = right?.next[0]?.command;
@@ -120,7 +120,7 @@ function hasShown({ shows }: Fault, { advice }: Seen): boolean {
 }
 
 function isRight(fault: Fault, seen: Seen): boolean {
-  return fault.answer
+  return fault.report
     ? seen.wrong.size === 0 && hasShown(fault, seen)
     : fault.healthyWith?.test(seen.statuses) === true;
 }

@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import type { ControllersAnswer, ControllerView } from "../../../../src/monitor/controllers/index.ts";
+import type { ControllersReport, ControllerView } from "../../../../src/monitor/controllers/index.ts";
 import { eventually, pause, stalewatch } from "../../harness/index.ts";
 import { runAsPrinted } from "../faults/printed.ts";
 import { PATIENCE } from "../node-namespace.ts";
@@ -37,7 +37,7 @@ export async function problemsOf(operator: Operator, { workload: { node } }: Ins
     ...flags,
   );
   if (stdout === "") throw new Error(stderr);
-  return (JSON.parse(stdout) as ControllersAnswer).controllers
+  return (JSON.parse(stdout) as ControllersReport).controllers
     .filter(({ status }) => status === "warning" || status === "critical")
     .filter(
       ({ workload, resources }) =>
@@ -46,19 +46,19 @@ export async function problemsOf(operator: Operator, { workload: { node } }: Ins
     );
 }
 
-export async function expectAnswers({ name }: Operator, installation: Installation): Promise<void> {
+export async function expectReconciles({ name }: Operator, installation: Installation): Promise<void> {
   await installation.change();
-  await eventually(`${name} answers`, () => installation.answered(), { ...PATIENCE, everyMs: 1_000 });
+  await eventually(`${name} answers`, () => installation.reconciled(), { ...PATIENCE, everyMs: 1_000 });
 }
 
-export async function expectCauseAndCure(
+export async function expectCauseAndFix(
   scenario: Scenario,
   operator: Operator,
   installation: Installation,
 ): Promise<void> {
   const fault = scenario.faultOf(operator, installation);
   const ask = (): Promise<ControllerView[]> => problemsOf(operator, installation);
-  await expectAnswers(operator, installation);
+  await expectReconciles(operator, installation);
   try {
     await fault.cause();
     await pause(SETTLE_MS);
@@ -86,13 +86,13 @@ export async function expectCauseAndCure(
     const checks = commands.filter((command) => command.includes(" can-i "));
     for (const command of checks)
       expect((await runAsPrinted(installation.workload.node, command)).output).toMatch(/^no$/m);
-    await fault.cureByHand?.();
+    await fault.fixByHand?.();
     for (const command of commands.filter((other) => !checks.includes(other))) {
       const { code, output } = await runAsPrinted(installation.workload.node, command);
       expect({ command, code, output }).toMatchObject({ code: 0 });
     }
     await installation.workload.whenRolledOut();
-    await eventually(`${operator.name} answers`, () => installation.answered(), { ...PATIENCE, everyMs: 1_000 });
+    await eventually(`${operator.name} answers`, () => installation.reconciled(), { ...PATIENCE, everyMs: 1_000 });
     await eventually(`the finding of ${operator.name} ends`, async () => (await ask()).length === 0, {
       ...PATIENCE,
       everyMs: 5_000,

@@ -5,7 +5,7 @@ import { codeBlocks, read } from "../../../docs/markdown.ts";
 import { kubectl, objectsOf } from "../../chart/tools.ts";
 import { type Json, packedProduct } from "../../harness/index.ts";
 import { BUSYBOX, crane, pushImage, type NodeAccess } from "../../harness/node/index.ts";
-import { expectCauseAndCure } from "./diagnosis.ts";
+import { expectCauseAndFix } from "./diagnosis.ts";
 import { apply } from "./manifests.ts";
 import type { Installation, Operator } from "./operator.ts";
 import { type Scenario, WRONG_WEBHOOK_CA } from "./scenarios.ts";
@@ -42,7 +42,7 @@ export async function expectCopyToRecover(node: NodeAccess, prefix: string, scen
   const operator = copyOfExample(prefix);
   const installation = await operator.install(node);
   await using _ = installation.workload;
-  await expectCauseAndCure(scenario, operator, installation);
+  await expectCauseAndFix(scenario, operator, installation);
   await kubectl(node, "-n", operator.namespace, "delete", "deployment", operator.deployment);
 }
 
@@ -94,11 +94,11 @@ async function install(node: NodeAccess, operator: Operator, group: string): Pro
     await node.raw.post(path, backup);
     await node.raw.post(path, backup);
   };
-  const answered = async (): Promise<boolean> => {
+  const reconciled = async (): Promise<boolean> => {
     const { items = [] } = await node.raw.get(path);
     return items.every(({ status }) => status?.activeJob !== undefined);
   };
-  return { workload, createObjects, change: createObjects, answered };
+  return { workload, createObjects, change: createObjects, reconciled };
 }
 
 /** The example has no webhook. This one leads to its metrics, whose certificate the API server does not trust. */
@@ -118,7 +118,7 @@ export const UNTRUSTED_WEBHOOK: Scenario = {
     return {
       cause: () =>
         apply(node, [{ apiVersion: "admissionregistration.k8s.io/v1", kind, metadata: { name }, webhooks: [webhook] }]),
-      cureByHand: remove,
+      fixByHand: remove,
       repair: remove,
     };
   },

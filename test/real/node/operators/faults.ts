@@ -12,7 +12,7 @@ interface Fault {
   /** The symptom can follow some seconds later. */
   cause(): Promise<void>;
   /** The part of the cure that Stalewatch cannot print as a command. */
-  cureByHand?(): Promise<void>;
+  fixByHand?(): Promise<void>;
   /** Resolves when the pod is ready. It also works after another cure. */
   repair(): Promise<void>;
 }
@@ -25,7 +25,7 @@ export const lostPermission: FaultOf = ({ neededPermission }, { workload }) => {
   const path = `${ROLES}/${role}`;
   const restore = async (): Promise<void> => void (await workload.node.raw.patch(path, { rules }));
   return {
-    ...(neededPermission.resource === "secrets" && { cureByHand: restore }),
+    ...(neededPermission.resource === "secrets" && { fixByHand: restore }),
     async cause() {
       await workload.node.raw.patch(path, { rules: rules.flatMap((rule) => without(rule, neededPermission)) });
       if (verbs.includes("watch")) await workload.restart(); // an open watch keeps working
@@ -61,7 +61,7 @@ export const lostCrd: FaultOf = ({ watchedCrd, types, objectNamespace }, install
       await kubectl(workload.node, "delete", "crd", watchedCrd);
       await workload.restart(); // a cache that has synced once stays usable
     },
-    cureByHand: install,
+    fixByHand: install,
     async repair() {
       await install();
       await replacePod(workload); // the kubelet waits up to five minutes after a crash
@@ -103,7 +103,7 @@ export const wrongWebhookCa: FaultOf = (_, { workload }) => {
       }
       await apply(node, wrong);
     },
-    cureByHand: () => apply(node, configurations),
+    fixByHand: () => apply(node, configurations),
     repair: () => apply(node, configurations),
   };
 };

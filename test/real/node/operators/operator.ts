@@ -35,7 +35,7 @@ export interface Installation {
   /** Changes the spec of two healthy objects. */
   change(): Promise<void>;
   /** True if the operator has handled the current spec of both, and succeeded. */
-  answered(): Promise<boolean>;
+  reconciled(): Promise<boolean>;
 }
 
 export interface Condition {

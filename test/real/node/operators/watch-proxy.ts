@@ -17,12 +17,12 @@ const proxy = createServer(
     incoming.pipe(upstream);
     upstream.on("error", fail);
     outgoing.on("close", () => upstream.destroy());
-    upstream.on("response", (answer) => {
-      const { connection: _, ...passed } = answer.headers;
-      outgoing.writeHead(answer.statusCode ?? 502, passed).flushHeaders();
-      answer.on("error", fail).pipe(outgoing);
+    upstream.on("response", (response) => {
+      const { connection: _, ...passed } = response.headers;
+      outgoing.writeHead(response.statusCode ?? 502, passed).flushHeaders();
+      response.on("error", fail).pipe(outgoing);
       if (new URL(path, server).searchParams.get("watch") !== "true") return;
-      const freeze = (): void => void answer.unpipe(outgoing).resume();
+      const freeze = (): void => void response.unpipe(outgoing).resume();
       freezers.add(freeze);
       outgoing.on("close", () => freezers.delete(freeze));
     });

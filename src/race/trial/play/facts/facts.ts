@@ -203,8 +203,8 @@ export function sampleStates(history: RunState): readonly RecordedSample[] {
   return writtenObjects(history).flatMap(({ entry, writes }) => {
     const state = stateOf(entry.object);
     const isSample = writes[0]?.actor === "scenario" && entry.removedAt === undefined;
-    const hasAnswer = state.status.length > 0 && writes.some(({ actor }) => actor === "program");
-    return isSample && (hasAnswer || !isOfKubernetes(entry.type.group))
+    const hasReaction = state.status.length > 0 && writes.some(({ actor }) => actor === "program");
+    return isSample && (hasReaction || !isOfKubernetes(entry.type.group))
       ? { ...subjectOf(entry, history), ...state }
       : [];
   });
@@ -248,15 +248,17 @@ export function findOwnersThatWentFirst(history: RunState): readonly FactBody[] 
  * child, the garbage collector does just what the program would have done.
  */
 function unawaitedTypes({ mirror, writes, events }: RunState): ReadonlySet<string> {
-  const ofProgram = writes.filter(({ actor }) => actor === "program");
+  const controllerWrites = writes.filter(({ actor }) => actor === "program");
   const isUnawaited = (deletion: RunWrite): boolean => {
     const child = mirror.entries.get(deletion.uid);
     const seen = events.find(({ uid, verb }) => uid === deletion.uid && verb === "deleted");
     const gone = child ? mirror.ownersOf(child).filter(({ removedAt }) => removedAt !== undefined) : [];
-    const releases = gone.flatMap(({ object }) => ofProgram.findLast(({ uid }) => uid === object.metadata.uid) ?? []);
+    const releases = gone.flatMap(
+      ({ object }) => controllerWrites.findLast(({ uid }) => uid === object.metadata.uid) ?? [],
+    );
     return releases.some(({ sentAt }) => seen !== undefined && sentAt >= deletion.sentAt && sentAt < seen.deliveredAt);
   };
-  const deletions = ofProgram.filter(({ verb }) => verb === "deleted");
+  const deletions = controllerWrites.filter(({ verb }) => verb === "deleted");
   return new Set(deletions.filter(isUnawaited).map(({ resource }) => resource));
 }
 
@@ -294,8 +296,8 @@ function isGenerated({ name, generateName }: WholeObject["metadata"]): boolean {
 
 /** Returns the text without the namespace of the run, and without the number of a copy. */
 function normalize(text: string, { namespace }: RunState): string {
-  const ofAnyCopy = COPY_SUFFIXES.reduce((rest, suffix) => rest.replaceAll(suffix, "-copy"), text);
-  return namespace === "default" ? ofAnyCopy : ofAnyCopy.replaceAll(namespace, "NAMESPACE");
+  const withoutCopySuffix = COPY_SUFFIXES.reduce((rest, suffix) => rest.replaceAll(suffix, "-copy"), text);
+  return namespace === "default" ? withoutCopySuffix : withoutCopySuffix.replaceAll(namespace, "NAMESPACE");
 }
 
 /** Returns the true conditions and the phase. A false condition equals an unset one, and reasons often depend on the way to the result. */

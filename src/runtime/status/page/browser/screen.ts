@@ -1,7 +1,7 @@
 import morphdom from "morphdom";
 import { pluralize } from "../../../base/index.ts";
 import { ageText, clockText, html, type Html, icon } from "../html.ts";
-import { answerOf, type FindingList, type Layout } from "../layout.ts";
+import { chooseSummary, type FindingList, type Layout } from "../layout.ts";
 import { renderBanner, renderMain, renderTitle } from "../render.ts";
 import type { PageState } from "../state.ts";
 import { type Page, parseView, type View } from "../view.ts";
@@ -113,7 +113,7 @@ function changesBetween({ findings }: Layout, before: PageState, after: PageStat
 }
 
 function canWait(layout: Layout, held: PageState, current: PageState): boolean {
-  const hidesProblem = answerOf(layout, held).tone === "ok" && answerOf(layout, current).tone !== "ok";
+  const hidesProblem = chooseSummary(layout, held).tone === "ok" && chooseSummary(layout, current).tone !== "ok";
   return !hidesProblem && isReading();
 }
 

@@ -1,6 +1,6 @@
 import { pluralize, spacedDuration } from "../../../base/index.ts";
 import { badge, type Content, folded, html, type Html, type Tone } from "../html.ts";
-import { type Answer, runbook, type Section } from "../layout.ts";
+import { type Summary, runbook, type Section } from "../layout.ts";
 import type { PageCache, PageState } from "../state.ts";
 import { matches, type Page, section } from "../view.ts";
 
@@ -8,7 +8,7 @@ export const cachesSection: Section = {
   place: "wide",
   render: renderCaches,
   lists: (page) => ({ caches: () => renderCaches(page) }),
-  answers: ({ caches }) => staleCaches(caches.filter(({ isServer }) => !isServer)).map(cacheAnswer),
+  summaries: ({ caches }) => staleCaches(caches.filter(({ isServer }) => !isServer)).map(cacheSummary),
   counters(state) {
     const caches = withOneServer(state.caches);
     const stale = staleCaches(caches);
@@ -31,7 +31,7 @@ export function isHealthyCache({ state }: Pick<PageCache, "state">): boolean {
 
 /** A late API server makes everything else look late, so its answer comes before those of other sections. */
 export const apiServerSection: Section = {
-  answers({ caches }) {
+  summaries({ caches }) {
     const server = serverCache(caches);
     if (!server || server.state === "fresh") return [];
     const { tone, why, alert } = LAGGING_SERVER;
@@ -86,7 +86,7 @@ export function unsyncedCacheProblem(caches: readonly PageCache[]): string | und
   return undefined;
 }
 
-function cacheAnswer(cache: StaleCache): Answer {
+function cacheSummary(cache: StaleCache): Summary {
   const { tone, resource, verb, why, message, alert } = cache;
   const headline = `The cache of ${resource} in ${processOf(cache)} ${verb}`;
   return { tone, headline, why: `${why} ${sentence(message ?? `the lag is ${lagText(cache)}`)}`, next: runbook(alert) };

@@ -1,6 +1,6 @@
 import { pluralize, spacedDuration } from "../../../base/index.ts";
 import { badge, type Content, folded, html, type Html } from "../html.ts";
-import { type Answer, runbook, type Section } from "../layout.ts";
+import { type Summary, runbook, type Section } from "../layout.ts";
 import type { ManagerState, PageCache } from "../state.ts";
 import { matches, type Page, section } from "../view.ts";
 import { sentence, type StaleCache, staleCaches } from "./caches.ts";
@@ -13,14 +13,14 @@ export const ownCachesSection: Section<ManagerState> = {
   place: "wide",
   render: renderCaches,
   lists: (page) => ({ caches: () => renderCaches(page) }),
-  answers: (state) => staleCaches(state.caches).map((cache) => answerFor(cache, state)),
+  summaries: (state) => staleCaches(state.caches).map((cache) => summaryFor(cache, state)),
   counters({ caches }) {
     const stale = staleCaches(caches);
     return [["caches", "Stale caches", stale.length, stale[0]?.tone ?? "ok", `of ${caches.length}`]];
   },
 };
 
-function answerFor(cache: StaleCache, state: ManagerState): Answer {
+function summaryFor(cache: StaleCache, state: ManagerState): Summary {
   const { tone, resource, verb, message, lower, reason = "late", remedy } = cache;
   // Any other reason names the cause, which says more than a wait.
   const wait = reason === "late" || reason === "silent" ? longWaitText(resource, lower ?? 0, state) : undefined;

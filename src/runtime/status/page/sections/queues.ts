@@ -14,7 +14,7 @@ export const queuesSection: Section = {
     const note = lateRequeues[0] ? `by up to ${spacedDuration(lateRequeues[0].lateSeconds)}` : "in this process";
     return [["requeues", "Late requeues", late, "warning", note]];
   },
-  answers: ({ lateRequeues }) =>
+  summaries: ({ lateRequeues }) =>
     lateRequeues.map((late) => ({
       tone: "warning",
       headline: `Requeues of controller ${late.controller} are late`,

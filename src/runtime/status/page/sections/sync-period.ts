@@ -24,29 +24,34 @@ function periodText(seconds: number | null): string {
   return seconds === null ? "unknown" : seconds === 0 ? "off" : formatDuration(seconds * 1_000);
 }
 
-function advice(answer: Recommendation): Html {
-  const today = periodText(answer.syncPeriodSeconds);
+function advice(recommendation: Recommendation): Html {
+  const today = periodText(recommendation.syncPeriodSeconds);
   const headline = {
-    change: html`<span class="soft">${today}</span> <span class="soft" aria-hidden="true">&rarr;</span><span class="vh">should be</span> <b>${periodText(answer.recommendedSeconds)}</b>`,
+    change: html`<span class="soft">${today}</span> <span class="soft" aria-hidden="true">&rarr;</span><span class="vh">should be</span> <b>${periodText(recommendation.recommendedSeconds)}</b>`,
     keep: html`Keep <b>${today}</b>`,
     "add-workers":
-      answer.limit === "rate-limiter"
+      recommendation.limit === "rate-limiter"
         ? html`Raise the <b>rate limit</b>`
-        : html`Use <b>${answer.workers ?? "more"} workers</b>`,
-    "remove-workers": html`Go back to <b>${answer.workers ?? "fewer"} workers</b>`,
+        : html`Use <b>${recommendation.workers ?? "more"} workers</b>`,
+    "remove-workers": html`Go back to <b>${recommendation.workers ?? "fewer"} workers</b>`,
     "lengthen-interval": html`Requeue <b>less often</b>`,
     "change-code": html`Remove <b>useless work</b>`,
     "not-enough-data":
-      answer.reasons.length > 0 ? html`More workers <b>do not help</b>` : html`<span class="soft">No advice yet</span>`,
-  }[answer.decision];
-  const lines = answer.reasons.length > 0 ? answer.reasons : answer.missing.map((text) => `Missing: ${text}`);
-  return html`<div class="advice"><h3>${answer.controller}</h3><p class="pair">${headline}</p>${periodScale(answer)}
-    <ul>${lines.map((text) => html`<li>${text}</li>`)}</ul>${command(answer.apply, "line")}</div>`;
+      recommendation.reasons.length > 0
+        ? html`More workers <b>do not help</b>`
+        : html`<span class="soft">No advice yet</span>`,
+  }[recommendation.decision];
+  const lines =
+    recommendation.reasons.length > 0
+      ? recommendation.reasons
+      : recommendation.missing.map((text) => `Missing: ${text}`);
+  return html`<div class="advice"><h3>${recommendation.controller}</h3><p class="pair">${headline}</p>${periodScale(recommendation)}
+    <ul>${lines.map((text) => html`<li>${text}</li>`)}</ul>${command(recommendation.apply, "line")}</div>`;
 }
 
-function periodScale(answer: Recommendation): Content {
-  const { syncPeriodSeconds: today, recommendedSeconds: recommended } = answer;
-  const periods = shownPeriods(answer);
+function periodScale(recommendation: Recommendation): Content {
+  const { syncPeriodSeconds: today, recommendedSeconds: recommended } = recommendation;
+  const periods = shownPeriods(recommendation);
   if (!periods || !today || !recommended) return false;
   const { fromSeconds: from, toSeconds: to } = periods;
   const [min, max] = [Math.min(from, today) / 2, Math.max(to, today) * 2];
