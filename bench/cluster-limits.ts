@@ -15,7 +15,7 @@ const LIMITS: ClusterSize = { ...LARGE, podsPerJob: 3, spread: { namespaces: 10_
 const EVENTS_PER_SECOND = 500;
 const MIB = 2 ** 20;
 
-/** What a process used from its start to its first complete answer. */
+/** What a process used from its start to its first complete report. */
 interface FirstReport {
   readonly seconds: number;
   readonly cpuSeconds: number;

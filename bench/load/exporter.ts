@@ -30,7 +30,7 @@ export function scrape({ page }: Exporter): Promise<number> {
   const start = performance.now();
   return new Promise((resolve, reject) => {
     get(page, { headers: SCRAPE_HEADERS }, (response) => {
-      if (response.statusCode !== 200) reject(new Error(`${page} answered with ${response.statusCode}`));
+      if (response.statusCode !== 200) reject(new Error(`${page} responded with ${response.statusCode}`));
       response.resume().once("end", () => resolve(performance.now() - start));
     }).once("error", reject);
   });
@@ -40,7 +40,7 @@ export function scrape({ page }: Exporter): Promise<number> {
 export function probe(url: string): Promise<void> {
   return new Promise((resolve, reject) => {
     get(url, { agent: false, headers: { "user-agent": "kube-probe/1.34", accept: "*/*" } }, (response) => {
-      if (response.statusCode !== 200) reject(new Error(`${url} answered with ${response.statusCode}`));
+      if (response.statusCode !== 200) reject(new Error(`${url} responded with ${response.statusCode}`));
       response.resume().once("end", resolve);
     }).once("error", reject);
   });

@@ -3,7 +3,7 @@ import { print, renderRows, widthsOf } from "./output.ts";
 import { note, type Terminal, warn } from "./terminal.ts";
 import { mayHideFindings, printRemarks, type Remarks } from "./unread.ts";
 
-/** Prints the answers of `--watch`. Like kubectl, it only appends, so the output can go to a pipe or a file. */
+/** Prints the reports of `--watch`. Like kubectl, it only appends, so the output can go to a pipe or a file. */
 export class ChangePrinter {
   readonly #terminal: Terminal;
   readonly #settings: ListingSettings;
@@ -11,7 +11,7 @@ export class ChangePrinter {
   readonly #rows: Map<string, Row> = new Map();
   #widths: readonly number[] = [];
   #version: string | undefined;
-  /** The types and namespaces that the last answer lacked. Undefined before the first. */
+  /** The types and namespaces that the last report lacked. Undefined before the first. */
   #unread: ReadonlySet<string> | undefined;
   #notes: ReadonlySet<string> = new Set();
   #hasOutage = false;
@@ -21,7 +21,7 @@ export class ChangePrinter {
     this.#settings = settings;
   }
 
-  /** Prints what differs from the last answer. */
+  /** Prints what differs from the last report. */
   async print(report: Remarks, listing: Listing): Promise<void> {
     const terminal = this.#terminal;
     const { output } = this.#settings;
@@ -87,7 +87,7 @@ export class ChangePrinter {
     return changed;
   }
 
-  /** A row that an incomplete answer lacks may still exist, so it is unknown until an answer is complete. */
+  /** A row that an incomplete report lacks may still exist, so it is unknown until a report is complete. */
   #goneRows({ header, rows, gone }: Listing, isIncomplete: boolean): readonly Row[] {
     const keys = new Set(rows.map(({ key }) => key));
     const [column, status] = [header.indexOf("STATUS"), isIncomplete ? "unknown" : gone];

@@ -15,7 +15,7 @@ interface WaitOptions {
 }
 
 /**
- * Asks a sidecar until it has evaluated the Jobs that waited for a lookup in its first answer, or until something needs attention.
+ * Asks a sidecar until it has evaluated the Jobs that waited for a lookup in its first report, or until something needs attention.
  * Jobs that begin to wait later do not count, because in a busy cluster one of them always waits.
  */
 export async function askUntilEvaluated(

@@ -9,7 +9,7 @@ export interface Measurement {
   readonly report: CachesReport;
   /** Undefined if the sidecar did not list them. */
   readonly targets: readonly TargetView[] | undefined;
-  /** Whether a Manager has answered instead of a sidecar, so that the target "self" is the user's controller. */
+  /** Whether a Manager has responded instead of a sidecar, so that the target "self" is the user's controller. */
   readonly isManager?: boolean;
 }
 

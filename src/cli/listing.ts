@@ -31,7 +31,7 @@ export function listingView({ output, noHeaders }: ListingSettings, namespaces: 
   return { namespaces, isWide: output === "wide", isForScripts: output === "name" || noHeaders };
 }
 
-/** An answer as a table with a row per object. */
+/** A report as a table with a row per object. */
 export interface Listing {
   readonly header: readonly string[];
   readonly rows: readonly Row[];
@@ -40,7 +40,7 @@ export interface Listing {
   readonly unwatchedColumns: readonly string[];
   /** The `STATUS` with which `--watch` prints a row that no longer exists. */
   readonly gone: string;
-  /** One line that says what the answer amounts to, also without rows. */
+  /** One line that says what the report amounts to, also without rows. */
   readonly summary: string;
   /** Set if the page describes single objects. It changes with them, and not with their ages. */
   readonly version?: string;

@@ -11,7 +11,7 @@ import { note, type Terminal } from "./terminal.ts";
 
 /** So many findings show their last lines. The others show only their excerpt. */
 export const MAX_PRINTED_LOGS = 10;
-/** Logs that the user has not asked for must not delay the answer. */
+/** Logs that the user has not asked for must not delay the report. */
 const UNREQUESTED_LOGS_TIMEOUT_MS = 2_000;
 
 export interface LogSettings {

@@ -6,7 +6,7 @@ import { didYouMean, UsageError } from "./errors.ts";
 import { inNamespaces } from "./listing.ts";
 import { looksLikeDump } from "./read-files.ts";
 
-// The argument of `stalewatch controllers NAME`. The command selects from a whole answer, so it works with every sidecar.
+// The argument of `stalewatch controllers NAME`. The command selects from a whole report, so it works with every sidecar.
 
 type Lacking<T, K extends keyof T> = Omit<T, K> & Partial<Pick<T, K>>;
 
@@ -51,7 +51,7 @@ export function selectControllers(report: ShownReport, name: string): ShownRepor
   };
 }
 
-/** Throws `CONTROLLER_NOT_FOUND`, because an answer without rows would look like a healthy controller. */
+/** Throws `CONTROLLER_NOT_FOUND`, because a report without rows would look like a healthy controller. */
 export function requireController(report: ShownReport, name: string, namespaces: readonly string[]): void {
   const { controllers, types } = lookUp(report, name);
   if (controllers.length + types.size > 0) return;
@@ -106,7 +106,7 @@ function typesOf({ controllers, checked = [], unchecked = [], unread }: ShownRep
   ];
 }
 
-/** Accepts `widgets` and `Widget`, each also with its group or the start of it, like kubectl. An answer has no kinds, so it guesses the plural. */
+/** Accepts `widgets` and `Widget`, each also with its group or the start of it, like kubectl. A report has no kinds, so it guesses the plural. */
 function isNameOf(type: string, name: string): boolean {
   const { resource, group } = splitType(type);
   const { resource: word, group: start } = splitType(name.toLowerCase());

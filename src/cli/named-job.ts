@@ -59,7 +59,7 @@ export function isFound({ jobs = [], owners = [], pods = [], findings }: JobsRep
   return jobs.length + owners.length + pods.length + findings.length > 0;
 }
 
-/** Throws `JOB_NOT_FOUND`, because an answer without findings would look like a healthy Job. */
+/** Throws `JOB_NOT_FOUND`, because a report without findings would look like a healthy Job. */
 export function requireJob(report: JobsReport, argument: string, namespaces: readonly string[]): void {
   if (isFound(report)) return;
   if (report.lastEvents) throw onlyInEvents(report, argument.slice(argument.indexOf("/") + 1), namespaces);

@@ -9,14 +9,14 @@ export interface ScopeOptions {
   readonly settings: ScopeSettings;
   /** The types that the command is about. */
   readonly types: readonly Resource[];
-  /** Its answer says what is forbidden, so reading does not fail. */
+  /** Its response says what is forbidden, so reading does not fail. */
   readonly isPartial?: boolean;
   readonly timeoutMs: number;
   readonly terminal: Terminal;
   readonly signal: AbortSignal | undefined;
 }
 
-/** The field of an answer that says that the user may read only this namespace. */
+/** The field of a report that says that the user may read only this namespace. */
 interface OwnNamespace {
   readonly namespaces?: readonly string[];
 }
@@ -56,7 +56,7 @@ export async function inAllowedNamespaces<A>(
   }
 }
 
-/** Whether the answer covers less than the user has asked for. A script must not take it for an all-clear. */
+/** Whether the report covers less than the user has asked for. A script must not take it for an all-clear. */
 export function isOnlyOwnNamespace({ namespaces }: OwnNamespace, settings: SidecarSettings & ScopeSettings): boolean {
   return namespaces !== undefined && settings.sidecar === undefined && namespacesOf(settings).length === 0;
 }

@@ -16,12 +16,12 @@ export type QuestionSettings = ClusterSettings &
   WatchSettings &
   FileSettings;
 
-/** What `jobs`, `cronjobs` or `controllers` asks of any source, and how it shows the answer. */
+/** What `jobs`, `cronjobs` or `controllers` asks of any source, and how it shows the report. */
 export interface Question<A extends ReportBase> {
   readonly feature: Feature;
   /** The user may read a namespace if these can be listed. The command fails if they cannot, unless it `isPartial`. */
   readonly types: readonly Resource[];
-  /** An answer without some of the types is still useful. */
+  /** A report without some of the types is still useful. */
   readonly isPartial?: boolean;
   readonly options: Pick<FilesOptions, keyof FeatureOptions | keyof OwnerOptions | "profiles" | "limit" | "pod"> &
     Pick<AskClusterOptions, "lookups" | "inspect">;
@@ -31,9 +31,9 @@ export interface Question<A extends ReportBase> {
   askSidecar(askCluster: () => Promise<A>): Promise<A>;
   /** Adds the logs of a cluster or a dump. Undefined if the files have none. */
   complete?(report: A, logs: LogSource | undefined): Promise<A>;
-  /** Throws if the answer makes the question pointless. */
+  /** Throws if the report makes the question pointless. */
   check?(report: A, namespaces: readonly string[]): void;
-  /** Keeps the part that the user has named. `check` gets the whole answer. */
+  /** Keeps the part that the user has named. `check` gets the whole report. */
   select?(report: A): A;
   listing(report: A, view: ListingView): Listing;
   /** Defaults to success. */

@@ -14,7 +14,7 @@ import { progressOf, renderTime } from "./read-files.ts";
 import { note, showProgress, warn } from "./terminal.ts";
 import { printRemarks } from "./unread.ts";
 
-/** Asks the source that the flags select, and prints the answer. Returns the exit code. */
+/** Asks the source that the flags select, and prints the report. Returns the exit code. */
 export async function runQuestion<A extends ReportBase>(
   question: Question<A>,
   settings: QuestionSettings,

@@ -1,4 +1,4 @@
-// Joins the answer of a sidecar about controllers with the logs that only the user may read.
+// Joins the report of a sidecar about controllers with the logs that only the user may read.
 import { isDeepStrictEqual } from "node:util";
 import { CONTROLLER_STATUSES, hasProblem } from "../monitor/controllers/index.ts";
 import { messageOf, omitUndefined, StalewatchError } from "../runtime/base/index.ts";

@@ -11,7 +11,7 @@ export interface Remarks {
   readonly outage?: Outage | undefined;
 }
 
-/** Prints the notes of an answer, and what it could not read unless a note says so. An outage replaces all of that. */
+/** Prints the notes of a report, and what it could not read unless a note says so. An outage replaces all of that. */
 export function printRemarks(terminal: Terminal, { notes = [], remarks = [], unread, outage }: Remarks): void {
   if (outage) return warn(terminal, outage.message);
   for (const line of notes) (remarks.includes(line) ? note : warn)(terminal, line);
@@ -31,7 +31,7 @@ export function notRead(unread: readonly Unread[]): string {
   return (parts.size === 0 ? "" : ` Not read: ${oneLine([...parts].join(", "))}.`) + time;
 }
 
-/** An answer of a sidecar, which may be too old to know `unread`. */
+/** A report of a sidecar, which may be too old to know `unread`. */
 export type SidecarReport<T> = Omit<T, "unread"> & { readonly unread?: readonly Unread[] };
 
 /** What a sidecar has not read of these namespaces. Empty means all that it watches. */

@@ -23,13 +23,13 @@ export interface WrappedProgram {
 export interface CommandLine {
   /** The words with which the reader starts Stalewatch. */
   readonly invocation: readonly string[];
-  /** Renders an answer like `stalewatch jobs` on a terminal. */
+  /** Renders a report like `stalewatch jobs` on a terminal. */
   readonly renderJobs: (report: JobsReport) => string;
-  /** Renders an answer like `stalewatch controllers`. */
+  /** Renders a report like `stalewatch controllers`. */
   readonly renderControllers: (report: ControllersReport) => string;
-  /** Renders an answer like `stalewatch lag`. */
+  /** Renders a report like `stalewatch lag`. */
   readonly renderLag: (report: Pick<CachesReport, "caches" | "delays">) => string;
-  /** Renders an answer like `stalewatch tune`. */
+  /** Renders a report like `stalewatch tune`. */
   readonly renderAdvice: (report: Recommendation) => string;
   /** Renders a result like `stalewatch race`. */
   readonly renderRaces: (result: RaceResult) => string;
@@ -37,7 +37,7 @@ export interface CommandLine {
   readonly waitAround: (program: WrappedProgram) => Promise<number>;
 }
 
-/** Waits for the answers of the sidecar that a scene expects, and prints them below the command that gives the same. */
+/** Waits until the sidecar reports what a scene expects, and prints that below the command that would show the same. */
 export class Commands {
   /** How the reader starts Stalewatch in a shell. */
   readonly program: string;
@@ -69,7 +69,7 @@ export class Commands {
     this.print("controllers", this.#commandLine.renderControllers(report));
   }
 
-  /** Returns an answer with only this controller. */
+  /** Returns a report with only this controller. */
   untilStatus(controller: string, status: ControllerView["status"]): Promise<ControllersReport> {
     return this.#narrator.until(`the status ${status} of ${controller}`, async () => {
       const report = await this.#report<ControllersReport>("/api/v1/controllers");

@@ -81,7 +81,7 @@ class Demo {
       "A controller creates one Job for each TerraformRun, but its Job cache has stopped receiving events.",
     );
     await this.#narrator.until("the first list", async () => (await this.#runnerJobs())?.synced);
-    // The sidecar later calls this controller critical only if it has watched its answers.
+    // The sidecar later calls this controller critical only if it has watched its reactions.
     await this.#commands.untilStatus(RUNNER, "idle");
     runnerEvents.pause(resources.jobs);
     createTerraformRuns(cluster, RUNS);

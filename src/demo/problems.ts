@@ -13,7 +13,7 @@ const MINUTE_MS = 60_000;
 const DAY_MS = 24 * 60 * MINUTE_MS;
 const AGE_MS = 42 * MINUTE_MS;
 
-/** A Job finds no node, the last run of a CronJob has failed, and an operator without a profile has stopped answering. */
+/** A Job finds no node, the last run of a CronJob has failed, and an operator without a profile has stopped reconciling. */
 export async function createProblems(stage: Stage, narrator: Narrator): Promise<void> {
   const { objects, clock } = stage.cluster;
   const dueMinute = Math.floor((clock.now() - AGE_MS) / MINUTE_MS);

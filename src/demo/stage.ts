@@ -127,7 +127,7 @@ export function targetOf(name: string, url: string): Target {
   return { name, address: metrics.href, source: new MetricsEndpoint({ url: metrics }), scope: "all" };
 }
 
-/** Age at which the demo reports a missing image or answer. */
+/** Age at which the demo reports a missing image or reconcile. */
 export const REPORTED_AFTER_MS = 2_000;
 
 /** With the defaults, the demo would take more than 10 minutes. */

@@ -153,7 +153,7 @@ export class EmbeddedCluster implements AsyncDisposable {
   }
 
   /**
-   * Rejects matching requests with 403, and answers access reviews about them with `allowed: false`. Returns a function that allows them
+   * Rejects matching requests with 403, and responds to access reviews about them with `allowed: false`. Returns a function that allows them
    * again.
    */
   forbid(denial: Denial): () => void {

@@ -5,7 +5,7 @@ import type { Unread } from "../../src/monitor/sources/index.ts";
 import type { Outage } from "../../src/runtime/kube/index.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 
-/** Each step is the rows of an answer, such as `a warning 1m`, what it lacks, and why. */
+/** Each step is the rows of a report, such as `a warning 1m`, what it lacks, and why. */
 async function printed(
   steps: readonly (readonly [string[], Unread?, Outage?])[],
   settings: Partial<ListingSettings> = {},
@@ -73,7 +73,7 @@ describe("the output of --watch", () => {
     expect((await printed(steps, settings)).out).toMatch(out);
   });
 
-  it("clears nothing while the answer is incomplete, and reports that once", async () => {
+  it("clears nothing while the report is incomplete, and reports that once", async () => {
     const incomplete = [[["a warning 1m"]], [[], stale("31s")], [[], stale("32s")]] satisfies [string[], Unread?][];
     expect(await printed(incomplete, { noHeaders: true })).toEqual({
       out: "a   warning     1m\na   unknown     1m\n",

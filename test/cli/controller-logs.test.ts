@@ -41,7 +41,7 @@ function rowOf(json: string, name: string): ControllerView | undefined {
   return (JSON.parse(json) as ControllersReport).controllers.find((row) => row.name === name);
 }
 
-/** Returns the flag for a sidecar that gives the answer of a command without logs. */
+/** Returns the flag for a sidecar that gives the report of a command without logs. */
 async function sidecarWithoutLogs(): Promise<string> {
   const { out } = await run("controllers", "-o=json");
   return `--sidecar=${await serve((_, response) => response.end(out))}`;
@@ -65,7 +65,7 @@ describe("stalewatch controllers --logs", () => {
     expect(err).toContain("fetching them with your current kubeconfig context");
   });
 
-  it("keeps the answer of a sidecar if the user has no cluster", async () => {
+  it("keeps the report of a sidecar if the user has no cluster", async () => {
     const sidecar = await sidecarWithoutLogs();
     folder = folderOf({ kubeconfig: "{}" });
     vi.stubEnv("KUBECONFIG", `${folder}/kubeconfig`);

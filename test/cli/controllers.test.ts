@@ -59,7 +59,7 @@ describe("stalewatch controllers of a cluster", () => {
     expect(out).toMatch(/^deployment +critical /m);
   });
 
-  it("reports nothing if the controller has answered", async () => {
+  it("reports nothing if the controller has reconciled", async () => {
     deployments({ observedGeneration: 1 });
     const { code, out, err } = await live();
     expect({ code, err }).toEqual({ code: 0, err: "" });
@@ -236,7 +236,7 @@ describe("stalewatch controllers -f", () => {
   });
 });
 
-/** Answers each request with `body`, and collects the paths. */
+/** Responds to each request with `body`, and collects the paths. */
 async function sidecarWith(body: object, status = 200): Promise<{ sidecar: string; asked: readonly unknown[] }> {
   const asked: unknown[] = [];
   const url = await serve((request, response) => {
@@ -567,7 +567,7 @@ Next:
     expect(await controllers([(await sidecarWith(mixed)).sidecar, name])).toEqual({ code, out: "", err });
   });
 
-  it("reads the answer of an earlier release, and does not claim that it covers all types", async () => {
+  it("reads the report of an earlier release, and does not claim that it covers all types", async () => {
     const report = { at: since, controllers: [{ ...calm, evidence: undefined }], notes: [], unread: [] };
     const { sidecar } = await sidecarWith(report);
     for (const flag of ["--output=table", "--output=wide"])

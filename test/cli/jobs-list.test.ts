@@ -1,4 +1,4 @@
-// The list of `stalewatch jobs`. thirty-faults.json is the answer for 30 faults on a real node, without what the list does not read.
+// The list of `stalewatch jobs`. thirty-faults.json is the report for 30 faults on a real node, without what the list does not read.
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { jobsListing, renderJobs } from "../../src/cli/tables/jobs.ts";
@@ -71,7 +71,7 @@ describe.each([80, 120, 160])("30 faults at %i columns", (width) => {
     expect(screen.match(/ warning .* (job-failed|crash-loop)/g)?.length).toBeGreaterThanOrEqual(5);
   });
 
-  it("count the young problems on that screen too", () => {
+  it("count the pending problems on that screen too", () => {
     expect(page({ young: { "image-pull": 3 } }, width)).toMatch(/^30 problems, .* And 3 pending ones\.\n/);
   });
 
@@ -117,7 +117,7 @@ describe("a CronJob and the Job that blocks it", () => {
     expect(timesIn(row[5] ?? "", unschedulable.message)).toBe(1);
   });
 
-  it("share it while the cause is young", () => {
+  it("share it while the cause is pending", () => {
     const shown = page({ findings: [blocked], young: { unschedulable: 1 }, youngProblems: [unschedulable] });
     expect(shown).toMatch(/ run-blocked +No node fits .* \(unschedulable of Job\/\S+\)\. Job \S+ is still active/);
     expect(timesIn(shown, unschedulable.message)).toBe(1);
@@ -148,7 +148,7 @@ describe("a group", () => {
     expect(row[5]).toMatch(/\. Affects CronJob\/a, .*, CronJob\/e and 2 more \(see -o wide\)$/);
   });
 
-  it("does not repeat its cause for a young run", () => {
+  it("does not repeat its cause for a pending run", () => {
     const shown = page({ findings: runs, young: { "image-pull": 1 }, youngProblems: [run] });
     expect(shown).toContain(`: the same as ${runs.length} Jobs of CronJob/db-backup\n`);
     expect(timesIn(shown, run.message)).toBe(1);
@@ -158,7 +158,7 @@ describe("a group", () => {
 it.each([
   ["invoices-1", true],
   ["invoices-eu-1", false],
-])("a young Job %s with the exit code of a run of CronJob invoices has the same cause: %s", (name, isSame) => {
+])("a pending Job %s with the exit code of a run of CronJob invoices has the same cause: %s", (name, isSame) => {
   const run = of(/^invoices-\d+$/);
   const youngProblems = [{ ...run, object: { ...run.object, name } }];
   expect(page({ findings: [run], young: { "crash-loop": 1 }, youngProblems }).includes("the same as")).toBe(isSame);

@@ -143,7 +143,7 @@ describe("stalewatch jobs --sidecar", () => {
     unread: [],
   };
 
-  it("prints the answer of the sidecar", async () => {
+  it("prints the report of the sidecar", async () => {
     const asked: (string | undefined)[] = [];
     const url = await serve((request, response) => {
       asked.push(request.url);
@@ -185,7 +185,7 @@ describe("stalewatch jobs --sidecar", () => {
     expect(failed.err).toContain(err);
   });
 
-  it("fails if the server does not answer in time", async () => {
+  it("fails if the server does not respond in time", async () => {
     const failed = await jobs("--sidecar", await serve(() => {}), "--request-timeout", "50ms");
     expect(failed.err).toMatch(/^error: cannot query \S+: no response within 0\.05s: check the address .*\)\n$/);
   });

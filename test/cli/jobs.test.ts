@@ -89,7 +89,7 @@ describe("stalewatch jobs -f", () => {
     expect((await jobs(DUMP, "--at", at, "--all")).out).toMatch(/ pending +5m +image-pull /);
   });
 
-  it("points to --all only if a selected finding is too young to be listed", async () => {
+  it("points to --all only if a selected finding is still pending", async () => {
     const early = "2026-01-02T03:09:05Z";
     expect((await jobs(DUMP, "--at", early)).out).toContain("--all");
     expect((await jobs(DUMP, "--at", early, "--all")).out).toMatch(/\n1 of 2 Jobs healthy\.\n$/);

@@ -369,7 +369,7 @@ describe("kubectl's habits", () => {
       expect(watching.terminal.stderr()).toContain("showing only shop");
     }, 60_000);
 
-    it("evaluates Jobs before its first answer, also without leases and with slow events", async () => {
+    it("evaluates Jobs before its first report, also without leases and with slow events", async () => {
       cluster.forbid({ resource: "leases" });
       cluster.faults.slowRequests({ match: { resource: "events" }, ms: 100 });
       await using watching = watch(`jobs -w -n shop -o json --request-timeout=10m ${await inCluster()}`);

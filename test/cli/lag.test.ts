@@ -194,7 +194,7 @@ No caches found.
 `);
   });
 
-  it("prints the whole answer in JSON and YAML", async () => {
+  it("prints the whole report in JSON and YAML", async () => {
     const report = { at: AT, caches: [cache({ ...late, more: 1 } as object)], delays: [] };
     const server = await sidecarWith(report);
     expect(JSON.parse((await run(["--sidecar", server, "-o", "json"])).out)).toEqual(report);

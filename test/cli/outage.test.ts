@@ -174,7 +174,7 @@ describe("an outage of the API server without a sidecar", () => {
     expect(out).toMatch(/^(Cannot determine .*\n)?$/);
   });
 
-  it.each(["jobs", "cronjobs", "controllers"])("is one message of %s if nothing answers", async (command) => {
+  it.each(["jobs", "cronjobs", "controllers"])("is one message of %s if nothing responds", async (command) => {
     await using cluster = await EmbeddedCluster.start({ http: true });
     hang(cluster.faults);
     expect(await run(command, kubeconfigOf(cluster), "--request-timeout=50ms")).toEqual({

@@ -237,7 +237,7 @@ function readsSecrets({ url = "" }: IncomingMessage): boolean {
 }
 
 describe("secrets that the process reads", () => {
-  it("appear in no log, metric, answer, trace or file of the sidecar", async () => {
+  it("appear in no log, metric, report, trace or file of the sidecar", async () => {
     const planted = await stage();
     const { child, log, urls } = await startSidecar(planted);
     const pages = ["caches", "jobs?all", "queues", "requeues", "targets"].map(

@@ -26,7 +26,7 @@ const denial =
   (status: number, text: string, headers: Record<string, string> = {}): RequestListener =>
   (_, response) =>
     response.writeHead(status, headers).end(text);
-/** What tune says about a complete answer without series. */
+/** What tune says about a complete response without series. */
 const NO_DATA = "Have Prometheus scrape";
 
 /** Returns the discovery that `run`, `lag` and `doctor` use. */
@@ -133,7 +133,7 @@ describe("a proxy in the environment", () => {
   });
 });
 
-describe("a partial answer", () => {
+describe("a partial response", () => {
   it.each([
     [{ warnings: ["store eu-1: connection refused"] }, "partial result (store eu-1: connection refused)"],
     [{ isPartial: true }, "partial result (isPartial)"],

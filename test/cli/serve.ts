@@ -9,7 +9,7 @@ export async function serve(respond: RequestListener): Promise<string> {
   return server.url;
 }
 
-/** Answers like a proxy for the server at `origin`. */
+/** Responds like a proxy for the server at `origin`. */
 export function forward(origin: string | undefined, request: IncomingMessage, response: ServerResponse): void {
   const { url = "/", method, headers } = request;
   const sent = send(new URL(url, origin), { method, headers }, (reply) => {

@@ -94,7 +94,7 @@ describe("a failed pod whose Job was not read", () => {
     expect(code).toBe(names.length > 0 ? 10 : 1);
   });
 
-  it("leaves no doubt about a named pod", async () => {
+  it("gives a definite result for a named pod", async () => {
     expect((await ask([owned("a-bbbbb", "a", succeeded)], "jobs", "pod/a-bbbbb", "--exit-code")).code).toBe(0);
   });
 });
@@ -159,7 +159,7 @@ it.each([
   [{ volumes: [{ name: "v", emptyDir: {} }] }, true],
   [{ volumes: [{ name: "v", persistentVolumeClaim: { claimName: "v" } }] }, false],
   [{ schedulingGroup: { podGroupName: "gang" } }, false],
-])("a scheduler owes an answer to a pod with %j: %s", async (spec, isOwed) => {
+])("a scheduler must react to a pod with %j: %s", async (spec, isOwed) => {
   const waiting = {
     apiVersion: "v1",
     kind: "Pod",

@@ -58,7 +58,7 @@ describe("stalewatch tune with flags", () => {
     expect(text.includes("Not known:\n  - Whether the controller polls")).toBe(isLeftOut);
   });
 
-  // Flags, utilization, drain time, shortest safe period, and the answer.
+  // Flags, utilization, drain time, shortest safe period, and the recommendation.
   it.each<[string, number, number | null, number | null, object]>([
     [
       load(12_500, "4.348ms", 1, "1m"),

@@ -1,4 +1,4 @@
-// A wait builds its answer only after a change or at a deadline. The times are those of a wait that builds it at each tick.
+// A wait builds its report only after a change or at a deadline. The times are those of a wait that builds it at each tick.
 import { describe, expect, it } from "vitest";
 import { AwaitedJobs } from "../../src/cli/wait/awaited-jobs.ts";
 import { Observer } from "../../src/cli/wait/observer.ts";
@@ -41,7 +41,7 @@ describe("a wait", () => {
     ["runs", () => runningJob("a")],
     ["has a problem", pull("toomanyrequests")],
     ["runs, without the permission for Leases", () => [runningJob("a"), cluster.forbid({ resource: "leases" })]],
-  ])("builds no answer while its Job %s, and one after a change", async (_, create) => {
+  ])("builds no report while its Job %s, and one after a change", async (_, create) => {
     create();
     const request = { namespace: "default", names: ["a"], requestTimeoutMs: MINUTE, failFast: true, logs: true };
     const observer = new Observer(new AwaitedJobs(request, false), request, {

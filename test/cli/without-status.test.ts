@@ -68,7 +68,7 @@ it.each(["load", "pod/load-x", "cronjob/often"])("jobs %s finds the object, and 
   expect((await ask(items, "jobs", name, "--exit-code")).code).toBe(1);
 });
 
-it.each(["cronjobs", "controllers"])("%s answers for such objects", async (command) => {
+it.each(["cronjobs", "controllers"])("%s reports on such objects", async (command) => {
   expect((await ask([job(), pod(), cronJob], command)).code).toBe(0);
 });
 
@@ -161,7 +161,7 @@ describe.each([
   it.each([
     ["that is not deleted", cut("a", { finalizers: [finalizer] })],
     ["that was just deleted", cut("a", { ...deleted(finalizer), deletionTimestamp: "2026-01-02T04:20:00Z" })],
-  ])("%s waits for no answer, and gets no all-clear", async (_title, object) => {
+  ])("%s waits for no reconcile, and gets no all-clear", async (_title, object) => {
     const { code, controllers } = await askControllers([object, whole("b")]);
     expect(controllers).toMatchObject([{ status: "unknown", waiting: 0 }]);
     expect(code).toBe(1);

@@ -22,7 +22,7 @@ export async function emptyCluster(options: Pick<StateOptions, "users"> = {}): P
 
 /**
  * Returns the cluster at 09:48. In `shop`, a Job finds no node. In `billing`, the last run of a CronJob has failed. The operator of Backups
- * has no profile, and renews its Lease but has stopped answering. The user may not read the ScaledJobs of KEDA.
+ * has no profile, and renews its Lease but has stopped reconciling. The user may not read the ScaledJobs of KEDA.
  */
 export async function troubledCluster(): Promise<EmbeddedCluster> {
   const cluster = await emptyCluster();

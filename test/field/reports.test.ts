@@ -24,7 +24,7 @@ async function run(command: string, file: string, ...more: readonly string[]): P
   return terminal.stdout();
 }
 
-/** An answer that lacks required data has no right to be quiet. */
+/** A report that lacks required data has no right to be quiet. */
 async function findingsIn(file: string): Promise<JobsReport["findings"]> {
   const { findings, unread } = JSON.parse(await run("jobs", file, "-o", "json")) as JobsReport;
   expect(unread.filter(({ required }) => required)).toEqual([]);
@@ -56,7 +56,7 @@ describe("public reports", () => {
     ["failures-deleted", { state: "failed" }],
     ["starting-deadline-skip", { state: "missed", missedRuns: 1 }],
     ["dst-runs-twice", { state: "succeeded", nextRunAt: "2026-10-26T01:00:00Z", runs: [{}, {}, {}] }],
-  ])("%s has the same answer in cronjobs", async (name, expected) => {
+  ])("%s has the same report in cronjobs", async (name, expected) => {
     const out = await run("cronjobs", `${name}/dump.yaml`, "-o", "json");
     expect(JSON.parse(out)).toMatchObject({ cronJobs: [expected] });
   });

@@ -44,7 +44,7 @@ describe("the attempts", () => {
     expect(attempts).toEqual(ranked.map((type) => ["late", type]));
   });
 
-  it("delay answers only for a type that the program writes", () => {
+  it("delay responses only for a type that the program writes", () => {
     expect(rankAttempts(baseline, { changed: ["written", "readSamples"] }, ["answers", "together"])).toEqual([
       ["together", "written"],
       ["answers", "written"],

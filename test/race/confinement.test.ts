@@ -24,7 +24,7 @@ function confine(transport: Transport): void {
   run = new Api(confinement, systemClock);
 }
 
-/** Lets a test act between the API server's acceptance of a create and its answer. */
+/** Lets a test act between the API server's acceptance of a create and its response. */
 function confineWith(afterCreate: () => Promise<void>): void {
   confine({
     async exchange(request) {
@@ -118,7 +118,7 @@ describe("Confinement", () => {
     expect([...confinement.uncertain]).toEqual([]);
   });
 
-  it("keeps the type of a create whose answer is lost", async () => {
+  it("keeps the type of a create whose response is lost", async () => {
     confineWith(() => Promise.reject(new Error("connection reset")));
     await expect(run.send("POST", FLEETS, named("mine"))).rejects.toThrow("connection reset");
     expect([...confinement.uncertain]).toEqual(["fleets.example.com"]);

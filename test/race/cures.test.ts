@@ -25,7 +25,7 @@ it.each([
   ["OpenAPI-Generator/33.1.0/python", []],
   ["Python/3.11 aiohttp/3.12.0", []],
   ["", []],
-])("a program with the User-Agent %j gets the cures of %j", (agent, frameworks) => {
+])("a program with the User-Agent %j gets the fixes of %j", (agent, frameworks) => {
   expect(frameworksOf(agent, "application/json")).toEqual(frameworks);
 });
 

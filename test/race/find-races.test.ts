@@ -285,7 +285,7 @@ describe("findRaces", () => {
       ["does not connect", idle, { program: ({ env, signal }) => sleep(env.clock, 3_600_000, signal) }, /no request/],
       ["does not watch the type", fixedName, { resource: "pods" }, /does not watch pods.*it watches jobs.batch, tasks/],
       [
-        "writes nothing whose answer could be late",
+        "writes nothing whose response could be late",
         fixedName,
         { resource: "tasks", try: ["answers"] },
         /does not write any tasks/,

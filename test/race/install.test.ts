@@ -380,7 +380,7 @@ describe("webhooks", () => {
   it.each([
     [30_000, /^the API server does not serve the Task/],
     [Infinity, /^the controller did not respond for 2m as the webhook a: /],
-  ])("that answer after %d ms hold back the samples", async (respondsAt, message) => {
+  ])("that respond after %d ms hold back the samples", async (respondsAt, message) => {
     const clock = new VirtualClock();
     const from = clock.monotonic();
     const trial = runTrial({

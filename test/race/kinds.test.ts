@@ -36,7 +36,7 @@ const seatInSecret = (tools) =>
     create: (team, name, { data }) => tools.create(team, name, { data: { seat: btoa(data.seat) } }),
   });
 
-// It gives up on its status if the answer to its first create is slow.
+// It gives up on its status if the response to its first create is slow.
 const impatient = ({ create, setStatus, env, teams }) => ({
   onlySpec: true,
   onChild: (type, { metadata }) =>
@@ -164,7 +164,7 @@ describe("a trial", () => {
     );
   });
 
-  it("explains a late answer", async () => {
+  it("explains a late response", async () => {
     const { races } = await trial(programOf(FAULTS.writeback, false), { samples: [], scenario: grow });
     expect(races[0].timeline.map(({ text }) => text)).toEqual([
       "the controller changed teams.example.com/red (status.observedGeneration)",

@@ -76,7 +76,7 @@ describe("the start", () => {
   it.each([
     [5_000, { ms: 5_000 }],
     [130_000, { ms: 120_000, kind: "webhook", limitMs: 120_000, text: "refused" }],
-  ])("with a webhook that answers at %i ends with %j", async (respondsAt, outcome) => {
+  ])("with a webhook that responds at %i ends with %j", async (respondsAt, outcome) => {
     const { pace, at, watch, outcomeOf } = start();
     pace.program = { silentWebhook: () => Promise.resolve("refused") };
     at(respondsAt, () => (pace.program = {}));

@@ -17,7 +17,7 @@ const WEBSOCKET = {
   "sec-websocket-version": "13",
 };
 
-/** Returns the whole answer, and the paths that have reached the API server. */
+/** Returns the whole response, and the paths that have reached the API server. */
 async function ask(path: string, headers: Record<string, string>): Promise<object> {
   const identity = selfSignedPair(Date.now());
   const passed: string[] = [];

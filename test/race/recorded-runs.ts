@@ -2,7 +2,7 @@
 export const STEP = { position: 0, name: "a.yaml" };
 export const LATER_STEP = { position: 1, name: "the deletion" };
 
-/** A write of the program that is answered immediately. */
+/** A write of the program that gets its response immediately. */
 export function write(verb, resource, more = {}) {
   const { sentAt = 0, respondedAt = sentAt, name = "a" } = more;
   return { actor: "program", verb, resource, name, uid: name, sentAt, respondedAt, deliveredAt: respondedAt, ...more };

@@ -84,13 +84,13 @@ describe("a write", () => {
     ["a Status without a UID", { kind: "Status", details: { name: "b" } }, []],
     ["an object with details", { ...pod(), details: { name: "b", uid: "uid-b" } }, [{ name: "a", version: "7" }]],
     ["a list", { metadata: {}, items: [pod("a"), pod("b")] }, [{ name: "a" }, { name: "b" }]],
-  ])("that is answered with %s is one of each object in it", async (_, response, writes) => {
+  ])("that returns %s is one of each object in it", async (_, response, writes) => {
     const { recorder, send } = start();
     await send(`DELETE ${PODS}`, responding(200, response));
     expect(recorder.writes).toMatchObject(writes);
   });
 
-  it("is in progress, and not answered, until the listeners have finished", async () => {
+  it("is in progress, and has no response, until the listeners have finished", async () => {
     const { clock, recorder, send } = start();
     const seen = [];
     recorder.onWrite(async ({ name }) => {

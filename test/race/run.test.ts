@@ -126,7 +126,7 @@ describe("a run", () => {
   it.each([
     [false, 201, ["other"]],
     [true, 404, []],
-  ])("in a cluster that is shared: %s answers %i for a Lease in a new namespace, and mirrors %j", async (...row) => {
+  ])("in a cluster that is shared: %s returns %i for a Lease in a new namespace, and mirrors %j", async (...row) => {
     const [isShared, ...expected] = row;
     const seen = [];
     const elsewhere = async (api, _, { mirror }) => {

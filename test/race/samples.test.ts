@@ -141,7 +141,7 @@ describe("applying", () => {
     [TASK, 409, taskWith({ uid: "1" })],
     [TASK, 201, {}],
     [NAMESPACE, 403, {}],
-  ])("%j fails if the answer is %i with %j", async (object, status, response) => {
+  ])("%j fails if the response is %i with %j", async (object, status, response) => {
     const { samples } = await open(responding("POST", status, response));
     await expect(samples.apply(fileOf(object))).rejects.toMatchObject({ code: "RACE_SAMPLE" });
   });
@@ -244,7 +244,7 @@ describe("an applied sample", () => {
     [403, "no"],
     [409, "no"],
     [422, "no"],
-  ])("whose deletion is answered with %i has the refusal %s", async (code, refusal) => {
+  ])("whose deletion returns %i has the refusal %s", async (code, refusal) => {
     const { samples } = await open(responding("DELETE", code, { code, message: "no" }));
     expect(await samples.delete({ path: `${TASK_PATH}/a` })).toBe(refusal);
   });

@@ -105,7 +105,7 @@ describe("a trial", () => {
     ["data that is not encoded", "", { data: { login: `${VALUE}:` } }, {}],
     ["a JSON patch", "/b", [{ op: "add", path: "/data/login", value: btoa(VALUE) }], {}],
     ["a JSON patch of all keys", "/b", [{ op: "add", path: "/data", value: stored.data }], {}],
-    ["an answer", "/b", undefined, stored],
+    ["a response", "/b", undefined, stored],
     ["a list", "", undefined, { items: [stored] }],
     ["a watch", "?watch=true", undefined, { type: "ADDED", object: stored }],
   ])("knows the values in %s, but only of Secrets", async (_, rest, sent, response) => {

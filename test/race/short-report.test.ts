@@ -143,7 +143,7 @@ describe("the text", () => {
     expect(text).toContain("Not tried: a: b (and 19 more, which -o json has)");
   });
 
-  it("of several races has each cure once", () => {
+  it("of several races has each fix once", () => {
     expect(renderRaces([RACE, RACE], 1_000, { color: false }).match(/cure 0/g)).toHaveLength(1);
   });
 });

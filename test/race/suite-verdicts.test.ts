@@ -95,7 +95,7 @@ it.each([
   [19, 0],
   [20, 1],
   [25, 2],
-])("controller-runtime 0.%i gets the live read, and %i cures for own writes", async (minorVersion, length) => {
+])("controller-runtime 0.%i gets the live read, and %i fixes for own writes", async (minorVersion, length) => {
   const { result } = await play([{ goLibrary: { name: "controller-runtime", minorVersion } }, FAILS, FAILS]);
   const ownWrites = Array.from({ length }, () =>
     expect.stringMatching(/^If the late object was written by the controller/),

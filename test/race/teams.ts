@@ -153,10 +153,10 @@ export const FAULTS = {
   /** Waits for a child that it has created until a reconcile sees it. */
   lost: (tools) => awaitingChildren(tools, tools.isCorrect, true),
 
-  /** Waits for a child that was deleted before the answer to its create has come. */
+  /** Waits for a child that was deleted before the response to its create has come. */
   overtaken: (tools) => awaitingChildren(tools, true, tools.isCorrect),
 
-  /** Stores the answer to its write in the cache, over a newer event. */
+  /** Stores the response to its write in the cache, over a newer event. */
   writeback: ({ isCorrect, teams, create, setStatus }) => ({
     async reconcile(team) {
       const { name, generation } = team.metadata;

@@ -25,7 +25,7 @@ describe("the cache at a write", () => {
   it.each([
     ["lacks a change that is still withheld", [event("b", 50, 101)], 1],
     ["has a change that is delivered at that moment", [event("b", 50, 100)], 0],
-    ["lacks a change that arrives until the answer", [event("b", 110, 900)], 1],
+    ["lacks a change that arrives until the response", [event("b", 110, 900)], 1],
     ["cannot lack a later change", [event("b", 111, 900)], 0],
     ["does not lack a change that is not delayed", [event("b", 105, 105)], 0],
     ["lacks a change once, although two watches send it", [event("b", 50, 900), event("b", 50, 901)], 1],
@@ -127,7 +127,7 @@ describe("the first stale write that the same step of the baseline lacks", () =>
   });
 });
 
-describe("a late answer", () => {
+describe("a late response", () => {
   const deviating = create("z", 0);
   const late = (name) => change(name, 100, { respondedAt: 110, deliveredAt: 900 });
 
@@ -199,7 +199,7 @@ describe("the timeline", () => {
     ]);
   });
 
-  it("has at most three events that overtake a late answer, and then the answer", () => {
+  it("has at most three events that overtake a late response, and then the response", () => {
     const events = [1_900, 1_700, 1_800, 2_000].map((at) => event("z", at, at));
     expect(lines(events, [{ ...blamed, deliveredAt: 2_500 }])).toEqual([
       "0 the controller created pods/z",

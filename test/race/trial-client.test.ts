@@ -1,4 +1,4 @@
-// The trial's own client, and its mirror of the cluster, against scripted answers.
+// The trial's own client, and its mirror of the cluster, against scripted responses.
 import { PassThrough, Readable } from "node:stream";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { Api, isObject, isSuccess, jsonIn } from "../../src/race/trial/cluster/api.ts";
@@ -60,7 +60,7 @@ describe("the client", () => {
     expect(requests.map((request) => [request.headers["content-type"], request.body])).toEqual([[type, text]]);
   });
 
-  it("reads an answer of a megabyte in several chunks", async () => {
+  it("reads a response of a megabyte in several chunks", async () => {
     const chunks = ['{"a":"', "x".repeat(2 ** 20), '"}'].map((text) => Buffer.from(text));
     const { api } = clientOf(() => ({ ...reply(200), body: Readable.from(chunks) }));
     expect((await api.send("GET", "/a")).body.a).toHaveLength(2 ** 20);
@@ -96,7 +96,7 @@ describe("the client", () => {
     expect(requests).toHaveLength(times);
   });
 
-  it("waits a minute for an answer", async () => {
+  it("waits a minute for a response", async () => {
     const { api, clock } = clientOf(({ signal }) => whenAborted(signal).then(() => signal.throwIfAborted()));
     const errors = [];
     api.send("GET", "/a").catch(({ message }) => errors.push(message));

@@ -85,7 +85,7 @@ describe("a handshake", () => {
   });
 });
 
-describe("a webhook that does not answer", () => {
+describe("a webhook that does not respond", () => {
   it("is left out after 15 seconds if another container may serve it, and at once in later runs", async () => {
     const nextRun = await trialOf(await serve(), withSidecar());
     const first = nextRun();

@@ -96,7 +96,7 @@ describeReal("the commands of the README", [...clusterTools, "kubectl", "prometh
     ["stalewatch cronjobs", /LAST SUCCESS|No CronJobs/],
     ["stalewatch controllers", /^job +\w+/m],
     ["stalewatch doctor", /^ok /m],
-  ])("%s answers", async (command, expected) => {
+  ])("%s prints the expected output", async (command, expected) => {
     expect(await run(command)).toMatch(expected);
   });
 

@@ -102,7 +102,7 @@ describeReal("the status page", [...clusterTools, "chromium"], () => {
     expect(await page.innerText("#banner")).toBe("");
   });
 
-  test("shows the answer and each command without JavaScript", async () => {
+  test("shows the summary and each command without JavaScript", async () => {
     const page = await newTab(browser, { javaScriptEnabled: false });
     await page.goto(shopUrl);
     expect(await page.innerText("h1")).toContain("is stuck");

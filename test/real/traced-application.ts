@@ -10,7 +10,7 @@ export function openTelemetry(api: string, sdk: string): string[] {
   return [`api@${api}`, `sdk-node@${sdk}`, `instrumentation-http@${sdk}`].map((name) => `@opentelemetry/${name}`);
 }
 
-/** Each reconcile sends a request and then starts a span. The server answers only when all workers wait for it. Prints the reconciles. */
+/** Each reconcile sends a request and then starts a span. The server responds only when all workers wait for it. Prints the reconciles. */
 const program = `
   import { once } from "node:events";
   import { createRequire } from "node:module";

@@ -20,7 +20,7 @@ const list = async (cluster: EmbeddedCluster, replica: number, query: string): P
   return (body.items as unknown[]).length;
 };
 
-test("a lagging replica answers reads from the cache with its old state", async () => {
+test("a lagging replica serves reads from the cache with its old state", async () => {
   await using cluster = await twoServers(2_000);
   expect(await list(cluster, 0, "resourceVersion=0")).toBe(1);
   expect(await list(cluster, 1, "resourceVersion=0")).toBe(0);
@@ -47,7 +47,7 @@ test("a consistent read waits for the replica", async () => {
   expect(length).toBe(1);
 });
 
-test("after 3 s, the store answers a consistent read, and a read at a newer version gets 504", async () => {
+test("after 3 s, the store serves a consistent read, and a read at a newer version gets 504", async () => {
   await using cluster = await twoServers(60_000);
   const version = cluster.currentVersion();
   let length: number | undefined;

@@ -25,7 +25,7 @@ interface ConnectionSettings extends PrometheusSettings {
 }
 
 /**
- * Follows no redirect. Rejects with `USAGE` or `BAD_PROXY`; requests reject with `PROMETHEUS_UNREACHABLE` or `PROMETHEUS_RESPONSE`. A partial answer is
+ * Follows no redirect. Rejects with `USAGE` or `BAD_PROXY`; requests reject with `PROMETHEUS_UNREACHABLE` or `PROMETHEUS_RESPONSE`. A partial response is
  * an error too, because the missing series may be the stale or the busy ones.
  */
 export async function connectPrometheus(settings: ConnectionSettings): Promise<PrometheusConnection> {
@@ -152,7 +152,7 @@ function gapsOf({ warnings, isPartial }: Json): readonly string[] {
   return [...texts.filter((text) => !text.startsWith("PromQL info:")), ...(isPartial === true ? ["isPartial"] : [])];
 }
 
-/** Returns undefined unless the answer denies access. */
+/** Returns undefined unless the response denies access. */
 function accessRemedy({ url, status, headers, text }: QueryResponse): string | undefined {
   if (status < 400) return undefined;
   if (/no org id|no tenant id/i.test(text)) return "set --prometheus-header X-Scope-OrgID=TENANT";

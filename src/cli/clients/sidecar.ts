@@ -7,7 +7,7 @@ import { apiUrl, getResponse, MAX_RESPONSE_BYTES, parseAddress } from "./query.t
 export class NotServedError extends StalewatchError {}
 
 /**
- * Queries the API of a running sidecar. `list` is a property that the answer must have; the command only prints the rest.
+ * Queries the API of a running sidecar. `list` is a property that the response must have; the command only prints the rest.
  * The address may have a path, as behind a proxy. Rejects with `USAGE`, `SIDECAR_UNREACHABLE` or `SIDECAR_RESPONSE`.
  */
 export async function querySidecar<T>(
@@ -38,7 +38,7 @@ export async function querySidecar<T>(
   }
 }
 
-/** Throws `SIDECAR_RESPONSE` unless the answer shows that the sidecar has applied a part of the query, which older ones ignore. */
+/** Throws `SIDECAR_RESPONSE` unless the response shows that the sidecar has applied a part of the query, which older ones ignore. */
 export function requireApplied(echo: unknown, what: string): void {
   if (echo !== undefined) return;
   throw new StalewatchError("SIDECAR_RESPONSE", `the sidecar cannot select ${what}`, "upgrade it, or omit --sidecar");

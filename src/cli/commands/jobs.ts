@@ -104,7 +104,7 @@ export const command: Command<JobsSettings> = {
   },
 };
 
-/** Someone who asks about one Job also wants to know about a young problem. */
+/** Someone who asks about one Job also wants to know about a pending problem. */
 function withName(settings: JobsSettings): JobsSettings {
   if (settings.selector !== undefined) throw new UsageError("--selector cannot be used with a name", "remove one");
   return { ...settings, all: true };

@@ -66,7 +66,7 @@ const flags: Flags<TuneSettings> = {
   ...inputFlags,
 };
 
-/** Limits that are an answer without a setting. */
+/** Limits that settle the question, even though no setting follows from them. */
 const CONCLUSIVE_LIMITS: ReadonlySet<Limit | null> = new Set(["api-server", "cpu", "cache", "external"]);
 
 export const command: Command<TuneSettings> = {
@@ -153,7 +153,7 @@ function sharedInputs(settings: TuneSettings): Inputs {
   return given;
 }
 
-/** Without flags, the answer is that of the controller's own page. */
+/** Without flags, print the same recommendation as the controller's own status page. */
 async function askController(settings: TuneSettings, { argument, signal }: Context): Promise<Recommendation> {
   const { controllers } = await querySidecar<SyncPeriodReport>("sync-period", "controllers", settings, signal);
   const found = controllers.find(({ controller }) => controller === argument);

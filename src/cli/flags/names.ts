@@ -28,7 +28,7 @@ export function warnAboutType(
   }
 }
 
-/** Warns about each path, test or pattern that its parser doubts or rejects. Call it after the keys were read, and thus validated. */
+/** Warns about each path, test or pattern that its parser finds suspicious or rejects. Call it after the keys were read, and thus validated. */
 export function warnAboutFields(
   entry: Entry,
   warn: ParseContext["warn"],

@@ -34,7 +34,7 @@ export interface ReportedRace extends Race {
   readonly accepted?: boolean;
 }
 
-/** Prints the races, and after them each cure once. */
+/** Prints the races, and after them each fix once. */
 export function renderRaces(
   races: readonly ReportedRace[],
   delayMs: number,

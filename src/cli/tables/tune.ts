@@ -18,7 +18,7 @@ const WIDTH = 80;
 
 /**
  * Renders one verdict, the wait and the calls, the table of causes and the setting to paste, for a terminal of 80 columns. Without a
- * measured load, the details are the answer.
+ * measured load, the details are all there is to show.
  */
 export function renderRecommendation(advice: Recommendation, showsDetails = false): string {
   const { verdict, starvedKeys } = advice;
@@ -44,7 +44,7 @@ export function renderRecommendation(advice: Recommendation, showsDetails = fals
     .join("\n");
 }
 
-/** The second answer, which must not read as a verdict about the load. */
+/** The second conclusion, which must not read as a verdict about the load. */
 function describePeriod(advice: Recommendation): string {
   const { syncPeriodSeconds: today, recommendedSeconds } = advice;
   const periods = shownPeriods(advice);

@@ -115,7 +115,7 @@ export class Observer {
     return isQuiet ? this.#read() : this.look();
   }
 
-  /** Also prints the gaps that are too young for a line of progress. */
+  /** Also prints the gaps that are too recent for a line of progress. */
   printGaps(): void {
     this.#progress.printGaps(this.#elapsedMs());
   }
@@ -180,7 +180,7 @@ export class Observer {
       const failedLog = finding && this.keptLogs?.explain(finding).log;
       return { ...known, failedLog, otherParty: this.#otherPartyOf?.(known) };
     });
-    // The answer adds failed lookups, but also Jobs whose lookup is merely in progress.
+    // The report adds failed lookups, but also Jobs whose lookup is merely in progress.
     const unread = [...gaps.list(), ...report.unread.filter(({ required }) => !required)];
     return { jobs, unread, outage: report.outage };
   }

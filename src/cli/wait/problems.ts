@@ -19,7 +19,7 @@ interface Lasting {
   readonly details?: readonly Finding["detail"][];
 }
 
-/** Problems that no retry ends. A full quota, a full cluster, a rate limit and a webhook that does not answer are not among them. */
+/** Problems that no retry ends. A full quota, a full cluster, a rate limit and a webhook that does not respond are not among them. */
 const LASTING: readonly Lasting[] = [
   { check: "image-pull", afterSeconds: 0, reasons: ["InvalidImageName", "ErrImageNeverPull"] },
   { check: "image-pull", afterSeconds: 0, details: ["NotFound", "WrongPlatform"] },

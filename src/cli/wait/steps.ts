@@ -47,7 +47,7 @@ export function stepOf(state: JobState, startedAt: number): string {
   if (outcome) return resultOf(job, outcome, startedAt);
   const step = `${progressOf(job, state)}${countsOf(job)}`;
   if (finding && failedLog?.line) return `${step}: ${withLogLine(finding.message, failedLog.line)}`;
-  // A young `no-progress` only repeats the step.
+  // A pending `no-progress` only repeats the step.
   const isNews = finding && isNotable(finding) && (finding.check !== "no-progress" || finding.state !== "pending");
   return isNews ? `${step}: ${finding.message}` : step;
 }

@@ -19,9 +19,9 @@ import { type ListedOptions, ListedSource, pluralOf } from "../sources/index.ts"
 import { type Reports, type Feature, type FeatureOptions, Features, type InspectOptions } from "./answers.ts";
 
 export interface AskClusterOptions extends Omit<ListedOptions, "thresholds">, FeatureOptions, OnceOptions {
-  /** Called with the reason when the answer starts to take longer, or has to do without a detail. */
+  /** Called with the reason when the report starts to take longer, or has to do without a detail. */
   readonly onWait?: (why: string) => void;
-  /** The answer only adds logs to that of a sidecar, which has already looked for write loops. */
+  /** Only logs are needed, to add to the report of a sidecar that has already looked for write loops. */
   readonly supplementsSidecar?: boolean;
   readonly inspect?: InspectOptions | undefined;
   /** The queries that may find the object that the user has named. If none does, the Events about that name are read. */
@@ -39,8 +39,8 @@ const LOOP_POLL_MS = 500;
 const CONFIRMED_FOR_MS = 3_000;
 
 /**
- * Reads what one feature needs from a cluster, once, and returns the result of `ask`. Rejects if the API server does not answer, if the
- * feature's own types cannot be listed, and after an abort. Everything else that cannot be read is in the answer's `unread`.
+ * Reads what one feature needs from a cluster, once, and returns the result of `ask`. Rejects if the API server does not respond, if the
+ * feature's own types cannot be listed, and after an abort. Everything else that cannot be read is in the report's `unread`.
  */
 export async function askCluster<A>(
   feature: Feature,

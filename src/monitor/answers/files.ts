@@ -26,7 +26,7 @@ import { withUnmatched } from "./unmatched.ts";
 export interface FilesOptions extends DumpOptions, FeatureOptions, OnceOptions, ObjectFilter {
   /** The user's profiles. A recording contains those that it was made with. */
   readonly profiles?: readonly Profile[];
-  /** The `limit` of the query of `controllers`. A recording needs it in advance, because it answers during its replay. */
+  /** The `limit` of the query of `controllers`. A recording needs it in advance, because it builds its reports during its replay. */
   readonly limit?: number;
   readonly inspect?: InspectOptions | undefined;
   /** Receives the problems of files that have nothing to evaluate. */
@@ -43,7 +43,7 @@ const CREATE_CONTROLLERS_DUMP =
 
 /**
  * Reads dumps or one recording, and returns the reports about them. Rejects like `readDumpOrRecording`, and with `NO_OBJECTS` if there is
- * nothing for `feature` to evaluate, because an empty answer would look like a healthy cluster.
+ * nothing for `feature` to evaluate, because an empty report would look like a healthy cluster.
  */
 export async function fileReports(feature: Feature, options: FilesOptions): Promise<FileReports> {
   const profiles = { jobs: controlPlaneProfiles, cronJobs: [], controllers: allProfiles(options.profiles) }[feature];
@@ -104,7 +104,7 @@ function requireControllers(dump: Dump, digests: DumpedDigests, { paths, namespa
   throw new StalewatchError("NO_OBJECTS", why === undefined ? message : `${message} (${why})`, dump.remedy);
 }
 
-/** The types without which the answer of a feature means nothing. */
+/** The types without which the report of a feature means nothing. */
 const NEEDED: Readonly<Record<Feature, readonly Resource[]>> = {
   jobs: [resources.jobs, resources.pods],
   cronJobs: cronJobTypes,

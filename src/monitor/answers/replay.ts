@@ -51,7 +51,7 @@ export interface ReplayResult {
   readonly source: RecordedSource;
   /** The reports at the end. `controllers` ignores its query, and uses that in the options. */
   readonly reports: Reports;
-  /** `BAD_RECORDING` or `RECORDING_TOO_NEW` if a line could not be used. The answer then covers the lines before it. */
+  /** `BAD_RECORDING` or `RECORDING_TOO_NEW` if a line could not be used. The report then covers the lines before it. */
   readonly failure: StalewatchError | undefined;
   /** Wall time in milliseconds of the first line. */
   readonly startedAt: number;

@@ -15,7 +15,7 @@ export interface ControllersReport extends ReportBase {
 
 /**
  * Worst first. A severity: there is a finding. `unknown`: its objects, or the ages of their waits, cannot be read. `pending`: objects wait
- * for less than the threshold. `ok`: it has answered within the last hour. `idle`: it had nothing to answer, so nothing is known.
+ * for less than the threshold. `ok`: it has reconciled within the last hour. `idle`: it had nothing to reconcile, so nothing is known.
  */
 export const CONTROLLER_STATUSES = ["critical", "warning", "unknown", "info", "pending", "ok", "idle"] as const;
 
@@ -76,20 +76,20 @@ export interface ControllerView {
   readonly waitingObjects: readonly WaitingObjectView[];
   /** The oldest first. `?limit=` limits the list. */
   readonly loops: readonly LoopView[];
-  /** When it last answered or ran. */
+  /** When it last reconciled or ran. */
   readonly lastAnswerAt: string | null;
-  /** The time from a change until its answer. Null until a watch has delivered one. */
+  /** The time from a change until its reaction. Null until a watch has delivered one. */
   readonly response: (DurationsView & { readonly usuallySeconds: number }) | null;
   /** The time from when a periodic run was due until it happened. */
   readonly lateness: readonly (DurationsView & { readonly interval: string })[];
   readonly finding: ControllerFinding | null;
-  /** Set only without a finding: when the controller gets one, unless it answers before. */
+  /** Set only without a finding: when the controller gets one, unless it reconciles before. */
   readonly findingAt?: string;
   /** Only if the command has read the log of its program. It has a `line` only if that says why. */
   readonly log?: ContainerLog;
   /** Why its log could not be read. */
   readonly noLog?: NoLog;
-  /** What is known about its process, and how each of its types shows an answer. One line per fact, without ages. */
+  /** What is known about its process, and how each of its types shows a reconcile. One line per fact, without ages. */
   readonly evidence: readonly string[];
 }
 

@@ -58,7 +58,7 @@ function hasNamedWriter({ waits: { type, stats } }: ControllerObjects): boolean 
   return !isOfKubernetes(type.group) && distinctWords(stats.manager ?? "").length > 0;
 }
 
-/** Each type is assessed alone, because the watch of one can be dead while the controller answers the others. */
+/** Each type is assessed alone, because the watch of one can be dead while the controller reconciles the others. */
 function controllerView(given: ControllerRow, context: ViewContext): ControllerView {
   const { now, limit, isOnce, times } = context;
   const row = withStartOfLoop(given, context);

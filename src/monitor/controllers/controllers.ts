@@ -38,13 +38,13 @@ export interface ControllersOptions {
   readonly env: Env;
 }
 
-/** With a selector, the answer lacks the controllers without a matching object, and those of Jobs and CronJobs. */
+/** With a selector, the report lacks the controllers without a matching object, and those of Jobs and CronJobs. */
 export interface ControllersQuery extends ObjectFilter {
   /** The maximum length of each list of objects. */
   readonly limit: number;
 }
 
-/** Finds the controllers that have stopped answering, and measures how long the others take. */
+/** Finds the controllers that have stopped reconciling, and measures how long the others take. */
 export class Controllers {
   readonly followed: FollowedObjects;
   readonly delays: Delays;
@@ -79,7 +79,7 @@ export class Controllers {
     return wanted;
   }
 
-  /** Whether no controller can have a finding. Much cheaper than an answer. */
+  /** Whether no controller can have a finding. Much cheaper than a report. */
   isQuiet(): boolean {
     const now = this.#source.now();
     if (this.#source.digests.unreadable().some((one) => failedWebhookOf(one))) return false;
@@ -172,7 +172,7 @@ export class Controllers {
       isOnce: source.isOnce,
       namespaces,
       isSelected: ({ metadata }) => isInNamespaces(namespaces, metadata.namespace) && hasLabels(metadata.labels),
-      // A controller cannot answer a change before the API server has sent it, so that time does not count as waiting.
+      // A controller cannot reconcile a change before the API server has sent it, so that time does not count as waiting.
       coverageOf(type) {
         const { knownUntil, problem } = source.digests.coverageOf(type, namespaces);
         return { knownUntil: knownUntil - lag.atMostMs, problem: serverProblem ?? problem };

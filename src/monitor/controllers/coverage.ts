@@ -39,7 +39,7 @@ export function checkedTypes(
   };
 }
 
-/** Returns why the query's namespaces exclude a type, so that a source with all namespaces answers like one that has read only those. */
+/** Returns why the query's namespaces exclude a type, so that a source with all namespaces gives the same report as one that has read only those. */
 export function whyUnselected(
   { waits: { type } }: ControllerObjects,
   { namespaces }: QueryContext,
@@ -77,7 +77,7 @@ export function isUndated({ source, object, isRemark }: Wait, { isOnce, isSelect
   return isOnce && source === FIRST_SEEN && !isRemark && isSelected(object);
 }
 
-/** Returns a sentence on the fields in which the objects of a type show an answer. */
+/** Returns a sentence on the fields in which the objects of a type show a reaction. */
 export function conventionOf({ waits: { type, stats, size } }: ControllerObjects): string {
   const { acknowledges, handledSpec, reconciled } = type.profile;
   const profileTests = acknowledges ?? (handledSpec === undefined ? reconciled : [handledSpec]);

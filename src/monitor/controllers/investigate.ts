@@ -58,7 +58,7 @@ export function investigate(
   const { now } = context;
   const { program, evidence } = gatherEvidence(row, examined, context);
   const seen = worstOf([...examined.flatMap(({ problems }) => problems), stopProblem(process, context)]);
-  // A failure is an answer, so it explains no wait.
+  // A failure shows that the controller reacted, so it doesn't explain a wait.
   const shared = sharedFailures(program, context);
   const raised = problemsOfEvidence([...evidence, ...shared], process, context);
   const loops = examined.flatMap((one) => one.loops);

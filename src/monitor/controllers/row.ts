@@ -50,7 +50,7 @@ export interface ControllerRow {
   readonly lostType?: string;
   /** Its types whose lists fail. */
   readonly unreadable?: readonly UnreadableType[];
-  /** Only its role shows that it is a controller, because its types have no objects. The answer has the row only with a finding. */
+  /** Only its role shows that it is a controller, because its types have no objects. The report has the row only with a finding. */
   readonly isWithoutObjects?: boolean;
   /** Its types, if the objects of none of them are read. Then only its process and its log are checked. */
   readonly unchecked?: readonly Unchecked[];

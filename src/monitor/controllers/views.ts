@@ -8,7 +8,7 @@ import type { DelayAccount } from "./delays/delay-account.ts";
 import type { WriteLoop } from "./followed/write-loops.ts";
 import type { ControllerProcess } from "./process/processes.ts";
 
-/** A controller is `ok` for this long after its last answer, and then `idle`. */
+/** A controller is `ok` for this long after its last reconcile, and then `idle`. */
 const OK_FOR_MS = 3_600_000;
 
 interface StatusInputs {

@@ -52,7 +52,7 @@ export interface CronJobSummary {
   readonly runs: readonly CronJobRun[];
   /** Only if runs are known to be stuck: how many, and the finding of the worst one. */
   readonly stuckRuns?: Pick<Finding, "check" | "reason" | "message"> & { readonly count: number; readonly job: string };
-  /** The time of this entry, if it comes from an older file of a dump than the time of the answer. */
+  /** The time of this entry, if it comes from an older file of a dump than the time of the report. */
   readonly at?: string;
 }
 

@@ -46,7 +46,7 @@ export const cronJobTypes: readonly Resource[] = [resources.cronJobs, resources.
 /** Interval at which missed runs are counted. */
 const UPDATE_INTERVAL_MS = 5_000;
 
-/** Watches the CronJobs and Jobs of a source, remembers their runs, and answers queries with a summary of each CronJob. */
+/** Watches the CronJobs and Jobs of a source, remembers their runs, and reports a summary of each CronJob. */
 export class CronJobs {
   readonly #source: ObjectSource;
   readonly #clock: Clock;

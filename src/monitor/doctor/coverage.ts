@@ -22,7 +22,7 @@ const rulesReviews: Resource<RulesReview> = defineResource<RulesReview>({
   namespaced: false,
 });
 
-/** A review needs a namespace. None can have this name, so the answer has only the rules that hold in all of them. */
+/** A review needs a namespace. None can have this name, so the response has only the rules that hold in all of them. */
 const NO_NAMESPACE = "all.namespaces";
 const VERBS = ["list", "watch"];
 

@@ -47,7 +47,7 @@ type AnyFinding = FindingCore & Partial<Pick<Finding, "state" | "mayBeHealthy">>
 
 /**
  * Finds out which findings follow from others: a CronJob is blocked or accumulates Jobs because a run is stuck, a controller, the
- * scheduler or Kueue does nothing because it has no leader or does not answer, and a run whose events have expired waits for the same
+ * scheduler or Kueue does nothing because it has no leader or does not respond, and a run whose events have expired waits for the same
  * volume as another run. The retries of a run continue the failure of the run before it.
  *
  * A cause may still be pending, so that its effects raise no alert before it does. A finding of severity `info` is never a cause, because
@@ -121,7 +121,7 @@ function showsSilentKueue({ check, severity, cause, object }: AnyFinding): boole
   return check === "no-answer" && object.name === KUEUE && (severity !== "info" || cause === "scaled-to-zero");
 }
 
-/** Returns the faults of a controller that does not answer. Only a critical finding counts for its whole process. */
+/** Returns the faults of a controller that does not respond. Only a critical finding counts for its whole process. */
 function silencesShownBy({ check, severity, object, owner, causedBy, silencedUntil }: AnyFinding): readonly string[] {
   if (check !== "no-answer" || causedBy || silencedUntil !== undefined) return [];
   return [schedulerCause(object.name), ...(severity === "critical" ? [`silence of ${owner.name}`] : [])];

@@ -63,7 +63,7 @@ export function firstLines(lines: readonly string[]): readonly string[] {
   return [...lines.slice(0, MAX_LINES), `and ${lines.length - MAX_LINES} more`];
 }
 
-/** The limit of a quoted text. A registry may answer with a whole page of HTML. */
+/** The limit of a quoted text. A registry may respond with a whole page of HTML. */
 const MAX_LENGTH = 300;
 
 /** The name of an object is not masked, even if it starts like a token. */
@@ -136,7 +136,7 @@ export const WORKLOADS = "workloads.kueue.x-k8s.io";
 /** The name of Kueue's controller, and of its program. */
 export const KUEUE = "kueue";
 
-/** The cause of findings that show that Kueue does not answer. */
+/** The cause of findings that show that Kueue does not respond. */
 export const KUEUE_CAUSE = "manager Kueue";
 
 /** Checks of work that Kueue has left undone, whether it has stopped or has missed one object. */
@@ -147,7 +147,7 @@ export const READ_KUEUE_LOG: NextStep = {
   command: "kubectl -n kueue-system logs deployment/kueue-controller-manager --tail=100",
 };
 
-/** Next steps if Kueue does not answer. */
+/** Next steps if Kueue does not respond. */
 export const kueueSteps: readonly NextStep[] = [
   { text: "Check that Kueue is running.", command: "kubectl -n kueue-system get deployments,pods,leases" },
   READ_KUEUE_LOG,

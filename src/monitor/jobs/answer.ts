@@ -77,7 +77,7 @@ export interface JobView {
   readonly namespace: string;
   readonly name: string;
   readonly owner: Finding["owner"] | null;
-  /** The entry of the answer's `counts` that includes this Job. */
+  /** The entry of the report's `counts` that includes this Job. */
   readonly state: keyof JobCounts["counts"];
   /** The reason and message of its condition Failed, or else of FailureTarget. */
   readonly failure: string | null;
@@ -104,7 +104,7 @@ export interface JobsQuery extends ObjectFilter {
   readonly name?: string | undefined;
   /** `NAME` or `KIND/NAME` of a CronJob, of another owner of Jobs, or of any object with a finding. */
   readonly owner?: string | undefined;
-  /** The name of a pod. A source that was read once answers with the pod and its Jobs. Other sources use `owner`. */
+  /** The name of a pod. A source that was read once reports the pod and its Jobs. Other sources use `owner`. */
   readonly pod?: string | undefined;
   /** Include pending findings. */
   readonly all?: boolean;

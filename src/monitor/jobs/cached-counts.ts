@@ -8,7 +8,7 @@ interface JobCaches {
   readonly haveDelivered: boolean;
 }
 
-/** Counts running and failed Jobs from informer events, so that an answer need only visit the Jobs that have findings. */
+/** Counts running and failed Jobs from informer events, so that a report need only visit the Jobs that have findings. */
 export class CachedCounts {
   readonly #caches: JobCaches;
   /** UIDs. Most Jobs have succeeded, and an entry for each would only cost memory. */

@@ -16,7 +16,7 @@ import { versionsInRefusal, WATCH_CACHE_WAIT_MS, WatchCache } from "./watch-cach
 /** One bookmark may get lost. If none confirms a read for this long, they do not follow reads. */
 const UNCONFIRMED_MS = 8_000;
 
-/** The first minor version that answers consistent reads from the watch cache. */
+/** The first minor version that serves consistent reads from the watch cache. */
 const READS_FROM_CACHE_MINOR = 31;
 
 /** The client of a head watch. Without `serverVersion`, the API server is assumed to be 1.31 or newer. */
@@ -41,7 +41,7 @@ export interface ReadResult {
   readonly sentAt: number;
   /** The version before a resourceVersion regression, if this read shows one. */
   readonly rewoundFrom: bigint | undefined;
-  /** Whether the API server has answered without timing out on its watch cache. */
+  /** Whether the API server has responded without timing out on its watch cache. */
   readonly isPrompt: boolean;
   /** The version of the watch cache, if the API server has rejected the read because that cache is stale. */
   readonly cached?: string;

@@ -26,7 +26,7 @@ export interface HeadPoint {
 
 /** The contents of a head table: all that is known about the versions in (start, position]. Valid until the table changes. */
 export interface HeadView {
-  /** When the first read was answered. Earlier observations may belong to a history that a restore has replaced. */
+  /** When the first read returned. Earlier observations may belong to a history that a restore has replaced. */
   readonly beganAt: number;
   readonly start: bigint;
   readonly position: bigint;
@@ -50,10 +50,10 @@ export interface HeadTableOptions {
   readonly limit?: number;
 }
 
-/** A consistent read as sent and answered. Times are monotonic milliseconds. */
+/** A consistent read with the times of its request and response. Times are monotonic milliseconds. */
 export interface CompletedRead extends Omit<HeadRead, "version"> {
   readonly version: string;
-  /** `newest` of the table when the read was sent. An answer with a lower version shows a resourceVersion regression. */
+  /** `newest` of the table when the read was sent. A response with a lower version shows a resourceVersion regression. */
   readonly newestBefore: bigint;
 }
 
@@ -202,13 +202,13 @@ export class HeadTable {
     if (position > this.#newest) this.#newest = position;
   }
 
-  /** Keeps reads ordered by version and time, although they may be answered in another order. */
+  /** Keeps reads ordered by version and time, although their responses may arrive in another order. */
   #keep(read: HeadRead): void {
     const last = this.#reads.at(-1);
     // The last read was sent later and returned less, so this version had not been reached at that time either.
     if (!last) this.#reads.push(read);
     else if (read.version > last.version) this.#reads.push({ ...read, sentAt: Math.max(read.sentAt, last.sentAt) });
-    // The version has not changed from the first answer until the last read was sent.
+    // The version has not changed from the first response until the last read was sent.
     else if (read.version === last.version && read.sentAt > last.sentAt) {
       this.#reads[this.#reads.length - 1] = { ...read, respondedAt: last.respondedAt };
     }

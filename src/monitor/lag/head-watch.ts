@@ -55,7 +55,7 @@ export interface HeadWatchOptions {
  * of this process feeds the table (`CacheFeed`).
  *
  * It works in rounds: a consistent read, and then watches until the next read is due. The read moves only the watch cache of the API server
- * that answers it, so they share a connection, and the first bookmark confirms the read. Each watch resumes where the last one ended, or
+ * that serves it, so they share a connection, and the first bookmark confirms the read. Each watch resumes where the last one ended, or
  * the table contains a gap. Only the signal ends a head watch.
  */
 export class HeadWatch {
@@ -164,7 +164,7 @@ export class HeadWatch {
    */
   cover(cacheVersion: (newest: bigint) => bigint): void {
     this.#uncovered.push(cacheVersion);
-    // While `doubt` is set, the table may contain a history that a restore has removed. The next read decides.
+    // While `unreliableReason` is set, the table may contain a history that a restore has removed. The next read decides.
     if (this.#unreliableReason === undefined && this.#extend()) this.#abort();
   }
 
@@ -180,7 +180,7 @@ export class HeadWatch {
     return isExtended;
   }
 
-  /** Only probes while a cache feeds the table. The events of a busy type confirm its reads, whichever API server answers them. */
+  /** Only probes while a cache feeds the table. The events of a busy type confirm its reads, whichever API server serves them. */
   async #followCache(): Promise<number> {
     const { clock } = this.#options.env;
     const intervalMs = this.probeIntervalMs ?? BUSY_INTERVAL_MS;

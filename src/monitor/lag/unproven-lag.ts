@@ -22,7 +22,7 @@ export interface UnprovenLag extends Pick<LagBounds, "lowerBoundMs" | "upperBoun
 
 /** With a fixed probe interval, the upper bound of a healthy cache exceeds it by at most this. */
 const CONFIRMATION_MS = 3_000;
-/** Probes on demand are further apart only if the API server does not answer them. */
+/** Probes on demand are further apart only if the API server does not respond to them. */
 const LONGEST_PAUSE_MS = 150_000;
 
 /** Returns "following" (probably healthy) if nothing suggests a lag and only the proof is missing, or else "unknown" with the reason. */

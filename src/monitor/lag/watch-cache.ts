@@ -10,7 +10,7 @@ export const WATCH_CACHE_WAIT_MS = 3_000;
 /** Another connection may lead to another API server. Its reads count only if the stale one has not been read for this long. */
 const OTHER_SERVER_MS = 20_000;
 
-/** When a watch cache catches up, all late changes arrive at once. Controllers get this long to answer them. */
+/** When a watch cache catches up, all late changes arrive at once. Controllers get this long to reconcile them. */
 const BACKLOG_MS = 30_000;
 
 type VersionSample = Omit<CacheObservation, "scope">;

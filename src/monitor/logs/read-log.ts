@@ -114,7 +114,7 @@ const REMOVED = /^(?:unable to retrieve container logs for |failed to try resolv
 /** The same for a file that it cannot read. A program may have a log file of its own, but not one with the kubelet's name. */
 const UNREADABLE =
   /^failed to (?:get parse function: unsupported log format: |(?:open|read) log file "[^"]+\/\d+\.log").*\n*$/;
-/** The API server adds this to an answer of the kubelet that it passes on. */
+/** The API server adds this to a response of the kubelet that it passes on. */
 const PASSED_ON = "( pods/log ";
 
 function kubeletErrorIn(start: string): NoLog | undefined {

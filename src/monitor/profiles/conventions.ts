@@ -5,7 +5,7 @@ import type { Digest, ReportedError } from "./digest.ts";
 import { failureMessage, quotable } from "./failure-message.ts";
 import { isErrorType, isPauseKey, isReconcileKey, mentionsError, saysDone, saysPaused } from "./meanings.ts";
 
-// Reads the JSON of one object by the conventions of most operators: whether it is answered, paused, failing or in progress.
+// Reads the JSON of one object by the conventions of most operators: whether it is reconciled, paused, failing or in progress.
 
 const GENERATION = /^(?:last)?(?:observed|reconciled|handled|synced|applied|processed)Generation$/i;
 /** How many levels below `status` are searched, as for `parents[].conditions[].observedGeneration`. */

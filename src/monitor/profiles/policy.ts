@@ -12,7 +12,7 @@ export interface TypePolicy {
   readonly hasProfile: boolean;
   /** Whether the controller acknowledges every change immediately. Otherwise it may take its time, or leave objects alone. */
   readonly reactsAtOnce: boolean;
-  /** Whether the profile comes with Stalewatch. It is trusted, so a missing answer can be critical even without `Profile.tested`. */
+  /** Whether the profile comes with Stalewatch. It is trusted, so a missing reaction can be critical even without `Profile.tested`. */
   readonly isBuiltIn: boolean;
   /** Whether fields that only a convention names are evidence against the controller. A user's profile names all that it relies on. */
   readonly trustsConventions: boolean;

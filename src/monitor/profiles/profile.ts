@@ -1,5 +1,5 @@
 /**
- * Says how the objects of a resource type show that their controller has answered. An entry of `--controllers` has the same fields
+ * Says how the objects of a resource type show that their controller has reconciled them. An entry of `--controllers` has the same fields
  * and docs/reference/profiles.md prints their comments. Paths and tests are those of language/. A list of tests is true if one is.
  */
 export interface Profile {

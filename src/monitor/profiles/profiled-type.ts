@@ -16,7 +16,7 @@ export interface ProfiledType extends ServedApiType {
   readonly origin: TypeOrigin;
   readonly policy: TypePolicy;
   readonly controller: string;
-  /** Whether no profile says how its controller answers, so the conventions apply. */
+  /** Whether no profile says how its objects show a reconcile, so the conventions apply. */
   readonly isAssumed: boolean;
   readonly deletionMs: number;
   readonly digestOf: DigestReader;

@@ -100,7 +100,7 @@ export function digestReader(profile: Profile, group: string): DigestReader {
   };
 }
 
-/** Whether the profile does not say how objects show an answer, so the conventions apply. */
+/** Whether the profile does not say how objects show a reaction, so the conventions apply. */
 export function isAssumed({ acknowledges, handledSpec, reconciled }: Profile): boolean {
   return (acknowledges ?? handledSpec ?? reconciled) === undefined;
 }
@@ -115,7 +115,7 @@ function stateReader(profile: Profile, group: string): StateReader {
   const failing = testOf(profile.failing, isFailing);
   return (json, hasRetry, isReconciled) => {
     if (foreign(json)) return "foreign";
-    // What keeps the scheduler from answering a pod says nothing once it has answered.
+    // Whatever keeps the scheduler from handling a pod no longer matters once it has handled it.
     if (paused(json) && !(profile === scheduler && isReconciled)) return "paused";
     // Few controllers touch an object that was created suspended, whatever its profile says about later changes.
     if (!isReconciled && !isOfKubernetes(group) && isPaused(json, group)) return "paused";
@@ -125,11 +125,11 @@ function stateReader(profile: Profile, group: string): StateReader {
 
 type Acknowledgement = Pick<Digest, "wanted" | "handled" | "isReconciled">;
 
-/** Takes a status write as the answer if a type lacks the subresource: each write raises the generation, so the observed one lags. */
+/** Takes a status write as the reaction if a type lacks the subresource: each write raises the generation, so the observed one lags. */
 function withStatusAsReaction(read: Acknowledgement, { specWrite, statusWrite }: LatestWrites): Acknowledgement {
   if (typeof read.handled !== "number" || statusWrite?.at === undefined || statusWrite.isToStatus) return read;
   const changedAt = specWrite ? (specWrite.at ?? Number.POSITIVE_INFINITY) : 0;
-  // A user who applies an object together with its status has not answered it.
+  // A user who applies an object together with its status has not reconciled it.
   const isReaction = statusWrite.at >= changedAt && statusWrite.managers !== specWrite?.managers;
   return isReaction ? { ...read, handled: read.wanted } : read;
 }

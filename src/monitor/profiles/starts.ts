@@ -99,11 +99,11 @@ export function datedByWorkloads(start: WaitStart, object: Digest, workloads: re
   return sinceMs < start.sinceMs ? { sinceMs, earliestMs: undefined, source: OF_WORKLOAD } : start;
 }
 
-/** For an object that waits for nothing: returns a time at or before its last answered change. */
+/** For an object that waits for nothing: returns a time at or before its last reconciled change. */
 export function reconciledChangeAt(object: Digest, isKnownProgram: boolean): number | undefined {
   const { createdAt, specWrite, otherWrite, statusWrite, isReconciled } = object;
   if (!isReconciled) return undefined;
-  // A controller that fills in defaults makes no change that it must answer. A known program may have one controller for each side.
+  // A controller that fills in defaults makes no change that it must reconcile. A known program may have one controller for each side.
   if (!isKnownProgram && specWrite !== undefined && specWrite.managers === statusWrite?.managers) return createdAt;
   const hasReacted = specWrite?.at !== undefined && specWrite.at <= (otherWrite?.at ?? 0);
   return hasReacted ? specWrite.at : createdAt;

@@ -38,7 +38,7 @@ function withoutAdmission(entries: readonly Json[]): readonly Json[] {
   return others.some(ownsStatus) ? others : entries;
 }
 
-/** An entry without a time may be the unanswered change, unless a dated one is newer than the controller's last write. */
+/** An entry without a time may be the unreconciled change, unless a dated one is newer than the controller's last write. */
 function latestSpecWrite(entries: readonly Json[], otherWrite: ManagerWrite | undefined): ManagerWrite | undefined {
   const latest = latestWrite(entries);
   if (latest?.at !== undefined) return latest;

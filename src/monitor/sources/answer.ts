@@ -8,7 +8,7 @@ export interface ReportBase extends SourceInfo {
   readonly at: string;
   /** What Stalewatch could not read, and how to fix it. */
   readonly notes: readonly string[];
-  /** The parts of the input that this answer lacks. */
+  /** The parts of the input that this report lacks. */
   readonly unread: readonly Unread[];
   /** The label selector, if the request had one. */
   readonly selector?: string;

@@ -75,7 +75,7 @@ export function findProfiledTypes(discovered: ServedTypes, wanted: WantedTypes):
     const type = profile
       ? versions.find(({ version }) => version === (profile.version ?? version))
       : versions.find((version) => version.hasStatus && otherNames.has(resourceName(version)));
-    // A wildcard also matches types that no controller answers, such as the settings of a provider.
+    // A wildcard also matches types that no controller reconciles, such as the settings of a provider.
     return type && (profile?.resource !== "*" || type.hasStatus) ? { type, profile } : [];
   });
   // A wildcard must not displace a type that has a name.

@@ -7,8 +7,8 @@ import { pluralOf } from "./unread.ts";
  * Why the controller of a type is not checked.
  *
  * forbidden: the type may not be listed. unreadable: its list fails, or has objects that cannot be decoded. too-many-objects, limit: it has
- * too many objects, or there are too many types. no-status: it has no status to answer in. skipped: other checks cover it, or no
- * controller answers it. no-convention: its status does not show whether a change was seen. no-times: it does not show since when.
+ * too many objects, or there are too many types. no-status: it has no status to show a reconcile in. skipped: other checks cover it, or no
+ * controller reconciles it. no-convention: its status does not show whether a change was seen. no-times: it does not show since when.
  */
 export const UNCHECKED_REASONS = [
   "forbidden",

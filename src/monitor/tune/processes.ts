@@ -83,7 +83,7 @@ const QUIET_WORKERS = 0.005;
 
 /** Returns the names of the queues that hardly work, and whose resyncs have found no missed change. */
 export async function quietQueues({ query, selector }: QueryOptions): Promise<ReadonlySet<string | undefined>> {
-  // A long range dilutes the work of a young process, and a short one misses a rare resync.
+  // A long range dilutes the work of a recently started process, and a short one misses a rare resync.
   const quiet = ["5m", "1h", "1d"].map(
     (range) => `max by (name) (rate(workqueue_work_duration_seconds_sum{${selector}}[${range}])) < ${QUIET_WORKERS}`,
   );

@@ -68,7 +68,7 @@ export function findRhythm(
   };
 }
 
-/** A period that is really a requeue interval would lead to far more resyncs than today, so a doubtful one is dropped. */
+/** A period that is really a requeue interval would lead to far more resyncs than today, so an uncertain one is dropped. */
 function inferredFrom(seen: Resyncs, steps: readonly QueueStep[], isUnclear: boolean): Omit<Rhythm, "requeues"> {
   // The size of a wave of requeues is not the number of objects either.
   const counted = canBeRequeues(steps, seen) ? { ...seen, batches: [] } : seen;

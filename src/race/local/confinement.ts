@@ -62,7 +62,7 @@ export class Confinement implements Transport {
     const path = parsePath(request.path);
     if (request.method === "GET") return await this.#read(request, path);
     if (!path || this.#isClosed) return this.#refuse(request, path);
-    // Without its answer, an object would not be known as created.
+    // Without its response, an object would not be known as created.
     const { signal: _, ...uninterrupted } = request;
     const writing = this.#write({ ...uninterrupted, idleTimeoutMs: WRITE_MS }, path);
     this.#writes.add(writing);
@@ -117,7 +117,7 @@ export class Confinement implements Transport {
       const { name, uid, finalizers = [] } = object.metadata;
       if (response.status === 201 && path.namespace === undefined && path.subresource === undefined)
         this.created.set(`${typeName(path)}/${name}`, { type: path, name, uid });
-      // An update repeats the finalizers of others, and its answer may have one that a webhook has added.
+      // An update repeats the finalizers of others, and its response may have one that a webhook has added.
       const added = finalizers.filter((finalizer) => sent.includes(finalizer) && !earlier.includes(finalizer));
       for (const finalizer of added) getOrCreate(this.finalizers, uid, () => new Set()).add(finalizer);
     }

@@ -100,7 +100,7 @@ function pickHeaders(headers: Readonly<Record<string, unknown>>, names: readonly
   );
 }
 
-/** Answers with a Status, as the API server would. */
+/** Responds with a Status, as the API server would. */
 export function refusal(code: number, reason: string, message: string): ExchangeResponse {
   const body = JSON.stringify({
     kind: "Status",

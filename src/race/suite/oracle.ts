@@ -1,5 +1,5 @@
 // Evaluates a failed test by the watches of its API server. Most new failures are only timeouts. If several messages may be the failure, or
-// several servers may be the test's own, the answer must hold for all of them.
+// several servers may be the test's own, the result must hold for all of them.
 import { dirname } from "node:path";
 import type { SuiteEvent } from "./late-proxy.ts";
 import type { SuiteRun } from "./suite-run.ts";

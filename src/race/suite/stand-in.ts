@@ -6,7 +6,7 @@ import { StalewatchError } from "../../runtime/base/index.ts";
 import { downloadedBinaries, type EnvVars, programsStartedBy, type Scratch } from "../local/index.ts";
 import { LateProxy, type LateProxyOptions, type SuiteEvent, type SuiteServer } from "./late-proxy.ts";
 
-/** Writes a call, with a zero byte after each word. The answer has the path of the real server, and then one flag per line. */
+/** Writes a call, with a zero byte after each word. The response has the path of the real server, and then one flag per line. */
 const SCRIPT = `#!/bin/sh
 folder=$(dirname "$0")
 printf '%s\\0' "$PPID" "$PWD" "$RACE_TEST_FOLDER" "$KUBEBUILDER_ASSETS" "$@" >"$folder/$$.draft" && mv "$folder/$$.draft" "$folder/$$.call"

@@ -3,7 +3,7 @@ import { formatDuration } from "../../runtime/base/index.ts";
 
 export const LATENESSES = ["late", "together", "answers"] as const;
 
-/** `late`: each event comes late. `together`: events are held and delivered together. `answers`: the answer to a write comes after its event. */
+/** `late`: each event comes late. `together`: events are held and delivered together. `answers`: the response to a write comes after its event. */
 export type Lateness = (typeof LATENESSES)[number];
 
 /** One kind of lateness for one resource type. */

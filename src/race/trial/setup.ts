@@ -48,7 +48,7 @@ export interface StartedProgram extends AsyncDisposable {
   log(): readonly string[];
   /** Returns all lines that were kept, without credentials. */
   output(): readonly OutputLine[];
-  /** Says which of its webhooks does not answer yet, and why. The samples wait until it returns undefined. */
+  /** Says which of its webhooks does not respond yet, and why. The samples wait until it returns undefined. */
   readonly silentWebhook?: () => Promise<string | undefined>;
   /** The namespace of the pod that it replaces. */
   readonly namespace?: string | undefined;

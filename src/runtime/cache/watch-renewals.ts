@@ -278,11 +278,11 @@ export class WatchRenewals<T extends KubeObject> {
     }
   }
 
-  /** An open watch outlasts a revoked permission or a rate limit, but probably not an API server that no longer answers. */
+  /** An open watch outlasts a revoked permission or a rate limit, but probably not an API server that no longer responds. */
   #noteFailure(thrown: unknown, version: string): void {
     if (isExpired(thrown)) {
       this.#expiredVersion = version;
-      // The API server answers again, and no later trial will show that.
+      // The API server responds again, and no later trial will show that.
       this.#failures.clear();
     }
     if (reasonOf(thrown) === "unreachable") this.#failures.add(thrown);

@@ -54,7 +54,7 @@ export class WatchRestarts {
     return { reason, delayMs: this.#retries.delayAfter(thrown) };
   }
 
-  /** Returns no delay, because the API server is available: it has just answered. Waits only if the last such list did not help. */
+  /** Returns no delay, because the API server is available: it has just responded. Waits only if the last such list did not help. */
   #listInstead(reason: RestartReason, relist: RelistReason): Restart {
     const delayMs = this.#hasEventSinceRelist ? 0 : this.#listBackoff.next();
     this.#hasEventSinceRelist = false;

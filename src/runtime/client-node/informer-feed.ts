@@ -113,7 +113,7 @@ export class InformerFeed {
     this.#live.noteUncertainWrite();
   }
 
-  /** Returns a version that includes all writes in doubt. The feed reaches it when the informer has them. */
+  /** Returns a version that includes all writes whose outcome is unknown. The feed reaches it when the informer has them. */
   async readVersion(signal?: AbortSignal): Promise<string> {
     this.#requireRunning();
     // The list function of an informer takes no signal.

@@ -23,7 +23,7 @@ export class LiveList {
   readonly #clock: Clock;
   readonly #log: Log;
   #hasWarned = false;
-  /** The last list, while no write has been in doubt since it was sent. */
+  /** The last list, as long as no write has ended with an unknown outcome since it was sent. */
   #current: Promise<string> | undefined;
   #hasUncertainWrite = false;
   /** The last list, until the informer has reached it. */
@@ -47,7 +47,7 @@ export class LiveList {
     this.#hasUncertainWrite = true;
   }
 
-  /** Returns a version that includes all writes in doubt, and is not older than the informer. Lists only if there is a new such write. */
+  /** Returns a version that includes all writes whose outcome is unknown, and is not older than the informer. Lists only if there is a new such write. */
   async version(): Promise<string> {
     if (this.#hasUncertainWrite) {
       this.#hasUncertainWrite = false;

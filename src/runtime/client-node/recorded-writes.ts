@@ -68,7 +68,7 @@ export function recordWrites<C extends { makeApiClient(type: never): unknown }>(
   return Object.assign(Object.create(kubeConfig) as C, { makeApiClient });
 }
 
-/** A client of client-node 0.x sends the request itself, so its library only waits for the answer. */
+/** A client of client-node 0.x sends the request itself, so its library only waits for the response. */
 function intercepted(client: unknown): object {
   if (!isRecord(client) || typeof client["addInterceptor"] !== "function")
     throw unsupportedVersion("cannot record the writes of an API client without addInterceptor");

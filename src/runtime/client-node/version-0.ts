@@ -21,7 +21,7 @@ export interface ClientResponse {
   readonly body: unknown;
 }
 
-/** Called before a request is sent. `answer` rejects if there is no response. The call of the client ends after the returned promise. */
+/** Called before a request is sent. `response` rejects if there is no response. The call of the client ends after the returned promise. */
 type Observer = (request: HttpRequest, response: Promise<ClientResponse>) => Promise<unknown>;
 
 /** One call of a method of an API client. `KubernetesObjectApi` sends a discovery request before the one that the call is about. */

@@ -64,13 +64,13 @@ export class Discovery {
       served = this.#merge(await this.#reader.readAll(signal, this.#reusable()));
       this.#isFailing = false;
     } catch (failure) {
-      // The caches report an API server that does not answer.
+      // The caches report an API server that does not respond.
       const isOutage = failure instanceof ApiError && failure.status === 0 && failure.reason !== "InvalidResponse";
       if (!this.#isFailing && !isOutage && !signal.aborted) {
         this.#env.log.warn("Discovery of resource types failed", { error: messageOf(failure) });
       }
       this.#isFailing = true;
-      // The next answer may again come from an API server that has just started.
+      // The next response may again come from an API server that has just started.
       this.#absences = new Map();
       served = last && last.failure === undefined ? { ...last } : { types: [], unread: [], failure };
     }
@@ -152,7 +152,7 @@ function inOrderOf(earlier: readonly DiscoveredResource[], types: readonly Disco
 
 /**
  * Returns a `startWhen` for a Manager: it delays the cache of an optional resource type until the API server serves the type.
- * An error of the API server never counts as an answer. Rejects with the signal's reason.
+ * An error of the API server never counts as a result. Rejects with the signal's reason.
  */
 export function whenServed(
   discovery: Discovery,

@@ -26,7 +26,7 @@ export interface ApiErrorOptions {
 }
 
 /**
- * A request that the API server rejected or did not answer. The message never contains headers or tokens, or a value of a Secret. `code` is `API_` plus the
+ * A request that the API server rejected or did not respond to. The message never contains headers or tokens, or a value of a Secret. `code` is `API_` plus the
  * reason in capitals (docs/reference/errors.md).
  */
 export class ApiError extends StalewatchError {
@@ -69,7 +69,7 @@ export const isInvalid: (thrown: unknown) => thrown is ApiError = hasReason(422,
 export const isTooManyRequests: (thrown: unknown) => thrown is ApiError = hasReason(429, "TooManyRequests");
 /** The API server has not reached the requested resourceVersion yet. */
 export const isVersionTooLarge: (thrown: unknown) => thrown is ApiError = hasReason(504, "ResourceVersionTooLarge");
-/** The request failed before the API server could answer, because there was no token or no acceptable client certificate. */
+/** The request failed before the API server could respond, because there was no token or no acceptable client certificate. */
 export function lacksCredentials(thrown: unknown): boolean {
   return thrown instanceof ApiError && ["CredentialsUnavailable", "TlsClientCertificate"].includes(thrown.reason);
 }
@@ -186,7 +186,7 @@ export function statusError(
   return error;
 }
 
-/** Mistakes in a request for which the status suggests the wrong remedy, or a vague one. The API server answers most with 500. */
+/** Mistakes in a request for which the status suggests the wrong remedy, or a vague one. The API server rejects most with 500. */
 const MISTAKES: readonly (readonly [start: string, remedy: string])[] = [
   ["failed to create typed patch object", "fix the fields listed in the message"],
   ["resourceVersion should not be set", "remove metadata.resourceVersion from the object"],

@@ -7,7 +7,7 @@ export interface Outage {
   readonly server: string;
   /** When the first request that has failed was sent. */
   readonly since: string;
-  /** When the API server answered again. Null until then. */
+  /** When the API server responded again. Null until then. */
   readonly until: string | null;
   /** Of the last request that has failed. */
   readonly error: string;

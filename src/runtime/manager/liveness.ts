@@ -10,7 +10,7 @@ import { type ControllerGroup, STALLED_AFTER_MS, staleStateOf } from "../control
 import type { CheckResult } from "../server/index.ts";
 import type { LivenessOptions } from "./options.ts";
 
-/** A healthy API server answers in milliseconds. */
+/** A healthy API server responds in milliseconds. */
 const PROBE_LIMIT_MS = 5_000;
 
 /** Throws `BAD_MANAGER` or `BAD_DURATION`. */
@@ -36,7 +36,7 @@ export function reconcileLimitMs(options: LivenessOptions): number {
  *
  * That leaves a reconcile that never ends. But an API server outage hangs the reconciles of every operator at once, and restarting them
  * all would only add load. So the check fails once the reconcile has hung for another 90 seconds, during which the API server has
- * answered, has throttled nothing, and all caches have worked. It never waits for a request, because the kubelet counts a slow response
+ * responded, has throttled nothing, and all caches have worked. It never waits for a request, because the kubelet counts a slow response
  * as a failure: each call starts a test in the background, and reports what the earlier ones have shown.
  */
 export class Liveness {

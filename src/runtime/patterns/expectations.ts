@@ -18,7 +18,7 @@ class Expected {
   inFlight = 0;
   /** UIDs of created objects that are not in the cache yet. */
   readonly creations: Set<string> = new Set();
-  /** UIDs that appeared in the cache while requests were unanswered. The next response may name one of them. */
+  /** UIDs that appeared in the cache while requests were in flight. The next response may name one of them. */
   readonly early: Set<string> = new Set();
   readonly deletions: Set<string> = new Set();
   readonly finalizerRemovals: Set<string> = new Set();

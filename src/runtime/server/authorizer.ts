@@ -140,7 +140,7 @@ export class Authorizer {
       return rejection;
     } catch (error) {
       this.#logFailure(error);
-      // Anyone can read this answer, so it has no details.
+      // Anyone can read this response, so it has no details.
       const why = isForbidden(error)
         ? "this process is not allowed to review tokens"
         : "the API server cannot review the token";

@@ -12,7 +12,7 @@ interface Connection {
   /** First the TCP socket, then, with HTTPS, the TLS socket. */
   socket: Socket;
   isResponding: boolean;
-  /** Starts the next request, which arrived before the current answer was sent. */
+  /** Starts the next request, which arrived before the current response was sent. */
   next: (() => void) | undefined;
 }
 
@@ -21,11 +21,11 @@ interface Connection {
  *
  * - A connection has one request in progress, and another one may wait. Clients that pipeline more are disconnected, because Node
  *   parses and keeps up to thousands of requests that arrive together.
- * - An answer must be read within a minute.
+ * - A response must be read within a minute.
  * - The number of connections is limited. A new connection replaces the one that was idle for the longest time, or the slowest reader,
  *   so idle clients cannot lock out others.
  *
- * Node's own limits do not give this: `maxConnections` refuses the new connection, `maxRequestsPerSocket` also counts answered requests,
+ * Node's own limits do not give this: `maxConnections` refuses the new connection, `maxRequestsPerSocket` also counts completed requests,
  * and `timeout` restarts whenever a client reads.
  */
 export class Connections {
@@ -45,7 +45,7 @@ export class Connections {
   serve(server: Server): void {
     server.on("connection", (socket) => this.#add(socket));
     server.on("request", (request, response) => this.#onRequest(request, response));
-    // Without this listener, Node answers such requests itself, however many there are.
+    // Without this listener, Node serves such requests itself, however many there are.
     server.on("checkExpectation", (request, response) => this.#onRequest(request, response));
   }
 

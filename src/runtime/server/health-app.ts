@@ -77,7 +77,7 @@ async function runChecks(
 /** The kubelet waits for 1 s by default. It would not get the reason of a check that takes longer. */
 const TIMEOUT_MS = 900;
 
-/** Returns a check that always answers in time, and that runs the given one at most once at a time. */
+/** Returns a check that always responds in time, and that runs the given one at most once at a time. */
 function guarded(check: HealthCheck, { clock, log }: AppEnv): HealthCheck {
   let running: Promise<CheckResult> | undefined;
   /** Whether the current failure was logged. */

@@ -60,7 +60,7 @@ export interface ListenerOptions {
 const TIMEOUTS = { headersTimeout: 10_000, requestTimeout: 30_000, keepAliveTimeout: 75_000 };
 const OPTIONS = {
   ...TIMEOUTS,
-  // Every request gets to its handler. Those that Node answers itself have no limit.
+  // Every request gets to its handler. Those that Node serves itself have no limit.
   requireHostHeader: false,
   // Node parses all pipelined requests of one read, even after their connection is closed. This halves the cost, from Node 24.12.
   optimizeEmptyRequests: true,

@@ -1,7 +1,7 @@
 import type { Outage } from "../kube/index.ts";
 import type { Recommendation } from "../tuning/index.ts";
 
-// The JSON of the HTTP API. Times are RFC 3339 in UTC, unknown values are null, and `at` is the time of the answer.
+// The JSON of the HTTP API. Times are RFC 3339 in UTC, unknown values are null, and `at` is the time of the report.
 
 /** `/api/v1/caches` and `stalewatch lag -o json`. */
 export interface CachesReport {

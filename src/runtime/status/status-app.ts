@@ -9,7 +9,7 @@ import type { Layout } from "./page/layout.ts";
 import type { PageState, ProcessInfo } from "./page/state.ts";
 import { parseView } from "./page/view.ts";
 
-/** An answer before the server adds its time. */
+/** A report before the server adds its time. */
 export type Undated<A extends { readonly at: string }> = Omit<A, "at">;
 
 interface Query {
@@ -99,7 +99,7 @@ export function statusApp(sources: StatusSources, env: AppEnv): RequestListener 
   });
 }
 
-/** Other sites may link to this one, as alerts do. Their scripts cannot read answers, but could use up the streams. */
+/** Other sites may link to this one, as alerts do. Their scripts cannot read responses, but could use up the streams. */
 function isCrossSite({ headers }: Request): boolean {
   return (
     ["cross-site", "same-site"].includes(String(headers["sec-fetch-site"])) && headers["sec-fetch-dest"] !== "document"

@@ -75,7 +75,7 @@ function budgetForIntervals(situation: Situation, { periodic }: Demand): number 
   const measured = situation.measurement.load ? (findCallRate(situation)?.perSecond ?? 0) : 0;
   const other = measured - callsOf(periodic, situation.values);
   if (other <= CALL_ERROR * measured) return budget;
-  // Leave a margin, or each answer would lengthen the interval a little more. Below that margin, it no longer matters.
+  // Leave a margin, or each recommendation would lengthen the interval a little more. Below that margin, it no longer matters.
   return other < budget ? Math.max((1 - CALL_ERROR) * budget - other, CALL_ERROR * budget) : 0;
 }
 

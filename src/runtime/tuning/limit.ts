@@ -30,9 +30,9 @@ export interface ProcessUse {
   readonly inCacheWaits?: number | undefined;
   readonly requestsPerSecond?: number | undefined;
   readonly writesPerSecond?: number | undefined;
-  /** Answers with 429. */
+  /** Responses with status 429. */
   readonly rejectionsPerSecond?: number | undefined;
-  /** Answers with 409. */
+  /** Responses with status 409. */
   readonly conflictsPerSecond?: number | undefined;
   readonly usedCores?: number | undefined;
   /** The most that it can use. */
@@ -130,7 +130,7 @@ export const THROTTLED_SHARE = 0.2;
 const REJECTED_SHARE = 0.05;
 const CONFLICT_SHARE = 0.2;
 const FULL_CPU_SHARE = 0.85;
-/** A healthy API server answers a write within tens of milliseconds. */
+/** A healthy API server responds to a write within tens of milliseconds. */
 const SLOW_CALL_SECONDS = 0.1;
 /** With fewer calls per reconcile, reconciles read only the cache. */
 const FEW_CALLS = 0.1;

@@ -22,7 +22,7 @@ interface SharedPeriod {
   readonly reason: string;
 }
 
-/** Returns the answer for `member`, with the period that suits all controllers of its `process`, which includes it. */
+/** Returns the recommendation for `member`, with the period that suits all controllers of its `process`, which includes it. */
 export function withProcessPeriod(member: Situation, process: readonly Situation[]): ProcessRecommendation {
   const plan = planOf(member);
   const own = plan.periodSeconds;

@@ -1,4 +1,4 @@
-// Turns a plan into the answer that people and programs read.
+// Turns a plan into the recommendation that people and programs read.
 import { roundedDuration } from "../base/index.ts";
 import type { IntervalAdvice, Recommendation } from "./answer.ts";
 import { reportCalls } from "./calls.ts";

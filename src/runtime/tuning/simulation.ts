@@ -15,7 +15,7 @@ export function predictOrSimulate(workload: Workload, periodSeconds: number): Be
   const reconciles =
     (WARM_UP_PERIODS + PERIODS) * (objects + periodSeconds * (changesPerSecond + objects / requeueAfterSeconds));
   if (!needsSimulation(workload, periodSeconds) || reconciles > MAX_RECONCILES) return predicted;
-  // The same question always gets the same answer.
+  // The same question always gets the same result.
   const { utilization, drainSeconds } = simulate(workload, periodSeconds, seededRandom(1));
   const { drains } = simulate(workload, SHORTEST_SHARE * periodSeconds, seededRandom(1));
   return { drains, utilization, drainSeconds: Number.isFinite(drainSeconds) ? drainSeconds : predicted.drainSeconds };

@@ -35,7 +35,7 @@ const REVIEWS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * Answers discovery, version and health requests: an object is sent as JSON, a string as plain text. Returns undefined for other paths.
+ * Serves discovery, version and health requests: an object is sent as JSON, a string as plain text. Returns undefined for other paths.
  */
 export function discover(resources: ResourceRegistry, path: string): object | string | undefined {
   if (HEALTH_PATHS.has(path)) return "ok";

@@ -176,7 +176,7 @@ async function fromPresentState(
     stream.endWithError(tooLargeVersion(asked, store.scale.text(replica.horizon)).status);
     return stream;
   }
-  // If the replica lags too far behind for a consistent read, the store answers it.
+  // If the replica lags too far behind for a consistent read, the store serves it.
   const revision = Math.max(replica.horizon, read);
   const endMark = sendInitialEvents && bookmarks ? Math.max(replica.knownRevision(resource), wanted, read) : undefined;
   stream.replayState(store.read(resource, revision), revision, endMark);

@@ -25,7 +25,7 @@ import {
 import { serveSubresource } from "./subresources.ts";
 import { deleteCollection, deleteOne, writeOne } from "./write.ts";
 
-/** Answers every request. Client errors become a Status response. */
+/** Responds to every request. Client errors become a Status response. */
 export async function handleRequest(backend: Backend, request: ServerRequest): Promise<ServerResponse> {
   let resource: ServedResource | undefined;
   try {
@@ -75,7 +75,7 @@ async function readCollection(backend: Backend, request: ResourceRequest, codec:
   return respond(200, codec.contentType, streamPieces(codec.list(resource, meta, items), backend.noteActivity));
 }
 
-/** Answers requests for reviews, discovery, health and version, and 404 for all others. */
+/** Serves requests for reviews, discovery, health and version, and returns 404 for all others. */
 async function serveOther(
   backend: Backend,
   request: ServerRequest,

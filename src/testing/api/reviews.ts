@@ -15,7 +15,7 @@ interface ReviewSpec {
   nonResourceAttributes?: { verb?: string; path?: string };
 }
 
-/** Answers a review of a token, of an access or of the rules of the user. Returns undefined for other paths. */
+/** Responds to a review of a token, of an access or of the rules of the user. Returns undefined for other paths. */
 export function review(backend: Backend, request: ServerRequest, path: ApiPath, user: string): object | undefined {
   const { group, resource } = path;
   const kind = reviewsOf(group, path.version).find(({ name }) => name === resource)?.kind;

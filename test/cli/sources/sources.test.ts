@@ -16,7 +16,7 @@ import { reportOf, dump, startRecorder } from "./sources.ts";
 
 type Source = "watch" | "sidecar" | "dump" | "recording";
 
-/** How the answer of a source differs from that of a list. */
+/** How the report of a source differs from that of a list. */
 interface Disagreement extends Difference {
   readonly command: string;
   readonly source: Source;

@@ -39,7 +39,7 @@ export function dump(cluster: EmbeddedCluster): string {
   return path;
 }
 
-/** Returns the first answer of a command. */
+/** Returns the first report of a command. */
 export async function reportOf(argv: readonly string[]): Promise<unknown> {
   const terminal = memoryTerminal();
   const stop = new AbortController();

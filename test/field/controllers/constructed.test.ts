@@ -1,4 +1,4 @@
-// Each folder of constructed/ has a dump after a public report or after the source of a controller, and a healthy twin. The right answers
+// Each folder of constructed/ has a dump after a public report or after the source of a controller, and a healthy twin. The right results
 // are model-labelled.
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -215,7 +215,7 @@ async function reportOf(name: string, file: "dump" | "healthy", hasProfile = fal
     ? controllersFlag.parse([path], { flag: "--controllers", warn: expect.unreachable, note: expect.unreachable })
     : [];
   const report = await controllersInFiles({ paths: [join(folder, name, `${file}.yaml.gz`)], at, profiles, limit: 100 });
-  // An answer that lacks required data has no right to be quiet.
+  // A report that lacks required data has no right to be quiet.
   if (alarmsIn(report).length === 0) expect(report.unread.filter(({ required }) => required)).toEqual([]);
   return report;
 }
@@ -227,7 +227,7 @@ function pagesIn(report: ControllersReport): readonly string[] {
 describe("constructed dumps of controllers", () => {
   const names = readdirSync(folder);
 
-  it("each have a right answer", () => {
+  it("each have a right result", () => {
     expect([...Object.keys(FAULTS), ...NO_ALARM, ...NO_PAGE, ...Object.keys(UNTOLD)].toSorted()).toEqual(
       names.toSorted(),
     );

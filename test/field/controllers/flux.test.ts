@@ -1,6 +1,6 @@
 // Dumps of kustomize-controller 1.9.6, source-controller 1.9.0 and cert-manager 1.21.3, with failing, suspended and slow objects. "Frozen":
 // a proxy holds back the watches of their own types. "Stopped": SIGSTOP. "Killed": their pods are replaced by pods that never lead.
-// "Changed": two objects of each were changed over two minutes ago. The right answers are model-labelled.
+// "Changed": two objects of each were changed over two minutes ago. The right results are model-labelled.
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { ControllersReport, ControllerView } from "../../../src/monitor/controllers/index.ts";

@@ -17,7 +17,7 @@ export const REQUEST: readonly string[] = ["RequestNotHandled"];
 export const IN_PROGRESS: readonly string[] = ["WorkOverdue"];
 export const PROCESS: readonly string[] = ["NoLeader", "NotRunning"];
 
-/** The right answer about a controller that has a fault. */
+/** The right result about a controller that has a fault. */
 export interface Fault {
   /** Matches its name. A controller without a profile has no fixed one. */
   readonly controller: RegExp;

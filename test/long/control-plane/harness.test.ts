@@ -85,7 +85,7 @@ describeReal("the harness", clusterTools, () => {
     await leases.ended;
   });
 
-  test("the proxy delays other answers, passes on a DELETE with its body, and refuses until it accepts", async () => {
+  test("the proxy delays other responses, passes on a DELETE with its body, and refuses until it accepts", async () => {
     const cluster = sharedCluster();
     const namespace = await cluster.namespace("proxy");
     await using proxy = await DelayingProxy.start(cluster, { resource: "jobs", delayMs: 3_600_000 });

@@ -54,7 +54,7 @@ let prometheusToken: string;
 
 describeReal("an installation with the image", [...clusterTools, "helm", "kubectl", "prometheus"], () => {
   beforeAll(async () => {
-    // Doctor examines the whole cluster, and the tests expect its exact answer.
+    // Doctor examines the whole cluster, and the tests expect its exact result.
     cluster = await RealCluster.start({ controllerManager: false });
     image = join(cluster.directory, "image");
     await run(join(root, "scripts/image-root.sh"), [image], join(packedProduct().project, "node_modules/stalewatch"));

@@ -13,7 +13,7 @@ const SERVERS = [FALLS_BACK, REFUSES];
 
 const TOOLS = [...clusterTools, "prometheus", "prometheus-alertmanager"] as const;
 const DELAY_MS = 60_000;
-/** Long enough for a cache to be `stalled`, and for the late answers to the first changes to arrive. */
+/** Long enough for a cache to be `stalled`, and for the late reconciles to the first changes to arrive. */
 const FAULT_MS = 140_000;
 /** Alerts wait a third of their time. The sidecar keeps its probe interval and its budget. */
 const SPEED = 3;
@@ -116,7 +116,7 @@ async function observeFault(scene: Scene) {
   const { cluster, sidecar } = scene;
   // Before Prometheus starts, because on a busy machine the controllers begin so late that they are rightly named.
   await eventually("kube-controller-manager has listed all types", () => hasListedAll(scene), START);
-  await eventually("both controllers answer", () => isResponding(scene), START);
+  await eventually("both controllers reconcile", () => isResponding(scene), START);
   await using monitoring = await startMonitoring(
     { config: scrapeJobs({ stalewatch: sidecar.metricsAddress }, { scrape_interval: "5s", scrape_timeout: "5s" }) },
     SPEED,

@@ -156,7 +156,7 @@ async function medianDepth(prometheus: Prometheus, controller: string, seconds: 
   return Number(median?.value[1]);
 }
 
-/** Annotates random objects by the clock, so that neither a slow answer nor a late timer lowers the rate. */
+/** Annotates random objects by the clock, so that neither a slow response nor a late timer lowers the rate. */
 function keepChanging(
   { raw }: RealCluster,
   collection: string,

@@ -20,7 +20,7 @@ describe("a copy of the controller of the tutorial", { timeout: 900_000 }, () =>
     { prefix: "fourth", scenario: OUT_OF_MEMORY },
     { prefix: "fifth", scenario: UNTRUSTED_WEBHOOK },
     { prefix: "sixth", scenario: LOST_CRD },
-  ])("gets the cause and the cure of $scenario.name", ({ prefix, scenario }) =>
+  ])("gets the cause and the fix of $scenario.name", ({ prefix, scenario }) =>
     expectCopyToRecover(node(), prefix, scenario),
   );
 });

@@ -55,7 +55,7 @@ describe.concurrent.for(PLANS)("$operator.name", { timeout: 20 * 60_000 }, ({ op
     expect(await problemsOf(operator, installationOf(operator))).toEqual([]);
   });
 
-  test.for(scenarios)("gets the cause and the cure of $name", { concurrent: false }, async (scenario) => {
+  test.for(scenarios)("gets the cause and the fix of $name", { concurrent: false }, async (scenario) => {
     await expectCauseAndFix(scenario, operator, installationOf(operator));
   });
 });

@@ -17,7 +17,7 @@ const WORKLOADS = [
 
 /**
  * Returns a function that gets the node of global-setup.ts. Call it once per file. Other files use the node at the same time, so the names
- * of namespaces, users, images and cluster-wide objects must be unique in this folder, and answers may contain the faults of others.
+ * of namespaces, users, images and cluster-wide objects must be unique in this folder, and reports may contain the faults of others.
  */
 export function useSharedNode(): () => NodeAccess {
   const node = new NodeAccess(inject("node"));

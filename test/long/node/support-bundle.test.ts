@@ -21,7 +21,7 @@ const SPEC = {
   spec: { collectors: [{ clusterResources: {} }] },
 };
 
-// A bundle has the whole cluster, and the old Events of the shared node would leave its time in doubt.
+// A bundle has the whole cluster, and the old Events of the shared node would leave its time uncertain.
 const node = useNode();
 const startedAt = performance.now();
 

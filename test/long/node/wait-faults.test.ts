@@ -16,7 +16,7 @@ const BAD_IMAGE = { main: { image: `${BUSYBOX}:v9` } };
 
 const FAULTS = [...failing, ...healthy, ...notStarting, ...slow];
 
-/** A fault, the flags, the exit code, and the report. The answers are model-labelled. */
+/** A fault, the flags, the exit code, and the report. The results are model-labelled. */
 const CASES: readonly (readonly [string, string, number, RegExp])[] = [
   ["ok-two-workers", "--fail-fast --timeout=330s", 1, /Timed out after 5m30s: .* has not finished yet\.\n$/],
   [

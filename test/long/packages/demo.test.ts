@@ -49,7 +49,7 @@ describeReal("stalewatch demo, in real time", ["prometheus", "prometheus-alertma
       expect(urls).toHaveLength(7);
       for (const url of urls) expect((await fetch(url)).status).toBe(200);
       expect(existsSync(kubeconfigIn(text))).toBe(true);
-      // For a second of each run, the status of the Job drift lacks its finished pod, which is a young problem.
+      // For a second of each run, the status of the Job drift lacks its finished pod, which is a pending problem.
       await expect
         .poll(() => explore(text), { timeout: 60_000, interval: 1_300 })
         .toEqual({

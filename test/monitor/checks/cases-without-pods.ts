@@ -72,7 +72,7 @@ export const casesWithoutPods: readonly CheckCase[] = [
   },
   {
     id: "admission-denied",
-    case: "webhook that does not answer",
+    case: "webhook that does not respond",
     scene: webhookDown,
     reason: "WebhookFailed",
     since: 1,

@@ -79,7 +79,7 @@ describe("a blocked CronJob", () => {
     return { cause, finding: explainByRuns([new RootCauses([cause]).link(own), cause])[0] };
   }
 
-  it("starts with the cause and the step of its Job, however young that is", () => {
+  it("starts with the cause and the step of its Job, however recent that is", () => {
     const { cause, finding } = explainedBy("export-1");
     expect(cause.state).toBe("pending");
     expect(finding?.message).toBe(`${cause.message}. ${own.message}`);

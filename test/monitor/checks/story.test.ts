@@ -90,7 +90,7 @@ describe("a lost node", () => {
     expect(findingAt(evictedAfter(600), 3_600)).toMatchObject({ check: "image-pull", since: time(0), state: "stuck" });
   });
 
-  it("explains a Job whose problem was young then", () => {
+  it("explains a Job whose problem was pending then", () => {
     expect(findingAt(evictedAfter(599), 3_600)).toMatchObject({
       reason: "NodeLost",
       since: time(599),

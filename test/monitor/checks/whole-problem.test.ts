@@ -27,7 +27,7 @@ describe("a Job with two problems", () => {
       70,
       /^No node fits.*tpu\. Also: Only 1 of 3/,
     ],
-    ["only the rejection if the other is young and later", DENIED, 300, 400, /^Only 1 of 3[^]*no leader$/],
+    ["only the rejection if the other is pending and later", DENIED, 300, 400, /^Only 1 of 3[^]*no leader$/],
     ["both once they are old", FAILED, 0, 1_000, /^Only 1 of 3 .*EOF\. Also: No node fits/],
   ])("has %s", (_, message, since, now, expected) => {
     const events = [eventAbout("export-1", "FailedCreate", { message, first: 1, last: now })];
@@ -125,7 +125,7 @@ it.each([
   [{ schedulingGroup: {} }, "PodGroupNotScheduled", undefined],
   [{}, "PodNotScheduled", "scheduler default-scheduler"],
   [{ schedulingGroup: {}, schedulerName: "batch" }, "PodNotScheduled", "scheduler batch"],
-])("a pod with %j that no scheduler has answered is %s", (spec, reason, cause) => {
+])("a pod with %j that no scheduler has handled is %s", (spec, reason, cause) => {
   const pod = { ...podOf(), spec: { containers: [{ name: "main" }], ...spec }, status: { phase: "Pending" } };
   const finding = findingAt({ job: job(), pods: [pod], events: [] }, 1_000);
   expect([finding?.reason, finding?.cause]).toEqual([reason, cause]);

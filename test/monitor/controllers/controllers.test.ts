@@ -37,7 +37,7 @@ function refresh(name: string): void {
   patch(secrets, name, { status: { syncedResourceVersion: `${generation}-f47f`, refreshTime: time() } });
 }
 
-/** Starts a sidecar that sees external-secrets answer the objects a, b and c. */
+/** Starts a sidecar that sees external-secrets reconcile the objects a, b and c. */
 async function withReconciles(spec: object = {}, options: Parameters<typeof startSidecar>[1] = {}): Promise<Rig> {
   install(secrets);
   const sidecar = await startSidecar(cluster, options);
@@ -69,7 +69,7 @@ describe("a controller", () => {
     expect(await rowOf(sidecar, "external-secrets")).toMatchObject({ status });
   });
 
-  it("is idle without work, and ok with a response time after an answer", async () => {
+  it("is idle without work, and ok with a response time after a reconcile", async () => {
     await using sidecar = await withReconciles();
     expect(await rowOf(sidecar, "deployment")).toMatchObject({ status: "idle", response: null });
     const row = await rowOf(sidecar, "external-secrets");
@@ -104,7 +104,7 @@ describe("a controller", () => {
     expect((await sidecar.get("metrics", "/metrics")).body).not.toMatch(/^stalewatch_controller_finding/m);
   });
 
-  it("that answers a newer change has only forgotten the others", async () => {
+  it("that reconciles a newer change has only forgotten the others", async () => {
     await using sidecar = await withReconciles();
     await changeAndWait(["a", "b"]);
     patch(secrets, "c", { spec: { key: "new" } });
@@ -169,7 +169,7 @@ describe("a controller", () => {
     expect((await sidecar.get("metrics", "/metrics")).body).not.toMatch(/^stalewatch_controller_finding/m);
   });
 
-  it("is not blamed for answers that Stalewatch's own watch has missed", async () => {
+  it("is not blamed for reconciles that Stalewatch's own watch has missed", async () => {
     await using sidecar = await withReconciles();
     for (const name of ["a", "b"]) patch(secrets, name, { spec: { key: "new" } });
     await advance(1_000);
@@ -229,7 +229,7 @@ describe("a kopf operator", () => {
     expect(row?.waitingObjects.map(({ reason }) => reason)).toEqual(["ChangeNotAcknowledged", "DeletionWaiting"]);
   });
 
-  it("that never touches an object, but answers a newer one, is info", async () => {
+  it("that never touches an object, but reconciles a newer one, is info", async () => {
     await using sidecar = await startSidecar(cluster, { profiles: kopf });
     create(widgets, "excluded");
     await advance(1_000);

@@ -89,7 +89,7 @@ describe("an object that was never touched", () => {
   it.each([
     ["30m", UNTOUCHED],
     ["10m", "info NeverReconciled"],
-  ])("for 20m, next to a sibling that was answered %s ago: %s", async (created, verdict) => {
+  ])("for 20m, next to a sibling that was reconciled %s ago: %s", async (created, verdict) => {
     expect(await verdictOf(among(widget("a", untouched), widget("b", { created })))).toBe(verdict);
   });
 });

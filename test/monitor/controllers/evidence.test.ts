@@ -276,7 +276,7 @@ describe("the cause of a wait", () => {
     expect((await inspected([invalid, widget("c"), ...operator(), pod(), reaction])).status).toBe(status);
   });
 
-  it("is not cured by a restart before the log was read", async () => {
+  it("is not fixed by a restart before the log was read", async () => {
     const row = await inspected(SILENT);
     expect(row.finding?.cause).toBeNull();
     expect(commandsOf(row)).toEqual([

@@ -253,8 +253,8 @@ describe.each([1, 2])("a deletion of 5m, with generation %i of 2 acknowledged,",
 });
 
 it.each([
-  ["no answer", [], 1],
-  ["an answer", [condition("PodScheduled", "False", "1h", "Unschedulable")], 0],
+  ["no reaction", [], 1],
+  ["a reaction", [condition("PodScheduled", "False", "1h", "Unschedulable")], 0],
 ])("a pod with a volume claim and %s from the scheduler, %j, counts as %i paused", async (_, conditions, paused) => {
   const pod = maker("v1", "Pod")("a", {
     spec: { containers: [], volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] },

@@ -20,7 +20,7 @@ it.each([
   ["a crash whose log lacks it", { pods: { failure: explanation, log }, log: {} }, []],
   ["a pod that does not start", { pods: { failure: explanation } }, []],
   ["a new run", { pods: { startedAt: 2_000 } }, [CAUSE]],
-  ["an answer", { pods: { startedAt: 2_000 }, lastReconcileAt: 2_500 }, []],
+  ["a reconcile", { pods: { startedAt: 2_000 }, lastReconcileAt: 2_500 }, []],
 ])("the cause of an earlier crash, after %s", (_, program, expected) => {
   const causes = new KeptCauses();
   causes.keep("row", CAUSE, false);

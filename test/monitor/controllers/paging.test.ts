@@ -50,7 +50,7 @@ describe("a controller with a built-in profile", () => {
   });
 
   describe.each<[string, (since: string) => Shape]>([
-    ["an answer", reconciled],
+    ["a reconcile", reconciled],
     [
       "a failure condition",
       (since) => ({

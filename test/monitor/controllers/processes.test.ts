@@ -92,7 +92,7 @@ describe("a process without a leader", () => {
     ["2s", "ok"],
     ["1m", "pending"],
     ["10m", "warning"],
-  ])("that has answered within the hour, and was last renewed %s ago, is %s", async (renewed, status) => {
+  ])("that has reconciled within the hour, and was last renewed %s ago, is %s", async (renewed, status) => {
     const { controllers } = await reportOf([widget("a", reconciled("20m")), ...widgetOperator(renewed)]);
     expect(controllers.find(({ name }) => name === "widget-operator")).toMatchObject({ status, waiting: 0 });
   });
@@ -115,7 +115,7 @@ describe("a process without a leader", () => {
   it.each([
     ["a change that waits", changed("20m"), "critical ChangeNotAcknowledged (no-leader)"],
     ["a new object", { created: "20m", status: undefined }, "critical NeverReconciled (no-leader)"],
-    ["a change that it has answered", reconciled("20m"), NO_LEADER],
+    ["a change that it has reconciled", reconciled("20m"), NO_LEADER],
     ["a change of a paused object", { ...changed("20m"), spec: { paused: true } }, NO_LEADER],
   ])("with %s", async (_, shape, verdict) => {
     expect(await verdictOf([widget("a", shape), widget("b"), ...widgetOperator("10m")])).toBe(verdict);
@@ -124,7 +124,7 @@ describe("a process without a leader", () => {
   it.each([
     ["before", "40m", NO_LEADER],
     ["after", "5m", QUIET],
-  ])("whose last answer came %s its Lease expired", async (_, since, verdict) => {
+  ])("whose last reconcile came %s its Lease expired", async (_, since, verdict) => {
     expect(await verdictOf([widget("a", reconciled(since)), ...widgetOperator("30m")])).toBe(verdict);
   });
 });
@@ -190,7 +190,7 @@ describe("a Deployment", () => {
     [undefined, "no work", {}, QUIET],
     ["1m", "no work", {}, QUIET],
     ["30m", "no work", {}, "warning NotRunning (not-running)"],
-    ["30m", "a later answer", reconciled("20m"), QUIET],
+    ["30m", "a later reconcile", reconciled("20m"), QUIET],
     ["30m", "a change", changed("20m"), "critical ChangeNotAcknowledged (not-running)"],
     [undefined, "a change", changed("20m"), "warning ChangeNotAcknowledged"],
   ])("without a Lease, whose time without a ready pod is %s, with %s", async (down, _, shape, verdict) => {

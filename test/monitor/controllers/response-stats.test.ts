@@ -10,7 +10,7 @@ it.each([
   ["slow only sometimes", [1, 100, 100], 0],
   ["late once", [1, 1, 40, 40], 0],
   ["back from a long outage", [1, ...Array.from({ length: 15 }, () => 600)], 0],
-])("a controller that is %s, with answers after %j s, gets %i s more", (_, seconds, more) => {
+])("a controller that is %s, with reactions after %j s, gets %i s more", (_, seconds, more) => {
   const stats = new ResponseStats(ofKopf);
   for (const took of seconds) stats.addReconcile(took * 1_000);
   expect(stats.graceMs).toBe(more * 1_000);

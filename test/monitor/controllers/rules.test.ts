@@ -145,14 +145,14 @@ describe.each(["controller", "controllerName", "managedBy"])("a new object with 
   const naming = (name: string): Shape => ({ spec: { [field]: name } });
   const newObject = { ...naming("blue"), created: "20m", status: undefined };
 
-  it("waits if that controller has answered other objects", async () => {
+  it("waits if that controller has reconciled other objects", async () => {
     expect(await warningAbout(newObject, others(naming("blue")))).toMatch(/^No response to the creation/);
   });
 
   it.each([
     ["name another one", naming("green")],
     ["name none", {}],
-  ])("is only listed, also with a second one, if the answered objects %s", async (_, shape) => {
+  ])("is only listed, also with a second one, if the reconciled objects %s", async (_, shape) => {
     const waiting = [widget("a", newObject), widget("d", newObject)];
     const row = widgetRow(await reportOf([...waiting, ...others(shape), ...widgetOperator()]));
     expect(row).toMatchObject({ status: "info", waitingObjects: [{ name: "a" }, { name: "d" }] });

@@ -30,7 +30,7 @@ describe("the cause of a wait", () => {
   it.each([
     ["22m", "frozen-watch"],
     ["30m", "forbidden"],
-  ])("with a refusal since 25m, and an answer %s ago, is %s", async (since, cause) => {
+  ])("with a refusal since 25m, and a reconcile %s ago, is %s", async (since, cause) => {
     const items = [...WAITING, widget("c", reconciled(since)), ...operator(), pod()];
     expect(await causeOf(items, ["25m", REFUSAL], ["15m", REFUSAL])).toBe(cause);
   });
@@ -54,7 +54,7 @@ describe("the cause of a wait", () => {
   it.each([
     ["after", "30m", null, false],
     ["before", "22m", "frozen-watch", true],
-  ])("with an unknown error that has begun %s the last answer quotes it", async (_, since, cause, restarts) => {
+  ])("with an unknown error that has begun %s the last reconcile quotes it", async (_, since, cause, restarts) => {
     const ages = Array.from({ length: 25 }, (__, index) => `${25 - index}m`);
     const log = logOf(...ages.map((age) => [age, "ERROR the vault is sealed"] as const));
     const row = await inspected([...WAITING, widget("c", reconciled(since)), ...operator(), pod()], { log });
@@ -130,7 +130,7 @@ it.each([
   [4, "30s", "warning", /^No response to 3 changes to Widget shop\/a, counting from its last response at 11:40:00 UTC/],
   [3, "30s", "pending", /This will become a finding/],
   [4, "15s", "pending", /This will become a finding/],
-])("generation %i, changed %s ago and 20m after the last answer, is %s", async (generation, since, status, why) => {
+])("generation %i, changed %s ago and 20m after the last reconcile, is %s", async (generation, since, status, why) => {
   const row = await inspected([widget("a", { generation, changed: since, written: "20m" }), ...operator(), pod()]);
   expect(row).toMatchObject({ status, why: expect.stringMatching(why) });
 });
@@ -139,7 +139,7 @@ it.each([
   ["30s", "pending"],
   ["100s", "warning"],
 ])(
-  "three changes, the last %s ago and days after the last answer, are %s and advise no restart",
+  "three changes, the last %s ago and days after the last reconcile, are %s and advise no restart",
   async (since, status) => {
     const row = await inspected([widget("a", { generation: 4, changed: since }), ...operator(), pod()], {
       log: logOf(),

@@ -158,7 +158,7 @@ export async function reportOf(
 ): Promise<ControllersReport> {
   const stdin = Readable.from([Buffer.from(JSON.stringify({ apiVersion: "v1", kind: "List", items }))]);
   const report = await controllersInFiles({ paths: ["-"], stdin, now: NOW, at: NOW, profiles, limit: 10 });
-  // An answer that lacks required data has no right to be quiet.
+  // A report that lacks required data has no right to be quiet.
   expect(report.unread.filter(({ required }) => required)).toEqual([]);
   return report;
 }

@@ -36,7 +36,7 @@ async function reconcile(name: string): Promise<void> {
 
 const rowOf = async (sidecar: Rig) => widgetRow(await sidecar.json("/api/v1/controllers"));
 
-describe("new objects of one time, of which one is answered every two minutes,", () => {
+describe("new objects of one time, of which one is reconciled every two minutes,", () => {
   it.each([
     ["4, in order", [0, 1, 2, 3], undefined],
     ["10, in order", [0, 1, 2, 3, 4, 5, 6, 7, 8, 9], "warning"],
@@ -56,7 +56,7 @@ describe("new objects of one time, of which one is answered every two minutes,",
   });
 });
 
-describe("a deletion without an answer", () => {
+describe("a deletion without a reconcile", () => {
   it.each([
     ["has finished another in a second", 1_000, "warning"],
     ["has needed 4m for another", 4 * MINUTE, undefined],

@@ -389,7 +389,7 @@ describe("stalewatch doctor", () => {
   });
 });
 
-/** Replaces the answer to a review of the rules. */
+/** Replaces the response to a review of the rules. */
 function withRules(status: object): Partial<DoctorOptions> {
   const inner = cluster.transport();
   const transport: Transport = {

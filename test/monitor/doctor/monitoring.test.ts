@@ -119,7 +119,7 @@ function install(cluster: EmbeddedCluster, installation: Installation): void {
   if (forbidden) cluster.forbid({ resource: forbidden });
 }
 
-/** Answers for the pods of Prometheus and Alertmanager. */
+/** Responses for the pods of Prometheus and Alertmanager. */
 function withPodApis(
   others: Transport,
   { targets, shardTargets, activeAlertmanagers, config }: Installation,

@@ -99,7 +99,7 @@ describe("a scheduler", () => {
     ],
     [[EXTENDER, "internal error"], NONE],
     [[OWN, OWN], NONE],
-  ])("that has answered %j gives the causes %j", (messages, causes) => {
+  ])("that has responded %j gives the causes %j", (messages, causes) => {
     expect(causesOf(...messages.map(scheduling))).toEqual(causes);
   });
 });

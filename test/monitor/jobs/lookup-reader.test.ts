@@ -18,7 +18,7 @@ class Reading implements AsyncDisposable {
   readonly warnings: string[] = [];
   /** Number of notifications. */
   changes = 0;
-  /** Whether objects that look wrong depend on the answers. */
+  /** Whether objects that look wrong depend on the results. */
   hasSuspects = false;
   readonly #reader: LookupReader;
   readonly #stop: AbortController = new AbortController();
@@ -63,7 +63,7 @@ function eventAbout(uid: string, index: number): KubeObject {
 }
 
 describe("the lookup reader", () => {
-  it("reads each object of a list once, even if the list answers many lookups", async () => {
+  it("reads each object of a list once, even if the list serves many lookups", async () => {
     let reads = 0;
     const events = Array.from({ length: 2_000 }, (_, index) => {
       const event = eventAbout("", index);
@@ -125,7 +125,7 @@ describe("the lookup reader", () => {
     expect(reading.warnings).toHaveLength(2);
   });
 
-  it("keeps an answer current while an object looks wrong, and reports only changes", async () => {
+  it("keeps a result current while an object looks wrong, and reports only changes", async () => {
     let events = [eventAbout("job", 1)];
     await using reading = new Reading(() => events);
     reading.hasSuspects = true;
@@ -138,7 +138,7 @@ describe("the lookup reader", () => {
     expect(reading.read("a", "job")).toHaveLength(2);
   });
 
-  it("forgets answers that are no longer needed", async () => {
+  it("forgets results that are no longer needed", async () => {
     await using reading = new Reading(() => []);
     reading.read("a", "job");
     await reading.clock.advance(1_000);

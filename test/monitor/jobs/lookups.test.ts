@@ -75,7 +75,7 @@ describe("lookups", () => {
     expect(live.states()).toEqual(["a quota-exceeded pending warning"]);
   });
 
-  it("delay a finding until the answer arrives", async () => {
+  it("delay a finding until the result arrives", async () => {
     const { uid } = addWithoutPods("a");
     rejectPod("a", uid);
     await cluster.settle({ advance: 600_000 });

@@ -26,7 +26,7 @@ interface Crowd {
   readonly requests: number;
 }
 
-/** Answers lists of events as the API server would, and calls `onRequest` for each page. */
+/** Responds to lists of events as the API server would, and calls `onRequest` for each page. */
 function eventServer(
   { namespaces, eventsPerPod }: Crowd,
   onRequest: () => void,

@@ -61,7 +61,7 @@ describe("lag bounds", () => {
     expect(lag(110, 40)).toMatchObject({ lowerBoundMs: 28_000, upperBoundMs: 40_000, eventsBehind: 1 });
   });
 
-  it("use a read with the event that was answered before the event arrived", () => {
+  it("use a read with the event that returned before the event arrived", () => {
     const { read, event, lag } = head();
     read(100, 0);
     read(110, 4, 5); // the event was committed, but arrives five seconds later
@@ -227,7 +227,7 @@ describe("a counterexample", () => {
     expect(lag(160, 30)).toMatchObject({ lowerBoundMs: 9_000, upperBoundMs: 10_000 });
   });
 
-  it("a read from before a restore that is answered after it", () => {
+  it("a read from before a restore that returns after it", () => {
     const { table, read, event, lag } = head();
     read(100, 0);
     event(150, 10);
@@ -242,7 +242,7 @@ describe("a counterexample", () => {
   });
 
   // The lower version does not mean a restore.
-  it("two concurrent reads that are answered in reverse order", () => {
+  it("two concurrent reads that return in reverse order", () => {
     const { table, read, lag } = head();
     read(100, 0);
     const both = table.newest;

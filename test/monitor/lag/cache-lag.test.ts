@@ -84,7 +84,7 @@ describe("the state of a cache", () => {
     expect(observe("abc", 1)).toMatchObject({ state: "unknown", message: 'resourceVersion "abc" is not a number' });
   });
 
-  it("is unknown while the head watch is in doubt", () => {
+  it("is unknown while the head watch is unreliable", () => {
     const { head, read, observe } = rig();
     expect(observe(100, 1)).toMatchObject({ state: "unknown", message: "the API server has not responded yet" });
     read(100, 0);
@@ -117,7 +117,7 @@ describe("the state of a cache", () => {
     expect(observe(110, 200).state).toBe("lagging");
   });
 
-  it("takes reads into account that were answered after the observation", () => {
+  it("takes reads into account that returned after the observation", () => {
     const { read, observe, status } = rig();
     read(100, 0);
     expect(observe(100, 40).state).toBe("unknown");
@@ -159,7 +159,7 @@ describe("a cache after a restore", () => {
     expect(observe(160, 21, 2)).toMatchObject({ state: "fresh", lowerBoundMs: 0 });
   });
 
-  it("is not in state rewind if it relisted while the head watch was in doubt", () => {
+  it("is not in state rewind if it relisted while the head watch was unreliable", () => {
     const { head, read, event, observe } = rig();
     read(100, 0);
     event(150, 5);

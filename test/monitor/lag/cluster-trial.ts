@@ -256,7 +256,7 @@ class ClusterTrial {
       this.#cacheDelayMs = 0;
       this.#informer.relist("rewind");
     }
-    if (status.lowerBoundMs === undefined) return; // in doubt, or in state "rewind"
+    if (status.lowerBoundMs === undefined) return; // unreliable, or in state "rewind"
     this.#recordCommits();
     const missed = this.#commits.find(
       (commit) => this.#selected.has(commit.key) && compareVersions(commit.version, version) === 1,

@@ -201,7 +201,7 @@ describe("a head watch", () => {
     ]);
   });
 
-  it("loses no event if its connection breaks, and is in doubt until the next read", async () => {
+  it("loses no event if its connection breaks, and is unreliable until the next read", async () => {
     const watch = await start();
     cluster.faults.breakWatches(resources.jobs);
     const versions = [addJob(), addJob()];

@@ -34,7 +34,7 @@ export interface Arrival {
 export interface SimulationResult {
   readonly traits: Traits;
   readonly scrapes: readonly Scrape[];
-  /** Scrapes while the head watch was in doubt. */
+  /** Scrapes while the head watch was unreliable. */
   readonly unreliable: number;
   /** Probes because of a suspected restore, although there was none. */
   readonly unnecessaryProbes: number;

@@ -143,7 +143,7 @@ class Simulation {
     }
   }
 
-  /** An API server answers a consistent read once it has caught up with etcd. */
+  /** An API server responds to a consistent read once it has caught up with etcd. */
   #readAt(sentAt: number, source: ReadSource, then?: () => void): void {
     const isSlow = source === "probe" && !this.#traits.healthy && this.#chance(0.8);
     const servedAt = sentAt + this.#between(0, isSlow ? 3_000 : 25);

@@ -77,8 +77,8 @@ const mutations: Readonly<Record<string, Rule>> = {
     ...point,
     lastArrival: point.firstArrival,
   })),
-  "a read counts from its answer": overReads((read) => ({ ...read, sentAt: read.respondedAt })),
-  "a read is answered when it is sent": overReads((read) => ({ ...read, respondedAt: read.sentAt })),
+  "a read counts from its response": overReads((read) => ({ ...read, sentAt: read.respondedAt })),
+  "a read returns when it is sent": overReads((read) => ({ ...read, respondedAt: read.sentAt })),
   "a read counts before the watch has passed it": over(({ view }) => ({
     ...view,
     position: view.reads.at(-1)?.version ?? view.position,
@@ -98,7 +98,7 @@ const mutations: Readonly<Record<string, Rule>> = {
     const bounds = lagBounds(scrape.view, { ...observation, sentAt: now, receivedAt: now });
     return { bounds, truth: scrape.truthLater };
   },
-  "a scrape is true when it is answered": (scrape, observation) => ({
+  "a scrape is true when it returns": (scrape, observation) => ({
     bounds: lagBounds(scrape.view, { ...observation, sentAt: observation.receivedAt }),
     truth: scrape.truth,
   }),

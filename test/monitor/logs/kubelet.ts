@@ -10,7 +10,7 @@ export interface Logs extends Transport {
   readonly paths: string[];
 }
 
-/** Answers requests for logs with a text or a status, and passes the others on. */
+/** Responds to requests for logs with a text or a status, and passes the others on. */
 export function withLogs(respond: (pod: string, path: string) => LogResponse, others?: Transport): Logs {
   const paths: string[] = [];
   return {

@@ -16,7 +16,7 @@ export function registerRoles(cluster: EmbeddedCluster): void {
 
 export interface Operator {
   readonly pod: string;
-  /** Changes the spec of its object, which it never answers. */
+  /** Changes the spec of its object, which it never reconciles. */
   change(): Promise<unknown>;
   /** Restarts its container. */
   restart(): void;
@@ -86,7 +86,7 @@ export interface Writer {
   readonly textAt: (at: number) => string;
 }
 
-/** Answers as a kubelet does: `tailLines` selects first, then `sinceTime`, and `limitBytes` cuts off the end. */
+/** Responds as a kubelet does: `tailLines` selects first, then `sinceTime`, and `limitBytes` cuts off the end. */
 export function logAt({ from, everyMs, textAt }: Writer, path: string, clock: Pick<Clock, "now">): string {
   const query = new URLSearchParams(path.split("?")[1]);
   const count = Math.floor((clock.now() - from) / everyMs) + 1;

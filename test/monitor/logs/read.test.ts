@@ -79,7 +79,7 @@ describe("reading a log", () => {
     expect([subject?.noLog, subject?.log?.excerpt?.length]).toEqual([noLog, noLog ? undefined : 2]);
   });
 
-  it("gives 1,000 logs two seconds together if the kubelet does not answer", async () => {
+  it("gives 1,000 logs two seconds together if the kubelet does not respond", async () => {
     const clock = new VirtualClock();
     const transport = withLogs((pod) => (pod === "0" ? "error: no disk" : "hangs"));
     const subjects = Array.from({ length: 1_000 }, (_, index) => subjectOf(`${index}`));

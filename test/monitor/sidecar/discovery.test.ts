@@ -28,7 +28,7 @@ beforeEach(async () => {
 });
 afterEach(() => cluster[Symbol.asyncDispose]());
 
-/** No controller answers them. */
+/** No controller reconciles them. */
 function addDeployments(): void {
   for (const name of ["a", "b"]) {
     const template = { metadata: { labels: { name } }, spec: { containers: [{ name: "main", image: "web" }] } };

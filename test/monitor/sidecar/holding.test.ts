@@ -22,7 +22,7 @@ async function reportsOf(sidecar: Rig): Promise<readonly unknown[]> {
 test.for([
   ["in the middle of a run", 16 + 11],
   ["after two runs", 2 * 16],
-] as const)("%s, metrics and answers are the same with and without holding", async ([, steps]) => {
+] as const)("%s, metrics and reports are the same with and without holding", async ([, steps]) => {
   await using cluster = await EmbeddedCluster.start();
   await cluster.settle({ advance: 1_000 });
   const runs = new Runs(cluster, "export");

@@ -29,7 +29,7 @@ async function blamedBy(sidecar: Rig): Promise<readonly string[]> {
     .toSorted();
 }
 
-/** Nothing answers a new Job and a changed Deployment for some minutes, while the watch cache has this lag. */
+/** Nothing reconciles a new Job and a changed Deployment for some minutes, while the watch cache has this lag. */
 async function unreconciled(lagMs: number, minutes: number): Promise<Rig> {
   const sidecar = await startSidecar(cluster);
   cluster.objects.create(deployments, { metadata: { name: "cart" }, spec: { replicas: 1 } });
@@ -45,7 +45,7 @@ async function unreconciled(lagMs: number, minutes: number): Promise<Rig> {
   return sidecar;
 }
 
-describe("objects without an answer", () => {
+describe("objects without a reconcile", () => {
   it("blame their controllers while the API server is up to date", async () => {
     await using sidecar = await unreconciled(0, 11);
     expect(await blamedBy(sidecar)).toEqual(["deployment", "job"]);

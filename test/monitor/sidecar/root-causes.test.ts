@@ -186,8 +186,8 @@ describe("a queued Job", () => {
   const localQueues = { ...version, kind: "LocalQueue", resource: "localqueues" };
 
   it.each([
-    ["follows from a Kueue that does not answer a change of its queue", 1, "queued by no-answer of kueue"],
-    ["has no cause while Kueue answers", 2, "queued"],
+    ["follows from a Kueue that does not reconcile a change of its queue", 1, "queued by no-answer of kueue"],
+    ["has no cause while Kueue reconciles", 2, "queued"],
   ])("%s", async (_, observedGeneration, finding) => {
     const workloads = { ...version, kind: "Workload", resource: "workloads" };
     for (const type of [workloads, localQueues]) cluster.register(type);

@@ -200,7 +200,7 @@ describe("the controllers on the status page", () => {
   const deployments = { group: "apps", version: "v1", kind: "Deployment", resource: "deployments", namespaced: true };
   const NAMES = ["cart", "checkout"];
 
-  /** Creates Deployments that their controller answers, and changes them. */
+  /** Creates Deployments that their controller reconciles, and changes them. */
   async function changeDeployments({ isReconciled = false, annotations = {} } = {}): Promise<void> {
     const patchAll = async (patch: object): Promise<void> => {
       for (const name of NAMES) cluster.objects.patch(deployments, name, patch);
@@ -242,14 +242,14 @@ describe("the controllers on the status page", () => {
   it.each([
     [false, /^Controller deployment /],
     [true, /^Job import /],
-  ])("with a failed Job, and a controller that answers: %s, has the headline %s", async (isReconciled, headline) => {
+  ])("with a failed Job, and a controller that reconciles: %s, has the headline %s", async (isReconciled, headline) => {
     await using sidecar = await startSidecar(cluster);
     addFailedJob();
     await changeDeployments({ isReconciled });
     expect(headlineOf(await pageOf(sidecar))).toMatch(headline);
   });
 
-  it("shows a controller as idle until it has answered", async () => {
+  it("shows a controller as idle until it has reconciled", async () => {
     await using sidecar = await startSidecar(cluster);
     expect(statusOf(await pageOf(sidecar))).toBe("calm idle");
     await changeDeployments({ isReconciled: true });
@@ -306,7 +306,7 @@ describe("the controllers on the status page", () => {
     expect(await pageOf(sidecar, `/?finding=kube-system/Lease/${name}/stale-lock`)).toContain("Read the lease.");
   });
 
-  it("lists a silenced controller, but does not answer with it", async () => {
+  it("lists a silenced controller, but does not make it the headline", async () => {
     await using sidecar = await startSidecar(cluster);
     await changeDeployments({ annotations: { "stalewatch.dev/silence": "no-answer=2999-12-31" } });
     const page = await pageOf(sidecar);

@@ -131,7 +131,7 @@ describe("a pod without a node", () => {
 
 describe("the pods of Jobs say the same about the scheduler as in a watch of their own", () => {
   it.each([{ namespaces: [] }, { namespaces: ["shop", "bank"] }])(
-    "while they wait and get an answer, in $namespaces",
+    "while they wait and get a reaction, in $namespaces",
     async (options) => {
       await addPod("running", OF_JOB, { nodeName: "node-1" });
       await using both = await startBoth(options);
@@ -217,7 +217,7 @@ describe("the cached pods of Jobs", () => {
   it.each([
     { isBound: true, finding: null, waiting: 0 },
     { isBound: false, finding: { severity: "warning" }, waiting: 1 },
-  ])("do not blame the scheduler for an answer that their watch has missed: $isBound", async ({ isBound, ...row }) => {
+  ])("do not blame the scheduler for a reaction that their watch has missed: $isBound", async ({ isBound, ...row }) => {
     await using sidecar = await startSidecar(cluster, { probeIntervalMs: 0 });
     await showScheduler();
     await addPod("a");

@@ -121,7 +121,7 @@ describe("the cache of pods in kube-scheduler", () => {
   });
 });
 
-/** Answers consistent reads that time out as the feature gate ConsistentListFromCacheSkipTimeoutFallback does. */
+/** Responds to consistent reads that time out as the feature gate ConsistentListFromCacheSkipTimeoutFallback does. */
 function refusing(inner: Transport): Transport {
   return {
     close: () => inner.close(),

@@ -115,7 +115,7 @@ test.each([
 });
 
 test.each([{}, { name: "e2e-btf7q" }, { owner: "e2e-btf7q" }, { selector: "team=a" }])(
-  "summaries give the same answer to %j",
+  "summaries give the same report to %j",
   async (query) => {
     const done = runOf("e2e-btf7q", 0, complete(95));
     const pods = [succeededPod(done), succeededPod(runOf("deleted", 0, {}))];

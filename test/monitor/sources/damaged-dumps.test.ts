@@ -51,7 +51,7 @@ function ask(command: string, path: string, ...flags: string[]) {
   return stalewatch(command, "-f", path, `--at=${new Date(NOW).toISOString()}`, "--exit-code", ...flags);
 }
 
-/** Undefined if the answer says that it is incomplete, or refuses. */
+/** Undefined if the report says that it is incomplete, or refuses. */
 async function verdictOf(command: string, text: string): Promise<string | undefined> {
   const { out } = await ask(command, fileOf(Buffer.from(text)), "-o=json");
   const { findings, controllers, counts, unread = [{ required: true }] } = out === "" ? ({} as Item) : JSON.parse(out);
@@ -104,7 +104,7 @@ const textOf = (items: readonly Item[]): string =>
 
 describe.each(["jobs", "controllers"])("stalewatch %s", (command) => {
   it.each(Object.entries({ ...HARMLESS, Slack: OTHERS["Slack"] as (text: string) => string }))(
-    "gives the clean answer with %s",
+    "gives the clean report with %s",
     async (_, damage) => {
       const clean = await verdictOf(command, textOf(ITEMS));
       expect(clean).toMatch(/warning|critical/);
@@ -112,7 +112,7 @@ describe.each(["jobs", "controllers"])("stalewatch %s", (command) => {
     },
   );
 
-  it("gives the clean answer with any damages, or says that it is incomplete", async () => {
+  it("gives the clean report with any damages, or says that it is incomplete", async () => {
     const { "a cut before the last status": cut, ...later } = OTHERS;
     const damages = fc.subarray([cut as (text: string) => string, ...Object.values(HARMLESS), ...Object.values(later)]);
     const property = fc.asyncProperty(fc.shuffledSubarray(ITEMS, { minLength: 4 }), damages, async (items, chosen) => {

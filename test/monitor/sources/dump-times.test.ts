@@ -88,7 +88,7 @@ describe("a dump of a live cluster", () => {
   it.each([
     ["healthy", "succeeds 10s", 0],
     ["stuck", "image-pull-fails", 1],
-  ])("has the same answer as the %s cluster had, whenever it is evaluated", async (_, fate, findings) => {
+  ])("has the same report as the %s cluster had, whenever it is evaluated", async (_, fate, findings) => {
     await using cluster = await EmbeddedCluster.start();
     const { clock, objects } = cluster;
     simulateJobs(cluster);

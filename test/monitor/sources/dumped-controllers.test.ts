@@ -73,7 +73,7 @@ describe("the controllers in a dump", () => {
     expect(report.controllers[0]?.waitingObjects[0]).toMatchObject({ ageSeconds: 59 });
   });
 
-  it("are unknown without managedFields, and the answer says how to get them", async () => {
+  it("are unknown without managedFields, and the report says how to get them", async () => {
     const report = await reportFor([deployment("a", 1, {}), deployment("b", 1, {}), manager]);
     expect(rows(report)).toEqual(["deployment unknown 2"]);
     expect(report.unread).toMatchObject([{ what: "deployments.apps", required: true }]);

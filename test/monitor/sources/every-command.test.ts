@@ -99,7 +99,7 @@ describe("the Jobs in a recording", () => {
     expect([code, err]).toEqual([1, expect.stringContaining("ends in the middle of a list")]);
   });
 
-  it("make the answer for a dump next to it incomplete", async () => {
+  it("make the report for a dump next to it incomplete", async () => {
     const dump = { "a.json": jsonList([doneJob("a")]) };
     expect((await jobs("-f", folderOf(dump))).code).toBe(0);
     const { code, err } = await jobs("-f", folderOf({ ...dump, "r.ndjson": recording }));

@@ -23,7 +23,7 @@ const problemsOf = (dump: Dump): string[] => dump.notes().map(({ line, message }
 const linesOf = (lines: readonly unknown[]): string => lines.map((line) => `${JSON.stringify(line)}\n`).join("");
 
 describe.each(FILE_FORMS)("with %s", (_, save) => {
-  it("a dump gives the same answer", async () => {
+  it("a dump gives the same report", async () => {
     const documents = objects.map((object) => stringify(object));
     const layouts = [
       yamlList(objects),
@@ -36,7 +36,7 @@ describe.each(FILE_FORMS)("with %s", (_, save) => {
     for (const text of layouts) expect(reportOf(await dumpOf(save(text), 256))).toEqual(CLEAN);
   });
 
-  it("a recording gives the same answer", async () => {
+  it("a recording gives the same report", async () => {
     const path = fileOf(save(linesOf([listed(0, objects), end(20)])));
     const { recording } = await readDumpOrRecording({ paths: [path], stdin: Readable.from([]), now: 0 });
     expect(recording).toMatchObject({

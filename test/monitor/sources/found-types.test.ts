@@ -434,7 +434,7 @@ describe("watches of the types without a profile", () => {
   });
 
   it.each([
-    { change: "an answer", patch: { status: { observedGeneration: 1 } }, isConfirmed: false },
+    { change: "a reconcile", patch: { status: { observedGeneration: 1 } }, isConfirmed: false },
     {
       change: "the start of work",
       patch: { status: { conditions: [{ type: "Reconciling", status: "True" }] } },

@@ -28,7 +28,7 @@ describe("the routine list of a workload's pods", () => {
     { ...USUAL, when: "after ten minutes", afterMs: 10 * MINUTE, isNew: true },
     { ...USUAL, when: "if its pod waits", state: "waiting", isNew: true },
     { ...USUAL, when: "for a problem", isRoutine: false, isNew: true },
-    { ...USUAL, when: "if its pod is in doubt", isUncertain: true, isNew: true },
+    { ...USUAL, when: "if its pod is uncertain", isUncertain: true, isNew: true },
   ])("is repeated $when: $isNew", async ({ state, afterMs, isRoutine, isUncertain, isNew }) => {
     const status = { containerStatuses: [{ name: "main", state: { [state]: {} } }] };
     const spec = { containers: [{ name: "main", image: "a" }] };

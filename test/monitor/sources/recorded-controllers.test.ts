@@ -104,7 +104,7 @@ describe("the controllers in a recording", () => {
   it.each([
     [false, "critical"],
     [true, "unknown"],
-  ])("are not blamed for answers that the recorder may have missed (forbidden: %s)", async (isForbidden, status) => {
+  ])("are not blamed for reactions that the recorder may have missed (forbidden: %s)", async (isForbidden, status) => {
     await using cluster = await clusterWithWidgets();
     const { path, notes } = await recorded(cluster, async () => {
       for (const act of [create, reconcile, change]) {
@@ -159,7 +159,7 @@ describe("the controllers in a recording", () => {
 
   const old = [listed(0, [doneJob("a")]), end(1)];
 
-  it("are only those of Jobs if it is old, and the answer says so", async () => {
+  it("are only those of Jobs if it is old, and the report says so", async () => {
     const { controllers, unread } = await reportAt(recordingFile(old));
     expect(controllers).toMatchObject([{ name: "job", status: "ok" }]);
     expect(unread).toMatchObject([{ what: "profiles", required: false }]);

@@ -10,7 +10,7 @@ import { json, ScriptedTransport } from "../../runtime/kube/scripted-transport.t
 import { folderOf } from "./files.ts";
 import type { Line } from "./recordings.ts";
 
-/** Answers of an API server that has only Jobs. */
+/** Responses of an API server that has only Jobs. */
 export interface JobsOnly {
   /** Has this type in place of Jobs. */
   readonly resource?: Resource;

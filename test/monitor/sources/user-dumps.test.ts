@@ -48,7 +48,7 @@ describe("an archive", () => {
     ["tar.gz", async (files) => gzipSync(await tar(files))],
     ["tar.xz", xz],
     ["zip", zip],
-  ])("in the format %s gives the same answer as its folder", async (_, archive) => {
+  ])("in the format %s gives the same report as its folder", async (_, archive) => {
     const expected = await run("-f", folderOf(MUST_GATHER));
     expect(expected.out).toMatch(/ warning +16m +image-pull [^]*\(timestamp file\)/);
     expect(await run("-f", fileOf(await archive(MUST_GATHER)))).toEqual(expected);
@@ -197,7 +197,7 @@ describe("a compressed file that is cut", () => {
     ["a.tar.gz", async () => gzipSync(await tar(MUST_GATHER))],
     ["a.tar.xz", xz],
     ["a.zip", () => zip(MUST_GATHER)],
-  ])("at any byte never gives a complete answer (%s)", async (name, content) => {
+  ])("at any byte never gives a complete report (%s)", async (name, content) => {
     const whole = await content();
     const isComplete = async (length: number): Promise<boolean> => {
       return (await dumpAt(folderOf({ [name]: whole.subarray(0, length) }))).unread.list().length === 0;

@@ -2,7 +2,7 @@ import { expect } from "vitest";
 import { renderRecommendation } from "../../../src/cli/tables/tune.ts";
 import type { Recommendation } from "../../../src/runtime/tuning/index.ts";
 
-/** Checks that the fields of an answer agree with each other, and with its text. */
+/** Checks that the fields of a recommendation agree with each other, and with its text. */
 export function expectAgreement(advice: Recommendation): void {
   const { remedy, decision, changes, guesses, apply, workers, inputs } = advice;
   const text = renderRecommendation(advice).replaceAll(/\s+/g, " ");

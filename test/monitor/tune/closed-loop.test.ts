@@ -25,7 +25,7 @@ function randomSetup(random) {
   };
 }
 
-/** Does what the answer says. Undefined if it says nothing that can be set. */
+/** Does what the recommendation says. Undefined if it says nothing that can be set. */
 function followed(setup, advice) {
   if (advice.decision === "lengthen-interval") return withIntervals(setup, advice);
   if (advice.workers !== null) return { ...setup, workers: advice.workers };
@@ -37,7 +37,7 @@ function followed(setup, advice) {
   return { ...setup, intervals: { Drift: longer(setup.intervals.Drift), Health: longer(setup.intervals.Health) } };
 }
 
-/** Plain controller-runtime does not export these, so the answer may ask for them. */
+/** Plain controller-runtime does not export these, so the recommendation may ask for them. */
 async function adviceFor(controller, setup) {
   const advice = await controller.tune();
   if (advice.decision === "change" && advice.guesses.length > 0)
@@ -91,7 +91,7 @@ function demandingSetup(random, hasPackage) {
   };
 }
 
-/** Confirms what the answer has guessed or asks for, as a user would. */
+/** Confirms what the recommendation has guessed or asks for, as a user would. */
 async function confirmedAdvice(controller, { budget, period, intervals }) {
   const goals = budget
     ? { callsQuery: "cloud_calls_total{}", callBudgetPerSecond: budget, callBudgetWindowSeconds: 3_600 }
@@ -102,7 +102,7 @@ async function confirmedAdvice(controller, { budget, period, intervals }) {
   return controller.tune({ ...goals, syncPeriodSeconds: period, requeueAfterSeconds: intervals.Drift || undefined });
 }
 
-/** Applies only what the answer offers to paste. */
+/** Applies only what the recommendation offers to paste. */
 function pasted(setup, { changes, remedy }) {
   if (remedy === "use-priority-queue") return { ...setup, hasPriorities: true };
   const next = { ...setup };
@@ -181,7 +181,7 @@ function faultySetup(random, fault) {
   return { ...usual, hasPriorities: pick(true, false), hasPackage: pick(true, true, false), ...FAULTS[fault](pick) };
 }
 
-/** Does what the answer says, beginning with its checks. Each fix works only on the fault that the answer names. */
+/** Does what the recommendation says, beginning with its checks. Each fix works only on the fault that the recommendation names. */
 function fixed(setup, { remedy, checkFirst, ledger, workers }) {
   const isTold = (wanted, check) => remedy === wanted || checkFirst.some((text) => text.includes(check));
   if (setup.objects.some(({ loops }) => loops) && isTold("skip-own-writes", "hot loop"))

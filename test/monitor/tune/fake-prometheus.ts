@@ -14,7 +14,7 @@ const METRICS: Readonly<Record<string, keyof QueueScrape>> = {
   controller_runtime_reconcile_errors_total: "errors",
 };
 
-/** The samples of one queue in the answer to a query. */
+/** The samples of one queue in the response to a query. */
 export function samplesOf(
   query: string,
   at: number,
@@ -33,7 +33,7 @@ export function samplesOf(
   return counter ? history.map((scrape) => [scrape.atSeconds, scrape[counter] ?? 0]) : [];
 }
 
-/** Answers the queries of `tune` about these queues. */
+/** Responds to the queries of `tune` about these queues. */
 export function fakePrometheus(queues: readonly Queue[]): RequestListener {
   return ({ url = "" }, response) => {
     const parameters = new URL(url, "http://a").searchParams;

@@ -27,7 +27,7 @@ describe("the history of a controller", () => {
     ["with restarts", [[...life(0, 5_010), ...life(5_010, 990), ...life(6_000, 8_400)]]],
     ["with a new pod", [life(0, 5_010), life(5_100, 9_300)]],
     ["with missed scrapes", [life(0, 14_400).filter((_, at) => at % 97 !== 40)]],
-  ])("%s gives the same inputs and answer", (_, instances) => {
+  ])("%s gives the same inputs and result", (_, instances) => {
     const advice = recommend("orders", measureHistory(instances, {}));
     expect(advice.inputs).toMatchObject({
       objects: near(3_000),

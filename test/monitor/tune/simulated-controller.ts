@@ -1,4 +1,4 @@
-// A Go controller in virtual time, and a Prometheus that answers the queries of `tune` about it. It shares no formula with the product.
+// A Go controller in virtual time, and a Prometheus that responds to the queries of `tune` about it. It shares no formula with the product.
 import { measureWithPrometheus } from "../../../src/monitor/tune/index.ts";
 import { KeyedHeap } from "../../../src/runtime/base/index.ts";
 import { inputsFrom, recommend } from "../../../src/runtime/tuning/index.ts";
@@ -269,7 +269,7 @@ export function objectsOf(count, seconds, interval) {
   return Array.from({ length: count }, () => ({ seconds, interval }));
 }
 
-/** The setup with the longer intervals of an answer. */
+/** The setup with the longer intervals of a recommendation. */
 export function withIntervals(setup, { intervals }) {
   const next = { ...setup, intervals: { ...setup.intervals } };
   for (const { cause, name, recommendedSeconds } of intervals) {

@@ -24,11 +24,11 @@ interface Watch {
   isSilent: boolean;
 }
 
-/** An HTTPS proxy for the API server with admin permissions. It can delay, block or break the watches of some resource types, and delay all other answers. */
+/** An HTTPS proxy for the API server with admin permissions. It can delay, block or break the watches of some resource types, and delay all other responses. */
 export class DelayingProxy implements AsyncDisposable {
   /** Delay of current and future watches. Chunks that are already waiting keep their time. */
   delayMs: number;
-  /** Delay of the answers to all requests except watches. */
+  /** Delay of the responses to all requests except watches. */
   responseDelayMs = 0;
   readonly #held: readonly string[];
   readonly #upstream: URL;
@@ -71,7 +71,7 @@ export class DelayingProxy implements AsyncDisposable {
     for (const watch of this.#watches) watch.isSilent = true;
   }
 
-  /** Breaks all connections, and answers every request with this status until `accept` is called. */
+  /** Breaks all connections, and responds to every request with this status until `accept` is called. */
   refuse(status: number, headers: ExchangeResponse["headers"] = {}): void {
     this.#refusal = { status, headers };
     this.#proxy.closeConnections();

@@ -96,7 +96,7 @@ export class RealCluster extends ClusterAccess implements AsyncDisposable {
     for (const server of this.apiServers) await server.kill();
   }
 
-  /** Stops each API server without ending it: connections stay open, but nobody answers. */
+  /** Stops each API server without ending it: connections stay open, but nobody responds. */
   freezeApiServer(): void {
     for (const server of this.apiServers) server.signal("SIGSTOP");
   }
@@ -205,7 +205,7 @@ export class RealCluster extends ClusterAccess implements AsyncDisposable {
     await this.#etcd?.kill();
   }
 
-  /** Starts etcd on its port and waits until it answers. */
+  /** Starts etcd on its port and waits until it responds. */
   async startEtcd(): Promise<void> {
     this.#etcd = new Daemon({
       name: "etcd",

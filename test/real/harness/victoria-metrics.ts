@@ -12,7 +12,7 @@ export interface Point {
   readonly value: number | "stale";
 }
 
-/** A VictoriaMetrics server that answers with all that was written before, and its vmalert. */
+/** A VictoriaMetrics server that responds with all that was written before, and its vmalert. */
 export class VictoriaMetrics implements AsyncDisposable {
   readonly url: string;
   readonly #directory: string = mkdtempSync(join(tmpdir(), "stalewatch-victoria-"));

@@ -15,7 +15,7 @@ type Scenario = (namespace: NodeNamespace) => Promise<void>;
 
 const KUEUE = "/apis/kueue.x-k8s.io/v1beta2";
 
-/** installation.test.ts runs these in the faults that they cure. */
+/** installation.test.ts runs these in the faults that they fix. */
 const CONTROLLER_FIXES = ["grantPermission", "raiseMemoryLimit", "restartWorkload", "undoRollout"];
 
 /** The long suite wait-faults runs these after Helm has failed. */

@@ -103,14 +103,14 @@ describe("stalewatch wait", () => {
       await namespace.createJob("migrate", { main: { resources: { requests: { memory: "1Pi" } } } });
       const isUnplaced = async (): Promise<boolean> => JSON.stringify(await namespace.pods()).includes("Unschedulable");
       await eventually("no node fits the pod", isUnplaced, PATIENCE);
-      // If a busy API server is silent for these seconds, the right answer is another one.
+      // If a busy API server is silent for these seconds, the right result is another one.
       const attempt = async () => {
         using wait = startWait(namespace, "--timeout=6s");
         const result = await wait.result();
         return !result.output.includes("is not up to date") && result;
       };
       const output = expect.stringMatching(/unschedulable[^]*Next:[^]*Timed out after 6s/);
-      expect(await eventually("the API server answers throughout", attempt, PATIENCE)).toEqual({ exit: 10, output });
+      expect(await eventually("the API server responds throughout", attempt, PATIENCE)).toEqual({ exit: 10, output });
     });
 
     test("with 1 at the timeout if the Job does not exist", async ({ expect }) => {

@@ -13,7 +13,7 @@ function startBeforeRestore(): Promise<void> {
   return rig.started(50, [object("kept", 20), object("lost", 40), object("rewritten", 25)]);
 }
 
-/** Fails the watch, and answers the read of the current version after the delay. */
+/** Fails the watch, and responds to the read of the current version after the delay. */
 async function failAgain(error: Error, version: string): Promise<void> {
   rig.server.lastWatch.fail(error);
   await rig.clock.advance(4_000);

@@ -24,7 +24,7 @@ export class Rig implements AsyncDisposable {
     this.informer.addHandler((event) => this.events.push(describe(event)));
   }
 
-  /** Starts the informer. Unless `streams`, rejects WatchList, so that the test can answer a paged list. */
+  /** Starts the informer. Unless `streams`, rejects WatchList, so that the test can respond to a paged list. */
   async start(options: { streams?: boolean } = {}): Promise<void> {
     this.#running = this.informer.run({ signal: this.#stop.signal });
     await this.rest();
@@ -33,14 +33,14 @@ export class Rig implements AsyncDisposable {
     this.lines.length = 0;
   }
 
-  /** Starts the informer and answers its first list. */
+  /** Starts the informer and responds to its first list. */
   async started(version: number, items: readonly KubeObject[] = []): Promise<void> {
     await this.start();
     await this.respond(String(version), items);
     this.events.length = 0;
   }
 
-  /** Answers the last list. Like `send` and `failWatch`, waits until the informer has reacted. */
+  /** Responds to the last list. Like `send` and `failWatch`, waits until the informer has reacted. */
   respond(version: string, items: readonly KubeObject[]): Promise<void> {
     this.server.lastList.respond(version, items);
     return this.rest();

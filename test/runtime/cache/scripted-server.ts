@@ -12,7 +12,7 @@ import {
 
 type Chunk = readonly WatchEvent<KubeObject>[];
 
-/** A list request, which the test answers. */
+/** A list request, which the test responds to. */
 export class ListCall {
   readonly options: ListOptions;
   readonly #pages = new Pushed<ListPage<KubeObject>>();
@@ -79,7 +79,7 @@ export class WatchCall {
   }
 }
 
-/** An API server whose test answers each request. */
+/** An API server whose test responds to each request. */
 export class ScriptedServer implements ListerWatcher {
   readonly lists: ListCall[] = [];
   readonly watches: WatchCall[] = [];

@@ -193,7 +193,7 @@ describe("whenServed", () => {
     stop.abort();
   });
 
-  it("keeps asking while the API server does not answer", async () => {
+  it("keeps asking while the API server does not respond", async () => {
     await using cluster = await EmbeddedCluster.start();
     const stop = new AbortController();
     cluster.faults.unreachable(true);

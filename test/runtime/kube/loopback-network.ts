@@ -46,7 +46,7 @@ export class LoopbackNetwork implements AsyncDisposable {
   clientLogin: "header" | "form" = "header";
   /** Replaces the token endpoint that the provider publishes. */
   tokenEndpoint: string | undefined;
-  /** Runs before the provider answers a request for tokens. */
+  /** Runs before the provider responds to a request for tokens. */
   onRefresh: () => void = () => {};
   /** The proxies reject each connection. */
   refusesLogin = false;
@@ -131,7 +131,7 @@ export class LoopbackNetwork implements AsyncDisposable {
     else this.#pass(socket, url, `${kind}${loginIn(headers)}`, "HTTP/1.1 200 OK\r\n\r\n");
   }
 
-  /** RFC 1928 and RFC 1929. A client waits for each answer, so each read is one message. */
+  /** RFC 1928 and RFC 1929. A client waits for each response, so each read is one message. */
   async #socks(socket: Socket): Promise<void> {
     const read = async (): Promise<Buffer> => ((await once(socket, "data")) as [Buffer])[0];
     const hasLogin = (await read()).subarray(2).includes(2);

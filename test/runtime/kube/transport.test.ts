@@ -256,7 +256,7 @@ describe("a response body with a read interval", () => {
 });
 
 describe("a watch without events", () => {
-  it("stays open while the API server answers pings over one other connection", async () => {
+  it("stays open while the API server responds to pings over one other connection", async () => {
     await using watch = await openWatch();
     for (let pings = 0; pings < 3; pings += 1) {
       await watch.clock.advance(8_000);
@@ -279,7 +279,7 @@ describe("a watch without events", () => {
   it.each([
     ["no response", "rejected"],
     ["its headers", "fulfilled"],
-  ])("keeps a read from the end of the interruption only if it was answered: %s", async (received, status) => {
+  ])("keeps a read from the end of the interruption only if it got a response: %s", async (received, status) => {
     let pings = 0;
     const late = Promise.withResolvers<ServerResponse>();
     await using server = await LoopbackServer.start(({ url }, response) => {
@@ -307,7 +307,7 @@ describe("a watch without events", () => {
     expect(await outcome).toMatchObject([{ status }]);
   });
 
-  it("also fails if its last data arrived while the unanswered ping was in progress", async () => {
+  it("also fails if its last data arrived while the lost ping was in progress", async () => {
     let pings = 0;
     await using server = await LoopbackServer.start(({ url }, response) => {
       if (url !== "/livez") response.write("first");

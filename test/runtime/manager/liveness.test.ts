@@ -47,7 +47,7 @@ it("doesn't fail without a hung reconcile", async () => {
   expect(await probe(false)).toBeUndefined();
 });
 
-it.each([503, 429, 403, 404])("doesn't fail while the API server answers with %i", async (status) => {
+it.each([503, 429, 403, 404])("doesn't fail while the API server responds with %i", async (status) => {
   expect(await probe(true, ({ faults }) => faults.failRequests({ match: {}, status }))).toBeUndefined();
 });
 

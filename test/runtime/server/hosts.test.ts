@@ -12,7 +12,7 @@ function listen(address: string, metricsSecure?: boolean): Promise<ListenerUrls>
   return openForTest({ metrics: settings, health: settings, status: settings }, { security });
 }
 
-/** Sends these first lines of a request, and returns the status line and the last line of the answer. */
+/** Sends these first lines of a request, and returns the status line and the last line of the response. */
 async function ask(url: string | undefined, ...lines: readonly string[]): Promise<readonly (string | undefined)[]> {
   using client = await RawClient.open(url ?? "");
   client.write([...lines, "Authorization: Bearer valid", "Connection: close", "", ""].join("\r\n"));
@@ -83,7 +83,7 @@ describe("a listener on a loopback address", () => {
 it.each([
   ["that needs tokens", "127.0.0.1:0", true],
   ["on all addresses", ":0", false],
-])("a listener %s answers requests for any host", async (_name, address, metricsSecure) => {
+])("a listener %s responds to requests for any host", async (_name, address, metricsSecure) => {
   const { metrics } = await listen(address, metricsSecure);
   expect(await ask(metrics, "GET /metrics HTTP/1.1", "Host: metrics.example")).toEqual(ALLOWED);
 });

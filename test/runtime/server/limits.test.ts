@@ -66,7 +66,7 @@ const protocols = [
 ] as const;
 
 describe.each(protocols)("a client over %s", (_protocol, address) => {
-  it("gets answers to two pipelined requests, one after the other", async () => {
+  it("gets responses to two pipelined requests, one after the other", async () => {
     const served = await serve({ address });
     const client = await served.connect("metrics");
     client.send({ path: "/metrics", headers: { ...TOKEN, accept: "one" } });
@@ -76,7 +76,7 @@ describe.each(protocols)("a client over %s", (_protocol, address) => {
     expect(served.rendered).toEqual(["one 1", "two 2"]);
   });
 
-  it("gets both answers if it sends the second request while the first answer waits to be read", async () => {
+  it("gets both responses if it sends the second request while the first response waits to be read", async () => {
     const served = await serve({ address, size: 8 * MIB });
     const client = await served.connect("metrics");
     client.send({ path: "/metrics", headers: TOKEN });
@@ -110,7 +110,7 @@ describe.each(protocols)("a client over %s", (_protocol, address) => {
     expect(closedLines(served)).toEqual([{ listener: "health", reason: "too many pipelined requests", count: 1 }]);
   });
 
-  it("that does not read its answer is disconnected after a minute", async () => {
+  it("that does not read its response is disconnected after a minute", async () => {
     const served = await serve({ address, size: 16 * MIB });
     const client = await served.connect("metrics");
     client.send({ path: "/metrics", headers: TOKEN });

@@ -9,7 +9,7 @@ interface RequestOptions {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-/** A client that does what HTTP libraries avoid: it stays idle, pipelines, or does not read answers. */
+/** A client that does what HTTP libraries avoid: it stays idle, pipelines, or does not read responses. */
 export class RawClient implements Disposable {
   readonly #socket: Socket;
   readonly #closed: Promise<void>;
@@ -43,12 +43,12 @@ export class RawClient implements Disposable {
     this.#socket.write(text);
   }
 
-  /** Resolves when an answer has started to arrive, which is not read yet, or when the connection is closed. */
+  /** Resolves when a response has started to arrive, which is not read yet, or when the connection is closed. */
   async responding(): Promise<void> {
     await Promise.race([new Promise<void>((resolve) => this.#socket.once("readable", () => resolve())), this.#closed]);
   }
 
-  /** Reads answers until their text ends with `end` or the connection is closed. Returns the text. */
+  /** Reads responses until their text ends with `end` or the connection is closed. Returns the text. */
   async read(end?: string): Promise<string> {
     const chunks: Buffer[] = [];
     const found = new Promise<void>((resolve) => {

@@ -230,7 +230,7 @@ describe("reviews", () => {
     expect(errors()).toHaveLength(2);
   });
 
-  it("that get no answer fail after 5 seconds, while earlier decisions hold", async () => {
+  it("that get no response fail after 5 seconds, while earlier decisions hold", async () => {
     const real = reviewer();
     const { promise: asked, resolve: onAsked } = Promise.withResolvers<void>();
     let isDown = false;

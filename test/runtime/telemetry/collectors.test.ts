@@ -76,7 +76,7 @@ it.each([
   expect(await examineCollectors(`127.0.0.1:${server.address().port}`)).toMatchObject(results);
 });
 
-it("doctor ignores another program that answers on the port of the sidecar", async () => {
+it("doctor ignores another program that responds on the port of the sidecar", async () => {
   await using server = createServer((_, response) => response.end('{"collectors":[null]}'));
   await once(server.listen(0, "127.0.0.1"), "listening");
   expect(await examineCollectors(`127.0.0.1:${server.address().port}`)).toEqual([]);

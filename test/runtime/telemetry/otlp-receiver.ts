@@ -57,7 +57,7 @@ export class OtlpReceiver implements AsyncDisposable {
   readonly resource: Record<string, unknown> = {};
   /** Status of all responses. */
   status = 200;
-  /** Set, it takes connections and never answers. */
+  /** Set, it takes connections and never responds. */
   mute = false;
   readonly #server: Server;
 

@@ -295,7 +295,7 @@ describe("a collector that fails", () => {
     ]);
   });
 
-  it("is logged if it does not answer before the end of the shutdown", async () => {
+  it("is logged if it does not respond before the end of the shutdown", async () => {
     await using receiver = await OtlpReceiver.start();
     receiver.mute = true;
     const endpoint = receiver.url;

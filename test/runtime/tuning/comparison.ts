@@ -22,7 +22,7 @@ export function compare(count: number, seed: number): readonly Comparison[] {
   });
 }
 
-/** The periods are near the drain time, where the answer is hardest. */
+/** The periods are near the drain time, where the outcome is hardest to predict. */
 function randomController(random: Random): Pick<Comparison, "workload" | "periodSeconds"> {
   const between = (low: number, high: number): number => low * (high / low) ** random();
   const objects = Math.round(between(200, 3_000));

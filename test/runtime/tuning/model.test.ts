@@ -13,7 +13,7 @@ test("the model agrees with a simulation of the real queue, and recognizes every
   expect(recognized).toBe(overloaded);
 });
 
-test("a simulation answers if there are few objects per worker", () => {
+test("a simulation decides if there are few objects per worker", () => {
   const workload: Workload = {
     objects: 11,
     workers: 10,

@@ -7,7 +7,7 @@ import {
   withProcessPeriod,
 } from "../../../src/runtime/tuning/index.ts";
 
-/** The answers for a controller whose resync takes 100 s of its period of 60 s, and for a light one. */
+/** The recommendations for a controller whose resync takes 100 s of its period of 60 s, and for a light one. */
 function adviceFor(light: Partial<Values>, heavy: Partial<Values> = {}): ProcessRecommendation[] {
   const process = Object.entries({ heavy: { objects: 100, ...heavy }, light }).map(([name, values]) => {
     const inputs = inputsFrom("flag", {

@@ -16,7 +16,7 @@ export interface Problem {
   readonly related: readonly Group[];
   /** Gives the row its status. */
   readonly worst: Finding;
-  /** The cause, if it is too young to be listed itself. */
+  /** The root cause, if it's still pending and therefore isn't listed itself. */
   readonly pendingCause?: PendingProblem;
   /** Another row has the cause. */
   readonly isEffect: boolean;

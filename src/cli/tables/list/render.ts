@@ -1,4 +1,4 @@
-// The list of findings: its count, its rows, the next step and the young problems.
+// The list of findings: its count, its rows, the next step and the pending problems.
 import { oneLine, pluralize } from "../../../runtime/base/index.ts";
 import { keyOf } from "../../../runtime/kube/index.ts";
 import type { Finding } from "../../../monitor/findings/index.ts";
@@ -92,7 +92,7 @@ export function renderRepeating({ repeating = [] }: JobsReport, { width }: Pick<
     : "";
 }
 
-/** The same exit code is the same cause only for runs of one CronJob. A young problem has no owner, but a run has its name. */
+/** The same exit code is the same cause only for runs of one CronJob. A pending problem has no owner, but a run has its name. */
 function hasSameCause(pending: PendingProblem, { cause, message, object, owner }: Finding): boolean {
   const { namespace, name } = pending.object;
   const isSameCronJob =

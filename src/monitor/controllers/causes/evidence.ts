@@ -80,9 +80,9 @@ interface ProblemScope {
   readonly since: number;
   /** The affected objects, as NAMESPACE/NAME or NAME. */
   readonly objects: ReadonlySet<string>;
-  /** The last answer to an object of their type. */
+  /** The last reconcile to an object of their type. */
   readonly lastReconcileAt: number;
-  /** The last write of their status before they began to wait. If all objects of the type wait, no answer is left to see, but this is. */
+  /** The last write of their status before they began to wait. If all objects of the type wait, this is the only trace of an earlier reconcile. */
   readonly lastStatusAt: number;
 }
 
@@ -128,7 +128,7 @@ function belongsTo(trouble: ProblemScope, evidence: CauseEvidence): boolean {
   const { about, firstAt = Number.POSITIVE_INFINITY, mayBeOlder, lastAt, report } = evidence;
   if (lastAt < trouble.since - SLACK_MS) return false;
   if (namesObjectOf(trouble, evidence)) return true;
-  // A refusal or an unclear error is not the cause if the program has answered since it began.
+  // A refusal or an unclear error is not the cause if the program has reconciled since it began.
   if ((report || about === "unknown") && trouble.lastReconcileAt > firstAt + SLACK_MS) return false;
   // An unclear error has not kept it from working on these objects either. A refusal may have: a timer also writes without a watch.
   if (!report && about === "unknown" && trouble.lastStatusAt > firstAt + SLACK_MS) return false;

@@ -1,4 +1,4 @@
-// Raises a finding for a program that answers each new object with a failure. A user's mistakes look the same, so its log must confirm it.
+// Raises a finding for a program that marks every new object as failed. A user's mistakes look the same, so its log must confirm it.
 import { keyOf } from "../../../runtime/kube/index.ts";
 import type { Digest } from "../../profiles/index.ts";
 import type { ControllerObjects } from "../row.ts";

@@ -13,7 +13,7 @@ import type { ProgramFacts } from "./program.ts";
 import { evidenceInObjects } from "./refusals.ts";
 import { evidenceInRoles } from "./roles.ts";
 
-/** A wait counts from this age. A younger one is the normal time of an answer. */
+/** A wait counts from this age. A younger one is the normal time of a reaction. */
 export const PENDING_AFTER_MS = 10_000;
 /** A workload whose status has changed within this time may have a container that crashes. */
 const RECENT_STATUS_MS = 10 * 60_000;
@@ -39,7 +39,7 @@ export function gatherEvidence(
 ): GatheredEvidence {
   const { process } = row;
   const { details, inspection, logs, now } = context;
-  // A younger wait is the normal time of an answer, and a list of Events is expensive.
+  // A younger wait is the normal time of a reaction, and a list of Events is expensive.
   const isPending = ({ isRemark, sinceMs }: Wait): boolean => !isRemark && now - sinceMs >= PENDING_AFTER_MS;
   const waits = examined.flatMap((one) => one.waits.filter(isPending)).toSorted((a, b) => a.sinceMs - b.sinceMs);
   // A sidecar lists pods before the threshold, so that a finding has its cause from the start.

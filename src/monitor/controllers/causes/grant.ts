@@ -9,7 +9,7 @@ import { type RefusalReport, SOURCES } from "./report.ts";
 
 export interface GrantAdvice {
   readonly report: RefusalReport<RbacDenial>;
-  /** What the steps offer: a kubectl command, only the RBAC rule, or nothing because the ServiceAccount is in doubt. */
+  /** What the steps offer: a kubectl command, only the RBAC rule, or nothing because the ServiceAccount is uncertain. */
   readonly gives: "command" | "rule" | "nothing";
   readonly steps: readonly NextStep[];
 }

@@ -9,7 +9,7 @@ export class KeptCauses {
   /** By the name of the row. */
   readonly #causes: Map<string, CauseEvidence> = new Map();
 
-  /** Returns `current` plus the kept cause. Forgets that instead if an answer, a restart or the current log contradicts it. */
+  /** Returns `current` plus the kept cause. Forgets that instead if a reconcile, a restart or the current log contradicts it. */
   add(row: string, current: readonly CauseEvidence[], program: ProgramFacts, now: number): readonly CauseEvidence[] {
     const kept = this.#causes.get(row);
     if (!kept) return current;

@@ -182,7 +182,7 @@ function isStrong(error: ClientError, logged: LoggedProgram): boolean {
   const { log, lastReconcileAt, process } = logged;
   const { activity, trust, at } = error;
   if (onlyExplains(error)) return false;
-  // A program that answers may have replaced the watch.
+  // A program that is reconciling may have replaced the watch.
   if (trust === "final") return at > lastReconcileAt;
   if (activity === "throttled" && !hasBacklog(logged)) return false;
   // Any program can panic, and a guessed one may not be a controller.

@@ -26,7 +26,7 @@ export function quoteFailure(kind: string, { object, text }: ObjectFailure): str
   return oneLine(`${object.failure === text ? "" : "An Event of "}${objectText(kind, object)} says: ${text}`);
 }
 
-/** Returns the latest Warning Event with which the program has answered each waiting change. */
+/** Returns the latest Warning Event that the program emitted for each waiting change. */
 export function failuresInEvents(
   waits: readonly Wait[],
   type: ProfiledType,

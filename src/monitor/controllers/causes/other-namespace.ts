@@ -7,7 +7,7 @@ import { type AppsWorkload, kubectlKind } from "../process/workloads.ts";
 import { type CauseEvidence, stateEvidence } from "./evidence.ts";
 import type { ProgramFacts } from "./program.ts";
 
-/** After a rollout, the pod with the earlier settings may still answer for this long. */
+/** After a rollout, the pod with the earlier settings may still reconcile for this long. */
 const HANDOVER_MS = 2 * 60_000;
 /** A word of a log that lifts the limit. */
 const ALL = /^(?:all|any|every|cluster-?wide|\w*all_namespaces)$/i;
@@ -54,7 +54,7 @@ function limitInSettings(waits: readonly Wait[], program: ProgramFacts, now: num
   const { setting, namespaces, isAmbiguous } = scope;
   const startedAt = program.pods.startedAt ?? Number.POSITIVE_INFINITY;
   if (isAmbiguous && mayHaveWrittenOutside(scope, program)) return [];
-  // An answer refutes any setting. That of another container, for example, means nothing to the program.
+  // A reconcile disproves any setting. For example, a setting on another container means nothing to the program.
   const waitingIn = new Set(waits.map(({ object }) => object.metadata.namespace));
   const writtenAt = lastWriteIn(program, (namespace) => waitingIn.has(namespace));
   if (writtenAt > startedAt + HANDOVER_MS) return [];

@@ -17,6 +17,6 @@ export interface ProgramFacts {
   readonly metrics: ProgramMetrics | undefined;
   /** The waits of all its types that are at least ten seconds old, without remarks. Oldest first. */
   readonly waits: readonly Wait[];
-  /** When it last answered a change. */
+  /** When it last reconciled a change. */
   readonly lastReconcileAt: number;
 }

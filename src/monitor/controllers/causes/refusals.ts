@@ -125,7 +125,7 @@ export function keyOfSubject({ involvedObject }: DeepReadonly<Event>): string {
   return namespace ? `${namespace}/${name}` : name;
 }
 
-/** Whether the refused account is the program's, and not a tenant's that it acts as. In doubt, one in the object's namespace is not. */
+/** Whether the refused account is the program's, and not a tenant's that it acts as. If that's unclear, one in the object's namespace is not. */
 export function isOwnRefusal(refusal: ApiRefusal, process: ControllerProcess, object?: Digest): boolean {
   const account = "account" in refusal ? refusal.account : undefined;
   if (account === undefined || account === accountOf(process.workload)) return true;

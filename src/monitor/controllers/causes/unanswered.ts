@@ -70,7 +70,7 @@ function looksUnseen({ assessment: { pattern, due } }: OverdueWaits): boolean {
   return pattern === "silent" && hasUnseen && !due.some(({ reason }) => reason === "WorkOverdue");
 }
 
-/** Makes the waits a remark if each object has a Warning Event, the only answer of some controllers to an invalid one. Not if they are `MANY`. */
+/** Makes the waits a remark if each object has a Warning Event, which is some controllers' only reaction to an invalid one. Not if they are `MANY`. */
 function reportedErrors(silent: SilentProgram, context: QueryContext): readonly CauseEvidence[] {
   const { type, assessment } = silent.waiting;
   const failures = failuresInEvents(assessment.due, type, silent.workload, context);
@@ -122,7 +122,7 @@ function suspectWatch(silent: SilentProgram, context: QueryContext): readonly Ca
   const text = `its watch on ${pluralOf(waiting.type)} has probably stopped${hasMetrics ? "" : ", or its workers are stuck"}`;
   const checks = ruledOutCauses(waiting, silent, context);
   const restart = restartStep(workload, "If the log shows no other cause");
-  // A wait with several unanswered changes counts from the last answer, and its first change may be much younger.
+  // A wait with several missed changes counts from the last reconcile, so its first change may be much more recent.
   const isDated = waiting.assessment.due.some(({ missedChanges }) => missedChanges === undefined);
   const advice: Omit<CauseText, "text"> =
     isDated && coversRetries(waiting, silent, now)

@@ -14,7 +14,7 @@ export interface ResponseTimesOptions {
   readonly env: Pick<Env, "meter" | "clock">;
 }
 
-/** Measures how long each controller takes to answer a change, and how late its periodic runs are, each with a lower and an upper bound. */
+/** Measures how long each controller takes to reconcile a change, and how late its periodic runs are, each with a lower and an upper bound. */
 export class ResponseTimes {
   readonly #options: ResponseTimesOptions;
   readonly #responses: Map<string, DelayAccount> = new Map();

@@ -17,8 +17,8 @@ export interface WaitAssessment {
   /** Undefined while all waits are younger than their thresholds. */
   readonly severity: Severity | undefined;
   /**
-   * How the controller treats the due objects. silent: it has answered nothing since. slow: it answers older ones. forgotten: it has
-   * answered newer ones. ignored: it has answered newer ones, and never touched these. held: something else may block them.
+   * How the controller treats the due objects. silent: it has reconciled nothing since. slow: it reconciles older ones. forgotten: it has
+   * reconciled newer ones. ignored: it has reconciled newer ones, and never touched these. held: something else may block them.
    */
   readonly pattern: "silent" | "slow" | "forgotten" | "ignored" | "held";
   /** The waits behind the severity, oldest first. */
@@ -38,7 +38,7 @@ export interface OverdueWaits {
 /** A second object counts towards a critical finding after this share of the threshold. */
 const SECOND_OBJECT = 0.25;
 
-/** Rates the waits of one type by age at `now`, until which no answer is known. Silenced objects count only if no other is due. */
+/** Rates the waits of one type by age at `now`, until which no reconcile is known. Silenced objects count only if no other is due. */
 export function assess(waits: readonly Wait[], rules: ThresholdRules, now: number): WaitAssessment {
   const silences = new Map(waits.map((wait) => [wait, silenceOf(wait.object, noAnswer.id, now).untilMs]));
   const heard = assessAll(
@@ -75,7 +75,7 @@ function assessAll(waits: readonly Wait[], rules: ThresholdRules, now: number): 
       isSilent: silentMs >= SECOND_OBJECT * thresholds.criticalMs,
     };
   });
-  // Critical needs several objects during whose wait the controller has answered nothing.
+  // Critical needs several objects during whose wait the controller has reconciled nothing.
   const silent = rated.filter(({ isSilent }) => isSilent);
   if (silent.length > 1 && silent.some(({ silence }) => silence === "critical")) {
     return { severity: "critical", pattern: "silent", due: oldestFirst(silent) };

@@ -26,7 +26,7 @@ interface FollowedOptions extends ResponseTimesOptions {
 const MAX_NAMES = 20;
 const OTHER_NAMES = "others";
 
-/** Receives the objects of all checked types, groups them by the controller that should answer them, and tracks waits and write loops. */
+/** Receives the objects of all checked types, groups them by the controller that should reconcile them, and tracks waits and write loops. */
 export class FollowedObjects implements DigestObserver {
   readonly times: ResponseTimes;
   readonly workloads: Workloads = new Workloads();
@@ -126,7 +126,7 @@ export class FollowedObjects implements DigestObserver {
     return this.shown().flatMap(({ waits }) => noteOn(waits, isSelected));
   }
 
-  /** Returns the groups that belong in a row. A controller that only objects have named goes with them, unless it has answered. */
+  /** Returns the groups that belong in a row. A controller that only objects have named goes with them, unless it has reconciled. */
   shown(): readonly ControllerObjects[] {
     return this.all().filter(({ controller, waits: { type, size, hasReconciled } }) => {
       if (size > 0 || controller === GARBAGE_COLLECTOR || !type.policy.isRequested) return size > 0;

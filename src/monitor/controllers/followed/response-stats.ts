@@ -4,28 +4,28 @@ import { BURST_MS, type Digest, MIN_GRACE_MS, awaitedReconcile, type ProfiledTyp
 const MAX_SAMPLES = 15;
 const MAX_FIELDS = 20;
 const MAX_CONTROLLERS = 100;
-/** A later write of the status is a new event, and not the answer to the last change. */
+/** A later write of the status is a new event, and not the reaction to the last change. */
 const MAX_RESPONSE_MS = 3_600_000;
 /** The grace period of a type without a profile: while its usual time is unknown, at least, and at most. */
 const GRACE_MS = { unknown: 8 * 60_000, min: MIN_GRACE_MS, max: 30 * 60_000 };
-/** An answer may take this many times as long as usual. */
+/** A reaction may take this many times as long as usual. */
 const MARGIN = 3;
-/** A controller that usually answers within this time needs no more than the threshold. */
+/** A controller that usually reacts within this time needs no more than the threshold. */
 const PROMPT_MS = 20_000;
-/** An answer within this time earns no more than the shortest grace period. */
+/** A reaction within this time earns no more than the shortest grace period. */
 const SHORT_MS = GRACE_MS.min / MARGIN;
 /** Two times are alike if neither is more than this multiple of the other. */
 const ALIKE = 1.5;
 /** Deletions differ more than other changes, because they wait for what the object has created. */
 const MIN_DELETION_MS = 7 * 60_000;
 
-/** The time from the last change of a listed object to the last write of its status. The answer may have come earlier. */
+/** The time from the last change of a listed object to the last write of its status. The reaction may have come earlier. */
 interface ListedReconcile {
   readonly changedAt: number;
   readonly tookMs: number;
 }
 
-/** Learns from the objects of one type how their controller shows an answer and how long it usually takes, which sets its grace period. */
+/** Learns from the objects of one type how their controller shows a reaction and how long it usually takes, which sets its grace period. */
 export class ResponseStats {
   /** Some object has an observed generation or a handled spec. */
   acknowledges = false;
@@ -89,12 +89,12 @@ export class ResponseStats {
   }
 
   /**
-   * Records the time of an answer. Ignores one that ends a finding, or one outage would delay the report of the next. Also ignores a slow
-   * one that `wasQueued` (other changes of that time were answered while it waited), or a backlog would extend its own grace period.
+   * Records the time of a reaction. Ignores one that ends a finding, or one outage would delay the report of the next. Also ignores a slow
+   * one that `wasQueued` (other changes of that time were reconciled while it waited), or a backlog would extend its own grace period.
    */
   addReconcile(tookMs: number, wasQueued = false): void {
     if (wasQueued && tookMs > PROMPT_MS) return;
-    // Only the first answer shows how long a controller works before it writes anything.
+    // Only the first reaction shows how long a controller works before it writes anything.
     const isFirstWork = this.#writesStatusLast && this.usualMs === undefined;
     if (isFirstWork || tookMs <= this.graceMs + noAnswer.thresholds.warningMs) this.#addSample(tookMs);
   }
@@ -109,7 +109,7 @@ export class ResponseStats {
     if (this.#samples.push(tookMs) > MAX_SAMPLES) this.#samples.shift();
   }
 
-  /** The usual time of an answer, if any: the lower median, or with `#answersLast` the shortest, so one slow handler excuses no others. */
+  /** The usual time of a reaction, if any: the lower median, or with `#writesStatusLast` the shortest, so one slow handler excuses no others. */
   get usualMs(): number | undefined {
     const samples = [...this.#provenByList(), ...this.#samples].slice(-MAX_SAMPLES);
     return this.#writesStatusLast && samples.length > 0 ? Math.min(...samples) : lowerMedian(samples);
@@ -143,7 +143,7 @@ export class ResponseStats {
     return this.#writesStatusLast && this.usualMs === undefined && silentMs < GRACE_MS.max;
   }
 
-  /** How long an answer may take before the threshold starts. A profile names what its controller writes at once. */
+  /** How long a reaction may take before the threshold starts. A profile names what its controller writes at once. */
   get graceMs(): number {
     const { usualMs } = this;
     const learnedMs = Math.min(GRACE_MS.max, MARGIN * (usualMs ?? 0));
@@ -153,7 +153,7 @@ export class ResponseStats {
   }
 }
 
-/** Returns the time from the last write of the spec to the answer, or NaN without managedFields. A handled spec is in the metadata. */
+/** Returns the time from the last write of the spec to the reaction, or NaN without managedFields. A handled spec is in the metadata. */
 function responseTime({ handled, specWrite, otherWrite, statusWrite }: Digest): number {
   const reaction = typeof handled === "string" ? otherWrite : statusWrite;
   return (reaction?.at ?? Number.NaN) - (specWrite?.at ?? Number.NaN);

@@ -21,7 +21,7 @@ import {
 } from "../../profiles/index.ts";
 import { ResponseStats } from "./response-stats.ts";
 
-/** A change that has no answer yet. */
+/** A change that the controller hasn't reconciled yet. */
 export interface OpenChange extends WaitStart {
   readonly wanted: Digest["wanted"];
 }
@@ -29,7 +29,7 @@ export interface OpenChange extends WaitStart {
 export interface WaitsListener {
   /** A watch has delivered this change. */
   onChange(change: OpenChange, object: Digest): void;
-  /** A watch has delivered the answer to it. */
+  /** A watch has delivered the reaction to it. */
   onReconcile(change: OpenChange, object: Digest, at: number): void;
   onRun(run: ScheduledRun, lateMs: number): void;
 }
@@ -56,15 +56,15 @@ const MAX_CHANGES = 8;
 const NEVER = Number.NEGATIVE_INFINITY;
 
 /**
- * Follows the objects of one type that one controller is responsible for: which of them wait, and what the controller has answered. Times
- * are wall time in milliseconds. Only an answer counts: a write may come from a timer while the watch is dead.
+ * Follows the objects of one type that one controller is responsible for: which of them wait, and what the controller has reconciled. Times
+ * are wall time in milliseconds. Only a reaction to a change counts: a write may come from a timer while the watch is dead.
  */
 export class Waits {
   readonly type: ProfiledType;
-  /** When an answer, and a run, was last seen to happen. */
+  /** When a reconcile, and a run, was last seen to happen. */
   lastReconcileAt: number = NEVER;
   lastRunAt: number = NEVER;
-  /** The latest answer or run, including those that listed objects show. */
+  /** The latest reconcile or run, including those that listed objects show. */
   lastTraceAt: number = NEVER;
   /** The latest write that listed objects show. It suggests that the controller is installed, but may come from a timer or a user. */
   lastListedWriteAt: number = NEVER;
@@ -82,7 +82,7 @@ export class Waits {
   readonly #listener: WaitsListener;
   readonly #surroundings: WaitsContext;
   readonly #entries: Map<string, TrackedObject> = new Map();
-  /** The time of the newest change that has an answer, and the due time of the newest run. */
+  /** The time of the newest change that was reconciled, and the due time of the newest run. */
   #reconciledUpTo: number = NEVER;
   #ranUpTo: number = NEVER;
   /** The time of the newest change that the controller has seen, although it has not acknowledged it. */
@@ -139,7 +139,7 @@ export class Waits {
     else entry.changes = NONE;
   }
 
-  /** Forgets an object, which may count as an answer. Without `last`, its final state is unknown. */
+  /** Forgets an object, which may count as a reaction. Without `last`, its final state is unknown. */
   remove(uid: string, last: Digest | undefined, observation: ObjectArrival): void {
     const entry = this.#entries.get(uid);
     this.#entries.delete(uid);
@@ -151,7 +151,7 @@ export class Waits {
     const hasLeftSelection = this.type.profile.fieldSelector !== undefined && last.deletedAt === undefined;
     if (hasLeftSelection || awaitedReconcile(entry.object) === "DeletionWaiting")
       this.#markHandled(entry, entry.changes.length, observation);
-    // A scheduler also answers when it binds a pod that it had found unschedulable.
+    // A scheduler also reacts when it binds a pod that it had found unschedulable.
     if (hasLeftSelection) this.hasReconciled = true;
   }
 
@@ -192,7 +192,7 @@ export class Waits {
       this.#markHandled(entry, handled, observation);
     }
     this.#compareActivity(entry, old, observation.at);
-    // A change that has no answer yet must not make an overdue run younger.
+    // A change that isn't reconciled yet must not make an overdue run younger.
     if ((changes.length > 0 && hasReacted) || object.state !== old.state) entry.activeSinceMs = observation.at;
     if (observation.isLive && object.run?.dueAt !== old.run?.dueAt)
       this.#noteRun(entry, old, changes.length === 0, observation.at);
@@ -218,7 +218,7 @@ export class Waits {
 
   #noteReconcile(changedAt: number, at: number): void {
     this.#reconciledUpTo = Math.max(this.#reconciledUpTo, changedAt);
-    // Answers that have waited in the cache arrive in any order.
+    // Reactions that have waited in the cache arrive in any order.
     this.lastReconcileAt = Math.max(this.lastReconcileAt, at);
     this.lastTraceAt = this.lastReconcileAt;
   }
@@ -236,7 +236,7 @@ export class Waits {
     if (isScheduled) this.#listener.onRun(before, Math.max(0, (run.lastAt ?? at) - before.dueAt));
   }
 
-  /** Infers past answers from a listed object. A periodic run proves no watch: with a dead one, it may be the last of its object. */
+  /** Infers past reactions from a listed object. A periodic run proves no watch: with a dead one, it may be the last of its object. */
   #inferPastReconciles(object: Digest, need: AwaitedReconcile | undefined): void {
     const changedAt =
       need || object.state !== "active" ? NEVER : (reconciledChangeAt(object, this.#isKnownProgram) ?? NEVER);

@@ -95,7 +95,7 @@ function writingMs({ object, firstWrittenAt }: WriteWindow): number {
 function loopOf(window: WriteWindow): WriteLoop | undefined {
   const { object, startedAt, writes, spec, other, loop } = window;
   if (writes < MIN_WRITES * (writingMs(window) / LOOP_WINDOW_MS)) return undefined;
-  // A controller that answers a loop of the spec is not part of it.
+  // A controller that reacts to a loop of the spec is not part of it.
   const specWriters = frequentWriters(spec);
   const managers = specWriters.length > 0 ? specWriters : frequentWriters(other);
   const writesPerSecond = writes / (LOOP_WINDOW_MS / 1_000);

@@ -55,7 +55,7 @@ export const controllersSection: Section<ControllersPage["state"]> = {
   },
 };
 
-/** A broken controller harms more than one Job, so its answer comes first, unless it only sums up the findings of Jobs. */
+/** A broken controller harms more than one Job, so its summary comes first, unless it only sums up the findings of Jobs. */
 export const brokenControllersSection: Section<ControllersPage["state"]> = {
   summaries: ({ controllers }) => problemSummaries(controllers.listed.filter(isBroken)),
 };

@@ -11,7 +11,7 @@ import type { QueryContext, ControllerRow, ControllerObjects } from "../row.ts";
 import { withShownName } from "../shown-name.ts";
 import { workloadView } from "../views.ts";
 
-/** The waits of one type, with the controller that should answer them. */
+/** The waits of one type, with the controller that should reconcile them. */
 export interface WaitsOfType {
   readonly objects: ControllerObjects;
   readonly row: ControllerRow;
@@ -43,7 +43,7 @@ export function isUninstalled(
 
 const ABOUT_OBJECTS = { cause: null, remark: "", isOwnFault: false } as const;
 
-/** Rates overdue waits. Critical needs a dead process with work to do, or several unanswered objects of a type whose answers are known. */
+/** Rates overdue waits. Critical needs a dead process with work to do, or several unreconciled objects of a type that is known to show reconciles. */
 export function rateWaits(given: WaitsOfType, context: QueryContext): WaitRating {
   const { objects, row, assessment } = given;
   const { type } = objects.waits;
@@ -104,12 +104,12 @@ function presenceOf(
 ): "certain" | "likely" | "none" {
   const { type, hasReconciled, lastReconcileAt, lastRunAt, lastTraceAt, lastListedWriteAt } = waits;
   if (state !== "unknown" || Math.max(lastReconcileAt, lastRunAt) >= recentFrom) return "certain";
-  // A part of the control plane that has ever answered was not uninstalled.
+  // A part of the control plane that has ever reconciled was not uninstalled.
   const isPermanent = hasReconciled && type.profile.lease?.startsWith("kube-system/") === true;
   return isPermanent || Math.max(lastTraceAt, lastListedWriteAt) >= recentFrom ? "likely" : "none";
 }
 
-/** Whether missing answers alone justify a critical finding. */
+/** Whether missing reactions alone justify a critical finding. */
 function mayBeCritical(
   { objects, row: { process }, assessment }: WaitsOfType,
   { now, recentFrom }: QueryContext,

@@ -5,7 +5,7 @@ import type { ControllerCause } from "../answer.ts";
 import type { ControllerProcess } from "./processes.ts";
 import { nameOfWorkload, restartStep, kubectlKind, type AppsWorkload } from "./workloads.ts";
 
-/** Why a process does not answer, as far as that is known. */
+/** Why a process does not respond, as far as that is known. */
 export interface ProcessDiagnosis {
   readonly cause: ControllerCause | null;
   /** A clause to append to the message about the waiting objects. May be empty. */

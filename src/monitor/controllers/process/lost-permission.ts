@@ -19,7 +19,7 @@ interface RoleSigns {
   readonly isAlone: boolean;
 }
 
-/** Returns the status update that RBAC no longer allows the program. Undefined in any doubt. */
+/** Returns the status update that RBAC no longer allows the program. Undefined unless that's certain. */
 export function lostStatusRight(
   process: ControllerProcess,
   { waits }: ControllerObjects,

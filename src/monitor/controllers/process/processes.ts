@@ -67,7 +67,7 @@ interface ProcessSources {
 const NEVER_SEEN: ProcessQuery = { lastSeenAt: Number.NEGATIVE_INFINITY };
 /** Clocks differ, and a standby needs some seconds to take over. */
 const LEASE_SLACK_MS = 15_000;
-/** A Lease or an answer that is older may be the leftover of an uninstalled controller. */
+/** A Lease or a reconcile that is older may be the leftover of an uninstalled controller. */
 export const UNINSTALLED_AFTER_MS: number = 24 * 3_600_000;
 
 /** Finds the Lease and the workload of each controller, and from them whether it runs, as of one moment. */

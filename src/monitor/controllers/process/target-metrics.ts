@@ -11,7 +11,7 @@ interface QueueNames extends Pick<Profile, "group" | "resource"> {
 export const HUNG_SECONDS = 60;
 export const DEEP_QUEUE = 10;
 
-/** Finds in the scraped `/metrics` of a program why its controller does not answer: a stale cache, a hung worker, a deep or empty queue. */
+/** Finds in the scraped `/metrics` of a program why its controller does not respond: a stale cache, a hung worker, a deep or empty queue. */
 export function causeInTarget(
   { program, queue: queueName, group, resource }: QueueNames,
   processes: readonly ScrapedProcess[],

@@ -46,7 +46,7 @@ export async function examineScrape(
   return { check, ok: false, message: `${reader.title} cannot scrape the sidecar (${quoted(error)})`, remedy };
 }
 
-/** Returns why some shards have not answered. Each has only its own targets, so a target is missing only if all have. */
+/** Returns why some shards have not responded. Each has only its own targets, so a target is missing only if all have. */
 function whyIncomplete(responses: readonly (Json | string)[], { spec }: TitledReader): string | undefined {
   const failure = responses.find((response) => typeof response === "string");
   if (failure !== undefined) return failure;

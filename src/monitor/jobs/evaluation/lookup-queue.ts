@@ -14,7 +14,7 @@ export interface Lookup {
   readonly value: string;
 }
 
-/** Lookups that one list answers. They differ only in their values and namespaces. */
+/** Lookups that one list can serve. They differ only in their values and namespaces. */
 export interface LookupBatch {
   readonly lookups: readonly [Lookup, ...Lookup[]];
   /** The namespace to list. Undefined lists all. */

@@ -62,9 +62,9 @@ export interface LookupReaderOptions {
 
 type LookupResult = { readonly objects: readonly DeepReadonly<KubeObject>[] } | { readonly note: string };
 
-/** An evaluation waits this long for an answer before it does without. */
+/** An evaluation waits this long for a result before it does without. */
 const WAIT_MS = 10_000;
-/** While an object looks wrong, its answers are read again this often: nothing announces their changes. */
+/** While an object looks wrong, its results are read again this often: nothing announces their changes. */
 const REFRESH_MS = 60_000;
 /** Pause after a read of one type, for each of its requests, so that many suspects at the same time do not load the API server. */
 const PAUSE_MS = 200;
@@ -73,9 +73,9 @@ const RETRY_MS = 10 * 60_000;
 
 /**
  * Lists objects that checks need and no cache holds, such as Events, only while an object looks wrong. `read` never waits: it returns what
- * is known and starts the list if necessary. Each `LookupConsumer` is notified when the answer arrives or changes.
+ * is known and starts the list if necessary. Each `LookupConsumer` is notified when the result arrives or changes.
  *
- * Each type has at most one read in progress. Equal lookups share an answer, and many similar lookups share a list. Secrets are never read.
+ * Each type has at most one read in progress. Equal lookups share a result, and many similar lookups share a list. Secrets are never read.
  * On average, a type gets at most 300 requests per minute.
  */
 export class LookupReader {
@@ -87,15 +87,15 @@ export class LookupReader {
   readonly #reads: Family<keyof typeof lookupsTotal.labels, Counter>;
   readonly #users: LookupConsumer[] = [];
   readonly #results: Map<Dependency, { readonly lookup: Lookup; readonly result: LookupResult }> = new Map();
-  /** Lookups without an answer, and when each was first requested (wall time). */
+  /** Lookups without a result, and when each was first requested (wall time). */
   readonly #pending: Map<Dependency, { readonly lookup: Lookup; readonly since: number }> = new Map();
   readonly #queues: Map<string, LookupQueue> = new Map();
   readonly #reading: Map<string, Promise<void>> = new Map();
-  /** Answers for whole types and namespaces that cannot be read, and until when (monotonic time). */
+  /** Results for whole types and namespaces that cannot be read, and until when (monotonic time). */
   readonly #unreadable: Map<string, { readonly result: LookupResult; readonly until: number }> = new Map();
   readonly #failures: Map<string, { readonly error: string; readonly namespace: string | undefined }> = new Map();
   #signal: AbortSignal | undefined;
-  /** Why no more lookups are answered. */
+  /** Why no more lookups are sent. */
   #gaveUp: string | undefined;
 
   constructor({ client, env, namespaces = [], once = false }: LookupReaderOptions) {
@@ -136,23 +136,23 @@ export class LookupReader {
     }
   }
 
-  /** Resolves when every lookup has an answer. */
+  /** Resolves when every lookup has a result. */
   async whenIdle(): Promise<void> {
     while (this.#reading.size > 0) await Promise.all(this.#reading.values());
   }
 
-  /** Whether every lookup has an answer. Until then, a finding that needs one is held back. */
+  /** Whether every lookup has a result. Until then, a finding that needs one is held back. */
   get isIdle(): boolean {
     return this.#pending.size === 0;
   }
 
-  /** Answers the waiting lookups, and all later ones, with a note. Call this after `run` has ended. */
+  /** Resolves the waiting lookups, and all later ones, with a note. Call this after `run` has ended. */
   giveUp(why: string): void {
     this.#gaveUp = why;
     for (const { lookup } of this.#pending.values()) this.#resolve(lookup, { note: cannotList(lookup.resource, why) });
   }
 
-  /** Sends the lookups, which wait until then, and refreshes their answers. Resolves after the abort. */
+  /** Sends the lookups, which wait until then, and refreshes their results. Resolves after the abort. */
   async run({ signal }: { signal: AbortSignal }): Promise<void> {
     this.#signal = signal;
     for (const type of this.#queues.keys()) this.#start(type);
@@ -243,11 +243,11 @@ export class LookupReader {
     if (this.#failures.get(typeKey(resource))?.error !== note) this.#log.warn("Lookup failed", { error: note });
     this.#failures.set(typeKey(resource), { error: note, namespace });
     if (isDenied) return this.#resolveAll(lookups, `${typeKey(resource)} ${namespace ?? ""}`, { note });
-    // An old answer is better than none.
+    // An old result is better than none.
     for (const lookup of lookups) this.#resolve(lookup, this.#results.get(dependencyOf(lookup))?.result ?? { note });
   }
 
-  /** The answer holds for every lookup of the type, or of the type in one namespace. */
+  /** The result holds for every lookup of the type, or of the type in one namespace. */
   #resolveAll(lookups: readonly Lookup[], key: string, result: LookupResult): void {
     this.#unreadable.set(key, { result, until: this.#clock.monotonic() + RETRY_MS });
     for (const lookup of lookups) this.#resolve(lookup, result);

@@ -29,7 +29,7 @@ import type { SavedStates } from "./saved-states.ts";
 
 export interface LiveOptions
   extends Partial<OwnerOptions>, CheckOptions, Pick<EvaluatorOptions, "keepsDeletedFailures"> {
-  /** Routine events wait for some seconds, unless an answer is due. Defaults to false. */
+  /** Routine events wait for some seconds, unless a report is due. Defaults to false. */
   readonly holdsRoutine?: boolean;
   readonly syncPeriodMs?: number;
   /** Number of Jobs that are evaluated concurrently. */

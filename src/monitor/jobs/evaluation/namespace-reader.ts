@@ -6,7 +6,7 @@ import { LookupReader, type LookupReaderOptions } from "./lookups.ts";
 
 /**
  * Reads the namespaces that findings are in, and reads them again every minute while they are asked for. Not the reader of the checks: a
- * namespace that cannot be read neither holds back a finding nor makes an answer incomplete.
+ * namespace that cannot be read neither holds back a finding nor makes a report incomplete.
  */
 export class NamespaceReader {
   readonly #lookups: LookupReader;

@@ -129,7 +129,7 @@ export class OfflineEvaluation implements JobsEvaluation {
     return object ? this.#snapshot.longestListAround(type.resource, object) : 0;
   }
 
-  /** Evaluates everything that depends on the answer to a lookup. */
+  /** Evaluates everything that depends on the result to a lookup. */
   evaluateDependents(dependency: Dependency, now: number): void {
     for (const schedule of this.#schedules) {
       const keys = [...schedule.evaluator.dependencies.dependentsOf(dependency)].map(keyOf);
@@ -149,7 +149,7 @@ export class OfflineEvaluation implements JobsEvaluation {
     }
   }
 
-  /** Like `advance`, but also evaluates what was postponed. Call it before the last answer. */
+  /** Like `advance`, but also evaluates what was postponed. Call it before the last report. */
   catchUp(now: number): void {
     for (const schedule of this.#schedules) {
       releaseChanges(schedule, Number.POSITIVE_INFINITY, now);

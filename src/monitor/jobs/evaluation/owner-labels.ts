@@ -75,7 +75,7 @@ export class OwnerLabels {
     return found && (firstValue(found, key) ?? "");
   }
 
-  /** Returns undefined until the API server has answered, and no object if the namespace cannot be read. */
+  /** Returns undefined until the API server has responded, and no object if the namespace cannot be read. */
   #ofNamespace(name: string): readonly DeepReadonly<KubeObject>[] | undefined {
     if (name === "") return [];
     const found = this.#options.namespaces.read(name);

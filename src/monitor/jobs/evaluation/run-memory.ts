@@ -186,7 +186,7 @@ export class RunMemory {
     if (!isRemoved(kept)) return undefined;
     const owner = ownerOf(job, cluster);
     if (owner === undefined) return kept.sawOwner || now >= untilMs ? undefined : { job, untilMs };
-    // A lookup of a CronJob says when it is deleted, and may be unanswered for a while.
+    // A lookup of a CronJob says when it is deleted, and may be outstanding for a while.
     kept.sawOwner = !isRunOfCronJob(job);
     return owner && !isDeleting(owner) ? { job, untilMs: undefined } : undefined;
   }

@@ -9,7 +9,7 @@ export interface JobProblem {
   readonly finalHeadline: string;
 }
 
-/** Times have whole seconds, and the scheduler needs a moment to answer. */
+/** Times have whole seconds, and the scheduler needs a moment to respond. */
 const SCHEDULER_SLACK_MS = 10_000;
 
 /** Whether `other` is reported too: it concerns other pods, has another `sharedText`, and has reached its threshold or may cause `first`. */

@@ -17,7 +17,7 @@ import type { JobsPage, JobsState } from "./state.ts";
 /** With more problems, the list needs the room that the log excerpt of the first one would take. */
 const FEW_PROBLEMS = 3;
 
-/** The part of the status page that lists failed and stuck objects. `answers` offers its worst problem as the page's headline. */
+/** The part of the status page that lists failed and stuck objects. `summaries` offers its worst problem as the page's headline. */
 export const stuckSection: Section<PageState & JobsState> = {
   place: "top",
   render: (page, summary) => [summary && problemList(page, summarized(page, summary)), foldedProblems(page)],

@@ -23,7 +23,7 @@ const CONCURRENT_READS = 10;
 const LAST_LINES: LineRange = { count: MAX_LINES, query: { tailLines: `${MAX_LINES}`, timestamps: "true" } };
 
 interface CommandLogOptions extends LogReadOptions {
-  /** The wall time of the answer. */
+  /** The wall time of the report. */
   readonly now: number;
 }
 

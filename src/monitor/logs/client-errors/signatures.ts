@@ -25,7 +25,7 @@ export type ClientObstacle =
 /**
  * What a line proves, from the least to the most.
  * unrelated: it may have nothing to do with the controllers of the program.
- * claim: it may only repeat the text of an object, or the answer of another service.
+ * claim: it may only repeat the text of an object, or the response of another service.
  * attempt: one attempt of the program has failed, and it will try again.
  * final: the client has given up, and writes this only once.
  * recovery: the client works again, so the earlier errors of this activity are over.
@@ -261,7 +261,7 @@ const INVALID =
 /** Only the program writes a status, so no user is at fault. */
 const INVALID_STATUS = /" is invalid: \[?status\.|\.status\.\S{1,200}: field not declared in schema/;
 
-/** Any service may answer 401. Only these show that the API server has: its Status, or the words of a Kubernetes client. */
+/** Any service may respond with 401. Only these show that the API server has: its Status, or the words of a Kubernetes client. */
 // prettier-ignore
 export const TOKEN_REJECTED: readonly Signature[] = rows({ activity: "request" }, [
   [/\bstatus\W{1,9}(?:Some\()?Failure\b.*\breason\W{1,9}Unauthorized/,

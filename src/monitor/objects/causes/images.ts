@@ -140,7 +140,7 @@ export function checkImage(subject: PodOrJob): NextStep {
   return image(subject, "Check that the image exists, and that the pod is allowed to pull it.");
 }
 
-/** Removes what must not decide the match: image names and URL queries, which may contain any word, and the answers of mirrors. */
+/** Removes what must not decide the match: image names and URL queries, which may contain any word, and the responses of mirrors. */
 function withoutNames(error: string): string {
   return error
     .replace(/\(Mirrors also failed: \[.*\]\): /s, "")

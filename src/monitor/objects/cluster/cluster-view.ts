@@ -164,7 +164,7 @@ export interface LabelRef {
 
 /**
  * Gives checks read access to other objects: caches and lookups in a cluster, or the contents of a dump or recording. `undefined` means
- * unknown: a lookup is still running or is forbidden, or the dump lacks the type. A check that needs the answer then reports nothing.
+ * unknown: a lookup is still running or is forbidden, or the dump lacks the type. A check that needs the result then reports nothing.
  */
 export interface ClusterView {
   /** The zone of CronJobs without `timeZone`. Defaults to what their runs show. */

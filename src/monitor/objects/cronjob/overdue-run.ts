@@ -20,7 +20,7 @@ const SOON_MS = 60 * 60_000;
 
 const DAY_MS = 24 * 60 * 60_000;
 
-/** The longest that a later run, or doubt about the controller's time zone, can delay a warning. */
+/** The longest that a later run, or uncertainty about the controller's time zone, can delay a warning. */
 const MAX_GRACE_MS = DAY_MS;
 
 /**
@@ -100,7 +100,7 @@ export function overdueRun(facts: CronJobFacts, now: number): OverdueRun | undef
 
 type Uncertainty = Pick<OverdueRun, "uncertainUntilMs" | "editedByMs" | "isZoneUncertain" | "isCertain">;
 
-/** Returns the reasons to doubt that a run was due, which are an unseen edit and the controller's time zone. */
+/** Returns what makes it uncertain that a run was due: an edit that we didn't see, and the controller's time zone. */
 function assessUncertainty(facts: CronJobFacts, fromMs: number, dueMs: number, now: number): Uncertainty {
   const edit = unseenEdit(facts, dueMs);
   const editedByMs = edit && now < edit.plausibleUntilMs ? edit.byMs : undefined;

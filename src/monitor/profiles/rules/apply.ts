@@ -5,7 +5,7 @@ import { BURST_MS, MIN_GRACE_MS, type ObjectHistory, type RuleContext, type Sibl
 
 /** If a controller has passed over more than this part of the objects, it handles only some objects of the type. */
 const MAX_IGNORED_PART = 1 / 3;
-/** So many unanswered objects are a backlog. */
+/** So many unreconciled objects are a backlog. */
 const MANY = 5;
 
 /** Whether any rule may apply to the object. A cheap test that is false for nearly all objects of a healthy cluster. */

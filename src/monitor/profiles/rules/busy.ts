@@ -29,7 +29,7 @@ export function otherWorkUntil(histories: readonly ObjectHistory[], siblings: Si
   return histories.reduce((until, history) => Math.max(until, untilOf(history)), NEVER);
 }
 
-/** Returns until when one of a few waiting objects may be queued: while the controller answers older ones in its usual time. */
+/** Returns until when one of a few waiting objects may be queued: while the controller reconciles older ones in its usual time. */
 export function queueUntil({ sinceMs }: WaitStart, context: RuleContext): number {
   const { type, areMany, reconciledUpTo, lastReconcileAt, graceMs } = context;
   if (type.policy.reactsAtOnce || areMany || reconciledUpTo > sinceMs) return NEVER;

@@ -3,7 +3,7 @@ import { timerWait, type WaitRule, startAt } from "./rule.ts";
 
 const GRACE_MS = 5 * 60_000;
 
-/** Finds a controller whose cache of workloads is stale. Such a controller still answers each change of its own objects. */
+/** Finds a controller whose cache of workloads is stale. Such a controller still reconciles each change of its own objects. */
 export const outdatedCount: WaitRule = {
   name: "outdated-count",
   evidence:
@@ -25,7 +25,7 @@ export const outdatedCount: WaitRule = {
     const start = startAt(completeAt, 0, OF_WORKLOAD);
     const wait = timerWait(object, "StatusOutdated", start, GRACE_MS, context);
     const detail = `status.replicas is ${object.counts?.current}, but its workload has ${ready} ready`;
-    // The controller may still answer changes.
+    // The controller may still reconcile changes.
     return wait && { ...wait, detail, isHeld: true };
   },
   describe: ({ detail }, objects, since) => `The status of ${objects} has been outdated since ${since} (${detail})`,

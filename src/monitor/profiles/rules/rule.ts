@@ -35,9 +35,9 @@ export interface Wait extends WaitStart {
   readonly isHeld: boolean;
   /** Whether the object is probably left alone on purpose, so the wait is only information. */
   readonly isRemark: boolean;
-  /** Since when the controller has not answered anything like it. */
+  /** Since when the controller has not reconciled anything like it. */
   readonly silentSinceMs: number;
-  /** The number of changes since the last answer, if the object dates only the last of them. `earliestMs` is then that answer. */
+  /** The number of changes since the last reconcile, if the object dates only the last of them. `earliestMs` is then that reconcile. */
   readonly missedChanges?: number;
   /** An error that the controller has reported about itself since the wait began. */
   readonly report?: ErrorReport;
@@ -56,11 +56,11 @@ export type FoundWait = Omit<Wait, "rule">;
 /** What was seen of one object. */
 export interface ObjectHistory {
   readonly object: Digest;
-  /** The changes without an answer, oldest first. */
+  /** The changes that aren't reconciled yet, oldest first. */
   readonly changes: readonly WaitStart[];
   /** How far the controller's clock is behind, as its last run has shown. */
   readonly skewMs: number;
-  /** No run was due before the object last got an answer or became active. */
+  /** No run was due before the object was last reconciled or became active. */
   readonly activeSinceMs: number;
   /** When its present work or request was first seen. */
   readonly changedAt: number;
@@ -70,9 +70,9 @@ export interface ObjectHistory {
 export interface SiblingFacts {
   readonly type: ProfiledType;
   readonly stats: {
-    /** How long an answer may take before the threshold starts. */
+    /** How long a reaction may take before the threshold starts. */
     readonly graceMs: number;
-    /** How long an answer usually takes. Undefined before the first one. */
+    /** How long a reaction usually takes. Undefined before the first one. */
     readonly usualMs: number | undefined;
     /** The grace period of a deletion, until the controller writes the object. */
     readonly deletionGraceMs: number;
@@ -100,7 +100,7 @@ export interface SiblingFacts {
   readonly hasReconciled: boolean;
   readonly lastReconcileAt: number;
   readonly lastRunAt: number;
-  /** The time of the newest change that has an answer. */
+  /** The time of the newest change that was reconciled. */
   readonly reconciledUpTo: number;
   /** The time of the newest change that the controller has reacted to with only a finalizer or a failure. */
   readonly sawUpTo: number;
@@ -114,17 +114,17 @@ export interface RuleContext extends SiblingFacts {
   readonly graceMs: number;
   /** Until when the controller may work on another object. */
   readonly busyUntil: number;
-  /** Many objects have an unanswered change. */
+  /** Many objects have an unreconciled change. */
   readonly areMany: boolean;
 }
 
 /** The deadline of work without a timeout, of a change of a failing object, and of a deletion that something else blocks. */
 export const EXCUSE_MS = 3_600_000;
 
-/** Changes within this time are one occasion, and may be answered in any order. */
+/** Changes within this time are one occasion, and may be reconciled in any order. */
 export const BURST_MS = 60_000;
 
-/** The shortest grace period of a controller that need not answer at once. */
+/** The shortest grace period of a controller that need not reconcile at once. */
 export const MIN_GRACE_MS: number = 3 * 60_000;
 
 /** The time from which the threshold of a wait counts, apart from its grace period. */

@@ -38,7 +38,7 @@ const MIN_REPEATED_CHANGES = 3;
 const MIN_LAST_WAIT_MS = { afterRecentReconcile: 20_000, otherwise: 90_000 };
 const RECENT_RECONCILE_MS = 3_600_000;
 
-/** Dates several unanswered changes by the last answer. Users retry when nothing happens, and managedFields date only the last change. */
+/** Dates several unreconciled changes by the last reconcile. Users retry when nothing happens, and managedFields date only the last change. */
 function boundOfFirstChange(
   { sinceMs, source }: WaitStart,
   { object: { wanted, handled, statusWrite } }: ObjectHistory,
@@ -62,7 +62,7 @@ export function isWrittenAfter({ sinceMs }: WaitStart, { object }: ObjectHistory
 /** Whether the writer of the status has since changed a workload of the object, so its watch has delivered the change. */
 function hasChangedWorkload({ sinceMs, source }: WaitStart, { object }: ObjectHistory, context: RuleContext): boolean {
   const { managers, at: writtenAt = Number.POSITIVE_INFINITY } = object.statusWrite ?? {};
-  // A change without a time is only known to be later than the last answer.
+  // A change without a time is only known to be later than the last reconcile.
   const from = source === OF_WORKLOAD ? writtenAt + PRECISION_MS : sinceMs - PRECISION_MS;
   return context
     .workloadsOf(object)

@@ -145,7 +145,7 @@ export function usableDigest(digest: Digest): Digest | undefined {
     specWrite,
     otherWrite,
     statusWrite,
-    // With its finalizer, the deletion would count as unanswered.
+    // With its finalizer, the deletion would count as unreconciled.
     hasFinalizer: false,
     isReconciled: false,
     wanted: undefined,

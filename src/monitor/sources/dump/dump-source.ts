@@ -103,7 +103,7 @@ function deliver(
   // Watch events in the dump have deleted all objects of the type, so no `set` would announce it.
   if (known.size === 0) observer.addType(type);
   for (const { object, file } of objects.values()) observer.set(type, object, { at: timeOf(file), isLive: false });
-  // A bound pod shows only that the scheduler has answered its creation. Its later writes are those of the kubelet.
+  // A bound pod shows only that the scheduler has reacted to its creation. Its later writes are those of the kubelet.
   for (const { object, file } of handled.values()) {
     const observation = { at: timeOf(file), isLive: false };
     const writes = { specWrite: undefined, otherWrite: undefined, statusWrite: undefined, deletedAt: undefined };

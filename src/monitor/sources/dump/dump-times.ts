@@ -35,7 +35,7 @@ export const MAX_PAUSE_MS: number = 5 * 60_000;
  * take hours.
  *
  * A file is not older than the newest time in it. That is its time if it has a current lease. Otherwise it may be as new as the last lease
- * or event in the dump or, without those, as its modification time. The timestamp file of a collector ends this doubt, and so do
+ * or event in the dump or, without those, as its modification time. The timestamp file of a collector settles it, and so do
  * modification times that agree with all leases and events.
  */
 export class DumpTimes {

@@ -116,7 +116,7 @@ export class Dump {
   readonly #deleted: Set<unknown> = new Set();
   readonly #listed: Set<Resource | undefined> = new Set();
   readonly #identities: UidRepairer = new UidRepairer();
-  /** The messages of the notes that make the answer incomplete. */
+  /** The messages of the notes that make the report incomplete. */
   readonly #incomplete: Set<string> = new Set();
   /** The notes about content that is not an object. They are shown only if no file has an object. */
   readonly #asides: DumpNotes = new DumpNotes(MAX_NOTES);

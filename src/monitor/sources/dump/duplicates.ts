@@ -9,7 +9,7 @@ export interface ObjectVersion {
 /** A problem of one object in a dump. `message` continues a sentence that starts with the name of the object. */
 export interface ObjectProblem {
   readonly message: string;
-  /** Whether an object is lost, so that the answer is incomplete. */
+  /** Whether an object is lost, so that the report is incomplete. */
   readonly hidesObject?: boolean;
 }
 

@@ -24,7 +24,7 @@ import type { DigestCoverage } from "../source.ts";
 import type { Unchecked, UnreadableType } from "../unchecked.ts";
 import { pluralOf } from "../unread.ts";
 
-/** The part of the timeout that one page may take. The whole answer waits for a type whose conversion webhook hangs. */
+/** The part of the timeout that one page may take. The whole report waits for a type whose conversion webhook hangs. */
 const PAGE_SHARE = 1 / 3;
 
 /** How far the lists of the types without a profile have come. */
@@ -35,7 +35,7 @@ export interface TypesProgress {
 }
 
 interface ListedDiscoveredOptions extends Omit<QuietListOptions, "env">, ObjectLimit {
-  /** If the API server does not answer any list for this long, the remaining types are not tried. */
+  /** If the API server does not respond to any list for this long, the remaining types are not tried. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
   readonly onTypes?: ((progress: TypesProgress) => void) | undefined;
@@ -80,7 +80,7 @@ export class ListedDiscovered implements DiscoveredDigests {
       this.#report();
     });
     signal?.throwIfAborted();
-    // In the order of discovery, so that the answer does not depend on which list was faster.
+    // In the order of discovery, so that the report does not depend on which list was faster.
     for (const type of this.#types) {
       const result = this.#results.get(type);
       if (!result || "reason" in result) continue;

@@ -158,7 +158,7 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
   async readPod(name: string, signal: AbortSignal): Promise<void> {
     if (await this.#hasJobOfPod(name, signal)) {
       await this.readCheckedTypes(signal);
-      // The answer already says that pods were not read.
+      // The report already says that pods were not read.
       if (!this.snapshot.knows(resources.pods)) return;
     }
     const value = asFieldValue(name);
@@ -166,7 +166,7 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
     await this.#tryToRead(resources.events, signal, `involvedObject.kind=Pod,involvedObject.name=${value}`);
   }
 
-  /** Lists the Events about all objects with this name. Without them, the answer only has fewer details. */
+  /** Lists the Events about all objects with this name. Without them, the report only has fewer details. */
   async readEventsAbout(name: string): Promise<void> {
     try {
       await this.withinTimeout((signal) =>
@@ -180,7 +180,7 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
     }
   }
 
-  /** Whether a pod of this name controls a Job. Few do, so a failed list counts as no: a user who may read only pods gets an answer. */
+  /** Whether a pod of this name controls a Job. Few do, so a failed list counts as no: a user who may read only pods gets a report. */
   async #hasJobOfPod(name: string, signal: AbortSignal): Promise<boolean> {
     try {
       const pages = await this.#pagesOf(metadataOf(resources.jobs), this.namespaces, signal);
@@ -221,7 +221,7 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
     }
   }
 
-  /** Starts the watches of the profiled types, and waits for their lists. Rejects only if the API server does not answer. */
+  /** Starts the watches of the profiled types, and waits for their lists. Rejects only if the API server does not respond. */
   async watchDigests(): Promise<void> {
     await this.#inTime(async (signal) => {
       // Fails early with an error that would otherwise appear once per type.
@@ -257,7 +257,7 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
       await this.digests.confirm(signal);
     });
     const { cluster } = this.#options;
-    // While etcd hangs, the API server still reports its version, so that does not prove that it answers.
+    // While etcd hangs, the API server still reports its version, so that does not prove that it responds.
     if (!outageOf(cluster, this.env.clock) && !Availability.of(cluster.transport).hasResponded)
       throw apiTimeout(cluster);
   }

@@ -57,7 +57,7 @@ export class RecordedSource extends SavedSource {
     return this.#objects.apply(line);
   }
 
-  /** Ends the replay. `isCut`: the recording continues, but has no change until the time of the answer. */
+  /** Ends the replay. `isCut`: the recording continues, but has no change until the time of the report. */
   end(isCut: boolean): void {
     this.#objects.end();
     if (!isCut) this.#endedAt = this.#now;

@@ -25,7 +25,7 @@ const statuses: Map<string, CachedPod["status"]> = new Map();
 const MAX_SHARED = 4_000;
 
 /**
- * Most cached pods have succeeded, and their Job has counted them. Checks and answers then read only their metadata, the names and images of their containers, their
+ * Most cached pods have succeeded, and their Job has counted them. Checks and reports then read only their metadata, the names and images of their containers, their
  * finish time, and a long wait for a node. Returns any other pod as it is.
  */
 function summarizePod(pod: CachedPod): CachedPod {

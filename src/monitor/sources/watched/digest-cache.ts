@@ -113,7 +113,7 @@ export class DigestCache {
     await this.#confirming;
   }
 
-  /** Passes the type and all its objects to the observer in one step, so that no answer has only some of them. */
+  /** Passes the type and all its objects to the observer in one step, so that no report has only some of them. */
   #deliver(): void {
     this.#options.observer.addType(this.type);
     this.#isDelivered = true;

@@ -44,7 +44,7 @@ export const targetsSection: Section<TargetsPageState> = {
   place: "narrow",
   render: renderTargets,
   lists: (page) => ({ targets: () => renderTargets(page) }),
-  // Answers are the headlines of the page. The section of the caches has the one for a stale cache.
+  // Summaries become the page's headline. The cache section provides the one for a stale cache.
   summaries: (state) =>
     unmeasured(state)
       .filter(({ status }) => status !== "stale")

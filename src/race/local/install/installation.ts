@@ -75,7 +75,7 @@ export async function readInstallation(
   const all = [...written, ...secrets].map((object) =>
     called.has(object) ? withAnyAddress(object) : changeWebhooks(object, keepOwn),
   );
-  // An APIService that does not answer breaks discovery for every client.
+  // An APIService that does not respond breaks discovery for every client.
   const services = all.filter(({ kind }) => kind === "APIService");
   const initContainers = recordsIn(fieldsAt(workload?.pod ?? {}, "spec")["initContainers"]).map((each) =>
     textAt(each, "name"),
@@ -116,7 +116,7 @@ async function readManifests(
   return [...byTitle.values()];
 }
 
-/** Orders the creates. A pod may need a class of the installation. Webhooks come last, because nothing answers them yet. */
+/** Orders the creates. A pod may need a class of the installation. Webhooks come last, because nothing serves them yet. */
 function createOrder(object: Json): number {
   if (object["kind"] === "Namespace") return 0;
   if (isConfiguration(object)) return 3;

@@ -25,7 +25,7 @@ import {
   webhooksIn,
 } from "./webhooks.ts";
 
-/** How long the first run waits for a webhook before it doubts that the program will serve it. */
+/** How long the first run waits for a webhook before it suspects that the program won't serve it. */
 const SERVE_WAIT_MS = 15_000;
 /** Where the API server asks for the log of a pod. */
 const KUBELET_PORT = 10_250;
@@ -39,7 +39,7 @@ const CONFIGURATION_TYPES: Readonly<Record<string, ApiType>> = {
 
 /**
  * What a run has found out about a webhook, so that later runs do the same at once. `foreign`: another container serves
- * it. `untrusted`: someone else would set its caBundle. `unserved`: the program has registered it, but does not answer.
+ * it. `untrusted`: someone else would set its caBundle. `unserved`: the program has registered it, but does not respond.
  */
 export type WebhookFinding = "answers" | "foreign" | "untrusted" | "unserved";
 

@@ -57,7 +57,7 @@ export class Api {
     for (let attempt = 0; ; attempt++) {
       let response = await this.#sendOnce(method, path, body);
       if (isRetriableWebhookFailure(method, response)) response = await this.#sendOnce(method, path, body);
-      // The API server answers so until it has filled its cache of a type.
+      // The API server gives this response until it has filled its cache of a type.
       if (response.status !== 429 || attempt === ATTEMPTS) return response;
       await sleep(this.#clock, PAUSE_MS, this.#signal);
     }

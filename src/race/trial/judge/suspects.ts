@@ -21,7 +21,7 @@ export type DelayResult =
   /** No race. `deviations` has what was seen but not confirmed. */
   | ({ readonly state: "cleared" } & DelayEffect);
 
-/** How many delayed runs must have a deviation. It is doubtful if there is a sign that it is chance. */
+/** How many delayed runs must have a deviation. It is uncertain if there is a sign that it is chance. */
 const HITS = { action: 2, state: 4, factorIfUncertain: 2 };
 /** How many repetitions may try to wait a state out. They fail if they lack it, or if it comes and goes. */
 const MAX_TRIES = 4;

@@ -11,7 +11,7 @@ const FINALIZERS = "metadata.finalizers";
 export function withChangedFields(writes: readonly RunWrite[], mirror: Mirror): readonly RunWrite[] {
   const known = new Set<string | undefined>();
   return writes.map((write) => {
-    // A write that changes nothing is answered with the version of an earlier one.
+    // A write that changes nothing returns the version of an earlier one.
     const isNew = !known.has(write.version);
     known.add(write.version);
     if (write.verb !== "changed") return write;

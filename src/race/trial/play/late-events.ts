@@ -20,7 +20,7 @@ export function unseenBy(write: RunWrite, run: RunRecord): readonly RunEvent[] {
   return [...new Map(unseen.map((event) => [event.version, event])).values()];
 }
 
-/** Returns the changes of its object that the program has got before the late answer to a write. */
+/** Returns the changes of its object that the program has got before the late response to a write. */
 export function overtakersOf(write: RunWrite, { events }: RunRecord): readonly RunEvent[] {
   const isBetween = (at: number): boolean => at >= write.sentAt && at < write.deliveredAt;
   const all = events.filter(({ uid, deliveredAt }) => uid === write.uid && isBetween(deliveredAt));

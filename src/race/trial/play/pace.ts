@@ -57,7 +57,7 @@ export class RunPacer {
       written.add(uid);
       this.#noteChange(resource);
       this.#noteWork(resource);
-      // The mirror may have been faster than the answer.
+      // The mirror may have been faster than the response.
       const entry = mirror.entries.get(uid);
       if (entry) work.set(uid, workDoneOn(entry));
     });

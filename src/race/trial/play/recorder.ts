@@ -27,7 +27,7 @@ export interface RunWrite {
   readonly resource: string;
   readonly name: string;
   readonly subresource?: string | undefined;
-  /** Why the API server has answered with 409. Such a write has an empty `uid`. */
+  /** Why the API server responded with 409. Such a write has an empty `uid`. */
   readonly refusal?: "AlreadyExists" | "Conflict";
   readonly uid: string;
   /** Unknown for most deletions. */

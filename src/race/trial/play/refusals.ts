@@ -37,7 +37,7 @@ export class FailedRequests {
     return [...this.#refusals.values()];
   }
 
-  /** Records a failure, unless healthy runs have it too. `answer` is the Status, or empty if that is not in JSON. */
+  /** Records a failure, unless healthy runs have it too. `response` is the Status, or empty if that is not in JSON. */
   add(request: RefusedRequest, status: number, response: Json): void {
     const path = parsePath(request.path);
     // A program works on without its Events, and a dry run only asks.

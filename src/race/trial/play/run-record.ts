@@ -33,7 +33,7 @@ export interface RunPlan {
   readonly holdsTasks?: boolean;
   /** Whether the run gives the program over a minute to correct a suspect state. */
   readonly isPatient?: boolean;
-  /** Whether this delayed run is the slow control: all events and all answers are late, so they come in their usual order. */
+  /** Whether this delayed run is the slow control: all events and all responses are late, so they come in their usual order. */
   readonly isSlow?: boolean;
 }
 
@@ -85,7 +85,7 @@ export function appliedDelayOf({ purpose, delay, isSlow }: RunPlan): AppliedDela
   return isSlow ? { lateness: "slow", ms: delay.ms } : delay;
 }
 
-/** Whether the run has ended before the program's first watch or before its webhooks answered, so that no delay has had an effect. */
+/** Whether the run has ended before the program's first watch or before its webhooks responded, so that no delay has had an effect. */
 export function isFailedStart({ problem, watched }: RunRecord): boolean {
   return problem !== undefined && (watched.size === 0 || problem.kind === "webhook");
 }

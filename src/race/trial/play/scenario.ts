@@ -31,7 +31,7 @@ export interface RunParts {
 const TOUCH_MS = 200;
 /** When a new sample is touched, as a share of the delay: a late program has not seen it yet, and a punctual one is done with it. */
 const EARLY_SHARE = 0.8;
-/** The limit per step, because a program may answer each touch with a new object. */
+/** The limit per step, because a program may react to each touch with a new object. */
 const MAX_TOUCHES = 5;
 /** When the replacement of a deleted child is deleted too: late enough for a healthy cache to have it, and before the step ends. */
 const SUCCESSOR_MS = 1_000;

@@ -25,7 +25,7 @@ export function findBlame(
   const until = endOfStep(harm?.fact, run);
   const controllerWrites = run.writes.filter(({ actor, sentAt }) => actor === "program" && sentAt < until);
   const overtaken = controllerWrites.filter((write) => overtakersOf(write, run).length > 0);
-  // An answer that a newer change has overtaken does more harm than one that is only behind its own event.
+  // If the object changed again before the response to a write arrived, the controller may replace newer data with that response. So blame those writes first.
   const [lateResponse] = overtaken.toSorted((a, b) => overtakersOf(b, run).length - overtakersOf(a, run).length);
   if (lateResponse) return blame(lateResponse);
 

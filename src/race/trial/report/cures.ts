@@ -1,4 +1,4 @@
-// Chooses the advice that the report gives on how to fix a race (its cures), by the program's framework and by the kind of race.
+// Chooses the advice that the report gives on how to fix a race, by the program's framework and by the kind of race.
 import type { Deviation } from "../judge/baseline.ts";
 import type { RunRecord } from "../play/run-record.ts";
 import type { GoLibrary } from "../setup.ts";

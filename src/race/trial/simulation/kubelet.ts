@@ -78,7 +78,7 @@ export async function startPod(simulation: SimulatedCluster, pod: WholeObject): 
   // A program that replaces kube-controller-manager would evict the pods of a node without a kubelet.
   const isBound = ![...simulation.options.managedTypes].some((type) => type.endsWith(".apps"));
   if (isBound) await bind(simulation.api, pod);
-  // The program may have answered a readiness gate meanwhile.
+  // The program may have set a readiness gate meanwhile.
   const latest = simulation.mirror.entries.get(pod.metadata.uid)?.object ?? pod;
   await simulation.writeStatus(PODS, pod, runningStatus(latest, simulation.now()));
 }

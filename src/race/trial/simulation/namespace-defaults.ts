@@ -41,7 +41,7 @@ export async function addNamespaceDefaults(api: Api): Promise<void> {
 }
 
 /**
- * Returns a transport on which a new namespace has its default objects before its creator gets the answer, so that no
+ * Returns a transport on which a new namespace has its default objects before its creator gets the response, so that no
  * run is without them by chance. A client that creates such an object, as setups for envtest do, replaces the simulated one.
  */
 export function withNamespaceDefaults(api: Api): Transport {

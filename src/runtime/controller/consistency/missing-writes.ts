@@ -46,7 +46,7 @@ export function missingWritesOf(cache: Informer): MissingWrites | undefined {
  * Follows the writes of this process until one cache contains them, and exports how late they are.
  *
  * Unlike the gate, it counts a write whether or not a reconcile waits for it, and only if the cache must receive an event for it. The gate
- * also waits in doubt, until the next bookmark, so its waits are not bounds of the lag.
+ * also waits when it can't tell, until the next bookmark, so its waits are not bounds of the lag.
  */
 export class MissingWrites {
   readonly #cache: Informer;

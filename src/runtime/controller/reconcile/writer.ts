@@ -390,7 +390,7 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     this.#options.gate.lostResponse(this.#options.object, resource);
   }
 
-  /** `answer` is undefined if the object was deleted. */
+  /** `response` is undefined if the object was deleted. */
   #wrote(resource: Resource, response: KubeObject | undefined): void {
     if (!response) return void (this.#changed = true);
     const { calls, gate, object, origins, writeSpans } = this.#options;

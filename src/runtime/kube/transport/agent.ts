@@ -5,7 +5,7 @@ import { secureOptions, type TlsOptions } from "./trust.ts";
 /** The API server closes idle connections after 90 s. Discovery uses its connections once a minute. */
 const KEEP_ALIVE_MS = 80_000;
 const CONNECT_TIMEOUT_MS = 10_000;
-/** Also keeps idle watches alive in the tables of NATs and load balancers. Node closes a connection after ten more seconds without an answer. */
+/** Also keeps idle watches alive in the tables of NATs and load balancers. Node closes a connection after ten more seconds without a response. */
 const TCP_KEEP_ALIVE_MS = 15_000;
 
 export interface AgentOptions {

@@ -10,7 +10,7 @@ export interface ConnectionCheckOptions {
   readonly clock: Clock;
   /** Sends a small request, always over the same connection unless it has failed. Resolves after any response. */
   readonly ping: (signal: AbortSignal) => Promise<void>;
-  /** Without watches, the check pauses as soon as a ping is answered. */
+  /** Without watches, the check pauses as soon as a ping gets a response. */
   readonly hasWatches: () => boolean;
   /** Called after an interruption. Connections that have received nothing since then may be half-open. */
   readonly onInterruption: (since: number) => void;
@@ -18,7 +18,7 @@ export interface ConnectionCheckOptions {
 
 /**
  * Finds half-open connections: a proxy, NAT or node has dropped them without telling the client, so that their watches wait forever. A watch
- * without events is silent too, so silence proves nothing. Therefore, one connection per API server answers a ping every few seconds. If it
+ * without events is silent too, so silence proves nothing. Therefore, one connection per API server carries a ping every few seconds. If it
  * stops to, and a new connection works, other connections may have failed with it.
  *
  * HTTP/2 has pings of its own, but it corrupts the memory of Node 24 when connections close (https://github.com/nodejs/undici/pull/5643).

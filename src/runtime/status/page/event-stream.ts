@@ -6,7 +6,7 @@ import type { AppEnv } from "../../server/index.ts";
 
 /** Each event has the time, so it is also the heartbeat. */
 const INTERVAL_MS = 2_000;
-/** The listener closes answers after a minute. The browser reconnects, and a secured listener then reviews its token again. */
+/** The listener closes responses after a minute. The browser reconnects, and a secured listener then reviews its token again. */
 const LIFETIME_MS = 50_000;
 const MAX_READERS = 100;
 

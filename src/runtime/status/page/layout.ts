@@ -24,7 +24,7 @@ type Counter = readonly [id: string, name: string, count: number, tone: Tone, no
 
 /** One topic of the page. `S` has the fields of the state that it reads. */
 export interface Section<S extends PageState = PageState> {
-  /** `top` is below the answer, the others are two columns below that. A section with a problem moves to the top of the wide one. */
+  /** `top` is below the summary, the others are two columns below that. A section with a problem moves to the top of the wide one. */
   readonly place?: "top" | "wide" | "narrow";
   render?(page: Page<S>, summary?: Summary): Content;
   /** Its lists that `?show=` shows alone, by their ids. */
@@ -43,7 +43,7 @@ export interface FindingList<S extends PageState> {
   opened(page: Pick<Page<S>, "state" | "view">): string | undefined;
   /** Replaces the page while an entry is open. */
   detail(page: Page<S>): Content;
-  /** Replaces the answer while there is a filter. */
+  /** Replaces the summary while there is a filter. */
   matches(page: Page<S>): Content;
   /** Why the entry of a link is missing. */
   notListed(state: S): string;
@@ -60,7 +60,7 @@ export interface FindingList<S extends PageState> {
 export interface Layout<S extends PageState = PageState> {
   /** How a sentence about the process begins. */
   readonly name: string;
-  /** Of two problems with the same tone, that of the earlier section is the answer. */
+  /** Of two problems with the same tone, that of the earlier section is the summary. */
   readonly sections: readonly Section<S>[];
   readonly findings?: FindingList<S>;
   /** Restores a lost connection. */

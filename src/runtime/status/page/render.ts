@@ -74,7 +74,7 @@ function note(tone: Tone, line: string): Html {
   return html`<li>${icon(tone, tone)}<span>${line}</span></li>`;
 }
 
-/** Appears above the answer if the page is out of date, or cannot show what its link names. */
+/** Appears above the summary if the page is out of date, or cannot show what its link names. */
 export function renderBanner(layout: Layout, page: Page): Html {
   const [title, text] = bannerOf(layout, page) ?? [];
   return html`<div id="banner" role="status">${
@@ -95,7 +95,7 @@ function bannerOf(layout: Layout, page: Page): readonly [Content, Content] | und
   }
   if (state.outage) {
     const { headline, why } = outageSummary(state.outage);
-    // Without a filter, a list or a finding, the answer says it.
+    // Without a filter, a list or a finding, the summary says it.
     return view.q || view.show || view.finding ? [headline, html`<p aria-live="off">${why}</p>`] : undefined;
   }
   const problem = layout.ownProblem(state);

@@ -9,7 +9,7 @@ const KUSTOMIZE = "kustomize.toolkit.fluxcd.io";
 const REPOSITORIES = `/apis/${SOURCE}/v1/namespaces/apps/gitrepositories`;
 const KUSTOMIZATIONS = `/apis/${KUSTOMIZE}/v1/namespaces/apps/kustomizations`;
 
-/** How long the slow repository takes to answer. */
+/** How long the slow repository takes to respond. */
 export const SLOW_FETCH_MS: number = (THRESHOLD_SECONDS + 15) * 1_000;
 
 /** The files of the Git repository. The pods of the Deployment never become ready. */

@@ -32,7 +32,7 @@ export interface Program {
   populate(cluster: RealCluster, gitUrl: string): Promise<void>;
   /** Creates the objects in `ASKED`, or changes them from revision 1 on. */
   ask(cluster: RealCluster, revision: number, gitUrl: string): Promise<void>;
-  /** For each thing that `ask` has asked, whether the program has answered it. */
+  /** For each thing that `ask` has asked, whether the program has reconciled it. */
   hasReconciled(cluster: RealCluster, revision: number): Promise<boolean[]>;
   /** Changes an object whose work takes longer than the threshold, while that work is in progress. */
   disturb?(cluster: RealCluster): Promise<void>;

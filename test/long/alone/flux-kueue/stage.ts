@@ -56,7 +56,7 @@ export class Stage implements AsyncDisposable {
       await this.#whenIn(path, reason);
   }
 
-  /** Gives each program several things to answer. */
+  /** Gives each program several things to reconcile. */
   async ask(): Promise<void> {
     this.#revision += 1;
     for (const program of PROGRAMS) await program.ask(this.cluster, this.#revision, this.#gitUrl);

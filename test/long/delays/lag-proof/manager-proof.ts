@@ -126,7 +126,7 @@ export async function prove({ delays, scrapes, scrapeEveryMs, precisionMs }: Pro
   return { command, longestJobSeconds, runs };
 }
 
-/** Resolves when its controller has answered. */
+/** Resolves when its controller has reconciled. */
 async function createDeployment({ raw }: RealCluster): Promise<void> {
   const labels = { app: "web" };
   const template = { metadata: { labels }, spec: { containers: [{ name: "main", image: "example.test/main" }] } };
@@ -137,7 +137,7 @@ async function createDeployment({ raw }: RealCluster): Promise<void> {
   await eventually("the controllers run", isReconciled, PATIENCE);
 }
 
-/** Gives the Deployment and CronJob controllers something to answer while the command measures. */
+/** Gives the Deployment and CronJob controllers something to reconcile while the command measures. */
 async function runLagCommand(cluster: RealCluster, manager: ControllerManager): Promise<CommandResult> {
   const { raw } = cluster;
   await raw.post("/apis/batch/v1/namespaces/default/cronjobs", {

@@ -12,7 +12,7 @@ const LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases";
 const CHANGE_EVERY_MS = 3_000;
 const BEAT_EVERY_MS = 250;
 
-/** Below the delay of the faults, so that a controller that answers late would be named. */
+/** Below the delay of the faults, so that a controller that reconciles late would be named. */
 const THRESHOLDS = [{ check: "no-answer", warning: "40s" }];
 
 /** A control plane in which either the API server's watch of etcd or the watches of kube-controller-manager can be delayed. */
@@ -50,7 +50,7 @@ export async function startScene(featureGates: readonly string[]): Promise<Scene
 }
 
 /**
- * Gives the Job and Deployment controllers something to answer. Neither creates pods. Also renews the lease of kube-controller-manager, which
+ * Gives the Job and Deployment controllers something to reconcile. Neither creates pods. Also renews the lease of kube-controller-manager, which
  * would exit on a busy machine if it did that itself.
  */
 async function change(cluster: RealCluster, signal: AbortSignal): Promise<void> {

@@ -118,7 +118,7 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
       value("quiet", /^409 metronome$/, ONE_PER_SECOND, "each beat has one conflict"),
     ],
     "Request and event loop latency": [
-      value("quiet", /^mean metronome$/, [0.25, 0.6], "each answer is 300 ms late"),
+      value("quiet", /^mean metronome$/, [0.25, 0.6], "each response is 300 ms late"),
       value("no twin", /^event loop metronome$/, [0.9, 3.5], "it is halted for 3 s, and sampled every 2 s"),
     ],
     Intervals: [

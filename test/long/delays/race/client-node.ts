@@ -36,7 +36,7 @@ for (const verb of ["add", "update"] as const)
   });
 for (const informer of [jobs, tasks]) {
   informer.on("error", (error) => {
-    // The API server answers so until its cache of a new type is ready.
+    // The API server gives this response until its cache of a new type is ready.
     if (!(error instanceof ApiException && error.code === 429)) throw error;
     setTimeout(() => void informer.start(), 100);
   });

@@ -29,7 +29,7 @@ async function trial(program: readonly string[]): Promise<RaceResult & { readonl
   return { code, ...(JSON.parse(stdout) as RaceResult) };
 }
 
-/** Returns the cures that the report gives for `faulty`. */
+/** Returns the fixes that the report gives for `faulty`. */
 async function expectRaceOnlyIn(
   faulty: readonly string[],
   twins: readonly (readonly string[])[],
@@ -47,14 +47,14 @@ async function expectRaceOnlyIn(
   return found.races[0]?.cures ?? [];
 }
 
-/** The frameworks that the cures are for. */
+/** The frameworks that the fixes are for. */
 function frameworksOf(fixes: readonly string[]): readonly string[] {
   return fixes.flatMap((fix) => /^With ([^,]+),/.exec(fix)?.[1] ?? []);
 }
 
 export function describeControllerRuntime(...races: readonly Race[]): void {
   describeReal("controller-runtime", [...CONTROL_PLANE, "racer"], () => {
-    test.each(races)("%s gives 10, and 0 with each cure that the report prints", async (race) => {
+    test.each(races)("%s gives 10, and 0 with each fix that the report prints", async (race) => {
       const folder = mkdtempSync(join(tmpdir(), "stalewatch-racer-"));
       onTestFinished(() => rmSync(folder, { recursive: true }));
       const log = join(folder, "requests");

@@ -33,7 +33,7 @@ export interface Overload {
   readonly flags: readonly string[];
   readonly objects: number;
   readonly changesPerSecond: number;
-  /** By how much the API server's answers are late. */
+  /** By how much the API server's responses are late. */
   readonly responseDelayMs?: number;
   /** The settings that `tune` can only guess. */
   readonly given?: readonly string[];
@@ -146,7 +146,7 @@ export const RATE_LIMIT: Overload = {
   remedy: "--kube-api-qps",
 };
 
-/** The same program and load, without the rate limit. The API server's answers allow 2 reconciles per second. */
+/** The same program and load, without the rate limit. The API server's responses allow 2 reconciles per second. */
 export const SLOW_API_SERVER: Overload = {
   name: "controller-runtime, by a slow API server",
   program: CONTROLLER_RUNTIME,

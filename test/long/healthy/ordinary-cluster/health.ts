@@ -40,7 +40,7 @@ export interface Phase<Look = unknown> {
   readonly judged: number;
   /** The results of `look` in these samples. */
   readonly looks: readonly Look[];
-  /** One line for each kind of doubt that has no excuse. */
+  /** One line for each kind of concern that has no excuse. */
   readonly violations: readonly string[];
   /** The errors of `during`. */
   readonly errors: readonly unknown[];
@@ -63,7 +63,7 @@ export async function cachesOf(sidecar: Sidecar): Promise<Reading[]> {
   return caches.filter(({ resource }) => resource !== "secrets");
 }
 
-/** Looks at a healthy cluster through all answers of a sidecar, and collects everything that is not an all-clear. */
+/** Looks at a healthy cluster through all reports of a sidecar, and collects everything that is not an all-clear. */
 export class HealthWatch {
   readonly #sidecar: Sidecar;
   readonly #disturbances: Disturbances;
@@ -85,15 +85,15 @@ export class HealthWatch {
       if (concerns[0]) [last, clearSince] = [concerns[0], Date.now()];
     }
     const seconds = Math.round((clearSince - from) / 1_000);
-    progress(last ? `last doubt after ${seconds} s: ${last.what}: ${last.detail}` : "all-clear at once");
+    progress(last ? `last concern after ${seconds} s: ${last.what}: ${last.detail}` : "all-clear at once");
   }
 
-  /** Doubts during the restart, and shortly after it, are no violations. */
+  /** Concerns during the restart, and shortly after it, are no violations. */
   excuse(restart: () => Promise<void>): Promise<void> {
     return this.#disturbances.during(restart);
   }
 
-  /** Doubts are no violations until there is an all-clear that lasts. */
+  /** Concerns are no violations until there is an all-clear that lasts. */
   excuseUntilSettled(): Promise<void> {
     return this.#disturbances.during(() => this.settle(), 0);
   }
@@ -173,7 +173,7 @@ export class HealthWatch {
       if (withCommand) concerns.push(...(await commandConcerns(sidecar)));
       return { caches, concerns };
     } catch (thrown) {
-      return { caches: [], concerns: [{ what: "the sidecar does not answer", detail: String(thrown) }] };
+      return { caches: [], concerns: [{ what: "the sidecar does not respond", detail: String(thrown) }] };
     }
   }
 }
@@ -228,7 +228,7 @@ async function commandConcerns({ urls }: Sidecar): Promise<Concern[]> {
   return code === 0 ? [] : [{ what: `jobs --exit-code exits with ${code}`, detail: (stderr + stdout).slice(0, 500) }];
 }
 
-/** Counts samples, and keeps the first doubt of each kind. */
+/** Counts samples, and keeps the first concern of each kind. */
 class Tally {
   samples = 0;
   withConcerns = 0;
@@ -239,7 +239,7 @@ class Tally {
     if (concerns.length > 0) this.withConcerns += 1;
   }
 
-  /** Returns the doubts of new kinds. */
+  /** Returns the concerns of new kinds. */
   note(concerns: readonly Concern[]): Concern[] {
     const now = new Date().toISOString().slice(11, 19);
     const added = concerns.filter(({ what }) => !this.#kinds.has(what));

@@ -81,7 +81,7 @@ export function describeIdle(sceneOf: () => Scene, seconds: number): void {
       expect(counts.filter(({ count }) => count < judgedSeconds / 20)).toEqual([]);
     });
 
-    test("forbidden resource types have no lag, and the answer says why", (context) => {
+    test("forbidden resource types have no lag, and the report says why", (context) => {
       needsTarget(context);
       const reports = readings(true).map(({ target, resource, state, message }) => {
         // A cache tries a watch with initial events, and then a list.

@@ -17,7 +17,7 @@ export const DEPLOYMENT_CONTROLLER = "deployment-controller";
 
 export const WAIT = { timeoutMs: 600_000, everyMs: 2_000 } as const;
 
-/** kube-controller-manager, kube-scheduler, a controller-runtime program and operators. Each has healthy objects that look unanswered. */
+/** kube-controller-manager, kube-scheduler, a controller-runtime program and operators. Each has healthy objects that look unreconciled. */
 export class Programs implements AsyncDisposable {
   deploymentController!: ControllerManager;
   readonly #ordinary: OrdinaryCluster;
@@ -46,7 +46,7 @@ export class Programs implements AsyncDisposable {
     await this.#ask();
   }
 
-  /** Stops all programs. They find changes to answer when they start again, also those of `meanwhile`. */
+  /** Stops all programs. They find changes to reconcile when they start again, also those of `meanwhile`. */
   async restart(meanwhile: () => Promise<void>): Promise<void> {
     await this.#running.disposeAsync();
     await this.#ordinary.restartManager(async () => {
@@ -56,7 +56,7 @@ export class Programs implements AsyncDisposable {
     await this.#run();
   }
 
-  /** Waits until the sidecar shows an answer of each controller. */
+  /** Waits until the sidecar shows a reconcile of each controller. */
   async whenReconciled(sidecar: Sidecar): Promise<void> {
     const haveReconciled = async (): Promise<true> => {
       const { controllers } = await sidecar.api<ControllersReport>("controllers");
@@ -68,7 +68,7 @@ export class Programs implements AsyncDisposable {
       }
       return true;
     };
-    await eventually("all controllers have answered", haveReconciled, WAIT);
+    await eventually("all controllers have reconciled", haveReconciled, WAIT);
   }
 
   /** The jobs with which Prometheus scrapes the Go programs. */
@@ -98,7 +98,7 @@ export class Programs implements AsyncDisposable {
     await this.#running.disposeAsync();
   }
 
-  /** Gives each controller two things to answer. */
+  /** Gives each controller two things to reconcile. */
   async #ask(): Promise<void> {
     const revision = this.#revision++;
     for (const name of ["first", "second"])

@@ -7,7 +7,7 @@ import { Stage, toolsOf } from "../../faults/silent-controllers/stage.ts";
 /** These cases leave objects waiting, so they need a cluster of their own. */
 export function describeWorkingControllers(): void {
   const options = { programs: [controllerManager, scheduler, kopf], realTime: true };
-  describeReal("controllers that work without their usual answer", toolsOf(options), () => {
+  describeReal("controllers that work without their usual reconcile", toolsOf(options), () => {
     const stage = new Stage(options.programs);
     beforeAll(() => stage.start(options));
     afterAll(() => stage[Symbol.asyncDispose]());

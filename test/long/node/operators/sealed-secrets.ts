@@ -56,7 +56,7 @@ export const sealedSecrets: Operator = {
   },
 };
 
-/** It caches all Secrets before it works. Without these, it would answer shortly before each OOM kill. */
+/** It caches all Secrets before it works. Without these, it would reconcile shortly before each OOM kill. */
 async function createLargeSecrets(node: NodeAccess): Promise<void> {
   for (let index = 0; index < LARGE_SECRETS; index += 1) {
     const secret = { metadata: { name: `archive-${index}` }, stringData: { content: "x".repeat(1_000_000) } };

@@ -38,7 +38,7 @@ describe("the scope of a problem", () => {
     objectsOf([digest("shop/a")], { lastTraceAt: ago("1h") }),
   ];
 
-  it("begins with its oldest wait, and has the last answer of the type that waits", () => {
+  it("begins with its oldest wait, and has the last reconcile of the type that waits", () => {
     expect(problemScope(ago("5m"), [wait("shop/a", "9m"), wait("shop/b", "7m")], byType)).toEqual({
       since: ago("9m"),
       objects: new Set(["shop/a", "shop/b"]),
@@ -55,7 +55,7 @@ describe("the scope of a problem", () => {
     expect(problemScope(ago("5m"), due, byType).lastStatusAt).toBe(expected);
   });
 
-  it("has no objects and no answer if nothing waits", () => {
+  it("has no objects and no reconcile if nothing waits", () => {
     expect(problemScope(ago("5m"), [], byType)).toEqual({
       since: ago("5m"),
       objects: new Set(),
@@ -84,17 +84,17 @@ describe("if all objects of a type wait, and got their last status 20m ago", () 
   });
 });
 
-describe("for objects that have waited since 10m, after an answer 20m ago", () => {
+describe("for objects that have waited since 10m, after a reconcile 20m ago", () => {
   const scope = { since: ago("10m"), objects: new Set(["shop/a"]), lastReconcileAt: ago("20m") };
   const beforeReconcile = { firstAt: ago("20m3s") };
 
   it.each([
     ["an error that ended 2s before the wait", true, evidence({ lastAt: ago("10m2s") })],
     ["an error that ended 3s before the wait", false, evidence({ lastAt: ago("10m3s") })],
-    ["an error of the program from before the answer", true, evidence(beforeReconcile)],
-    ["an unclear error from before the answer", false, evidence({ ...beforeReconcile, about: "unknown" })],
-    ["a refusal from 3s before the answer", false, refused(denial(), beforeReconcile)],
-    ["a refusal from 2s before the answer", true, refused(denial(), { firstAt: ago("20m2s") })],
+    ["an error of the program from before the reconcile", true, evidence(beforeReconcile)],
+    ["an unclear error from before the reconcile", false, evidence({ ...beforeReconcile, about: "unknown" })],
+    ["a refusal from 3s before the reconcile", false, refused(denial(), beforeReconcile)],
+    ["a refusal from 2s before the reconcile", true, refused(denial(), { firstAt: ago("20m2s") })],
     ["a refusal without a start", true, refused(denial(), { firstAt: undefined })],
     [
       "an old refusal that names one of them",
@@ -229,8 +229,8 @@ describe("a cause that was logged 10m ago", () => {
   const CAUSE = evidence({ line: LINE, lastAt: ago("10m") });
 
   it.each([
-    ["an answer at that time", true, { lastReconcileAt: ago("10m") }, []],
-    ["a later answer", false, { lastReconcileAt: ago("9m") }, []],
+    ["a reconcile at that time", true, { lastReconcileAt: ago("10m") }, []],
+    ["a later reconcile", false, { lastReconcileAt: ago("9m") }, []],
     ["another line of the same run", true, started("10m"), [evidence({ line: LINE })]],
     ["a restart 3m ago", true, started("3m"), [evidence()]],
     ["a restart 181s ago", false, started("181s"), []],
@@ -239,7 +239,7 @@ describe("a cause that was logged 10m ago", () => {
     expect(keeping(CAUSE).add("row", current, factsOf(program), NOW)).toEqual(expected ? [...current, CAUSE] : current);
   });
 
-  it("is kept after an answer if it is about one object", () => {
+  it("is kept after a reconcile if it is about one object", () => {
     const cause = { ...CAUSE, about: ["shop/a"] };
     expect(keeping(cause).add("row", [], factsOf({ lastReconcileAt: NOW }), NOW)).toEqual([cause]);
   });

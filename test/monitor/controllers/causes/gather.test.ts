@@ -43,7 +43,7 @@ interface Scene extends Partial<Omit<TypeState, "objects">> {
   readonly context?: object;
 }
 
-/** The row also has a second, healthy type, with the latest answer. */
+/** The row also has a second, healthy type, with the latest reconcile. */
 function gather({ objects = [], waits = [], problems = [], process, row, context }: Scene) {
   const examined = [
     { objects: objectsOf(objects), waits, problems },
@@ -111,7 +111,7 @@ it("searches the log for the names of the 20 oldest waits", () => {
   ]);
 });
 
-it("has the log that was read, and the latest answer of all types", () => {
+it("has the log that was read, and the latest reconcile of all types", () => {
   expect(gather({ context: WITH_LOGS }).program).toMatchObject({ log: logOf(), lastReconcileAt: ago("5m") });
 });
 

@@ -64,7 +64,7 @@ it.each<[string, boolean, Scene]>([
   ["a program without a leader", false, { process: processOf({ state: "no-leader" }) }],
   ["a leader without a workload", false, { process: processOf({ state: "leading", workload: undefined }) }],
   ["a workload without a ready pod", false, { process: processOf({ workload: workload({ downSince: NOW }) }) }],
-  ["a program that answers others", false, { pattern: "overtaken" }],
+  ["a program that reconciles others", false, { pattern: "overtaken" }],
   ["one new object", true, { due: [a({ reason: "NeverReconciled" })] }],
   ["a new object and a deletion", true, { due: [a({ reason: "NeverReconciled" }), b({ reason: "DeletionWaiting" })] }],
   ["runs that are overdue", false, { due: [a({ reason: "RunOverdue" }), b({ reason: "RunOverdue" })] }],
@@ -146,7 +146,7 @@ describe("a reaction to a change 10m ago", () => {
     ["a line that names one of two waiting objects", { due: [a(), b()], ...mentions("b") }, "its log"],
     ["a line that names an overdue run", { due: [a(), b({ reason: "RunOverdue" })], ...mentions("b") }],
     ["a line that names an object in progress", besides(b({ isHeld: true }), "11m"), "its log"],
-    ["a line that names an object in progress, and an answer since", besides(b({ isHeld: true }), "10m")],
+    ["a line that names an object in progress, and a reconcile since", besides(b({ isHeld: true }), "10m")],
     ["a line that names an object that is not due", besides(b(), "11m")],
   ])("is shown by %s, or else the watch is suspected", (_, scene, source) => {
     const reaction = {
@@ -345,7 +345,7 @@ describe("a setting that limits the namespaces", () => {
     ["that object before its start", "shop/a", ago("1h"), ["other-namespace"]],
     ["that object while the earlier pod may have run", "shop/a", ago("58m"), ["possible-namespace"]],
     ["that object just after that", "shop/a", ago("58m") + 1, []],
-  ])("that is known, if the program has answered %s", (_, key, at, kinds) => {
+  ])("that is known, if the program has reconciled %s", (_, key, at, kinds) => {
     expect(kindsOf(found(KNOWN, reconciled(key, { statusWrite: { at } })))).toEqual(kinds);
   });
 

@@ -10,11 +10,11 @@ export const API_SERVICE_ADDRESS = "10.96.0.1";
 /** The registries that images can name. */
 export const REGISTRIES = {
   working: "127.0.0.1:5000",
-  /** Answers with 401. */
+  /** Responds with 401. */
   unauthorized: "127.0.0.1:5401",
-  /** Answers with 429. */
+  /** Responds with 429. */
   limited: "127.0.0.1:5429",
-  /** Accepts requests, and never finishes an answer. */
+  /** Accepts requests, and never finishes a response. */
   hanging: "127.0.0.1:5500",
   /** Nothing listens here. */
   refusing: "127.0.0.1:5999",

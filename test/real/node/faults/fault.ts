@@ -1,7 +1,7 @@
 import type { Json } from "../../harness/index.ts";
 import type { JobDraft, NodeNamespace } from "../node-namespace.ts";
 
-/** A Job `work` in a namespace of its own, and the right answer. The answers are model-labelled. */
+/** A Job `work` in a namespace of its own, and the right result. The results are model-labelled. */
 export interface Fault extends JobDraft {
   /** Also the name of the namespace. */
   readonly name: string;
@@ -10,7 +10,7 @@ export interface Fault extends JobDraft {
   /** Runs before the Job is created, and after it. */
   before?(namespace: NodeNamespace): Promise<unknown>;
   after?(namespace: NodeNamespace): Promise<unknown>;
-  /** If true, the Job is deleted, so only a sidecar has the answer. */
+  /** If true, the Job is deleted, so only a sidecar has the report. */
   readonly needsSidecar?: boolean;
   /** Matches `CHECK: MESSAGE Next: FIRST STEP AND ITS COMMAND` of a finding. */
   readonly report?: RegExp;

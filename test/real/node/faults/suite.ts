@@ -9,17 +9,17 @@ import { type Reports, SOURCES, startSources } from "./sources.ts";
 
 /** What was last seen of a case. */
 interface Seen {
-  /** The lines of each source that has not yet given the right answer. */
+  /** The lines of each source that has not yet given the right result. */
   readonly wrong: Map<keyof Reports, string>;
   statuses: string;
-  /** The first command of the right answer, and what it has printed. */
+  /** The first command of the right result, and what it has printed. */
   advice?: { readonly command: string; readonly code: number; readonly output: string };
 }
 
 /** The first commands run with only this rule, so one that succeeds has left the pods unchanged. */
 const ONLY_READS = { apiGroups: ["*"], resources: ["*"], verbs: ["get", "list"] };
 
-/** Runs all cases side by side on one node, and asks each source until it has the answer to each. */
+/** Runs all cases side by side on one node, and asks each source until it has the result to each. */
 export function describeFaults(
   name: string,
   node: () => NodeAccess,
@@ -94,7 +94,7 @@ export async function cause(fault: Fault, namespace: NodeNamespace): Promise<voi
   await fault.after?.(namespace);
 }
 
-/** Runs the first command as soon as a source gives the right answer. A container that restarts may lose its log meanwhile. */
+/** Runs the first command as soon as a source gives the right result. A container that restarts may lose its log meanwhile. */
 async function note(
   fault: Fault,
   seen: Seen,

@@ -10,13 +10,13 @@ import { PATIENCE } from "../node-namespace.ts";
 import type { Installation, Operator } from "./operator.ts";
 import type { Scenario } from "./scenarios.ts";
 
-/** A healthy operator answers much sooner. */
+/** A healthy operator responds much sooner. */
 export const THRESHOLD_SECONDS = 15;
 
 const THRESHOLDS = [{ check: "no-answer", warning: `${THRESHOLD_SECONDS}s` }];
 /** The API server applies new roles and webhooks a moment after it has stored them. */
 const SETTLE_MS = 2_000;
-/** Without a profile, an answer may take up to eight minutes. */
+/** Without a profile, a reconcile may take up to eight minutes. */
 const UNTIL_FINDING = { timeoutMs: 10 * 60_000, everyMs: 10_000 };
 
 /** Returns the rows of `stalewatch controllers --logs` that raise an alert for this operator. */

@@ -37,7 +37,7 @@ function copyController(root: string): void {
   writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
 }
 
-/** Gives a new copy the fault of the scenario, and checks the cause and the cure that Stalewatch names. */
+/** Gives a new copy the fault of the scenario, and checks the cause and the fix that Stalewatch names. */
 export async function expectCopyToRecover(node: NodeAccess, prefix: string, scenario: Scenario): Promise<void> {
   const operator = copyOfExample(prefix);
   const installation = await operator.install(node);

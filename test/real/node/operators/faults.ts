@@ -11,9 +11,9 @@ interface Fault {
   readonly deletesObjects?: boolean;
   /** The symptom can follow some seconds later. */
   cause(): Promise<void>;
-  /** The part of the cure that Stalewatch cannot print as a command. */
+  /** The part of the fix that Stalewatch cannot print as a command. */
   fixByHand?(): Promise<void>;
-  /** Resolves when the pod is ready. It also works after another cure. */
+  /** Resolves when the pod is ready. It also works after another fix. */
   repair(): Promise<void>;
 }
 

@@ -44,7 +44,7 @@ export class Connection {
     else if (Math.min(this.#silentMs, Math.abs(Date.now() - this.#triedAt)) > POLL_AFTER_MS) this.retry();
   }
 
-  /** Also replaces the stream, whose buffered events would be older than the answer. */
+  /** Also replaces the stream, whose buffered events would be older than the response. */
   retry(): void {
     this.#triedAt = Date.now();
     this.#stream?.close();

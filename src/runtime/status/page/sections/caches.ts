@@ -29,7 +29,7 @@ export function isHealthyCache({ state }: Pick<PageCache, "state">): boolean {
   return state === "fresh" || state === "following";
 }
 
-/** A late API server makes everything else look late, so its answer comes before those of other sections. */
+/** A late API server makes everything else look late, so its summary comes before those of other sections. */
 export const apiServerSection: Section = {
   summaries({ caches }) {
     const server = serverCache(caches);

@@ -39,7 +39,7 @@ function summaryFor(cache: StaleCache, state: ManagerState): Summary {
 
 /**
  * The state outlasts the wait that has proved it, so a wait within the budget would understate the lag. A wait beyond the lower bound would
- * overstate it: in doubt, a key waits for the next bookmark.
+ * overstate it: when it can't tell, a key waits for the next bookmark.
  */
 function longWaitText(
   resource: string,
