@@ -7,7 +7,7 @@ import { parse } from "yaml";
 import { readDump } from "../../src/monitor/sources/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import type { WireObject } from "../monitor/sources/files.ts";
-import { cronJobsInDump, jobsInDump } from "../monitor/answers.ts";
+import { cronJobsInDump, jobsInDump } from "../monitor/reports.ts";
 
 const folder = join(import.meta.dirname, "reports");
 const at = Date.parse("2026-09-15T12:00:00Z");

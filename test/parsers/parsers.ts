@@ -9,7 +9,7 @@ import { KubeClient, resources, type Shape } from "../../src/runtime/kube/index.
 import { bytesField, encode, unknown, varint, watchFrame } from "../runtime/kube/protobuf-writer.ts";
 import { type ScriptedResponse, ScriptedTransport } from "../runtime/kube/scripted-transport.ts";
 import type { Material } from "./inputs.ts";
-import { jobsInDump } from "../monitor/answers.ts";
+import { jobsInDump } from "../monitor/reports.ts";
 
 export interface Parser extends Material {
   /** Returns what it has understood: objects, samples or times. Throws only errors with a code. */

@@ -1,6 +1,6 @@
 // Each rule of a trial that reads a name has a name that it must match, and a similar innocent one that it must not.
 import { describe, expect, it } from "vitest";
-import { frameworkFixes, FRAMEWORK_FIXES } from "../../src/race/trial/report/cures.ts";
+import { frameworkFixes, FRAMEWORK_FIXES } from "../../src/race/trial/report/fixes.ts";
 import {
   ATTEMPT_KEYS,
   CREDENTIAL_NAMES,

@@ -1,7 +1,7 @@
 // What the report of a race says: its differences, its evidence and its advice.
 import { describe, expect, it } from "vitest";
 import { causesOf } from "../../src/race/trial/report/accepted.ts";
-import { fixesFor } from "../../src/race/trial/report/cures.ts";
+import { fixesFor } from "../../src/race/trial/report/fixes.ts";
 import { describeAttempt, describeRace } from "../../src/race/trial/report/race.ts";
 import { differenceOf } from "../../src/race/trial/report/differences.ts";
 import { linesOnlyIn } from "../../src/race/trial/report/log-evidence.ts";

@@ -16,7 +16,7 @@ import { isRunOfCronJob } from "../objects/index.ts";
 import { CommandLogs } from "../logs/index.ts";
 import { PRECISION_MS, type ProfiledType } from "../profiles/index.ts";
 import { type ListedOptions, ListedSource, pluralOf } from "../sources/index.ts";
-import { type Reports, type Feature, type FeatureOptions, Features, type InspectOptions } from "./answers.ts";
+import { type Reports, type Feature, type FeatureOptions, Features, type InspectOptions } from "./reports.ts";
 
 export interface AskClusterOptions extends Omit<ListedOptions, "thresholds">, FeatureOptions, OnceOptions {
   /** Called with the reason when the report starts to take longer, or has to do without a detail. */

@@ -2,7 +2,7 @@ import { compareText } from "../../runtime/base/index.ts";
 import type { ControllersQuery, ControllerView } from "../controllers/index.ts";
 import { bySeverity } from "../findings/index.ts";
 import { pauseAfter } from "../jobs/index.ts";
-import type { Features } from "./answers.ts";
+import type { Features } from "./reports.ts";
 import { type ChangeOfFinding, changeOfSeverity } from "./transitions.ts";
 
 /** A change of the finding of a controller. */

@@ -14,7 +14,7 @@ import {
   type ObjectFilter,
   type Unread,
 } from "../sources/index.ts";
-import { type Reports, type ReportsWithLogs, type FeatureOptions, Features, type InspectionParts } from "./answers.ts";
+import { type Reports, type ReportsWithLogs, type FeatureOptions, Features, type InspectionParts } from "./reports.ts";
 
 /**
  * Returns the reports about a dump. A dump may not show when it was made, so it is evaluated at the earliest and at the latest possible

@@ -18,7 +18,7 @@ import {
   noteMissingForJobs,
   type ObjectFilter,
 } from "../sources/index.ts";
-import type { Reports, ReportsWithLogs, Feature, FeatureOptions, InspectOptions } from "./answers.ts";
+import type { Reports, ReportsWithLogs, Feature, FeatureOptions, InspectOptions } from "./reports.ts";
 import { dumpReports } from "./dump.ts";
 import { type NamedReplay, readDumpOrRecording } from "./read-files.ts";
 import { withUnmatched } from "./unmatched.ts";

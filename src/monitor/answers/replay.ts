@@ -17,7 +17,7 @@ import {
   type Unread,
   UnreadParts,
 } from "../sources/index.ts";
-import { type Reports, type FeatureOptions, Features } from "./answers.ts";
+import { type Reports, type FeatureOptions, Features } from "./reports.ts";
 import { type ControllerTransition, ControllerTransitions } from "./controller-transitions.ts";
 import { type Transition, transitionOf } from "./transitions.ts";
 

@@ -3,7 +3,7 @@ import { resources } from "../../runtime/kube/index.ts";
 import { captfOwners, inOtherCase, ownerResource, type OwnerRules, ownerTypesOf, typeKey } from "../objects/index.ts";
 import { type Profile, profileFor } from "../profiles/index.ts";
 import { type ReportBase, type Dump, type DumpedDigests, pluralOf, type Unread } from "../sources/index.ts";
-import type { Reports } from "./answers.ts";
+import type { Reports } from "./reports.ts";
 
 interface UserTypes {
   readonly profiles?: readonly Profile[];

@@ -4,7 +4,7 @@ import { writeLoop } from "../checks/index.ts";
 import { rfc3339 } from "../findings/index.ts";
 import { type Digest, domainOf, type ProfiledType } from "../profiles/index.ts";
 import { pluralOf } from "../sources/index.ts";
-import type { ControllerView, StatusAndWhy } from "./answer.ts";
+import type { ControllerView, StatusAndWhy } from "./report.ts";
 import { PENDING_AFTER_MS } from "./causes/gather.ts";
 import type { KeptCauses } from "./causes/kept-causes.ts";
 import { type ExaminedType, investigate, withStartOfLoop } from "./investigate.ts";

@@ -14,7 +14,7 @@ import {
   unreadIn,
   unreadOfCronJobs,
 } from "../sources/index.ts";
-import { CONTROLLER_STATUSES, type ControllersReport, type ControllerView } from "./answer.ts";
+import { CONTROLLER_STATUSES, type ControllersReport, type ControllerView } from "./report.ts";
 import type { CommandInputs } from "./causes/command-inputs.ts";
 import { KeptCauses } from "./causes/kept-causes.ts";
 import { controllerViews } from "./controller-view.ts";

@@ -2,7 +2,7 @@ import { oneLine } from "../../runtime/base/index.ts";
 import { isOfKubernetes } from "../../runtime/kube/index.ts";
 import { type Digest, FIRST_SEEN, type Wait } from "../profiles/index.ts";
 import { pluralOf, sortedByType, type Unchecked, type Unread, whyNotInNamespaces } from "../sources/index.ts";
-import type { ControllersReport } from "./answer.ts";
+import type { ControllersReport } from "./report.ts";
 import type { QueryContext, ControllerObjects } from "./row.ts";
 
 /**

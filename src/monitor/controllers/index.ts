@@ -6,7 +6,7 @@
 // Start with controllers.ts. followed/ tracks the waits, process/ finds the workload and Lease of a controller, problems/ rates what is
 // wrong, causes/ explains that from "evidence" (pods, logs, Events, RBAC, metrics), delays/ measures, and page/ renders the status page.
 // The "sidecar" (`stalewatch run`) watches the cluster, whereas a "command" usually reads it once (`isOnce`).
-export { CONTROLLER_STATUSES, type ControllersReport, type ControllerView, hasProblem } from "./answer.ts";
+export { CONTROLLER_STATUSES, type ControllersReport, type ControllerView, hasProblem } from "./report.ts";
 export { Controllers, type ControllersOptions, type ControllersQuery } from "./controllers.ts";
 export { Delays } from "./delays/delays.ts";
 export { controllerMetrics } from "./metrics.ts";

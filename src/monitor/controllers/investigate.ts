@@ -1,7 +1,7 @@
 // Picks the worst problem of one controller and explains it: waiting objects, a stopped process, or what evidence raises by itself.
 import { omitUndefined, oneLine } from "../../runtime/base/index.ts";
 import { type QuotedLogLine, withLogLine } from "../findings/index.ts";
-import type { ControllerView } from "./answer.ts";
+import type { ControllerView } from "./report.ts";
 import { explainCause, isSameRefusal } from "./causes/cause.ts";
 import { whyLogIsUnread } from "./causes/ruled-out.ts";
 import { causesOf, type CauseEvidence, type EvidenceKind, rankEvidence, problemScope } from "./causes/evidence.ts";
@@ -12,7 +12,7 @@ import { otherNamespace } from "./causes/other-namespace.ts";
 import { podsOf } from "./causes/pods.ts";
 import type { ProgramFacts } from "./causes/program.ts";
 import { sharedFailures } from "./causes/shared-failure.ts";
-import { evidenceOfNoAnswer } from "./causes/unanswered.ts";
+import { evidenceOfNoAnswer } from "./causes/unreconciled.ts";
 import type { WriteLoop } from "./followed/write-loops.ts";
 import { lostTypeProblem, problemsOfEvidence } from "./problems/failing-program.ts";
 import { type ControllerProblem, worstOf } from "./problems/problem.ts";

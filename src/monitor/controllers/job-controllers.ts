@@ -3,7 +3,7 @@ import { controllerOf, type DeepReadonly, type Job, keyOf } from "../../runtime/
 import { noAnswer } from "../checks/index.ts";
 import { causeOfController, controllerCause, type Finding, needsAttention } from "../findings/index.ts";
 import { CONTROLLER_MANAGER } from "../profiles/index.ts";
-import type { ControllerView, WaitingObjectView } from "./answer.ts";
+import type { ControllerView, WaitingObjectView } from "./report.ts";
 import type { DelayAccount } from "./delays/delay-account.ts";
 import { controllerFinding, type ControllerProblem, worstOf } from "./problems/problem.ts";
 import { stopProblem } from "./problems/stopped-process.ts";

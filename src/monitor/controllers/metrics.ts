@@ -1,7 +1,7 @@
 // Defines the Prometheus metrics about controllers. publish.ts sets the gauges, and delays/ fills the histograms.
 import type { MetricDefinition } from "../../runtime/base/index.ts";
 import { noAnswer, writeLoop } from "../checks/index.ts";
-import { CONTROLLER_CAUSES, CONTROLLER_STATUSES } from "./answer.ts";
+import { CONTROLLER_CAUSES, CONTROLLER_STATUSES } from "./report.ts";
 
 const buckets = [0.5, 1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1_800, 3_600];
 

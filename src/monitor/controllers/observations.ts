@@ -2,7 +2,7 @@
 import { controllerOf, type DeepReadonly, isFinishedPod, isOfKubernetes, type Pod } from "../../runtime/kube/index.ts";
 import { endOf } from "../objects/index.ts";
 import type { Digest } from "../profiles/index.ts";
-import type { ControllerView, StatusAndWhy } from "./answer.ts";
+import type { ControllerView, StatusAndWhy } from "./report.ts";
 import { objectText } from "./followed/object-text.ts";
 import type { ControllerObjects, QueryContext } from "./row.ts";
 

@@ -1,7 +1,7 @@
 import { omitUndefined, pluralize } from "../../runtime/base/index.ts";
 import { WHY_NO_LOG } from "../findings/index.ts";
 import type { ServerLag } from "../sources/index.ts";
-import { type ControllersReport, type ControllerView, hasProblem } from "./answer.ts";
+import { type ControllersReport, type ControllerView, hasProblem } from "./report.ts";
 import { withShownName } from "./shown-name.ts";
 import { type TypeCoverage, typeCoverage } from "./type-coverage.ts";
 

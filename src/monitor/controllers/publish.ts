@@ -1,6 +1,6 @@
 import type { LabelValues, Meter, MetricDefinition } from "../../runtime/base/index.ts";
 import { causeLabel, messageLabel } from "../findings/index.ts";
-import { CONTROLLER_STATUSES, type ControllerView } from "./answer.ts";
+import { CONTROLLER_STATUSES, type ControllerView } from "./report.ts";
 import { controllerStatus, findingInfo, findingSince, oldestWait, waitingObjects } from "./metrics.ts";
 
 type GaugeSample = readonly [metric: MetricDefinition, labels: LabelValues<string>, value: number];

@@ -1,7 +1,7 @@
 import { compareText, oneLine, pluralize } from "../../runtime/base/index.ts";
 import { isOfKubernetes } from "../../runtime/kube/index.ts";
 import type { Unchecked } from "../sources/index.ts";
-import type { ControllersReport, ControllerView } from "./answer.ts";
+import type { ControllersReport, ControllerView } from "./report.ts";
 
 /** The text on which resource types were checked and why others were not, which the command and the status page share. */
 export interface TypeCoverage {

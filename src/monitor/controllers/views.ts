@@ -1,9 +1,9 @@
-// Converts waits, write loops, workloads and delays into their JSON form in answer.ts.
+// Converts waits, write loops, workloads and delays into their JSON form in report.ts.
 import { oneLine } from "../../runtime/base/index.ts";
 import { ageSeconds, rfc3339 } from "../findings/index.ts";
 import type { ObjectName } from "../findings/page/index.ts";
 import { type Digest, FIRST_SEEN, type Wait } from "../profiles/index.ts";
-import type { ControllerView, LoopView, StatusAndWhy, WaitingObjectView } from "./answer.ts";
+import type { ControllerView, LoopView, StatusAndWhy, WaitingObjectView } from "./report.ts";
 import type { DelayAccount } from "./delays/delay-account.ts";
 import type { WriteLoop } from "./followed/write-loops.ts";
 import type { ControllerProcess } from "./process/processes.ts";

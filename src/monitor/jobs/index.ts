@@ -7,7 +7,7 @@
 // - run: a Job of an owner. A workload is the Jobs that do the same work. A stem is what a Job's name shares with those of its pods.
 // - observed state: a state without an API timestamp. Its age counts from when Stalewatch first saw it.
 export { CachedCounts } from "./cached-counts.ts";
-export type { CronJobView, JobsReport, JobsQuery, JobView, PodView, PendingProblem } from "./answer.ts";
+export type { CronJobView, JobsReport, JobsQuery, JobView, PodView, PendingProblem } from "./report.ts";
 export { evaluatedTypes } from "./evaluation/evaluated-types.ts";
 export type { JobsEvaluation } from "./evaluation/evaluation.ts";
 export type { CheckOptions } from "./evaluation/evaluator.ts";

@@ -3,7 +3,7 @@ import { type DeepReadonly, type Job, resources } from "../../runtime/kube/index
 import { blamesController, type Finding } from "../findings/index.ts";
 import { inOtherCase, ownerTypesOf, typeKey } from "../objects/index.ts";
 import { reportFrom, countsPods, type ObjectSource, type Unread, type UnreadParts } from "../sources/index.ts";
-import type { JobsReport, JobsQuery } from "./answer.ts";
+import type { JobsReport, JobsQuery } from "./report.ts";
 import type { CachedCounts } from "./cached-counts.ts";
 import type { JobsEvaluation } from "./evaluation/evaluation.ts";
 import { pageFindings } from "./page-state.ts";

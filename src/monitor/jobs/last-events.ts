@@ -4,7 +4,7 @@ import { type DeepReadonly, type Event, resources } from "../../runtime/kube/ind
 import { quoted, rfc3339 } from "../findings/index.ts";
 import { gistOf, lastMs, latestFirst } from "../objects/index.ts";
 import { isInNamespaces, type ObjectSource } from "../sources/index.ts";
-import type { JobsQuery, LastEvent } from "./answer.ts";
+import type { JobsQuery, LastEvent } from "./report.ts";
 import { ownerMatcher } from "./named-owner.ts";
 
 /** Returns the object's `Completed` Event, or else its last Event and warning, and the last warning and `Killing` of its last pod. */

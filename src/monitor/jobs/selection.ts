@@ -11,7 +11,7 @@ import {
 } from "../../runtime/kube/index.ts";
 import { byAge, countJobs, countPending, type Finding, groupByCause, ObjectCounts } from "../findings/index.ts";
 import { type ReportBase, isInNamespaces, lookupTypes, type ObjectSource } from "../sources/index.ts";
-import type { JobsReport, JobsQuery } from "./answer.ts";
+import type { JobsReport, JobsQuery } from "./report.ts";
 import type { CachedCounts } from "./cached-counts.ts";
 import type { JobsEvaluation } from "./evaluation/evaluation.ts";
 import { lastEventsOf } from "./last-events.ts";

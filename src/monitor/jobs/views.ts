@@ -34,7 +34,7 @@ import {
   whyPodFailed,
 } from "../objects/index.ts";
 import type { ObjectSource } from "../sources/index.ts";
-import type { CronJobView, JobView, PodView } from "./answer.ts";
+import type { CronJobView, JobView, PodView } from "./report.ts";
 import { timelineOf } from "./evaluation/evaluate-object.ts";
 
 export function jobViewOf(

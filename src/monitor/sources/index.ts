@@ -8,7 +8,7 @@
 // An answer is also the result of a command, and a note is a line in it about the input. An owner controls Jobs. A program is the process
 // of a controller, and a target is one whose /metrics are scraped. The sidecar is `stalewatch run`.
 // An empty list of namespaces means all, and times are wall time in milliseconds unless they are called monotonic.
-export { type ReportBase, reportFrom, type ObjectFilter } from "./answer.ts";
+export { type ReportBase, reportFrom, type ObjectFilter } from "./report.ts";
 export { lookupTypes, optionalTypes, recordedTypes, requiredTypes } from "./checked-types.ts";
 export type { DetailReader } from "./details/details.ts";
 export { DumpSource } from "./dump/dump-source.ts";

@@ -29,7 +29,7 @@ export {
   type WholeObject,
 } from "./cluster/api.ts";
 export { notTriedIfAny } from "./report/coverage.ts";
-export { frameworkFixes } from "./report/cures.ts";
+export { frameworkFixes } from "./report/fixes.ts";
 export { isTypeNamed } from "./judge/type-selection.ts";
 export { describeAttempt } from "./report/race.ts";
 export { InconclusiveError, MissingFeatureError } from "./judge/inconclusive.ts";

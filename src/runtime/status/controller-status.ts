@@ -2,7 +2,7 @@ import type { Clock } from "../base/index.ts";
 import type { ControllerStatus } from "../controller/index.ts";
 import type { Outage } from "../kube/index.ts";
 import { recommendLive } from "../tuning/index.ts";
-import type { CachesReport, CacheView, DelayView, QueuesReport, RequeuesReport, SyncPeriodReport } from "./answers.ts";
+import type { CachesReport, CacheView, DelayView, QueuesReport, RequeuesReport, SyncPeriodReport } from "./reports.ts";
 import { DEPRECATED_REQUEUES_PATH, deprecatedRequeuesView } from "./deprecated.ts";
 import { pageCache, pageQueue, type PageState } from "./page/state.ts";
 import { isUnmeasurable } from "./unmeasurable.ts";

@@ -1,4 +1,4 @@
-import type { IntervalView, RequeuesView } from "./answers.ts";
+import type { IntervalView, RequeuesView } from "./reports.ts";
 
 /** The deprecated path below `/api/v1/` that `requeues` replaces. */
 export const DEPRECATED_REQUEUES_PATH = "intervals";

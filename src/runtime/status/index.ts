@@ -1,6 +1,6 @@
 // status/: the HTTP API and the status page.
 // Start with status-app.ts, then page/layout.ts.
-export type { CachesReport, CacheView, DelayView, QueuesReport, RequeuesReport, SyncPeriodReport } from "./answers.ts";
+export type { CachesReport, CacheView, DelayView, QueuesReport, RequeuesReport, SyncPeriodReport } from "./reports.ts";
 export { type ControllerSources, controllerStatus } from "./controller-status.ts";
 export { managerStatus } from "./manager-status.ts";
 export { pageAssets } from "./page-assets.ts";

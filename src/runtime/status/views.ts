@@ -1,7 +1,7 @@
 import type { Clock } from "../base/index.ts";
 import type { Informer, InformerStatus } from "../cache/index.ts";
 import { type ControllerStatus, type IntervalAccount, staleStateOf, writeEvidenceOf } from "../controller/index.ts";
-import type { CacheView, IntervalView, LateRequeuesView, QueueView, RequeuesView, WaitingView } from "./answers.ts";
+import type { CacheView, IntervalView, LateRequeuesView, QueueView, RequeuesView, WaitingView } from "./reports.ts";
 
 // The JSON of the API. Unknown values are null.
 

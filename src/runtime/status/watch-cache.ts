@@ -1,4 +1,4 @@
-import type { CacheView } from "./answers.ts";
+import type { CacheView } from "./reports.ts";
 
 /** The labels under which the API server appears among the caches. */
 export const WATCH_CACHE = { target: "apiserver", name: "watch-cache" } as const;

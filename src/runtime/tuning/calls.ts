@@ -1,5 +1,5 @@
 // The second outcome: how many calls a controller makes, and what they would be at another period or interval.
-import type { CallCost, Calls } from "./answer.ts";
+import type { CallCost, Calls } from "./report.ts";
 import { type Periodic, periodicWork, rateOf } from "./demand.ts";
 import type { Values } from "./inputs.ts";
 import { sumOf } from "./ledger.ts";

@@ -1,6 +1,6 @@
 // Reports each goal as met, missed or not checked, so that no flag is ever ignored without a word.
 import { pluralize, roundedDuration } from "../base/index.ts";
-import type { Goal, State, ReportedWait } from "./answer.ts";
+import type { Goal, State, ReportedWait } from "./report.ts";
 import { findCallRate, findOverspending } from "./calls.ts";
 import { periodicWork } from "./demand.ts";
 import { amount } from "./limit.ts";

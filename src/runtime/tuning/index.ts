@@ -1,7 +1,7 @@
 // tuning/: why a controller is busy, what helps, and what its sync period should be (docs/sync-period.md).
 // wait.ts and calls.ts judge the two outcomes, and situation.ts collects the ledger of worker time and the rated period that explain them.
 // plan.ts decides, and recommendation.ts puts that into words.
-export type { CallCost, Calls, Goal, Recommendation, SettingChange, ReportedWait } from "./answer.ts";
+export type { CallCost, Calls, Goal, Recommendation, SettingChange, ReportedWait } from "./report.ts";
 export type { Backlog, MeasuredCalls, MeasuredWait } from "./outcomes.ts";
 export { asChange } from "./settings.ts";
 export { DEFAULT_MAX_WAIT_SECONDS } from "./wait.ts";

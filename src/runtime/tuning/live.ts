@@ -1,6 +1,6 @@
 import type { Meter } from "../base/index.ts";
 import type { ControllerStatus } from "../controller/index.ts";
-import type { Recommendation } from "./answer.ts";
+import type { Recommendation } from "./report.ts";
 import { cacheName } from "./cache-limit.ts";
 import { inputsFrom, type Measurement, missingHistory } from "./inputs.ts";
 import type { Pressure } from "./limit.ts";

@@ -1,6 +1,6 @@
 // The periods that people set. The status page and the command both show the recommended range in these.
 import { roundedDuration } from "../base/index.ts";
-import type { Recommendation } from "./answer.ts";
+import type { Recommendation } from "./report.ts";
 
 export const USUAL_PERIODS: readonly number[] = [
   10,

@@ -1,7 +1,7 @@
 // The controllers of a process have one setting for their period. It gets the longest period that one of them needs, unless that exceeds
 // the upper limit of another. go/stalewatch/resync_advice.go and the dashboard "Sync period" follow this rule.
 import { exactDuration, roundedDuration } from "../base/index.ts";
-import type { Recommendation } from "./answer.ts";
+import type { Recommendation } from "./report.ts";
 import { LONGEST_SHARE, type RatedPeriod, repairLimitSeconds } from "./period.ts";
 import { USUAL_PERIODS } from "./periods.ts";
 import { planOf } from "./plan.ts";

@@ -1,6 +1,6 @@
 // Turns a plan into the recommendation that people and programs read.
 import { roundedDuration } from "../base/index.ts";
-import type { IntervalAdvice, Recommendation } from "./answer.ts";
+import type { IntervalAdvice, Recommendation } from "./report.ts";
 import { reportCalls } from "./calls.ts";
 import { checksOf } from "./checks.ts";
 import { demandOf, type Periodic, starvedKeysOf, workersFor } from "./demand.ts";

@@ -1,5 +1,5 @@
 // The form of a plan, which plan.ts and capacity.ts fill in.
-import type { Remedy } from "./answer.ts";
+import type { Remedy } from "./report.ts";
 import type { Need } from "./demand.ts";
 import type { IntervalPlan } from "./interval-plan.ts";
 import type { LedgerEntry } from "./ledger.ts";

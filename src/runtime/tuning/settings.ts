@@ -1,7 +1,7 @@
 // Turns a plan into settings to paste. A setting is only pasted if its current value was exported or given. If tune took pushes that
 // came every two minutes for resyncs, "lengthening" the period to 15m would shorten the real 10h, so such advice is only shown as a guess.
 import { exactDuration, roundedDuration } from "../base/index.ts";
-import type { Guess, IntervalAdvice, SettingChange } from "./answer.ts";
+import type { Guess, IntervalAdvice, SettingChange } from "./report.ts";
 import type { Periodic } from "./demand.ts";
 import { requeueSetting } from "./known-controllers.ts";
 import { withMargin } from "./model.ts";

@@ -1,5 +1,5 @@
 // Names the state of a controller, once its plan is known.
-import type { Remedy, State } from "./answer.ts";
+import type { Remedy, State } from "./report.ts";
 import { findOverspending } from "./calls.ts";
 import type { Present } from "./limit.ts";
 import { type Load, withHeadroom } from "./load.ts";

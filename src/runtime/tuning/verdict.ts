@@ -1,6 +1,6 @@
 // The sentences that a person reads first: the state of the controller, its remedy, and when to ask again.
 import { pluralize, roundedDuration } from "../base/index.ts";
-import type { State } from "./answer.ts";
+import type { State } from "./report.ts";
 import { findOverspending } from "./calls.ts";
 import { isOf } from "./ledger.ts";
 import { percent, type Present } from "./limit.ts";

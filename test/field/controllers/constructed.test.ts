@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { ControllersReport } from "../../../src/monitor/controllers/index.ts";
 import { controllersFlag } from "../../../src/cli/flags/controllers.ts";
-import { controllersInFiles } from "../../monitor/answers.ts";
+import { controllersInFiles } from "../../monitor/reports.ts";
 import {
   alarmsIn,
   CHANGE,
@@ -22,7 +22,7 @@ import {
   REQUEST,
   RUN,
   WARNING,
-} from "./right-answer.ts";
+} from "./expected-faults.ts";
 
 const folder = join(import.meta.dirname, "constructed");
 const at = Date.parse("2026-09-15T12:00:00Z");

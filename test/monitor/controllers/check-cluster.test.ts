@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { ThresholdRules } from "../../../src/monitor/findings/index.ts";
 import { defineResource, KubeClient, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
-import { controllersInCluster } from "../answers.ts";
+import { controllersInCluster } from "../reports.ts";
 
 const STEP_MS = 400;
 const web = { namespace: "default", name: "web" };

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { ControllerFinding } from "../../../src/monitor/controllers/answer.ts";
+import type { ControllerFinding } from "../../../src/monitor/controllers/report.ts";
 import { controllerHeadline } from "../../../src/monitor/controllers/page/headline.ts";
 
 const FINDING: ControllerFinding = {

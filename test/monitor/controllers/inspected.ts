@@ -1,6 +1,6 @@
 // The row of widget-operator in a small dump, with the log and the metrics that a command would read.
 import { Readable } from "node:stream";
-import { Features } from "../../../src/monitor/answers/answers.ts";
+import { Features } from "../../../src/monitor/answers/reports.ts";
 import { type ControllerView, CommandInputs, type ProgramMetrics } from "../../../src/monitor/controllers/index.ts";
 import { evaluateDump } from "../../../src/monitor/jobs/index.ts";
 import { CommandLogs } from "../../../src/monitor/logs/index.ts";

@@ -4,7 +4,7 @@ import { expect } from "vitest";
 import type { ControllersReport, ControllerView } from "../../../src/monitor/controllers/index.ts";
 import type { Profile } from "../../../src/monitor/profiles/index.ts";
 import { parseDuration } from "../../../src/runtime/base/index.ts";
-import { controllersInFiles } from "../answers.ts";
+import { controllersInFiles } from "../reports.ts";
 
 export const NOW = Date.parse("2026-03-10T12:00:00Z");
 

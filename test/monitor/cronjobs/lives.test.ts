@@ -6,7 +6,7 @@ import { type Finding, needsAttention } from "../../../src/monitor/findings/inde
 import { CronSchedule } from "../../../src/monitor/objects/index.ts";
 import { type CronJob, isFinishedJob, type Job, resources } from "../../../src/runtime/kube/index.ts";
 import { trials } from "../../trials.ts";
-import { cronJobsInDump } from "../answers.ts";
+import { cronJobsInDump } from "../reports.ts";
 import { TestCluster } from "../test-cluster.ts";
 import { active, cronJob, dueRun, iso, LAST_MS } from "./scene.ts";
 import { cronJobTypes } from "../../../src/monitor/cronjobs/index.ts";

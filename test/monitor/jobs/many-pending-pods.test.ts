@@ -11,7 +11,7 @@ import {
 } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
 import { addJob, addPod, LiveEvaluation } from "./rig.ts";
-import { jobsInCluster } from "../answers.ts";
+import { jobsInCluster } from "../reports.ts";
 
 const MINUTE = 60_000;
 const PAGE = 500;

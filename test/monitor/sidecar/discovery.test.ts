@@ -8,7 +8,7 @@ import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { DiscoveryFaults, type GroupFault } from "../../runtime/kube/discovery-faults.ts";
 import { FakeTarget } from "./fake-target.ts";
 import { type Rig, startSidecar } from "./rig.ts";
-import { controllersInCluster } from "../answers.ts";
+import { controllersInCluster } from "../reports.ts";
 
 const MINUTE = 60_000;
 const METRICS = "metrics.k8s.io";

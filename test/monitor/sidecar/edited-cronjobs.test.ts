@@ -4,7 +4,7 @@ import { fileReports } from "../../../src/monitor/answers/index.ts";
 import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
 import { KubeClient, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
-import { jobsInCluster } from "../answers.ts";
+import { jobsInCluster } from "../reports.ts";
 import { iso } from "../cronjobs/scene.ts";
 import { folderOf } from "../sources/files.ts";
 import { type Rig, startSidecar } from "./rig.ts";

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { Features } from "../../../src/monitor/answers/answers.ts";
+import { Features } from "../../../src/monitor/answers/reports.ts";
 import { JobDelays } from "../../../src/monitor/controllers/delays/job-delays.ts";
 import { evaluateDump } from "../../../src/monitor/jobs/index.ts";
 import { cacheTransformOf, DumpedDigests, DumpSource } from "../../../src/monitor/sources/index.ts";

@@ -3,7 +3,7 @@ import { ClusterMonitor } from "../../../src/monitor/sidecar/index.ts";
 import { resolveEnv } from "../../../src/runtime/base/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
-import { jobsInCluster } from "../answers.ts";
+import { jobsInCluster } from "../reports.ts";
 import { addJob } from "../jobs/rig.ts";
 
 const MINUTE = 60_000;

@@ -7,7 +7,7 @@ import { apiVersionOf, type Resource, resources } from "../../../src/runtime/kub
 import { EmbeddedCluster, simulateJobs } from "../../../src/testing/index.ts";
 import { addJob } from "../jobs/rig.ts";
 import { folderOf, jsonList, wireJob, type WireObject, wirePod, yamlList } from "./files.ts";
-import { controllersInFiles, cronJobsInDump, jobsInCluster, jobsInDump } from "../answers.ts";
+import { controllersInFiles, cronJobsInDump, jobsInCluster, jobsInDump } from "../reports.ts";
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;

@@ -4,7 +4,7 @@ import { utimesSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { folderOf, jsonList, NOW, wireJob, type WireObject } from "./files.ts";
 import { after } from "./recordings.ts";
-import { controllersInFiles } from "../answers.ts";
+import { controllersInFiles } from "../reports.ts";
 import type { ControllersReport } from "../../../src/monitor/controllers/index.ts";
 
 type Options = Partial<Parameters<typeof controllersInFiles>[0]>;

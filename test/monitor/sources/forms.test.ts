@@ -7,7 +7,7 @@ import { resources } from "../../../src/runtime/kube/index.ts";
 import { FILE_FORMS } from "../../file-forms.ts";
 import { doneJob, dumpOf, fileOf, jobNames, jsonList, kyamlList, wireJob, wirePod, yamlList } from "./files.ts";
 import { after, end, listed, replay, until } from "./recordings.ts";
-import { jobsInDump } from "../answers.ts";
+import { jobsInDump } from "../reports.ts";
 
 const job = wireJob("export");
 const pod = wirePod("export-x", job, "ImagePullBackOff");

@@ -6,7 +6,7 @@ import { type Dump, recordedTypes } from "../../../src/monitor/sources/index.ts"
 import { apiVersionOf, resources } from "../../../src/runtime/kube/index.ts";
 import { arbitraryOf } from "../../runtime/kube/arbitrary-objects.ts";
 import { dumpOf, folderOf, jobNames, jsonList, NOW, wireJob, yamlList } from "./files.ts";
-import { jobsInDump } from "../answers.ts";
+import { jobsInDump } from "../reports.ts";
 import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
 import { replayFile } from "./replay-file.ts";
 

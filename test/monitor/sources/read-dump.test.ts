@@ -19,7 +19,7 @@ import {
   type WireObject,
   yamlList,
 } from "./files.ts";
-import { jobsInDump } from "../answers.ts";
+import { jobsInDump } from "../reports.ts";
 
 const two = [wireJob("a"), wireJob("b")];
 

@@ -8,7 +8,7 @@ import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { startSidecar } from "../sidecar/rig.ts";
 import { doneJob, fileOf } from "./files.ts";
 import { after, end, type Line, listed, recordingFile, replay } from "./recordings.ts";
-import { controllersInFiles } from "../answers.ts";
+import { controllersInFiles } from "../reports.ts";
 import { stalewatch } from "../../cli/run-command.ts";
 import { startRecorder } from "./recorder.ts";
 import { replayFile } from "./replay-file.ts";

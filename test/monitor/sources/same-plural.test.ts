@@ -5,7 +5,7 @@ import { genericOwner } from "../../../src/monitor/objects/index.ts";
 import { CREATED } from "../builders.ts";
 import { doneJob, jsonList, NOW, wireJob, type WireObject, wirePod } from "./files.ts";
 import { end, listed, replay } from "./recordings.ts";
-import { jobsInDump } from "../answers.ts";
+import { jobsInDump } from "../reports.ts";
 
 const ownerRules = [
   genericOwner({ group: "batch.volcano.sh", version: "v1alpha1", kind: "Job", resource: "jobs", namespaced: true }),

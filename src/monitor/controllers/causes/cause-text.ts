@@ -1,5 +1,5 @@
 import type { NextStep } from "../../findings/index.ts";
-import type { ControllerCause, ControllerFinding } from "../answer.ts";
+import type { ControllerCause, ControllerFinding } from "../report.ts";
 
 /** The part of a finding that says why a program does not work, and how to fix it. */
 export interface CauseText extends Pick<ControllerFinding, "ruledOut" | "notChecked"> {

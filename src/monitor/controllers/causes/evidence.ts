@@ -2,7 +2,7 @@
 import { type DeepReadonly, keyOf, type KubeObject } from "../../../runtime/kube/index.ts";
 import type { QuotedLogLine } from "../../findings/index.ts";
 import { countedFrom, type Wait } from "../../profiles/index.ts";
-import type { ControllerFinding } from "../answer.ts";
+import type { ControllerFinding } from "../report.ts";
 import type { ControllerObjects } from "../row.ts";
 import type { CauseText } from "./cause-text.ts";
 import type { RefusalReport } from "./report.ts";

@@ -1,5 +1,5 @@
 import type { Histogram, SpanContext } from "../../../runtime/base/index.ts";
-import type { DurationsView } from "../answer.ts";
+import type { DurationsView } from "../report.ts";
 
 /** Bounds of a duration in milliseconds, at least 0. */
 export interface DelayBounds {

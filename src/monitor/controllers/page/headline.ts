@@ -1,4 +1,4 @@
-import type { ControllerCause } from "../answer.ts";
+import type { ControllerCause } from "../report.ts";
 import type { PageController } from "../page-state.ts";
 import { isStopped } from "./stopped.ts";
 

@@ -3,7 +3,7 @@ import type { DeepReadonly, KubeObject } from "../../../runtime/kube/index.ts";
 import { silenceOf } from "../../checks/index.ts";
 import { bySeverity, type NextStep, rfc3339 } from "../../findings/index.ts";
 import type { ErrorReport } from "../../profiles/index.ts";
-import type { ControllerFinding } from "../answer.ts";
+import type { ControllerFinding } from "../report.ts";
 import type { OverdueWaits } from "../followed/assess.ts";
 import { objectText, stepFor } from "../followed/object-text.ts";
 

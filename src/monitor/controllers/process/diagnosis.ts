@@ -1,7 +1,7 @@
 import { compareText, oneLine, pluralize } from "../../../runtime/base/index.ts";
 import { type DeepReadonly, keyOf, type KubeObject } from "../../../runtime/kube/index.ts";
 import { type NextStep, rfc3339, shell } from "../../findings/index.ts";
-import type { ControllerCause } from "../answer.ts";
+import type { ControllerCause } from "../report.ts";
 import type { ControllerProcess } from "./processes.ts";
 import { nameOfWorkload, restartStep, kubectlKind, type AppsWorkload } from "./workloads.ts";
 

@@ -1,6 +1,6 @@
 import type { Page, PageState } from "../../../runtime/status/page/index.ts";
 import type { FindingsState } from "../../findings/page/index.ts";
-import type { JobsReport } from "../answer.ts";
+import type { JobsReport } from "../report.ts";
 
 /** What the page knows about Jobs. */
 export interface JobsState extends FindingsState {

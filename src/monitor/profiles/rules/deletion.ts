@@ -2,7 +2,7 @@ import type { Digest } from "../digest.ts";
 import { protectsFromDeletion } from "../meanings.ts";
 import { awaitedReconcile } from "../starts.ts";
 import { eventWait, EXCUSE_MS, timerWait, type WaitRule, startAt, type Wait } from "./rule.ts";
-import { isWrittenAfter } from "./unanswered-change.ts";
+import { isWrittenAfter } from "./unreconciled-change.ts";
 
 export const unhandledDeletion: WaitRule = {
   name: "unanswered-deletion",

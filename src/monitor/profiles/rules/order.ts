@@ -8,7 +8,7 @@ import { overdueRun } from "./overdue-run.ts";
 import { overdueWork } from "./overdue-work.ts";
 import type { WaitRule } from "./rule.ts";
 import { staleTime } from "./stale-time.ts";
-import { unreconciledChange } from "./unanswered-change.ts";
+import { unreconciledChange } from "./unreconciled-change.ts";
 import { unfinishedReconcile } from "./unfinished-reconcile.ts";
 import { unhandledRequest } from "./unhandled-request.ts";
 

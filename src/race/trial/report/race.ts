@@ -1,7 +1,7 @@
 // Turns the deviations of a run into the texts of the report: what differs, how it came about, and how to fix it.
 import type { Race, SceneName } from "../result.ts";
 import { FACT_KINDS } from "../play/facts/kinds.ts";
-import { fixesFor } from "./cures.ts";
+import { fixesFor } from "./fixes.ts";
 import type { DelayResult } from "../judge/suspects.ts";
 import { linesOnlyIn } from "./log-evidence.ts";
 import { type AppliedDelay, describeDelay } from "../delays.ts";

@@ -1,6 +1,6 @@
 import type { Outage } from "../../kube/index.ts";
 import type { Recommendation } from "../../tuning/index.ts";
-import type { CacheView, IntervalView, LateRequeuesView, QueueView } from "../answers.ts";
+import type { CacheView, IntervalView, LateRequeuesView, QueueView } from "../reports.ts";
 import { isWatchCache } from "../watch-cache.ts";
 
 /** What every page shows; parts add fields. Its size is limited, whatever the size of the cluster. Only the page may rely on its fields. */

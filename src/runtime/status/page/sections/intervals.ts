@@ -1,5 +1,5 @@
 import { pluralize, spacedDuration } from "../../../base/index.ts";
-import type { IntervalView } from "../../answers.ts";
+import type { IntervalView } from "../../reports.ts";
 import { type Content, folded, html, type Html } from "../html.ts";
 import type { Section } from "../layout.ts";
 import type { ManagerState } from "../state.ts";

@@ -1,5 +1,5 @@
 import { pluralize, spacedDuration } from "../../../base/index.ts";
-import type { LateRequeuesView } from "../../answers.ts";
+import type { LateRequeuesView } from "../../reports.ts";
 import { badge, type Content, folded, html, type Html, UNKNOWN } from "../html.ts";
 import { runbook, type Section } from "../layout.ts";
 import type { PageQueue } from "../state.ts";

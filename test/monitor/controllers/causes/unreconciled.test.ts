@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import type { CauseEvidence } from "../../../../src/monitor/controllers/causes/evidence.ts";
 import { otherNamespace } from "../../../../src/monitor/controllers/causes/other-namespace.ts";
-import { evidenceOfNoAnswer } from "../../../../src/monitor/controllers/causes/unanswered.ts";
+import { evidenceOfNoAnswer } from "../../../../src/monitor/controllers/causes/unreconciled.ts";
 import { whyLogIsUnread } from "../../../../src/monitor/controllers/causes/ruled-out.ts";
 import type { OverdueWaits } from "../../../../src/monitor/controllers/followed/assess.ts";
 import type { Wait } from "../../../../src/monitor/profiles/index.ts";

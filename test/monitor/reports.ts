@@ -2,9 +2,9 @@ import { dumpReports } from "../../src/monitor/answers/dump.ts";
 import { fileReports, askCluster, type AskClusterOptions, type FilesOptions } from "../../src/monitor/answers/index.ts";
 import type { ControllersReport } from "../../src/monitor/controllers/index.ts";
 import type { CronJobsReport } from "../../src/monitor/cronjobs/cronjobs.ts";
-import type { JobsQuery } from "../../src/monitor/jobs/answer.ts";
+import type { JobsQuery } from "../../src/monitor/jobs/report.ts";
 import type { JobsReport } from "../../src/monitor/jobs/index.ts";
-import type { ObjectFilter } from "../../src/monitor/sources/answer.ts";
+import type { ObjectFilter } from "../../src/monitor/sources/report.ts";
 import type { Dump } from "../../src/monitor/sources/dump/dump.ts";
 import { DumpedDigests } from "../../src/monitor/sources/dump/dumped-digests.ts";
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { frameworkFixes } from "../../src/race/trial/report/cures.ts";
+import { frameworkFixes } from "../../src/race/trial/report/fixes.ts";
 
 const CLIENT_GO = ["client-go alone", "client-go 0.36 alone"];
 const CONTROLLER_RUNTIME = ["controller-runtime 0.20 or later", "controller-runtime 0.25"];
