@@ -15,7 +15,7 @@ async function tune(args: string): Promise<{ code: number; text: string }> {
   return { code, text: out + err };
 }
 
-const recommend = async (args: string): Promise<Recommendation> =>
+const tuneJson = async (args: string): Promise<Recommendation> =>
   JSON.parse((await tune(`${args} -o json`)).text) as Recommendation;
 const load = (objects: number, time: string, workers: number, period: string, more = ""): string =>
   `--objects=${objects} --reconcile-time=${time} --workers=${workers} --sync-period=${period} ${more}`;
@@ -100,7 +100,7 @@ describe("stalewatch tune with flags", () => {
     ],
     [load(5_000, "100ms", 2, "20m", "--recovered-triggers=0 --history=30d"), 0.21, 250, 556, change(8 * HOUR, 25_000)],
   ])("%s", async (flags, utilization, drain, shortestSafeSeconds, expected) => {
-    const advice = await recommend(flags);
+    const advice = await tuneJson(flags);
     expect(advice).toMatchObject({ shortestSafeSeconds, ...expected });
     expect(Math.abs((advice.utilization ?? 0) - utilization)).toBeLessThan(0.011);
     if (drain !== null) expect(Math.abs((advice.drainSeconds ?? 0) / drain - 1)).toBeLessThan(0.02);
@@ -120,8 +120,8 @@ describe("stalewatch tune with flags", () => {
     ["slow-reconciles-poll", load(20, "10s", 1, "1m"), "--sync-period=20m"],
   ])("has advice for a load like that of field case %s, and keeps it once it is applied", async (_, flags, apply) => {
     // Cluster API has the same flags as this command.
-    expect(await recommend(`machine ${flags}`)).toMatchObject({ apply: `${apply}  # Cluster API` });
-    expect(await recommend(`machine ${flags} ${apply}`)).toMatchObject(keep);
+    expect(await tuneJson(`machine ${flags}`)).toMatchObject({ apply: `${apply}  # Cluster API` });
+    expect(await tuneJson(`machine ${flags} ${apply}`)).toMatchObject(keep);
   });
 
   const overloaded = load(12_500, "4.348ms", 1, "1m");
@@ -228,11 +228,9 @@ it("a Manager recommends a period for its own controllers after two periods", as
   const running = manager.run({ signal: stop.signal });
   const { status, metrics } = await manager.whenListening();
   await cluster.settle({ advance: 110_000 });
-  expect((await recommend(`orders --sidecar=${status}`)).missing).toEqual([
-    expect.stringContaining("Two sync periods"),
-  ]);
+  expect((await tuneJson(`orders --sidecar=${status}`)).missing).toEqual([expect.stringContaining("Two sync periods")]);
   await cluster.settle({ advance: 20_000 });
-  expect(await recommend(`orders --sidecar=${status}`)).toMatchObject({
+  expect(await tuneJson(`orders --sidecar=${status}`)).toMatchObject({
     recommendedSeconds: 600,
     drains: false,
     apply: expect.stringMatching(/^syncPeriod: "10m"/),
@@ -242,7 +240,7 @@ it("a Manager recommends a period for its own controllers after two periods", as
       changesPerSecond: { value: 0 },
     },
   });
-  expect(await recommend(`orders --sidecar=${status} --workers=10`)).toMatchObject(keep);
+  expect(await tuneJson(`orders --sidecar=${status} --workers=10`)).toMatchObject(keep);
   const page = await (await fetch(`${metrics}/metrics`)).text();
   expect(page).toContain('stalewatch_sync_period_seconds{controller="orders"} 60\n');
   expect(page).toContain('stalewatch_sync_period_recommended_seconds{controller="orders"} 600\n');

@@ -1,21 +1,21 @@
 import { describe, expect, test } from "vitest";
 import { isConflict, KubeClient, resources } from "../../src/runtime/kube/index.ts";
-import { type RawResponse, type Client, configMap, idleJob, type Json } from "./target.ts";
+import { type Reply, type Client, configMap, idleJob, type Json } from "./target.ts";
 
 const type = "application/apply-patch+yaml";
 
 /** `query` starts with the name of the field manager. */
-const apply = (api: Client, path: string, query: string, body: object): Promise<RawResponse> =>
+const apply = (api: Client, path: string, query: string, body: object): Promise<Reply> =>
   api.call("PATCH", `${path}?fieldManager=${query}`, { body, type });
 
-const applyData = (api: Client, query: string, data: object, metadata: object = {}): Promise<RawResponse> =>
+const applyData = (api: Client, query: string, data: object, metadata: object = {}): Promise<Reply> =>
   apply(api, `${api.configMaps}/a`, query, {
     apiVersion: "v1",
     kind: "ConfigMap",
     ...configMap("a", { data, ...metadata }),
   });
 
-function applyPodSpec(api: Client, query: string, spec: object): Promise<RawResponse> {
+function applyPodSpec(api: Client, query: string, spec: object): Promise<Reply> {
   const labels = { app: "a" };
   return apply(api, `${api.path("deployments", "apps/v1")}/a`, query, {
     apiVersion: "apps/v1",
@@ -26,7 +26,7 @@ function applyPodSpec(api: Client, query: string, spec: object): Promise<RawResp
 }
 
 const container = (name: string, more: object = {}): object => ({ name, image: "busybox:1", ...more });
-const conflicts = ({ json }: RawResponse): string[] =>
+const conflicts = ({ json }: Reply): string[] =>
   (json.details.causes as Json[]).map(({ field }) => field as string).toSorted();
 
 export function appliesContract(client: () => Promise<Client>): void {
@@ -97,7 +97,7 @@ export function appliesContract(client: () => Promise<Client>): void {
 
     test("identifies the port of a Service by number and protocol", async () => {
       const api = await client();
-      const applyPort = (manager: string, port: object): Promise<RawResponse> =>
+      const applyPort = (manager: string, port: object): Promise<Reply> =>
         apply(api, `${api.path("services")}/a`, manager, {
           apiVersion: "v1",
           kind: "Service",
@@ -113,7 +113,7 @@ export function appliesContract(client: () => Promise<Client>): void {
 
     test("keeps spec and status apart", async () => {
       const api = await client();
-      const applyStatus = (manager: string, status: object): Promise<RawResponse> =>
+      const applyStatus = (manager: string, status: object): Promise<Reply> =>
         apply(api, `${api.jobs}/a/status`, manager, { ...idleJob("a", { parallelism: 5 }), status });
       expect((await applyStatus("one", { active: 1 })).status).toBe(404);
       await apply(api, `${api.jobs}/a`, "one", { ...idleJob("a"), status: { active: 9 } });
@@ -132,14 +132,14 @@ export function appliesContract(client: () => Promise<Client>): void {
     test("scales, and shares the replicas with the managers of the Deployment", async () => {
       const api = await client();
       const path = `${api.path("deployments", "apps/v1")}/a`;
-      const scale = (query: string, spec: object, metadata: object = {}): Promise<RawResponse> =>
+      const scale = (query: string, spec: object, metadata: object = {}): Promise<Reply> =>
         apply(api, `${path}/scale`, query, {
           apiVersion: "autoscaling/v1",
           kind: "Scale",
           metadata: { name: "a", ...metadata },
           spec,
         });
-      const applyDeployment = (): Promise<RawResponse> => applyPodSpec(api, "one", { containers: [container("a")] });
+      const applyDeployment = (): Promise<Reply> => applyPodSpec(api, "one", { containers: [container("a")] });
       expect((await scale("scaler", { replicas: 2 })).status).toBe(404);
       const { resourceVersion } = (await applyDeployment()).json.metadata;
       expect(conflicts(await scale("scaler", { replicas: 2 }))).toEqual([".spec.replicas"]);

@@ -102,21 +102,18 @@ export function builtInContract(client: () => Promise<Client>): void {
       const containers = ["main", "proxy"].map((name) => ({ name, image: "busybox" }));
       const initContainers = [{ name: "init", image: "busybox" }];
       await api.create(api.pods, { ...pod("a"), spec: { containers, initContainers } });
-      const responseTo = async (path: string, call: Call = {}) => {
+      const replyTo = async (path: string, call: Call = {}) => {
         const { status, json } = await api.call("GET", `${api.pods}/${path}`, call);
         return [status, json?.message];
       };
-      expect(await responseTo("a/log?container=main")).toEqual([204, undefined]);
-      expect(await responseTo("a/log")).toEqual([
+      expect(await replyTo("a/log?container=main")).toEqual([204, undefined]);
+      expect(await replyTo("a/log")).toEqual([
         400,
         "a container name must be specified for pod a, choose one of: [init main proxy]",
       ]);
-      expect(await responseTo("a/log?container=other")).toEqual([400, "container other is not valid for pod a"]);
-      expect(await responseTo("b/log")).toEqual([404, 'pods "b" not found']);
-      expect(await responseTo("a/log", { as: "nobody" })).toEqual([
-        403,
-        expect.stringContaining('resource "pods/log"'),
-      ]);
+      expect(await replyTo("a/log?container=other")).toEqual([400, "container other is not valid for pod a"]);
+      expect(await replyTo("b/log")).toEqual([404, 'pods "b" not found']);
+      expect(await replyTo("a/log", { as: "nobody" })).toEqual([403, expect.stringContaining('resource "pods/log"')]);
       expect((await api.call("DELETE", `${api.pods}/a/log`)).status).toBe(405);
       expect((await api.get("/api/v1")).json.resources).toContainEqual({
         name: "pods/log",

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { type RawResponse, type Client, configMap, idleJob, type Json, names, pod } from "./target.ts";
+import { type Reply, type Client, configMap, idleJob, type Json, names, pod } from "./target.ts";
 
 const FINALIZER = "contract.test/hold";
 
-function remove(api: Client, path: string, options?: object): Promise<RawResponse> {
+function remove(api: Client, path: string, options?: object): Promise<Reply> {
   return api.call("DELETE", path, options === undefined ? {} : { body: options });
 }
 

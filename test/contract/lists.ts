@@ -1,15 +1,5 @@
 import { describe, expect, test } from "vitest";
-import {
-  type RawResponse,
-  type Client,
-  configMap,
-  event,
-  idleJob,
-  isAtLeast,
-  type Json,
-  names,
-  pod,
-} from "./target.ts";
+import { type Reply, type Client, configMap, event, idleJob, isAtLeast, type Json, names, pod } from "./target.ts";
 
 const METADATA_LIST = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
 
@@ -17,7 +7,7 @@ async function fill(api: Client, ...wanted: string[]): Promise<void> {
   for (const name of wanted) await api.create(api.configMaps, configMap(name, { labels: { l: name } }));
 }
 
-function errorOf({ json, status }: RawResponse): object {
+function errorOf({ json, status }: Reply): object {
   return { status, reason: json.reason as string, message: json.message as string };
 }
 

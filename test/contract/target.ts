@@ -19,7 +19,7 @@ export interface ContractTarget {
 // oxlint-disable-next-line typescript/no-explicit-any -- the contract reads arbitrary JSON
 export type Json = any;
 
-export interface RawResponse {
+export interface Reply {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly bytes: Buffer;
@@ -71,12 +71,12 @@ export class Client {
     return this.target.widgets.replace("NAMESPACE", this.namespace);
   }
 
-  async call(method: ExchangeRequest["method"], path: string, options: Call = {}): Promise<RawResponse> {
+  async call(method: ExchangeRequest["method"], path: string, options: Call = {}): Promise<Reply> {
     const transport = options.as ? this.target[options.as] : this.target.transport;
     return this.during(exchange(transport, method, path, options));
   }
 
-  get(path: string, accept?: string): Promise<RawResponse> {
+  get(path: string, accept?: string): Promise<Reply> {
     return this.call("GET", path, accept === undefined ? {} : { accept });
   }
 
@@ -144,7 +144,7 @@ async function exchange(
   method: ExchangeRequest["method"],
   path: string,
   call: Call,
-): Promise<RawResponse> {
+): Promise<Reply> {
   const { body, type = "application/json", accept = "application/json" } = call;
   const text = typeof body === "string" ? body : JSON.stringify(body);
   const response = await transport.exchange({
@@ -249,7 +249,7 @@ export function event(name: string, namespace: string): object {
   };
 }
 
-export function names({ json }: RawResponse): string[] {
+export function names({ json }: Reply): string[] {
   return (json.items as Json[]).map(({ metadata }) => metadata.name as string);
 }
 

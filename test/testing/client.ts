@@ -1,7 +1,7 @@
 import { text as readText } from "node:stream/consumers";
 import type { ExchangeRequest, Transport } from "../../src/runtime/base/index.ts";
 
-export interface RawResponse {
+export interface Reply {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   // oxlint-disable-next-line typescript/no-explicit-any -- tests look into any JSON
@@ -15,7 +15,7 @@ export async function call(
   path: string,
   body?: unknown,
   headers: Record<string, string> = {},
-): Promise<RawResponse> {
+): Promise<Reply> {
   const response = await transport.exchange({
     method,
     path,

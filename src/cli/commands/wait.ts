@@ -194,11 +194,7 @@ async function inCluster(
   const { requestTimeoutMs = 30_000 } = settings;
   const { names } = selection;
   const context = { cluster, terminal, signal, env: resolveEnv() };
-  const namespace = await selectedNamespace(
-    selection,
-    { contextNamespace: cluster.namespace, requestTimeoutMs },
-    context,
-  );
+  const namespace = await selectedNamespace(selection, { fallback: cluster.namespace, requestTimeoutMs }, context);
   // A cache would retry a wrong address or a missing permission forever.
   await listOne(resources.jobs, namespace, { cluster, timeoutMs: requestTimeoutMs, signal });
   return await wait({ ...settings, names, namespace, requestTimeoutMs }, context);

@@ -123,17 +123,13 @@ export function renderAdvice(advice: Recommendation): string {
 }
 
 function renderSettings({ apply, decision, intervals, changes, checkFirst, ledger, isCode }: Recommendation): string {
-  const isUncertain = checkFirst.length > 0 && decision === "add-workers" && ledger.entries.length > 0;
+  const isUnsure = checkFirst.length > 0 && decision === "add-workers" && ledger.entries.length > 0;
   const render = (start: string, some: readonly SettingChange[], lines: readonly string[]): string => {
     const how = isCode ? ". Look for a flag in its --help, or set this in Go" : "";
     const title = some.length > 0 ? `${start} ${some.map(describeChange).join(", and ")}${how}` : "Set";
     return lines.length > 0 ? titled(wrapped(title).trimEnd(), lines) : "";
   };
-  const setting = render(
-    isUncertain ? "Only if the work is real, change" : "Change",
-    changes,
-    apply?.split("\n") ?? [],
-  );
+  const setting = render(isUnsure ? "Only if the work is real, change" : "Change", changes, apply?.split("\n") ?? []);
   const instead = decision === "add-workers" ? intervals.filter(({ isGuess }) => !isGuess).map(asChange) : [];
   const alternative = render(
     setting ? "Or change" : "Change",

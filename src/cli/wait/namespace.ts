@@ -7,7 +7,7 @@ import type { WaitContext } from "./observer.ts";
 import type { Selection } from "./selection.ts";
 
 interface NamespaceOptions {
-  readonly contextNamespace: string;
+  readonly fallback: string;
   readonly requestTimeoutMs: number;
 }
 
@@ -17,10 +17,10 @@ interface NamespaceOptions {
  */
 export async function selectedNamespace(
   selection: Selection,
-  { contextNamespace, requestTimeoutMs }: NamespaceOptions,
+  { fallback, requestTimeoutMs }: NamespaceOptions,
   context: WaitContext,
 ): Promise<string> {
-  const { defaultNamespace = contextNamespace, namespace = defaultNamespace, withoutNamespace } = selection;
+  const { defaultNamespace = fallback, namespace = defaultNamespace, withoutNamespace } = selection;
   if (namespace === defaultNamespace) return namespace;
   const exists = async (name: string, where: string): Promise<boolean> =>
     (await findJob(name, { namespace: where, requestTimeoutMs }, context)) !== undefined;

@@ -61,7 +61,7 @@ function jobsAtEveryTime({ earliest, latest, times }: ReportsAtBounds, query: Jo
   return {
     ...report,
     findings,
-    unread: [...report.unread, ...describeUncertainty([...possible.values()], report.findings, times)],
+    unread: [...report.unread, ...describeUnsure([...possible.values()], report.findings, times)],
   };
 }
 
@@ -83,11 +83,7 @@ function isMuchOlder(a: Finding, b: Finding): boolean {
   return ((a.ageSeconds ?? 0) - (b.ageSeconds ?? 0)) * 1_000 >= MAX_PAUSE_MS;
 }
 
-function describeUncertainty(
-  latest: readonly Finding[],
-  earliest: readonly Finding[],
-  times: DumpTimes,
-): readonly Unread[] {
+function describeUnsure(latest: readonly Finding[], earliest: readonly Finding[], times: DumpTimes): readonly Unread[] {
   const certain = byUid(earliest.filter(changesExitCode));
   const hidden = latest.filter(({ object }) => !certain.has(object.uid));
   if (hidden.length > 0) return times.timeCaveatFor(hidden.map(kindAndKey), "may be stuck");

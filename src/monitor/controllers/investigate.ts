@@ -62,15 +62,15 @@ export function investigate(
   const shared = sharedFailures(program, context);
   const raised = problemsOfEvidence([...evidence, ...shared], process, context);
   const loops = examined.flatMap((one) => one.loops);
-  const programProblems = [lostTypeProblem(row, evidence, context), ...raised].filter((one) => one !== undefined);
+  const ownProblems = [lostTypeProblem(row, evidence, context), ...raised].filter((one) => one !== undefined);
   const candidates = seen
     ? withSeen(
         seen,
-        programProblems,
+        ownProblems,
         { evidence: keptCauses.add(row.name, evidence, program, now), loops, program },
         context,
       )
-    : programProblems;
+    : ownProblems;
   const problem = worstOf(candidates.map((one) => one.problem));
   const worst = candidates.find((one) => one.problem === problem);
   keptCauses.keep(row.name, worst?.cause, loops.length > 0);

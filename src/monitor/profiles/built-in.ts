@@ -253,26 +253,26 @@ export const builtInProfiles: readonly Profile[] = [
 export const controlPlaneProfiles: readonly Profile[] = [...workloads, scheduler, ...kueue];
 
 const { program, lease } = CONTROLLER_MANAGER;
-const managerProcess = { program, lease };
+const inManager = { program, lease };
 
 /** Additions to the conventions for some types without a profile. Unlike a profile, a hint asks for no permission to read its type. */
 const hints: readonly Profile[] = [
   {
-    ...managerProcess,
+    ...inManager,
     controller: "replicaset",
     group: "apps",
     resource: "replicasets",
     acknowledges: OBSERVED_GENERATION,
   },
   {
-    ...managerProcess,
+    ...inManager,
     controller: "horizontalpodautoscaler",
     group: "autoscaling",
     resource: "horizontalpodautoscalers",
     reconciled: ["status.conditions", "metadata.annotations[autoscaling.alpha.kubernetes.io/conditions]"],
   },
-  { ...managerProcess, controller: "resourcequota", group: "", resource: "resourcequotas" },
-  { ...managerProcess, controller: "namespace", group: "", resource: "namespaces" },
+  { ...inManager, controller: "resourcequota", group: "", resource: "resourcequotas" },
+  { ...inManager, controller: "namespace", group: "", resource: "namespaces" },
   {
     controller: "persistentvolumeclaim",
     group: "",

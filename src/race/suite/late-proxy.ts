@@ -122,13 +122,10 @@ export class LateProxy implements AsyncDisposable {
     const headers = { ...incoming.headersDistinct, ...asJson, host: incoming.headers.host };
     const upstream = request({ agent: this.#agentFor(incoming), method, path: url, headers, signal: gone.signal });
     incoming.pipe(upstream.on("error", () => outgoing.destroy()));
-    const [response] = (await once(upstream, "response")) as [IncomingMessage];
+    const [reply] = (await once(upstream, "response")) as [IncomingMessage];
     // A client of a quiet watch waits for the headers.
-    outgoing.writeHead(response.statusCode ?? 502, response.rawHeaders).flushHeaders();
-    await pipeline(
-      watched && response.statusCode === 200 ? this.#late(response, watched, gone.signal) : response,
-      outgoing,
-    );
+    outgoing.writeHead(reply.statusCode ?? 502, reply.rawHeaders).flushHeaders();
+    await pipeline(watched && reply.statusCode === 200 ? this.#late(reply, watched, gone.signal) : reply, outgoing);
   }
 
   #late(body: AsyncIterable<Uint8Array>, path: ApiPath, signal: AbortSignal): AsyncIterable<Uint8Array> {

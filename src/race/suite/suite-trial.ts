@@ -236,21 +236,19 @@ function gapsIn(runs: SuiteRuns): readonly (Gap & { readonly type: string })[] {
 
 /** A failure that several types cause belongs to the first of them. */
 function racesIn(runs: SuiteRuns): readonly SuiteRace[] {
-  const all = runs.delayed.flatMap((typeRuns) =>
-    confirmedIn(typeRuns, runs).map((failure) => ({ failure, ofType: typeRuns })),
-  );
+  const all = runs.delayed.flatMap((typeRuns) => confirmedIn(typeRuns, runs).map((failure) => ({ failure, typeRuns })));
   const byFailure = [...Map.groupBy(all, ({ failure }) => `${testKey(failure)} ${failure.message?.location}`).values()];
   const ownWrites = frameworkFixes(undefined, runs.undelayed[0].goLibrary).map((fix) => `${IF_OWN_WRITE} ${fix}`);
   return runs.delayed.flatMap((typeRuns) => {
-    const own = byFailure.filter(([first]) => first?.ofType === typeRuns).flat();
+    const own = byFailure.filter(([first]) => first?.typeRuns === typeRuns).flat();
     const watches = own[0]?.failure.watches;
     if (!watches) return [];
     const event = watches.lastLateEvent;
     return {
       delayed: typeRuns.type,
-      alsoDelayed: [...new Set(own.map((one) => one.ofType.type))].filter((type) => type !== typeRuns.type),
+      alsoDelayed: [...new Set(own.map((one) => one.typeRuns.type))].filter((type) => type !== typeRuns.type),
       delaySeconds: typeRuns.delayMs / 1_000,
-      failures: own.filter((one) => one.ofType === typeRuns).map(({ failure }) => asReported(failure)),
+      failures: own.filter((one) => one.typeRuns === typeRuns).map(({ failure }) => asReported(failure)),
       currentSeconds: Math.round(watches.currentMs) / 1_000,
       lastLateEvent: {
         text: `${event.resource}/${event.name} was ${event.verb}`,

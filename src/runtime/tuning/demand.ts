@@ -103,14 +103,9 @@ function resyncsOf({ values, measurement, ledger }: Situation, seconds: number |
     : [];
 }
 
-function otherWorkersOf(
-  { counted }: Measurement,
-  { busyWorkers, requeueShare }: Pressure,
-  resyncWorkers: number,
-): number {
+function otherWorkersOf({ counted }: Measurement, { busyWorkers, requeueShare }: Pressure, resyncing: number): number {
   const work = counted?.work ?? [];
-  if (work.every((one) => one.busyWorkers === null))
-    return Math.max(0, busyWorkers * (1 - requeueShare) - resyncWorkers);
+  if (work.every((one) => one.busyWorkers === null)) return Math.max(0, busyWorkers * (1 - requeueShare) - resyncing);
   const others = work.filter(({ cause }) => cause === "changes" || cause === "retries");
   return sumOf(others, (one) => one.busyWorkers ?? 0);
 }

@@ -7,7 +7,7 @@ import { CommandLogs } from "../../../src/monitor/logs/index.ts";
 import { allProfiles } from "../../../src/monitor/profiles/index.ts";
 import { DumpedDigests, DumpSource, readDump } from "../../../src/monitor/sources/index.ts";
 import { systemClock } from "../../../src/runtime/base/index.ts";
-import { type LogResponse, withLogs } from "../logs/kubelet.ts";
+import { type LogReply, withLogs } from "../logs/kubelet.ts";
 import { grant } from "./roles.ts";
 import { ago, deployment, NOW } from "./small-dumps.ts";
 
@@ -52,7 +52,7 @@ export function logOf(...lines: readonly (readonly [string, string])[]): string 
 }
 
 interface Sources {
-  readonly log?: LogResponse;
+  readonly log?: LogReply;
   readonly metrics?: Partial<ProgramMetrics>;
 }
 

@@ -9,14 +9,14 @@ import { runCommand } from "../../cli/run-command.ts";
 import { addJob, addPod } from "../jobs/rig.ts";
 import { type Rig, startSidecar } from "../sidecar/rig.ts";
 import { folderOf } from "../sources/files.ts";
-import { type LogResponse, type Logs, withLogs } from "./kubelet.ts";
+import { type LogReply, type Logs, withLogs } from "./kubelet.ts";
 
 const LINE = "FATAL: <b>marker</b> is missing";
 
 let cluster: EmbeddedCluster;
 let sidecar: Rig;
 let transport: Logs;
-let response: LogResponse;
+let response: LogReply;
 let stateDir: string;
 
 async function start(keepLogs = true): Promise<void> {

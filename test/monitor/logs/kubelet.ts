@@ -3,7 +3,7 @@ import type { LogFiles } from "../../../src/monitor/logs/index.ts";
 import type { ExchangeRequest, Transport } from "../../../src/runtime/base/index.ts";
 
 /** The text "hangs" means that no response comes. */
-export type LogResponse = string | number | Iterable<Uint8Array>;
+export type LogReply = string | number | Iterable<Uint8Array>;
 
 export interface Logs extends Transport {
   /** The paths of the requests for logs. */
@@ -11,7 +11,7 @@ export interface Logs extends Transport {
 }
 
 /** Responds to requests for logs with a text or a status, and passes the others on. */
-export function withLogs(respond: (pod: string, path: string) => LogResponse, others?: Transport): Logs {
+export function withLogs(respond: (pod: string, path: string) => LogReply, others?: Transport): Logs {
   const paths: string[] = [];
   return {
     paths,

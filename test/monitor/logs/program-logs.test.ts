@@ -8,7 +8,7 @@ import {
 } from "../../../src/monitor/logs/index.ts";
 import { loggerTime } from "../../../src/monitor/logs/reading/line-times.ts";
 import { seededRandom, VirtualClock } from "../../../src/runtime/base/index.ts";
-import { type LogResponse, inFile, withLogs } from "./kubelet.ts";
+import { type LogReply, inFile, withLogs } from "./kubelet.ts";
 import { logAt, ordinaryLine, refusedLine, type Writer } from "./operators.ts";
 
 const MINUTE = 60_000;
@@ -63,10 +63,7 @@ describe("the logs that a command reads", () => {
   const clock = new VirtualClock();
   const now = clock.now();
 
-  async function read(
-    wantedLogs: readonly WantedLog[],
-    source: LogFiles | ((pod: string, path: string) => LogResponse),
-  ) {
+  async function read(wantedLogs: readonly WantedLog[], source: LogFiles | ((pod: string, path: string) => LogReply)) {
     const logs = new CommandLogs();
     const transport = typeof source === "function" ? withLogs(source) : source;
     const ask = () => wantedLogs.map((wanted) => logs.logOf(wanted));
@@ -148,7 +145,7 @@ describe("the logs that a sidecar follows", () => {
 
   function follow(wantedLogs: WantedLog[], namespaces: readonly string[] = []) {
     const clock = new VirtualClock();
-    const responses = new Map<string, Writer | LogResponse>();
+    const responses = new Map<string, Writer | LogReply>();
     const requests: Request[] = [];
     const outdated: string[] = [];
     const transport = withLogs((pod, path) => {

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { type LogFiles, type LogSubject, withLogs as read } from "../../../src/monitor/logs/index.ts";
 import { Tail } from "../../../src/monitor/logs/excerpt/tail.ts";
 import { type Transport, VirtualClock } from "../../../src/runtime/base/index.ts";
-import { type LogResponse, inFile, withLogs } from "./kubelet.ts";
+import { type LogReply, inFile, withLogs } from "./kubelet.ts";
 
 const subjectOf = (pod: string): LogSubject => ({
   object: { namespace: "shop" },
@@ -15,7 +15,7 @@ async function readFrom(transport: Transport | LogFiles): Promise<LogSubject | u
   return (await read([subjectOf("a")], options))[0];
 }
 
-const readOne = (response: LogResponse): Promise<LogSubject | undefined> => readFrom(withLogs(() => response));
+const readOne = (response: LogReply): Promise<LogSubject | undefined> => readFrom(withLogs(() => response));
 
 function* repeated(text: string, times: number, end: string): Generator<Uint8Array> {
   const chunk = Buffer.from(text);

@@ -10,7 +10,7 @@ export interface Credentials {
   token?: string;
 }
 
-export interface RawResponse {
+export interface Reply {
   status: number;
   headers: IncomingHttpHeaders;
   body: Buffer;
@@ -60,12 +60,7 @@ export class RawClient {
   }
 
   /** Sends a request and returns any response, whatever its status. */
-  async exchange(
-    method: string,
-    path: string,
-    body?: unknown,
-    headers: Record<string, string> = {},
-  ): Promise<RawResponse> {
+  async exchange(method: string, path: string, body?: unknown, headers: Record<string, string> = {}): Promise<Reply> {
     const response = await this.#send(method, path, body, headers);
     const chunks: Buffer[] = [];
     for await (const chunk of response) chunks.push(chunk as Buffer);

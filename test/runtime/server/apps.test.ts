@@ -21,7 +21,7 @@ async function serve(handler: RequestListener): Promise<string> {
   return listener.url;
 }
 
-interface RawResponse {
+interface Reply {
   status: number;
   headers: Record<string, string | string[] | undefined>;
   body: Buffer;
@@ -32,7 +32,7 @@ async function get(
   url: string,
   headers: Record<string, string> = {},
   method: "GET" | "HEAD" | "POST" = "GET",
-): Promise<RawResponse> {
+): Promise<Reply> {
   const response = await request(url, { headers, method, reset: true });
   const body = Buffer.from(await response.body.arrayBuffer());
   return { status: response.statusCode, headers: response.headers, body, text: body.toString() };

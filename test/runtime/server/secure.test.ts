@@ -55,13 +55,13 @@ function listen({ metrics = ":0", status = "0", ...more }: Setup = {}): Promise<
   return openForTest(listeners, { security: more, reviewer: more.reviewer ?? reviewer(), env });
 }
 
-interface RawResponse {
+interface Reply {
   readonly status: number;
   readonly text: string;
   readonly challenge: unknown;
 }
 
-async function get(url: string | undefined, authorization?: string): Promise<RawResponse> {
+async function get(url: string | undefined, authorization?: string): Promise<Reply> {
   const headers = authorization === undefined ? {} : { authorization };
   const { statusCode, headers: received, body } = await request(url ?? "", { dispatcher: agent, headers });
   return { status: statusCode, text: await body.text(), challenge: received["www-authenticate"] };

@@ -31,18 +31,15 @@ export interface HelmFailure {
 /** Returns what has to happen before a corrected upgrade can work. The commands select the cluster as Helm did, without credentials. */
 export function stepsAfterFailure({ helm, namespace, jobs, connection }: HelmFailure): readonly NextStep[] {
   const { kubeconfig, context, server } = connection;
-  const kubectlFlags = { kubeconfig, context, server };
+  const kubeFlags = { kubeconfig, context, server };
   const helmFlags = { kubeconfig, "kube-context": context, "kube-apiserver": server };
   const deletions = jobs.flatMap((state) => {
     if (!state.job || !blocksNextUpgrade(state.job, state)) return [];
     return changes.deleteJob(state.job, `Helm cannot replace Job ${state.name}. If the chart still uses that name`);
   });
   const badEvents = jobs.flatMap(({ job, outcome }) => (job && outcome !== "succeeded" ? eventsOf(job) : []));
-  const helmSteps = badEvents.length > 0 ? releaseSteps(helm, namespace, badEvents) : [];
-  return [
-    ...deletions.map((step) => withFlags(step, kubectlFlags)),
-    ...helmSteps.map((step) => withFlags(step, helmFlags)),
-  ];
+  const steps = badEvents.length > 0 ? releaseSteps(helm, namespace, badEvents) : [];
+  return [...deletions.map((step) => withFlags(step, kubeFlags)), ...steps.map((step) => withFlags(step, helmFlags))];
 }
 
 /** Such as `pre-upgrade`. Empty unless the Job is a hook. */

@@ -41,9 +41,8 @@ const MAX_ELECTION_SECONDS = 300;
 export function leaseClassOf(lease: DeepReadonly<Lease>): LeaseClass {
   const { metadata, spec } = lease;
   if (isDeclaredLock(lease)) return "lock";
-  const isNodeLease =
-    metadata.namespace === NODE_LEASES || metadata.ownerReferences?.some(({ kind }) => kind === "Node");
-  if (isNodeLease || metadata.labels?.[API_SERVER_LABEL] !== undefined) return "heartbeat";
+  const isNode = metadata.namespace === NODE_LEASES || metadata.ownerReferences?.some(({ kind }) => kind === "Node");
+  if (isNode || metadata.labels?.[API_SERVER_LABEL] !== undefined) return "heartbeat";
   return isRenewed(spec) ? "election" : "lock";
 }
 

@@ -102,9 +102,8 @@ function identifyOwned(job: DeepReadonly<Job>, owner: { kind: string; name: stri
   // The placeholder keeps the owner's name from being read as a part of the Job's.
   const hide = (text: string): string => `-${text}-`.replace(`-${owner.name}-`, "-@-").slice(1, -1);
   const pattern = findPatterns(hide(name), { ...hints, generateName: generateName && hide(generateName) }).guessed;
-  const ownerPatterns = findPatterns(owner.name, { createdMs: hints.createdMs, hasOwner: true });
-  const guessedOwner =
-    pattern.includes("*") && ownerPatterns.proven === owner.name ? owner.name : ownerPatterns.guessed;
+  const byOwner = findPatterns(owner.name, { createdMs: hints.createdMs, hasOwner: true });
+  const guessedOwner = pattern.includes("*") && byOwner.proven === owner.name ? owner.name : byOwner.guessed;
   const keyFor = (ownerName: string): string => {
     const jobName = pattern.replace("@", () => ownerName);
     const isNamedAfterOwner = pattern === "@" || pattern === "@-*";

@@ -59,12 +59,10 @@ function allClear({
   controllers: { listed, coverage },
 }: SidecarPageState): ReturnType<Layout["allClear"]> {
   const { jobs = 0, pods = 0, cronjobs = 0 } = objects;
-  const targetCaches = caches.filter(({ target, isServer }) => target !== "self" && !isServer);
-  const healthy = targetCaches.filter(isHealthyCache).length;
+  const scraped = caches.filter(({ target, isServer }) => target !== "self" && !isServer);
+  const healthy = scraped.filter(isHealthyCache).length;
   const following =
-    targetCaches.length > 0
-      ? `${healthy} of ${targetCaches.length} target caches are keeping up with the API server. `
-      : "";
+    scraped.length > 0 ? `${healthy} of ${scraped.length} target caches are keeping up with the API server. ` : "";
   const checked = `${pluralize(jobs, "Job")}, ${pluralize(pods, "pod")} and ${pluralize(cronjobs, "CronJob")}`;
   const unlisted = pending > 0 ? `Run stalewatch jobs --all to see ${pluralize(pending, "pending problem")}. ` : "";
   const ok = listed.filter(({ status }) => status === "ok").length;

@@ -84,16 +84,14 @@ export function launchAsContainer(
   // The files of the trial stay out of the pod's folders, so the program still has them after it has emptied /tmp.
   const { KUBECONFIG = "", HOME = "", ...others } = env;
   const home = root.reach(HOME);
-  const trialVariables = { KUBECONFIG: root.reach(KUBECONFIG), HOME: home, USERPROFILE: home };
-  const userVariables = { ...others, USERPROFILE: undefined, TMPDIR: undefined };
-  root.link(neededPaths({ words: program, env: userVariables }, process.cwd()));
+  const trialEnv = { KUBECONFIG: root.reach(KUBECONFIG), HOME: home, USERPROFILE: home };
+  const userEnv = { ...others, USERPROFILE: undefined, TMPDIR: undefined };
+  root.link(neededPaths({ words: program, env: userEnv }, process.cwd()));
   const entry = root.enter(unshare, process.cwd());
   return () => {
     const { args, passed } = containerLaunch();
-    const words = [...program, ...args].map((word) =>
-      word.replaceAll(KUBECONFIG_PLACEHOLDER, trialVariables.KUBECONFIG),
-    );
-    const all = { ...userVariables, ...trialVariables, ...Object.fromEntries(passed) };
+    const words = [...program, ...args].map((word) => word.replaceAll(KUBECONFIG_PLACEHOLDER, trialEnv.KUBECONFIG));
+    const all = { ...userEnv, ...trialEnv, ...Object.fromEntries(passed) };
     return { words: [...entry, ...restoring(all), ...words], env: all };
   };
 }

@@ -145,10 +145,8 @@ function newPod(workload: MirrorEntry, version: WholeObject, name: string): Json
   const labels = { ...fieldsAt(metadata, "labels"), ...(isStateful && identity), [REVISION]: revision };
   // The API server refuses a mount without a volume.
   const claims = recordsIn(volumeClaimTemplates);
-  const claimVolumes = claims.map((claim) => ({ name: fieldsAt(claim, "metadata")["name"], emptyDir: {} }));
-  const volumes = [
-    ...new Map([...recordsIn(spec["volumes"]), ...claimVolumes].map((each) => [each.name, each])).values(),
-  ];
+  const claimed = claims.map((claim) => ({ name: fieldsAt(claim, "metadata")["name"], emptyDir: {} }));
+  const volumes = [...new Map([...recordsIn(spec["volumes"]), ...claimed].map((each) => [each.name, each])).values()];
   return {
     metadata: { ...metadata, name, labels, ownerReferences: controlledBy(workload) },
     spec: { ...spec, volumes, ...(isStateful && { hostname: name, subdomain: serviceName }) },

@@ -96,8 +96,8 @@ export class ChangeOrigins {
   /** An event often arrives before the response to its write, so its origin is only known once the reconcile has ended. */
   count(event: BlamedEvent, ms: number): ChangeOrigin {
     const origin = this.#isOwn(event) ? "own_write" : event.isSpec ? "spec" : "event";
-    const typeSeries = getOrCreate(this.#series, event.resource, () => ({}));
-    const { account, reconciles, seconds } = (typeSeries[origin] ??= this.#createSeries(origin, event.resource));
+    const series = getOrCreate(this.#series, event.resource, () => ({}));
+    const { account, reconciles, seconds } = (series[origin] ??= this.#createSeries(origin, event.resource));
     account.count += 1;
     account.ms += ms;
     reconciles.inc();
@@ -106,9 +106,7 @@ export class ChangeOrigins {
   }
 
   accounts(): readonly OriginAccount[] {
-    return [...this.#series.values()].flatMap((typeSeries) =>
-      Object.values(typeSeries).map(({ account }) => ({ ...account })),
-    );
+    return [...this.#series.values()].flatMap((series) => Object.values(series).map(({ account }) => ({ ...account })));
   }
 
   #isOwn({ version }: BlamedEvent): boolean {

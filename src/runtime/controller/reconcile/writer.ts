@@ -116,13 +116,13 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     const uid = verb === "delete" ? this.#uidOf(resource, ref as ObjectRef) : undefined;
     const deleted = (stage: DeletionStage): void =>
       this.#options.gate.deleted(this.#options.object, resource, ref as ObjectRef, uid, stage);
-    let response: KubeObject | undefined;
+    let stored: KubeObject | undefined;
     try {
       await this.#observe({ verb, resource, ref }, {}, async ({ beforeSend }: WriteOptions) => {
         beforeSend?.();
-        response = await send();
-        this.#wrote(resource, response);
-        if (response && verb !== "delete") this.#revised(resource, response, { body, subresource });
+        stored = await send();
+        this.#wrote(resource, stored);
+        if (stored && verb !== "delete") this.#revised(resource, stored, { body, subresource });
       });
     } catch (error) {
       if (isNotFound(error) && uid !== undefined) deleted("gone");
@@ -130,7 +130,7 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
       throw error;
     }
     if (uid !== undefined) deleted("terminating");
-    else if (verb === "delete" && !response) {
+    else if (verb === "delete" && !stored) {
       // The cache did not have the object yet, and may still add it.
       onWarning();
       deleted("terminating");
@@ -192,12 +192,11 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
       : this.#advance(resource, metadata, metadata.resourceVersion);
     // The client rejects a copy of a live object.
     if (resourceVersion !== metadata.resourceVersion) Object.assign(metadata, { resourceVersion });
-    const response = await this.#write({ verb: "update", resource, ref: metadata }, options, (options) =>
+    const stored = await this.#write({ verb: "update", resource, ref: metadata }, options, (options) =>
       this.#options.client.update(resource, object, this.#named(options)),
     );
-    if (!options.dryRun)
-      this.#revised(resource, response, { body: object, precondition: resourceVersion, subresource });
-    return response;
+    if (!options.dryRun) this.#revised(resource, stored, { body: object, precondition: resourceVersion, subresource });
+    return stored;
   }
 
   async patch<O extends KubeObject>(
@@ -208,12 +207,12 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
   ): Promise<Live<O>> {
     requireArguments("patch", resource, ref, patch);
     const advanced = this.#advanced(resource, ref, options);
-    const response = await this.#write({ verb: "patch", resource, ref }, advanced, (options) =>
+    const stored = await this.#write({ verb: "patch", resource, ref }, advanced, (options) =>
       this.#options.client.patch(resource, ref, patch, this.#named(options, patch)),
     );
     const { resourceVersion: precondition, subresource } = advanced;
-    if (!options.dryRun) this.#revised(resource, response, { body: patch.body, precondition, subresource });
-    return response;
+    if (!options.dryRun) this.#revised(resource, stored, { body: patch.body, precondition, subresource });
+    return stored;
   }
 
   async patchStatus(object: DeepReadonly<T>, status: StatusPatch<T>, options: PatchOptions = {}): Promise<Live<T>> {
@@ -312,13 +311,13 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     return { ...options, resourceVersion: this.#advance(resource, ref, resourceVersion, subresource) };
   }
 
-  #revised(resource: Resource, response: KubeObject, sent: Sent): void {
+  #revised(resource: Resource, stored: KubeObject, sent: Sent): void {
     // A scale lacks most of the metadata.
     if (resource.subresource) return;
-    const { metadata } = response;
+    const { metadata } = stored;
     const { resource: own, object } = this.#options;
     // Another declaration of the same type may keep other fields.
-    if (resource === own && metadata.uid === object.metadata.uid) this.latest = response;
+    if (resource === own && metadata.uid === object.metadata.uid) this.latest = stored;
     const key = writtenKey(resource, metadata);
     getOrCreate((this.#revisions ??= new Map()), key, () => new Revisions(metadata)).add(metadata, sent);
   }
@@ -342,9 +341,9 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     send: (options: W) => Promise<A>,
   ): Promise<A> {
     return this.#send(call, options, async (options) => {
-      const response = await send(options);
-      if (!options.dryRun) this.#wrote(call.resource, response);
-      return response;
+      const stored = await send(options);
+      if (!options.dryRun) this.#wrote(call.resource, stored);
+      return stored;
     });
   }
 
@@ -391,14 +390,14 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
   }
 
   /** `response` is undefined if the object was deleted. */
-  #wrote(resource: Resource, response: KubeObject | undefined): void {
-    if (!response) return void (this.#changed = true);
+  #wrote(resource: Resource, stored: KubeObject | undefined): void {
+    if (!stored) return void (this.#changed = true);
     const { calls, gate, object, origins, writeSpans } = this.#options;
-    const key = writtenKey(resource, response.metadata);
+    const key = writtenKey(resource, stored.metadata);
     // A scale lacks the labels, which decide whether a cache will contain the object.
-    const metadata = { ...(resource.subresource && this.#written.get(key)), ...response.metadata };
+    const metadata = { ...(resource.subresource && this.#written.get(key)), ...stored.metadata };
     // A write that removes the last finalizer gets no new version.
-    const wasRemoved = response.metadata.deletionTimestamp !== undefined && isGone(response);
+    const wasRemoved = stored.metadata.deletionTimestamp !== undefined && isGone(stored);
     const isNew = !calls.hasSeen(resource, metadata.resourceVersion);
     if (wasRemoved || isNew) this.#changed = true;
     if (isNew) origins.wrote(metadata.resourceVersion);

@@ -27,7 +27,7 @@ const MAX_REDIRECTS = 10;
 
 type Tokens = { readonly "id-token": string; readonly "refresh-token": string };
 
-interface IssuerResponse {
+interface Reply {
   readonly status: number;
   readonly json: Json;
   readonly location: string | string[] | undefined;
@@ -122,7 +122,7 @@ export class OidcProvider {
     return this.#tokensIn(second.json["error"] === "invalid_client" ? first : second, refreshToken);
   }
 
-  #tokensIn({ status, json }: IssuerResponse, oldRefreshToken: string): Tokens {
+  #tokensIn({ status, json }: Reply, oldRefreshToken: string): Tokens {
     const { id_token: idToken, refresh_token: refreshToken, error } = json;
     if (status !== 200 || error) {
       // The description of an error may quote the token. Its code is one of a few words.
@@ -135,12 +135,7 @@ export class OidcProvider {
     return { "id-token": idToken, "refresh-token": isRotated ? refreshToken : oldRefreshToken };
   }
 
-  async #send(
-    url: string,
-    signal: AbortSignal,
-    form?: Record<string, string>,
-    login: object = {},
-  ): Promise<IssuerResponse> {
+  async #send(url: string, signal: AbortSignal, form?: Record<string, string>, login: object = {}): Promise<Reply> {
     if (!usesTls(url) && usesTls(this.#config["idp-issuer-url"])) {
       throw this.#failure("refers to an address without TLS", "correct the addresses that the provider publishes");
     }
@@ -171,7 +166,7 @@ export class OidcProvider {
   }
 
   /** Follows redirects, which requests with a token never do. */
-  async #discover(issuer: string, signal: AbortSignal): Promise<IssuerResponse> {
+  async #discover(issuer: string, signal: AbortSignal): Promise<Reply> {
     let url = `${issuer.replace(/\/$/, "")}/.well-known/openid-configuration`;
     for (let redirects = 0; ; redirects += 1) {
       const response = await this.#send(url, signal);

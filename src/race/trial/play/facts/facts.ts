@@ -248,17 +248,15 @@ export function findOwnersThatWentFirst(history: RunState): readonly FactBody[] 
  * child, the garbage collector does just what the program would have done.
  */
 function unawaitedTypes({ mirror, writes, events }: RunState): ReadonlySet<string> {
-  const controllerWrites = writes.filter(({ actor }) => actor === "program");
+  const ownWrites = writes.filter(({ actor }) => actor === "program");
   const isUnawaited = (deletion: RunWrite): boolean => {
     const child = mirror.entries.get(deletion.uid);
     const seen = events.find(({ uid, verb }) => uid === deletion.uid && verb === "deleted");
     const gone = child ? mirror.ownersOf(child).filter(({ removedAt }) => removedAt !== undefined) : [];
-    const releases = gone.flatMap(
-      ({ object }) => controllerWrites.findLast(({ uid }) => uid === object.metadata.uid) ?? [],
-    );
+    const releases = gone.flatMap(({ object }) => ownWrites.findLast(({ uid }) => uid === object.metadata.uid) ?? []);
     return releases.some(({ sentAt }) => seen !== undefined && sentAt >= deletion.sentAt && sentAt < seen.deliveredAt);
   };
-  const deletions = controllerWrites.filter(({ verb }) => verb === "deleted");
+  const deletions = ownWrites.filter(({ verb }) => verb === "deleted");
   return new Set(deletions.filter(isUnawaited).map(({ resource }) => resource));
 }
 

@@ -24,34 +24,29 @@ function periodText(seconds: number | null): string {
   return seconds === null ? "unknown" : seconds === 0 ? "off" : formatDuration(seconds * 1_000);
 }
 
-function advice(recommendation: Recommendation): Html {
-  const today = periodText(recommendation.syncPeriodSeconds);
+function advice(report: Recommendation): Html {
+  const today = periodText(report.syncPeriodSeconds);
   const headline = {
-    change: html`<span class="soft">${today}</span> <span class="soft" aria-hidden="true">&rarr;</span><span class="vh">should be</span> <b>${periodText(recommendation.recommendedSeconds)}</b>`,
+    change: html`<span class="soft">${today}</span> <span class="soft" aria-hidden="true">&rarr;</span><span class="vh">should be</span> <b>${periodText(report.recommendedSeconds)}</b>`,
     keep: html`Keep <b>${today}</b>`,
     "add-workers":
-      recommendation.limit === "rate-limiter"
+      report.limit === "rate-limiter"
         ? html`Raise the <b>rate limit</b>`
-        : html`Use <b>${recommendation.workers ?? "more"} workers</b>`,
-    "remove-workers": html`Go back to <b>${recommendation.workers ?? "fewer"} workers</b>`,
+        : html`Use <b>${report.workers ?? "more"} workers</b>`,
+    "remove-workers": html`Go back to <b>${report.workers ?? "fewer"} workers</b>`,
     "lengthen-interval": html`Requeue <b>less often</b>`,
     "change-code": html`Remove <b>useless work</b>`,
     "not-enough-data":
-      recommendation.reasons.length > 0
-        ? html`More workers <b>do not help</b>`
-        : html`<span class="soft">No advice yet</span>`,
-  }[recommendation.decision];
-  const lines =
-    recommendation.reasons.length > 0
-      ? recommendation.reasons
-      : recommendation.missing.map((text) => `Missing: ${text}`);
-  return html`<div class="advice"><h3>${recommendation.controller}</h3><p class="pair">${headline}</p>${periodScale(recommendation)}
-    <ul>${lines.map((text) => html`<li>${text}</li>`)}</ul>${command(recommendation.apply, "line")}</div>`;
+      report.reasons.length > 0 ? html`More workers <b>do not help</b>` : html`<span class="soft">No advice yet</span>`,
+  }[report.decision];
+  const lines = report.reasons.length > 0 ? report.reasons : report.missing.map((text) => `Missing: ${text}`);
+  return html`<div class="advice"><h3>${report.controller}</h3><p class="pair">${headline}</p>${periodScale(report)}
+    <ul>${lines.map((text) => html`<li>${text}</li>`)}</ul>${command(report.apply, "line")}</div>`;
 }
 
-function periodScale(recommendation: Recommendation): Content {
-  const { syncPeriodSeconds: today, recommendedSeconds: recommended } = recommendation;
-  const periods = shownPeriods(recommendation);
+function periodScale(report: Recommendation): Content {
+  const { syncPeriodSeconds: today, recommendedSeconds: recommended } = report;
+  const periods = shownPeriods(report);
   if (!periods || !today || !recommended) return false;
   const { fromSeconds: from, toSeconds: to } = periods;
   const [min, max] = [Math.min(from, today) / 2, Math.max(to, today) * 2];
