@@ -30,12 +30,13 @@ export interface Reading extends Comparison {
 }
 
 /**
- * Chooses the cheapest list that answers an audit's question.
+ * Chooses the cheapest list that gives an audit what it needs.
  *
- * Take an agent that caches the 100 Pods of its node, out of 20,000. The API server's watch cache finds them by an index, but etcd can't
- * apply selectors, and would return all 20,000. So audits read the watch cache. The one thing that it can't show is that it's stuck
- * itself, which looks like a quiet cache from here. For a quiet cache we therefore compare the watch cache's version with etcd's, and go
- * to etcd only if it's behind. Before Kubernetes 1.31 that is normal for an idle type, so those reads are rationed too.
+ * Take an agent that caches the 100 Pods of its node, out of 20,000. The API server's watch cache finds them by an
+ * index, but etcd can't apply selectors, and would return all 20,000. So audits read the watch cache. The one thing
+ * that it can't show is that it's stuck itself, which looks like a quiet cache from here. For a quiet cache we
+ * therefore compare the watch cache's version with etcd's, and go to etcd only if it's behind. Before Kubernetes 1.31
+ * that is normal for an idle type, so those reads are rationed too.
  */
 export class AuditReads {
   /** Set by the first bookmark. A type without a watch cache, such as Events, never gets one, and all of its lists come from etcd. */
@@ -100,6 +101,7 @@ export class AuditReads {
     return { ...found, cost: Math.max(scanned, found.returned) };
   }
 
+  /** Postpones the next filtered read from etcd: by 40 minutes for a type with 20,000 objects. Returns their number. */
   async #payForScan(): Promise<number> {
     const scanned = await this.#countWithoutSelectors();
     this.#etcdAllowedAt = this.#cache.env.clock.monotonic() + (AUDIT_EVERY_MS * scanned) / OBJECTS_PER_INTERVAL;

@@ -33,13 +33,16 @@ const NO_SUSPICION: Suspicion = {
 };
 
 /**
- * Compares a cache with the API server from time to time, and works out what the differences prove:
+ * Compares a cache with the API server from time to time, and works out what the differences prove.
  *
- * - The cache is past a change and still lacks it on a second look: its watch has lost an event.
- * - The cache is quiet, and lacks a later change: it's behind, until it moves again.
- * - etcd's version is older than the cache's: it has gone back, and the cache is wrong until the next list.
+ * Suppose that a proxy drops the event for a new Job. The watch carries on and its resourceVersion keeps rising, so the
+ * cache looks current, and only a list can reveal that the Job is missing. A comparison can prove three things:
+ * - The cache is past a change and still lacks it on a second look, so its watch lost an event. A relist ends that.
+ * - The cache is quiet and lacks a later change, so it's behind. That ends as soon as its version moves.
+ * - etcd's version is older than the cache's, as after a restore. The cache is wrong until the next list.
  *
- * audit-states.ts follows a lost event from its discovery to its repair, and audit-reads.ts chooses the requests.
+ * The audit only collects this evidence, and doesn't relist by itself. audit-states.ts follows a lost event from its
+ * discovery to its repair, and audit-reads.ts chooses the requests.
  */
 export class Audit {
   readonly #cache: AuditedCache;
@@ -47,6 +50,7 @@ export class Audit {
   readonly #reads: AuditReads;
   /** 0 if audits are off. Quiet caches are still checked then, by their version and their first object. */
   readonly #everyMs: number;
+  /** A factor from 0.75 to 1.25 for the interval and the backoff. It's chosen once per cache. */
   #jitter = 1;
   #timer: Timer | undefined;
   #isRunning = false;
@@ -59,12 +63,16 @@ export class Audit {
   #backoffMs = 0;
   /** The monotonic time from which a different object count may start an audit early. */
   #earlyAuditAllowedAt = 0;
+  /** The wall time at which the last comparison that found the cache correct started. */
   #verifiedAt: number | undefined;
 
   /** The last resourceVersion that the watch delivered, or "" before the first list. */
   #version = "";
+  /** Counts the cache's lists, so that a comparison can discard its result if a relist has overtaken it. */
   #lists = 0;
+  /** Set by `checkQuiet`, and cleared when the watch delivers a new version. */
   #isQuiet = false;
+  /** When a comparison first showed that the quiet cache lacks a change (monotonic time). */
   #behindSince: number | undefined;
   #isRewound = false;
 
@@ -100,7 +108,7 @@ export class Audit {
     this.#reads.hasWatchCache = true;
   }
 
-  /** Call it when the cache contains a list. */
+  /** Call this when a list has replaced the cache's contents. It ends all evidence of lag or of a restore. */
   listed(version: string): void {
     this.moveTo(version);
     this.#lists += 1;
@@ -166,7 +174,7 @@ export class Audit {
   }
 
   async #audit(): Promise<void> {
-    // A comparison that ends with a result sets another time.
+    // Schedule the next audit now, in case this one is skipped or inconclusive. A result replaces the timer.
     this.#wait(this.#isRunning ? "second_look" : "interval");
     if (!this.#canRun) return;
     const compareAll = (): Promise<void> => this.#compare(() => this.#reads.readAll(this.#isQuiet), true);
@@ -194,6 +202,7 @@ export class Audit {
     }
   }
 
+  /** Runs one comparison, and records what it shows about a restore, lag and lost events. */
   async #compare(read: () => Promise<Reading>, findsLostEvents: boolean): Promise<void> {
     const lists = this.#lists;
     const startedAt = this.#cache.env.clock.now();
@@ -210,6 +219,7 @@ export class Audit {
     if (found.hasOtherCount && standsStill) this.#auditEarly();
   }
 
+  /** Whether a difference means that the cache is merely behind, and not that it has lost an event. */
   #showsLag({ isLost, cached, listed }: Difference): boolean {
     if (isLost) return false;
     // Behind a filter, only an object that the cache holds is sure to get its events.
@@ -218,6 +228,7 @@ export class Audit {
     return listed !== undefined || this.#everyMs > 0;
   }
 
+  /** Tells the state machine whether the comparison matched, found new differences, or found an earlier one again. */
   #findLostEvents(found: Reading, startedAt: number): void {
     const { cacheVersion, listVersion, isListBehind } = found;
     const differences = found.differences.filter(({ isLost, listed }) => isLost || listed === undefined);
@@ -243,7 +254,7 @@ export class Audit {
       this.#suspicion = { ...suspicion, cacheVersion: snapshot.version };
       return this.#advance("difference");
     }
-    // The objects that were listed come first, so these are the surest.
+    // Objects that the list returned come first, and they're better evidence than objects that it omitted.
     for (const { key, isLost } of remaining.slice(0, CONFIRMED_OBJECTS)) {
       const { differences } = await this.#reads.readOne(snapshot, key);
       if (suspicion !== this.#suspicion) return;
@@ -256,11 +267,15 @@ export class Audit {
     this.#advance("match");
   }
 
+  /** Records that the cache was correct, unless the list itself was out of date or the cache is known to be behind. */
   #verify({ isListBehind, startedAt }: Suspicion): void {
     if (!isListBehind && this.#behindSince === undefined) this.#verifiedAt = startedAt;
   }
 
-  /** The API server's count may be only an estimate, so these audits keep to the same average pace as the regular ones. */
+  /**
+   * Starts an audit now, because the API server counts a different number of objects than the cache holds. That count
+   * may be only an estimate, so early audits are limited to the same average cost as regular ones.
+   */
   #auditEarly(): void {
     if (this.#state !== "clean" || this.#now < this.#earlyAuditAllowedAt) return;
     const { size } = takeSnapshot(this.#cache).objects;

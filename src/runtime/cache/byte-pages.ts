@@ -1,7 +1,7 @@
 import type { Span } from "../kube/index.ts";
 
 const PAGE_BYTES = 32 * 1024;
-/** 16 MiB: the pods of ten seconds at 500 events per second. */
+/** That's 16 MiB, which holds ten seconds of pod events at 500 per second. */
 const MAX_PAGES = 512;
 
 interface Page {
@@ -11,7 +11,11 @@ interface Page {
   usedAt: number;
 }
 
-/** Memory for bytes that are needed for some seconds. Pages are used again, because only a full garbage collection would free them. */
+/**
+ * Memory for the bytes of held events, which are needed for a few seconds. Buffers that live that long are only freed
+ * by a full garbage collection, so we copy the bytes into pages, and reuse a page once `freeBefore` has passed its last
+ * copy.
+ */
 export class BytePages {
   /** The oldest first. */
   readonly #used: Page[] = [];
@@ -27,7 +31,7 @@ export class BytePages {
     return { bytes: page.bytes, start: from, end: page.size };
   }
 
-  /** The copies from before this time may be overwritten. */
+  /** Allows the copies made before this time to be overwritten. */
   freeBefore(time: number): void {
     while (this.#used[0] && this.#used[0].usedAt < time) this.#free.push(this.#used.shift() as Page);
   }

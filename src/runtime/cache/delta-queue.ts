@@ -27,16 +27,22 @@ export interface DeltaQueueOptions<T extends KubeObject> {
   readonly clock: Clock;
 }
 
-/** A step calls the handlers at most once and takes some ten microseconds, so that a turn takes a few milliseconds. */
+/**
+ * A step calls the handlers at most once and takes tens of microseconds, so a turn of the event loop takes a few
+ * milliseconds.
+ */
 const STEPS_PER_TURN = 500;
-/** Slow handlers and garbage collection end a turn sooner. Reading the clock costs as much as a cheap step. */
+/** Slow handlers or garbage collection end a turn sooner, after this long. */
 const TURN_MS = 2;
+/** Reading the clock costs as much as a cheap step, so we only read it this often. */
 const STEPS_PER_CHECK = 16;
 
 /**
- * Applies changes one after the other: first to the store, then to the event handlers.
+ * Applies changes in order, first to the store and then to the event handlers.
  *
- * A long change, such as a list of 50 000 objects, takes several turns of the event loop. Nothing overtakes it.
+ * Take a relist of 50,000 objects. The store swaps its contents at once, but telling the handlers about every
+ * difference would block the event loop. So that work is split into steps, which run over several turns. Watch events
+ * that arrive meanwhile wait behind it, so handlers never see an object's changes out of order.
  */
 export class DeltaQueue<T extends KubeObject> {
   /** If set, it gets the events of the watch, and calls `applyEvent`. */
@@ -175,11 +181,12 @@ export class DeltaQueue<T extends KubeObject> {
     if (object) this.#options.handlers.deliver({ type: "update", object, old: object, cause: "resync" });
   }
 
+  /** Swaps a list into the store, and then delivers its differences from the old contents, one object per step. */
   *#replace(draft: Store<T>, version: string, rewind: boolean): Generator<void> {
     const { store, handlers, conditions } = this.#options;
     const isFirst = this.#lists === 0;
     const cause = isFirst ? "list" : "relist";
-    const count = this.#counterOfMissedChanges();
+    const count = this.#missedChangeCounter();
     store.swap(draft, version);
     const previous = draft;
     this.#lists += 1;
@@ -210,7 +217,7 @@ export class DeltaQueue<T extends KubeObject> {
     if (isFirst) handlers.markSynced();
   }
 
-  #counterOfMissedChanges(): (change: keyof CacheCounters["differences"]) => void {
+  #missedChangeCounter(): (change: keyof CacheCounters["differences"]) => void {
     const { counters, countsDifferences } = this.#options;
     return this.#lists > 0 && countsDifferences() ? (change) => counters.differences[change].inc() : () => undefined;
   }

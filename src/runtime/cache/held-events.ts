@@ -15,16 +15,16 @@ import {
 import { BytePages } from "./byte-pages.ts";
 import type { Store } from "./store.ts";
 
-/** No event waits longer. Most runs of a Job take their steps within this time. */
+/** The longest that an event is held. Most Job runs take their steps within this time. */
 const HOLD_MS = 10_000;
-/** Events are released at multiples of this time, with the other periodic tasks of the process. */
+/** Events are released at multiples of this time, so that the process wakes up once for all of its periodic tasks. */
 const TICK_MS = 2_500;
 
-/** Decides which events wait. `S` is what it reads from their bytes. */
+/** Decides which events may be held. `S` is what it reads from their bytes without decoding them. */
 export interface HoldPolicy<T, S extends ScannedEvent = ScannedEvent> {
   /** Returns undefined for an event that must not wait. */
   scan(type: string, object: Span): S | undefined;
-  /** `object` is the state that handlers know, or a new object. `previous` is the last event of it that waits. */
+  /** `object` is the state that handlers know, or the new object. `previous` is its last held event, if any. */
   mayHold(object: DeepReadonly<T>, event: S, previous: S | undefined): boolean;
 }
 
@@ -37,14 +37,14 @@ interface HeldEventsOptions<T extends KubeObject> {
   readonly clock: Clock;
 }
 
-/** The events of one object that wait. Times are monotonic milliseconds. */
+/** The held events of one object. Times are monotonic milliseconds. */
 interface Entry<T> {
   readonly object: DeepReadonly<T>;
   readonly owner: string | undefined;
-  /** The first event has added the object. */
+  /** Whether the first held event created the object. */
   readonly isNew: boolean;
   readonly firstAt: number;
-  /** When the first event has arrived that changes `object`. */
+  /** When the first held update or deletion arrived. Undefined if only the creation is held. */
   changedAt: number | undefined;
   /** The last event. */
   scanned: ScannedEvent;
@@ -58,8 +58,13 @@ type FirstEvent<T> = Pick<Entry<T>, "object" | "isNew" | "firstAt">;
 type Identity = Pick<ObjectMeta, "name" | "namespace" | "resourceVersion"> & { readonly uid?: string };
 
 /**
- * Keeps the events that a policy accepts as bytes, and decodes only the last state of each object: when the object is read, before any other
- * event of it, or after `HOLD_MS`. So readers and the version of the cache are never behind. Handlers are called later, and miss the states
+ * Saves CPU by holding routine events as bytes, and decoding only the last state of each object.
+ *
+ * A healthy Job's pod is updated several times within seconds, and nobody needs the states in between. If the policy
+ * accepts those events, each one just replaces the bytes of the one before. An object's events are released when
+ * someone reads it, when an event arrives that can't be held, before a relist, or after `HOLD_MS` at the latest.
+ *
+ * So readers and the cache's version are never behind. Only handlers notice: they're called later, and miss the states
  * between the first and the last.
  */
 export class HeldEvents<T extends KubeObject> {
@@ -75,7 +80,7 @@ export class HeldEvents<T extends KubeObject> {
     this.#options = options;
   }
 
-  /** Set while handlers receive an event that has waited: the wall time at which the state that they knew has ended. */
+  /** While handlers receive a held event, this is the wall time at which the state that they knew really ended. */
   get arrivedAt(): number | undefined {
     const { clock } = this.#options;
     return this.#arrivedAt === undefined ? undefined : clock.now() - Math.floor(clock.monotonic() - this.#arrivedAt);
@@ -115,7 +120,7 @@ export class HeldEvents<T extends KubeObject> {
     if (this.#entries.size <= maxHeld) this.#releaseOlderThan(0);
   }
 
-  /** The state that handlers know. */
+  /** Returns the state that handlers know, without releasing anything. */
   peek(ref: ObjectRef): DeepReadonly<T> | undefined {
     return this.#options.store.peek(ref);
   }
@@ -176,6 +181,7 @@ export class HeldEvents<T extends KubeObject> {
     this.#apply(last ?? { type: "DELETED", object }, changedAt);
   }
 
+  /** Applies a held event, and then restores the store's version, which has already moved past it. */
   #apply(event: WatchEvent<T>, arrivedAt: number): void {
     const { store, apply } = this.#options;
     const { version } = store;
@@ -187,7 +193,7 @@ export class HeldEvents<T extends KubeObject> {
     store.advanceTo(version);
   }
 
-  /** A scan has identified the object, even if its metadata cannot be decoded. */
+  /** Validates a decoded event. If even its metadata can't be decoded, it gets the identity that the scan found. */
   #validated(event: WatchEvent<T>, { name, namespace, uid = "", resourceVersion }: Identity): WatchEvent<T> {
     const object = { metadata: { name, ...(namespace && { namespace }), uid, resourceVersion } };
     return (
@@ -199,7 +205,7 @@ export class HeldEvents<T extends KubeObject> {
     this.#timer = this.#options.clock.setTimer(() => this.#tick(), delayMs, { unref: true });
   }
 
-  /** Returns false if a time slice was not enough. */
+  /** Releases the objects that have been held this long. Returns false if one time slice wasn't enough. */
   #releaseOlderThan(ageMs: number): boolean {
     const { clock } = this.#options;
     const slice = new TimeSlices(clock);

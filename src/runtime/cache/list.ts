@@ -70,7 +70,8 @@ export async function listByWatch<T extends KubeObject>(
       const { done, value: events } = await stream.next();
       if (done)
         throw readError("list", resource, "Unreachable", "the watch ended before all initial events had arrived");
-      // After the first change or bookmark, the end is due. Otherwise a busy type would hide that it's missing.
+      // Once changes or bookmarks arrive, the end bookmark is due, so stop resetting the timer. Otherwise, the events
+      // of a busy type would hide that it's missing.
       isEndDue ||= events.some(({ type }) => type !== "ADDED" && type !== "UNDECODABLE");
       if (!isEndDue) timer.reset();
       const end = events.findIndex((event) => event.type === "BOOKMARK" && event.initialEventsEnd);
@@ -100,7 +101,7 @@ export async function readVersion<T extends KubeObject>(
   return requireVersion(await probeVersion(client, metadataOf(resource), scope, { signal }), resource);
 }
 
-/** Unlike a generator, the result closes `stream` even before the first read. */
+/** Prepends a value to a stream. Unlike a generator, the result closes `stream` even if it was never read. */
 function withFirst<V>(first: V, stream: AsyncIterator<V>): AsyncIterableIterator<V> {
   const pending = [first];
   return {

@@ -28,7 +28,10 @@ import { type Restart, WatchRestarts } from "./watch-restarts.ts";
 /** The API server sends about one bookmark per minute. Without `supervise`, a watch is replaced after three missing ones. */
 const MAX_IDLE_MS = 200_000;
 
-/** The version of an optional type that is not served. Every write is newer, so a reconcile waits for the first real list after one. */
+/**
+ * The cache's version while an optional type isn't served. Every write is newer, so a reconcile that follows a write
+ * waits for the first real list.
+ */
 const BEFORE_ALL_WRITES = "1";
 
 export interface ReflectorOptions<T extends KubeObject>
@@ -47,8 +50,14 @@ interface Outcome {
 }
 
 /**
- * Lists and watches one resource type until the signal aborts, and sends every list and change to its sink: a cache or a file.
- * It does the work of each state in reflector-states.ts, which decides what comes next.
+ * Lists and watches one resource type until the signal aborts, and sends every list and change to its sink, which is a
+ * cache or a file.
+ *
+ * For example, it lists the Jobs at version 100 and watches from there. When the API server ends that watch at version
+ * 180, it opens another from 180. If that version has expired, it lists again, and if a request fails, it backs off and
+ * retries. Nothing but the signal stops it.
+ *
+ * This class does the work of each state, while reflector-states.ts decides which state comes next.
  */
 export class Reflector<T extends KubeObject> {
   readonly selectorRejected: PromiseWithResolvers<void> = Promise.withResolvers<void>();
@@ -65,23 +74,24 @@ export class Reflector<T extends KubeObject> {
   #renewals: WatchRenewals<T> | undefined;
   /** Only `run` changes it. */
   #state: State<T> | { readonly name: "starting" | "stopped" } = { name: "starting" };
-  /** Ends the current step. */
+  /** Aborts the current list, watch or backoff. */
   #attempt = new AbortController();
-  /** A call of `relist` since the start of the last list. */
+  /** Why someone has called `relist`. It's cleared when the next list starts. */
   #request: RelistRequest | undefined;
-  /** The last watch request. */
+  /** The last watch request, as observers know it. */
   #opened: ObservedWatch = { openedAt: Number.NEGATIVE_INFINITY };
-  /** Ends only that request, if a renewal replaces it. */
+  /** Aborts only that request when a renewal replaces it, so that the watching state continues. */
   #replaced: AbortController = new AbortController();
+  /** Whether the last list was only meant to get ahead of a late watch. Its differences then aren't lost events. */
   #hasOvertakenWatch = false;
   #lastError: string | undefined;
   #lastContactAt: number | undefined;
-  // Facts about the API server, which hold in every state.
+  /** Turns false for good once the API server refuses WatchList, or the bookmark that ends one doesn't arrive. */
   #supportsWatchList: boolean;
   #sendsBookmarks = false;
   /** The type is optional, and was not served at the last attempt. */
   #isAbsent = false;
-  /** The version after which an event did not identify its object. */
+  /** The version just before the last damaged event. If the next watch fails at the same place, it skips that event. */
   #damagedAt: string | undefined;
 
   constructor(options: ReflectorOptions<T>) {
@@ -208,6 +218,7 @@ export class Reflector<T extends KubeObject> {
     }
   }
 
+  /** Commits a complete list to the sink, and counts and logs it if it's a relist. */
   #replace({ draft, version }: CompleteList<T>, { version: from, reason }: Listing): Promise<void> {
     const { counters, resource } = this.#options;
     const rewind = compareVersions(version, from) === -1;
@@ -230,7 +241,10 @@ export class Reflector<T extends KubeObject> {
     return this.#options.resource.optional === true && isNotFound(thrown);
   }
 
-  /** An optional type that is not served has no objects. That is not a failure. */
+  /**
+   * Handles an optional type that isn't served: the sink gets an empty list, and we try again later. That isn't a
+   * failure.
+   */
   async #awaitType(state: Listing | Checking, thrown: unknown): Promise<State<T>> {
     const { sink, resource } = this.#options;
     this.#succeeded();
@@ -364,7 +378,10 @@ export class Reflector<T extends KubeObject> {
     });
   }
 
-  /** Returns the state after a watch without an error. One that the API server has ended has worked, unless it was short and empty. */
+  /**
+   * Returns the state that follows a watch that ended without an error. If the API server ended it, it counts as having
+   * worked, unless it was short and empty.
+   */
   #afterEnd(progress: Progress, { isEmpty, isIdle }: Outcome, durationMs: number): State<T> {
     if (isIdle) return this.#restart(progress, { reason: "idle_timeout" }, true);
     const restart = this.#restarts.afterEnd(progress.version, durationMs, isEmpty);
@@ -379,8 +396,9 @@ export class Reflector<T extends KubeObject> {
   }
 
   /**
-   * Returns the events for the sink. They are not complete if one does not identify an object: the next watch requests it again. If
-   * it is still damaged, it is skipped so that it does not block the other events, and a relist follows the watch.
+   * Validates a chunk of events, and returns those for the sink. If an event doesn't identify its object, the result
+   * stops there and `isComplete` is false, so that the next watch requests it again. If it's damaged the second time
+   * too, we skip it so that it doesn't block the other events, and relist when that watch ends.
    */
   #accept(events: readonly WatchEvent<T>[], progress: Progress): { events: WatchEvent<T>[]; isComplete: boolean } {
     const after = progress.version;

@@ -4,10 +4,15 @@ import { ApiError, isForbidden, isNotFound, isTooManyRequests, type ListerWatche
 /** As in client-go, but with a maximum of 24 s including jitter, so that caches are correct within 30 s after an outage. */
 const BACKOFF: BackoffOptions = { baseMs: 800, maxMs: 12_000, factor: 2, jitter: 1, resetAfterMs: 120_000 };
 
-/** Between two turns. At most 18 s including jitter, because all other caches must follow within the same 30 s. */
+/**
+ * The delay between two turns. It's at most 18 s with jitter, because all other caches must follow within the same 30
+ * s.
+ */
 const TURN_BACKOFF: BackoffOptions = { ...BACKOFF, baseMs: 5_000, maxMs: 9_000 };
 
-/** A longer Retry-After is a guess of the API server. It may be available much sooner. */
+/**
+ * We obey a Retry-After up to this length. A longer one is only the API server's guess, and it may be back much sooner.
+ */
 const MAX_RETRY_AFTER_MS = 10_000;
 
 /** A healthy API server may ask a watch to wait this long. Each replica does so at its first request for a custom resource type. */
@@ -22,10 +27,11 @@ export interface RetriesOptions {
 }
 
 /**
- * Decides when a cache or head watch tries again after a failure.
+ * Decides when a cache or head watch tries again after a failure. Normally that's exponential backoff.
  *
- * If the API server asks for a long delay with Retry-After, all caches of a client take turns: only one at a time tries again, and the
- * others follow as soon as it succeeds.
+ * Suppose that an overloaded API server tells 30 caches to retry after a minute, but recovers in 15 s. Obeying would
+ * leave them stale for no reason, and ignoring it would add to the load. So all caches of a client take turns: only one
+ * at a time tries again, and the others follow as soon as it succeeds.
  */
 export class Retries {
   readonly #env: Env;
@@ -81,6 +87,9 @@ export function requestedDelay(thrown: unknown): number {
   return thrown instanceof ApiError ? (thrown.retryAfterMs ?? 0) : 0;
 }
 
+/**
+ * The caches of one client that wait after a long Retry-After. Each time the timer fires, the first of them may retry.
+ */
 class Turns {
   readonly #env: Env;
   readonly #backoff: Backoff;
@@ -110,7 +119,7 @@ class Turns {
     });
   }
 
-  /** All others may try again. */
+  /** Releases every waiting cache, because the one whose turn it was has succeeded. */
   end(): void {
     for (const leave of this.#waiting) leave(false);
     this.#backoff.reset();

@@ -12,7 +12,7 @@ import type { Lister, Owner } from "./api.ts";
 import { isEqualJson } from "./equal-json.ts";
 import { type Index, IndexedObjects, type IndexFailed } from "./indexes.ts";
 
-/** Changes that a read must bring into the store first. */
+/** Held events (see held-events.ts), which a read must apply to the store first. */
 interface HeldChanges {
   release(ref: ObjectRef): void;
   releaseOwnedBy(uid: string): void;
@@ -278,7 +278,7 @@ class NameIndex {
     return this.#names.get(value) ?? [];
   }
 
-  /** Changes the value of `name`; undefined means none. */
+  /** Moves `name` from one indexed value to another. Undefined stands for no value. */
   move(name: string, from: string | undefined, to: string | undefined): void {
     if (from === to) return;
     if (from !== undefined) this.#remove(name, from);
@@ -306,8 +306,8 @@ class NameIndex {
 }
 
 /**
- * Replaces the parts of new metadata with equal ones of the old. The copies then die young, while the garbage collector would have to
- * visit the whole cache to free the originals.
+ * Makes new metadata share the parts that are equal in the old. The freshly decoded copies are then cheap to collect,
+ * whereas freeing the long-lived originals would make the garbage collector visit the whole cache.
  */
 function keepUnchangedParts(metadata: Metadata, old: Metadata): void {
   if (metadata.uid !== old.uid || !Object.isExtensible(metadata)) return;

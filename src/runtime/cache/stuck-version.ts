@@ -13,15 +13,16 @@ const UNRELATED_TO_VERSION: ReadonlySet<FailureReason> = new Set([
 ]);
 
 /**
- * Finds a version from which no watch works. For example, the history contains an object that the API server cannot decode, and each
- * watch fails at this object.
+ * Detects a resourceVersion from which no watch works. For example, the history contains an object that the API server
+ * can't decode, so every watch fails when it reaches that object. It only remembers the version of the last failure,
+ * until `reset`.
  */
 export class StuckVersion {
   #failedAt: string | undefined;
 
   /**
-   * Call this after a watch that failed, or ended without an event. Returns true if the last one, from the same version, did so as well:
-   * the next watch must start from a newer version.
+   * Call this after a watch that failed, or ended without an event. Returns true if the previous watch from the same
+   * version did too, in which case the next one must start from a newer version.
    */
   failed(version: string, durationMs: number, thrown?: unknown): boolean {
     const isSecond = this.#failedAt === version && durationMs < EARLY_FAILURE_MS;

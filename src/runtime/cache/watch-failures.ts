@@ -4,7 +4,10 @@ import { type FailureReason, reasonOf } from "./metrics.ts";
 import type { StaleReason } from "./stale-reasons.ts";
 import type { WatchEvidence } from "./watch-evidence.ts";
 
-/** The API server can accept a watch, and reject it with an ERROR event 3 s later. */
+/**
+ * An open watch counts as working after this long. The API server can accept one, and reject it with an ERROR event 3 s
+ * later.
+ */
 const WORKS_AFTER_MS = 5_000;
 
 const FAILED_CONVERSION = /\bconversion webhook for /;
@@ -25,11 +28,14 @@ const REASONS: Readonly<Record<FailureReason, StaleReason | undefined>> = {
 };
 
 /** Returns undefined for an expired version, which is not a failure. go/stalewatch/testdata/failure-reasons.json tests both libraries. */
-function staleReasonOf(thrown: unknown): StaleReason | undefined {
+function classifyFailure(thrown: unknown): StaleReason | undefined {
   return FAILED_CONVERSION.test(messageOf(thrown)) ? "conversion" : REASONS[reasonOf(thrown)];
 }
 
-/** The API server does not name a broken conversion webhook in each error that it causes. */
+/**
+ * Whether a broken conversion webhook could be behind this reason. The API server doesn't name it in every error that
+ * it causes.
+ */
 export function mayHideConversion(reason: StaleReason | undefined): boolean {
   return reason === "throttled" || reason === "server_error";
 }
@@ -41,7 +47,13 @@ export function isWatchListRefused(thrown: unknown): boolean {
 
 type Failures = Required<Pick<WatchEvidence, "failure" | "error" | "failingMs">>;
 
-/** The failed lists and watches of a cache since its last working watch. A successful list does not end them. */
+/**
+ * Remembers why a cache's lists and watches have been failing, and for how long.
+ *
+ * Suppose that a role grants `list` but not `watch`. Every list succeeds, yet the cache is stale in between, so a
+ * successful list doesn't end the failures. Only a working watch does: one that has stayed open for `WORKS_AFTER_MS`,
+ * or one for which the caller calls `clear`, for example because it delivered an event.
+ */
 export class WatchFailures {
   readonly #clock: Clock;
   readonly #works: (openMs: number) => boolean;
@@ -78,13 +90,13 @@ export class WatchFailures {
 
   /** Names the cause of the failures, if the error of another request shows it. */
   explain(thrown: unknown): void {
-    if (this.#failures && staleReasonOf(thrown) === "conversion")
+    if (this.#failures && classifyFailure(thrown) === "conversion")
       this.#failures = { ...this.#failures, failure: "conversion", error: messageOf(thrown) };
   }
 
   add(thrown: unknown): void {
     this.closed();
-    const failure = staleReasonOf(thrown);
+    const failure = classifyFailure(thrown);
     if (!failure) return;
     const now = this.#clock.monotonic();
     const before = this.#failures;

@@ -2,7 +2,10 @@ import { Burst, type Env, formatDuration, getOrCreate, type LogFields, messageOf
 import { type ListerWatcher, type Resource, resourceName } from "../kube/index.ts";
 import { type FailureReason, reasonOf } from "./metrics.ts";
 
-/** During an outage of the API server, some requests get no response and others an error. Afterwards, the history may be gone. */
+/**
+ * Reasons that count as one problem. During an API server outage, some requests get no response and others an error,
+ * and afterwards their versions may have expired.
+ */
 const OUTAGE: ReadonlySet<FailureReason> = new Set([
   "expired",
   "unreachable",
@@ -14,9 +17,9 @@ const OUTAGE: ReadonlySet<FailureReason> = new Set([
 
 /** A problem is over if it does not return within this time. */
 const RECHECK_MS = 5_000;
-/** After the first recovery, the other resource types wait at most this long for their next attempt. */
+/** Once one type has recovered, we wait this long for the others to retry before we log that they're still failing. */
 const MAX_RECOVERY_MS = 120_000;
-/** With more resource types, a line has only their number. */
+/** A line about more resource types than this only gives their number. */
 const MAX_NAMES = 10;
 
 /** A cache or a head watch. */
@@ -37,7 +40,7 @@ interface FailingType {
   readonly watchers: Set<Watcher>;
   /** `kind` is "outage", or else the reason. */
   failure: { readonly kind: string; readonly reason: FailureReason; readonly error: string; readonly since: number };
-  /** Start of the failures, whatever their reasons. Wall time. */
+  /** When the type started failing, whatever the reasons since then (wall time). */
   failingSinceMs: number;
   /** Undefined until it is logged. */
   problem: Problem | undefined;
@@ -48,7 +51,7 @@ interface Problem {
   readonly kind: string;
   readonly since: number;
   readonly types: Set<FailingType>;
-  /** First and last recovery. */
+  /** When the first and the latest of its types recovered (monotonic time). */
   recovery: { readonly first: number; readonly last: number } | undefined;
   timer: Timer | undefined;
 }
@@ -63,9 +66,14 @@ interface Note {
 const logs: WeakMap<object, WatchLog> = new WeakMap();
 
 /**
- * Logs what happens to the caches and head watches of one client. An event that affects many resource types is one line: an outage of the
- * API server is logged when it begins and when it ends. A connection that is replaced immediately is not logged. Level debug has every
- * failure.
+ * Logs what happens to the caches and head watches of one client, with one line per incident.
+ *
+ * When the API server restarts, 30 watches fail within moments, and each of them retries several times. This class
+ * groups those failures into one problem, and logs it once when it begins and once when it ends. A connection that is
+ * replaced immediately isn't logged at all, except at debug level, which has every failure.
+ *
+ * A type is forgotten when its recovery has been logged or its last watcher stops, and a problem ends with its last
+ * type.
  */
 export class WatchLog {
   readonly #env: Pick<Env, "clock" | "log">;
@@ -178,7 +186,7 @@ export class WatchLog {
         problem.types.add(type);
       }
       if (known) continue;
-      this.#env.log.warn("Cannot watch resource types", { ...summaryOf(group), reason, error });
+      this.#env.log.warn("Cannot watch resource types", { ...summarizeTypes(group), reason, error });
     }
   }
 
@@ -201,7 +209,7 @@ export class WatchLog {
     for (const type of recovered) this.#remove(type, problem);
     const after = formatDuration(recovery.last - since);
     const stillFailing = failing.length > 0 && { stillFailing: failing.map(({ name }) => name) };
-    this.#env.log.info("Watching resource types again", { ...summaryOf(recovered), after, ...stillFailing });
+    this.#env.log.info("Watching resource types again", { ...summarizeTypes(recovered), after, ...stillFailing });
   }
 
   #logNotes(notes: readonly Note[]): void {
@@ -210,7 +218,7 @@ export class WatchLog {
       const common = Object.entries(fields).filter(([field, value]) => {
         return group.every((note) => note.fields[field] === value);
       });
-      const subject = group.length === 1 ? { resource: name } : summaryOf(group);
+      const subject = group.length === 1 ? { resource: name } : summarizeTypes(group);
       this.#env.log[level](message, { ...subject, ...Object.fromEntries(common) });
     }
   }
@@ -220,7 +228,7 @@ function isFailing({ watchers }: FailingType): boolean {
   return watchers.size > 0;
 }
 
-function summaryOf(types: readonly { readonly name: string }[]): { count: number; resources?: readonly string[] } {
+function summarizeTypes(types: readonly { readonly name: string }[]): { count: number; resources?: readonly string[] } {
   const resources = [...new Set(types.map(({ name }) => name))];
   const count = resources.length;
   return count > MAX_NAMES ? { count } : { count, resources };

@@ -17,35 +17,47 @@ import { DEAD_WATCHES, type WatchEvidence } from "./watch-evidence.ts";
 import type { WatchFailures } from "./watch-failures.ts";
 import { type Chunk, WatchRequest } from "./watch-request.ts";
 
-/** Longer than the usual minute between two bookmarks. */
+/** A cache counts as quiet after this long without a new version. Bookmarks usually arrive once a minute. */
 const QUIET_MS = 70_000;
+/** Up to this much is added per cache, so that caches that start together don't renew together. */
 const JITTER_MS = 20_000;
-/** A younger watch is left for the next time, which still comes within two minutes of its start. */
+/**
+ * A watch that opened less than this long ago is left for the next check, which comes within two minutes of its start.
+ */
 const MIN_AGE_MS = 20_000;
 
-/** When a trial counts as dead. One that is only 45 s late ends before that. */
+/**
+ * We ask the API server to end a trial watch after 5 s. If it's still open after 55 s, we assume that it's dead. That
+ * leaves room for a watch that works, but is 45 s behind.
+ */
 const TRIAL_LIMIT_MS = 55_000;
 /** Once the cache has stalled, a trial gets much longer, so that a very slow watch can still deliver. */
 const LAST_TRIAL_LIMIT_MS = 200_000;
-/** Its own limit comes before that of the connection. */
+/** The idle timeout is longer than both trial limits, so that it never ends a trial first. */
 const TRIAL = { timeoutSeconds: 5, idleTimeoutMs: 2 * LAST_TRIAL_LIMIT_MS } as const;
 
-/** After a failed trial. A frozen watch then heals within 30 s after an outage, as a broken one does. */
+/** The pause after a failed trial. It's short enough for a frozen watch to heal within 30 s after an outage. */
 const RETRY_MS = 20_000;
 
-/** The API server can accept a watch, and reject it with an ERROR event 3 s later. */
+/**
+ * How long a successor must stay open before we rely on it. The API server can accept a watch, and reject it with an
+ * ERROR event 3 s later.
+ */
 const SETTLE_MS = 5_000;
-/** A change that has only just happened reaches the old watch within this time. */
+/**
+ * If a new watch delivers a change, the old one gets this long to deliver it too, because it may have only just
+ * happened.
+ */
 const HEAD_START_MS = 1_000;
 
-/** Random, so that watches that start together do not end together. */
+/** Returns a timeout of five to ten minutes. It's random, so that watches that start together don't end together. */
 export function usualTimeoutSeconds(random: () => number): number {
   return 300 + Math.floor(random() * 300);
 }
 
-/** What the reflector takes for one watch. */
+/** What the reflector sees as one watch, although renewals may replace the request behind it. */
 interface Watch<T extends KubeObject> {
-  /** Undefined to end it. */
+  /** The request that currently delivers the events. Setting it to undefined ends the watch. */
   request: WatchRequest<T> | undefined;
   readonly progress: Progress;
   readonly onReplaced: (request: WatchRequest<T>) => void;
@@ -57,7 +69,18 @@ interface Step<T extends KubeObject> {
   readonly request?: WatchRequest<T>;
 }
 
-/** Renews the watch of a cache that has not moved for 70 to 90 s. reflector-states.ts has the states of a renewal and their transitions. */
+/**
+ * Replaces the watch of a cache that hasn't moved for 70 to 90 s, in case it has silently died.
+ *
+ * Suppose that a load balancer stops forwarding a Job watch, but keeps the connection open. From here, that looks just
+ * like a cluster in which no Job changes. So we open a short trial watch from the same resourceVersion, while the old
+ * one stays open. If the trial delivers a change that the old watch doesn't, it takes over. If it ends on time without
+ * one, the cache has missed nothing. If it neither delivers nor ends, it counts as a dead watch, which is evidence that
+ * the cache is stale.
+ *
+ * A renewal is canceled as soon as the old watch delivers a new version. reflector-states.ts has the states of a
+ * renewal and their transitions.
+ */
 export class WatchRenewals<T extends KubeObject> {
   readonly #cache: AuditedCache<T>;
   readonly #failures: WatchFailures;
@@ -67,12 +90,18 @@ export class WatchRenewals<T extends KubeObject> {
   #watch: Watch<T> | undefined;
   /** Set during a renewal. Closes its watches. */
   #renewal: AbortController | undefined;
-  /** No new watch can start at this version. */
+  /**
+   * A version that the API server has reported as expired, so no new watch can start there. The next list clears it.
+   */
   #expiredVersion: string | undefined;
+  /** How many trials in a row were dead. Any delivery resets it, and so does a watch that the API server ends. */
   #deadWatches = 0;
   #deliveredAt: number;
   #sendsBookmarks = false;
-  /** A mock may ignore timeouts. */
+  /**
+   * Whether the server has ever ended a watch. A mock may ignore timeouts and send no bookmarks, and then silence
+   * proves nothing.
+   */
   #endsWatches = false;
 
   constructor(cache: AuditedCache<T>, failures: WatchFailures, audit: Audit) {
@@ -133,7 +162,7 @@ export class WatchRenewals<T extends KubeObject> {
     }
   }
 
-  /** `version` is that of the last event. */
+  /** Call this for each chunk that the watch delivers. `version` is the resourceVersion of its last event. */
   received(events: Chunk<T>, version: string): void {
     this.#noteDelivery(events);
     if (!this.#audit.moveTo(version)) return;
@@ -169,6 +198,7 @@ export class WatchRenewals<T extends KubeObject> {
     this.#deadWatches = 0;
   }
 
+  /** Runs one renewal, from the first trial until the watch is kept, replaced or ended. */
   async #onQuiet(): Promise<void> {
     const watch = this.#watch;
     if (!watch?.request) return;
@@ -258,7 +288,7 @@ export class WatchRenewals<T extends KubeObject> {
     signal.addEventListener("abort", () => request.close(), { signal: abort.signal });
     const limit = Promise.withResolvers<undefined>();
     const timer = env.clock.setTimer(() => limit.resolve(undefined), limitMs);
-    const sign = await this.#firstSignOf(request, limit.promise).catch((thrown: unknown): FirstSign => {
+    const sign = await this.#awaitFirstSign(request, limit.promise).catch((thrown: unknown): FirstSign => {
       if (!signal.aborted) this.#noteFailure(thrown, options.resourceVersion);
       return isExpired(thrown) ? "expired" : "failure";
     });
@@ -267,7 +297,7 @@ export class WatchRenewals<T extends KubeObject> {
   }
 
   /** Drops bookmarks, because the cache's version must not move while two watches depend on it. */
-  async #firstSignOf(request: WatchRequest<T>, limit: Promise<undefined>): Promise<FirstSign> {
+  async #awaitFirstSign(request: WatchRequest<T>, limit: Promise<undefined>): Promise<FirstSign> {
     for (;;) {
       const next = await Promise.race([request.peek(), limit]);
       if (!next) return "silence";
@@ -278,7 +308,10 @@ export class WatchRenewals<T extends KubeObject> {
     }
   }
 
-  /** An open watch outlasts a revoked permission or a rate limit, but probably not an API server that no longer responds. */
+  /**
+   * Records why a new watch failed. Only an unreachable API server counts against the cache, because the old watch
+   * keeps working after a permission is revoked or a rate limit is hit.
+   */
   #noteFailure(thrown: unknown, version: string): void {
     if (isExpired(thrown)) {
       this.#expiredVersion = version;

@@ -3,10 +3,10 @@ import { reasonOf, type RelistReason, type RestartReason } from "./metrics.ts";
 import type { Retries } from "./retries.ts";
 import { StuckVersion } from "./stuck-version.ts";
 
-/** Between lists that do not help, because no watch after them has an event. */
+/** The delay between relists that don't help, meaning that no watch has delivered an event since the last one. */
 const LIST_BACKOFF: BackoffOptions = { baseMs: 800, maxMs: 30_000, factor: 2, jitter: 1, resetAfterMs: 120_000 };
 
-/** A watch that ends sooner is not restarted immediately. */
+/** A watch that ends sooner than this is suspicious, so it may not be restarted immediately. */
 const SHORT_WATCH_MS = 1_000;
 
 export interface Restart {
@@ -16,7 +16,13 @@ export interface Restart {
   readonly relist?: RelistReason;
 }
 
-/** Decides when a cache continues after the API server has ended its watch, and whether it needs a list. Prevents busy loops. */
+/**
+ * Decides how soon a cache continues after its watch has ended, and whether it has to relist first.
+ *
+ * A watch that ends after its usual minutes resumes at once. But if a proxy closes every watch immediately, that would
+ * be a busy loop, so short watches back off. If two in a row get nowhere from the same version, we relist to get past
+ * it.
+ */
 export class WatchRestarts {
   readonly #retries: Retries;
   readonly #listBackoff: Backoff;
@@ -37,7 +43,7 @@ export class WatchRestarts {
     this.#hasEventSinceRelist = true;
   }
 
-  /** Returns no delay, unless a short watch had no events or was not the first one in a row. */
+  /** Resumes at once, unless the watch was short and either had no events or followed another short one. */
   afterEnd(version: string, durationMs: number, isSilent: boolean): Restart {
     const isShort = durationMs < SHORT_WATCH_MS;
     this.#shortWatchesInARow = isShort ? this.#shortWatchesInARow + 1 : 0;
@@ -54,7 +60,7 @@ export class WatchRestarts {
     return { reason, delayMs: this.#retries.delayAfter(thrown) };
   }
 
-  /** Returns no delay, because the API server is available: it has just responded. Waits only if the last such list did not help. */
+  /** Relists at once, because the API server has just responded. It only waits if the last such relist didn't help. */
   #listInstead(reason: RestartReason, relist: RelistReason): Restart {
     const delayMs = this.#hasEventSinceRelist ? 0 : this.#listBackoff.next();
     this.#hasEventSinceRelist = false;

@@ -1,4 +1,9 @@
-// Finds the write of the program that has first caused a race, and the changes that its cache lacked then.
+// Finds the write that first caused a race, and the changes that the controller's cache lacked at that time.
+//
+// Suppose that a controller creates a Job, doesn't find it in its delayed cache, and creates another. The run then has
+// a duplicate Job, and perhaps a wrong status as well. The report should point at the second create, and at the event
+// for the first Job, which hadn't arrived yet. Nothing in a run records that link, so `findBlame` tries several
+// guesses, best first.
 import type { Deviation } from "../judge/baseline.ts";
 import { DUPLICATE_QUOTE, type Fact } from "../play/facts/facts.ts";
 import type { RunEvent, RunWrite } from "../play/recorder.ts";
@@ -25,35 +30,38 @@ export function findBlame(
   const until = endOfStep(harm?.fact, run);
   const controllerWrites = run.writes.filter(({ actor, sentAt }) => actor === "program" && sentAt < until);
   const overtaken = controllerWrites.filter((write) => overtakersOf(write, run).length > 0);
-  // If the object changed again before the response to a write arrived, the controller may replace newer data with that response. So blame those writes first.
+  // If the object changed again before the response to a write arrived, the controller may replace newer data with that
+  // response. So blame those writes first.
   const [lateResponse] = overtaken.toSorted((a, b) => overtakersOf(b, run).length - overtakersOf(a, run).length);
   if (lateResponse) return blame(lateResponse);
 
-  const writesOf = (some: readonly Deviation[]): readonly RunWrite[] =>
-    some.flatMap((deviation) => writeThatSet(deviation, run) ?? []).filter(({ sentAt }) => sentAt < until);
+  const traceWrites = (some: readonly Deviation[]): readonly RunWrite[] =>
+    some.flatMap((deviation) => findSettingWrite(deviation, run) ?? []).filter(({ sentAt }) => sentAt < until);
   // An action may have led to the harm, whereas another state only follows from the same cause.
   const causes = deviations.filter((deviation) => deviation === harm || deviation.fact.step === undefined);
   const refused = run.conflicts.filter(({ sentAt }) => sentAt < until);
-  // A missing thing has no write. Then the program has most likely missed the object that lacks it.
+  // No write stands for something that's missing. Most likely, the controller didn't see an object that it had created.
   const lateCreates = controllerWrites.filter((write) => write.verb === "created" && lateEventOf(write, run));
   const missed = lateCreates.find(({ resource }) => deviations.some(({ fact }) => fact.resource === resource));
   // A write of the usual fields can still have a wrong value, or be refused.
   const traced =
-    inOrder(writesOf(causes)).find(isStale) ?? (harm && lastRefusalFor(harm.fact, refused, controllerWrites));
-  const unusual = harm && (harm.fact.write || !missed) ? firstUnusualWrite(harm.fact, run, usual) : undefined;
+    inOrder(traceWrites(causes)).find(isStale) ?? (harm && findUnretriedConflict(harm.fact, refused, controllerWrites));
+  const unusual = harm && (harm.fact.write || !missed) ? findUnusualWrite(harm.fact, run, usual) : undefined;
   const write = [
     inOrder([traced, unusual].filter((candidate) => candidate !== undefined))[0],
-    inOrder(writesOf(deviations)).find(isStale),
+    inOrder(traceWrites(deviations)).find(isStale),
     missed,
     inOrder([...controllerWrites, ...refused]).findLast(isStale),
     lateCreates[0],
-    writesOf(deviations)[0],
+    traceWrites(deviations)[0],
   ].find((candidate) => candidate !== undefined);
   return write && blame(write);
 }
 
-/** Returns the first stale write in the step of the harm that the same step of each usual run lacks. */
-function firstUnusualWrite(harm: Fact, run: RunRecord, usual: readonly RunRecord[]): RunWrite | undefined {
+/**
+ * Returns the first stale write, in the step where the harm occurred, that no run without the race made in that step.
+ */
+function findUnusualWrite(harm: Fact, run: RunRecord, usual: readonly RunRecord[]): RunWrite | undefined {
   if (usual.length === 0) return undefined;
   const usualGroups = usual.map(groupWrites);
   const surplus = [...groupWrites(run)].flatMap(([key, writes]) =>
@@ -89,7 +97,7 @@ function inOrder(writes: readonly RunWrite[]): readonly RunWrite[] {
 }
 
 /** Returns the action itself, or the write that has given a state the value that it has kept. Later writes of the object do not count. */
-function writeThatSet(deviation: Deviation, run: RunRecord): RunWrite | undefined {
+function findSettingWrite(deviation: Deviation, run: RunRecord): RunWrite | undefined {
   const { fact } = deviation;
   if (fact.step === undefined) return fact.write;
   const field = fieldOf(fact);
@@ -113,11 +121,14 @@ function fieldOf({ kind, status = "", field = "" }: Fact): string | undefined {
   return /^(?:phase|state)=/.test(status) ? `status.${name}` : `status.conditions[${name}]`;
 }
 
-/** Returns the conflict of an object with a wrong state, if the program has not got one through afterwards. */
-function lastRefusalFor(fact: Fact, refused: readonly RunWrite[], accepted: readonly RunWrite[]): RunWrite | undefined {
+/**
+ * Returns the last write to an object in a wrong state, if that write got a conflict and was never retried
+ * successfully.
+ */
+function findUnretriedConflict(fact: Fact, refused: readonly RunWrite[], accepted: readonly RunWrite[]): RunWrite | undefined {
   const isSame = ({ resource, name, subresource }: RunWrite): boolean =>
     resource === fact.resource && name === fact.name && (fact.kind !== "key" || subresource === undefined);
   const last = fact.step && inOrder([...refused, ...accepted].filter(isSame)).at(-1);
-  // A duplicate of an object that exists is rightly not tried again.
+  // AlreadyExists doesn't count, because it's correct not to retry such a create.
   return last?.refusal === "Conflict" ? last : undefined;
 }
