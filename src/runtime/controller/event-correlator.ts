@@ -30,7 +30,7 @@ export interface CountedEvent {
   isCreated: boolean;
 }
 
-/** As in client-go (k8s.io/client-go/tools/record). */
+/** These five limits are client-go's (k8s.io/client-go/tools/record). Each map drops entries beyond `REMEMBERED`. */
 const REMEMBERED = 4_096;
 const FIRST_COMBINED = 10;
 const SIMILAR_WITHIN_MS = 600_000;

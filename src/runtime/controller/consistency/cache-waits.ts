@@ -37,7 +37,16 @@ interface WaitingKey {
 /** Called when all caches of a key have caught up, with the span of the first skipped reconcile. */
 export type CaughtUpListener = (key: string, skipped: SpanContext | undefined) => void;
 
-/** Keys whose reconcile was skipped, and the caches that they wait for. A second skip continues the first wait. */
+/**
+ * Remembers the keys whose reconcile was skipped, and the caches that they're waiting for.
+ *
+ * Suppose that the reconcile of shop/export is skipped because the Job cache lacks the Job that it just created. When
+ * that Job arrives, we record how long it took and call the listener, which enqueues the key again. If the key is
+ * skipped a second time meanwhile, the first wait continues, so that it's measured from its real start.
+ *
+ * A wait ends when its cache catches up or stops, when the key gets through the gate (`finish`), or when its object is
+ * deleted (`cancel`). It has no timeout.
+ */
 export class CacheWaits {
   readonly #clock: Clock;
   readonly #onCaughtUp: CaughtUpListener;
@@ -58,7 +67,7 @@ export class CacheWaits {
     return this.#keys.get(key)?.waits.get(groupResource)?.since;
   }
 
-  /** Milliseconds for which the first of the keys that wait for a cache has waited; 0 if none does. */
+  /** Returns the age of the oldest wait for this cache in milliseconds, or 0 if no key is waiting for it. */
   longestMs(groupResource: string): number {
     const now = this.#clock.monotonic();
     let first = now;

@@ -4,17 +4,21 @@ import { resourceName } from "../../kube/index.ts";
 import type { CachedResource } from "../caches.ts";
 import { LagRequeue } from "../requeue/intervals.ts";
 
-/** A cache of an active type receives an event sooner. */
+/**
+ * How long we wait for the watch before we relist instead. The cache of an active type gets an event sooner than this.
+ */
 const RELIST_AFTER_MS = 500;
 
 export type CatchUp = (caches: Iterable<CachedResource>) => Promise<unknown>;
 
 /**
- * For a new leader: returns a function that resolves when the caches contain everything that anyone wrote before this call. It takes one
- * consistent read per cache, and retries reads that fail. It rejects with the signal's reason.
+ * Returns a function that resolves when the caches contain everything that anyone had written before. A new leader
+ * needs this: if its predecessor created a Job just before it stopped, the new leader's cache may still lack that Job.
+ * It costs one consistent read per cache, retries reads that fail, and rejects with the signal's reason.
  *
- * Proof: a consistent read returns a version that no earlier write of its type exceeds, and a cache at that version contains all writes
- * up to it. Compares only versions of the same type, because other types may be stored in another etcd.
+ * This works because a consistent read returns a version that no earlier write of its type exceeds, and a cache at that
+ * version contains all writes up to it. We only compare versions of the same type, because other types may be stored in
+ * another etcd.
  */
 export function createCatchUp(env: Env, signal: AbortSignal): CatchUp {
   // Controllers share caches.
@@ -27,7 +31,8 @@ export function createCatchUp(env: Env, signal: AbortSignal): CatchUp {
 async function catchUpOne(cached: CachedResource, env: Env, signal: AbortSignal): Promise<void> {
   const { cache } = cached;
   const version = await readVersion(cached, env, signal);
-  // Writes of other types increase the version, too. Without an event, a bookmark would show only after a minute that nothing is missing.
+  // Writes to other types raise the version too, so a current cache can look behind. Only a bookmark would show that
+  // nothing is missing, and that can take a minute.
   const relist = env.clock.setTimer(() => cache.relist("verification"), RELIST_AFTER_MS);
   try {
     await cache.whenAtVersion(version, signal);

@@ -51,8 +51,15 @@ export interface CacheSkips {
 const NONE: readonly StaleCache[] = [];
 
 /**
- * Blocks the reconcile of a key until the caches contain everything that earlier reconciles of that key wrote or deleted. Relists a cache
- * that blocks a key for more than 90 s.
+ * Blocks the reconcile of a key until the caches contain everything that its earlier reconciles wrote or deleted.
+ *
+ * Suppose that a reconcile creates a Job and updates its owner's status. The status event triggers the next reconcile,
+ * but the Job cache is a moment behind, so that reconcile would find no Job and create another. The gate remembers the
+ * resourceVersion of the create, and has the reconcile skipped until the Job cache has reached it.
+ *
+ * It remembers three things per key (see own-writes.ts): written versions, deletes, and writes that got no response.
+ * They're forgotten once the caches reflect them, when the object is deleted, or when an etcd restore makes the
+ * versions meaningless. The gate never gives up, but if a cache blocks a key for 90 s, it asks for a relist.
  */
 export class ConsistencyGate {
   readonly enabled: boolean;
@@ -102,7 +109,7 @@ export class ConsistencyGate {
     }));
   }
 
-  /** Whether the key has writes without a response. If so, call `resolveWrites` before `staleFor`. */
+  /** Whether the key has writes without a response. If so, call `resolveWrites` before `findStaleCaches`. */
   hasUnconfirmedWrites(key: string): boolean {
     return this.#unconfirmed.has(key);
   }
@@ -113,10 +120,11 @@ export class ConsistencyGate {
   }
 
   /** Returns the caches that the key must wait for. `uid` is the UID of the cached object, if there is one. */
-  staleFor(key: string, uid: string | undefined): readonly StaleCache[] {
+  findStaleCaches(key: string, uid: string | undefined): readonly StaleCache[] {
     if (!this.enabled) return NONE;
     const writes = this.#writes.unready(key, uid);
-    // A cache that has not seen a write yet may lack a deleted object now, and add it later.
+    // A deleted object may be absent only because the cache hasn't seen its creation yet. So keep the deletes on record
+    // until the caches have all writes.
     const deletes = this.#deletes.pending(key, { forget: writes.length === 0 });
     if (deletes.length === 0 && writes.length === 0) return NONE;
     const stale = new Map<string, StaleCache>();
@@ -196,7 +204,8 @@ export class ConsistencyGate {
     const cached = this.#caches.get(resource);
     if (!this.enabled || !cached) return;
     const { namespace } = cached.scope;
-    // That cache gets no event, so the key would wait for a bookmark.
+    // The object is outside the cache's namespace, so no event will come, and the key would have to wait for a
+    // bookmark.
     if (resource.namespaced && namespace && namespace !== ref.namespace) return;
     if (uid) this.#deletes.add(ownerKey(owner), cached, ref, uid, stage);
     else this.#unconfirmed.add(ownerKey(owner), cached);

@@ -14,19 +14,29 @@ import { type DeletionStage, hasReached } from "./own-writes.ts";
 import { LAG_BUDGET_MS, LAGGING_HOLDS_MS, HeldLag, type WriteEvidence } from "./stale-state.ts";
 
 export interface MissingWrite {
-  /** When its response arrived, so after its commit. Monotonic milliseconds. */
+  /**
+   * When the response arrived (monotonic time). The write was committed before that, so its age never overstates the
+   * lag.
+   */
   readonly at: number;
-  /** The one that has sent it. */
+  /** The controller that sent the write. */
   readonly controller: string;
-  /** Of the written object. */
+  /** The key of the written object. */
   readonly key: string;
   readonly hasArrived: () => boolean;
 }
 
-/** Bounds the waits of one reconcile. A healthy watch takes milliseconds, so a write that is missing for longer also marks its cache as late. */
+/**
+ * The total time that one reconcile may wait for missing writes. A healthy watch takes milliseconds, so a write that's
+ * missing for longer also marks its cache as late.
+ */
 export const READ_WAIT_LIMIT_MS = 2_000;
 
-/** No read waits for a late cache, and leaving out writes only lowers the bound of its lag. So these limit the memory of a late cache. */
+/**
+ * While a cache is late, we record at most one write per second, for up to ten minutes after the oldest missing one.
+ * That bounds our memory. It's safe because no read waits for a late cache, and omitting writes can only understate its
+ * lag.
+ */
 const MIN_DISTANCE_MS = 1_000;
 const MAX_RECORDED_MS = 600_000;
 
@@ -43,10 +53,14 @@ export function missingWritesOf(cache: Informer): MissingWrites | undefined {
 }
 
 /**
- * Follows the writes of this process until one cache contains them, and exports how late they are.
+ * Follows this process's writes until one cache contains them, and exports how late they arrive.
  *
- * Unlike the gate, it counts a write whether or not a reconcile waits for it, and only if the cache must receive an event for it. The gate
- * also waits when it can't tell, until the next bookmark, so its waits are not bounds of the lag.
+ * If we updated a Job 40 s ago and the Job cache still lacks that update, the cache is at least 40 s behind. That proof
+ * costs no extra request. A write is forgotten when it arrives, when etcd is restored, or when the cache stops.
+ *
+ * The gate's waits can't serve as such proof, because the gate also waits for writes that the cache may never receive,
+ * until the next bookmark. This class only counts a write if the cache must get an event for it, and does so whether or
+ * not a reconcile is waiting.
  */
 export class MissingWrites {
   readonly #cache: Informer;
@@ -54,11 +68,16 @@ export class MissingWrites {
   readonly #held: HeldLag = new HeldLag(LAG_BUDGET_MS);
   /** Oldest first. */
   #missing: MissingWrite[] = [];
+  /** The newest version that we've written or listed. Only a write beyond it can show that the watch is delivering. */
   #highestWritten: string | undefined;
   #storeVersion = "";
+  /** When the cache's version last changed (monotonic time). */
   #changedAt = 0;
   #lists: number;
-  /** A write has arrived too late for a read to wait. That holds until this time, or until one arrives sooner. */
+  /**
+   * After a write has arrived too late for a read to wait, the cache counts as late until this time, or until another
+   * write arrives promptly.
+   */
   #lateUntil = Number.NEGATIVE_INFINITY;
   /** The watch has delivered nothing since the last list, so it may still be dead. */
   #isWatchUnproven = false;
@@ -86,7 +105,7 @@ export class MissingWrites {
     const hasOldObject = (): boolean => isBehind() && isBefore(this.#cache.lister.get(key)?.metadata.resourceVersion);
     const isSelected = isCertainlySelected(cached, resource, written);
     if (!isSelected && !this.#cache.lister.get(key)) return;
-    // A write that changes nothing returns an old version. That the cache contains it does not show progress.
+    // A write that changes nothing returns an old version, so finding it in the cache says nothing about the watch.
     const isNewest = this.#highestWritten === undefined || compareVersions(version, this.#highestWritten) === 1;
     if (isNewest) this.#highestWritten = version;
     const isMissing = isSelected ? isBehind : hasOldObject;
@@ -166,6 +185,9 @@ export class MissingWrites {
     this.#held.progressed();
   }
 
+  /**
+   * Runs after each batch of changes. Drops the writes that have arrived, oldest first, and notes how late they were.
+   */
   #removeArrived(): void {
     const now = this.#env.clock.monotonic();
     const storeVersion = this.#cache.lastStoreSyncResourceVersion();
@@ -192,7 +214,10 @@ export class MissingWrites {
       this.#highestWritten = this.#storeVersion;
   }
 
-  /** The first delivery after a list is no older than its watch, so it shows progress without a write of this process. */
+  /**
+   * The first delivery after a list can't be older than its watch. So if that watch is new, it shows progress even
+   * though we haven't written anything.
+   */
   #received({ openedAt }: ObservedWatch): void {
     if (!this.#isWatchUnproven) return;
     this.#isWatchUnproven = false;
@@ -220,7 +245,11 @@ export class MissingWrites {
   }
 }
 
-/** Metadata cannot decide a field selector, a scale has no labels, and an informer of client-node may have selectors of its own. */
+/**
+ * Whether the cache is sure to receive the written object. We can't tell if it has a field selector, if a label
+ * selector meets a subresource response without labels (a scale), or if it follows a client-node informer, which may
+ * have its own selectors.
+ */
 function isCertainlySelected(
   { cache, scope, matchesSelector }: CachedResource,
   resource: Resource,

@@ -31,18 +31,27 @@ import { type CacheEvidence, type Staleness, stalenessOf, staysMissing } from ".
 import { writeEvidenceOf } from "./missing-writes.ts";
 import { LAG_BUDGET_MS, STALLED_AFTER_MS, stateOfWrites } from "./stale-state.ts";
 
-/** While there is a sign of a fault. Otherwise the lag budget is often enough, which keeps tests in virtual time fast. */
+/**
+ * How often we evaluate a cache while there's any sign of a fault. Otherwise once per lag budget is enough, which keeps
+ * tests in virtual time fast.
+ */
 const EVALUATE_EVERY_MS = 5_000;
-/** A stall ends if no change goes missing for this long after its list. Without bookmarks, no further evidence may ever come. */
+/**
+ * After the relist, a stall ends if no change goes missing for this long. Without bookmarks, no other evidence may ever
+ * come.
+ */
 const STALL_HOLDS_MS = 240_000;
-/** If the type has had bookmarks, their absence is evidence too. But a healthy idle type may go this long without one. */
+/**
+ * The same for a type that has sent bookmarks, whose absence is evidence too. A healthy idle type may go this long
+ * without one.
+ */
 const STALL_HOLDS_WITH_BOOKMARKS_MS = 600_000;
-/** For all caches together, because one fault of the API server can stall them all. */
+/** Limits the relists of all caches together, because one API server fault can stall them all at once. */
 const RELIST_EVERY_MS = 10_000;
 const RELIST_BURST = 5;
 
 const byCache: WeakMap<Informer, OwnCacheState> = new WeakMap();
-/** A process has one clock. */
+/** The relist limit of each process. It's keyed by clock, because a process has exactly one. */
 const relistLimits: WeakMap<Clock, TokenBucket> = new WeakMap();
 
 type ExplainedStaleness = Staleness & { readonly message: string; readonly remedy: string };
@@ -52,21 +61,32 @@ export function staleStateOf(cache: Informer): ExplainedStaleness | undefined {
   return byCache.get(cache)?.explain();
 }
 
-/** Lists a cache again, unless that exceeds the limit of the cache or of the process. */
+/** Relists a cache, unless it was relisted within the last 90 s or the process has used up its relists. */
 export function relistStale(cache: Informer): void {
   byCache.get(cache)?.relist();
 }
 
 /**
- * Lets the longest current wait of a gate count for a cache of client-node. Such a cache need not receive a new object, so no write proves
- * its lag, and the wait is the only sign of it.
+ * Counts a gate's longest current wait as lag of a client-node cache. Such a cache may have selectors that we don't
+ * know, so no write proves its lag, and the wait is the only sign of it.
  */
 export function countWaits(cache: Informer, longestWaitMs: () => number): void {
   if (cache.name.startsWith(CLIENT_NODE_PREFIX)) byCache.get(cache)?.waits.push(longestWaitMs);
 }
 
-/** Exports and logs the state of a cache from what its own process sees, and lists again if that proves a list necessary. */
+/**
+ * Exports and logs a cache's state as its own process sees it, and relists when only a list can repair it.
+ *
+ * Suppose that the Job watch goes silent while the controller keeps creating Jobs. After 30 s, its missing writes make
+ * the cache `lagging`. After 90 s it's `stalled`, and we relist. That brings the cache up to date, but the watch may
+ * still be dead, so the cache stays `stalled` until a watch delivers something, or until no change has gone missing for
+ * several minutes.
+ *
+ * The evidence comes from the watches and audits (`WatchSource`) and from the process's writes (`MissingWrites`). This
+ * class only remembers the last stall, the last relist and the last state that it logged.
+ */
 export class OwnCacheState {
+  /** One function per gate, which returns its longest current wait. See `countWaits`. */
   readonly waits: (() => number)[] = [];
   readonly #cache: Informer;
   readonly #source: WatchSource;
@@ -179,7 +199,7 @@ export class OwnCacheState {
     const { failure, missingMs, deadWatches, unsyncedMs } = evidence;
     const signs = [this.#report(evidence), failure, missingMs, deadWatches, unsyncedMs];
     this.#evaluateLater(signs.some(Boolean) ? EVALUATE_EVERY_MS : LAG_BUDGET_MS);
-    // A watch that fails loses nothing: it resumes when its cause is fixed.
+    // A relist can't help while requests fail. The watch loses nothing, and resumes once the cause is fixed.
     const canHelp = this.#source.relist !== undefined && !evidence.failure;
     if (canHelp && (evidence.isRewound || evidence.hasLostEvents || staysMissing(evidence))) this.relist();
   }

@@ -37,7 +37,10 @@ export interface ConsistencyStoreOptions {
   stores: ReadonlyMap<string, Pick<VersionedStore, "lastStoreSyncResourceVersion">>;
 }
 
-/** Highest written version by `group/resource`, for each UID that an owner has had. The last writer comes last. */
+/**
+ * For each UID that an owner's name has had, the highest written version by `group/resource`. The last writer comes
+ * last.
+ */
 type Written = Map<string, Map<string, string>>;
 
 /**
@@ -146,8 +149,9 @@ export function hasReached({ deletionTimestamp, finalizers }: DeepReadonly<Objec
 const NONE: readonly PendingDelete[] = [];
 
 /**
- * Remembers deleted objects until the caches reflect the deletion. The response to a delete has no resourceVersion to wait for, so this
- * compares UIDs.
+ * Remembers deleted objects until the caches reflect the deletion, so that the next reconcile doesn't act on a Job that
+ * it has just deleted. The response to a delete has no resourceVersion to wait for, so we wait until the cache no
+ * longer has that UID, or shows it as being deleted.
  */
 export class PendingDeletes {
   readonly #owners: Map<string, { readonly uid: string; readonly byUid: Map<string, PendingDelete> }> = new Map();
@@ -185,10 +189,11 @@ export class PendingDeletes {
 }
 
 /**
- * Remembers writes without a response: the API server may or may not have executed them. A later consistent read returns a version that a
- * cache must reach to contain them.
+ * Remembers writes that got no response, such as a create that timed out. The API server may or may not have executed
+ * them. Before the key's next reconcile, `resolve` makes a consistent read, and replaces the record with that read's
+ * version: a cache that has reached it contains the write, if there was one.
  *
- * Does not help if the API server executes the write only after that read.
+ * This doesn't help if the API server executes the write only after that read.
  */
 export class UnconfirmedWrites {
   readonly #owners: Map<string, { readonly uid: string; readonly caches: Set<CachedResource> }> = new Map();

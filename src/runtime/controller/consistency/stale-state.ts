@@ -2,17 +2,24 @@ import { formatDuration } from "../../base/index.ts";
 
 /** Default of `--lag-budget`: the lag up to which a cache counts as fresh. */
 export const LAG_BUDGET_MS = 30_000;
-/** Even an idle cache receives a bookmark about once a minute. */
+/**
+ * A cache that lacks a change and hasn't moved for this long is stalled. Even an idle one gets a bookmark about once a
+ * minute.
+ */
 export const STALLED_AFTER_MS = 90_000;
 /** The state "lagging" ends this long after its last evidence. */
 export const LAGGING_HOLDS_MS = 120_000;
 
 /**
- * Remembers that changes reach a cache late. The lag is the age of the oldest missing change, so it falls whenever one arrives, however
- * late: with a constant delay, it saws up and down. The state "lagging" therefore holds until a change arrives in time, or until its deadline.
+ * Remembers that changes reach a cache late, so that its state doesn't flap.
  *
- * A single delay is not a pattern: if the lag has exceeded the budget only once, the state "lagging" also ends when the cache has caught up. Times
- * are monotonic milliseconds.
+ * Suppose that a proxy delays every event by 45 s, and there's one change a minute. The lag is the age of the oldest
+ * missing change, so it climbs to 45 s, drops to 0 when that change arrives, and climbs again. The cache is no
+ * healthier at the low points. So "lagging" holds until a change arrives within the budget, or until `LAGGING_HOLDS_MS`
+ * has passed without new evidence.
+ *
+ * A single delay isn't a pattern, though. If the lag has exceeded the budget only once, "lagging" also ends when the
+ * cache has caught up. Times are monotonic milliseconds.
  */
 export class HeldLag {
   readonly #budgetMs: number;
@@ -27,7 +34,10 @@ export class HeldLag {
     this.#budgetMs = budgetMs;
   }
 
-  /** Notes a lower bound of the lag. One within the budget does not show progress. */
+  /**
+   * Notes a lower bound on the lag. A bound within the budget doesn't show progress, because the real lag may be
+   * higher.
+   */
   lagged(lowerBoundMs: number, at: number): void {
     const wasAbove = this.#isAbove;
     this.#isAbove = lowerBoundMs > this.#budgetMs;

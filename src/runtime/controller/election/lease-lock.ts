@@ -26,12 +26,16 @@ export interface LeaseLockOptions {
 }
 
 /**
- * Acquires, renews and releases one Lease. Every write requires the resourceVersion that was last read, so that of two candidates only
- * one succeeds. Knows nothing about deadlines.
+ * Acquires, renews and releases one Lease. Deadlines and retries are the job of leader-elector.ts.
+ *
+ * Suppose that the leader crashes. Two standbys keep reading the Lease, and each notes on its own monotonic clock when
+ * the spec last changed. Once that's longer ago than the lease duration, both try to take it. Every write requires the
+ * resourceVersion that was last read, so only one of them succeeds.
  */
 export class LeaseLock {
   readonly #options: LeaseLockOptions;
   #lease: DeepReadonly<Lease> | undefined;
+  /** The spec as it was last seen, in JSON. Any change to it restarts the wait for the lease to expire. */
   #spec = "";
   /** Monotonic time at which this process last saw `#spec` change. */
   #changedAt = 0;

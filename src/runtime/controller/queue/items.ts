@@ -44,7 +44,7 @@ export function newItem<K>(key: K): Item<K> {
   };
 }
 
-/** After this many keys at the latest, a worker gets the key that has waited longest, once that key is aged. */
+/** Once the oldest key has aged, it gets one turn in this many. The comment on `AvailableItems` says why. */
 const AGED_SHARE = 10;
 
 /**
@@ -62,7 +62,7 @@ export class AvailableItems<K> {
   /** Both ends of a linked list, so that an item can leave from the middle in constant time. */
   #oldest: Item<K> | undefined;
   #newest: Item<K> | undefined;
-  /** Items handed out since the oldest one was aged and did not get its turn. */
+  /** How many items have gone ahead of the oldest one since it aged. */
   #passedOver = 0;
 
   constructor(agingMs: number) {
@@ -148,7 +148,7 @@ export class DelayedItems<K> {
     this.#setTimer();
   }
 
-  /** Does not move the timer: it may fire without a due item. */
+  /** Leaves the timer as it is, so it may fire when nothing is due. */
   remove(item: Item<K>): void {
     this.#heap.remove(item);
   }

@@ -42,11 +42,14 @@ export interface AddOptions {
 /**
  * The work queue of a controller, modeled on controller-runtime's priority queue.
  *
- * - A key is in the queue once, and at most one worker has it. Adds during a reconcile are merged and handed out after `done`.
+ * Suppose that three events arrive for one key while a worker is reconciling it. The queue merges them into one entry,
+ * and holds that back until the worker calls `done`. So the key is reconciled exactly once more, and never by two
+ * workers at once.
  * - The highest priority goes first, then the oldest key. No key waits forever (see `AvailableItems`).
- * - An immediate add replaces a delayed add of the same key, and an earlier delayed add replaces a later one. A replaced add still raises
- *   the priority, but its trigger is not reported.
+ * - An immediate add replaces a delayed add of the same key, and an earlier delayed add replaces a later one. A
+ *   replaced add still raises the priority, but its trigger is not reported.
  * - Every delayed add ends in exactly one way: as the `requeue` of an entry, in `onSuperseded` or in `onDropped`.
+ * - A key's failure count lasts until you call `forget`, even after the key has left the queue.
  *
  * Event handlers call `add`. Each worker repeats: `get`, reconcile, `forget` or `addRateLimited`, `done`.
  */

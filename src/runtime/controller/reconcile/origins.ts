@@ -46,10 +46,21 @@ interface Series {
   readonly seconds: Counter;
 }
 
-/** A write is recognized until at least this many others have followed it. */
+/**
+ * We keep two generations of written versions, each up to this size. So a write is recognized until at least this many
+ * others have followed it.
+ */
 const REMEMBERED_WRITES = 8_192;
 
-/** Blames one event for each reconcile: the first that the controller didn't cause itself, or else its own last write. */
+/**
+ * Attributes each reconcile to one event, so that `tune` can tell real changes from work that the controller causes
+ * itself.
+ *
+ * Suppose that a reconcile updates the status, and a user edits the spec before the next one starts. Both events
+ * enqueue the key, but the edit would have caused a reconcile anyway, so it gets the blame. In general, we blame the
+ * first event that the controller didn't cause, or else its own last write. A key's event is forgotten when its
+ * reconcile starts.
+ */
 export class ChangeOrigins {
   readonly #controller: string;
   readonly #meter: Meter;

@@ -1,15 +1,18 @@
 import { fullMessageOf, isRecord, messageOf, stackOf, withoutQuotedSecret } from "../../base/index.ts";
 import { ApiError, type ServerText, serverTextOf } from "../../kube/index.ts";
 
-/** A log field may have a cycle. */
+/** How deep we look into a log field. It needs a limit, because the field may contain a cycle. */
 const MAX_DEPTH = 4;
 
 /** Matches between two words, however often their text was escaped as JSON. */
 const BETWEEN_WORDS: string = String.raw`(?:\\[nrt]|\\u[\da-f]{4}|\W)+`;
 
 /**
- * The requests of one reconcile that the API server has rejected. Another client gives the reconcile the API server's own text, which can
- * then reach an error or the log without a sign of where it is from.
+ * Remembers the requests of one reconcile that the API server rejected, so that their text can be recognized later.
+ *
+ * Suppose that a reconcile writes a Secret through its own client, and the API server's rejection quotes a value. The
+ * reconcile may then log that text, or wrap it in an error, with no sign of where it came from. We search for the
+ * rejection's first words, and replace everything from there on with our own redacted message.
  */
 export class Rejections {
   readonly #rejections: { readonly error: ApiError; readonly text: ServerText }[] = [];
@@ -23,7 +26,7 @@ export class Rejections {
   /** Returns the last rejection whose text is in an error. */
   quotedBy(thrown: unknown): ApiError | undefined {
     const message = messageOf(thrown);
-    return this.#rejections.findLast(({ text }) => startOf(text, message) >= 0)?.error;
+    return this.#rejections.findLast(({ text }) => findQuote(text, message) >= 0)?.error;
   }
 
   /** Returns a text, an error or data without what the API server has said about a Secret. Copies only what it changes. */
@@ -61,7 +64,7 @@ export class Rejections {
     let foreign = message;
     for (const { error } of replaced) foreign = foreign.replaceAll(error.message, "_".repeat(error.message.length));
     for (const { error, text } of replaced) {
-      const start = startOf(text, foreign);
+      const start = findQuote(text, foreign);
       if (start < 0 || start > firstStart) continue;
       firstStart = start;
       const ownText = message.slice(0, start).replace(/HTTP-Code: .*| "" $/s, "");
@@ -71,7 +74,7 @@ export class Rejections {
   }
 }
 
-function startOf({ firstWords }: ServerText, message: string): number {
+function findQuote({ firstWords }: ServerText, message: string): number {
   return message.search(new RegExp(firstWords.join(BETWEEN_WORDS)));
 }
 

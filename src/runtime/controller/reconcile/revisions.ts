@@ -29,8 +29,11 @@ export class Revisions {
   }
 
   /**
-   * Moves a precondition past the own writes that required it: they prove that no other client has written in between. It stops at a write to
-   * the same part of the object, which a body from before that write could undo.
+   * Updates a precondition that only this reconcile's own writes have outdated.
+   *
+   * Suppose that a reconcile reads version 5, patches the metadata (now 6), and then updates the status with version 5.
+   * That would conflict, although the patch required version 5, which proves that nobody else wrote in between. So this
+   * returns 6. It stops at a write to the same part of the object, because a body from before that write could undo it.
    */
   advance(precondition: string, subresource: Sent["subresource"]): string {
     let version = precondition;

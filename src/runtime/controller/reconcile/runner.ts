@@ -110,7 +110,7 @@ export class ReconcileRunner {
     // Another replica may hold the lease by now.
     if (endedWaits && stop.aborted) failed = { outcome: "error", error: stop.reason };
     const object = cached.cache.lister.get(key);
-    const stale = failed ? [] : gate.staleFor(key, object?.metadata.uid);
+    const stale = failed ? [] : gate.findStaleCaches(key, object?.metadata.uid);
     const isReady = !failed && stale.length === 0;
     const trace = new ReconcileSpan({
       env,
@@ -166,7 +166,7 @@ export class ReconcileRunner {
     const isAwaited = (write: MissingWrite, cached: CachedResource): boolean =>
       write.at <= lastAddedAt && (write.controller !== controller || (cached === own && write.key === key));
     if (!gate.enabled || !readWait.isNeeded(isAwaited)) return undefined;
-    if (gate.staleFor(key, own.cache.lister.get(key)?.metadata.uid).length > 0) return undefined;
+    if (gate.findStaleCaches(key, own.cache.lister.get(key)?.metadata.uid).length > 0) return undefined;
     const ended: EndedWait[] = [];
     return readWait.caughtUp(stop, (wait) => ended.push(wait), isAwaited).then(() => ended);
   }

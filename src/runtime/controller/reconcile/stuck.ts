@@ -3,7 +3,11 @@ import { type Env, formatDuration, type Timer } from "../../base/index.ts";
 /** The same limit as in `tune` and go/stalewatch. */
 const STUCK_MS = 5 * 60_000;
 
-/** Logs each reconcile once that has run for too long, because no metric names its object. All reconciles share one timer. */
+/**
+ * Logs a reconcile that has been running for five minutes, for example because it awaits a request without a timeout.
+ * Metrics show that a worker is stuck, but not on which object. Each reconcile is logged once, and all of them share
+ * one timer.
+ */
 export class StuckReconciles {
   readonly #controller: string;
   readonly #running: ReadonlyMap<string, number>;

@@ -1,4 +1,12 @@
-// Finds objects that keep being reconciled only because of the controller's own writes. go/stalewatch/loop.go follows the same rules.
+// Finds objects that keep being reconciled only because of the controller's own writes. go/stalewatch/loop.go follows
+// the same rules.
+//
+// Suppose that every reconcile writes the current time to `status.lastChecked`. Each write triggers the next reconcile,
+// which writes again. We call such a chain a streak. A healthy controller has streaks too, as when it steps through
+// phases, so a streak only counts as a loop if it keeps returning to an earlier state (ignoring timestamps), or goes on
+// for too long.
+//
+// A streak ends when a reconcile changes nothing or triggers nothing, or after five idle minutes.
 import { createHash } from "node:crypto";
 import type { Env, Gauge, MetricDefinition, Timer } from "../../base/index.ts";
 import { type Resource, resourceName } from "../../kube/index.ts";
@@ -17,19 +25,26 @@ const MAX_REPEATS = 10;
 const MAX_STEPS = 50;
 /** A reconcile that only writes takes less than this, whereas one that saves its progress has done a batch of real work first. */
 const FAST_STEP_MS = 2_000;
+/**
+ * How long a streak of at least `MAX_STEPS` may last. A slow one gets much longer, because it may be doing real work.
+ */
 const MAX_FAST_STEPS_MS = 5 * 60_000;
 const MAX_SLOW_STEPS_MS = 60 * 60_000;
 /** A streak whose last write triggered nothing is forgotten after this time. */
 const IDLE_MS = 5 * 60_000;
+/** The most objects that we keep per step in order to hash its state. */
 const MAX_EVENTS = 16;
 
 /** What may differ between two writes of the same state: versions, and times in RFC 3339 or since 1970. */
 const VOLATILE = /(?:resourceVersion|[gG]eneration)":"?\d+|(\d{4}-\d\d-\d\d)[T ][\d:.]+|\b(\d{10})\d{0,9}\b/g;
-/** Wide enough to compare only the date of a time, in any time zone. */
+/**
+ * A time this close to now counts as "the current time". Two days are enough to compare just its date, in any time
+ * zone.
+ */
 const NEAR_MS = 2 * 24 * 3_600_000;
 
 /** Hashes objects without their versions and without the current time. Other times and large numbers, such as a byte count, may be progress. */
-function stateOf(objects: readonly unknown[], wallNow: number): string {
+function hashState(objects: readonly unknown[], wallNow: number): string {
   const text = JSON.stringify(objects).replaceAll(VOLATILE, (match: string, date?: string, seconds?: string) => {
     if (date === undefined && seconds === undefined) return "";
     const at = date === undefined ? Number(seconds) * 1_000 : Date.parse(date);
@@ -38,13 +53,14 @@ function stateOf(objects: readonly unknown[], wallNow: number): string {
   return createHash("sha256").update(text).digest("hex");
 }
 
-/** The reconciles of one key that its own writes triggered, and that wrote again. */
+/** A chain of reconciles for one key, each of which was triggered by the previous one's write, and wrote again. */
 interface Streak {
   readonly since: number;
   lastAt: number;
   steps: number;
   /** Like `steps`, but interruptions don't lower it. */
   allSteps: number;
+  /** How many steps led to a state that's already in `states`. */
   repeats: number;
   /** The objects of the events since the last step. */
   events: unknown[];
@@ -90,9 +106,9 @@ export class WriteLoopDetector {
     streak.allSteps += 1;
     streak.lastAt = now;
     if (streak.events.length > 0) {
-      const state = stateOf(streak.events, this.#env.clock.now());
+      const state = hashState(streak.events, this.#env.clock.now());
       if (streak.states.has(state)) streak.repeats += 1;
-      // Interruptions can keep a streak alive forever.
+      // Interruptions can keep a streak alive forever, so limit the states that it remembers.
       if (streak.states.size >= MAX_STEPS) streak.states.clear();
       streak.states.add(state);
       streak.events = [];
@@ -101,7 +117,10 @@ export class WriteLoopDetector {
       this.#report(key, resource, streak);
   }
 
-  /** Another client's change came in between. That doesn't end a loop, but many short streaks must not add up to one. */
+  /**
+   * Halves a streak because another client's change came in between. Such a change doesn't end a real loop, but many
+   * short streaks must not add up to one.
+   */
   interrupted(key: string): void {
     const streak = this.#streaks.get(key);
     if (!streak || this.#looping.has(key)) return;

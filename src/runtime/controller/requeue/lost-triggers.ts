@@ -32,15 +32,19 @@ export interface RecoveredTrigger {
 type Versions = readonly string[];
 
 /**
- * Detects changes that reached a cache but did not enqueue the key, because the `map` function of a watch threw or missed an object, for
- * example.
+ * Detects changes that reached a cache, but didn't enqueue the key that depends on them.
  *
- * If only a resync or a `wait` requeue triggered a reconcile, then no event has enqueued the key since its previous reconcile. So any
- * change since then that this reconcile reads has lost its trigger. If the reconcile writes something, the fallback has recovered it.
+ * Suppose that a watch's `map` function forgets one of the objects that use a ConfigMap. That object is only updated at
+ * its next resync, and nothing reports an error. We can tell, because if only a resync or a `wait` requeue triggered a
+ * reconcile, no event has enqueued the key since its previous one. So any newer change that this reconcile reads has
+ * lost its trigger. If the reconcile also writes something, the fallback has recovered that trigger.
  *
- * Never reports changes that did not reach the cache, nor work that was due by time. Misses changes that only a live read shows, changes
- * whose versions cannot be compared, and changes read while a relist is still being delivered to the event handlers.
- * An update that a predicate rejects is not a lost trigger. To need no memory per object, it also hides earlier changes of its cache.
+ * For each key, we remember the caches' versions at its last reconcile, until the object is deleted.
+ *
+ * This never reports changes that didn't reach the cache, or work that was simply due. It misses changes that only a
+ * live read shows, changes whose versions can't be compared, and changes that are read while a relist is still being
+ * delivered. An update that a predicate rejects isn't a lost trigger. To avoid state per object, such an update also
+ * hides all earlier changes in its cache.
  */
 export class LostTriggerDetector {
   readonly #caches: readonly ObservedCache[];
