@@ -11,7 +11,7 @@ const KEEP_EMPTY_MS = 3_600_000;
 
 interface NamespaceJobs {
   count: number;
-  /** UIDs. Most Jobs have finished, and an entry for each would only cost memory. */
+  /** The UIDs of unfinished Jobs. Most Jobs have finished, and an entry for each of those would only cost memory. */
   readonly running: Set<string>;
   readonly suspended: Set<string>;
   /** Wall time in milliseconds of the last event. */
@@ -25,6 +25,11 @@ export function publishJobActivity(source: Pick<ObjectSource, "follow" | "starte
   env.meter.onCollect(() => activity.publish(), "jobs");
 }
 
+/**
+ * Counts running and finished Jobs from informer events. A Job counts as finished when we see it go from running or
+ * suspended to finished. If it's already finished when we first see it, it only counts if that happened after our
+ * start, so that a restart doesn't count old Jobs again.
+ */
 class RunCounter {
   readonly #clock: Clock;
   readonly #running: Family<"namespace", Gauge>;

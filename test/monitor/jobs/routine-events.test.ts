@@ -1,6 +1,6 @@
 // Which events wait. Each event that does not wait differs in one thing from one that does.
 import { describe, expect, test } from "vitest";
-import { type HoldingOptions, holdPolicyOf } from "../../../src/monitor/jobs/evaluation/holding.ts";
+import { type HoldingOptions, createHoldPolicy } from "../../../src/monitor/jobs/evaluation/holding.ts";
 import { Informer } from "../../../src/runtime/cache/index.ts";
 import { KubeClient, type Resource, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
@@ -39,7 +39,7 @@ async function waits(resource: Resource, { known, events }: History, options: Pa
     env,
   });
   const defaults = { thresholds: [], affectsSuspect: () => false, jobs: () => undefined, clock };
-  const policy = holdPolicyOf(resource, { ...defaults, ...options });
+  const policy = createHoldPolicy(resource, { ...defaults, ...options });
   if (policy) informer.hold(policy);
   let received = 0;
   informer.addHandler(() => void (received += 1));

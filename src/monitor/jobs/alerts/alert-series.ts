@@ -20,12 +20,22 @@ export interface AlertSeriesOptions {
   readonly meter: Env["meter"];
 }
 
-/** Exports the alerts of workloads: one series with the labels that identify each alert, and one with its texts, which may change. */
+/**
+ * Exports the workloads' alerts as metrics, which the alert rules then select.
+ *
+ * Prometheus identifies an alert by its labels. If its message were among them, a Job whose message changes would
+ * resolve one alert and fire another. So each alert has two series: one with the labels that identify and route it, and
+ * one with its texts, which may change. `publish` replaces all series, so an alert that's no longer passed in
+ * disappears.
+ */
 export class AlertSeries {
   readonly #options: AlertSeriesOptions;
   readonly #since: ReplacedSeries;
   readonly #info: ReplacedSeries;
-  /** The owner labels of each workload with an alert. A Job that is replaced has none for a moment. */
+  /**
+   * The owner labels of each workload, kept for as long as it has an alert. While its Job is being replaced, there's
+   * briefly no object to read them from.
+   */
   #ownerLabels: ReadonlyMap<string, SeriesLabels> = new Map();
 
   constructor(options: AlertSeriesOptions) {
@@ -44,8 +54,8 @@ export class AlertSeries {
     this.#ownerLabels = new Map(known);
     // An alert waits for its owner labels, because getting them later would make it a second alert.
     const ready = alerts.filter(({ workload }) => this.#ownerLabels.has(workload));
-    const since = [...Map.groupBy(ready, notificationOf).values()].flatMap((group) => {
-      const shared = agreed(group.map(({ workload }) => this.#ownerLabels.get(workload) ?? {}));
+    const since = [...Map.groupBy(ready, notificationKey).values()].flatMap((group) => {
+      const shared = keepSharedLabels(group.map(({ workload }) => this.#ownerLabels.get(workload) ?? {}));
       return group.map(
         (alert) => [{ ...identityOf(alert), ...routingOf(alert), ...shared }, alert.sinceMs / 1_000] as const,
       );
@@ -74,23 +84,28 @@ function identityOf({ name, check, workload, cause }: WorkloadAlert): SeriesLabe
 }
 
 function routingOf(alert: WorkloadAlert): SeriesLabels {
-  return { severity: alert.severity, alert_namespace: namespaceOf(alert), covered_by: alert.coveredBy };
+  return { severity: alert.severity, alert_namespace: chooseNamespace(alert), covered_by: alert.coveredBy };
 }
 
-/** No team can fix a critical cause or kube-scheduler, so those raise one alert for the cluster. */
-function namespaceOf({ name, severity, cause, workload }: WorkloadAlert): string {
+/**
+ * Returns the alert's namespace. No single team can fix a critical shared cause or kube-scheduler, so those raise one
+ * alert for the whole cluster, with an empty namespace.
+ */
+function chooseNamespace({ name, severity, cause, workload }: WorkloadAlert): string {
   const isForCluster =
     name === JOB_ALERTS.blocked && (severity === "critical" || cause === schedulerCause(DEFAULT_SCHEDULER));
   return isForCluster ? "" : workload.slice(0, workload.indexOf("/"));
 }
 
-/** The workloads with a shared cause become one alert. */
-function notificationOf(alert: WorkloadAlert): string {
-  return alert.name === JOB_ALERTS.blocked ? `${namespaceOf(alert)} ${alert.severity} ${alert.cause}` : alert.workload;
+/**
+ * Returns a key that's equal for the alerts that become one notification, such as the workloads that one cause blocks.
+ */
+function notificationKey(alert: WorkloadAlert): string {
+  return alert.name === JOB_ALERTS.blocked ? `${chooseNamespace(alert)} ${alert.severity} ${alert.cause}` : alert.workload;
 }
 
-/** Returns the labels in which all agree, and the others as empty. */
-function agreed([first = {}, ...others]: readonly SeriesLabels[]): SeriesLabels {
+/** Keeps the labels whose values are the same everywhere, and makes the others empty. */
+function keepSharedLabels([first = {}, ...others]: readonly SeriesLabels[]): SeriesLabels {
   const entries = Object.entries(first).map(([name, value]) => {
     return [name, others.every((labels) => labels[name] === value) ? value : ""] as const;
   });

@@ -1,4 +1,11 @@
-// Decides which alerts the findings raise. The rules only select the result and wait.
+// Decides which alerts the findings raise. The Prometheus rules only select the result, and wait.
+//
+// Suppose that a CronJob's run can't pull its image, and so blocks the following runs. That gives two findings, but the
+// second is a symptom of the first, so only the first raises an alert. When someone fixes the image, the symptom may
+// outlast its cause by a moment. We therefore remember for ten minutes that it had a cause, and keep it quiet.
+//
+// This file also ends a workload's record (see evaluation/workloads.ts): once it has no finding, no alert and no
+// running replacement, and it's too late for a replacement to appear.
 import { getOrCreate } from "../../../runtime/base/index.ts";
 import { alertedCheckOf, alertStateOf, isAboutRun, jobFailed } from "../../checks/index.ts";
 import {
@@ -35,12 +42,12 @@ export interface AlertDeciderOptions {
 }
 
 /**
- * Turns findings into alerts. The warnings about the runs of a workload have one alert for each cause: see run-alerts.ts.
- * Every other finding, such as a critical one or one with a shared cause, has its alert for as long as it lasts.
+ * Turns findings into alerts. Warnings about a workload's runs share one alert per cause (see run-alerts.ts). Every
+ * other finding, such as a critical one or one with a shared cause, has its own alert for as long as it lasts.
  */
 export class AlertDecider {
   readonly #options: AlertDeciderOptions;
-  /** When each workload and check last had a root cause. */
+  /** When each symptom (see `symptomKey`) last had a root cause. Entries expire after `AFTER_CAUSE_MS`. */
   readonly #lastCaused: Map<string, number> = new Map();
 
   constructor(options: AlertDeciderOptions) {
@@ -60,8 +67,11 @@ export class AlertDecider {
     });
   }
 
+  /**
+   * Whether a finding raises an alert. If it's a symptom of another finding, this also records that in `#lastCaused`.
+   */
   #raises(finding: Finding, siblings: readonly Finding[], now: number): boolean {
-    // A missing leader has a rule of its own, whatever its age.
+    // A missing leader has its own alert rule, which doesn't depend on the finding's age.
     if (!needsAttention(finding) || finding.reason === "LeaseNotRenewed" || isExcused(finding, now)) return false;
     if (raisesAlert(finding)) return !this.#lastCaused.has(symptomKey(finding));
     const { causedBy, ...alone } = finding;
@@ -113,16 +123,23 @@ export class AlertDecider {
   }
 }
 
-/** Whether the work has succeeded since, or runs so often that it may still do so in time. */
+/**
+ * Whether the work has succeeded since, or runs so often that its next run may still succeed before anyone needs to
+ * know.
+ */
 function isExcused({ laterSuccess, alertsFrom, severity }: Finding, now: number): boolean {
   return laterSuccess !== undefined || (severity !== "critical" && now < Date.parse(alertsFrom ?? ""));
 }
 
-/** A crash is no symptom of the stuck run that explains a deadline, although both are findings of `job-failed`. */
+/**
+ * Identifies a symptom. Deadlines are kept apart from other failures: both are `job-failed`, but a stuck run only
+ * explains a deadline, and not a crash.
+ */
 function symptomKey(finding: Finding): string {
   return `${workloadKeyOf(finding)} ${finding.check} ${hasHitDeadline(finding)}`;
 }
 
+/** Whether run-alerts.ts handles this finding, together with the other warnings about the workload's runs. */
 function sharesAlert(finding: Finding): boolean {
   return isAboutRun(finding) && finding.severity === "warning" && alertedCause(finding) === "";
 }

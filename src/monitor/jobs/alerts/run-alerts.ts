@@ -41,7 +41,7 @@ export function decideRunAlerts(record: WorkloadRecord, all: FactsAboutRuns): re
   const facts = { ...all, raising: all.raising.filter(counts) };
   const current = all.findings.filter((finding) => counts(finding) && showsTrouble(finding, now));
   const byCause = Map.groupBy(current, (finding) => findCause(finding, record));
-  record.alerts = record.alerts.filter((alert) => goesOn(alert, record, facts));
+  record.alerts = record.alerts.filter((alert) => alertContinues(alert, record, facts));
   raiseAlerts(record, facts);
   const holding = record.alerts.filter(({ cause }) => {
     return byCause.has(cause) || (cause === jobFailed.id && isReplacementActive && !isRepaired);
@@ -49,7 +49,7 @@ export function decideRunAlerts(record: WorkloadRecord, all: FactsAboutRuns): re
   for (const alert of holding) alert.seenMs = now;
   record.alerts = record.alerts.filter(({ seenMs }) => now - seenMs <= REPLACED_WITHIN_MS);
   return holding.flatMap((alert) => {
-    const finding = mostTelling(byCause.get(alert.cause) ?? [], facts.raising);
+    const finding = chooseQuotedFinding(byCause.get(alert.cause) ?? [], facts.raising);
     const isRetried =
       isReplacementActive && alert.cause === jobFailed.id && finding?.object.uid !== record.inherited?.uid;
     if (finding && alertedCheckOf(finding) === alert.check) alert.message = causeFirst(finding);
@@ -90,8 +90,11 @@ function findCause(finding: Finding, { deadlines, latest, alerts }: WorkloadReco
   return before?.check ?? alerts.find((alert) => alert.check === check)?.cause ?? check;
 }
 
-/** Whether neither a success nor a silence has ended an alert. A run that stays stuck beside a later success keeps its alert. */
-function goesOn(alert: RaisedAlert, record: WorkloadRecord, { findings, raising, sinceMsOf }: FactsAboutRuns): boolean {
+/**
+ * Whether an alert continues, because neither a success nor a silence has ended it. A run that stays stuck despite a
+ * later success keeps its alert.
+ */
+function alertContinues(alert: RaisedAlert, record: WorkloadRecord, { findings, raising, sinceMsOf }: FactsAboutRuns): boolean {
   const isOwn = (finding: Finding): boolean => alertedCheckOf(finding) === alert.check;
   if (findings.some((one) => isOwn(one) && one.silencedUntil !== undefined) && !raising.some(isOwn)) return false;
   const successMs = record.lastSuccessMs ?? Number.NEGATIVE_INFINITY;
@@ -101,6 +104,7 @@ function goesOn(alert: RaisedAlert, record: WorkloadRecord, { findings, raising,
   return lasting.length > 0 && lasting.every((finding) => sinceMsOf(finding) < successMs);
 }
 
+/** Makes sure that the record has one alert for each check that raises one. A new cause replaces that check's alert. */
 function raiseAlerts(record: WorkloadRecord, facts: FactsAboutRuns): void {
   const byCheck = Map.groupBy(facts.raising.toSorted(byAge), alertedCheckOf);
   for (const [check, findings] of byCheck) {
@@ -118,7 +122,7 @@ function raiseAlerts(record: WorkloadRecord, facts: FactsAboutRuns): void {
   }
 }
 
-/** `findings` has the oldest first, and at least one. */
+/** Creates an alert. `findings` must not be empty, and has the oldest first. */
 function newAlert(
   { check, cause }: Pick<RaisedAlert, "check" | "cause">,
   findings: readonly Finding[],
@@ -141,15 +145,21 @@ function newAlert(
   };
 }
 
-/** The first alert of a cause covers its later phases. One from before the installation only joins StalewatchOldFindings, so it doesn't. */
+/**
+ * Returns the name of the earlier alert that covers this one, or "". The first alert for a cause covers its later
+ * phases. One from before the installation doesn't cover newer ones, because it only appears in StalewatchOldFindings.
+ */
 function findCover(alert: RaisedAlert, all: readonly RaisedAlert[], installedMs: number): string {
   const isOld = ({ sinceMs }: RaisedAlert): boolean => sinceMs < installedMs;
   const first = all.find((other) => other.cause === alert.cause && isOld(other) === isOld(alert)) ?? alert;
   return first === alert ? "" : first.name;
 }
 
-/** Prefers a finding that raises an alert, then a root cause to its symptoms, and then the newest. */
-function mostTelling(findings: readonly Finding[], raising: readonly Finding[]): Finding | undefined {
+/**
+ * Chooses the finding that an alert quotes. It prefers one that raises an alert, then a root cause over its symptoms,
+ * and then the newest.
+ */
+function chooseQuotedFinding(findings: readonly Finding[], raising: readonly Finding[]): Finding | undefined {
   const isRaising = new Set(raising);
   const rank = (finding: Finding): number => 2 * Number(isRaising.has(finding)) + Number(!finding.causedBy);
   return findings.toSorted((a, b) => rank(a) - rank(b) || byAge(a, b)).at(-1);

@@ -68,17 +68,17 @@ export function isAboutSuspect(dependency: Dependency): boolean {
 const JOB = typeKey(resources.jobs);
 
 /** Returns the keys under which other Jobs read this one. A Job that hasn't started never changes their findings. */
-function siblingKeysOf(job: DeepReadonly<Job>): readonly (string | undefined)[] {
+function listSiblingKeys(job: DeepReadonly<Job>): readonly (string | undefined)[] {
   if (isUndecodable(job) || !hasStarted(job)) return [];
   const { key, provenKey } = workloadOf(job);
   return [...new Set([listKeyOf(job), ...(isFinishedJob(job) ? [key, provenKey] : [])])];
 }
 
-function dependenciesOn(resource: Resource, object: DeepReadonly<KubeObject>, withLabels: boolean): Dependency[] {
+function listAffectedKeys(resource: Resource, object: DeepReadonly<KubeObject>, withLabels: boolean): Dependency[] {
   const { namespace = "", labels = {} } = object.metadata;
   const all = [nameDependency(resource, object.metadata)];
   if (resource === lookupResources.nodes || resource === resources.cronJobs) all.push(byType(resource));
-  const owners = typeKey(resource) === JOB ? siblingKeysOf(object as DeepReadonly<Job>) : [controllerOf(object)?.uid];
+  const owners = typeKey(resource) === JOB ? listSiblingKeys(object as DeepReadonly<Job>) : [controllerOf(object)?.uid];
   for (const owner of owners) if (owner !== undefined) all.push(byOwner(resource, owner));
   if (withLabels)
     for (const [label, value] of Object.entries(labels)) all.push(byLabel(resource, { namespace, label, value }));
@@ -92,13 +92,22 @@ function dependenciesOn(resource: Resource, object: DeepReadonly<KubeObject>, wi
 /** Caches `typeKey`: each change needs it several times, and a new string must be hashed first. */
 const typeKeys: WeakMap<Resource, string> = new WeakMap();
 
-/** Records which other objects each evaluation has read, so that a change of those triggers the evaluation again. */
+/**
+ * Records which other objects each evaluation has read, so that a change to one of them triggers it again.
+ *
+ * For example, a CronJob's finding depends on its Jobs, so its evaluation records `byOwner(jobs, uid)`. When one of
+ * those Jobs changes, `changedBy` returns that key, and `dependentsOf` leads back to the CronJob. Each evaluation
+ * replaces the object's dependencies, and an empty set removes its entry.
+ */
 export class Dependencies {
   readonly #dependents: Map<Dependency, Set<string>> = new Map();
   readonly #dependencies: Map<string, readonly Dependency[]> = new Map();
-  /** Number of dependencies per type. Most changes are to a type without any. */
+  /** The number of dependencies on each type. Most changes are to a type that has none, and can be skipped at once. */
   readonly #types: Map<string, number> = new Map();
-  /** Number of dependencies that may be on a label. They are rare, and an object has many labels. */
+  /**
+   * The number of dependencies that may be on a label. While it's 0, we don't build a key for each label of a changed
+   * object.
+   */
   #labels = 0;
 
   /** Replaces the dependencies of the evaluated object with this key. */
@@ -118,7 +127,7 @@ export class Dependencies {
   /** Returns the recorded dependencies that a change of this object affects. */
   changedBy(resource: Resource, object: DeepReadonly<KubeObject>): readonly Dependency[] {
     if (this.#types.size === 0 || !this.#types.has(getOrCreate(typeKeys, resource, () => typeKey(resource)))) return [];
-    return dependenciesOn(resource, object, this.#labels > 0).filter((dependency) => this.#dependents.has(dependency));
+    return listAffectedKeys(resource, object, this.#labels > 0).filter((dependency) => this.#dependents.has(dependency));
   }
 
   #add(dependency: Dependency, key: string): void {

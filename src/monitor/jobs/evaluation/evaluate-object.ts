@@ -48,7 +48,10 @@ import {
 import { isSecondProblem, type JobProblem, joinProblems, withPodFailures } from "./two-problems.ts";
 import { MIN_CAUSE_MS, type JobTrouble } from "./workloads.ts";
 
-/** Retries that have lasted this long do not end soon, whatever their limit. */
+/**
+ * Retries that should end soon raise no alert for at most this long. After that, they're no longer brief, whatever
+ * their limit.
+ */
 const BRIEF_MS = 30 * 60_000;
 
 /** An object, and the checks for its type. */
@@ -70,11 +73,15 @@ export interface ObjectResult {
 }
 
 /**
- * Runs the checks on an object and returns at most one finding: the first that is old enough to count, or else the first pending one.
- * Within a stage, the first check that finds something ends the stage. A pending finding does not end the evaluation, because it may
- * disappear within seconds and must not hide one that is hours old. Neither does a lost node.
+ * Runs the checks on an object, and returns at most one finding: the first that has passed its threshold, or else the
+ * first pending one.
  *
- * Pure, except that `cluster` remembers since when it observed states without an API timestamp.
+ * The checks are grouped into stages, and within a stage, the first check that finds something ends that stage. Suppose
+ * that a Job's status has been out of date for two seconds, while one of its pods has been unschedulable for hours. The
+ * first finding is pending and will probably disappear, so it must not hide the second. That's why a pending finding
+ * doesn't end the evaluation. Neither does a lost node, because the Job may have had a problem before it.
+ *
+ * This is pure, except that `cluster` remembers when it first saw states that have no API timestamp.
  */
 export function evaluateObject<T extends KubeObject>(
   subject: CheckedObject<T>,
@@ -89,16 +96,16 @@ export function evaluateObject<T extends KubeObject>(
   let lostNode: CheckMatch | undefined;
   let isWhole = true;
   const context = { subject, cluster, now, rules, earlier, times };
-  for (const stage of stagesOf(order, object, cluster)) {
-    const match = firstFinding(stage, context);
+  for (const stage of selectStages(order, object, cluster)) {
+    const match = findFirstMatch(stage, context);
     if (!match) continue;
     const { finding, raw, check } = match;
     if (isFinal(match, lostNode)) {
-      const whole = bothProblems(match, stage, context);
+      const whole = addSecondProblem(match, stage, context);
       return { finding: whole, dueAt: nextAfter(now, times), isWhole: isWhole && isLastToObserve(check, stage, order) };
     }
     if (finding.state !== "pending" && raw.isNodeLost) lostNode ??= match;
-    pending = pendingAfter(pending, match, stage, context);
+    pending = choosePending(pending, match, stage, context);
     if (!raw.isNodeLost) earlier.push(raw);
     isWhole &&= check === stage.checks.at(-1);
   }
@@ -121,7 +128,8 @@ interface CheckContext<T extends KubeObject> {
   readonly times: (number | undefined)[];
 }
 
-function firstFinding<T extends KubeObject>(stage: CheckStage<T>, context: CheckContext<T>): CheckMatch | undefined {
+/** Returns the first finding in a stage, with its thresholds and silence applied. */
+function findFirstMatch<T extends KubeObject>(stage: CheckStage<T>, context: CheckContext<T>): CheckMatch | undefined {
   const { subject, cluster, now, rules, earlier, times } = context;
   const { object } = subject;
   for (const check of stage.checks) {
@@ -142,41 +150,56 @@ function firstFinding<T extends KubeObject>(stage: CheckStage<T>, context: Check
       : silenceOf(object, check.id, now);
     times.push(silence.untilMs, raw.untilMs, raw.infoFromMs, raw.pendingUntilMs, briefUntil(raw, thresholds));
     const finding = toFinding({ check, raw, thresholds }, silence, context);
-    return { check, raw, thresholds, finding, finalHeadline: headlineOf({ check, raw }, finding.object, "stuck") };
+    return { check, raw, thresholds, finding, finalHeadline: writeHeadline({ check, raw }, finding.object, "stuck") };
   }
   return undefined;
 }
 
-function pendingAfter<T extends KubeObject>(
+/**
+ * Returns the finding to fall back on if no later stage has one that counts. That's the first, so a later match can
+ * only add evidence.
+ */
+function choosePending<T extends KubeObject>(
   earlier: Finding | undefined,
   match: CheckMatch,
   stage: CheckStage<T>,
   context: CheckContext<T>,
 ): Finding {
   if (earlier) return withPodFailures(earlier, match.finding);
-  return match.raw.mayFollowFromPods ? bothProblems(match, stage, context) : match.finding;
+  return match.raw.mayFollowFromPods ? addSecondProblem(match, stage, context) : match.finding;
 }
 
-function bothProblems<T extends KubeObject>(
+/**
+ * If a finding concerns only some of a Job's pods, looks in the later stages for a problem with the others, and joins
+ * the two.
+ */
+function addSecondProblem<T extends KubeObject>(
   first: CheckMatch,
   after: CheckStage<T>,
   context: CheckContext<T>,
 ): Finding {
   const { object, order } = context.subject;
   for (const stage of after.partial ? order.slice(order.indexOf(after) + 1) : []) {
-    const other = stage.partial && stage.applies(object, context.cluster) ? firstFinding(stage, context) : undefined;
+    const other = stage.partial && stage.applies(object, context.cluster) ? findFirstMatch(stage, context) : undefined;
     if (other && isSecondProblem(first, other)) return joinProblems(first, other);
   }
   return first.finding;
 }
 
+/**
+ * Applies a check's early warning, which counts immediately, unless the user has asked for that check to go by age
+ * alone.
+ */
 function withEarlyWarning(raw: RawFinding, { id }: CheckMatch["check"], rules: ThresholdRules): RawFinding {
   if (!raw.earlyWarning || rules.some(({ check, isAgeOnly }) => isAgeOnly && check === id)) return raw;
   const { pendingUntilMs: _, ...rest } = raw;
   return { ...rest, ...raw.earlyWarning, thresholds: warningAfter(0) };
 }
 
-/** Dates a finding from when a replaced Job had the same trouble, once it is more than the moment that a healthy Job passes through. */
+/**
+ * Backdates a finding to when the replaced Job first had the same trouble. It must have lasted `MIN_CAUSE_MS` first,
+ * because healthy Jobs pass through such states too.
+ */
 function withInheritedAge<T extends KubeObject>(
   raw: RawFinding,
   { id }: CheckMatch["check"],
@@ -193,8 +216,9 @@ function withInheritedAge<T extends KubeObject>(
 }
 
 /**
- * Lets a finding that alerts as another check wait for the user's threshold of that check. `never` is the exception, because muting failed
- * Jobs must not mute one that crashes forever.
+ * Some findings alert under another check, as `crash-loop` does under `job-failed`. This keeps them pending until the
+ * user's threshold for that check. `never` is the exception, because muting failed Jobs must not mute one that crashes
+ * forever.
  */
 function withAlertThreshold<T extends KubeObject>(
   raw: RawFinding,
@@ -209,12 +233,18 @@ function withAlertThreshold<T extends KubeObject>(
   return { ...raw, pendingUntilMs: Math.max(raw.pendingUntilMs ?? 0, raw.sinceMs + warningMs) };
 }
 
-/** Returns until when an early warning raises no alert. A threshold of the user has delayed it already. */
+/**
+ * Returns the time until which an early warning raises no alert. If the user has set a threshold, that has already
+ * delayed it.
+ */
 function briefUntil({ endsSoon, sinceMs }: RawFinding, { warningMs, criticalMs }: AgeThresholds): number {
   return endsSoon && warningMs === 0 ? sinceMs + Math.min(BRIEF_MS, criticalMs) : Number.NEGATIVE_INFINITY;
 }
 
-/** Whether this finding ends the evaluation. After a lost node, only one that was a warning at its last heartbeat does. */
+/**
+ * Whether this finding ends the evaluation. If a node was lost, that's only true of a problem that had already reached
+ * its threshold at the node's last heartbeat.
+ */
 function isFinal({ raw, thresholds, finding }: CheckMatch, lostNode: CheckMatch | undefined): boolean {
   if (finding.state === "pending" || raw.isNodeLost) return false;
   if (!lostNode) return true;
@@ -229,6 +259,9 @@ function lacksThreshold<T extends KubeObject>(
   return check.needsThreshold?.(object) === true && !rules.some((rule) => rule.check === check.id);
 }
 
+/**
+ * Whether stopping at this check skips no check that observes states. If it does skip some, their states must be kept.
+ */
 function isLastToObserve<T extends KubeObject>(
   check: CheckMatch["check"],
   stage: CheckStage<T>,
@@ -237,7 +270,8 @@ function isLastToObserve<T extends KubeObject>(
   return check === stage.checks.at(-1) && order.slice(order.indexOf(stage) + 1).every(({ stateless }) => stateless);
 }
 
-function* stagesOf<T extends KubeObject>(
+/** Yields the stages that apply to the object. After a `final` stage, only `general` ones still run. */
+function* selectStages<T extends KubeObject>(
   order: readonly CheckStage<T>[],
   object: DeepReadonly<T>,
   cluster: ClusterView,
@@ -257,7 +291,7 @@ const HEADLINES: Readonly<Record<FindingState, string>> = {
   failed: "has failed",
 };
 
-function headlineOf(
+function writeHeadline(
   { check, raw }: Pick<CheckMatch, "check" | "raw">,
   { kind, name }: Finding["owner"],
   state: FindingState,
@@ -278,7 +312,7 @@ function toFinding<T extends KubeObject>(
   const severity = now < (raw.pendingUntilMs ?? now) ? undefined : severityAt(now - raw.sinceMs, thresholds);
   const state = findingState(raw, severity !== undefined);
   // Comparing all runs of a CronJob takes time, and pending findings raise no alert.
-  const success = severity ? laterSuccessOf(resource, object, cluster) : undefined;
+  const success = severity ? findLaterSuccess(resource, object, cluster) : undefined;
   const isOutdated = success !== undefined || now >= (raw.infoFromMs ?? Number.POSITIVE_INFINITY);
   const owner = raw.owner ?? controllerOf(object) ?? { kind, name };
   return {
@@ -286,7 +320,7 @@ function toFinding<T extends KubeObject>(
     reason: raw.reason,
     severity: isOutdated ? "info" : (severity ?? pendingSeverity(thresholds)),
     state,
-    headline: headlineOf({ check, raw }, { kind, name }, state),
+    headline: writeHeadline({ check, raw }, { kind, name }, state),
     object: { apiVersion: versionRead(resource, object), kind, namespace, name, uid },
     owner: { kind: owner.kind, name: owner.name },
     since: rfc3339(raw.sinceMs),
@@ -389,7 +423,7 @@ function findingState({ state }: RawFinding, isOldEnough: boolean): FindingState
  * Returns a later run of the same CronJob that has succeeded. The stuck run is then no longer urgent, because its work is done. Returns
  * undefined for Jobs that have finished or are being deleted: what remains of them is a problem whatever a later run did.
  */
-function laterSuccessOf(
+function findLaterSuccess(
   resource: Pick<Resource, "group" | "kind">,
   object: DeepReadonly<KubeObject>,
   cluster: Pick<ClusterView, "jobsOf">,

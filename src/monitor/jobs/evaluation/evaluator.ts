@@ -60,11 +60,17 @@ export interface EvaluatorOptions extends CheckOptions {
 }
 
 /**
- * Evaluates the objects of one type and keeps their findings. Live clusters, dumps and recordings all use it, each with its own objects and
- * clock. It returns which objects a change affects, and when to evaluate an object that does not change.
+ * Evaluates the objects of one type, and keeps their findings. Live clusters, dumps and recordings all use it, each
+ * with its own objects and clock. It has no timers: it tells its caller which objects a change affects, and when to
+ * evaluate an object again.
  *
- * The same objects at the same time have the same findings. Only states without an API timestamp depend on when they were first observed,
- * and what a deleted pod, an expired event or a Job that its TTL has removed said is known only if it was observed.
+ * Suppose that a Job's pod can't pull its image. The pod's event leads to the Job (`affectedBy`), and `evaluate` stores
+ * a pending finding and returns the time of its threshold. The caller comes back then, and the finding becomes a
+ * warning although no object has changed.
+ *
+ * The same objects at the same time give the same findings, except for what we can only know by having seen it: when a
+ * state without an API timestamp began, and what a deleted pod, an expired Event or a removed Job said. Each evaluation
+ * renews that memory for its object, and `delete` ends it. Failed Jobs can outlive their deletion (see run-memory.ts).
  */
 export class Evaluator {
   readonly type: EvaluatedType;
@@ -75,8 +81,9 @@ export class Evaluator {
   readonly #findings: TypeFindings;
   readonly #observed: Map<string, ObservedStates> = new Map();
   readonly #warnings: Map<string, Warnings> = new Map();
+  /** Objects whose last evaluation is waiting for a lookup, by key. */
   readonly #heldBack: Map<string, DeepReadonly<KubeObject>> = new Map();
-  /** Wall time. */
+  /** When this evaluator first ran (wall time). Objects created since then have been followed from their start. */
   #firstEvaluatedAt: number | undefined;
   /** When the newest run of any CronJob was due, wall time in milliseconds. */
   #lastScheduledMs = 0;
@@ -120,6 +127,9 @@ export class Evaluator {
     return this.#publish(key, { finding, dueAt }, view.gaps);
   }
 
+  /**
+   * Returns the trouble that a Job takes over from the one that it replaces. A silence on the Job ends that trouble.
+   */
   #inherit(job: DeepReadonly<Job>, view: ClusterView, now: number): JobTrouble | undefined {
     const { findings, objects } = this.#options;
     this.#noteLastFinding(keyOf(job.metadata), now);
@@ -130,7 +140,10 @@ export class Evaluator {
     return undefined;
   }
 
-  /** The finding of a Job holds until its next evaluation, which may find that the Job is gone. */
+  /**
+   * Tells the workload that a Job's previous finding held until now. That must come first, because the Job may be gone
+   * by now.
+   */
   #noteLastFinding(key: string, now: number): void {
     const finding = this.#findings.get(key);
     if (finding && this.#followsWorkloads) this.#options.findings.workloads.noteFinding(finding, now);
@@ -150,11 +163,14 @@ export class Evaluator {
     else workloads.noteHealthy(job);
   }
 
-  /** The failure of a removed Job stays while its successor with the same name runs. */
+  /**
+   * Keeps reporting a removed Job's failure while a new Job with the same name runs, unless the new one has a real
+   * finding of its own.
+   */
   #withPredecessor(object: DeepReadonly<KubeObject>, own: ObjectResult, view: ClusterView, now: number): ObjectResult {
     const key = keyOf(object.metadata);
     const kept = this.runs.keptJob(key);
-    // A finalizer may delay a deletion, such as that of Helm in the foreground.
+    // It's the same Job. A finalizer may delay its deletion, as when Helm deletes it in the foreground.
     if (kept?.metadata.uid === object.metadata.uid && (own.finding || !isDeleting(object))) {
       if (!own.finding) this.runs.forget(key);
       return { ...own, dueAt: nextAfter(now, [own.dueAt, this.runs.release(key, now)]) };
@@ -179,7 +195,10 @@ export class Evaluator {
     return undefined;
   }
 
-  /** While a lookup runs, the last finding stays. Returns when to evaluate the object again. */
+  /**
+   * Stores the finding, unless a lookup is still running, in which case the previous one stays. Returns when to
+   * evaluate the object again.
+   */
   #publish(
     key: string,
     { finding, dueAt }: Omit<ObjectResult, "isWhole">,
@@ -192,7 +211,10 @@ export class Evaluator {
     return dueAt;
   }
 
-  /** Checks take a pod that could not be read for one that does not exist. Unless another pod waits, its Job keeps the last finding. */
+  /**
+   * Whether we can't judge a Job because some of its pods are unreadable, which the checks would mistake for missing
+   * pods. It then keeps its last finding, unless a readable pod is waiting.
+   */
   #isUnknown(object: DeepReadonly<KubeObject>, view: ClusterView): boolean {
     const job = object as DeepReadonly<Job>;
     if (this.type.resource !== resources.jobs || isFinishedJob(job) || !this.#options.hasUnreadPods(job)) return false;
@@ -217,7 +239,10 @@ export class Evaluator {
     return forgotten === undefined ? undefined : refOf(forgotten);
   }
 
-  /** Whether the object with this key looks wrong, or is in a state whose age counts. Each CronJob has such states, which no step ends. */
+  /**
+   * Whether the object looks wrong, or is in a state whose age we're measuring. The second part doesn't apply to
+   * CronJobs, which are always in such a state.
+   */
   isSuspect(key: string): boolean {
     return this.looksWrong(key) || (this.type.resource !== resources.cronJobs && this.#observed.has(key));
   }
@@ -305,13 +330,17 @@ function setOrDelete<V>(map: Map<string, V>, key: string, value: V | undefined):
   else map.set(key, value);
 }
 
-/** A pending finding reads its series again when it is due, so a long line costs nothing while it moves. A failure may end before that. */
+/**
+ * Whether changes to the workload's other Jobs should trigger another evaluation. A pending finding rereads them when
+ * it's due anyway, so a long line of Jobs costs nothing while it's moving. A pending failure is the exception, because
+ * a success may end it before then.
+ */
 function followsSiblings(finding: Finding | undefined): boolean {
   if (finding?.laterSuccess !== undefined) return false;
   return finding !== undefined && (finding.state !== "pending" || finding.check === "job-failed");
 }
 
-/** A problem may be a second old, so it is not urgent. */
+/** Marks a finding's age as unknown. The problem may be only a second old, so it isn't treated as urgent. */
 function withoutAge(finding: Finding): Finding {
   return { ...finding, severity: "info", since: null, sinceSource: "unknown", ageSeconds: null };
 }

@@ -15,9 +15,15 @@ import { jobFailed, type RoutineEvent, scanRoutineEvent, statusDigest } from "..
 import type { ThresholdRules } from "../../findings/index.ts";
 import { conditionOf, hasFixedName, leaseClassOf } from "../../objects/index.ts";
 
-/** No step of a healthy run starts a shorter default threshold. */
+/**
+ * The shortest default threshold that a step of a healthy run can start. If the user sets a shorter one, nothing is
+ * held.
+ */
 const MIN_THRESHOLD_MS = 60_000;
-/** An older step has arrived late, or a clock is wrong. This and the ten seconds that an event waits are less than `MIN_THRESHOLD_MS`. */
+/**
+ * An older event isn't held, because it arrived late or a clock is wrong. This age plus the ten seconds of holding must
+ * stay below `MIN_THRESHOLD_MS`.
+ */
 const MAX_AGE_MS = 15_000;
 
 export interface HoldingOptions {
@@ -30,10 +36,14 @@ export interface HoldingOptions {
 }
 
 /**
- * Returns the policy that lets routine events of a type (checks/routine-events.ts) wait in its cache, so that a healthy run is evaluated
- * once instead of at each step. An event waits only if it continues a state in which nothing looks wrong. Undefined if none may wait.
+ * Returns the policy that lets a type's routine events (see checks/routine-events.ts) wait in its cache, or undefined
+ * if none may wait.
+ *
+ * A short, healthy Job and its pod cause many events within seconds, and each would trigger an evaluation that finds
+ * nothing. Holding them means that the run is evaluated once. An event is only held if it continues a state in which
+ * nothing looks wrong, so holding never delays a finding.
  */
-export function holdPolicyOf(
+export function createHoldPolicy(
   resource: Resource,
   options: HoldingOptions,
 ): HoldPolicy<KubeObject, RoutineEvent> | undefined {
@@ -41,7 +51,7 @@ export function holdPolicyOf(
   // A failure is never a routine event.
   const stepThresholds = thresholds.filter(({ check }) => check !== jobFailed.id);
   const isShort = stepThresholds.some(({ ages }) => Object.values(ages).some((ms) => ms < MIN_THRESHOLD_MS));
-  const continues = continuationOf(resource, options);
+  const continues = chooseRoutineTest(resource, options);
   if (isShort || !continues) return undefined;
   return {
     scan: (type, object) => scanRoutineEvent(resource, type, object),
@@ -55,10 +65,10 @@ export function holdPolicyOf(
   };
 }
 
-/** Whether an event is a step that a healthy object takes from the state that is known. */
+/** Whether an event is a step that a healthy object would take from its known state. */
 type RoutineTest = (known: DeepReadonly<KubeObject>, event: RoutineEvent) => boolean;
 
-function continuationOf(resource: Resource, { jobs }: HoldingOptions): RoutineTest | undefined {
+function chooseRoutineTest(resource: Resource, { jobs }: HoldingOptions): RoutineTest | undefined {
   // The objects of each type have its fields.
   if (resource === resources.pods) return (pod, event) => podContinues(pod as DeepReadonly<Pod>, event, jobs);
   if (resource === resources.jobs) return (job, event) => jobContinues(job as DeepReadonly<Job>, event);
@@ -79,9 +89,9 @@ function podContinues(pod: DeepReadonly<Pod>, { isDeletion }: RoutineEvent, jobs
 
 function jobContinues(job: DeepReadonly<Job>, { isDeletion, resourceVersion }: RoutineEvent): boolean {
   if (isDeletion) return conditionOf(job, "Complete") !== undefined;
-  // Such a Job may be the next of many that were created again.
+  // Don't hold the creation of a Job with a fixed name, because it may be one in a series that's being recreated.
   if (hasFixedName(job) && resourceVersion === job.metadata.resourceVersion) return false;
-  // Evaluations find the workload of a Job without an owner by an index, which would release all Jobs.
+  // A Job without an owner is matched to its workload through an index, and reading an index releases all held Jobs.
   return controllerOf(job) !== undefined;
 }
 

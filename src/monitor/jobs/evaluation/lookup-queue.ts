@@ -30,11 +30,19 @@ const CLUSTER_FROM = 50;
 /** A namespace's list may always have this many pages: 10,000 objects. */
 const MIN_PAGES = 20;
 
-/** Queues the lookups of one type, and merges similar ones into one list. A family differs only in `value`; families take turns. */
+/**
+ * Queues the lookups of one type, and merges similar ones into one list.
+ *
+ * Suppose that 200 pods in a namespace are stuck, and each needs its Events. One list of the namespace's Events is
+ * cheaper than 200 filtered ones, unless the namespace has a huge number. So a merged list gets a page limit, and if it
+ * exceeds that, its lookups are put back and sent separately. We remember that until the queue is empty.
+ *
+ * Lookups that differ only in `value` are a "family". Families take turns, so that a large one can't starve the others.
+ */
 export class LookupQueue {
   readonly #mayListCluster: boolean;
   readonly #families: Map<string, Set<Lookup>> = new Map();
-  /** For families whose common list was too long: the number of lookups that justify another try. */
+  /** For each family whose merged list was too long, how many lookups it takes to justify another try. */
   readonly #needed: Map<string, number> = new Map();
 
   constructor(mayListCluster: boolean) {

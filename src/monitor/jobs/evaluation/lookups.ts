@@ -64,7 +64,7 @@ type LookupResult = { readonly objects: readonly DeepReadonly<KubeObject>[] } | 
 
 /** An evaluation waits this long for a result before it does without. */
 const WAIT_MS = 10_000;
-/** While an object looks wrong, its results are read again this often: nothing announces their changes. */
+/** While an object looks wrong, its results are read again this often, because no watch tells us when they change. */
 const REFRESH_MS = 60_000;
 /** Pause after a read of one type, for each of its requests, so that many suspects at the same time do not load the API server. */
 const PAUSE_MS = 200;
@@ -72,11 +72,15 @@ const PAUSE_MS = 200;
 const RETRY_MS = 10 * 60_000;
 
 /**
- * Lists objects that checks need and no cache holds, such as Events, only while an object looks wrong. `read` never waits: it returns what
- * is known and starts the list if necessary. Each `LookupConsumer` is notified when the result arrives or changes.
+ * Lists objects that checks need and no cache holds, such as Events, but only while an object looks wrong.
  *
- * Each type has at most one read in progress. Equal lookups share a result, and many similar lookups share a list. Secrets are never read.
- * On average, a type gets at most 300 requests per minute.
+ * Suppose that a pod is stuck, and a check wants its Events. `read` never waits: it starts a list and returns
+ * undefined, so the evaluation holds its finding back. When the list returns, each `LookupConsumer` is notified, and
+ * evaluates again. The result is then refreshed every minute, and dropped at the first refresh at which no suspicious
+ * object depends on it.
+ *
+ * Each type has at most one read in progress, and gets at most 300 requests per minute on average. Equal lookups share
+ * a result, and many similar ones share a list (see lookup-queue.ts). Secrets are never read.
  */
 export class LookupReader {
   readonly #client: LookupReaderOptions["client"];
@@ -93,6 +97,10 @@ export class LookupReader {
   readonly #reading: Map<string, Promise<void>> = new Map();
   /** Results for whole types and namespaces that cannot be read, and until when (monotonic time). */
   readonly #unreadable: Map<string, { readonly result: LookupResult; readonly until: number }> = new Map();
+  /**
+   * The last logged error for each type, so that it's logged only once. A successful list of the same namespace clears
+   * it.
+   */
   readonly #failures: Map<string, { readonly error: string; readonly namespace: string | undefined }> = new Map();
   #signal: AbortSignal | undefined;
   /** Why no more lookups are sent. */
@@ -247,7 +255,7 @@ export class LookupReader {
     for (const lookup of lookups) this.#resolve(lookup, this.#results.get(dependencyOf(lookup))?.result ?? { note });
   }
 
-  /** The result holds for every lookup of the type, or of the type in one namespace. */
+  /** Gives every lookup of the type, or of the type in one namespace, the same result for the next `RETRY_MS`. */
   #resolveAll(lookups: readonly Lookup[], key: string, result: LookupResult): void {
     this.#unreadable.set(key, { result, until: this.#clock.monotonic() + RETRY_MS });
     for (const lookup of lookups) this.#resolve(lookup, result);

@@ -11,7 +11,13 @@ export interface ObservedStates {
   readonly states: ReadonlyMap<string, ObservedState>;
 }
 
-/** The observed states of one object during one evaluation. */
+/**
+ * Dates an object's states that have no API timestamp, during one evaluation.
+ *
+ * For example, nothing in the API says since when a Job's status has stayed the same. So a check passes a name and the
+ * current value to `unchangedSince`, and gets the time at which we first saw that value. A different value restarts the
+ * time, and so does a new UID. A state is forgotten when a complete evaluation no longer asks about it.
+ */
 export class StateObservation {
   readonly #uid: string;
   readonly #before: ObservedStates["states"] | undefined;
@@ -35,7 +41,10 @@ export class StateObservation {
     return state.sinceMs;
   }
 
-  /** States to remember. If some checks did not run or did not know everything, unseen states may continue. */
+  /**
+   * Returns the states to remember. After an incomplete evaluation, states that nobody asked about may still hold, so
+   * they're kept.
+   */
   result(isComplete: boolean): ObservedStates | undefined {
     const states = isComplete || !this.#before ? this.#states : new Map([...this.#before, ...(this.#states ?? [])]);
     return states && { uid: this.#uid, states };
@@ -56,7 +65,7 @@ export function newestTimeIn(value: unknown, now: number): number {
   return newestMs;
 }
 
-/** All CronJobs have the same few states, and a hash takes longer than the rest of their evaluation. */
+/** Recent hashes. All CronJobs have the same few states, and hashing takes longer than the rest of their evaluation. */
 const hashes: Map<string, string> = new Map();
 const MAX_HASHES = 100;
 

@@ -37,7 +37,13 @@ import { WorkloadRecords } from "./workloads.ts";
 
 type FindingType = Pick<Resource, "group" | "version" | "resource">;
 
-/** Holds the current finding of each object, and publishes the metrics about stuck objects. Healthy objects have no entry and no series. */
+/**
+ * Holds each object's current finding, and publishes the metrics about stuck objects.
+ *
+ * When a Job is evaluated as stuck, its finding is stored here and its series appear. The next evaluation replaces the
+ * finding, or removes it along with its series if the Job is healthy or gone. So healthy objects cost no memory and no
+ * series.
+ */
 export class Findings {
   /** Undefined except in a sidecar. */
   readonly startupProblems: StartupProblems | undefined;
@@ -111,7 +117,10 @@ export class Findings {
     return seconds === undefined ? Date.parse(finding.since ?? "") : seconds * 1_000;
   }
 
-  /** Objects are evaluated in any order, so findings are linked only when they are read. */
+  /**
+   * Links findings to their root causes and shared causes. Objects are evaluated in any order, so this waits until
+   * someone reads the findings.
+   */
   #linkCauses(): void {
     if (this.#areCausesLinked) return;
     const causes = new RootCauses(this.#all);

@@ -28,7 +28,7 @@ import { byOwner } from "./dependencies.ts";
 import { DirectEvaluation } from "./direct-evaluation.ts";
 import { type EvaluatedType, evaluatedTypes, ownerType } from "./evaluated-types.ts";
 import { type CheckOptions, Evaluator, type EvaluatorOptions } from "./evaluator.ts";
-import { holdPolicyOf } from "./holding.ts";
+import { createHoldPolicy } from "./holding.ts";
 import { type LookupReader, ObjectsWithLookups } from "./lookups.ts";
 import type { Findings } from "./open-findings.ts";
 import type { OwnerChain } from "./owner-labels.ts";
@@ -72,17 +72,22 @@ interface TypeEvaluation {
   readonly evaluator: Evaluator;
   readonly direct: DirectEvaluation;
   readonly controller: Controller<KubeObject, "NextThreshold">;
-  /** All caches that the checks need have synced. */
+  /**
+   * Whether all caches that the checks need have synced. The first watch event that reaches `#onWatchEvent` shows that.
+   */
   hasStarted: boolean;
   /** Objects that watches have added, minus those that they have deleted. */
   growth: number;
 }
 
 /**
- * Evaluates a live cluster: one controller per resource type. It reconciles the objects of lists and resyncs, and those that look wrong. A
- * healthy object takes `DirectEvaluation`, and costs no API call.
+ * Evaluates a live cluster, with one controller per resource type.
  *
- * Run the controllers in a manager with `independent`, so that a forbidden type does not stop the others.
+ * An evaluation takes one of two paths. When a healthy Job changes, `DirectEvaluation` handles it without the work
+ * queue, and without an API call. Once the Job looks wrong, its changes go through the controller instead, which
+ * requeues it for its next threshold. The objects of lists and resyncs go through the controller too.
+ *
+ * Run the controllers in a manager with `independent`, so that a forbidden type doesn't stop the others.
  */
 export class EvaluationControllers {
   readonly controllers: readonly ManagedController[];
@@ -135,7 +140,7 @@ export class EvaluationControllers {
 
   /** Lets the routine events of a cache wait, if its type has any. Call it before the cache starts. */
   hold(informer: Informer): void {
-    const policy = holdPolicyOf(informer.resource, {
+    const policy = createHoldPolicy(informer.resource, {
       thresholds: this.#options.thresholds ?? [],
       affectsSuspect: (resource, object) => this.#affectsSuspect(resource, object),
       jobs: () => this.#caches().find(({ resource }) => resource === resources.jobs),
@@ -280,7 +285,10 @@ export class EvaluationControllers {
     }
   }
 
-  /** Not called for an object that cannot be decoded, which so keeps its last finding. */
+  /**
+   * Evaluates an object and schedules its next evaluation. It isn't called for an undecodable object, which therefore
+   * keeps its last finding.
+   */
   #reconcile(
     { evaluator, direct }: TypeEvaluation,
     seenUntil: () => number,
@@ -303,7 +311,10 @@ export class EvaluationControllers {
     return evaluator.evaluate(object, now, this.#env.clock.now());
   }
 
-  /** For evaluators that read this type without waiting for its cache, which may never exist. */
+  /**
+   * Passes a change on to the evaluators that read this type. They don't watch it themselves, because its cache may
+   * never sync.
+   */
   #evaluateOthers(resource: Resource, object: DeepReadonly<KubeObject>): [] {
     for (const { evaluator, direct, controller, hasStarted } of this.#running) {
       evaluator.observe(resource, object, this.#env.clock.now());

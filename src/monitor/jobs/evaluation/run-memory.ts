@@ -34,13 +34,15 @@ import { MIN_CAUSE_MS } from "./workloads.ts";
 const MAX_FAILURES = 5_000;
 const MAX_KEPT = 2_000;
 
-/** How long the failure of a removed Job counts if no owner can end it. */
+/** How long a removed Job's failure counts if it has no known owner whose deletion could end it. */
 const WITHOUT_OWNER_MS = 24 * 60 * 60_000;
 
 /** Clocks differ, so the Job controller may delete the pods this long before their deadline. */
 const BEFORE_DEADLINE_MS = 5_000;
 
-/** Helm, a history limit or an operator deletes a failed Job within this time. A person who cleans up takes longer. */
+/**
+ * Helm, a history limit or an operator deletes a failed Job within this time. A person who's cleaning up takes longer.
+ */
 const BY_PROGRAM_MS = 20_000;
 
 /** A failed Job that is deleted or has a TTL, and what explains it. */
@@ -63,11 +65,11 @@ interface KeptJob {
   sawOwner: boolean;
   /** When the failure ends if the Job is gone and its owner is not known, wall time in milliseconds. */
   untilMs: number;
-  /** A deletion until this time counts as that of a program. */
+  /** A deletion up to this time is attributed to a program, and a later one to a person. */
   programUntilMs: number;
 }
 
-/** What explains the end of one Job, and may be gone by then. */
+/** What explains why a Job failed. We keep it because the pods and Events may be gone by the time that anyone looks. */
 interface JobEvidence {
   readonly failure?: PodFailure | undefined;
   readonly words?: FailureEventRead | undefined;
@@ -81,7 +83,17 @@ export interface RemovedJob {
   readonly untilMs: number | undefined;
 }
 
-/** Remembers what Kubernetes deletes although a finding needs it: failed pods, their Events, and failed Jobs that no person has deleted. */
+/**
+ * Remembers what Kubernetes deletes although a finding still needs it: failed pods, their Events, and failed Jobs that
+ * no person has deleted.
+ *
+ * Suppose that a nightly Job fails, and its TTL deletes it and its pod a minute later. Nobody has seen the failure, so
+ * its finding must stay. If a person deletes a failed Job, though, they know about it, and the finding ends.
+ *
+ * A removed Job is forgotten when a newer Job with its name finishes, when its owner or namespace is deleted, or when
+ * the checks no longer report it (see `Evaluator`). Without a known owner, it's forgotten a day after it failed. The
+ * evidence about pods and Events has no end of its own, and is only evicted by newer entries.
+ */
 export class RunMemory {
   /** By the UID of the Job. */
   readonly #evidence: BoundedMap<string, JobEvidence> = new BoundedMap(MAX_FAILURES);
@@ -120,7 +132,10 @@ export class RunMemory {
     } else if (this.#evidence.peek(metadata.uid)) this.#note(metadata.uid, { lastFinding: undefined });
   }
 
-  /** Returns what Events say, unless that is only the end of the pod, and the Job has had a finding up to its deadline. */
+  /**
+   * Returns what explains a failure, which is normally what Events say. But if the Job hit its deadline and Events only
+   * say that the pod was killed or deleted, the finding that it had until then says more.
+   */
   causeOf(job: DeepReadonly<Job>, words: FailureEvent | undefined): FailureEvent | undefined {
     const isExplained = words !== undefined && words.fate !== "killed" && words.fate !== "deleted";
     if (isExplained || conditionOf(job, "Failed")?.reason !== "DeadlineExceeded") return words;
@@ -133,7 +148,7 @@ export class RunMemory {
     const key = keyOf(job.metadata);
     const kept = this.#kept.get(key);
     if (kept?.job.metadata.uid === job.metadata.uid) {
-      // An update reports the old state after the new one.
+      // For an update, we're called with the new state and then the old one.
       if (compareVersions(job.metadata.resourceVersion, kept.job.metadata.resourceVersion) === 1) kept.job = job;
       return undefined;
     }
@@ -176,7 +191,10 @@ export class RunMemory {
     return this.#kept.get(key)?.job;
   }
 
-  /** Returns a deleted Job if its failure still counts: not if a user has deleted it or its owner, or if its time is over. */
+  /**
+   * Returns a deleted Job if its failure still counts. It doesn't if a person deleted the Job, if its owner is gone, or
+   * if its time is up.
+   */
   removedJob(key: string, cluster: Pick<ClusterView, "find" | "ownerOf">, now: number): RemovedJob | undefined {
     const kept = this.#kept.get(key);
     if (!kept) return undefined;
@@ -184,9 +202,10 @@ export class RunMemory {
     if (!isDeleting(kept.job)) kept.job = { ...kept.job, metadata: { ...metadata, deletionTimestamp: rfc3339(now) } };
     const { job, untilMs } = kept;
     if (!isRemoved(kept)) return undefined;
-    const owner = ownerOf(job, cluster);
+    const owner = findOwner(job, cluster);
     if (owner === undefined) return kept.sawOwner || now >= untilMs ? undefined : { job, untilMs };
-    // A lookup of a CronJob says when it is deleted, and may be outstanding for a while.
+    // For most owners, vanishing from the cache means deletion. A CronJob may come from a lookup, which reports a
+    // deletion explicitly, and is undefined while it's in progress.
     kept.sawOwner = !isRunOfCronJob(job);
     return owner && !isDeleting(owner) ? { job, untilMs: undefined } : undefined;
   }
@@ -198,7 +217,10 @@ export class RunMemory {
     return keys;
   }
 
-  /** Forgets a failed Job that still exists once only a person can delete it. Until then, returns when to call this again. */
+  /**
+   * Forgets a failed Job that still exists, once it's too late for a program to delete it. Until then, returns when to
+   * call this again.
+   */
   release(key: string, now: number): number | undefined {
     const kept = this.#kept.get(key);
     if (!kept || hasTtl(kept.job) || isRemoved(kept) || this.#keepsDeleted) return undefined;
@@ -223,7 +245,7 @@ export class RunMemory {
 
   /** Restores a failure that an earlier process has saved. */
   restore({ job, failure, words, sawOwner }: KeptFailure, now: number): void {
-    // It was observed when it failed.
+    // Replay it at the time of its failure, or it would be too old to keep.
     this.observeJob(job, finishedSince(job)?.sinceMs ?? now);
     this.#note(job.metadata.uid, { failure, words: words && { words, isFinal: true } });
     // The owner's type may not be cached yet.
@@ -242,7 +264,7 @@ function isRemoved({ job, programUntilMs }: KeptJob): boolean {
 }
 
 /** Returns null if the owner is known to be deleted. */
-function ownerOf(
+function findOwner(
   job: DeepReadonly<Job>,
   cluster: Pick<ClusterView, "find" | "ownerOf">,
 ): DeepReadonly<KubeObject> | null | undefined {

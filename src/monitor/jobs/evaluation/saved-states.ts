@@ -18,7 +18,7 @@ import { runsIn, savedRuns, savedWorkload, workloadsIn } from "./saved-workloads
 import type { WorkloadRecord } from "./workloads.ts";
 
 const FILE = "observed-states.json";
-/** Used while `FILE` cannot be read, which may be that of a later release. */
+/** Used while `FILE` can't be read. A later release may have written that one, so we must not overwrite it. */
 const SPARE_FILE = "observed-states.spare.json";
 const VERSION = 1;
 const SAVE_EVERY_MS = 10_000;
@@ -52,14 +52,18 @@ export interface SavedStatesOptions {
 }
 
 /**
- * Saves in a file when each state without an API timestamp was first observed, so that its age survives a restart. A state is saved as a
- * UID, a time, and hashes of its name and its value (token). The file also has the failed Jobs that a TTL or a program removes, without
- * termination messages, the records of workloads, and the time of the installation.
+ * Saves what the sidecar has learned by watching, so that a restart doesn't reset its findings and alerts.
  *
- * A saved time counts only if the first evaluation after the restart finds the same state of the same object. A state that ended in the
- * meantime has another token when it begins again, and starts at zero. Up to 10 seconds before a crash are lost.
+ * Suppose that a Job has made no progress for 25 minutes when the sidecar restarts. The API has no timestamp for that,
+ * so without this file, its age would start again at zero. Such a state is saved as a UID, a time, and hashes of its
+ * name and its value (the token). The file also holds the failed Jobs that a TTL or a program removes (without
+ * termination messages), the workload records, and the installation time.
  *
- * Without a usable file or folder, logs one line and continues with an empty memory. It never replaces a file that it could not read.
+ * A saved time only counts if the first evaluation after the restart finds the same object in the same state. A state
+ * that ended and began again meanwhile has another token, and starts at zero. A crash loses up to 10 seconds.
+ *
+ * If the file or the folder is unusable, we log one line and start with an empty memory. We never replace a file that
+ * we couldn't read.
  */
 export class SavedStates {
   readonly #clock: Clock;
@@ -136,7 +140,7 @@ export class SavedStates {
   #read(path: string): (StateFile & { readonly path: string }) | undefined {
     const nothing = { path, states: new Map(), failures: [], history: NO_HISTORY };
     try {
-      return { ...savedIn(readTextSync(path, MAX_FILE_BYTES), this.#clock.now()), path };
+      return { ...parseStateFile(readTextSync(path, MAX_FILE_BYTES), this.#clock.now()), path };
     } catch (error) {
       // The first start. If the folder is missing, `#save` logs it.
       if (error instanceof Error && "code" in error && error.code === "ENOENT") return nothing;
@@ -181,7 +185,7 @@ function linesOf({ uid, states }: ObservedStates): readonly SavedState[] {
 }
 
 /** Throws an error if the text has another format. Ignores times after `now`, which a wrong clock has left. */
-function savedIn(text: string, now: number): StateFile {
+function parseStateFile(text: string, now: number): StateFile {
   const saved: unknown = JSON.parse(text);
   if (!isRecord(saved) || saved["version"] !== VERSION || !Array.isArray(saved["states"])) {
     throw new Error(`it does not have format version ${VERSION}`);

@@ -6,8 +6,11 @@ import { newestTimeIn } from "./observed-states.ts";
 const FIRST_SIGHT_MS = 60_000;
 
 /**
- * Remembers the problems without an API timestamp that already exist when the sidecar starts. Their age counts from when they are first
- * seen, so the alert rules would take them for newer than the installation. The metrics therefore date them before the start.
+ * Remembers the problems without an API timestamp that already existed when the sidecar started.
+ *
+ * Suppose that you install Stalewatch in a cluster with fifty Jobs that have been stuck for weeks. Their ages count
+ * from when we first see them, so the alert rules would treat all fifty as new problems. The metrics therefore date
+ * them one second before the start. Entries are never removed, but only problems from the first minute can get one.
  */
 export class StartupProblems {
   /** When the sidecar started: Unix time in whole seconds, like the timestamps of the API. */

@@ -1,4 +1,5 @@
-// Joins two problems of one Job into one finding, so that the first does not hide the second.
+// Joins two problems of one Job into one finding, so that the first doesn't hide the second. For example, a quota
+// rejects some of a Job's pods, while those that exist can't be scheduled.
 import { omitUndefined } from "../../../runtime/base/index.ts";
 import { bySeverity, type Finding, type RawFinding } from "../../findings/index.ts";
 

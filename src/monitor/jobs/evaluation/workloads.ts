@@ -51,7 +51,7 @@ export interface JobTrouble {
   /** The cause, as an alert names it. So retries and the failure that ends them are the same trouble. */
   readonly check: CheckId;
   readonly sinceMs: number;
-  /** Only of a replacement: when it has run long enough to count as repaired. */
+  /** Only set for a replacement: when it will have run long enough to count as repaired. */
   readonly repairedMs?: number | undefined;
 }
 
@@ -62,7 +62,7 @@ export interface RaisedAlert {
   /** The check that explains it. That differs from `check` for a later phase, such as the deadline that a stuck run hits. */
   readonly cause: CheckId;
   readonly sinceMs: number;
-  /** That of its latest own finding. */
+  /** The message of the latest finding from its own check. */
   message: string;
   /** When a finding last showed its cause. */
   seenMs: number;
@@ -223,6 +223,7 @@ export class WorkloadRecords {
     return record.inherited;
   }
 
+  /** Returns how long a replacement must run before its predecessor's failure stops counting. See `MIN_REPAIRED_MS`. */
   #timeToProveRepair({ key, latest }: WorkloadRecord): number {
     const failed = this.#runs.peek(key)?.failures.findLast(({ job }) => job === latest?.job);
     return Math.max(MIN_REPAIRED_MS, failed ? 2 * (failed.endMs - failed.createdMs) : 0);
@@ -243,7 +244,10 @@ function isTrouble(finding: Finding, now: number): boolean {
   return now - Date.parse(since ?? "") >= (check === jobFailed.id ? 0 : MIN_CAUSE_MS);
 }
 
-/** Whether a finding says more about the present than what the record has. */
+/**
+ * Whether a finding should replace the record's latest trouble. It shouldn't if it predates the last success, is just a
+ * step on the way to a deadline, or is an older run's failure.
+ */
 function isNews(finding: Finding, { latest, lastSuccessMs }: WorkloadRecord): boolean {
   if (Date.parse(finding.since ?? "") < (lastSuccessMs ?? Number.NEGATIVE_INFINITY)) return false;
   if (latest?.uid === finding.object.uid) return finding.state !== "pending" || !WHILE_ENDING.has(finding.check);
