@@ -8,7 +8,7 @@ import type { ControllerView, StatusAndWhy } from "./report.ts";
 import { PENDING_AFTER_MS } from "./causes/gather.ts";
 import type { KeptCauses } from "./causes/kept-causes.ts";
 import { type ExaminedType, investigate, withStartOfLoop } from "./investigate.ts";
-import { assess, findingAt, severityOfLoop } from "./followed/assess.ts";
+import { assess, findingAt, rateLoop } from "./followed/assess.ts";
 import { conventionOf, followsConvention, isUndated } from "./coverage.ts";
 import type { ResponseTimes } from "./delays/response-times.ts";
 import { controllerFinding, silencedUntil, timeText, worstOf } from "./problems/problem.ts";
@@ -146,7 +146,7 @@ function examine(objects: ControllerObjects, row: ControllerRow, context: ViewCo
   const problems = [
     noAnswerProblem({ objects, row, assessment, dependency }, context),
     ...loops.map((loop) => {
-      const severity = severityOfLoop(loop, thresholds, now);
+      const severity = rateLoop(loop, thresholds, now);
       const until = silencedUntil([loop.object, ...objectsOf(row.process)], writeLoop.id, now);
       return severity && loopProblem(type, loop, severity, until);
     }),

@@ -1,10 +1,15 @@
-// Picks the worst problem of one controller and explains it: waiting objects, a stopped process, or what evidence raises by itself.
+// Picks one controller's worst problem, and explains it. A problem is either something that we've seen directly, such
+// as waiting objects or a stopped process, or evidence that's strong enough to raise a finding by itself.
+//
+// For example, Widgets are waiting, and the operator's log says that it may not list them. Both are problems, but a
+// controller has only one finding. So the waits become the finding, with the refusal as its cause. An unrelated second
+// fault is only mentioned in the evidence.
 import { omitUndefined, oneLine } from "../../runtime/base/index.ts";
 import { type QuotedLogLine, withLogLine } from "../findings/index.ts";
 import type { ControllerView } from "./report.ts";
 import { explainCause, isSameRefusal } from "./causes/cause.ts";
 import { whyLogIsUnread } from "./causes/ruled-out.ts";
-import { causesOf, type CauseEvidence, type EvidenceKind, rankEvidence, problemScope } from "./causes/evidence.ts";
+import { selectCauses, type CauseEvidence, type EvidenceKind, rankEvidence, problemScope } from "./causes/evidence.ts";
 import { gatherEvidence, type TypeState } from "./causes/gather.ts";
 import type { KeptCauses } from "./causes/kept-causes.ts";
 import { factsInMetrics } from "./causes/metrics.ts";
@@ -12,7 +17,7 @@ import { otherNamespace } from "./causes/other-namespace.ts";
 import { podsOf } from "./causes/pods.ts";
 import type { ProgramFacts } from "./causes/program.ts";
 import { sharedFailures } from "./causes/shared-failure.ts";
-import { evidenceOfNoAnswer } from "./causes/unreconciled.ts";
+import { explainNoAnswer } from "./causes/unreconciled.ts";
 import type { WriteLoop } from "./followed/write-loops.ts";
 import { lostTypeProblem, problemsOfEvidence } from "./problems/failing-program.ts";
 import { type ControllerProblem, worstOf } from "./problems/problem.ts";
@@ -75,7 +80,7 @@ export function investigate(
   const worst = candidates.find((one) => one.problem === problem);
   keptCauses.keep(row.name, worst?.cause, loops.length > 0);
   const { pending, line, facts } = worst
-    ? { pending: undefined, line: worst.line, facts: otherProblem(raised, worst) }
+    ? { pending: undefined, line: worst.line, facts: describeOtherProblem(raised, worst) }
     : beforeFinding(evidence, program, now);
   const whyUnread = whyLogIsUnread(program) ?? whyNoContainer(program, context);
   const shown = shownLog(program, line);
@@ -104,7 +109,10 @@ interface KnownFacts {
   readonly program: ProgramFacts;
 }
 
-/** Explains `seen`, and adds it to `others`. Among equally severe problems the first counts, and a loop is often an effect. */
+/**
+ * Explains `seen`, and adds it to `others`. Among equally severe problems the first one wins, so a write loop goes
+ * last, because it's often just an effect.
+ */
 function withSeen(
   seen: ControllerProblem,
   others: readonly ExplainedProblem[],
@@ -122,9 +130,9 @@ function beforeFinding(
   now: number,
 ): Pick<Investigation, "pending" | "facts"> & { readonly line: QuotedLogLine | undefined } {
   const { waits, byType, process } = program;
-  const early = earlyError(evidence, now);
+  const early = findEarlyError(evidence, now);
   const all = [...evidence, ...otherNamespace(waits, program, now)];
-  const [known] = waits.length > 0 ? causesOf(problemScope(now, waits, byType), all) : [];
+  const [known] = waits.length > 0 ? selectCauses(problemScope(now, waits, byType), all) : [];
   return {
     pending: early && `Not yet a finding, but ${explainCause(early, [], process).text}`,
     line: early?.line ?? known?.line,
@@ -142,7 +150,7 @@ function explainProblem(
   const { waiting, cause } = problem;
   if (program.pods.failure) return withCause({ ...problem, cause: cause ?? "not-running" }, evidence, program);
   // The metrics of a target may have named a cause.
-  const noAnswerEvidence = waiting && cause === null ? evidenceOfNoAnswer(waiting, program, context) : [];
+  const noAnswerEvidence = waiting && cause === null ? explainNoAnswer(waiting, program, context) : [];
   return withCause(problem, [...evidence, ...noAnswerEvidence], program);
 }
 
@@ -150,7 +158,7 @@ function whyNoContainer({ process, pods }: ProgramFacts, { logs }: QueryContext)
   return logs && process.workload && pods.problem ? `its pods are not known (${pods.problem})` : undefined;
 }
 
-function earlyError(evidence: readonly CauseEvidence[], now: number): CauseEvidence | undefined {
+function findEarlyError(evidence: readonly CauseEvidence[], now: number): CauseEvidence | undefined {
   return rankEvidence(evidence).find(
     ({ line, lastAt, kind, explanation }) =>
       line && !COMMON.has(kind) && explanation?.cause !== "write-rejected" && now - lastAt <= EARLY_MS,
@@ -158,7 +166,7 @@ function earlyError(evidence: readonly CauseEvidence[], now: number): CauseEvide
 }
 
 /** Returns a line about a second fault, which the row's one finding must not hide. */
-function otherProblem(raised: readonly ExplainedProblem[], { cause: shown }: ExplainedProblem): readonly string[] {
+function describeOtherProblem(raised: readonly ExplainedProblem[], { cause: shown }: ExplainedProblem): readonly string[] {
   const isShown = ({ cause }: ExplainedProblem): boolean =>
     cause !== undefined && shown !== undefined && (cause.kind === shown.kind || isSameRefusal(cause, shown));
   const other = raised.find((one) => !isShown(one) && !(shown?.report && one.problem.reason === "ObjectsFail"));

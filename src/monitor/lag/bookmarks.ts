@@ -4,8 +4,12 @@ import { countBefore, type HeadView } from "./head-table.ts";
 export const MISSED_BOOKMARKS_MS = 120_000;
 
 /**
- * Detects whether bookmarks advance the cache versions that one program exports. If they do, even a cache with selectors advances when its
- * type changes. One cache proves it for all, which is needed because the bookmarks of a busy type have the versions of events.
+ * Detects whether bookmarks advance the cache versions that one program exports.
+ *
+ * Suppose that a cache's version stands still while its type changes. Its watch may be dead, or its selectors may just
+ * exclude those objects. If bookmarks advance its version, only the first explanation is left. One cache proves that
+ * for the whole program, and for good. We need that shortcut because a busy type's bookmarks carry the versions of
+ * events, so they can't be recognized.
  */
 export class BookmarkEvidence {
   #areFollowed = false;

@@ -3,9 +3,15 @@ import type { ObservedWatch, WatchObserver } from "../../runtime/cache/index.ts"
 import { isComparableVersion, type KubeObject, type WatchEvent } from "../../runtime/kube/index.ts";
 import { countBefore, type HeadTable } from "./head-table.ts";
 
-/** A cache takes over from the head watch's own "second watch" after this many punctual events without `SILENCE_MS` between them. */
+/**
+ * A cache takes over from the second watch after this many punctual events in a row, each within `SILENCE_MS` of the
+ * last.
+ */
 const BUSY_EVENTS = 8;
-/** So many events that arrive together become one point. The table would merge them within a minute anyway, so this saves garbage. */
+/**
+ * At least this many events in one chunk are recorded as one point. The table would soon merge them anyway, so this
+ * just saves garbage.
+ */
 const BURST_EVENTS = 16;
 /** A cache is punctual if it receives an event at most this long after the second watch. */
 const PUNCTUAL_MS = 500;
@@ -34,11 +40,16 @@ interface FeedingCache {
 const NOTHING: FeedState = { name: "nothing" };
 
 /**
- * Fills a head table from the watch of a cache of this process, so that the API server sends the events of a busy type only once. The cache
- * must have the type and scope of the table.
+ * Fills a head table from the watch of one of our own caches, so that the API server sends a busy type's events only
+ * once. The cache must have the same type and scope as the table.
  *
- * A late event only widens the bounds, so any watch is valid evidence if it continues at the position of the table, in the same history.
- * To keep the bounds narrow, a cache feeds the table only while its events are frequent and punctual.
+ * Suppose that the sidecar caches Jobs, and also measures lag on them. The head watch is then a "second watch" that
+ * receives the same events. Once the cache has received several events as promptly as the second watch, it takes over,
+ * and the second watch closes. The second watch comes back if the cache goes silent, falls behind a read, or its watch
+ * ends.
+ *
+ * This is sound because a late event only widens the bounds. Any watch is valid evidence, as long as it continues from
+ * the table's position in the same history.
  */
 export class CacheFeed implements WatchObserver {
   readonly #table: HeadTable;
@@ -130,6 +141,7 @@ export class CacheFeed implements WatchObserver {
     if (thrown !== undefined) this.#onFailure(thrown);
   }
 
+  /** Counts the punctual events of a cache's watch, and lets it take over once it has had enough in a row. */
   #consider(state: SecondWatch, watch: ObservedWatch, after: string, events: readonly WatchEvent<KubeObject>[]): void {
     const last = events.at(-1);
     const version = last ? eventVersion(last) : "";
@@ -137,7 +149,8 @@ export class CacheFeed implements WatchObserver {
     const isPunctual = isComparableVersion(version) && this.#isPunctual(BigInt(version));
     const now = this.#clock.monotonic();
     const streak = state.streaks.get(watch);
-    // A takeover closes the connection of the second watch. With rare events, the next silence would open another.
+    // A pause resets the streak. If events are rare, each takeover would close the second watch, only for the next
+    // silence to open another.
     const before = streak && now < streak.at + SILENCE_MS ? streak.count : 0;
     const count = isPunctual ? before + changes : 0;
     state.streaks.set(watch, { count, at: now });

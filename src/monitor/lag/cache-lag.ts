@@ -16,7 +16,7 @@ import type { HeadWatch } from "./head-watch.ts";
 import type { LagStatus } from "./lag-status.ts";
 import { LateArrivals } from "./late-arrivals.ts";
 import { type UnprovenLag, unprovenState } from "./unproven-lag.ts";
-import { nextVersionState, versionTrust, type VersionState } from "./version-state.ts";
+import { nextVersionState, judgeVersion, type VersionState } from "./version-state.ts";
 
 /** The version that a cache reported at some time between `sentAt` and `receivedAt` (monotonic milliseconds). */
 export interface VersionObservation {
@@ -50,7 +50,16 @@ export interface CacheLagOptions {
   readonly clock: Clock;
 }
 
-/** Determines the lag and the state of one cache, by comparing repeated observations of its version with a head watch. */
+/**
+ * Determines one cache's lag and state, by comparing repeated observations of its version with a head watch.
+ *
+ * Suppose that a scrape shows a controller's Job cache at version 100, while our head watch received version 101 forty
+ * seconds ago. If that cache holds all Jobs, it's `lagging`, and after 90 s without moving it's `stalled`. If we don't
+ * know its selectors, it may not need version 101 at all. It's then only `stalled` if it misses its bookmarks too.
+ *
+ * bounds.ts computes the bounds, and version-state.ts decides whether the versions can be compared at all. Each
+ * observation replaces the previous one. Only late-arrivals.ts keeps a state going after its cause has passed.
+ */
 export class CacheLag {
   readonly #options: CacheLagOptions;
   readonly #arrivals: LateArrivals;
@@ -94,7 +103,7 @@ export class CacheLag {
   status(writes?: WriteEvidence): LagStatus {
     const { head, lagBudgetMs } = this.#options;
     const status = this.#statusByHead();
-    // The program still exports late writes for a while after the API server has lagged, for which it is not to blame.
+    // A program keeps exporting late writes for a while after the API server itself has lagged. That isn't its fault.
     const isExcused = head.watchCache?.wasBehindSince(this.#observation.sentAt - LAGGING_HOLDS_MS) ?? false;
     return isExcused ? status : withWrites(status, writes, lagBudgetMs);
   }
@@ -111,7 +120,7 @@ export class CacheLag {
     const view = head.table.view();
     if (!view || state.name !== "followed" || head.unreliableReason !== undefined) return;
     const isServerBehind = head.watchCache?.wasBehindSince(sentAt) ?? false;
-    if (isServerBehind || versionTrust(state, head.table) !== "trusted") this.#arrivals.forget();
+    if (isServerBehind || judgeVersion(state, head.table) !== "trusted") this.#arrivals.forget();
     else this.#arrivals.observe(view, { version: state.version, sentAt, receivedAt, scope });
   }
 
@@ -128,7 +137,7 @@ export class CacheLag {
     if (head.unreliableReason !== undefined) return unknown(head.unreliableReason);
     if (this.#state.name !== "followed") return unknown(NO_RESPONSE);
     const { version, changedAt } = this.#state;
-    const trust = versionTrust(this.#state, head.table);
+    const trust = judgeVersion(this.#state, head.table);
     if (trust === "decreased")
       return unknown("the resourceVersion decreased: etcd may have been restored from a backup");
     if (trust === "impossible") {
@@ -143,13 +152,13 @@ export class CacheLag {
     return {
       ...common,
       ...bounds,
-      ...this.#stateOf(view, observation, bounds, receivedAt - changedAt),
+      ...this.#decideState(view, observation, bounds, receivedAt - changedAt),
       confirmedBy: confirmedBy?.source,
       confirmedAgoMs: confirmedBy && Math.max(0, receivedAt - confirmedBy.sentAt),
     };
   }
 
-  #stateOf(
+  #decideState(
     view: HeadView,
     observation: CacheObservation,
     bounds: Omit<LagBounds, "confirmedBy">,
@@ -157,7 +166,8 @@ export class CacheLag {
   ): Pick<LagStatus, "state" | "message"> {
     const { head, lagBudgetMs = LAG_BUDGET_MS } = this.#options;
     const isServerBehind = head.watchCache?.wasBehindSince(observation.sentAt) ?? false;
-    // Reads show the changes in etcd. Without them, only the time since the API server has sent an event counts.
+    // Reads show when etcd committed a change. While the API server is behind, ignore them, so that the cache is only
+    // blamed for the time since the event was sent.
     const own = isServerBehind ? { ...view, reads: [] } : view;
     const lacksMs = lagBounds(own, { ...observation, scope: "all" }).lowerBoundMs;
     const stillMs = Math.min(lacksMs, unchangedMs);
@@ -178,6 +188,10 @@ export class CacheLag {
     return unprovenState({ ...bounds, head, lagBudgetMs, version, at, isServerBehind, unselected });
   }
 
+  /**
+   * Returns how long a cache must lack a change to count as stalled. That's less than the usual 90 s, down to half, if
+   * we may have noticed the change late ourselves.
+   */
   #stalledAfterMs(version: bigint, isServerBehind: boolean): number {
     const { head, noticeDelayMs = 0 } = this.#options;
     // With a fixed interval, reads show when a change was committed even while the head watch is dead.
@@ -202,7 +216,7 @@ export class CacheLag {
   }
 
   #parse(version: string, newest: bigint): bigint {
-    return this.#options.isTruncated ? complete(BigInt(version), newest) : BigInt(version);
+    return this.#options.isTruncated ? restoreDigits(BigInt(version), newest) : BigInt(version);
   }
 }
 
@@ -229,7 +243,7 @@ function hasNeverSynced({ version }: VersionObservation): boolean {
 const MODULUS = 10n ** 15n;
 
 /** Returns the version with these last 15 digits that is closest to `newest`. */
-function complete(lastDigits: bigint, newest: bigint): bigint {
+function restoreDigits(lastDigits: bigint, newest: bigint): bigint {
   const below = newest - ((newest - lastDigits) % MODULUS);
   const candidates = [below - MODULUS, below, below + MODULUS].filter((version) => version >= 0n);
   return candidates.reduce((closest, version) =>

@@ -13,7 +13,10 @@ import {
 import type { HeadTable, ReadSource } from "./head-table.ts";
 import { versionsInRefusal, WATCH_CACHE_WAIT_MS, WatchCache } from "./watch-cache.ts";
 
-/** One bookmark may get lost. If none confirms a read for this long, they do not follow reads. */
+/**
+ * If no bookmark confirms a read for this long, we conclude that bookmarks don't follow reads. That leaves room for one
+ * to get lost.
+ */
 const UNCONFIRMED_MS = 8_000;
 
 /** The first minor version that serves consistent reads from the watch cache. */
@@ -47,10 +50,18 @@ export interface ReadResult {
   readonly cached?: string;
 }
 
-/** Sends the consistent reads of one head table, and learns from them how the API server's watch cache follows etcd. */
+/**
+ * Sends the consistent reads for one head table, and learns from them how well the API server's watch cache follows
+ * etcd.
+ *
+ * Since Kubernetes 1.31, a consistent read waits up to 3 s for the watch cache to catch up. So a quick response shows
+ * that the watch cache is healthy. After a slow one, we ask for the watch cache's own version, to see whether it's
+ * behind.
+ */
 export class HeadReader {
   readonly watchCache: WatchCache;
   readonly #options: HeadReaderOptions;
+  /** When the first read was sent that no bookmark has confirmed. The next confirmed read clears it. */
   #unconfirmedSince: number | undefined;
   #isUnconfirmed = false;
 

@@ -58,10 +58,15 @@ export interface CompletedRead extends Omit<HeadRead, "version"> {
 }
 
 /**
- * Records the changes of one resource type: their versions, when they arrived, and consistent reads next to them.
+ * Records the changes to one resource type: their versions, when they arrived, and the consistent reads around them.
  *
- * Guarantees that no change between `start` and `position` is missing, except in gaps, and that its memory is bounded. Relies on the
- * caller to resume each watch exactly at `position`.
+ * Suppose that a read sent at 10 s returns version 100, and the event for version 101 arrives at 13 s. The table then
+ * knows that 101 was committed between 10 s and 13 s. bounds.ts uses that to say how long a cache at version 100 has
+ * been behind.
+ *
+ * No change between `start` and `position` is missing, except in gaps, provided that the caller resumes each watch
+ * exactly at `position`. Memory is bounded: when the table is full, old points are merged and old reads are thinned
+ * out, which widens the bounds but keeps them true. An etcd restore empties the table.
  */
 export class HeadTable {
   readonly keepsReads: boolean;
@@ -205,7 +210,8 @@ export class HeadTable {
   /** Keeps reads ordered by version and time, although their responses may arrive in another order. */
   #keep(read: HeadRead): void {
     const last = this.#reads.at(-1);
-    // The last read was sent later and returned less, so this version had not been reached at that time either.
+    // If the previous read was sent later but returned a lower version, this version hadn't been reached by that time
+    // either.
     if (!last) this.#reads.push(read);
     else if (read.version > last.version) this.#reads.push({ ...read, sentAt: Math.max(read.sentAt, last.sentAt) });
     // The version has not changed from the first response until the last read was sent.
@@ -241,8 +247,13 @@ function parseVersion(version: string): bigint | undefined {
   return isComparableVersion(version) ? BigInt(version) : undefined;
 }
 
-/** Points and reads may be this inexact, relative to their age. */
+/**
+ * Merging may blur points and reads by this share of their age, so a 32-second-old change is still dated to a second.
+ */
 const RESOLUTION = 1 / 32;
+/**
+ * The first pass may blur even the newest points by this much. Each further pass doubles it, until enough were merged.
+ */
 const FINEST_MS = 10;
 /** At this resolution, gaps also absorb their neighbors, so that they cannot fill the table. */
 const ABSORB_ABOVE_MS = 3_600_000;

@@ -33,9 +33,14 @@ import { END_GRACE_MS, WatchLiveness } from "./watch-liveness.ts";
 
 /** A watch that ends sooner is not restarted immediately. */
 const SHORT_WATCH_MS = 1_000;
-/** A watch that breaks later is restarted immediately. */
+/**
+ * A watch that breaks after at least this long is restarted immediately, because a load balancer probably closed it.
+ */
 const LONG_WATCH_MS = 15_000;
-/** After this time, a watch no longer waits for the read on its connection. */
+/**
+ * How long a watch waits for the read on its connection. That's a second more than the API server waits for its watch
+ * cache.
+ */
 const READ_WAIT_MS = WATCH_CACHE_WAIT_MS + 1_000;
 /** Even a short watch waits this long for data, or a slow connection would never deliver any. */
 const MIN_IDLE_MS = 40_000;
@@ -51,12 +56,16 @@ export interface HeadWatchOptions {
 }
 
 /**
- * Fills a head table from a watch of its own, which decodes only versions and stores no objects. That watch is closed while a busy cache
- * of this process feeds the table (`CacheFeed`).
+ * Fills a head table from its own watch, which only decodes versions and stores no objects. That watch is closed while
+ * one of our busy caches feeds the table instead (see `CacheFeed`).
  *
- * It works in rounds: a consistent read, and then watches until the next read is due. The read moves only the watch cache of the API server
- * that serves it, so they share a connection, and the first bookmark confirms the read. Each watch resumes where the last one ended, or
- * the table contains a gap. Only the signal ends a head watch.
+ * Suppose that no Job changes for an hour. Silence alone can't show that a Job cache is current, because our own watch
+ * might be dead. So this works in rounds: a consistent read, and then watches until the next read is due. When a
+ * bookmark reaches the read's version, we know that nothing was missed up to the time of the read. A read only moves
+ * the watch cache of the API server that serves it, so the read and the watch share a connection.
+ *
+ * Each watch resumes where the last one ended, or else the table gets a gap. After a failure, the table is unreliable
+ * until the next read succeeds, because etcd may have been restored meanwhile. Only the signal ends a head watch.
  */
 export class HeadWatch {
   readonly resource: Resource;
@@ -75,7 +84,7 @@ export class HeadWatch {
   readonly #retries: Retries;
   readonly #stuckVersion: StuckVersion = new StuckVersion();
   readonly #log: WatchLog;
-  /** Aborted by a restart. Reads continue when the API server ends the watch. */
+  /** Aborted by a restart, which also cancels the reads in progress. They survive a watch that simply ends. */
   #attempt = new AbortController();
   /** When the last read was requested. */
   #readAt = Number.NEGATIVE_INFINITY;
@@ -85,8 +94,9 @@ export class HeadWatch {
   #isProbeWaiting = false;
   #unreliableReason: string | undefined = "the API server has not responded yet";
   #readFailure: string | undefined;
+  /** Set if the watch can't resume where it ended. The next read then skips ahead, and records a gap. */
   #hasGap = false;
-  /** Versions of caches below the start of the table. */
+  /** The cache versions that were passed to `cover`, until `#extend` has handled them. */
   #uncovered: ((newest: bigint) => bigint)[] = [];
 
   constructor(options: HeadWatchOptions) {
@@ -217,6 +227,7 @@ export class HeadWatch {
     return this.watchCache.isBehind || this.#readFailure !== undefined;
   }
 
+  /** Makes the read that starts the table, or makes it reliable again after a failure. */
   async #begin(signal: AbortSignal): Promise<ReadResult> {
     const read = await this.#read({ source: "list", connection: this.#connection, signal });
     signal.throwIfAborted();
@@ -291,7 +302,7 @@ export class HeadWatch {
   #broke(thrown: unknown, durationMs: number): number {
     this.#hasGap ||= this.#stuckVersion.failed(String(this.table.position), durationMs, thrown);
     if (durationMs < LONG_WATCH_MS || reasonOf(thrown) !== "unreachable") return this.#failed(thrown);
-    // Load balancers close idle connections. If it is more than that, the next read fails.
+    // Load balancers close idle connections, so retry at once. If it's anything worse, the next read will fail.
     this.#interrupted(thrown);
     return 0;
   }
@@ -355,7 +366,10 @@ export class HeadWatch {
     this.#attempt.abort(reason);
   }
 
-  /** The API server may have been restored, which the next read decides. The cache counts and logs its own failure. */
+  /**
+   * Handles a failure of the cache's watch. etcd may have been restored, which the next read will show. The cache
+   * counts and logs the failure itself.
+   */
   #feedFailed(thrown: unknown): void {
     this.#unreliableReason = messageOf(thrown);
     this.liveness.failed(this.table.position);
@@ -369,7 +383,7 @@ export class HeadWatch {
   }
 
   #interrupted(thrown: unknown): void {
-    const reason = restartReasonOf(thrown);
+    const reason = classifyRestart(thrown);
     // Reads that were sent before the failure may return versions from before a restore.
     this.#restart(reason);
     this.liveness.failed(this.table.position);
@@ -393,7 +407,7 @@ export function headWatchKey(
   return [resourceName(resource), namespace, labelSelector, fieldSelector].join("\n");
 }
 
-function restartReasonOf(thrown: unknown): HeadRestartReason {
+function classifyRestart(thrown: unknown): HeadRestartReason {
   if (isExpired(thrown)) return "expired";
   return thrown instanceof StalewatchError && thrown.code === "INVALID_RESOURCE_VERSION"
     ? "decode_error"

@@ -2,7 +2,13 @@ import { HeldLag } from "../../runtime/controller/index.ts";
 import { type CacheObservation, lagBounds } from "./bounds.ts";
 import { countBefore, type HeadView } from "./head-table.ts";
 
-/** Keeps a target's cache "lagging" while changes keep reaching it late, although its lag falls with each one that arrives. */
+/**
+ * Keeps a target's cache "lagging" while changes keep reaching it late.
+ *
+ * Suppose that every event reaches a controller 45 s late. A scrape just after an arrival shows no lag, although
+ * nothing has improved. So we compare each observation with the previous one, and only a change that arrived within the
+ * budget counts as progress. `HeldLag` says what else ends the state.
+ */
 export class LateArrivals {
   readonly #budgetMs: number;
   readonly #held: HeldLag;
@@ -10,7 +16,10 @@ export class LateArrivals {
   #last: CacheObservation | undefined;
   /** Whether the lag exceeded the budget at the last observation, and the version of the cache had not changed. */
   #wasStuck = false;
-  /** Whether the stuck cache has skipped its backlog. Only its next move tells a relist with a dead watch from a recovered watch. */
+  /**
+   * Whether a stuck cache has just jumped to the present. It may have relisted while its watch is still dead, so that
+   * doesn't count as progress until it moves again.
+   */
   #mayBeListed = false;
 
   constructor(budgetMs: number) {

@@ -38,9 +38,11 @@ interface WatchProbesOptions {
 }
 
 /**
- * Sends the reads that become due while a watch is open. With a fixed interval, that happens only if the watch is late. On demand, it
- * happens during a problem, while the type changes, and once more afterwards, because changes also stop if the API server's watch cache
- * does.
+ * Sends the reads that become due while a watch is open.
+ *
+ * With a fixed interval, the watch normally ends just in time for the next read, so this only steps in if the watch is
+ * late. With probes on demand, it reads every 15 s while the type changes or there's a problem. It also reads once more
+ * after the last change, because a type also looks idle when the API server's watch cache is stuck.
  */
 export class WatchProbes {
   readonly #options: WatchProbesOptions;

@@ -6,6 +6,10 @@ import type { LagStatus } from "./lag-status.ts";
 import { UNCONFIRMED } from "./follows-reads.ts";
 import { END_GRACE_MS } from "./watch-liveness.ts";
 
+// Names the state of a cache whose bounds prove nothing. For example, an idle type is only probed every 90 s, so a
+// healthy cache's lag may be anywhere from 0 to 90 s, against a budget of 30 s. If our watch would have seen any
+// change, that cache is "following". If anything suggests otherwise, it's "unknown", with the reason.
+
 /** What is known about a cache whose bounds prove neither that it is fresh nor that it is lagging. Milliseconds. */
 export interface UnprovenLag extends Pick<LagBounds, "lowerBoundMs" | "upperBoundMs"> {
   readonly head: Pick<HeadWatch, "table"> &
@@ -46,7 +50,7 @@ function explainUnprovenLag(lag: UnprovenLag): string | undefined {
   }
   if (!head.table.keepsReads) return "no upper bound, because --probe-interval is 0";
   const isCovered = wouldSeeChanges(lag);
-  const problem = problemOfProbes(lag);
+  const problem = findProbeProblem(lag);
   if (isCovered && lowerBoundMs <= toleratedMs && problem === undefined) return undefined;
   if (upperBoundMs === undefined) {
     const tooEarly =
@@ -68,7 +72,7 @@ function wouldSeeChanges({ head: { table, liveness }, version, at, upperBoundMs 
   return liveness.covers(version) && !lacksOldChange;
 }
 
-function problemOfProbes({ head, lagBudgetMs, at }: UnprovenLag): string | undefined {
+function findProbeProblem({ head, lagBudgetMs, at }: UnprovenLag): string | undefined {
   const { table, probeIntervalMs, readFailure, liveness } = head;
   if (readFailure !== undefined) return `consistent reads fail: ${readFailure}`;
   if (lagBudgetMs <= CONFIRMATION_MS) return "set --lag-budget at least 3s above --probe-interval";

@@ -4,8 +4,15 @@ import type { HeadWatch } from "./head-watch.ts";
 type HeadWatchParts = Pick<HeadWatch, "table" | "unreliableReason" | "probe">;
 
 /**
- * Tracks whether the version of a cache belongs to the API server's current history. It may not after a restore of etcd, or if the cache is
- * of another cluster. `rewinds` is how many rewinds of the head table the state has processed.
+ * Tracks whether a cache's version belongs to the API server's current history. It may not after an etcd restore, or if
+ * the cache is connected to another cluster.
+ *
+ * Suppose that etcd is restored from version 900 to 500. If our head table notices first, a cache at 900 holds changes
+ * that no longer exist, so it's "rewound" until it lists again. If the cache notices first, we see its version
+ * decrease. We then suspect a restore, so that the table's later rewind isn't held against a cache that has already
+ * recovered.
+ *
+ * `rewinds` is how many of the head table's rewinds the state has processed.
  */
 export type VersionState =
   /** The cache has no version yet. */
@@ -69,7 +76,7 @@ export function nextVersionState(
 }
 
 /** Returns whether the version of the cache can be compared with the head table, or why not. */
-export function versionTrust(
+export function judgeVersion(
   state: FollowedVersion,
   table: HeadTable,
 ): "trusted" | "decreased" | "rewound" | "impossible" {
@@ -94,7 +101,9 @@ function afterRegression(state: FollowedVersion, table: HeadTable, isRelistable:
   return isAffected ? { ...next, isRewound: true } : next;
 }
 
-/** A cache goes back only after a restore, or if a target is not a single process. */
+/**
+ * Handles a cache whose version went down. That only happens after a restore, or if a target isn't a single process.
+ */
 function afterDecrease(state: FollowedVersion, at: number, head: HeadWatchParts): FollowedVersion {
   if (state.isRewound) return { ...state, isRewound: false };
   head.probe();

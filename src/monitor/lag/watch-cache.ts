@@ -7,7 +7,10 @@ import { countBefore, type HeadTable } from "./head-table.ts";
 /** A consistent read waits this long for the watch cache, before it asks etcd or fails (blockTimeout in k8s.io/apiserver). */
 export const WATCH_CACHE_WAIT_MS = 3_000;
 
-/** Another connection may lead to another API server. Its reads count only if the stale one has not been read for this long. */
+/**
+ * Another connection may lead to a different, healthy API server. So a good read there only ends the lag if the stale
+ * server hasn't been seen for this long.
+ */
 const OTHER_SERVER_MS = 20_000;
 
 /** When a watch cache catches up, all late changes arrive at once. Controllers get this long to reconcile them. */
@@ -25,8 +28,12 @@ export function versionsInRefusal(thrown: unknown): { readonly etcd: string; rea
 }
 
 /**
- * Tracks the lag of the API server's own cache of one resource type, which feeds every watch. That lag is the time since etcd committed the
- * first revision that it has not reached. A consistent read asks it to reach the current one, so the changes of all types count.
+ * Tracks the lag of the API server's own cache of one resource type, which feeds every watch.
+ *
+ * If that cache is a minute behind etcd, every controller's cache is too, and none of them is to blame. Its lag is the
+ * time since etcd committed the first revision that it hasn't reached. A consistent read asks it to reach the current
+ * revision, so changes to all types count. It counts as behind until a read finds it current, with the exception that
+ * `OTHER_SERVER_MS` describes.
  */
 export class WatchCache {
   readonly #table: HeadTable;

@@ -4,12 +4,20 @@ import type { Clock } from "../../runtime/base/index.ts";
 export const END_GRACE_MS = 10_000;
 /** A gap is harmless if the watch was interrupted for at most this long, as by a restart of one of several API servers. */
 const SHORT_INTERRUPTION_MS = 30_000;
-/** By then, a progress notification of etcd (at most 22 min after an event) and a bookmark have moved every live cache past a gap. */
+/**
+ * How long a harmless gap is excused. By then, an etcd progress notification (at most 22 minutes after an event) and a
+ * bookmark have moved every live cache past it.
+ */
 const PASSES_GAP_MS = 1_500_000;
 
 /**
- * Tracks whether a head watch is alive, and so would have seen a change. The API server may send no bookmarks for many minutes, but it ends
- * every watch at its timeout. So a watch is alive as long as data or its end arrive when they are due.
+ * Tracks whether a head watch is alive, and would therefore have seen a change.
+ *
+ * A watch on an idle type may get no bookmarks for many minutes, so silence proves nothing. But the API server ends
+ * every watch at its timeout. If we asked for 90 s and the watch is still silent after that, it's overdue, and probably
+ * dead. So a watch is alive as long as data, or its end, arrives when it's due.
+ *
+ * A gap is remembered until a later unexcused gap includes it, or etcd is restored.
  */
 export class WatchLiveness {
   readonly #clock: Clock;

@@ -1,4 +1,8 @@
-// Defines evidence, a fact that may explain a controller's problem, and decides which evidence fits a problem and which is the cause.
+// Defines evidence, which is a fact that may explain a controller's problem, and decides which evidence is the cause.
+//
+// Suppose that Widgets have been waiting since 10:00, and the log has had a "forbidden" error since 08:00. If the
+// controller reconciled a Widget at 09:00, that error evidently didn't stop it, so it isn't the cause. `belongsTo`
+// makes such comparisons, and `ORDER` ranks whatever is left.
 import { type DeepReadonly, keyOf, type KubeObject } from "../../../runtime/kube/index.ts";
 import type { QuotedLogLine } from "../../findings/index.ts";
 import { countedFrom, type Wait } from "../../profiles/index.ts";
@@ -80,7 +84,7 @@ interface ProblemScope {
   readonly since: number;
   /** The affected objects, as NAMESPACE/NAME or NAME. */
   readonly objects: ReadonlySet<string>;
-  /** The last reconcile to an object of their type. */
+  /** When an object of their type was last reconciled. */
   readonly lastReconcileAt: number;
   /** The last write of their status before they began to wait. If all objects of the type wait, this is the only trace of an earlier reconcile. */
   readonly lastStatusAt: number;
@@ -111,7 +115,7 @@ function statusWriteBefore({ object, sinceMs }: Wait): number {
 }
 
 /** Returns the evidence that may explain the problem, the best first. */
-export function causesOf(trouble: ProblemScope, all: readonly CauseEvidence[]): readonly CauseEvidence[] {
+export function selectCauses(trouble: ProblemScope, all: readonly CauseEvidence[]): readonly CauseEvidence[] {
   const fitting = rankEvidence(all.filter((evidence) => belongsTo(trouble, evidence)));
   if (!fitting.some((evidence) => evidence.line && namesObjectOf(trouble, evidence))) return fitting;
   // If a log line names an affected object, lines about other things go last, unless they are strong: those explain its failure too.
@@ -130,7 +134,8 @@ function belongsTo(trouble: ProblemScope, evidence: CauseEvidence): boolean {
   if (namesObjectOf(trouble, evidence)) return true;
   // A refusal or an unclear error is not the cause if the program has reconciled since it began.
   if ((report || about === "unknown") && trouble.lastReconcileAt > firstAt + SLACK_MS) return false;
-  // An unclear error has not kept it from working on these objects either. A refusal may have: a timer also writes without a watch.
+  // Nor is an unclear error the cause if it didn't keep the controller from writing these objects' status. A refusal
+  // still may be, because a timer can write without a watch.
   if (!report && about === "unknown" && trouble.lastStatusAt > firstAt + SLACK_MS) return false;
   // Evidence about other objects counts only if it is as new as the problem: then one fault may have hit them all.
   return typeof about === "string" || (!mayBeOlder && firstAt >= trouble.since - SLACK_MS);

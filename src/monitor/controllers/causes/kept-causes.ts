@@ -4,12 +4,21 @@ import type { ProgramFacts } from "./program.ts";
 /** A restarted container that has the same fault logs it within this time. */
 const NEW_RUN_MS = 3 * 60_000;
 
-/** Remembers the log line that explained each controller's problem: a restart loses the log, and a client may stop repeating its error. */
+/**
+ * Remembers the log line that explained each controller's problem.
+ *
+ * Suppose that a controller logs "forbidden" and its objects start waiting. An hour later, the client may have stopped
+ * repeating that error, or a restart may have lost the log, but the cause is still the same. So we keep offering it
+ * until `add` finds it contradicted, or another cause replaces it.
+ */
 export class KeptCauses {
   /** By the name of the row. */
   readonly #causes: Map<string, CauseEvidence> = new Map();
 
-  /** Returns `current` plus the kept cause. Forgets that instead if a reconcile, a restart or the current log contradicts it. */
+  /**
+   * Returns `current` plus the kept cause. It forgets that cause instead if the controller has reconciled since, if a
+   * newer container logs something else or has run for `NEW_RUN_MS`, or if the pod is down and its own log takes over.
+   */
   add(row: string, current: readonly CauseEvidence[], program: ProgramFacts, now: number): readonly CauseEvidence[] {
     const kept = this.#causes.get(row);
     if (!kept) return current;
@@ -25,8 +34,9 @@ export class KeptCauses {
   }
 
   /**
-   * Remembers a cause that has a log line. Others are read again each time, unless the program `isLooping`: it then
-   * overwrites the condition that quotes a refusal. A kept cause explains a finding, but raises none.
+   * Remembers a cause that quotes a log line. Other causes can be read again each time, except while the program
+   * `isLooping`, because it then overwrites the condition that quotes a refusal. A kept cause can explain a finding,
+   * but never raises one.
    */
   keep(row: string, cause: CauseEvidence | undefined, isLooping: boolean): void {
     const isFleeting = cause?.line !== undefined || (isLooping && cause?.report !== undefined);

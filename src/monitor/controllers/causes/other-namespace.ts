@@ -7,18 +7,25 @@ import { type AppsWorkload, kubectlKind } from "../process/workloads.ts";
 import { type CauseEvidence, stateEvidence } from "./evidence.ts";
 import type { ProgramFacts } from "./program.ts";
 
+// Finds out whether objects are waiting because their controller doesn't watch their namespace. For example, an
+// operator runs with `WATCH_NAMESPACE=ops`, and someone creates a Widget in `shop`. The limit can show in the pod
+// template or in the log. Both are guesses, so a write in a supposedly excluded namespace overrules them.
+
 /** After a rollout, the pod with the earlier settings may still reconcile for this long. */
 const HANDOVER_MS = 2 * 60_000;
-/** A word of a log that lifts the limit. */
+/** A word in the log which suggests that the program watches all namespaces. */
 const ALL = /^(?:all|any|every|cluster-?wide|\w*all_namespaces)$/i;
 
 /** Returns evidence if the program is limited to namespaces that contain none of the waiting objects. */
 export function otherNamespace(waits: readonly Wait[], program: ProgramFacts, now: number): readonly CauseEvidence[] {
-  return [...limitInSettings(waits, program, now), ...limitInLog(waits, program, now)];
+  return [...findLimitInSettings(waits, program, now), ...findLimitInLog(waits, program, now)];
 }
 
-/** Takes from the log only names that the cluster has: that of the program's own namespace, or of one with its objects. */
-function limitInLog(waits: readonly Wait[], program: ProgramFacts, now: number): readonly CauseEvidence[] {
+/**
+ * Looks for the watched namespaces in the log. It only accepts names that we know to be namespaces: the program's own,
+ * or one that contains its objects.
+ */
+function findLimitInLog(waits: readonly Wait[], program: ProgramFacts, now: number): readonly CauseEvidence[] {
   const { log, process, pods, byType } = program;
   const { workload } = process;
   // Another instance may watch the other namespaces.
@@ -46,7 +53,7 @@ function limitInLog(waits: readonly Wait[], program: ProgramFacts, now: number):
   return [{ ...evidence, line: { text: said.text, isCause: true } }];
 }
 
-function limitInSettings(waits: readonly Wait[], program: ProgramFacts, now: number): readonly CauseEvidence[] {
+function findLimitInSettings(waits: readonly Wait[], program: ProgramFacts, now: number): readonly CauseEvidence[] {
   const { process } = program;
   const { workload } = process;
   const [scope, ...others] = waits.map(({ object }) => settingThatExcludes(process, object.metadata.namespace ?? ""));

@@ -1,5 +1,8 @@
-// Collects evidence about a controller that runs but leaves objects waiting. A watch that has stopped leaves no trace in a log or in the
-// usual metrics, so it is suspected last: when the objects look unseen, and no Event or log line shows a reaction to their changes.
+// Collects evidence about a controller that's running, but leaves objects waiting.
+//
+// Suppose that a user edits two Widgets and nothing happens, although the pod is ready and holds its Lease. If an Event
+// or a log line mentions those Widgets, the controller saw the change, so its reconcile is stuck or failing. If nothing
+// does, its watch may have stopped. That leaves no trace in a log or in the usual metrics, so we suspect it last.
 import { type DeepReadonly, type Event, keyOf } from "../../../runtime/kube/index.ts";
 import { firstMs, lastMs } from "../../objects/index.ts";
 import type { Wait } from "../../profiles/index.ts";
@@ -28,6 +31,7 @@ const FROM_WATCH: ReadonlySet<Wait["reason"]> = new Set([
 /** An Event that follows a change within this time is a reaction to it. A later one may come from a timer. */
 const REACTION_MS = 10_000;
 
+/** With this many waiting objects, Warning Events no longer count as a user's mistakes. */
 const MANY = 5;
 
 interface SilentProgram extends ProgramFacts {
@@ -35,7 +39,7 @@ interface SilentProgram extends ProgramFacts {
   readonly waiting: OverdueWaits;
 }
 
-export function evidenceOfNoAnswer(
+export function explainNoAnswer(
   waiting: OverdueWaits,
   program: ProgramFacts,
   context: QueryContext,
@@ -49,10 +53,10 @@ export function evidenceOfNoAnswer(
   const failing = measured && failingReconciles(measured, queue);
   const known = [
     ...otherNamespace(waiting.assessment.due, program, now),
-    ...reportedErrors(silent, context),
+    ...findReportedErrors(silent, context),
     ...(measured ? evidenceInMetrics(measured, queue, now) : []),
   ];
-  const reaction = reactionTo(silent, context);
+  const reaction = findReaction(silent, context);
   if (!looksUnseen(waiting) || reaction.length > 0)
     return [...known, ...(failing ? [stateEvidence("failing-reconciles", failing, now)] : []), ...reaction];
   // The reconciles of the waiting objects may fail before they write. Or a single bad object fails, and the watch has stopped.
@@ -70,8 +74,11 @@ function looksUnseen({ assessment: { pattern, due } }: OverdueWaits): boolean {
   return pattern === "silent" && hasUnseen && !due.some(({ reason }) => reason === "WorkOverdue");
 }
 
-/** Makes the waits a remark if each object has a Warning Event, which is some controllers' only reaction to an invalid one. Not if they are `MANY`. */
-function reportedErrors(silent: SilentProgram, context: QueryContext): readonly CauseEvidence[] {
+/**
+ * Reduces the waits to a remark if each object has a Warning Event, because that's all that some controllers do about
+ * an invalid object.
+ */
+function findReportedErrors(silent: SilentProgram, context: QueryContext): readonly CauseEvidence[] {
   const { type, assessment } = silent.waiting;
   const failures = failuresInEvents(assessment.due, type, silent.workload, context);
   const [oldest] = failures.values();
@@ -82,7 +89,7 @@ function reportedErrors(silent: SilentProgram, context: QueryContext): readonly 
   return [stateEvidence("reported-error", { text, quote, next: [], isRemark: true }, context.now)];
 }
 
-function reactionTo(silent: SilentProgram, context: QueryContext): readonly CauseEvidence[] {
+function findReaction(silent: SilentProgram, context: QueryContext): readonly CauseEvidence[] {
   const { workload, pods, log, waiting } = silent;
   const { type, assessment } = waiting;
   const { now } = context;

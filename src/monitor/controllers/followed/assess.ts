@@ -12,13 +12,22 @@ import {
 import type { ProfiledType, Wait } from "../../profiles/index.ts";
 import type { WriteLoop } from "./write-loops.ts";
 
+// Rates the objects of one type that are waiting for their controller. One overdue object may simply be invalid, so
+// it's at most a warning. But if two objects have waited, and the controller has reconciled nothing in that time, it
+// has probably stopped, which can be critical. problems/severity.ts then weighs this against what's known about its
+// process.
+
 /** What the waits of one resource type say about its controller, before anything else is known about it. */
 export interface WaitAssessment {
   /** Undefined while all waits are younger than their thresholds. */
   readonly severity: Severity | undefined;
   /**
-   * How the controller treats the due objects. silent: it has reconciled nothing since. slow: it reconciles older ones. forgotten: it has
-   * reconciled newer ones. ignored: it has reconciled newer ones, and never touched these. held: something else may block them.
+   * How the controller treats the due objects:
+   * - `silent`: it has reconciled nothing since they began to wait.
+   * - `slow`: it's still reconciling older changes.
+   * - `forgotten`: it has reconciled newer changes.
+   * - `ignored`: it has reconciled newer objects, but has never touched these.
+   * - `held`: something else may be blocking them.
    */
   readonly pattern: "silent" | "slow" | "forgotten" | "ignored" | "held";
   /** The waits behind the severity, oldest first. */
@@ -38,7 +47,10 @@ export interface OverdueWaits {
 /** A second object counts towards a critical finding after this share of the threshold. */
 const SECOND_OBJECT = 0.25;
 
-/** Rates the waits of one type by age at `now`, until which no reconcile is known. Silenced objects count only if no other is due. */
+/**
+ * Rates the waits of one type by their age at `now`, the time up to which we've seen all reconciles. Silenced objects
+ * only count if no other is due.
+ */
 export function assess(waits: readonly Wait[], rules: ThresholdRules, now: number): WaitAssessment {
   const silences = new Map(waits.map((wait) => [wait, silenceOf(wait.object, noAnswer.id, now).untilMs]));
   const heard = assessAll(
@@ -83,10 +95,10 @@ function assessAll(waits: readonly Wait[], rules: ThresholdRules, now: number): 
   const severity = SEVERITIES.find((rank) => rated.some((one) => one.severity === rank));
   const due = rated.filter((one) => severity !== undefined && one.severity === severity);
   if (due.some(({ silence }) => silence !== undefined)) return { severity, pattern: "silent", due: oldestFirst(due) };
-  return { severity, pattern: patternOf(due.map(({ wait }) => wait)), due: oldestFirst(due) };
+  return { severity, pattern: classifyPattern(due.map(({ wait }) => wait)), due: oldestFirst(due) };
 }
 
-function patternOf(due: readonly Wait[]): WaitAssessment["pattern"] {
+function classifyPattern(due: readonly Wait[]): WaitAssessment["pattern"] {
   if (due.every(({ reason, isOvertaken }) => reason === "NeverReconciled" && isOvertaken)) return "ignored";
   if (due.every(({ isHeld }) => isHeld)) return "held";
   return due.every(({ isOvertaken, isHeld }) => isOvertaken || isHeld) ? "forgotten" : "slow";
@@ -97,7 +109,7 @@ function oldestFirst(rated: readonly { readonly wait: Wait }[]): readonly Wait[]
 }
 
 /** Rates a write loop by its age. It harms the API server, but nothing waits for it, so it is never critical. */
-export function severityOfLoop(
+export function rateLoop(
   { object, sinceMs }: WriteLoop,
   rules: ThresholdRules,
   now: number,

@@ -8,7 +8,7 @@ import {
   type ProfiledType,
 } from "../../profiles/index.ts";
 import { type DigestObserver, linkKey, pluralOf, type ObjectToConfirm } from "../../sources/index.ts";
-import { assess, severityOfLoop } from "./assess.ts";
+import { assess, rateLoop } from "./assess.ts";
 import { ResponseTimes, type ResponseTimesOptions } from "../delays/response-times.ts";
 import { objectText } from "./object-text.ts";
 import { Workloads } from "../process/workloads.ts";
@@ -119,7 +119,7 @@ export class FollowedObjects implements DigestObserver {
   hasPendingLoop(now: number, until: number): boolean {
     const { thresholds = [] } = this.#options;
     const loops = now < until ? this.all().flatMap((objects) => objects.loops.at(now)) : [];
-    return loops.some((loop) => severityOfLoop(loop, thresholds, now) !== severityOfLoop(loop, thresholds, until));
+    return loops.some((loop) => rateLoop(loop, thresholds, now) !== rateLoop(loop, thresholds, until));
   }
 
   notes(isSelected: (object: Digest) => boolean): readonly string[] {

@@ -1,12 +1,16 @@
 import { noAnswer } from "../../checks/index.ts";
 import { BURST_MS, type Digest, MIN_GRACE_MS, awaitedReconcile, type ProfiledType } from "../../profiles/index.ts";
 
+/** Only this many recent samples count, so the usual time follows a controller that gets faster or slower. */
 const MAX_SAMPLES = 15;
+/** This and `MAX_CONTROLLERS` bound the sets below, because their entries come from the cluster's objects. */
 const MAX_FIELDS = 20;
 const MAX_CONTROLLERS = 100;
 /** A later write of the status is a new event, and not the reaction to the last change. */
 const MAX_RESPONSE_MS = 3_600_000;
-/** The grace period of a type without a profile: while its usual time is unknown, at least, and at most. */
+/**
+ * The grace period for a type without a profile: its value while the usual time is unknown, and its limits afterward.
+ */
 const GRACE_MS = { unknown: 8 * 60_000, min: MIN_GRACE_MS, max: 30 * 60_000 };
 /** A reaction may take this many times as long as usual. */
 const MARGIN = 3;
@@ -25,7 +29,16 @@ interface ListedReconcile {
   readonly tookMs: number;
 }
 
-/** Learns from the objects of one type how their controller shows a reaction and how long it usually takes, which sets its grace period. */
+/**
+ * Learns from one type's objects how their controller shows that it has reacted, and how long that usually takes.
+ *
+ * Suppose that an operator without a profile needs four minutes to update `observedGeneration`, because it provisions a
+ * database first. That mustn't look like a stopped controller. So its objects get a grace period of three times the
+ * usual time, before the threshold even starts.
+ *
+ * Samples come from reactions that a watch delivers, and from the managedFields of listed objects, which are less
+ * reliable. Newer samples push out older ones. The boolean facts below never turn false again.
+ */
 export class ResponseStats {
   /** Some object has an observed generation or a handled spec. */
   acknowledges = false;
@@ -78,7 +91,10 @@ export class ResponseStats {
     if (this.activeControllers.size < MAX_CONTROLLERS) this.activeControllers.add(namedController);
   }
 
-  /** Timers and later events move the time of a write, so one long time proves nothing. */
+  /**
+   * Takes a sample from a listed object. Timers and later events move the time of the last write, so a single long time
+   * proves nothing.
+   */
   #addListed(object: Digest): void {
     const tookMs = responseTime(object);
     if (this.#writesStatusLast) return tookMs <= PROMPT_MS ? this.#addSample(tookMs) : undefined;
@@ -89,8 +105,9 @@ export class ResponseStats {
   }
 
   /**
-   * Records the time of a reaction. Ignores one that ends a finding, or one outage would delay the report of the next. Also ignores a slow
-   * one that `wasQueued` (other changes of that time were reconciled while it waited), or a backlog would extend its own grace period.
+   * Records how long a reaction took. It ignores one that was late enough for a finding, because one outage would
+   * otherwise delay the report of the next. It also ignores a slow one that `wasQueued` behind other changes from the
+   * same time, because a backlog would otherwise extend its own grace period.
    */
   addReconcile(tookMs: number, wasQueued = false): void {
     if (wasQueued && tookMs > PROMPT_MS) return;
@@ -109,14 +126,20 @@ export class ResponseStats {
     if (this.#samples.push(tookMs) > MAX_SAMPLES) this.#samples.shift();
   }
 
-  /** The usual time of a reaction, if any: the lower median, or with `#writesStatusLast` the shortest, so one slow handler excuses no others. */
+  /**
+   * How long a reaction usually takes, if we know. That's the lower median. For a controller that writes only after its
+   * work, it's the shortest time, so that one slow handler doesn't excuse the others.
+   */
   get usualMs(): number | undefined {
-    const samples = [...this.#provenByList(), ...this.#samples].slice(-MAX_SAMPLES);
+    const samples = [...this.#selectListedSamples(), ...this.#samples].slice(-MAX_SAMPLES);
     return this.#writesStatusLast && samples.length > 0 ? Math.min(...samples) : lowerMedian(samples);
   }
 
-  /** Returns the samples from listed objects. A long time counts only if most show it, after changes on separate occasions. */
-  #provenByList(): readonly number[] {
+  /**
+   * Returns the samples from listed objects that we can trust. A long time only counts if most objects show it, and
+   * they weren't all changed or written in one burst.
+   */
+  #selectListedSamples(): readonly number[] {
     const median = lowerMedian(this.#listed.map(({ tookMs }) => tookMs)) ?? 0;
     const alike = this.#listed.filter(({ tookMs }) => tookMs <= ALIKE * median && median <= ALIKE * tookMs);
     const times = alike.map(({ changedAt }) => changedAt);
@@ -143,7 +166,10 @@ export class ResponseStats {
     return this.#writesStatusLast && this.usualMs === undefined && silentMs < GRACE_MS.max;
   }
 
-  /** How long a reaction may take before the threshold starts. A profile names what its controller writes at once. */
+  /**
+   * How long a reaction may take before the threshold starts. That's normally 0 with a profile, which names a field
+   * that the controller writes at once.
+   */
   get graceMs(): number {
     const { usualMs } = this;
     const learnedMs = Math.min(GRACE_MS.max, MARGIN * (usualMs ?? 0));

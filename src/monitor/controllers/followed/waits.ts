@@ -51,17 +51,25 @@ interface TrackedObject extends ObjectHistory {
 }
 
 const NONE: readonly OpenChange[] = [];
-/** Later changes of an object wait as one. */
+/** The most open changes that we track per object. Any further ones are covered by the last. */
 const MAX_CHANGES = 8;
 const NEVER = Number.NEGATIVE_INFINITY;
 
 /**
- * Follows the objects of one type that one controller is responsible for: which of them wait, and what the controller has reconciled. Times
- * are wall time in milliseconds. Only a reaction to a change counts: a write may come from a timer while the watch is dead.
+ * Follows the objects of one type that one controller is responsible for: which of them are waiting, and what the
+ * controller has reconciled.
+ *
+ * Suppose that a user edits a Deployment, so that its generation becomes 5. That opens a change, and the object waits.
+ * When `observedGeneration` reaches 5, the change is closed, and we've learned that the controller and its watch work.
+ * A write that doesn't react to a change proves less, because it may come from a timer while the watch is dead.
+ *
+ * An object's open changes end when it no longer needs a reconcile, is paused, or is removed. The times of the
+ * controller's last activity never expire. profiles/rules/ decides which open changes count as waits. All times are
+ * wall time in milliseconds.
  */
 export class Waits {
   readonly type: ProfiledType;
-  /** When a reconcile, and a run, was last seen to happen. */
+  /** When we last saw a reconcile happen, and when we last saw a periodic run. */
   lastReconcileAt: number = NEVER;
   lastRunAt: number = NEVER;
   /** The latest reconcile or run, including those that listed objects show. */
@@ -77,7 +85,10 @@ export class Waits {
   readonly stats: ResponseStats;
   /** The objects whose conditions quote a refusal of the API server, by UID. */
   readonly refused: Map<string, Digest> = new Map();
-  /** Since when each object has reported an error, by UID. A retry may renew each time in the object. */
+  /**
+   * Since when each object has been reporting an error, by UID. We keep our own time, because each retry may renew the
+   * times in the object.
+   */
   readonly failingSince: Map<string, number> = new Map();
   readonly #listener: WaitsListener;
   readonly #surroundings: WaitsContext;
@@ -139,7 +150,10 @@ export class Waits {
     else entry.changes = NONE;
   }
 
-  /** Forgets an object, which may count as a reaction. Without `last`, its final state is unknown. */
+  /**
+   * Forgets an object. Its removal counts as a reaction if it was waiting for its deletion, or has left the profile's
+   * field selector. Without `last`, its final state is unknown.
+   */
   remove(uid: string, last: Digest | undefined, observation: ObjectArrival): void {
     const entry = this.#entries.get(uid);
     this.#entries.delete(uid);
@@ -204,6 +218,7 @@ export class Waits {
     if (work?.name !== old.work?.name || Boolean(request) !== Boolean(old.request)) entry.changedAt = at;
   }
 
+  /** Closes the object's oldest `count` changes, and records how long the controller took. */
   #markHandled(entry: TrackedObject, count: number, { at, isLive }: ObjectArrival): void {
     const handled = entry.changes.slice(0, count);
     const [first] = handled;
@@ -225,10 +240,10 @@ export class Waits {
 
   #noteRun(entry: TrackedObject, { run: before, wanted }: Digest, isScheduled: boolean, at: number): void {
     const { run, wanted: wantedNow } = entry.object;
-    // Only a user has changed the interval.
+    // The due time moved without a run, for example because a user changed the interval.
     if (wanted !== wantedNow || (run?.lastAt !== undefined && run.lastAt === before?.lastAt)) return;
     const provenUntil = (before?.lastAt ?? NEVER) + entry.skewMs;
-    entry.skewMs = skewOf(run, at);
+    entry.skewMs = measureSkew(run, at);
     if (!before || !run) return;
     this.lastRunAt = this.lastTraceAt = at;
     if (this.type.profile.schedule?.provesWatch) this.#reconciledUpTo = Math.max(this.#reconciledUpTo, provenUntil);
@@ -236,7 +251,10 @@ export class Waits {
     if (isScheduled) this.#listener.onRun(before, Math.max(0, (run.lastAt ?? at) - before.dueAt));
   }
 
-  /** Infers past reactions from a listed object. A periodic run proves no watch: with a dead one, it may be the last of its object. */
+  /**
+   * Infers past reactions from a listed object. Its last periodic run doesn't prove that the watch works, because a
+   * controller with a dead watch may still have made that one run.
+   */
   #inferPastReconciles(object: Digest, need: AwaitedReconcile | undefined): void {
     const changedAt =
       need || object.state !== "active" ? NEVER : (reconciledChangeAt(object, this.#isKnownProgram) ?? NEVER);
@@ -272,8 +290,11 @@ function isReaction(object: Digest, old: Digest): boolean {
   );
 }
 
-/** Returns how far the controller's time of a run is behind. A run that a watch delivers has just happened, whatever that time says. */
-function skewOf(run: ScheduledRun | undefined, at: number): number {
+/**
+ * Returns how far the controller's timestamp for a run is behind our clock. If a watch delivers a run, it has just
+ * happened, whatever its timestamp says.
+ */
+function measureSkew(run: ScheduledRun | undefined, at: number): number {
   const behindMs = at - (run?.lastAt ?? at);
   return behindMs > 2 * PRECISION_MS ? behindMs : 0;
 }

@@ -16,9 +16,12 @@ export interface WriteLoop {
 
 /** Writes are counted in windows of this length, so a loop shows after this time. */
 export const LOOP_WINDOW_MS = 10_000;
-/** The writes per window that make a loop. Retries, timers and Leases write less often. One per second may miss the end of a window. */
+/**
+ * How many writes per window make a loop. Retries, timers and Leases write less often. It's 9 and not 10, because one
+ * write per second may just miss the end of a window.
+ */
 const MIN_WRITES = 9;
-/** A manager that wrote in fewer seconds of a window is a bystander. */
+/** A field manager that wrote in fewer distinct seconds of a window is a bystander, and isn't named. */
 const MIN_SECONDS = 3;
 
 interface WriteWindow {
@@ -34,7 +37,14 @@ interface WriteWindow {
   readonly loop: WriteLoop | undefined;
 }
 
-/** Finds the objects of one type that are rewritten in a loop. Knows only those that were written in the last two windows. */
+/**
+ * Finds the objects of one type that are being rewritten in a loop.
+ *
+ * Suppose that two operators keep resetting each other's value for one field. We count each object's updates in
+ * ten-second windows, and a full window with about one per second is a loop. Its managedFields show who's writing. A
+ * loop ends with the first window that has fewer writes, and an object is forgotten two windows after its last one
+ * began.
+ */
 export class WriteLoops {
   /** By UID, in the order of their starts. */
   readonly #windows: Map<string, WriteWindow> = new Map();
@@ -49,7 +59,7 @@ export class WriteLoops {
     if (object.progress !== old.progress && object.wanted === old.wanted) return;
     let window = this.#windows.get(uid);
     if (!window || at - window.startedAt >= LOOP_WINDOW_MS) {
-      const loop = window && loopOf(window);
+      const loop = window && detectLoop(window);
       const firstWrittenAt = writtenAt(object);
       window = { object, startedAt: at, firstWrittenAt, writes: 0, spec: new Map(), other: new Map(), loop };
       this.#windows.delete(uid);
@@ -69,7 +79,7 @@ export class WriteLoops {
     return [...this.#windows.values()].flatMap((window) => {
       const ageMs = now - window.startedAt;
       if (ageMs >= 2 * LOOP_WINDOW_MS) return [];
-      return (ageMs < LOOP_WINDOW_MS ? window.loop : loopOf(window)) ?? [];
+      return (ageMs < LOOP_WINDOW_MS ? window.loop : detectLoop(window)) ?? [];
     });
   }
 }
@@ -85,14 +95,17 @@ function writtenAt({ specWrite, otherWrite }: Digest): number | undefined {
   return times.length > 0 ? Math.max(...times) : undefined;
 }
 
-/** Returns the time in which the writes of a window were made. A watch that catches up delivers those of a longer time at once. */
+/**
+ * Returns how long it took to make a window's writes. That can exceed the window, because a watch that catches up
+ * delivers old writes all at once.
+ */
 function writingMs({ object, firstWrittenAt }: WriteWindow): number {
   const lastWrittenAt = writtenAt(object);
   if (firstWrittenAt === undefined || lastWrittenAt === undefined) return LOOP_WINDOW_MS;
   return Math.max(LOOP_WINDOW_MS, lastWrittenAt - firstWrittenAt);
 }
 
-function loopOf(window: WriteWindow): WriteLoop | undefined {
+function detectLoop(window: WriteWindow): WriteLoop | undefined {
   const { object, startedAt, writes, spec, other, loop } = window;
   if (writes < MIN_WRITES * (writingMs(window) / LOOP_WINDOW_MS)) return undefined;
   // A controller that reacts to a loop of the spec is not part of it.

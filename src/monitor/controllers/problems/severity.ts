@@ -11,6 +11,11 @@ import type { QueryContext, ControllerRow, ControllerObjects } from "../row.ts";
 import { withShownName } from "../shown-name.ts";
 import { workloadView } from "../views.ts";
 
+// Decides how severe it is that objects are waiting for a controller. Suppose that three Widgets have been waiting for
+// an hour. If their operator's Deployment has no ready pod, that's critical. If someone scaled it to zero, it's only
+// information. If nothing shows that the operator was ever installed, they may just be leftovers. So we look at the
+// process first, and at the objects only if that doesn't decide.
+
 /** The waits of one type, with the controller that should reconcile them. */
 export interface WaitsOfType {
   readonly objects: ControllerObjects;
@@ -43,7 +48,10 @@ export function isUninstalled(
 
 const ABOUT_OBJECTS = { cause: null, remark: "", isOwnFault: false } as const;
 
-/** Rates overdue waits. Critical needs a dead process with work to do, or several unreconciled objects of a type that is known to show reconciles. */
+/**
+ * Rates overdue waits. They're only critical if a process that has work to do is down, or if several objects are
+ * waiting and we know how their type shows a reconcile.
+ */
 export function rateWaits(given: WaitsOfType, context: QueryContext): WaitRating {
   const { objects, row, assessment } = given;
   const { type } = objects.waits;
@@ -53,6 +61,7 @@ export function rateWaits(given: WaitsOfType, context: QueryContext): WaitRating
   return { ...diagnosis, severity: atMost(limit, assessment.severity), isOwnFault: true, ...rest };
 }
 
+/** A rating with `limit` as the highest severity that the evidence supports. */
 type CappedRating = Partial<WaitRating> & { readonly limit: Severity };
 
 /** Rates by the state of the controller's process, or of one that it depends on. Undefined if neither decides. */
@@ -73,7 +82,7 @@ function rateByProcess(
   if (!hasWork) return undefined;
   // A program in a crash loop is down, even while its pod is ready between two crashes.
   const stoppedAt = process.stoppedAt ?? podsOf(process, context.details, context.now).loopsSince;
-  const pages = severityOfStop(process, context, stoppedAt) !== undefined;
+  const pages = rateStop(process, context, stoppedAt) !== undefined;
   return pages ? { limit: "critical", severity: "critical" } : undefined;
 }
 
@@ -83,10 +92,11 @@ function rateByObjects(given: WaitsOfType, { remark }: ProcessDiagnosis, context
   const { reactsAtOnce, isRequested } = objects.waits.type.policy;
   // Without a profile, one object may be one that its controller cannot handle.
   const isAboutObjects = (pattern !== "silent" && pattern !== "slow") || (!reactsAtOnce && due.length === 1);
-  const presence = presenceOf(objects, row.process, context.recentFrom);
+  const presence = judgePresence(objects, row.process, context.recentFrom);
   // A deletion that hangs is a problem even if its controller is gone.
   const isDeletion = due.every(({ reason }) => reason === "DeletionWaiting");
-  // Users do not change the leftovers of an uninstalled controller.
+  // Users don't change the leftovers of an uninstalled controller, so a recent change means that someone expects it to
+  // run.
   const matters = isRequested
     ? isAboutObjects && (isDeletion || pattern !== "held")
     : isDeletion || due.some(({ sinceMs }) => sinceMs >= context.recentFrom);
@@ -96,8 +106,8 @@ function rateByObjects(given: WaitsOfType, { remark }: ProcessDiagnosis, context
   return { limit: "warning", remark: remark || ", and no lease or Deployment shows whether it should be running" };
 }
 
-/** Whether the controller is installed. */
-function presenceOf(
+/** Judges how sure we are that the controller is installed. */
+function judgePresence(
   { waits }: ControllerObjects,
   { state }: ControllerProcess,
   recentFrom: number,
@@ -137,7 +147,7 @@ export function missingAcknowledgement({ kind, profile }: ProfiledType): string 
 }
 
 /** Returns the severity of a stopped process, whether or not anything waits. Undefined until its threshold. */
-export function severityOfStop(
+export function rateStop(
   process: ControllerProcess,
   { now, thresholds }: QueryContext,
   stoppedAt: number | undefined = process.stoppedAt,

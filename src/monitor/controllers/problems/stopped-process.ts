@@ -4,12 +4,12 @@ import { causeOfController, rfc3339 } from "../../findings/index.ts";
 import { describeStop, diagnose, objectsOf } from "../process/diagnosis.ts";
 import type { ControllerProcess } from "../process/processes.ts";
 import { type ControllerProblem, silencedUntil } from "./problem.ts";
-import { severityOfStop } from "./severity.ts";
+import { rateStop } from "./severity.ts";
 import type { QueryContext } from "../row.ts";
 
 /** Returns the problem of a controller without a leader or a ready pod, once that has reached its threshold, even if nothing waits. */
 export function stopProblem(process: ControllerProcess, context: QueryContext): ControllerProblem | undefined {
-  const severity = severityOfStop(process, context);
+  const severity = rateStop(process, context);
   const { stoppedAt, leaseFinding, state } = process;
   if (severity === undefined || stoppedAt === undefined) return undefined;
   const { cause, next } = diagnose(process, undefined);

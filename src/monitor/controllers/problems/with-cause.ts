@@ -3,7 +3,7 @@ import { omitUndefined, oneLine } from "../../../runtime/base/index.ts";
 import { noAnswer } from "../../checks/index.ts";
 import type { QuotedLogLine } from "../../findings/index.ts";
 import { explainCause } from "../causes/cause.ts";
-import { causesOf, type CauseEvidence, problemScope } from "../causes/evidence.ts";
+import { selectCauses, type CauseEvidence, problemScope } from "../causes/evidence.ts";
 import type { CauseText } from "../causes/cause-text.ts";
 import { logStep } from "../causes/pods.ts";
 import type { ProgramFacts } from "../causes/program.ts";
@@ -33,7 +33,7 @@ export function withCause(
     problem.waiting?.assessment.due ?? [],
     program.byType,
   );
-  const fitting = causesOf(trouble, all);
+  const fitting = selectCauses(trouble, all);
   const [cause] = fitting;
   if (!cause) return { problem: withLogStep(problem, program) };
   const { line, ...explanation } = explainCause(cause, fitting, program.process);

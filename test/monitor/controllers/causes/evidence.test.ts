@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { explainCause, isSameRefusal } from "../../../../src/monitor/controllers/causes/cause.ts";
 import {
   type CauseEvidence,
-  causesOf,
+  selectCauses,
   problemScope,
   rankEvidence,
 } from "../../../../src/monitor/controllers/causes/evidence.ts";
@@ -80,7 +80,7 @@ describe("if all objects of a type wait, and got their last status 20m ago", () 
     ["an error of the program from 3s before that", true, evidence({ ...older, about: "program" })],
     ["a refusal from 3s before that", true, refused(denial(), older)],
   ])("%s may be the cause: %s", (_, expected, one) => {
-    expect(causesOf(scope, [one])).toEqual(expected ? [one] : []);
+    expect(selectCauses(scope, [one])).toEqual(expected ? [one] : []);
   });
 });
 
@@ -113,7 +113,7 @@ describe("for objects that have waited since 10m, after a reconcile 20m ago", ()
     ],
     ["an error of another object that may be older", false, evidence({ about: ["shop/z"], mayBeOlder: true })],
   ])("%s may be the cause: %s", (_, expected, one) => {
-    expect(causesOf(scope, [one])).toEqual(expected ? [one] : []);
+    expect(selectCauses(scope, [one])).toEqual(expected ? [one] : []);
   });
 
   const named = { kind: "failed-reconcile", about: ["shop/a"], line: LINE };
@@ -131,7 +131,7 @@ describe("for objects that have waited since 10m, after a reconcile 20m ago", ()
     ["a current state is not outranked", named, { firstAt: undefined }, ["failing-client", "failed-reconcile"]],
     ["evidence without a line is not outranked", named, { line: undefined }, ["failing-client", "failed-reconcile"]],
   ])("%s", (_, one, other, kinds) => {
-    expect(kindsOf(causesOf(scope, [evidence(one), evidence({ line: LINE, ...other })]))).toEqual(kinds);
+    expect(kindsOf(selectCauses(scope, [evidence(one), evidence({ line: LINE, ...other })]))).toEqual(kinds);
   });
 });
 

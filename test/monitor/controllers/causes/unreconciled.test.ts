@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import type { CauseEvidence } from "../../../../src/monitor/controllers/causes/evidence.ts";
 import { otherNamespace } from "../../../../src/monitor/controllers/causes/other-namespace.ts";
-import { evidenceOfNoAnswer } from "../../../../src/monitor/controllers/causes/unreconciled.ts";
+import { explainNoAnswer } from "../../../../src/monitor/controllers/causes/unreconciled.ts";
 import { whyLogIsUnread } from "../../../../src/monitor/controllers/causes/ruled-out.ts";
 import type { OverdueWaits } from "../../../../src/monitor/controllers/followed/assess.ts";
 import type { Wait } from "../../../../src/monitor/profiles/index.ts";
@@ -53,7 +53,7 @@ function evidenceOf({
 }: Scene): readonly CauseEvidence[] {
   const waiting = { type: { ...WIDGETS, ...type }, assessment: { pattern, due } } as OverdueWaits;
   const details = detailsOf({ events: events.map(warning) });
-  return evidenceOfNoAnswer(waiting, factsOf({ waits: due, ...program }), contextOf({ details, ...context }));
+  return explainNoAnswer(waiting, factsOf({ waits: due, ...program }), contextOf({ details, ...context }));
 }
 
 const limitedTo = (scope: object): object => processOf({ workload: workload({ workload: { scope } }) });
