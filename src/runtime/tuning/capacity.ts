@@ -1,6 +1,10 @@
-// Fits real work and the capacity to each other: with more workers, with longer intervals or with another sync period.
+// Makes the capacity and the real work fit, with more workers, longer intervals or another sync period.
+//
+// Suppose that the work needs 40 workers, and there are two. Normally we recommend more, but only 17 for now if the
+// controller is overloaded and more have never been tried. If an earlier increase didn't help, or the calls would
+// exceed the user's budget, we recommend less work instead.
 import { callsOf, findCallRate, findOverspending } from "./calls.ts";
-import { type Demand, demandOf, type Need, needOf } from "./demand.ts";
+import { type Demand, estimateDemand, type Need, estimateNeed } from "./demand.ts";
 import { planIntervals } from "./interval-plan.ts";
 import { isOf } from "./ledger.ts";
 import type { Limit } from "./limit.ts";
@@ -16,26 +20,26 @@ export function planPeriod({ period }: Situation): Plan {
 }
 
 /** `need` defaults to what the steady load requires. */
-export function planCapacity(situation: Situation, need: Need | undefined = needOf(situation)): Plan {
+export function planCapacity(situation: Situation, need: Need | undefined = estimateNeed(situation)): Plan {
   const { measurement, period, values, largest, workers } = situation;
   const qps = period && !period.range ? demandAt(period.values, period.seconds).qps : undefined;
   const sizing = need && sizeWorkers(situation, need, qps);
-  const demand = demandOf(situation, values.syncPeriodSeconds);
-  if (exceedsBudget(situation)) return lessWork("call-budget", situation, demand, sizing);
+  const demand = estimateDemand(situation, values.syncPeriodSeconds);
+  if (exceedsBudget(situation)) return planLessWork("call-budget", situation, demand, sizing);
   if (!sizing) return planPeriod(situation);
   const periodSeconds = periodWith(sizing, situation);
   if (qps !== undefined) return { remedy: "add-workers", limit: "rate-limiter", sizing, qps, periodSeconds };
-  if (measurement.workerIncrease?.hasHelped === false) return lessWork("external", situation, demand);
-  if (sizing.bound === "budget" && sizing.workers === workers) return lessWork("call-budget", situation, demand);
+  if (measurement.workerIncrease?.hasHelped === false) return planLessWork("external", situation, demand);
+  if (sizing.bound === "budget" && sizing.workers === workers) return planLessWork("call-budget", situation, demand);
   const intervals = planIntervals(situation, demand, workers);
-  if (intervals && !period && isOf(largest, "resyncs")) return lessWork("period", situation, demand);
+  if (intervals && !period && isOf(largest, "resyncs")) return planLessWork("period", situation, demand);
   return { remedy: "add-workers", limit: "workers", sizing, periodSeconds, intervals };
 }
 
 /** A period that is rated already takes the budget into account, so a longer one is the remedy for the calls that are measured. */
 function exceedsBudget(situation: Situation): boolean {
   const { period, values, measurement } = situation;
-  const advised = demandOf(situation, period?.range ? period.seconds : values.syncPeriodSeconds);
+  const advised = estimateDemand(situation, period?.range ? period.seconds : values.syncPeriodSeconds);
   if (advised && callsOf(advised.periodic, values) > (values.callBudgetPerSecond ?? Infinity)) return true;
   const getsLonger = period?.range !== undefined && period.seconds > (period.today ?? Infinity);
   return measurement.load !== undefined && !getsLonger && findOverspending(situation) === "average";
@@ -47,8 +51,8 @@ function periodWith({ bound }: Sizing, { period }: Situation): number | undefine
   return isNew && bound === undefined ? period.seconds : undefined;
 }
 
-/** Longer intervals, and also the workers of `sizing` if changes alone need them. */
-function lessWork(limit: Limit, situation: Situation, demand: Demand | undefined, sizing?: Sizing): Plan {
+/** Plans longer intervals. If those alone aren't enough, it also includes the workers from `sizing`. */
+function planLessWork(limit: Limit, situation: Situation, demand: Demand | undefined, sizing?: Sizing): Plan {
   const alone = planIntervals(situation, demand, situation.workers);
   const intervals = alone ?? (sizing && planIntervals(situation, demand, sizing.workers));
   if (!intervals) return { remedy: "raise-limit", limit };
@@ -56,7 +60,10 @@ function lessWork(limit: Limit, situation: Situation, demand: Demand | undefined
   return { remedy: "lengthen-interval", limit, intervals, periodSeconds, sizing: alone ? undefined : sizing };
 }
 
-/** Until more workers are known to help, a step multiplies them by this, or adds this many, whichever is more. */
+/**
+ * Until more workers are known to help, one step may multiply them by `STEP_FACTOR` or add `STEP_WORKERS`, whichever
+ * gives more.
+ */
 const STEP_FACTOR = 5;
 const STEP_WORKERS = 15;
 
@@ -67,7 +74,7 @@ export function sizeWorkers(situation: Situation, need: Need, qps?: number): Siz
   const isUntried = need.basis === "wait" || (measurement.pressure?.isOverloaded && !measurement.workerIncrease);
   const step = isUntried ? Math.max(STEP_FACTOR * today, today + STEP_WORKERS) : Infinity;
   const bounds = [
-    mostWorkersOf(situation),
+    findWorkerLimit(situation),
     { count: step, bound: "step" as const },
     { count: affordableWorkers(situation, need), bound: "budget" as const },
   ];
@@ -88,7 +95,7 @@ function affordableWorkers(situation: Situation, { basis }: Need): number {
 }
 
 /** An object is reconciled by one worker at a time, so workers beyond the number of objects would stay idle. */
-export function mostWorkersOf(situation: Situation): { count: number; bound: "objects" | "setting" } {
+export function findWorkerLimit(situation: Situation): { count: number; bound: "objects" | "setting" } {
   const { measurement, values, settings, workers } = situation;
   const { pressure, exportedObjects, workerIncrease } = measurement;
   const known = values.objects ?? exportedObjects;

@@ -1,4 +1,6 @@
-// What to check before changing anything, because it could make the verdict or the setting wrong.
+// Lists what to check before changing anything, because it could make the advice wrong. For example, plain
+// controller-runtime metrics can't tell real changes from a write loop, and adding workers to a loop only makes it
+// write faster.
 import { pluralize, roundedDuration } from "../base/index.ts";
 import { isOf, sumOf } from "./ledger.ts";
 import { amount } from "./limit.ts";
@@ -7,14 +9,14 @@ import type { Plan } from "./remedy.ts";
 import type { Situation } from "./situation.ts";
 import { findMissedWait } from "./wait.ts";
 
-export function checksOf(situation: Situation, plan: Plan): readonly string[] {
+export function listChecks(situation: Situation, plan: Plan): readonly string[] {
   const { remedy, limit, waste, sizing } = plan;
   const { loopingObjects } = situation.measurement;
   const instead = sizing
     ? `it needs about ${pluralize(sizing.workers, "worker")} instead`
     : "add workers instead, but only if objects keep waiting";
   return [
-    hiddenCause(situation, plan),
+    describeHiddenCause(situation, plan),
     unclearChanges(situation, plan),
     sizing?.basis === "wait" &&
       isOf(situation.largest, "events") &&
@@ -41,7 +43,10 @@ function addsCapacity({ remedy, qps }: Plan): boolean {
   return remedy === "add-workers" || qps !== undefined;
 }
 
-/** Changes that even a library can't vouch for. */
+/**
+ * Warns about changes to core types. Most of those have no generation, so even our library can't tell whether an update
+ * matters.
+ */
 function unclearChanges({ largest }: Situation, plan: Plan): string | false {
   return (
     isOf(largest, "changes") &&
@@ -76,7 +81,7 @@ function isSteady(situation: Situation, { sizing }: Plan): boolean {
 const WATCH = 'run "kubectl get TYPE -A --watch-only"';
 
 /** Useless work and real changes look alike unless a library tells them apart, and more capacity makes useless work worse. */
-export function hiddenCause(situation: Situation, plan: Plan): string | false {
+export function describeHiddenCause(situation: Situation, plan: Plan): string | false {
   const { measurement, largest } = situation;
   const { pressure, loopingObjects } = measurement;
   if (!pressure || !isSteady(situation, plan) || !largest?.causes.includes("changes") || largest.name !== null)
@@ -87,7 +92,8 @@ export function hiddenCause(situation: Situation, plan: Plan): string | false {
   const start = `Without ${lacking}, real changes look just like`;
   const loop = `${start} a hot loop, in which the controller's own writes trigger it. To tell them apart, ${WATCH}. If objects keep being updated while nobody edits them, skip unchanged writes`;
   if (!addsCapacity(plan)) {
-    // Leader election alone writes every two seconds.
+    // Leader election alone writes every two seconds, which would look like a loop in a controller that rarely
+    // reconciles.
     const isSuspect = plan.remedy === null && writes >= 0.8 && pressure.reconcilesPerSecond >= 0.75;
     return isSuspect && `Nearly every reconcile writes. ${loop}.`;
   }

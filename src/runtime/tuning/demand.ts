@@ -1,4 +1,8 @@
-// The work that a controller is asked to do, which a full queue hides: what comes back at an interval, and the rest.
+// Estimates how much work a controller is asked to do, which a full queue hides.
+//
+// Suppose that 1,000 objects each requeue after 10 s, and a reconcile takes 1 s. That needs about 90 workers. With two,
+// the metrics only show that both are busy, because a key that's already waiting can't be added again. So we rebuild
+// the demand from what comes back at an interval (requeues and resyncs), plus the rest (changes and retries).
 import type { Measurement, Values } from "./inputs.ts";
 import { isOf, sumOf } from "./ledger.ts";
 import type { Pressure } from "./limit.ts";
@@ -26,7 +30,7 @@ export interface Demand {
 }
 
 export function workersFor({ cause, objects, reconcileSeconds, seconds }: Periodic): number {
-  // A requeue begins when its reconcile has ended.
+  // A requeue's delay only starts when its reconcile has ended.
   return (objects * reconcileSeconds) / (cause === "requeues" ? seconds + reconcileSeconds : seconds);
 }
 
@@ -34,20 +38,20 @@ export function busyWorkersOf({ periodic, otherWorkers }: Demand): number {
   return otherWorkers + sumOf(periodic, workersFor);
 }
 
-/** Early averages count only while keys wait. */
+/** Returns the pressure if we can rely on it. Averages from just after a start only count while keys are waiting. */
 function usablePressure({ pressure }: Measurement): Pressure | undefined {
   return pressure?.isSettled || pressure?.now?.isBehind ? pressure : undefined;
 }
 
 /**
- * Undefined unless it is known how many objects requeue, or resyncs are the largest cause. A given interval beats exported ones, and
- * those beat an inferred one.
+ * Returns the demand, or undefined unless we know how many objects requeue, or resyncs are the largest cause. An
+ * interval from a flag overrides exported ones, which override an inferred one.
  */
-export function demandOf(situation: Situation, periodSeconds: number | undefined): Demand | undefined {
+export function estimateDemand(situation: Situation, periodSeconds: number | undefined): Demand | undefined {
   const { measurement, values, inputs, period } = situation;
   const pressure = usablePressure(measurement);
-  const requeues = requeuesOf(situation, pressure);
-  const resyncs = resyncsOf(situation, periodSeconds);
+  const requeues = estimateRequeues(situation, pressure);
+  const resyncs = estimateResyncs(situation, periodSeconds);
   if (requeues.length === 0 && (period || resyncs.length === 0 || !resyncsDominate(situation))) return undefined;
   const isPlanned = inputs.changesPerSecond?.source === "flag";
   return {
@@ -61,7 +65,7 @@ export function demandOf(situation: Situation, periodSeconds: number | undefined
 
 /** The requeues and resyncs that are known, however little they cost. */
 export function periodicWork(situation: Situation, periodSeconds: number | undefined): readonly Periodic[] {
-  return [...requeuesOf(situation, usablePressure(situation.measurement)), ...resyncsOf(situation, periodSeconds)];
+  return [...estimateRequeues(situation, usablePressure(situation.measurement)), ...estimateResyncs(situation, periodSeconds)];
 }
 
 /** With fewer reconciles, one slow object sets the mean duration for all. */
@@ -71,7 +75,7 @@ function resyncsDominate({ largest, ledger }: Situation): boolean {
   return isOf(largest, "resyncs") && (largest?.reconcilesPerSecond ?? 0) * ledger.seconds >= MIN_RESYNCS;
 }
 
-function requeuesOf(
+function estimateRequeues(
   { measurement, inputs, values, settings }: Situation,
   pressure: Pressure | undefined,
 ): readonly Periodic[] {
@@ -85,15 +89,18 @@ function requeuesOf(
   return common.length === 0 && pressure ? steadyRequeue(measurement, values, pressure) : common;
 }
 
-/** Prices the calls of a controller that keeps up, whose rate of requeues and interval give the number of objects. */
+/**
+ * Estimates the requeues of a controller that keeps up, in order to price their calls. Its requeue rate and interval
+ * give the number of objects.
+ */
 function steadyRequeue({ calls }: Measurement, values: Partial<Values>, pressure: Pressure): readonly Periodic[] {
   const { objects, requeueAfterSeconds: seconds, callsPerReconcile } = values;
   const isPriced = calls?.cloud !== undefined || callsPerReconcile !== undefined;
   if (!isPriced || !seconds || pressure.isOverloaded || pressure.requeueShare < MIN_REQUEUE_SHARE) return [];
-  return requeueOfQueue({ ...pressure, firstList: pressure.mostObjects }, objects, seconds);
+  return inferRequeue({ ...pressure, firstList: pressure.mostObjects }, objects, seconds);
 }
 
-function resyncsOf({ values, measurement, ledger }: Situation, seconds: number | undefined): readonly Periodic[] {
+function estimateResyncs({ values, measurement, ledger }: Situation, seconds: number | undefined): readonly Periodic[] {
   const measured = measurement.counted?.work.find(({ cause }) => cause === "resyncs");
   const listed = ledger.entries.find((entry) => isOf(entry, "resyncs"));
   const usualSeconds = measured?.reconcileSeconds ?? (listed && listed.busyWorkers / listed.reconcilesPerSecond);
@@ -111,10 +118,11 @@ function otherWorkersOf({ counted }: Measurement, { busyWorkers, requeueShare }:
 }
 
 /**
- * The keys that stay queued, as at a low priority. A wait is measured only when it ends, and the keys that get their turn fill
- * rate × wait places of the queue. Undefined if they explain at least half of it.
+ * Estimates how many keys never get their turn, for example because of a low priority. A wait is only measured when it
+ * ends, so such keys don't show in the wait time. The keys that do get their turn account for rate × wait places in the
+ * queue, and the rest are starved. Returns undefined if the measured waits explain at least half of the queue.
  */
-export function starvedKeysOf({ pressure, counted }: Measurement): number | undefined {
+export function countStarvedKeys({ pressure, counted }: Measurement): number | undefined {
   const queueWaitSeconds = counted?.queueWaitSeconds;
   if (!pressure || queueWaitSeconds === undefined) return undefined;
   const { depth, leastDepth, reconcilesPerSecond, addsPerSecond } = pressure;
@@ -139,7 +147,7 @@ function exportedRequeues(
   const counted = sumOf(work, ({ interval }) => interval?.objects ?? 0);
   // An object that waits for its interval is counted, but is not in the queue.
   const resting = sumOf(work, (one) => one.reconcilesPerSecond * (one.interval?.seconds ?? 0));
-  const starved = Math.min(starvedKeysOf(measurement) ?? 0, depth - counted + resting);
+  const starved = Math.min(countStarvedKeys(measurement) ?? 0, depth - counted + resting);
   // Objects of the first list that have never had their turn will requeue too.
   const unreached = isOverloaded ? requeueShare * Math.max(0, depth - counted, starved) : 0;
   const planned = exportedObjects && inputs.objects?.source === "flag" ? inputs.objects.value / exportedObjects : 1;
@@ -164,7 +172,7 @@ function exportedRequeues(
   });
 }
 
-/** With fewer requests, requeues are not what overloads a controller. */
+/** If a smaller share of reconciles requests a requeue, requeues aren't what overloads the controller. */
 const MIN_REQUEUE_SHARE = 0.1;
 
 const UNNAMED = { cause: "requeues", name: null } as const;
@@ -175,11 +183,14 @@ function commonRequeue(values: Partial<Values>, pressure: Pressure | undefined, 
   if (!pressure?.isOverloaded || pressure.requeueShare < MIN_REQUEUE_SHARE) return modeled;
   // An inferred interval counts only if it explains the overload.
   if (modeled.some((one) => isGiven || workersFor(one) >= pressure.busyWorkers)) return modeled;
-  return requeueOfQueue(pressure, objects, isGiven ? seconds : undefined);
+  return inferRequeue(pressure, objects, isGiven ? seconds : undefined);
 }
 
-/** Each object that requeues is queued, running or waits for its interval. So the objects give the interval, and the reverse. */
-function requeueOfQueue(
+/**
+ * Infers requeues from the queue. Every object that requeues is either queued, running or waiting for its interval. So
+ * the number of objects gives the interval, and vice versa.
+ */
+function inferRequeue(
   pressure: Pressure,
   objects: number | undefined,
   seconds: number | undefined,
@@ -214,7 +225,7 @@ export interface Need {
 }
 
 /** The largest demand that the evidence supports. Undefined if today's workers suffice. */
-export function needOf(situation: Situation): Need | undefined {
+export function estimateNeed(situation: Situation): Need | undefined {
   const { period, measurement, workers, toleratedLoad } = situation;
   const counted = countedDemand(situation);
   const busyAtPeriod = period && !period.range ? demandAt(period.values, period.seconds).busyWorkers : undefined;
@@ -226,7 +237,7 @@ export function needOf(situation: Situation): Need | undefined {
   ];
   const needs = measured.filter(({ busyWorkers }) => busyWorkers > toleratedLoad * workers);
   const all = busyAtPeriod === undefined ? needs : [...needs, { basis: "period" as const, busyWorkers: busyAtPeriod }];
-  // Of two that lead to about the same workers, the measured one explains them better.
+  // If two needs lead to the same number of workers, prefer the measured one, which is easier to explain.
   return all.reduce<Need | undefined>(
     (most, one) => (most && withMargin(most.busyWorkers) >= withMargin(one.busyWorkers) ? most : one),
     undefined,
@@ -236,7 +247,7 @@ export function needOf(situation: Situation): Need | undefined {
 /** The demand at the recommended period, or 0 unless known intervals make up much of it. */
 function countedDemand(situation: Situation): number {
   const { measurement, period, values } = situation;
-  const demand = demandOf(situation, period?.range ? period.seconds : values.syncPeriodSeconds);
+  const demand = estimateDemand(situation, period?.range ? period.seconds : values.syncPeriodSeconds);
   if (!demand || !usablePressure(measurement) || measurement.load?.hangingWorkers) return 0;
   // Once the period is rated, its model accounts for the resyncs.
   const known = demand.periodic.filter(({ cause, isDerived }) => (cause === "requeues" ? !isDerived : !period));
@@ -245,9 +256,13 @@ function countedDemand(situation: Situation): number {
 
 /** Without the number of objects, the work that arrives is taken to be this multiple of the adds. */
 const UNSEEN_DEMAND = 3;
+/** The estimate for a full queue never exceeds this multiple of today's workers. */
 const MAX_DEMAND = 10;
 
-/** Only an object that is not in the queue can add its key, so the adds understate the demand. */
+/**
+ * Estimates the demand behind a full queue. The add rate understates it, because only an object that isn't already
+ * queued can be added.
+ */
 function hiddenDemand({ period, values, largest, workers }: Situation, pressure: Pressure): number {
   const { depth, addsPerSecond, reconcilesPerSecond, firstList = 0 } = pressure;
   const isModeled = isOf(largest, "resyncs") || values.requeueAfterSeconds !== undefined || values.workersLimitRate;

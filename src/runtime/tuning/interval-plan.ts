@@ -1,4 +1,6 @@
-// Finds the longer intervals with which today's workers suffice.
+// Finds longer intervals with which today's workers would be enough. For example, if requeues every 30 s need twelve
+// workers and there are four, it tries the next usual interval, and the next, until the work fits. It never lengthens
+// an interval beyond what the user needs for repairs.
 import { callsOf, findCallRate } from "./calls.ts";
 import { busyWorkersOf, type Demand, type Periodic, rateOf, workersFor } from "./demand.ts";
 import type { Measurement, Values } from "./inputs.ts";
@@ -32,11 +34,11 @@ export function planIntervals(
   const limits: readonly (readonly [(one: Periodic) => number, number])[] = [
     [(one) => callsOf([one], values), budgetForIntervals(situation, demand)],
     [rateOf, workersLimitRate ? MAX_LOAD * workers - changesPerSecond : Infinity],
-    [rateOf, ceilingOf(measurement)],
+    [rateOf, estimateCeiling(measurement)],
     [workersFor, MAX_LOAD * workers - demand.otherWorkers],
   ];
   let periodic: readonly Periodic[] | undefined = demand.periodic;
-  for (const [costOf, available] of limits) periodic &&= lengthened(periodic, costOf, available, longestOf);
+  for (const [costOf, available] of limits) periodic &&= lengthenUntilFits(periodic, costOf, available, longestOf);
   if (!periodic || periodic === demand.periodic) return undefined;
   const changes = periodic.flatMap((one, at) => {
     const today = demand.periodic[at];
@@ -50,7 +52,7 @@ export function planIntervals(
  * Lengthens whatever costs most, one usual value at a time, until all together cost no more than `available`. Keeps the order.
  * Undefined if that is impossible within `longestOf`.
  */
-function lengthened(
+function lengthenUntilFits(
   periodic: readonly Periodic[],
   costOf: (one: Periodic) => number,
   available: number,
@@ -79,8 +81,11 @@ function budgetForIntervals(situation: Situation, { periodic }: Demand): number 
   return other < budget ? Math.max((1 - CALL_ERROR) * budget - other, CALL_ERROR * budget) : 0;
 }
 
-/** The periodic reconciles per second that fit through a limit elsewhere. Workers that wait for it do not show how full it is. */
-function ceilingOf({ workerIncrease }: Measurement): number {
+/**
+ * Returns how many periodic reconciles per second fit through a limit elsewhere, which we know of because more workers
+ * didn't help. The best throughput so far is our only measure of it, so we stay a little below that.
+ */
+function estimateCeiling({ workerIncrease }: Measurement): number {
   if (workerIncrease?.hasHelped !== false) return Infinity;
   return 0.85 * Math.max(workerIncrease.before.reconcilesPerSecond, workerIncrease.after.reconcilesPerSecond);
 }

@@ -1,4 +1,9 @@
-// Names what holds a controller back. Workers that wait for something else look busy, and more of them would only wait too.
+// Names what's holding a controller back.
+//
+// Suppose that all ten workers are busy and the queue is growing, but they spend most of their time waiting for the
+// client's rate limiter. They look just as busy as workers that do real work, and more of them would only wait too. So
+// before we recommend workers, we check the API server, the rate limiter, the CPU and conflicts, and list whatever the
+// metrics can't rule out.
 import { pluralize, roundedDuration } from "../base/index.ts";
 
 export type Limit =
@@ -125,7 +130,10 @@ export interface Obstacle {
   readonly qps?: number;
 }
 
-/** Calls wait only while the limiter has no tokens, so it sets the pace long before they wait most of the time. */
+/**
+ * The rate limiter counts as the limit once workers spend this share of their time in it. Calls only wait while it's
+ * out of tokens, so it sets the pace long before they wait most of the time.
+ */
 export const THROTTLED_SHARE = 0.2;
 const REJECTED_SHARE = 0.05;
 const CONFLICT_SHARE = 0.2;
@@ -136,24 +144,27 @@ const SLOW_CALL_SECONDS = 0.1;
 const FEW_CALLS = 0.1;
 
 /**
- * The client may make `qpsFactor` times `kubeApiQps` calls per second.
- * The order matters: a higher rate limit makes rejections worse, and a process without CPU measures slow calls.
+ * Returns the first limit that more workers wouldn't remove. The client may make `qpsFactor` times `kubeApiQps` calls
+ * per second.
+ *
+ * The order matters. Rejections come before the rate limiter, because raising that limit would cause more of them. The
+ * CPU comes before slow calls, because a starved process measures every call as slow.
  */
-export function obstacleOf(
+export function findObstacle(
   pressure: Pressure,
   kubeApiQps: number | undefined,
   qpsFactor: number,
 ): Obstacle | undefined {
   return (
-    rejected(pressure) ??
-    throttled(pressure, kubeApiQps, qpsFactor) ??
-    starved(pressure) ??
-    slow(pressure) ??
-    conflicting(pressure)
+    findRejections(pressure) ??
+    findThrottling(pressure, kubeApiQps, qpsFactor) ??
+    findCpuLimit(pressure) ??
+    findSlowCalls(pressure) ??
+    findConflicts(pressure)
   );
 }
 
-function rejected({ process: { rejectionsPerSecond = 0, requestsPerSecond = 0 } }: Pressure): Obstacle | undefined {
+function findRejections({ process: { rejectionsPerSecond = 0, requestsPerSecond = 0 } }: Pressure): Obstacle | undefined {
   const share = rejectionsPerSecond / requestsPerSecond;
   if (!(share >= REJECTED_SHARE)) return undefined;
   return {
@@ -164,7 +175,7 @@ function rejected({ process: { rejectionsPerSecond = 0, requestsPerSecond = 0 } 
   };
 }
 
-function throttled(pressure: Pressure, kubeApiQps: number | undefined, qpsFactor: number): Obstacle | undefined {
+function findThrottling(pressure: Pressure, kubeApiQps: number | undefined, qpsFactor: number): Obstacle | undefined {
   const { requestsPerSecond: calls } = pressure.process;
   const share = workerTimeOf(pressure).rateLimiter;
   // The defaults of client-go and of controller-runtime before 0.21. Leader election has a client of its own.
@@ -192,7 +203,7 @@ function throttled(pressure: Pressure, kubeApiQps: number | undefined, qpsFactor
   };
 }
 
-function starved({ process: { usedCores = 0, cores = Infinity, throttledShare = 0 } }: Pressure): Obstacle | undefined {
+function findCpuLimit({ process: { usedCores = 0, cores = Infinity, throttledShare = 0 } }: Pressure): Obstacle | undefined {
   if (throttledShare >= 0.5) {
     return {
       limit: "cpu",
@@ -209,7 +220,7 @@ function starved({ process: { usedCores = 0, cores = Infinity, throttledShare = 
   };
 }
 
-function slow(pressure: Pressure): Obstacle | undefined {
+function findSlowCalls(pressure: Pressure): Obstacle | undefined {
   const { inRequests = 0, inLimiter = 0, requestsPerSecond = 0 } = pressure.process;
   const share = workerTimeOf(pressure).apiServer ?? 0;
   const seconds = (inRequests - inLimiter) / requestsPerSecond;
@@ -222,7 +233,7 @@ function slow(pressure: Pressure): Obstacle | undefined {
   };
 }
 
-function conflicting({
+function findConflicts({
   process: { conflictsPerSecond = 0, requestsPerSecond = 0 },
   reconcilesPerSecond,
 }: Pressure): Obstacle | undefined {

@@ -47,12 +47,12 @@ export function withHeadroom(load: MeasuredLoad | undefined, workersLimitRate = 
     ...load,
     utilization: workers === null ? null : Number(busy.toFixed(3)),
     headroom: Number((1 - needed).toFixed(3)),
-    largest: largestOf(load),
+    largest: findLargestCause(load),
   };
 }
 
-/** A cause is the largest only if it stays so however the unclear parts divide. */
-function largestOf({ parts }: MeasuredLoad): Cause | null {
+/** Returns the largest cause, but only if it would stay the largest however the unclear parts were divided. */
+function findLargestCause({ parts }: MeasuredLoad): Cause | null {
   const sure = parts.find(({ causes }) => causes.length === 1);
   const [cause] = sure?.causes ?? [];
   if (!sure || !cause) return null;

@@ -1,5 +1,9 @@
-// The cost of a resync. A resync enqueues every cached object, and the workers reconcile them with the time that changes leave over.
-// `npm run tune:check` compares these formulas with a simulation of the real queue.
+// Models the cost of a resync. A resync enqueues every cached object, and the workers reconcile them in the time that
+// changes leave over.
+//
+// For example, 6,000 objects at 100 ms each are 600 s of work. Two workers need five minutes for that, or about ten if
+// changes already take half of their time. The same calculation applies to the client's rate limit, and the tightest
+// limit decides. `npm run tune:check` compares these formulas with a simulation of the real queue.
 
 /** A controller and its work, whatever its sync period is. Changes arrive independently of each other, for all objects alike. */
 export interface Workload {
@@ -92,7 +96,7 @@ function rateLimit({ workersLimitRate, workers, errorShare }: Workload): Limit |
   return { perSecond: workers, burst: workers * RATE_BURST_SECONDS, resyncCost: cost, changeCost: cost };
 }
 
-/** The tightest limit decides. */
+/** Returns the highest value over all limits, because the tightest one decides. */
 function worst(workload: Workload, value: (limit: Limit) => number): number {
   const limits = [workerLimit(workload), clientLimit(workload), rateLimit(workload)];
   return Math.max(...limits.map((limit) => (limit ? value(limit) : 0)));
@@ -177,7 +181,7 @@ export function shortestSafeRequeueSeconds(workload: Workload): number {
 
 export function predict(workload: Workload, periodSeconds: number): Behavior {
   const { objects, priorityQueue, resync } = workload;
-  const drainSeconds = worst(workload, (limit) => drainOf(workload, limit));
+  const drainSeconds = worst(workload, (limit) => predictDrain(workload, limit));
   const load = worst(
     workload,
     (limit) =>
@@ -186,13 +190,16 @@ export function predict(workload: Workload, periodSeconds: number): Behavior {
   const isBatch = resync === "batch";
   const endsInTime = drainSeconds + 2 * deviationSeconds(workload, drainSeconds) < SHORTEST_SHARE * periodSeconds;
   const endsBeforeRequeues = !priorityQueue || drainSeconds < requeueCycleSeconds(workload);
-  const utilization = utilizationOf(workload, periodSeconds, drainSeconds);
+  const utilization = predictUtilization(workload, periodSeconds, drainSeconds);
   const drains = load < 1 && utilization < SATURATED && (!isBatch || (endsInTime && endsBeforeRequeues));
   return { drains, utilization, drainSeconds };
 }
 
-/** A change of an object that is already waiting adds no key, so a deep queue drains faster than the averages suggest. */
-function drainOf(workload: Workload, limit: Limit): number {
+/**
+ * Returns how long a resync takes to drain. A change to an object that's already waiting adds no key, so a deep queue
+ * drains faster than the averages suggest.
+ */
+function predictDrain(workload: Workload, limit: Limit): number {
   const { objects, changesPerSecond: changes } = workload;
   const { perSecond, resyncCost, changeCost, burst } = limit;
   const used = baseUse(workload, limit);
@@ -214,7 +221,10 @@ function drainOf(workload: Workload, limit: Limit): number {
   return used === 0 ? seconds : seconds + emptyAfter(behind, (adds * (perSecond - used)) / used, adds / objects);
 }
 
-/** Seconds until no key is left if some leave per second, and each also leaves by itself at a rate. */
+/**
+ * Returns the seconds until no key is left, if the workers take `keysPerSecond`, and each key also leaves by itself at
+ * `ratePerKey`.
+ */
 function emptyAfter(keys: number, keysPerSecond: number, ratePerKey: number): number {
   return ratePerKey === 0 ? keys / keysPerSecond : Math.log1p((keys * ratePerKey) / keysPerSecond) / ratePerKey;
 }
@@ -238,7 +248,7 @@ function deviationSeconds(workload: Workload, drainSeconds: number): number {
   });
 }
 
-function utilizationOf(workload: Workload, periodSeconds: number, drainSeconds: number): number {
+function predictUtilization(workload: Workload, periodSeconds: number, drainSeconds: number): number {
   const { workers, objects, changesPerSecond, priorityQueue, resync } = workload;
   if (drainSeconds >= periodSeconds) return 1;
   const limit = workerLimit(workload);
@@ -256,7 +266,10 @@ function utilizationOf(workload: Workload, periodSeconds: number, drainSeconds: 
 /** With more requeues per period, it does not matter that a resync cancels one. */
 const MANY_REQUEUES = 1_000;
 
-/** Per object. In a priority queue, each change and each resync cancels the pending requeue. */
+/**
+ * Returns how many requeues fire per object and period. In a priority queue, each change and each resync cancels the
+ * pending one.
+ */
 function requeuesPerPeriod(workload: Workload, periodSeconds: number, drainSeconds: number): number {
   const cycle = requeueCycleSeconds(workload);
   const rate = workload.changesPerSecond / workload.objects;
@@ -270,13 +283,16 @@ function requeuesPerPeriod(workload: Workload, periodSeconds: number, drainSecon
   return requeues;
 }
 
-/** Averages mislead with few keys per worker, with waves of requeues that meet resyncs, and if two limits are almost equally tight. */
+/**
+ * Whether the formulas are unreliable here. Averages mislead if there are few keys per worker, if waves of requeues run
+ * into resyncs, or if two limits are almost equally tight.
+ */
 export function needsSimulation(workload: Workload, periodSeconds: number): boolean {
   const { objects, workers, requeueAfterSeconds = Infinity } = workload;
   // The simulation has no limit on reconciles, which is the tighter one if they take less than a second.
   if (workload.workersLimitRate && workload.reconcileSeconds < 1) return false;
   const client = clientLimit(workload);
-  const tightness = client ? drainOf(workload, client) / drainOf(workload, workerLimit(workload)) : 0;
+  const tightness = client ? predictDrain(workload, client) / predictDrain(workload, workerLimit(workload)) : 0;
   const requeues = periodSeconds / requeueAfterSeconds;
   return objects < 10 * workers || (requeues > 0.8 && requeues < 5) || (tightness > 0.8 && tightness < 1.25);
 }

@@ -1,6 +1,6 @@
 // The sentences with which the model explains a period.
 import { exactDuration, pluralize, roundedDuration } from "../base/index.ts";
-import { mostWorkersOf } from "./capacity.ts";
+import { findWorkerLimit } from "./capacity.ts";
 import { ROUND_OF_REQUEUES, type Values } from "./inputs.ts";
 import { limitReasons } from "./known-controllers.ts";
 import { percent } from "./limit.ts";
@@ -89,7 +89,7 @@ function drainReason({ values, today, behavior }: RatedPeriod, measured: number 
 }
 
 function loadReason(situation: Situation, { values, seconds: period, today }: RatedPeriod): string {
-  const most = mostWorkersOf(situation).count;
+  const most = findWorkerLimit(situation).count;
   const { utilization, drainSeconds } = predict(values, period);
   const isThrottled = demandAt(values, shortestSafeSeconds(values) * 0.99).qps !== undefined;
   const blocksChanges = values.resync === "batch" && !values.priorityQueue;

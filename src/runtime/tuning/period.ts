@@ -1,4 +1,9 @@
 // Rates the sync period, which is a separate question from whether the controller keeps up.
+//
+// Take 10,000 objects, one worker, and 100 ms per reconcile. A resync then takes 1,000 s, so a period of ten minutes
+// can never drain. That cost sets the shortest safe period. The longest one comes from how soon a missed change must be
+// repaired, and is at most a day. We keep today's period if it's in or near that range, and otherwise choose the
+// nearest usual value.
 import { roundedDuration } from "../base/index.ts";
 import type { Measurement, Values } from "./inputs.ts";
 import { percent } from "./limit.ts";
@@ -42,7 +47,7 @@ export function ratePeriod(
 ): RatedPeriod {
   const today = values.syncPeriodSeconds || undefined;
   const predicted = behaviorOf(values, today ?? DEFAULT_PERIOD);
-  // A measurement counts more than the model. A resync is not over before its first reconcile.
+  // A resync that was measured never to drain overrides the model. And no resync is shorter than one reconcile.
   const behavior = {
     ...predicted,
     drainSeconds: Math.max(predicted.drainSeconds, values.reconcileSeconds),
@@ -54,18 +59,19 @@ export function ratePeriod(
   const safe = Math.max(isTolerated ? tolerated : shortestSafeSeconds(values), values.reconcileSeconds);
   const mayShorten = load !== undefined && values.syncPeriodSeconds === undefined && longest >= DAY;
   const rated = { values, today, behavior, safe, longest, mayShorten, isTolerated };
-  if (safe <= longest) return { ...rated, ...bestPeriod(rated) };
+  if (safe <= longest) return { ...rated, ...choosePeriod(rated) };
   const seconds = today !== undefined && today <= longest ? today : wholeUnits(Math.min(longest, DEFAULT_PERIOD), 0);
   return { ...rated, seconds, range: undefined };
 }
 
 type Choice = "seconds" | "range";
 
-function bestPeriod({ values, today, safe, longest, behavior }: Omit<RatedPeriod, Choice>): Pick<RatedPeriod, Choice> {
+function choosePeriod({ values, today, safe, longest, behavior }: Omit<RatedPeriod, Choice>): Pick<RatedPeriod, Choice> {
   const { historySeconds } = values;
   const shortest = Math.max(safe, Math.min(worthwhileSeconds(values), longest));
   const least = Math.max(safe, budgetSeconds(values));
-  // A short history is a weak reason for a change. It weakens neither the minimum nor what the user requires.
+  // With little history, tolerate a period further outside the range. That margin never applies to the safe minimum or
+  // to the user's requirements.
   const margin = historySeconds < DAY ? 1.5 : historySeconds < WEEK_SECONDS ? 1.2 : 1.1;
   const isKept =
     today !== undefined &&
@@ -79,7 +85,10 @@ function bestPeriod({ values, today, safe, longest, behavior }: Omit<RatedPeriod
   return { seconds: isKept ? today : nearest, range: [shortest, longest] };
 }
 
-/** Rounds down to minutes, or else to seconds, as long as that is not below `least`. */
+/**
+ * Rounds down to whole minutes, or to whole seconds if that would give 0 or less than `least`. If that fails too, it
+ * doesn't round.
+ */
 function wholeUnits(seconds: number, least: number): number {
   return (
     [60, 1].map((unit) => Math.floor(seconds / unit) * unit).find((whole) => whole > 0 && whole >= least) ?? seconds
@@ -107,11 +116,11 @@ export function missingForPeriod(values: Partial<Values>): readonly string[] {
       !syncPeriodSeconds &&
       "How long drift in the external system may last. Set --repair-within.",
   ].filter((text) => text !== false);
-  return missing.length > 0 ? missing : conflictsIn(values as Values);
+  return missing.length > 0 ? missing : findConflicts(values as Values);
 }
 
 /** Returns why no number of workers meets the requirements. */
-function conflictsIn(values: Values): readonly string[] {
+function findConflicts(values: Values): readonly string[] {
   const longest = longestSeconds(values);
   const limit = `the period must not exceed ${roundedDuration(longest)} (see --repair-within)`;
   if (values.reconcileSeconds > longest)
@@ -124,7 +133,7 @@ function conflictsIn(values: Values): readonly string[] {
 
 function longestSeconds(values: Values): number {
   const { recoveredTriggers = 0, historySeconds, syncPeriodSeconds = DAY } = values;
-  // On average, at most one missed change waits for a resync.
+  // A missed change waits for half a period on average. At this period, at most one is waiting at a time.
   const byMissedChanges = (2 * historySeconds) / recoveredTriggers;
   return Math.min(DAY, repairLimitSeconds(values), byMissedChanges, mustNotLengthen(values) ? syncPeriodSeconds : DAY);
 }
@@ -141,7 +150,10 @@ export function mustNotLengthen({ externalDrift, repairWithinSeconds }: Values):
   return externalDrift && repairWithinSeconds === undefined;
 }
 
-/** The shortest period at which resyncs are worth their cost. */
+/**
+ * Returns the shortest period at which resyncs are worth their cost. If they have no known use, they may take 20% of
+ * the workers' time, or 1% once a week has shown that they repair nothing.
+ */
 function worthwhileSeconds(values: Values): number {
   const { recoveredTriggers, repairWithinSeconds, historySeconds, externalDrift } = values;
   const isUseful = Boolean(recoveredTriggers) || repairWithinSeconds !== undefined || externalDrift;

@@ -1,21 +1,27 @@
-// Decides what to do. The result is numbers and names only: recommendation.ts puts it into words.
+// Decides what to do about a controller's load. The result is only numbers and names, which recommendation.ts puts into
+// words.
+//
+// Suppose that a controller's queue never drains. More workers are the obvious remedy, but they make things worse if
+// its cache is stale, if it's in a write loop, or if its reconciles fail. So `chooseRemedy` rules out such faults
+// first, then useless work, and only then sizes the capacity (capacity.ts). Even then, something else may be the real
+// limit, such as the CPU (limit.ts).
 import { cacheObstacle } from "./cache-limit.ts";
 import { callsOf, findOverspending } from "./calls.ts";
 import { planCapacity, planPeriod, sizeWorkers } from "./capacity.ts";
-import { busyWorkersOf, demandOf, workersFor } from "./demand.ts";
+import { busyWorkersOf, estimateDemand, workersFor } from "./demand.ts";
 import { planIntervals } from "./interval-plan.ts";
 import { isOf, sumOf } from "./ledger.ts";
-import { type Obstacle, obstacleOf, percent, type Pressure } from "./limit.ts";
+import { type Obstacle, findObstacle, percent, type Pressure } from "./limit.ts";
 import { MAX_ERROR_SHARE } from "./load.ts";
 import { MAX_LOAD } from "./model.ts";
 import type { Plan } from "./remedy.ts";
 import type { Situation } from "./situation.ts";
 import { findMissedWait, isRateBound, LATE_SECONDS, sizeForSlowReconciles, sizeForWait } from "./wait.ts";
 
-export function planOf(situation: Situation): Plan {
+export function choosePlan(situation: Situation): Plan {
   const plan = chooseRemedy(situation);
   const { sizing, qps, remedy } = plan;
-  // The bounds can leave no worker to add.
+  // The bounds may leave no worker to add, for example if there's already one per object.
   if (remedy === "add-workers" && qps === undefined && sizing?.workers === situation.workers)
     return { ...plan, remedy: "reduce-work" };
   const overspending = remedy === null ? findOverspending(situation) : undefined;
@@ -43,16 +49,21 @@ function chooseRemedy(situation: Situation): Plan {
   return (isStart ? undefined : planWait(situation)) ?? plan;
 }
 
-/** A rollout may rightly hold a worker for an hour, and a restart would only begin it again. So an only worker gets a second one. */
+/**
+ * Plans for a worker that's stuck in one reconcile. A rollout may legitimately take an hour, and a restart would only
+ * begin it again, so a controller with a single worker also gets a second one.
+ */
 function planHanging(situation: Situation, plan: Plan): Plan {
   const sizing = situation.workers === 1 ? sizeWorkers(situation, { basis: "slow", busyWorkers: 1 }) : undefined;
   return sizing?.workers === 2 ? { remedy: "set-timeout", limit: null, sizing } : { ...plan, remedy: "set-timeout" };
 }
 
-/** Throughput that differs by less can be chance. */
+/** Throughput must fall below this share of its earlier value before we call it worse. A smaller drop may be chance. */
 const CLEARLY_LESS = 0.8;
 
-/** Workers that compete for a lock or a disk get less done together than fewer of them did. */
+/**
+ * Recommends going back to fewer workers if adding some made things worse, as when they compete for a lock or a disk.
+ */
 function planRetreat(situation: Situation): Plan | undefined {
   const { workerIncrease, pressure } = situation.measurement;
   const backlog = pressure?.isOverloaded ? pressure : findMissedWait(situation)?.pressure;
@@ -66,7 +77,7 @@ function planRetreat(situation: Situation): Plan | undefined {
     : undefined;
 }
 
-/** For a controller whose workers suffice on average, but whose changes have waited too long. */
+/** Plans for a controller that has enough workers on average, but whose changes have waited too long. */
 function planWait(situation: Situation): Plan | undefined {
   const { values, settings, workers } = situation;
   // The limiter hides how much work arrives, so this doubles the rate.
@@ -92,11 +103,11 @@ function blockedBy(obstacle: Obstacle): Plan {
   return { remedy: limit === "errors" ? "fix-errors" : "raise-limit", limit, obstacle, qps };
 }
 
-function obstacleFor(
+function findObstacleIn(
   { measurement, values, settings }: Situation,
   pressure: Pressure | undefined = measurement.pressure,
 ): Obstacle | undefined {
-  return pressure && obstacleOf(pressure, values.kubeApiQps, settings.clientFactors?.qps ?? 1);
+  return pressure && findObstacle(pressure, values.kubeApiQps, settings.clientFactors?.qps ?? 1);
 }
 
 function errorShareOf({ measurement: { pressure, load }, values }: Situation): number {
@@ -110,7 +121,7 @@ function planErrors(situation: Situation): Plan | undefined {
   // A few failures can take most of the time, as timeouts do.
   if (!isFailing && !(pressure?.isOverloaded && isOf(situation.largest, "retries"))) return undefined;
   if (!pressure) return { remedy: "fix-errors", limit: "errors" };
-  const obstacle = obstacleFor(situation);
+  const obstacle = findObstacleIn(situation);
   // These two explain why reconciles fail.
   if (obstacle?.limit === "api-server" || obstacle?.limit === "errors") return blockedBy(obstacle);
   return blockedBy({
@@ -126,7 +137,7 @@ export function isStarting(situation: Situation): boolean {
   const { now, isOverloaded } = measurement.pressure ?? {};
   if (!now?.isBehind || !ledger.entries.some((entry) => isOf(entry, "first list"))) return false;
   if (!isOverloaded || !ledger.isCounted) return true;
-  const demand = demandOf(situation, values.syncPeriodSeconds);
+  const demand = estimateDemand(situation, values.syncPeriodSeconds);
   return isOf(largest, "first list") && (!demand || busyWorkersOf(demand) <= toleratedLoad * workers);
 }
 
@@ -136,10 +147,11 @@ const LONG_WAIT_SECONDS = 120;
 /** A backlog that drains needs no change, unless it takes long and only the client's rate limit holds it up. */
 function planThrottled(situation: Situation): Plan | undefined {
   const { now, process } = situation.measurement.pressure ?? {};
-  // A rate of calls that matches a default limit is too little evidence against a healthy controller.
+  // Require the limiter's own metric. A call rate that merely matches a default limit isn't enough to blame a healthy
+  // controller.
   if (process?.inLimiter === undefined) return undefined;
   const { isBehind, drainSeconds = 0 } = now ?? {};
-  const obstacle = isBehind && drainSeconds > LONG_WAIT_SECONDS ? obstacleFor(situation) : undefined;
+  const obstacle = isBehind && drainSeconds > LONG_WAIT_SECONDS ? findObstacleIn(situation) : undefined;
   return obstacle?.qps === undefined ? undefined : blockedBy(obstacle);
 }
 
@@ -172,7 +184,7 @@ function planSpinning(situation: Situation): Plan | undefined {
   const objects = busyWorkers + reconcilesPerSecond * (seconds + (largest.waitSeconds ?? 0));
   const today = { cause: "requeues", name, seconds, objects, reconcileSeconds } as const;
   const restful = { ...today, seconds: RESTFUL_SECONDS };
-  const intervals = planIntervals(situation, demandOf(situation, values.syncPeriodSeconds), workers) ?? {
+  const intervals = planIntervals(situation, estimateDemand(situation, values.syncPeriodSeconds), workers) ?? {
     changes: [{ today, seconds: RESTFUL_SECONDS }],
     workers,
     busyWorkers: workersFor(restful),
@@ -181,7 +193,7 @@ function planSpinning(situation: Situation): Plan | undefined {
   return { remedy: "lengthen-interval", limit: "requeues", intervals };
 }
 
-/** Removes useless work before anything that would let the controller do more of it. */
+/** Plans for ordinary load. It removes useless work first, because more capacity would only do more of that work. */
 function planLoad(situation: Situation): Plan {
   const { measurement, largest, workers } = situation;
   const { pressure } = measurement;
@@ -203,7 +215,10 @@ function planWaste(situation: Situation): Plan | undefined {
   return isOwn ? { remedy: "skip-own-writes", limit: "own-writes" } : undefined;
 }
 
-/** A key that a status write has queued may wait for longer than its interval. That reconcile then does the refresh, and isn't useless. */
+/**
+ * Whether the reconciles that look like waste are really doing the periodic work. A key that a status write enqueued
+ * may wait longer than its requeue interval, and that reconcile then replaces the requeue.
+ */
 function carriesRequeues({ measurement, largest }: Situation): boolean {
   const work = (measurement.counted?.work ?? []).filter(
     ({ interval }) => interval && interval.seconds <= (largest?.waitSeconds ?? 0),
@@ -212,7 +227,7 @@ function carriesRequeues({ measurement, largest }: Situation): boolean {
 }
 
 function withObstacle(plan: Plan, situation: Situation, pressure?: Pressure): Plan {
-  const obstacle = obstacleFor(situation, pressure);
+  const obstacle = findObstacleIn(situation, pressure);
   // A higher rate limit would only exceed the budget further.
   if (!obstacle || (plan.limit === "call-budget" && obstacle.qps !== undefined)) return plan;
   if (plan.limit !== "period" || situation.measurement.pressure?.isOverloaded) return blockedBy(obstacle);

@@ -1,10 +1,11 @@
-// The controllers of a process have one setting for their period. It gets the longest period that one of them needs, unless that exceeds
-// the upper limit of another. go/stalewatch/resync_advice.go and the dashboard "Sync period" follow this rule.
+// Chooses one sync period for all controllers in a process, because they share that setting. If one needs an hour and
+// another would be fine with ten minutes, both get an hour, unless that exceeds the other's upper limit.
+// go/stalewatch/resync_advice.go and the Sync period dashboard follow the same rule.
 import { exactDuration, roundedDuration } from "../base/index.ts";
 import type { Recommendation } from "./report.ts";
 import { LONGEST_SHARE, type RatedPeriod, repairLimitSeconds } from "./period.ts";
 import { USUAL_PERIODS } from "./periods.ts";
-import { planOf } from "./plan.ts";
+import { choosePlan } from "./plan.ts";
 import type { Plan } from "./remedy.ts";
 import { describePlan } from "./recommendation.ts";
 import type { Situation } from "./situation.ts";
@@ -24,18 +25,18 @@ interface SharedPeriod {
 
 /** Returns the recommendation for `member`, with the period that suits all controllers of its `process`, which includes it. */
 export function withProcessPeriod(member: Situation, process: readonly Situation[]): ProcessRecommendation {
-  const plan = planOf(member);
+  const plan = choosePlan(member);
   const own = plan.periodSeconds;
   const today = member.values.syncPeriodSeconds;
   if (own === undefined || today === undefined) return describePlan(member, plan);
   const sharing = process.filter((other) => other === member || maySharePeriod(member, other));
-  const shared = sharedPeriod(sharing, today);
+  const shared = chooseSharedPeriod(sharing, today);
   if (shared.seconds === own) return describePlan(member, plan);
   const following = { ...member, period: member.period && periodFor(shared, member.period) };
   const advice =
     plan.remedy === "lengthen-interval"
       ? describePlan(member, amongIntervals(plan, shared.seconds))
-      : describePlan(following, planOf(following));
+      : describePlan(following, choosePlan(following));
   const reason = `The controllers of this process share one period, and ${shared.reason} On its own, this one would ${own === today ? "keep" : "get"} ${exactDuration(own)}.`;
   return {
     ...advice,
@@ -47,7 +48,10 @@ export function withProcessPeriod(member: Situation, process: readonly Situation
 /** Informers choose from 90 % to 110 % of the period. */
 const JITTER = LONGEST_SHARE / 0.9;
 
-/** A different period has a setting of its own. An assumed one is fixed in the program. */
+/**
+ * Whether two controllers may share one setting. They don't if their periods differ, or if a period is assumed, which
+ * means that it's fixed in the program.
+ */
 function maySharePeriod(one: Situation, other: Situation): boolean {
   const periods = [one, other].flatMap(({ inputs }) => inputs.syncPeriodSeconds ?? []);
   if (periods.some(({ source }) => source === "assumed")) return false;
@@ -56,7 +60,10 @@ function maySharePeriod(one: Situation, other: Situation): boolean {
   return Math.max(...seconds) <= tolerance * Math.min(...seconds);
 }
 
-/** A requirement also holds for a controller that gets no period of its own. */
+/**
+ * Returns the longest period that a controller allows. The user's requirements apply even if its own period couldn't be
+ * rated.
+ */
 function upperLimit({ period, values }: Situation, today: number): number {
   const modeled = period?.range && Math.max(period.longest, period.seconds);
   if (values.repairWithinSeconds !== undefined) return modeled ?? repairLimitSeconds(values);
@@ -64,12 +71,13 @@ function upperLimit({ period, values }: Situation, today: number): number {
   return values.recoveredTriggers ? (modeled ?? today) : today;
 }
 
-function sharedPeriod(sharing: readonly Situation[], today: number): SharedPeriod {
+function chooseSharedPeriod(sharing: readonly Situation[], today: number): SharedPeriod {
   const demands = sharing
     .map((member) => {
       const own = member.values.syncPeriodSeconds;
-      const wanted = own === undefined ? 0 : (planOf(member).periodSeconds ?? 0);
-      // Inferred periods differ a little, so the wish to keep one is not a wish for that number.
+      const wanted = own === undefined ? 0 : (choosePlan(member).periodSeconds ?? 0);
+      // Inferred periods differ a little. A controller that wants to keep its period is asking for today's setting, and
+      // not for its own estimate of it.
       return { member, wanted: wanted === own && own > 0 ? today : wanted, limit: upperLimit(member, today) };
     })
     .toSorted((a, b) => a.member.controller.localeCompare(b.member.controller));

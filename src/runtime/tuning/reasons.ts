@@ -1,7 +1,7 @@
 // The evidence, the forecast and the price of a plan.
 import { pluralize, roundedDuration } from "../base/index.ts";
 import { callsOf } from "./calls.ts";
-import { demandOf, type Periodic, workersFor } from "./demand.ts";
+import { estimateDemand, type Periodic, workersFor } from "./demand.ts";
 import type { IntervalPlan } from "./interval-plan.ts";
 import { amount, percent, type Pressure } from "./limit.ts";
 import { periodReasons } from "./period-reasons.ts";
@@ -61,7 +61,7 @@ function needReasons(situation: Situation, { sizing }: Plan): readonly string[] 
     ];
   if (basis === "rate") return [`The limiter hides how much work arrives, so a rate of ${needed} is only an estimate.`];
   if (basis === "slow") return [`With ${needed} workers, one is usually free while the slow reconciles run.`];
-  const periodic = basis === "counted" ? demandOf(situation, situation.values.syncPeriodSeconds)?.periodic : undefined;
+  const periodic = basis === "counted" ? estimateDemand(situation, situation.values.syncPeriodSeconds)?.periodic : undefined;
   return [
     `${pluralize(needed, "worker")} would be busy ${percent(busyWorkers / needed)} of the time, and the queue would drain.`,
     ...(periodic ?? []).filter((one) => workersFor(one) >= busyWorkers / 10).map(describePeriodic),
@@ -115,7 +115,7 @@ function limitEvidence(situation: Situation, plan: Plan): string {
   const increase = measurement.workerIncrease;
   if (limit === "external" && increase)
     return `More workers do not help: ${describeIncrease(increase)}. The limit is elsewhere, such as the rate limit of an external API, or a lock.`;
-  const needed = callsOf(demandOf(situation, values.syncPeriodSeconds)?.periodic ?? [], values);
+  const needed = callsOf(estimateDemand(situation, values.syncPeriodSeconds)?.periodic ?? [], values);
   const { callBudgetPerSecond: budget = Infinity } = values;
   return limit === "call-budget" && needed > budget
     ? `Requeues and resyncs need ${amount(needed)} calls per second, but --call-budget only allows ${amount(budget)}.`
@@ -125,7 +125,7 @@ function limitEvidence(situation: Situation, plan: Plan): string {
 /** Today, an object has its turn once per interval and wait. The workers are safe if that takes half as long again. */
 function ruleForUnknownInterval(situation: Situation): string | false {
   const { pressure } = situation.measurement;
-  if (!pressure?.isOverloaded || pressure.requeueShare < 0.5 || demandOf(situation, undefined)) return false;
+  if (!pressure?.isOverloaded || pressure.requeueShare < 0.5 || estimateDemand(situation, undefined)) return false;
   const turnSeconds = (pressure.depth + pressure.busyWorkers) / pressure.reconcilesPerSecond;
   return `Most reconciles return RequeueAfter. If that is what causes the load, lengthen the interval: add ${roundedDuration(turnSeconds)}, and multiply by 1.5. The trade-off is that it takes that much longer to notice changes that don't trigger an event. Set --requeue-after to the current value for a forecast.`;
 }

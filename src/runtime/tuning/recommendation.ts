@@ -1,9 +1,10 @@
-// Turns a plan into the recommendation that people and programs read.
+// Turns a plan into the recommendation that people and programs read. plan.ts has already chosen the remedy. This file
+// derives the fields from it, including the coarser `decision`.
 import { roundedDuration } from "../base/index.ts";
 import type { IntervalAdvice, Recommendation } from "./report.ts";
 import { reportCalls } from "./calls.ts";
-import { checksOf } from "./checks.ts";
-import { demandOf, type Periodic, starvedKeysOf, workersFor } from "./demand.ts";
+import { listChecks } from "./checks.ts";
+import { estimateDemand, type Periodic, countStarvedKeys, workersFor } from "./demand.ts";
 import { judgeGoals, reportWait } from "./goals.ts";
 import type { Measurement } from "./inputs.ts";
 import { sumOf } from "./ledger.ts";
@@ -12,12 +13,12 @@ import { withHeadroom } from "./load.ts";
 import { baseLoad, demandAt, MAX_LOAD, mostObjects, predict, resyncWorkSeconds, withMargin } from "./model.ts";
 import { longerRequeueSeconds, periodGaps } from "./period-reasons.ts";
 import type { RatedPeriod } from "./period.ts";
-import { planOf } from "./plan.ts";
+import { choosePlan } from "./plan.ts";
 import type { Plan } from "./remedy.ts";
 import { followsPeriod, isAboutWorkers, reasonsOf } from "./reasons.ts";
 import { adviseSettings } from "./settings.ts";
 import { assess, DROPPED_RESYNCS, type Situation } from "./situation.ts";
-import { stateOf } from "./state.ts";
+import { decideState } from "./state.ts";
 import { askAgainSecondsOf, describeOwnLoad, verdictOf } from "./verdict.ts";
 
 /** Says why a controller is busy and what helps, and rates its sync period. `behaviorOf` can replace the formulas with a simulation. */
@@ -27,14 +28,14 @@ export function recommend(
   behaviorOf: typeof predict = predict,
 ): Recommendation {
   const situation = assess(controller, measurement, behaviorOf);
-  return describePlan(situation, planOf(situation));
+  return describePlan(situation, choosePlan(situation));
 }
 
 export function describePlan(situation: Situation, plan: Plan): Recommendation {
   const { controller, measurement, inputs, ledger, period } = situation;
   const { pressure } = measurement;
-  const state = stateOf(situation, plan);
-  const decision = decisionOf(situation, plan);
+  const state = decideState(situation, plan);
+  const decision = deriveDecision(situation, plan);
   const reasons = reasonsOf(situation, plan);
   const { intervals, ...advice } = adviseSettings(situation, plan);
   const isRated = period !== undefined && followsPeriod(situation, plan);
@@ -49,7 +50,7 @@ export function describePlan(situation: Situation, plan: Plan): Recommendation {
     calls: reportCalls(situation, (work) => advisedSeconds(plan, work)),
     goals: judgeGoals(situation, state),
     ledger,
-    checkFirst: checksOf(situation, plan),
+    checkFirst: listChecks(situation, plan),
     askAgainSeconds: rounded(askAgainSecondsOf(situation, plan, state)),
     notKnown: isRated ? periodGaps(situation) : [],
     isEstimate: isRated && measurement.isEstimate === true,
@@ -59,7 +60,7 @@ export function describePlan(situation: Situation, plan: Plan): Recommendation {
     syncPeriodSeconds: inputs.syncPeriodSeconds?.value ?? null,
     ...todaysPeriod(period),
     ...(isRated ? ratedPeriod(situation, period) : unratedPeriod(plan)),
-    workers: workersOf(situation, plan, decision),
+    workers: recommendWorkers(situation, plan, decision),
     requeueAfterSeconds: rounded(requeue) ?? requeueOf(intervals),
     intervals,
     reasons,
@@ -67,7 +68,7 @@ export function describePlan(situation: Situation, plan: Plan): Recommendation {
     isCode: situation.settings.isCode === true,
     dropsResyncs: measurement.dropsResyncs === true,
     inputs,
-    ...missingOf(situation, plan, decision, reasons),
+    ...listMissing(situation, plan, decision, reasons),
     ...measuredOf(situation, plan),
   };
 }
@@ -79,7 +80,7 @@ const CODE_CHANGES: ReadonlySet<Plan["remedy"]> = new Set([
   "reduce-work",
 ]);
 
-function decisionOf(situation: Situation, plan: Plan): Recommendation["decision"] {
+function deriveDecision(situation: Situation, plan: Plan): Recommendation["decision"] {
   const { remedy, qps } = plan;
   if (remedy === "remove-workers" || remedy === "lengthen-interval") return remedy;
   if (isAboutWorkers(plan)) return "add-workers";
@@ -89,7 +90,7 @@ function decisionOf(situation: Situation, plan: Plan): Recommendation["decision"
   return qps === undefined ? "not-enough-data" : "add-workers";
 }
 
-function workersOf(
+function recommendWorkers(
   { workers }: Situation,
   { sizing, fewerWorkers }: Plan,
   decision: Recommendation["decision"],
@@ -125,16 +126,19 @@ function ratedPeriod(situation: Situation, period: RatedPeriod): PeriodFields {
   return {
     recommendedSeconds: range ? seconds : null,
     rangeSeconds: range ? [rounded(range[0]) ?? 0, rounded(range[1]) ?? 0] : null,
-    // Both aim at the usual margin, and would contradict a tolerated load.
+    // These two assume the usual margin, so they would contradict a load that we've decided to tolerate.
     workersNeeded: isTolerated ? values.workers : needed,
-    mostObjects: range && !isTolerated ? mostObjectsOf(situation, period) : null,
+    mostObjects: range && !isTolerated ? estimateMostObjects(situation, period) : null,
   };
 }
 
-/** The model takes most intervals for changes, but they grow with the objects. */
-function mostObjectsOf(situation: Situation, { values, seconds }: RatedPeriod): number {
+/**
+ * Returns how many objects the period allows. The model treats most requeues as changes, which don't grow with the
+ * number of objects, so this corrects for that.
+ */
+function estimateMostObjects(situation: Situation, { values, seconds }: RatedPeriod): number {
   const modeled = mostObjects(values, seconds);
-  const demand = values.requeueAfterSeconds === undefined ? demandOf(situation, seconds) : undefined;
+  const demand = values.requeueAfterSeconds === undefined ? estimateDemand(situation, seconds) : undefined;
   if (!demand) return modeled;
   const growth = (MAX_LOAD * values.workers - demand.otherWorkers) / sumOf(demand.periodic, workersFor);
   return Math.min(modeled, Math.floor(Math.max(1, growth) * values.objects));
@@ -166,7 +170,7 @@ function mayMostlyResync(load: Measurement["load"]): boolean {
   return load?.parts.some(({ causes, share }) => share >= 0.5 && causes.includes("resyncs")) === true;
 }
 
-function missingOf(
+function listMissing(
   { missing, measurement }: Situation,
   { obstacle, remedy }: Plan,
   decision: Recommendation["decision"],
@@ -199,12 +203,15 @@ function measuredOf(
     work,
     changeWaitSeconds: rounded(changeWaitOf(measurement)),
     queueWaitSeconds: rounded(queueWaitSeconds),
-    starvedKeys: starvedKeysOf(measurement) ?? null,
+    starvedKeys: countStarvedKeys(measurement) ?? null,
     notes: [...(measurement.notes ?? []), ...notesOn(situation)],
   };
 }
 
-/** Only in a standing queue without priorities does a change wait like any key. */
+/**
+ * Returns how long a change waits. The wait of an average key is only a substitute in an overloaded queue without
+ * priorities.
+ */
 function changeWaitOf({ counted, inputs, pressure }: Measurement): number | undefined {
   const isLikeAny = inputs.priorityQueue?.value === false && pressure?.isOverloaded;
   const anyKeyWait = isLikeAny ? counted?.queueWaitSeconds : undefined;
@@ -220,7 +227,7 @@ function notesOn(situation: Situation): readonly string[] {
   return [
     isPlanned &&
       pressure.requeueShare >= 0.5 &&
-      !demandOf(situation, period.seconds) &&
+      !estimateDemand(situation, period.seconds) &&
       "Most reconciles requeue. Set --requeue-after, or the forecast will treat the requeues as changes, which do not grow with the number of objects.",
     measurement.dropsResyncs === true && pressure.requeueShare < 0.5 && period !== undefined && DROPPED_RESYNCS,
     hangs && `A worker has been stuck in one reconcile for ${roundedDuration(slowestSeconds)}.`,

@@ -1,7 +1,7 @@
 // The sentences that name the cause and say what helps.
 import { pluralize, roundedDuration } from "../base/index.ts";
 import { findCallRate, findOverspending } from "./calls.ts";
-import { hiddenCause } from "./checks.ts";
+import { describeHiddenCause } from "./checks.ts";
 import { periodicWork } from "./demand.ts";
 import type { LedgerEntry } from "./ledger.ts";
 import { amount, percent } from "./limit.ts";
@@ -136,7 +136,7 @@ function describeShortage(situation: Situation, plan: Plan, cause: string): read
 function describeWorkers(situation: Situation, plan: Plan): string {
   const { workers, settings } = situation;
   const { sizing, intervals } = plan;
-  const go = hiddenCause(situation, plan) ? "If the work turns out to be real, go" : "Go";
+  const go = describeHiddenCause(situation, plan) ? "If the work turns out to be real, go" : "Go";
   if (sizing && sizing.workers > workers)
     return `${go} from ${workers} to ${sizing.workers} workers${intervals ? ", or reconcile less often" : ""}.`;
   const bound = sizing?.bound === "setting" ? settings.mostWorkers?.reason : "There is already one worker per object.";

@@ -2,10 +2,13 @@ import { type Clock, KeyedHeap, type Random, seededRandom, type Timer, TokenBuck
 import { LOW_PRIORITY, PriorityQueue, type TriggerType } from "../controller/index.ts";
 import { type Behavior, needsSimulation, predict, SHORTEST_SHARE, VARIABILITY, type Workload } from "./model.ts";
 
+// Simulates a controller's queue where the formulas in model.ts are unreliable. For example, with 20 objects and 8
+// workers, the last few reconciles decide when a resync ends, and averages miss that.
+
 /** The first periods are not measured, because the queue starts without requeues. */
 const WARM_UP_PERIODS = 2;
 const PERIODS = 8;
-/** Takes about a second. */
+/** The most reconciles that we simulate, which takes about a second. */
 const MAX_RECONCILES = 500_000;
 
 /** Uses the formulas where they hold, and otherwise a simulation, unless that would take long. Blocks the event loop: only for commands. */
@@ -15,7 +18,7 @@ export function predictOrSimulate(workload: Workload, periodSeconds: number): Be
   const reconciles =
     (WARM_UP_PERIODS + PERIODS) * (objects + periodSeconds * (changesPerSecond + objects / requeueAfterSeconds));
   if (!needsSimulation(workload, periodSeconds) || reconciles > MAX_RECONCILES) return predicted;
-  // The same question always gets the same result.
+  // Use a fixed seed, so that the same inputs always give the same result.
   const { utilization, drainSeconds } = simulate(workload, periodSeconds, seededRandom(1));
   const { drains } = simulate(workload, SHORTEST_SHARE * periodSeconds, seededRandom(1));
   return { drains, utilization, drainSeconds: Number.isFinite(drainSeconds) ? drainSeconds : predicted.drainSeconds };

@@ -11,17 +11,17 @@ import { findMissedWait, isRateBound } from "./wait.ts";
 const FAULTS: ReadonlySet<Remedy | null> = new Set(["skip-own-writes", "filter-watch", "fix-errors", "set-timeout"]);
 
 /** Null unless the controller is scraped now. */
-export function stateOf(situation: Situation, { remedy, limit, sizing }: Plan): State | null {
+export function decideState(situation: Situation, { remedy, limit, sizing }: Plan): State | null {
   const { load, pressure } = situation.measurement;
   if (load?.endedSecondsAgo !== null) return null;
   const isImpaired = FAULTS.has(remedy) || limit === "cache" || limit === "requeues" || sizing?.basis === "slow";
   if (!isImpaired && isStarting(situation)) return "starting";
   if (pressure?.isOverloaded) return "overloaded";
   const missesGoal = findMissedWait(situation) || isRateBound(situation) || findOverspending(situation);
-  return isImpaired || missesGoal ? "impaired" : stateOfLoad(situation);
+  return isImpaired || missesGoal ? "impaired" : classifyLoad(situation);
 }
 
-function stateOfLoad({ measurement, values, toleratedLoad }: Situation): State {
+function classifyLoad({ measurement, values, toleratedLoad }: Situation): State {
   const { pressure, slowestSeconds } = measurement;
   const load = withHeadroom(measurement.load, values.workersLimitRate);
   if (!load) return "idle";

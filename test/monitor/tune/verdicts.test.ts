@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { renderRanking } from "../../../src/cli/tables/ranking.ts";
 import { renderRecommendation } from "../../../src/cli/tables/tune.ts";
 import { seededRandom } from "../../../src/runtime/base/index.ts";
-import { demandOf } from "../../../src/runtime/tuning/demand.ts";
+import { estimateDemand } from "../../../src/runtime/tuning/demand.ts";
 import { assess, inputsFrom, recommend } from "../../../src/runtime/tuning/index.ts";
 import { objectsOf, SimulatedController } from "./simulated-controller.ts";
 
@@ -226,5 +226,5 @@ it.each([
   const resyncs = { cause: "resyncs", interval: null, reconcilesPerSecond, busyWorkers: 30 * reconcilesPerSecond };
   const counted = { seconds: 600, work: [{ ...resyncs, reconcileSeconds: 30 }], changes: [] };
   const situation = assess("orders", { inputs: {}, missing: ["History."], exportedObjects: 20, counted });
-  expect(demandOf(situation, 600)?.periodic[0].reconcileSeconds).toBe(seconds);
+  expect(estimateDemand(situation, 600)?.periodic[0].reconcileSeconds).toBe(seconds);
 });
