@@ -166,7 +166,10 @@ function findEarlyError(evidence: readonly CauseEvidence[], now: number): CauseE
 }
 
 /** Returns a line about a second fault, which the row's one finding must not hide. */
-function describeOtherProblem(raised: readonly ExplainedProblem[], { cause: shown }: ExplainedProblem): readonly string[] {
+function describeOtherProblem(
+  raised: readonly ExplainedProblem[],
+  { cause: shown }: ExplainedProblem,
+): readonly string[] {
   const isShown = ({ cause }: ExplainedProblem): boolean =>
     cause !== undefined && shown !== undefined && (cause.kind === shown.kind || isSameRefusal(cause, shown));
   const other = raised.find((one) => !isShown(one) && !(shown?.report && one.problem.reason === "ObjectsFail"));

@@ -65,7 +65,10 @@ export function estimateDemand(situation: Situation, periodSeconds: number | und
 
 /** The requeues and resyncs that are known, however little they cost. */
 export function periodicWork(situation: Situation, periodSeconds: number | undefined): readonly Periodic[] {
-  return [...estimateRequeues(situation, usablePressure(situation.measurement)), ...estimateResyncs(situation, periodSeconds)];
+  return [
+    ...estimateRequeues(situation, usablePressure(situation.measurement)),
+    ...estimateResyncs(situation, periodSeconds),
+  ];
 }
 
 /** With fewer reconciles, one slow object sets the mean duration for all. */

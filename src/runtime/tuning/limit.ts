@@ -164,7 +164,9 @@ export function findObstacle(
   );
 }
 
-function findRejections({ process: { rejectionsPerSecond = 0, requestsPerSecond = 0 } }: Pressure): Obstacle | undefined {
+function findRejections({
+  process: { rejectionsPerSecond = 0, requestsPerSecond = 0 },
+}: Pressure): Obstacle | undefined {
   const share = rejectionsPerSecond / requestsPerSecond;
   if (!(share >= REJECTED_SHARE)) return undefined;
   return {
@@ -203,7 +205,9 @@ function findThrottling(pressure: Pressure, kubeApiQps: number | undefined, qpsF
   };
 }
 
-function findCpuLimit({ process: { usedCores = 0, cores = Infinity, throttledShare = 0 } }: Pressure): Obstacle | undefined {
+function findCpuLimit({
+  process: { usedCores = 0, cores = Infinity, throttledShare = 0 },
+}: Pressure): Obstacle | undefined {
   if (throttledShare >= 0.5) {
     return {
       limit: "cpu",

@@ -66,7 +66,13 @@ export function ratePeriod(
 
 type Choice = "seconds" | "range";
 
-function choosePeriod({ values, today, safe, longest, behavior }: Omit<RatedPeriod, Choice>): Pick<RatedPeriod, Choice> {
+function choosePeriod({
+  values,
+  today,
+  safe,
+  longest,
+  behavior,
+}: Omit<RatedPeriod, Choice>): Pick<RatedPeriod, Choice> {
   const { historySeconds } = values;
   const shortest = Math.max(safe, Math.min(worthwhileSeconds(values), longest));
   const least = Math.max(safe, budgetSeconds(values));

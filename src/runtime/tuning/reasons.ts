@@ -61,7 +61,8 @@ function needReasons(situation: Situation, { sizing }: Plan): readonly string[] 
     ];
   if (basis === "rate") return [`The limiter hides how much work arrives, so a rate of ${needed} is only an estimate.`];
   if (basis === "slow") return [`With ${needed} workers, one is usually free while the slow reconciles run.`];
-  const periodic = basis === "counted" ? estimateDemand(situation, situation.values.syncPeriodSeconds)?.periodic : undefined;
+  const periodic =
+    basis === "counted" ? estimateDemand(situation, situation.values.syncPeriodSeconds)?.periodic : undefined;
   return [
     `${pluralize(needed, "worker")} would be busy ${percent(busyWorkers / needed)} of the time, and the queue would drain.`,
     ...(periodic ?? []).filter((one) => workersFor(one) >= busyWorkers / 10).map(describePeriodic),

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from "vitest";
 import { object, added, apiError, bookmark, broken, deleted, expired, modified, rejected } from "./scripted-server.ts";
-import { Rig } from "./rig.ts";
+import { Rig, things } from "./rig.ts";
 
 let rig: Rig;
 beforeEach(() => {
@@ -479,4 +479,16 @@ test("reports the size of the cache and the last contact with the API server in 
   });
   await rig.send(bookmark(11));
   expect(rig.informer.status().lastContactAt).toBe(listedAt + 5_000);
+});
+
+test.each([
+  ["was never served starts before all writes", false, "1"],
+  ["is no longer served keeps its version", true, "50"],
+])("the cache of an optional type that %s", async (_, wasServed, version) => {
+  await using optional = new Rig({ resource: { ...things, optional: true } });
+  await (wasServed ? optional.started(50, [object("a", 20)]) : optional.start());
+  if (wasServed) await optional.failWatch(expired());
+  optional.server.lastList.fail(apiError(404, "NotFound"));
+  await optional.rest();
+  expect(optional.informer.status()).toMatchObject({ synced: true, objects: 0, storeVersion: version });
 });

@@ -109,11 +109,7 @@ function oldestFirst(rated: readonly { readonly wait: Wait }[]): readonly Wait[]
 }
 
 /** Rates a write loop by its age. It harms the API server, but nothing waits for it, so it is never critical. */
-export function rateLoop(
-  { object, sinceMs }: WriteLoop,
-  rules: ThresholdRules,
-  now: number,
-): Severity | undefined {
+export function rateLoop({ object, sinceMs }: WriteLoop, rules: ThresholdRules, now: number): Severity | undefined {
   return atMost("warning", severityAt(now - sinceMs, thresholdsOf(object, writeLoop, rules)));
 }
 

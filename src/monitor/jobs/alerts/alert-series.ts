@@ -101,7 +101,9 @@ function chooseNamespace({ name, severity, cause, workload }: WorkloadAlert): st
  * Returns a key that's equal for the alerts that become one notification, such as the workloads that one cause blocks.
  */
 function notificationKey(alert: WorkloadAlert): string {
-  return alert.name === JOB_ALERTS.blocked ? `${chooseNamespace(alert)} ${alert.severity} ${alert.cause}` : alert.workload;
+  return alert.name === JOB_ALERTS.blocked
+    ? `${chooseNamespace(alert)} ${alert.severity} ${alert.cause}`
+    : alert.workload;
 }
 
 /** Keeps the labels whose values are the same everywhere, and makes the others empty. */

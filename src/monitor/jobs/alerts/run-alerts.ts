@@ -94,7 +94,11 @@ function findCause(finding: Finding, { deadlines, latest, alerts }: WorkloadReco
  * Whether an alert continues, because neither a success nor a silence has ended it. A run that stays stuck despite a
  * later success keeps its alert.
  */
-function alertContinues(alert: RaisedAlert, record: WorkloadRecord, { findings, raising, sinceMsOf }: FactsAboutRuns): boolean {
+function alertContinues(
+  alert: RaisedAlert,
+  record: WorkloadRecord,
+  { findings, raising, sinceMsOf }: FactsAboutRuns,
+): boolean {
   const isOwn = (finding: Finding): boolean => alertedCheckOf(finding) === alert.check;
   if (findings.some((one) => isOwn(one) && one.silencedUntil !== undefined) && !raising.some(isOwn)) return false;
   const successMs = record.lastSuccessMs ?? Number.NEGATIVE_INFINITY;

@@ -127,7 +127,9 @@ export class Dependencies {
   /** Returns the recorded dependencies that a change of this object affects. */
   changedBy(resource: Resource, object: DeepReadonly<KubeObject>): readonly Dependency[] {
     if (this.#types.size === 0 || !this.#types.has(getOrCreate(typeKeys, resource, () => typeKey(resource)))) return [];
-    return listAffectedKeys(resource, object, this.#labels > 0).filter((dependency) => this.#dependents.has(dependency));
+    return listAffectedKeys(resource, object, this.#labels > 0).filter((dependency) =>
+      this.#dependents.has(dependency),
+    );
   }
 
   #add(dependency: Dependency, key: string): void {

@@ -125,7 +125,11 @@ function fieldOf({ kind, status = "", field = "" }: Fact): string | undefined {
  * Returns the last write to an object in a wrong state, if that write got a conflict and was never retried
  * successfully.
  */
-function findUnretriedConflict(fact: Fact, refused: readonly RunWrite[], accepted: readonly RunWrite[]): RunWrite | undefined {
+function findUnretriedConflict(
+  fact: Fact,
+  refused: readonly RunWrite[],
+  accepted: readonly RunWrite[],
+): RunWrite | undefined {
   const isSame = ({ resource, name, subresource }: RunWrite): boolean =>
     resource === fact.resource && name === fact.name && (fact.kind !== "key" || subresource === undefined);
   const last = fact.step && inOrder([...refused, ...accepted].filter(isSame)).at(-1);
