@@ -18,7 +18,10 @@ const OVERDUE_MS = 2 * POLL_INTERVAL_MS;
 /** One failed list shouldn't end an alert, so perishable objects are withdrawn only after this many in a row. */
 const LISTS_BEFORE_WITHDRAWAL = 4;
 
-/** Whether an object, as listed at this wall time, makes a claim that is only worth reporting while lists confirm it. */
+/**
+ * Whether an object, as listed at this wall time, should only be reported for as long as lists confirm it. For example,
+ * an expired Lease may have been renewed since.
+ */
 export type IsPerishable = (object: DeepReadonly<KubeObject>, listedAt: number) => boolean;
 
 type ListedChange = WatchEvent<KubeObject> & { readonly object: DeepReadonly<KubeObject> };
@@ -73,7 +76,10 @@ export class CachePoller {
     return this.#lastChange;
   }
 
-  /** The perishable objects that have been taken out of the cache because its lists fail. The next list brings back those that exist. */
+  /**
+   * The perishable objects that we've taken out of the cache because its lists keep failing. The next successful list
+   * brings back those that still exist.
+   */
   get withdrawn(): readonly DeepReadonly<KubeObject>[] {
     return this.#withdrawn;
   }

@@ -1,4 +1,6 @@
-// The second outcome: how many calls a controller makes, and what they would be at another period or interval.
+// Works out how many calls a controller makes, and how many it would make with another period or interval. For example,
+// 1,000 objects that each make three cloud API calls every minute use 50 calls per second, which we compare with the
+// user's `--call-budget`.
 import type { CallCost, Calls } from "./report.ts";
 import { type Periodic, periodicWork, rateOf } from "./demand.ts";
 import type { Values } from "./inputs.ts";
@@ -46,7 +48,10 @@ function summarize(counts: readonly number[], stepSeconds: number, windowSeconds
   };
 }
 
-/** A batch resync keeps every worker calling until it ends. */
+/**
+ * Estimates the call rate from flags alone. The peak comes from a batch resync, which keeps every worker calling until
+ * it ends.
+ */
 function planCallRate(situation: Situation, windowSeconds: number): CallRate | undefined {
   const { values, workers } = situation;
   const periodic = periodicWork(situation, values.syncPeriodSeconds);

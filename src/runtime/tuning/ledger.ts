@@ -1,4 +1,6 @@
-// Where the workers' time goes. The largest cause in this ledger chooses the remedy.
+// Accounts for where the workers' time goes, because the largest cause decides the remedy. For example, if most of it
+// goes to ConfigMap events, the fix is to filter that watch, and not to add workers. Our libraries count the causes.
+// Without one, they're inferred from the queue's metrics.
 import type { ChangeOrigin } from "../controller/index.ts";
 import type { Measurement } from "./inputs.ts";
 import type { ChangeWork, Work } from "./work.ts";
@@ -31,13 +33,16 @@ const CAUSES: Readonly<Record<ChangeOrigin, LedgerCause>> = {
   spec: "changes",
 };
 
-/** Covers only the last minutes if the controller is in trouble now, because a longer average would hide the cause. */
-export function ledgerOf(measurement: Measurement): Ledger {
+/**
+ * Builds the ledger. If the controller has only recently become busy or started to loop, it covers just the last few
+ * minutes, because a longer average would hide the cause.
+ */
+export function buildLedger(measurement: Measurement): Ledger {
   const { counted, latest, pressure, loopingObjects } = measurement;
   const isRecent = !pressure?.isOverloaded && (Boolean(loopingObjects) || pressure?.now?.isBusy);
   const chosen = (isRecent ? latest : undefined) ?? counted;
   if (!measurement.load || !chosen?.work.some(({ busyWorkers }) => busyWorkers !== null))
-    return inferredLedger(measurement);
+    return inferLedger(measurement);
   const entries = chosen.work.flatMap((work) => entriesOf(work, chosen.changes));
   return { seconds: chosen.seconds, isCounted: true, entries: entries.toSorted(byTime) };
 }
@@ -62,7 +67,7 @@ function changeEntry({ origin, type, ...cost }: ChangeWork, waitSeconds: number 
   return { causes: [CAUSES[origin]], name: type, ...cost, intervalSeconds: null, waitSeconds };
 }
 
-function inferredLedger({ load, pressure, counted }: Measurement): Ledger {
+function inferLedger({ load, pressure, counted }: Measurement): Ledger {
   // A controller that measures itself knows only its first list, its resyncs and the origins of its changes.
   if (!load && counted) {
     const entries = [

@@ -1,7 +1,7 @@
 // Collects what is known about a controller, before anything is decided.
 import { type Inputs, inputsFrom, type Measurement, type Values, valuesOf } from "./inputs.ts";
 import { perObject, type Settings, settingsOf, withClientLimit } from "./known-controllers.ts";
-import { largestOf, type Ledger, type LedgerEntry, ledgerOf } from "./ledger.ts";
+import { largestOf, type Ledger, type LedgerEntry, buildLedger } from "./ledger.ts";
 import { withHeadroom } from "./load.ts";
 import { MAX_LOAD, predict } from "./model.ts";
 import { missingForPeriod, type RatedPeriod, ratePeriod, WEEK_SECONDS } from "./period.ts";
@@ -30,8 +30,8 @@ export function assess(controller: string, measurement: Measurement, behaviorOf:
   const inputs = { ...known, ...assumptions(known, settings), ...measuredCalls(measurement), ...known };
   const values = valuesOf(inputs);
   const lacking = measurement.missing.length > 0 ? measurement.missing : missingForPeriod(values);
-  const toleratedLoad = toleratedLoadOf(measurement, values);
-  const ledger = ledgerOf(measurement);
+  const toleratedLoad = chooseToleratedLoad(measurement, values);
+  const ledger = buildLedger(measurement);
   const rated =
     lacking.length > 0
       ? undefined
@@ -53,12 +53,15 @@ function measuredCalls({ calls, inputs }: Measurement): Inputs {
   return cloud ? inputsFrom(cloud.source, { callsPerReconcile: cloud.perReconcile }) : {};
 }
 
-/** Advice aims at MAX_LOAD, from inputs that are never exact. A near miss is not worth another restart. */
+/**
+ * Advice aims at `MAX_LOAD`, but its inputs are never exact. If a user follows it and ends up this close, another
+ * change isn't worth the restart.
+ */
 const TOLERANCE = 0.05;
 const MAX_TOLERATED_LOAD: number = MAX_LOAD + TOLERANCE;
 
 /** The tolerance applies if today's workers are about as busy as advice aims at, and a key waits for less time than a reconcile takes. */
-function toleratedLoadOf({ load, counted }: Measurement, values: Partial<Values>): number {
+function chooseToleratedLoad({ load, counted }: Measurement, values: Partial<Values>): number {
   const today = withHeadroom(load, values.workersLimitRate);
   if (!today || today.workers !== values.workers || today.hangingWorkers > 0) return MAX_LOAD;
   const keysWait = (counted?.queueWaitSeconds ?? Infinity) > today.busyWorkers / today.reconcilesPerSecond;

@@ -1,4 +1,6 @@
-// The first outcome: how long changes waited for a worker, and how many workers would have kept that within the goal.
+// Judges how long changes waited for a worker, and how many workers would have met the goal. A controller can be idle
+// on average and still be late: if 600 objects change at once and one worker needs a second for each, the last one
+// waits ten minutes.
 import type { Need } from "./demand.ts";
 import { sumOf } from "./ledger.ts";
 import { MAX_LOAD } from "./model.ts";
@@ -45,7 +47,7 @@ const SLOW_SECONDS = 10;
 /** The busy workers with which the backlog would have met the goal. */
 export function sizeForWait(situation: Situation, { waitSeconds, depth, longestReconcileSeconds }: Backlog): Need {
   const { workers, measurement } = situation;
-  // Scrapes only see a part of a reconcile, so a third of the wait is enough to blame it.
+  // Scrapes only see part of a reconcile, so one that was seen to run for a third of the wait gets the blame.
   if (longestReconcileSeconds >= Math.max(SLOW_SECONDS, waitSeconds / 3)) {
     const free = Math.min(workers, Math.max(1, depth));
     return {

@@ -1,4 +1,9 @@
-// Decides which errors in a controller's log may explain its problem, and which are "strong": they raise a finding by themselves.
+// Decides which errors in a controller's log may explain its problem, and which are "strong" enough to raise a finding
+// by themselves.
+//
+// Healthy controllers log errors all the time. One failed watch during an API server restart means nothing, and is
+// ignored. If it has been retried, it may explain why objects are waiting. Once it has repeated for two minutes and is
+// still going on, it's a finding even if nothing waits. If the pod is down, we only look for the error that ended it.
 import { keyOf } from "../../../runtime/kube/index.ts";
 import { type ClientError, isOfOneObject, longestRetryOf, nextRetryWithin, type ProgramLog } from "../../logs/index.ts";
 import { countedFrom } from "../../profiles/index.ts";
@@ -13,11 +18,11 @@ import type { ProgramFacts } from "./program.ts";
 import { isOwnRefusal } from "./refusals.ts";
 import type { RefusalReport } from "./report.ts";
 
-/** A program ends within this time after the error that stops it. */
+/** A program that exits because of an error does so within this time. */
 const FATAL_MS = 60_000;
-/** An error is a finding by itself once it has repeated so often, and for so long. */
+/** An error is a finding by itself once it has repeated this many times, over at least this long. */
 const STRONG = { attempts: 3, spanMs: 2 * 60_000 };
-/** So many waiting objects are a backlog. */
+/** This many waiting objects count as a backlog. */
 const BACKLOG = 5;
 /** Clients notice within this time that the API server is back. */
 const RECONNECT_MS = 60_000;
@@ -109,7 +114,8 @@ function mayExplain(error: ClientError, logged: LoggedProgram, context: QueryCon
   const { activity, refusal, at, trust } = error;
   const { log, waits } = logged;
   if (trust === "final") return true;
-  if (at < context.now - longestRetryOf(error) || (affectedBy(error) === "unknown" && error.attempts < 2)) return false;
+  if (at < context.now - longestRetryOf(error) || (findAffected(error) === "unknown" && error.attempts < 2))
+    return false;
   // An object may name a type that does not exist.
   if (refusal) return activity !== "request" || refusal.cause !== "type-not-served";
   if (activity === "throttled") return (hasBacklog(logged) && isCurrent(error, log)) || repeats(error, log);
@@ -129,14 +135,17 @@ function isPersistent(
   return (attempts > 1 || process.stoppedAt !== undefined) && at > lastOutageAt + RECONNECT_MS;
 }
 
-/** Whether the error began after its object changed. One that failed before would also fail in a cache that lacks the change. */
+/**
+ * Whether the error began after its object changed. If the object already failed before, the error doesn't show that
+ * the controller saw the change.
+ */
 function hasBegunWithWait({ subjects, firstAt }: ClientError, waits: ProgramFacts["waits"]): boolean {
   return waits.some(
     (wait) => subjects.includes(keyOf(wait.object.metadata)) && firstAt >= countedFrom(wait) - SLACK_MS,
   );
 }
 
-function affectedBy(error: ClientError): CauseEvidence["about"] {
+function findAffected(error: ClientError): CauseEvidence["about"] {
   if (error.subjects.length > 0) return error.subjects;
   return error.trust === "unrelated" || isOfOneObject(error) ? "unknown" : "program";
 }
@@ -145,9 +154,9 @@ function runEvidence(error: ClientError, logged: LoggedProgram, { now }: QueryCo
   const { log, workload, pods, waits } = logged;
   const report = reportOf(error, waits[0]?.object.metadata.namespace);
   return {
-    kind: evidenceKind(error),
+    kind: classifyError(error),
     // No request gets through, whichever object it was for.
-    about: error.obstacle === "unreachable" ? "program" : affectedBy(error),
+    about: error.obstacle === "unreachable" ? "program" : findAffected(error),
     firstAt: error.firstAt,
     mayBeOlder: !isStartKnown(error, log, now),
     lastAt: error.trust === "final" ? now : error.at,
@@ -162,7 +171,7 @@ function isStartKnown(error: ClientError, { coveredFrom }: ProgramLog, now: numb
   return (coveredFrom ?? now) < error.firstAt - nextRetryWithin(error);
 }
 
-function evidenceKind({ activity, refusal, obstacle, trust }: ClientError): EvidenceKind {
+function classifyError({ activity, refusal, obstacle, trust }: ClientError): EvidenceKind {
   if (obstacle === "unauthorized" && trust === "claim" && activity !== "panic") return "unclear-401";
   if (activity === "watch" || activity === "lease") return refusal ? "refused-client" : "failing-client";
   if (activity === "request") return "refused-request";
@@ -170,6 +179,7 @@ function evidenceKind({ activity, refusal, obstacle, trust }: ClientError): Evid
   return activity === "reconcile" ? "failed-reconcile" : activity;
 }
 
+/** Whether an error can at most explain a finding, however often it repeats. */
 function onlyExplains(error: ClientError): boolean {
   const { activity, obstacle, trust } = error;
   // A watch of a type that is gone misses nothing. Many programs watch the types that objects name.
@@ -197,7 +207,10 @@ function hasBacklog({ waits, byType }: ProgramFacts): boolean {
   return waits.length + unseen.length >= BACKLOG;
 }
 
-/** Whether a watch fails from the start after a crash. A program whose cache never syncs exits in two minutes, too soon for `repeats`. */
+/**
+ * Whether a watch has been failing ever since the container restarted after a crash. A program whose cache never syncs
+ * exits after two minutes, which is too soon for `repeats`.
+ */
 function failsAgain({ activity, attempts, firstAt }: ClientError, { pods }: ProgramFacts): boolean {
   const isFromStart = firstAt - (pods.startedAt ?? 0) <= FATAL_MS;
   return activity === "watch" && pods.failedRunFrom !== undefined && isFromStart && attempts >= STRONG.attempts;

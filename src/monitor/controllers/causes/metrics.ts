@@ -9,9 +9,11 @@ import { logStep, type ProgramPods, saveLogStep } from "./pods.ts";
 import type { ProgramFacts } from "./program.ts";
 import { missingMetrics, type ProgramMetrics, type MetricSample, WINDOW_MINUTES } from "./program-metrics.ts";
 
-/** Fewer failures happen in a healthy program. */
+/** Even a healthy program has fewer failures than this now and then. */
 const MIN_FAILURES = 3;
-/** The limit for a worker when no object waits. It is high, because some reconciles take many minutes. */
+/**
+ * When no object is waiting, a worker only counts as stuck after this long, because some reconciles take many minutes.
+ */
 const HUNG_WITHOUT_WAITS_SECONDS = 3_600;
 
 interface MeasuredProgram {
@@ -61,7 +63,10 @@ function deepQueue({ metrics }: MeasuredProgram, queue: string): CauseText | und
   return { cause: "deep-queue", text, next: [{ text: "Find out what is limiting its workers.", command }] };
 }
 
-/** Explains that most reconciles fail. One bad object fails in each retry too, so this is the cause only for objects that were seen. */
+/**
+ * Explains that most reconciles fail. The retries of a single bad object look the same, so this is only the cause if
+ * the controller saw the waiting objects.
+ */
 export function failingReconciles({ metrics, workload, pods }: MeasuredProgram, queue: string): CauseText | undefined {
   const own = metrics.reconciles.filter(({ labels }) => labels["controller"] === queue);
   const errors = sumOf(own.filter(({ labels }) => labels["result"] === "error"));

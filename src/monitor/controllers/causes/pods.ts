@@ -1,4 +1,10 @@
-// Picks the pod that represents a controller (the leader, a working one, or the newest), and says why it is down and which log to read.
+// Picks the pod that represents a controller (the leader, a working one, or else the newest), and says why it's down
+// and which log to read.
+//
+// A crash loop is the hard case. Suppose that an operator starts, becomes ready, and crashes 40 s later. Between
+// crashes it looks healthy, and its workload's condition only dates the latest one. So a container that's running again
+// still counts as down until it has clearly outlasted its last run, and we estimate when the loop began from the
+// kubelet's backoff.
 import { compareText } from "../../../runtime/base/index.ts";
 import {
   type ContainerStatus,
@@ -77,12 +83,12 @@ export function podsOf(
   const eventsAbout: PodContext["eventsAbout"] = ({ metadata: { namespace, name } }) =>
     details.events({ group: "", kind: "Pod", namespace, name }).items;
   const place = { workload, eventsAbout, isOnlyPod: all.length === 1 };
-  const pod = podThatMatters(all, process, now);
+  const pod = choosePod(all, process, now);
   if (!pod) return { problem };
   return { isOnlyPod: place.isOnlyPod, ...(crashedPod(pod, place, now) ?? pendingPod(pod, place) ?? runningPod(pod)) };
 }
 
-function podThatMatters(
+function choosePod(
   all: readonly DeepReadonly<Pod>[],
   { workload, lease, state }: ControllerProcess,
   now: number,
@@ -90,7 +96,7 @@ function podThatMatters(
   const holders = state === "leading" ? holderPodNames(lease) : [];
   const leader = all.find(({ metadata }) => holders.includes(metadata.name));
   // During a rollout, an old pod may still work while the new one fails.
-  const working = all.find((pod) => !currentRestart(pod, now) && runningSince(pod) !== undefined);
+  const working = all.find((pod) => !findDownContainer(pod, now) && runningSince(pod) !== undefined);
   return leader ?? (workload?.object.downSince === undefined ? working : undefined) ?? all[0];
 }
 
@@ -111,10 +117,14 @@ function newestPodFirst({ metadata: a }: DeepReadonly<Pod>, { metadata: b }: Dee
 
 /** The kubelet resets the backoff of a container that has run for this long. */
 const LONG_RUN_MS = 10 * 60_000;
+/** However short its last run was, a restarted container must run this long to count as recovered. */
 const MIN_PROOF_MS = 30_000;
 
-/** Returns the container that is down. One that runs again still counts in a loop of short runs, until it has lasted twice as long. */
-function currentRestart(pod: DeepReadonly<Pod>, now: number): RestartingContainer | undefined {
+/**
+ * Returns the container that's down. In a loop of short runs, one that's running again still counts, until it has
+ * lasted twice as long as its last run.
+ */
+function findDownContainer(pod: DeepReadonly<Pod>, now: number): RestartingContainer | undefined {
   return restartingContainers(pod).find((run) => {
     const startedAt = runningSince(pod, run.container);
     if (startedAt === undefined) return true;
@@ -128,7 +138,7 @@ function runLengthMs({ ended, exit }: RestartingContainer): number {
 }
 
 function crashedPod(pod: DeepReadonly<Pod>, place: PodContext, now: number): ProgramPods | undefined {
-  const run = currentRestart(pod, now);
+  const run = findDownContainer(pod, now);
   if (!run) return undefined;
   const words = exitEventMessage(run, place);
   const { log } = logOfRun(run, words);
@@ -139,9 +149,10 @@ function crashedPod(pod: DeepReadonly<Pod>, place: PodContext, now: number): Pro
   const events = readEvents("Pod", pod);
   const isOutOfMemory = run.exit.reason === "OOMKilled";
   const next = isOutOfMemory ? stepsForMemory(run, place.workload) : words ? [events, ...read] : [...read, events];
-  return { log, failure: { text, next }, isOutOfMemory, loopsSince: loopStartOf(run) };
+  return { log, failure: { text, next }, isOutOfMemory, loopsSince: estimateLoopStart(run) };
 }
 
+/** We suggest doubling the memory limit, but to no less than this. */
 const MIN_MEBIBYTES = 256;
 
 function stepsForMemory({ pod, container, exit }: RestartingContainer, workload: AppsWorkload): readonly NextStep[] {
@@ -161,7 +172,7 @@ const FIRST_BACKOFF_MS = 10_000;
 const MAX_BACKOFF_MS = 5 * 60_000;
 
 /** Estimates the start of a crash loop from its backoff. The workload's condition shows only the last failure if the pod gets ready. */
-function loopStartOf(run: RestartingContainer): number | undefined {
+function estimateLoopStart(run: RestartingContainer): number | undefined {
   const { state = {}, lastState } = run.pod.status.containerStatuses?.find(({ name }) => name === run.container) ?? {};
   const { startedAt, finishedAt } = lastState?.terminated ?? {};
   const endedMs = timestampMs(finishedAt);
@@ -225,7 +236,7 @@ function runningSince(
   return running && (Date.parse(running.startedAt ?? "") || 0);
 }
 
-/** Names the pod only if there are several, because the name of the workload stays right after a rollout. */
+/** Names the pod only if there are several, because a command with the workload's name still works after a rollout. */
 function logCommand(workload: AppsWorkload, { log, isOnlyPod }: ProgramPods): string {
   const { object } = workload;
   const source =

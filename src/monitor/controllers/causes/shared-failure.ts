@@ -1,4 +1,6 @@
-// Finds objects that fail alike. They may share a user's mistake, so their text is only quoted: it chooses no cause and no grant.
+// Finds objects that all fail the same way. For example, every Certificate created since noon says "connection
+// refused", so the operator or a service that it needs is probably broken. But the objects might also share a user's
+// mistake, so we only quote their text, and never derive a cause or a permission to grant from it.
 import { isOfKubernetes, keyOf } from "../../../runtime/kube/index.ts";
 import { noAnswer, silenceOf } from "../../checks/index.ts";
 import { type Digest, failAlike } from "../../profiles/index.ts";
@@ -44,7 +46,10 @@ export function sharedFailures(program: ProgramFacts, context: QueryContext): re
   });
 }
 
-/** Returns the failures, newest first, of the objects that were created after the last one with another result. */
+/**
+ * Returns the latest run of matching failures, newest first. It reaches back to the last object that succeeded, or
+ * failed differently.
+ */
 function newestFailures(
   { waits }: ControllerObjects,
   program: ProgramFacts,

@@ -10,8 +10,9 @@ export interface CommitBounds {
 }
 
 /**
- * Bounds the commit of an object's version with `table`, the log of reads of its type's latest resourceVersion: after the last read without
- * it was sent, and before it arrived or a read with it returned. Undefined if no read lacks it, or if it is older than the table.
+ * Returns bounds on when an object's version was committed. That was after we sent the last read that lacked it, and
+ * before either its event or a read that included it arrived. Returns undefined if no read lacks it, or if it's older
+ * than the table.
  */
 export function commitBoundsOf(
   { table, unreliableReason }: Pick<HeadWatch, "table" | "unreliableReason">,

@@ -31,7 +31,13 @@ export interface JobDelaysOptions {
 /** Number of complete Jobs that can wait for their pods. */
 const MAX_WAITING = 1_000;
 
-/** Measures how long Jobs take to be created, started and completed, from the changes of the caches. Reports each delay once. */
+/**
+ * Measures how long Jobs take to be created, started and completed, from cache events. It reports each delay once.
+ *
+ * The completion delay runs from the end of a Job's last pod to its Complete condition. The Job cache may show that
+ * condition before the pod cache shows the pod's end, so the Job is remembered until its pods catch up. It's forgotten
+ * unmeasured if it or one of its pods is deleted first, or if `MAX_WAITING` newer Jobs push it out.
+ */
 export class JobDelays {
   readonly #options: JobDelaysOptions;
   /** Complete Jobs whose pods are not finished in the cache yet, by UID. */
@@ -71,7 +77,7 @@ export class JobDelays {
   #complete(uid: string): void {
     const job = this.#waiting.get(uid);
     const measured = job && completionDelay(job, this.#options.podsOf(uid));
-    // The read of the pods may have delivered their events, and so completed the Job already.
+    // Reading the pods may have released their held events, which may already have reported this Job.
     if (measured && this.#waiting.delete(uid)) this.#report("job_completion", job, measured);
   }
 

@@ -14,7 +14,14 @@ export interface ResponseTimesOptions {
   readonly env: Pick<Env, "meter" | "clock">;
 }
 
-/** Measures how long each controller takes to reconcile a change, and how late its periodic runs are, each with a lower and an upper bound. */
+/**
+ * Measures how long each controller takes to reconcile a change, and how late its periodic runs are, each with a lower
+ * and an upper bound.
+ *
+ * Suppose that we receive a spec change, and the matching `observedGeneration` two seconds later. If our own watch was
+ * lagging, that difference says little. So where a head table exists, we bound the commit time of both writes instead
+ * (see commit-bounds.ts). The totals for a controller are kept for the life of the process.
+ */
 export class ResponseTimes {
   readonly #options: ResponseTimesOptions;
   readonly #responses: Map<string, DelayAccount> = new Map();

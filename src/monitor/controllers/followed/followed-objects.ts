@@ -26,7 +26,13 @@ interface FollowedOptions extends ResponseTimesOptions {
 const MAX_NAMES = 20;
 const OTHER_NAMES = "others";
 
-/** Receives the objects of all checked types, groups them by the controller that should reconcile them, and tracks waits and write loops. */
+/**
+ * Receives the objects of all checked types, groups them by the controller that should reconcile them, and tracks their
+ * waits and write loops.
+ *
+ * Usually a type has one controller. But a pod names its scheduler, for example, so one type can have several groups,
+ * and an object can move between them. An object is forgotten when it's removed, and a group only when its type is.
+ */
 export class FollowedObjects implements DigestObserver {
   readonly times: ResponseTimes;
   readonly workloads: Workloads = new Workloads();
@@ -35,7 +41,7 @@ export class FollowedObjects implements DigestObserver {
   readonly #byType: Map<ProfiledType, Map<string, ControllerObjects>> = new Map();
   /** The errors that controllers report about themselves in objects, by API group, then by UID. */
   readonly #reports: Map<string, Map<string, ErrorReport>> = new Map();
-  /** The rows of the types that the source no longer delivers, by `linkKey`. */
+  /** The rows of types that the source no longer delivers, by `linkKey`. An entry ends when its type comes back. */
   readonly formerRows: Map<string, FormerRow> = new Map();
   readonly #lastWrites: Map<ProfiledType, number> = new Map();
 
@@ -126,7 +132,10 @@ export class FollowedObjects implements DigestObserver {
     return this.shown().flatMap(({ waits }) => noteOn(waits, isSelected));
   }
 
-  /** Returns the groups that belong in a row. A controller that only objects have named goes with them, unless it has reconciled. */
+  /**
+   * Returns the groups that belong in a row. If we only know a controller because objects named it, it disappears with
+   * those objects, unless it has reconciled something.
+   */
   shown(): readonly ControllerObjects[] {
     return this.all().filter(({ controller, waits: { type, size, hasReconciled } }) => {
       if (size > 0 || controller === GARBAGE_COLLECTOR || !type.policy.isRequested) return size > 0;

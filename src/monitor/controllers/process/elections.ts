@@ -14,11 +14,14 @@ export interface Election {
 export function electionsAmong(leases: readonly DeepReadonly<Lease>[], workloads: Workloads): readonly Election[] {
   return leases
     .filter((lease) => leaseClassOf(lease) === "election")
-    .map((lease) => ({ lease, workload: workloadByHolder(lease, workloads) ?? workloadByLeaseName(lease, workloads) }));
+    .map((lease) => ({ lease, workload: findByHolder(lease, workloads) ?? findByLeaseName(lease, workloads) }));
 }
 
-/** The holder begins with the name of a pod, and that with the name of its workload. The longest name comes first. */
-function workloadByHolder({ metadata, spec }: DeepReadonly<Lease>, workloads: Workloads): AppsWorkload | undefined {
+/**
+ * Finds the workload whose pod holds a Lease. A holder such as `widget-operator-7d4b9c8f6d-x2k9p_<uuid>` starts with
+ * the pod's name, which starts with the workload's. So we cut it at each dash, and try the longest prefix first.
+ */
+function findByHolder({ metadata, spec }: DeepReadonly<Lease>, workloads: Workloads): AppsWorkload | undefined {
   const holder = spec.holderIdentity ?? "";
   const dashes = Array.from(holder.slice(0, MAX_NAME_START).matchAll(/-/g), ({ index }) => index);
   for (const length of [MAX_NAME_START, ...dashes.toReversed()]) {
@@ -47,8 +50,9 @@ export function isPodOf({ kind, object }: AppsWorkload, holder: string): boolean
 }
 
 /** The fallback for a released Lease, which has no holder, and for a pod on the host network, whose identity is the node's name. */
-function workloadByLeaseName({ metadata, spec }: DeepReadonly<Lease>, workloads: Workloads): AppsWorkload | undefined {
-  // The holder is a pod of a Deployment, and no workload has matched it, so that is gone.
+function findByLeaseName({ metadata, spec }: DeepReadonly<Lease>, workloads: Workloads): AppsWorkload | undefined {
+  // The holder looks like a Deployment's pod, but no workload matched it. So that Deployment is gone, and we mustn't
+  // guess another.
   if (/-[\da-f]{8,10}-[a-z\d]{5}(?![a-z\d])/.test(spec.holderIdentity?.split("_")[0] ?? "")) return undefined;
   const letters = parseLeaseName(metadata.name).words.join("");
   const test = { endings: [letters], fits: ({ words }: ParsedName) => endsWithWords(words, letters) };

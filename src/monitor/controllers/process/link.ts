@@ -1,5 +1,10 @@
-// Finds the workload that runs the controller of a resource type, from RBAC, Leases, field managers, Events and names. The rules apply from
-// the strongest to the weakest, and each narrows the candidates that are left, until all have one name.
+// Finds the workload that runs a resource type's controller. Kubernetes doesn't record that anywhere, so we infer it
+// from RBAC, Leases, field managers, Events and names.
+//
+// Suppose that one ServiceAccount may write the status of Widgets, and two Deployments use it: the operator and its
+// webhook. The RBAC rule leaves those two candidates, and a later rule notices that only one of them holds a Lease. In
+// general, the rules apply from strongest to weakest, and each narrows down the remaining candidates until they all
+// have the same name. A rule that matches none of them is skipped.
 import { getOrCreate } from "../../../runtime/base/index.ts";
 import { type DeepReadonly, isOfKubernetes, type Lease } from "../../../runtime/kube/index.ts";
 import { domainOf, type ServedApiType } from "../../profiles/index.ts";
@@ -23,10 +28,10 @@ export interface ControllerClues {
 export interface WorkloadLink {
   /** The workloads that were found. Several are instances of one program. Empty if nothing decides. */
   readonly workloads: readonly AppsWorkload[];
-  /** Why they were chosen, each as a clause after "it". */
+  /** Why they were chosen. Each reason completes a sentence that starts with "it". */
   readonly reasons: readonly string[];
   readonly isGuess: boolean;
-  /** Roles have left only one ServiceAccount, so that no Event or Lease has chosen it. */
+  /** Whether roles alone narrowed it down to one ServiceAccount, without help from an Event or a Lease. */
   readonly isByRole: boolean;
   /** The workloads that remain if nothing decides. */
   readonly candidates: readonly AppsWorkload[];
@@ -48,7 +53,7 @@ interface WorkloadRule {
   readonly isRole?: boolean;
   /** Returns the workloads that fit. `candidates` is empty until a rule has matched. */
   readonly workloads?: (candidates: readonly AppsWorkload[]) => readonly AppsWorkload[];
-  /** The holders of these Leases fit too. */
+  /** If this accepts a Lease's name, the workload that holds the Lease fits too. */
   readonly isLease?: (name: string) => boolean;
 }
 
@@ -60,8 +65,8 @@ export function findWorkload(clues: ControllerClues, sources: LinkSources): Work
   let candidates: readonly AppsWorkload[] = [];
   let isByRole = false;
   const used: WorkloadRule[] = [];
-  for (const evidence of rulesFor(clues, sources)) {
-    const fits = fitting(evidence, candidates, clues.type, sources);
+  for (const evidence of listRules(clues, sources)) {
+    const fits = applyRule(evidence, candidates, clues.type, sources);
     if (fits.length === 0 || fits.length === candidates.length) continue;
     candidates = fits;
     used.push(evidence);
@@ -82,14 +87,14 @@ export function leasesOf(
   sources: LinkSources,
   among: readonly DeepReadonly<Lease>[],
 ): readonly DeepReadonly<Lease>[] {
-  for (const { isLease } of among.length > 0 ? rulesFor(clues, sources) : []) {
+  for (const { isLease } of among.length > 0 ? listRules(clues, sources) : []) {
     const fits = isLease ? among.filter(({ metadata }) => isLease(metadata.name)) : [];
     if (fits.length > 0) return fits;
   }
   return [];
 }
 
-function fitting(
+function applyRule(
   evidence: WorkloadRule,
   candidates: readonly AppsWorkload[],
   type: ServedApiType,
@@ -112,7 +117,7 @@ export function mayBeController({ object }: AppsWorkload, type: ServedApiType): 
 }
 
 /** Returns the rules, the strongest first. */
-function rulesFor(clues: ControllerClues, sources: LinkSources): readonly WorkloadRule[] {
+function listRules(clues: ControllerClues, sources: LinkSources): readonly WorkloadRule[] {
   const { type, controller = "", manager = "", reporters } = clues;
   const { workloads, elections, links } = sources;
   const { byName = [], byGroup = [], releases = [], lacksSubresource } = links.types[linkKey(type)] ?? {};
@@ -144,7 +149,7 @@ function rulesFor(clues: ControllerClues, sources: LinkSources): readonly Worklo
     {
       reason: `${managerReason}, and holds a Lease`,
       workloads: (left) =>
-        left.length > 0 ? [] : formerWriters(withAccounts([...byName, ...byGroup]), clues, sources),
+        left.length > 0 ? [] : findFormerWriters(withAccounts([...byName, ...byGroup]), clues, sources),
     },
     {
       ...mayWrite(`${lacksSubresource ? "" : "the status of "}${pluralOf(type)}`),
@@ -184,12 +189,15 @@ function rulesFor(clues: ControllerClues, sources: LinkSources): readonly Worklo
       workloads: (left) =>
         shareAccount(left) ? left.filter((one) => elections.some(({ workload }) => workload === one)) : [],
     },
-    ...[byProfile, ...guessesFor(type, sources)].map((guess) => ({ ...guess, isGuess: true })),
+    ...[byProfile, ...listGuesses(type, sources)].map((guess) => ({ ...guess, isGuess: true })),
   ];
 }
 
-/** The programs that have written the status and have lost the permission, while `writers` in their namespace still have it. */
-function formerWriters(
+/**
+ * Finds programs that wrote the status but have since lost that permission, while `writers` in their namespace still
+ * have it. Going by the roles alone would pick one of those writers.
+ */
+function findFormerWriters(
   writers: readonly AppsWorkload[],
   { type, manager = "" }: ControllerClues,
   { workloads, elections, links }: LinkSources,
@@ -210,7 +218,7 @@ function formerWriters(
   });
 }
 
-function guessesFor(
+function listGuesses(
   { group, kind, resource }: ServedApiType,
   { workloads, isSharedDomain }: LinkSources,
 ): readonly WorkloadRule[] {
@@ -230,7 +238,8 @@ function guessesFor(
   // Two projects can have a kind with the same name, such as Snapshot.
   if (namedAfterKind.length > 0 && namedAfterGroup.length > 0 && !agree)
     return [{ reason: "is named after their kind or group", workloads: () => [...namedAfterKind, ...namedAfterGroup] }];
-  // A namespace that is only named after a project may have just what the operator manages.
+  // A namespace that's named only after a project may just hold what the operator manages, so require a name like
+  // "widget-operator".
   const operatorTest: NameTest = { ...groupTest, fits: (name) => name.isOfController && groupTest.fits(name) };
   return [
     byKind,
@@ -252,7 +261,7 @@ function byNames(reason: string, test: NameTest, workloads: Workloads): Workload
   };
 }
 
-/** Saves parsing the name of each Lease for each type. */
+/** A cheap test that saves parsing every Lease's name for every type. */
 function mayFit({ endings }: NameTest, name: string): boolean {
   const letters = name.replaceAll(/[.-]/g, "");
   return endings.some((ending) => letters.includes(ending));
@@ -271,7 +280,10 @@ function shareAccount(workloads: readonly AppsWorkload[]): boolean {
   return new Set(workloads.map(({ object }) => `${object.metadata.namespace}/${object.workload?.account}`)).size === 1;
 }
 
-/** Returns a test for the domains whose kinds are spelled by several workloads. */
+/**
+ * Returns a test for whether several operators share a domain. They do if its kinds appear in the names of different
+ * workloads.
+ */
 export function sharedDomainsOf(types: readonly ServedApiType[], workloads: Workloads): (domain: string) => boolean {
   const byDomain = Map.groupBy(types, ({ group }) => domainOf(group));
   const known = new Map<string, boolean>();

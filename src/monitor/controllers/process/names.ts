@@ -1,4 +1,8 @@
-// Compares the names of workloads, Leases, field managers and types in whole words, to find out which belong to one program.
+// Compares the names of workloads, Leases, field managers and types, to find out which belong to one program.
+//
+// For example, the Deployment `prod-widget-operator` fits the kind Widget. Its name consists of a release (`prod`),
+// what it manages (`widget`), and a role (`operator`). Names are compared in whole words, so `midget-operator` doesn't
+// fit a kind Get.
 import type { DeepReadonly, KubeObject } from "../../../runtime/kube/index.ts";
 import { matcherOf, wordSet, splitWords } from "../../language/index.ts";
 
@@ -111,7 +115,10 @@ export function spellsKind(kind: string, plural: string): NameTest {
   };
 }
 
-/** Matches names made of the first label of `domain` or `group`. That of a group is often a common word, so no release may precede it. */
+/**
+ * Matches names that are made of the first label of `domain` or `group`. A group's first label is often a common word,
+ * so no release name may precede it.
+ */
 export function spellsGroup(group: string, domain: string): NameTest {
   const project = parseName(domain.split(".")[0] ?? "");
   const area = parseName(group.split(".")[0] ?? "");

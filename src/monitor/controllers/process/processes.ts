@@ -13,7 +13,7 @@ import {
   sharedDomainsOf,
 } from "./link.ts";
 import { isNamed } from "./names.ts";
-import { accountOf, hasNamespace, type AccountProof, proofOf } from "./proof.ts";
+import { accountOf, hasNamespace, type AccountProof, rateProof } from "./proof.ts";
 import type { LeadingState, NotRunningState, RunningState, ProcessState } from "./state.ts";
 import type { AppsWorkload, Workloads } from "./workloads.ts";
 
@@ -67,15 +67,24 @@ interface ProcessSources {
 const NEVER_SEEN: ProcessQuery = { lastSeenAt: Number.NEGATIVE_INFINITY };
 /** Clocks differ, and a standby needs some seconds to take over. */
 const LEASE_SLACK_MS = 15_000;
-/** A Lease or a reconcile that is older may be the leftover of an uninstalled controller. */
+/** A Lease or a reconcile older than this may be a leftover from an uninstalled controller. */
 export const UNINSTALLED_AFTER_MS: number = 24 * 3_600_000;
 
-/** Finds the Lease and the workload of each controller, and from them whether it runs, as of one moment. */
+/**
+ * Finds each controller's Lease and workload, and decides from them whether it's running. An instance describes one
+ * moment.
+ *
+ * Suppose that an operator's Lease expired ten minutes ago. If its Deployment still wants a pod, it has no leader,
+ * which is a fault. If the Deployment was scaled to zero or deleted, someone stopped it on purpose. And if it has
+ * reconciled since, the Lease is just a leftover. state.ts lists the possible results.
+ *
+ * Call `find` for every known controller before `others`, which returns the stopped processes that remain.
+ */
 export class Processes {
   readonly #evidence: ProcessSources;
   readonly #elections: readonly Election[];
   readonly #sources: LinkSources;
-  /** The Leases that belong to a controller with objects. */
+  /** The Leases that `find` has assigned to a controller. */
   readonly #claimed: Set<DeepReadonly<Lease>> = new Set();
 
   constructor(evidence: ProcessSources) {
@@ -101,14 +110,14 @@ export class Processes {
     const holders = own.flatMap(({ workload }) => workload ?? []);
     const allLeases = [...new Set([...leases, ...own.map(({ lease }) => lease)])];
     // A program can have several elections, and then only the named one is that of this controller.
-    const state = this.#stateOf(named.length > 0 ? named : allLeases, [...holders, ...all], wanted);
+    const state = this.#decideState(named.length > 0 ? named : allLeases, [...holders, ...all], wanted);
     for (const workload of [...holders, ...all]) this.#evidence.workloads.follow(workload);
     // A shard with a workload of its own can stop alone.
     const shards = own.filter(({ workload }) => workload && state.workload && workload !== state.workload);
     for (const lease of allLeases) if (!shards.some((shard) => shard.lease === lease)) this.#claimed.add(lease);
     const isOnly = wanted.isNamedByUser === true && workloads.length === 1;
     const pinned = isOnly || hasNamespace(wanted.workload) ? workloads : [];
-    const proof = proofOf(state.workload, { clues, link, pinned }, this.#evidence.links);
+    const proof = rateProof(state.workload, { clues, link, pinned }, this.#evidence.links);
     return { ...state, isNamed: named.length + workloads.length > 0, link, proof };
   }
 
@@ -120,7 +129,7 @@ export class Processes {
       const workload = elections[0]?.workload;
       if (!workload || leases.some((lease) => this.#claimed.has(lease))) return [];
       const lost = workload.kind === "Deployment" ? lostByRunningPod(leases, this.#evidence.now) : [];
-      const process = this.#stateOf(lost.length > 0 ? lost : leases, [workload], NEVER_SEEN);
+      const process = this.#decideState(lost.length > 0 ? lost : leases, [workload], NEVER_SEEN);
       const isLeaderUnknown = process.state === "running" && process.isLeaderUnknown === true;
       return process.stoppedAt === undefined && !isLeaderUnknown ? [] : { ...process, workload, isNamed: false };
     });
@@ -134,7 +143,7 @@ export class Processes {
         .withAccount(account)
         .filter(({ isDeleted, object }) => !isDeleted && object.replicas !== 0);
       if (!workload || other) return [];
-      return { lostType, process: { ...stateOfWorkload(workload, NEVER_SEEN), workload, isNamed: false } };
+      return { lostType, process: { ...judgeWorkload(workload, NEVER_SEEN), workload, isNamed: false } };
     });
   }
 
@@ -143,7 +152,7 @@ export class Processes {
     const { links, workloads, now } = this.#evidence;
     const found = Object.entries(links.types)
       .filter(([key]) => !except.has(key))
-      .flatMap(([key, type]) => this.#programsOf(key, type).map((workload) => ({ workload, key, type })));
+      .flatMap(([key, type]) => this.#findPrograms(key, type).map((workload) => ({ workload, key, type })));
     return Array.from(
       Map.groupBy(found, ({ workload }) => workload),
       ([workload, own]): ProcessWithRole => {
@@ -153,7 +162,7 @@ export class Processes {
         const lease = this.#elections.find((one) => one.workload === workload && isHeld(one.lease, now))?.lease;
         const state: LeadingState | RunningState | NotRunningState = lease
           ? { state: "leading", lease, workload }
-          : stateOfWorkload(workload, NEVER_SEEN);
+          : judgeWorkload(workload, NEVER_SEEN);
         const isClusterWide = type.clusterWide.includes(accountOf(workload) ?? "");
         const reasons = [
           `is allowed to write ${type.lacksSubresource ? "" : "the status of "}each ${key.slice(key.indexOf("/") + 1)}`,
@@ -167,8 +176,11 @@ export class Processes {
     );
   }
 
-  /** Of several workloads that share an account, or that may write a whole type, only those with a Lease are known to be controllers. */
-  #programsOf(key: string, { byName, lacksSubresource }: TypeLinks): readonly AppsWorkload[] {
+  /**
+   * Returns the workloads that are probably this type's controllers. If several share an account, or may write the
+   * whole type, only those with a Lease count.
+   */
+  #findPrograms(key: string, { byName, lacksSubresource }: TypeLinks): readonly AppsWorkload[] {
     const byAccount = byName.map((account) =>
       this.#evidence.workloads
         .withAccount(account)
@@ -190,7 +202,11 @@ export class Processes {
   }
 
   /** With several instances or shards, the process works if one of them does. */
-  #stateOf(leases: readonly DeepReadonly<Lease>[], all: readonly AppsWorkload[], wanted: ProcessQuery): ProcessState {
+  #decideState(
+    leases: readonly DeepReadonly<Lease>[],
+    all: readonly AppsWorkload[],
+    wanted: ProcessQuery,
+  ): ProcessState {
     const [lease] = leases.toSorted((a, b) => renewedAt(b) - renewedAt(a));
     const existing = all.filter(({ isDeleted }) => !isDeleted);
     const wanting = existing.filter(({ object }) => object.replicas !== 0);
@@ -215,7 +231,7 @@ export class Processes {
     const isLeaderUnknown =
       withoutLeader !== undefined && this.#evidence.unconfirmedLeases?.some((one) => one === lease) === true;
     if (withoutLeader && !isLeaderUnknown) return withoutLeader;
-    const state: ProcessState = workload ? stateOfWorkload(workload, wanted) : { state: "unknown" };
+    const state: ProcessState = workload ? judgeWorkload(workload, wanted) : { state: "unknown" };
     return isLeaderUnknown && state.state !== "not-running" ? { ...state, isLeaderUnknown } : state;
   }
 
@@ -259,7 +275,10 @@ export function mayHaveStopped(leases: ProcessSources["leases"], workloads: Work
 /** A Lease that was held for a shorter time may be a lock for one task. */
 const MIN_TERM_MS = 3_600_000;
 
-/** The Leases that a pod no longer renews, although it renews another. The pod of a Deployment keeps its name only with its settings. */
+/**
+ * Returns the Leases that a pod has stopped renewing, although it still renews another. It can't have been
+ * reconfigured, because a Deployment's pod gets a new name when its settings change.
+ */
 function lostByRunningPod(leases: readonly DeepReadonly<Lease>[], now: number): readonly DeepReadonly<Lease>[] {
   const running = new Set(leases.filter((lease) => isHeld(lease, now)).flatMap((lease) => holderPodNames(lease)));
   return leases.filter((lease) => {
@@ -268,7 +287,10 @@ function lostByRunningPod(leases: readonly DeepReadonly<Lease>[], now: number): 
   });
 }
 
-/** A rollout may have turned the election off. */
+/**
+ * If the workload changed less than this long before its Lease was released, the rollout may have turned leader
+ * election off.
+ */
 const ROLLOUT_MS = 15 * 60_000;
 
 /** Whether client-go has released the Lease, which leaves a duration of one second, and no rollout explains that. */
@@ -277,7 +299,7 @@ function isAbandoned({ lease, workload }: Election): boolean {
   return lease.spec.leaseDurationSeconds === 1 && changedAt < renewedAt(lease) - ROLLOUT_MS;
 }
 
-function stateOfWorkload(workload: AppsWorkload, { lastSeenAt }: ProcessQuery): RunningState | NotRunningState {
+function judgeWorkload(workload: AppsWorkload, { lastSeenAt }: ProcessQuery): RunningState | NotRunningState {
   const stoppedAt = workload.object.downSince;
   // A pod that is not ready may work anyway.
   if (stoppedAt !== undefined && lastSeenAt <= stoppedAt) return { state: "not-running", workload, stoppedAt };

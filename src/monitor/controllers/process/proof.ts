@@ -1,12 +1,18 @@
-// Rates how certain it is that a ServiceAccount belongs to the controller of a type, which decides whether a grant for it is advised. Names
-// prove nothing: anyone can give a workload, a Lease or the source of an Event any name.
+// Rates how certain it is that a ServiceAccount belongs to a type's controller, which decides whether we suggest
+// granting it a permission.
+//
+// Suppose that a tenant names a Deployment `widget-operator` and makes it log "forbidden". If we printed a command that
+// grants it access, an admin might run it. So names prove nothing: anyone can choose the name of a workload, a Lease or
+// an Event source.
 import type { ServedApiType } from "../../profiles/index.ts";
 import { linkKey, type RbacLinks } from "../../sources/index.ts";
 import type { AppsWorkload } from "./workloads.ts";
 
 /**
- * cluster: a ClusterRoleBinding lets it write the status of the type, or a profile names exactly it. namespace: only RoleBindings let
- * anyone write that status, and the admin of a namespace can create those. name: all else.
+ * The strongest link between the account and the type:
+ * - `cluster`: a ClusterRoleBinding lets it write the type's status, or a profile names exactly its workload.
+ * - `namespace`: only RoleBindings let anyone write that status, and a namespace admin can create those.
+ * - `name`: anything else.
  */
 export type AccountProof = "cluster" | "namespace" | "name";
 
@@ -18,7 +24,7 @@ interface ProofInputs {
   readonly pinned: readonly AppsWorkload[];
 }
 
-export function proofOf(
+export function rateProof(
   workload: AppsWorkload | undefined,
   { clues, link, pinned }: ProofInputs,
   links: RbacLinks,

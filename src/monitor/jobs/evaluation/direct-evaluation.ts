@@ -13,14 +13,20 @@ export interface DirectEvaluationOptions {
   readonly clock: Clock;
 }
 
-/** The events of a Job and of its pods arrive in several turns of the event loop. An evaluation between them would find a problem. */
+/**
+ * The most turns of the event loop that we wait for further changes. A Job's events and its pods' events arrive in
+ * different turns, and an evaluation in between would find a problem that isn't there.
+ */
 const MAX_WAITING_TURNS = 8;
-/** Timers use monotonic time, so they miss a step of the wall clock. */
+/** Timers use monotonic time, so they miss a jump in the wall clock. Waking up at least hourly limits the damage. */
 const MAX_DELAY_MS = 3_600_000;
 
 /**
- * A fast path around the work queue for the objects of one type that have no finding. It runs the same checks as a reconcile, once for all
- * changes that arrive together and when an object is due. An object that looks wrong goes to the queue, which traces and retries it.
+ * A fast path around the work queue for the objects of one type that have no finding.
+ *
+ * When a healthy Job finishes, it and its pod change at almost the same moment. We collect the changed keys until the
+ * events pause, and then run the same checks as a reconcile would, once per object. Objects are also evaluated when
+ * they're due. One that looks wrong goes to the queue instead, which traces and retries it.
  */
 export class DirectEvaluation {
   readonly #options: DirectEvaluationOptions;

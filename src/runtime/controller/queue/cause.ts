@@ -14,14 +14,15 @@ export interface Cause {
 }
 
 /**
- * Returns the one cause of a reconcile. `listedAt` is the time of the last event from a first list. `skipped` is the cause of the key's
- * previous reconcile, if that was skipped.
+ * Chooses the one cause that a reconcile is counted under. For example, if a change and a resync both enqueued the key,
+ * it's the change, because the resync then added no work. `listedAt` is the time of the last event from a first list.
+ * `skipped` is the cause of the key's previous reconcile, if that was skipped.
  */
 export function causeOf(entry: QueueEntry, listedAt: number, skipped: Cause | undefined): Cause {
   let found = skipped;
   for (const trigger of entry.triggers) {
     if (skipped && trigger.type === "caught_up") continue;
-    const type = typeOf(trigger, entry, listedAt);
+    const type = classifyTrigger(trigger, entry, listedAt);
     if (found && causeTypes.indexOf(found.type) <= causeTypes.indexOf(type)) continue;
     const dueAt = trigger === entry.requeue?.trigger ? entry.requeue.dueAt : trigger.at;
     found = { type, interval: trigger.interval, dueAt };
@@ -29,7 +30,7 @@ export function causeOf(entry: QueueEntry, listedAt: number, skipped: Cause | un
   return found ?? { type: "change", interval: undefined, dueAt: entry.readyAt };
 }
 
-function typeOf({ type, at }: Trigger, { priority, triggers }: QueueEntry, listedAt: number): CauseType {
+function classifyTrigger({ type, at }: Trigger, { priority, triggers }: QueueEntry, listedAt: number): CauseType {
   if (type === "retry" || type === "requeue" || type === "resync") return type;
   // A later change raises the priority of a listed key.
   const isListed = priority === LOW_PRIORITY || (triggers.length > 1 && at <= listedAt);

@@ -74,7 +74,14 @@ interface StartedReconcile {
 
 type FoundReconcile = StartedReconcile & { readonly object: DeepReadonly<KubeObject> };
 
-/** Runs one reconcile at a time for each key: checks the caches, calls the user's function, and reports how it ended. Never throws. */
+/**
+ * Runs one reconcile, and reports how it ended. It never throws, and keeps no state between reconciles.
+ *
+ * Suppose that a worker takes the key shop/export. If an earlier write for it got no response, we first read the
+ * version that the cache needs. Next, we briefly wait for other writes from this process that may have triggered it.
+ * Then the gate either skips the reconcile because a cache lacks the key's own writes, or we call the user's function.
+ * If the object no longer exists, we forget the key and call `onDeleted` instead.
+ */
 export class ReconcileRunner {
   readonly #options: ReconcileRunnerOptions;
   readonly #intervals: ReadonlySet<string>;
@@ -190,7 +197,7 @@ export class ReconcileRunner {
     const { object, rejections } = started;
     const { key } = started.entry;
     try {
-      // It has only its metadata. The cache has logged why.
+      // Only its metadata could be decoded. The cache has already logged why.
       if (object && isUndecodable(object)) return { outcome: "unchanged", requeue: undefined };
       if (object) return await this.#callReconcile(started as FoundReconcile);
       this.#options.gate.clear(key, "");

@@ -18,8 +18,12 @@ interface FailingKey {
 const BOOKKEEPING: ReadonlySet<string> = new Set(["resourceVersion", "managedFields"]);
 
 /**
- * Keeps a failed reconcile from triggering the next one by what it has written to its own object, such as the time of the failure. That
- * event would replace the delay of the retry. Keys whose last reconcile has succeeded are not affected.
+ * Keeps a failed reconcile from triggering the next one through its own writes.
+ *
+ * Suppose that a reconcile writes the time of its failure to the status, and then throws. The event for that write
+ * would enqueue the key at once and cancel the retry's backoff, so the controller would fail in a busy loop. We
+ * therefore remember what a failed reconcile wrote, and drop the events that only show those writes. A key is forgotten
+ * as soon as a reconcile succeeds, or fails without writing to its object.
  */
 export class OwnChanges {
   readonly #failing: Map<string, FailingKey> = new Map();
@@ -45,7 +49,10 @@ export class OwnChanges {
   }
 }
 
-/** The version is not enough: a write that changes nothing returns the version of someone else's change. */
+/**
+ * Whether an event shows nothing but one of these writes. Matching the version isn't enough, because a write that
+ * changes nothing returns the version of someone else's change.
+ */
 function isCausedBy(event: Event, writes: Writes): boolean {
   const sent = writes.get(event.object.metadata.resourceVersion);
   if (!sent || event.type !== "update" || event.cause !== "watch") return false;
