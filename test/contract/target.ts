@@ -82,10 +82,9 @@ export class Client {
 
   /** Returns the object in the response of a write. Throws if the write fails. */
   async write(method: "POST" | "PUT" | "PATCH", path: string, body: unknown, type?: string): Promise<Json> {
-    const response = await this.call(method, path, type === undefined ? { body } : { body, type });
-    if (response.status >= 300)
-      throw new Error(`${method} ${path}: ${response.status} ${JSON.stringify(response.json)}`);
-    return response.json;
+    const reply = await this.call(method, path, type === undefined ? { body } : { body, type });
+    if (reply.status >= 300) throw new Error(`${method} ${path}: ${reply.status} ${JSON.stringify(reply.json)}`);
+    return reply.json;
   }
 
   create(path: string, body: unknown): Promise<Json> {
@@ -104,7 +103,7 @@ export class Client {
   /** Opens a watch and reads it in the background. */
   async watch(path: string, accept = "application/json"): Promise<Watch> {
     const aborter = new AbortController();
-    const response = await this.during(
+    const reply = await this.during(
       this.target.transport.exchange({
         method: "GET",
         path,
@@ -113,8 +112,8 @@ export class Client {
         signal: aborter.signal,
       }),
     );
-    const watch = new Watch(response.status, response.headers, () => aborter.abort());
-    void watch.read(response.body);
+    const watch = new Watch(reply.status, reply.headers, () => aborter.abort());
+    void watch.read(reply.body);
     return watch;
   }
 
@@ -147,7 +146,7 @@ async function exchange(
 ): Promise<Reply> {
   const { body, type = "application/json", accept = "application/json" } = call;
   const text = typeof body === "string" ? body : JSON.stringify(body);
-  const response = await transport.exchange({
+  const reply = await transport.exchange({
     method,
     path,
     headers: { accept, "user-agent": "contract", ...(body !== undefined && { "content-type": type }) },
@@ -155,9 +154,9 @@ async function exchange(
     ...(body !== undefined && { body: text }),
   });
   const chunks: Uint8Array[] = [];
-  for await (const chunk of response.body) chunks.push(chunk);
+  for await (const chunk of reply.body) chunks.push(chunk);
   const bytes = Buffer.concat(chunks);
-  const { status, headers } = response;
+  const { status, headers } = reply;
   const isJson = headers["content-type"]?.startsWith("application/json") ?? false;
   return { status, headers, bytes, json: isJson ? JSON.parse(bytes.toString()) : undefined };
 }

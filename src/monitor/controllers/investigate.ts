@@ -67,20 +67,15 @@ export function investigate(
   const shared = sharedFailures(program, context);
   const raised = problemsOfEvidence([...evidence, ...shared], process, context);
   const loops = examined.flatMap((one) => one.loops);
-  const ownProblems = [lostTypeProblem(row, evidence, context), ...raised].filter((one) => one !== undefined);
+  const ownFaults = [lostTypeProblem(row, evidence, context), ...raised].filter((one) => one !== undefined);
   const candidates = seen
-    ? withSeen(
-        seen,
-        ownProblems,
-        { evidence: keptCauses.add(row.name, evidence, program, now), loops, program },
-        context,
-      )
-    : ownProblems;
+    ? withSeen(seen, ownFaults, { evidence: keptCauses.add(row.name, evidence, program, now), loops, program }, context)
+    : ownFaults;
   const problem = worstOf(candidates.map((one) => one.problem));
   const worst = candidates.find((one) => one.problem === problem);
   keptCauses.keep(row.name, worst?.cause, loops.length > 0);
   const { pending, line, facts } = worst
-    ? { pending: undefined, line: worst.line, facts: describeOtherProblem(raised, worst) }
+    ? { pending: undefined, line: worst.line, facts: describeOther(raised, worst) }
     : beforeFinding(evidence, program, now);
   const whyUnread = whyLogIsUnread(program) ?? whyNoContainer(program, context);
   const shown = shownLog(program, line);
@@ -166,10 +161,7 @@ function findEarlyError(evidence: readonly CauseEvidence[], now: number): CauseE
 }
 
 /** Returns a line about a second fault, which the row's one finding must not hide. */
-function describeOtherProblem(
-  raised: readonly ExplainedProblem[],
-  { cause: shown }: ExplainedProblem,
-): readonly string[] {
+function describeOther(raised: readonly ExplainedProblem[], { cause: shown }: ExplainedProblem): readonly string[] {
   const isShown = ({ cause }: ExplainedProblem): boolean =>
     cause !== undefined && shown !== undefined && (cause.kind === shown.kind || isSameRefusal(cause, shown));
   const other = raised.find((one) => !isShown(one) && !(shown?.report && one.problem.reason === "ObjectsFail"));

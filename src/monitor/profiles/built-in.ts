@@ -257,13 +257,7 @@ const inManager = { program, lease };
 
 /** Additions to the conventions for some types without a profile. Unlike a profile, a hint asks for no permission to read its type. */
 const hints: readonly Profile[] = [
-  {
-    ...inManager,
-    controller: "replicaset",
-    group: "apps",
-    resource: "replicasets",
-    acknowledges: OBSERVED_GENERATION,
-  },
+  { ...inManager, controller: "replicaset", group: "apps", resource: "replicasets", acknowledges: OBSERVED_GENERATION },
   {
     ...inManager,
     controller: "horizontalpodautoscaler",

@@ -50,8 +50,8 @@ function usablePressure({ pressure }: Measurement): Pressure | undefined {
 export function estimateDemand(situation: Situation, periodSeconds: number | undefined): Demand | undefined {
   const { measurement, values, inputs, period } = situation;
   const pressure = usablePressure(measurement);
-  const requeues = estimateRequeues(situation, pressure);
-  const resyncs = estimateResyncs(situation, periodSeconds);
+  const requeues = findRequeues(situation, pressure);
+  const resyncs = findResyncs(situation, periodSeconds);
   if (requeues.length === 0 && (period || resyncs.length === 0 || !resyncsDominate(situation))) return undefined;
   const isPlanned = inputs.changesPerSecond?.source === "flag";
   return {
@@ -65,10 +65,7 @@ export function estimateDemand(situation: Situation, periodSeconds: number | und
 
 /** The requeues and resyncs that are known, however little they cost. */
 export function periodicWork(situation: Situation, periodSeconds: number | undefined): readonly Periodic[] {
-  return [
-    ...estimateRequeues(situation, usablePressure(situation.measurement)),
-    ...estimateResyncs(situation, periodSeconds),
-  ];
+  return [...findRequeues(situation, usablePressure(situation.measurement)), ...findResyncs(situation, periodSeconds)];
 }
 
 /** With fewer reconciles, one slow object sets the mean duration for all. */
@@ -78,7 +75,7 @@ function resyncsDominate({ largest, ledger }: Situation): boolean {
   return isOf(largest, "resyncs") && (largest?.reconcilesPerSecond ?? 0) * ledger.seconds >= MIN_RESYNCS;
 }
 
-function estimateRequeues(
+function findRequeues(
   { measurement, inputs, values, settings }: Situation,
   pressure: Pressure | undefined,
 ): readonly Periodic[] {
@@ -103,7 +100,7 @@ function steadyRequeue({ calls }: Measurement, values: Partial<Values>, pressure
   return inferRequeue({ ...pressure, firstList: pressure.mostObjects }, objects, seconds);
 }
 
-function estimateResyncs({ values, measurement, ledger }: Situation, seconds: number | undefined): readonly Periodic[] {
+function findResyncs({ values, measurement, ledger }: Situation, seconds: number | undefined): readonly Periodic[] {
   const measured = measurement.counted?.work.find(({ cause }) => cause === "resyncs");
   const listed = ledger.entries.find((entry) => isOf(entry, "resyncs"));
   const usualSeconds = measured?.reconcileSeconds ?? (listed && listed.busyWorkers / listed.reconcilesPerSecond);

@@ -156,7 +156,7 @@ export function findObstacle(
   qpsFactor: number,
 ): Obstacle | undefined {
   return (
-    findRejections(pressure) ??
+    findRejected(pressure) ??
     findThrottling(pressure, kubeApiQps, qpsFactor) ??
     findCpuLimit(pressure) ??
     findSlowCalls(pressure) ??
@@ -164,9 +164,7 @@ export function findObstacle(
   );
 }
 
-function findRejections({
-  process: { rejectionsPerSecond = 0, requestsPerSecond = 0 },
-}: Pressure): Obstacle | undefined {
+function findRejected({ process: { rejectionsPerSecond = 0, requestsPerSecond = 0 } }: Pressure): Obstacle | undefined {
   const share = rejectionsPerSecond / requestsPerSecond;
   if (!(share >= REJECTED_SHARE)) return undefined;
   return {

@@ -59,20 +59,14 @@ export function ratePeriod(
   const safe = Math.max(isTolerated ? tolerated : shortestSafeSeconds(values), values.reconcileSeconds);
   const mayShorten = load !== undefined && values.syncPeriodSeconds === undefined && longest >= DAY;
   const rated = { values, today, behavior, safe, longest, mayShorten, isTolerated };
-  if (safe <= longest) return { ...rated, ...choosePeriod(rated) };
+  if (safe <= longest) return { ...rated, ...pickPeriod(rated) };
   const seconds = today !== undefined && today <= longest ? today : wholeUnits(Math.min(longest, DEFAULT_PERIOD), 0);
   return { ...rated, seconds, range: undefined };
 }
 
 type Choice = "seconds" | "range";
 
-function choosePeriod({
-  values,
-  today,
-  safe,
-  longest,
-  behavior,
-}: Omit<RatedPeriod, Choice>): Pick<RatedPeriod, Choice> {
+function pickPeriod({ values, today, safe, longest, behavior }: Omit<RatedPeriod, Choice>): Pick<RatedPeriod, Choice> {
   const { historySeconds } = values;
   const shortest = Math.max(safe, Math.min(worthwhileSeconds(values), longest));
   const least = Math.max(safe, budgetSeconds(values));

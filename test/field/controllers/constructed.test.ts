@@ -22,7 +22,7 @@ import {
   REQUEST,
   RUN,
   WARNING,
-} from "./expected-faults.ts";
+} from "./expectations.ts";
 
 const folder = join(import.meta.dirname, "constructed");
 const at = Date.parse("2026-09-15T12:00:00Z");

@@ -5,17 +5,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { ControllersReport, ControllerView } from "../../../src/monitor/controllers/index.ts";
 import { controllersInFiles } from "../../monitor/reports.ts";
-import {
-  CHANGE,
-  expectFaults,
-  type Fault,
-  IN_PROGRESS,
-  named,
-  PAGE,
-  PROCESS,
-  RUN,
-  WARNING,
-} from "./expected-faults.ts";
+import { CHANGE, expectFaults, type Fault, IN_PROGRESS, named, PAGE, PROCESS, RUN, WARNING } from "./expectations.ts";
 
 const ANY_WAIT = [...CHANGE, ...IN_PROGRESS, ...RUN];
 const kustomize = { controller: /^kustomize-controller$/, amongWaiting: named("Kustomization", "b", "c") };

@@ -47,13 +47,11 @@ export class LoopbackServer implements AsyncDisposable {
   }
 
   static async start(
-    respond: RequestListener,
+    handle: RequestListener,
     options: { tls?: boolean; needsCertificate?: boolean } = {},
   ): Promise<LoopbackServer> {
     const clients = options.needsCertificate && { requestCert: true, ca: certificate };
-    const server = options.tls
-      ? createTlsServer({ cert: certificate, key, ...clients }, respond)
-      : createServer(respond);
+    const server = options.tls ? createTlsServer({ cert: certificate, key, ...clients }, handle) : createServer(handle);
     server.keepAliveTimeout = 120_000;
     server.listen(0, "127.0.0.1");
     await once(server, "listening");

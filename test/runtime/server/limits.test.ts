@@ -71,8 +71,8 @@ describe.each(protocols)("a client over %s", (_protocol, address) => {
     const client = await served.connect("metrics");
     client.send({ path: "/metrics", headers: { ...TOKEN, accept: "one" } });
     client.send({ path: "/metrics", headers: { ...TOKEN, accept: "two", connection: "close" } });
-    const responses = await client.read();
-    expect(responses.match(/HTTP\/1.1 200 OK/g)).toHaveLength(2);
+    const replies = await client.read();
+    expect(replies.match(/HTTP\/1.1 200 OK/g)).toHaveLength(2);
     expect(served.rendered).toEqual(["one 1", "two 2"]);
   });
 
@@ -138,8 +138,8 @@ describe("pages", () => {
     for (const [at, client] of clients.entries()) {
       client.send({ path: "/metrics", headers: { accept: at % 2 === 0 ? "even" : "odd", connection: "close" } });
     }
-    const responses = await Promise.all(clients.map((client) => client.read()));
-    expect(responses.filter((response) => response.includes("200 OK"))).toHaveLength(40);
+    const replies = await Promise.all(clients.map((client) => client.read()));
+    expect(replies.filter((reply) => reply.includes("200 OK"))).toHaveLength(40);
     expect(served.rendered).toEqual(["even 1", "odd 2"]);
   });
 
@@ -153,8 +153,8 @@ describe("pages", () => {
       await client.responding();
       clients.push(client);
     }
-    const responses = await Promise.all(clients.map((client) => client.read()));
-    expect(responses.map(({ length }) => length > size)).toEqual([false, false, false, true, true]);
+    const replies = await Promise.all(clients.map((client) => client.read()));
+    expect(replies.map(({ length }) => length > size)).toEqual([false, false, false, true, true]);
     expect(closedLines(served)).toEqual([{ listener: "metrics", reason: "client reads too slowly", count: 3 }]);
   });
 
@@ -174,10 +174,8 @@ describe("pages", () => {
     for (const [limit, client] of clients.entries()) {
       client.send({ path: `/api/v1/queues?limit=${limit}`, headers: { connection: "close" } });
     }
-    const responses = await Promise.all(clients.map((client) => client.read()));
-    const refused = responses.filter((response) =>
-      /503 Service Unavailable[^]*retry-after: 1\r\n[^]*"BUSY"/i.test(response),
-    );
+    const replies = await Promise.all(clients.map((client) => client.read()));
+    const refused = replies.filter((reply) => /503 Service Unavailable[^]*retry-after: 1\r\n[^]*"BUSY"/i.test(reply));
     expect([served.rendered.length, refused.length]).toEqual([16, 4]);
   });
 });

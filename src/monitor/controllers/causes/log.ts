@@ -114,8 +114,7 @@ function mayExplain(error: ClientError, logged: LoggedProgram, context: QueryCon
   const { activity, refusal, at, trust } = error;
   const { log, waits } = logged;
   if (trust === "final") return true;
-  if (at < context.now - longestRetryOf(error) || (findAffected(error) === "unknown" && error.attempts < 2))
-    return false;
+  if (at < context.now - longestRetryOf(error) || (findScope(error) === "unknown" && error.attempts < 2)) return false;
   // An object may name a type that does not exist.
   if (refusal) return activity !== "request" || refusal.cause !== "type-not-served";
   if (activity === "throttled") return (hasBacklog(logged) && isCurrent(error, log)) || repeats(error, log);
@@ -145,7 +144,7 @@ function hasBegunWithWait({ subjects, firstAt }: ClientError, waits: ProgramFact
   );
 }
 
-function findAffected(error: ClientError): CauseEvidence["about"] {
+function findScope(error: ClientError): CauseEvidence["about"] {
   if (error.subjects.length > 0) return error.subjects;
   return error.trust === "unrelated" || isOfOneObject(error) ? "unknown" : "program";
 }
@@ -156,7 +155,7 @@ function runEvidence(error: ClientError, logged: LoggedProgram, { now }: QueryCo
   return {
     kind: classifyError(error),
     // No request gets through, whichever object it was for.
-    about: error.obstacle === "unreachable" ? "program" : findAffected(error),
+    about: error.obstacle === "unreachable" ? "program" : findScope(error),
     firstAt: error.firstAt,
     mayBeOlder: !isStartKnown(error, log, now),
     lastAt: error.trust === "final" ? now : error.at,

@@ -1,8 +1,8 @@
 // Compares the names of workloads, Leases, field managers and types, to find out which belong to one program.
 //
 // For example, the Deployment `prod-widget-operator` fits the kind Widget. Its name consists of a release (`prod`),
-// what it manages (`widget`), and a role (`operator`). Names are compared in whole words, so `midget-operator` doesn't
-// fit a kind Get.
+// what it manages (`widget`), and a role (`operator`). Names are compared in whole words, so `podcast-operator` doesn't
+// fit the kind Cast.
 import type { DeepReadonly, KubeObject } from "../../../runtime/kube/index.ts";
 import { matcherOf, wordSet, splitWords } from "../../language/index.ts";
 

@@ -110,7 +110,7 @@ export class Processes {
     const holders = own.flatMap(({ workload }) => workload ?? []);
     const allLeases = [...new Set([...leases, ...own.map(({ lease }) => lease)])];
     // A program can have several elections, and then only the named one is that of this controller.
-    const state = this.#decideState(named.length > 0 ? named : allLeases, [...holders, ...all], wanted);
+    const state = this.#judge(named.length > 0 ? named : allLeases, [...holders, ...all], wanted);
     for (const workload of [...holders, ...all]) this.#evidence.workloads.follow(workload);
     // A shard with a workload of its own can stop alone.
     const shards = own.filter(({ workload }) => workload && state.workload && workload !== state.workload);
@@ -129,7 +129,7 @@ export class Processes {
       const workload = elections[0]?.workload;
       if (!workload || leases.some((lease) => this.#claimed.has(lease))) return [];
       const lost = workload.kind === "Deployment" ? lostByRunningPod(leases, this.#evidence.now) : [];
-      const process = this.#decideState(lost.length > 0 ? lost : leases, [workload], NEVER_SEEN);
+      const process = this.#judge(lost.length > 0 ? lost : leases, [workload], NEVER_SEEN);
       const isLeaderUnknown = process.state === "running" && process.isLeaderUnknown === true;
       return process.stoppedAt === undefined && !isLeaderUnknown ? [] : { ...process, workload, isNamed: false };
     });
@@ -202,11 +202,7 @@ export class Processes {
   }
 
   /** With several instances or shards, the process works if one of them does. */
-  #decideState(
-    leases: readonly DeepReadonly<Lease>[],
-    all: readonly AppsWorkload[],
-    wanted: ProcessQuery,
-  ): ProcessState {
+  #judge(leases: readonly DeepReadonly<Lease>[], all: readonly AppsWorkload[], wanted: ProcessQuery): ProcessState {
     const [lease] = leases.toSorted((a, b) => renewedAt(b) - renewedAt(a));
     const existing = all.filter(({ isDeleted }) => !isDeleted);
     const wanting = existing.filter(({ object }) => object.replicas !== 0);

@@ -23,14 +23,14 @@ export async function examineScrape(
 ): Promise<DoctorResult> {
   const check = "scrape";
   const pool = `${resource === "podmonitors" ? "podMonitor" : "serviceMonitor"}/${metadata.namespace}/${metadata.name}/0`;
-  const responses = await apis.getFromShards(
+  const replies = await apis.getFromShards(
     reader,
     `api/v1/targets?state=active&scrapePool=${encodeURIComponent(pool)}`,
   );
-  const targets = responses
-    .flatMap((response) => (typeof response === "string" ? [] : dataList(response, "activeTargets")))
+  const targets = replies
+    .flatMap((reply) => (typeof reply === "string" ? [] : dataList(reply, "activeTargets")))
     .filter(({ scrapePool }) => scrapePool === pool);
-  const gap = whyIncomplete(responses, reader);
+  const gap = whyIncomplete(replies, reader);
   if (targets.length === 0 && gap !== undefined)
     return skipped(check, `cannot check whether ${reader.title} scrapes the sidecar: ${gap}`);
   if (targets.some(({ health }) => health === "up"))
@@ -47,11 +47,11 @@ export async function examineScrape(
 }
 
 /** Returns why some shards have not responded. Each has only its own targets, so a target is missing only if all have. */
-function whyIncomplete(responses: readonly (Json | string)[], { spec }: TitledReader): string | undefined {
-  const failure = responses.find((response) => typeof response === "string");
+function whyIncomplete(replies: readonly (Json | string)[], { spec }: TitledReader): string | undefined {
+  const failure = replies.find((reply) => typeof reply === "string");
   if (failure !== undefined) return failure;
   const shards = spec?.shards ?? 1;
-  return responses.length < shards ? `only ${responses.length} of its ${shards} shards have a running pod` : undefined;
+  return replies.length < shards ? `only ${replies.length} of its ${shards} shards have a running pod` : undefined;
 }
 
 interface Alerting {
@@ -62,13 +62,10 @@ interface Alerting {
 
 export async function examineAlerting(reader: TitledReader, apis: PodApis): Promise<Alerting> {
   const check = "alerting";
-  const response = await apis.get("prometheus", reader, "api/v1/alertmanagers");
-  if (typeof response === "string")
-    return {
-      diagnosis: skipped(check, `cannot check whether ${reader.title} sends its alerts: ${response}`),
-      hosts: [],
-    };
-  const active = dataList(response, "activeAlertmanagers");
+  const reply = await apis.get("prometheus", reader, "api/v1/alertmanagers");
+  if (typeof reply === "string")
+    return { diagnosis: skipped(check, `cannot check whether ${reader.title} sends its alerts: ${reply}`), hosts: [] };
+  const active = dataList(reply, "activeAlertmanagers");
   if (active.length > 0) {
     const message = `${reader.title} sends its alerts to an Alertmanager`;
     return { diagnosis: { check, ok: true, message }, hosts: active.flatMap(({ url }) => hostOf(String(url)) ?? []) };

@@ -84,14 +84,14 @@ function identityOf({ name, check, workload, cause }: WorkloadAlert): SeriesLabe
 }
 
 function routingOf(alert: WorkloadAlert): SeriesLabels {
-  return { severity: alert.severity, alert_namespace: chooseNamespace(alert), covered_by: alert.coveredBy };
+  return { severity: alert.severity, alert_namespace: namespaceOf(alert), covered_by: alert.coveredBy };
 }
 
 /**
  * Returns the alert's namespace. No single team can fix a critical shared cause or kube-scheduler, so those raise one
  * alert for the whole cluster, with an empty namespace.
  */
-function chooseNamespace({ name, severity, cause, workload }: WorkloadAlert): string {
+function namespaceOf({ name, severity, cause, workload }: WorkloadAlert): string {
   const isForCluster =
     name === JOB_ALERTS.blocked && (severity === "critical" || cause === schedulerCause(DEFAULT_SCHEDULER));
   return isForCluster ? "" : workload.slice(0, workload.indexOf("/"));
@@ -101,9 +101,7 @@ function chooseNamespace({ name, severity, cause, workload }: WorkloadAlert): st
  * Returns a key that's equal for the alerts that become one notification, such as the workloads that one cause blocks.
  */
 function notificationKey(alert: WorkloadAlert): string {
-  return alert.name === JOB_ALERTS.blocked
-    ? `${chooseNamespace(alert)} ${alert.severity} ${alert.cause}`
-    : alert.workload;
+  return alert.name === JOB_ALERTS.blocked ? `${namespaceOf(alert)} ${alert.severity} ${alert.cause}` : alert.workload;
 }
 
 /** Keeps the labels whose values are the same everywhere, and makes the others empty. */

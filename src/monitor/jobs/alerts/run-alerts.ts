@@ -41,7 +41,7 @@ export function decideRunAlerts(record: WorkloadRecord, all: FactsAboutRuns): re
   const facts = { ...all, raising: all.raising.filter(counts) };
   const current = all.findings.filter((finding) => counts(finding) && showsTrouble(finding, now));
   const byCause = Map.groupBy(current, (finding) => findCause(finding, record));
-  record.alerts = record.alerts.filter((alert) => alertContinues(alert, record, facts));
+  record.alerts = record.alerts.filter((alert) => lasts(alert, record, facts));
   raiseAlerts(record, facts);
   const holding = record.alerts.filter(({ cause }) => {
     return byCause.has(cause) || (cause === jobFailed.id && isReplacementActive && !isRepaired);
@@ -94,11 +94,7 @@ function findCause(finding: Finding, { deadlines, latest, alerts }: WorkloadReco
  * Whether an alert continues, because neither a success nor a silence has ended it. A run that stays stuck despite a
  * later success keeps its alert.
  */
-function alertContinues(
-  alert: RaisedAlert,
-  record: WorkloadRecord,
-  { findings, raising, sinceMsOf }: FactsAboutRuns,
-): boolean {
+function lasts(alert: RaisedAlert, record: WorkloadRecord, { findings, raising, sinceMsOf }: FactsAboutRuns): boolean {
   const isOwn = (finding: Finding): boolean => alertedCheckOf(finding) === alert.check;
   if (findings.some((one) => isOwn(one) && one.silencedUntil !== undefined) && !raising.some(isOwn)) return false;
   const successMs = record.lastSuccessMs ?? Number.NEGATIVE_INFINITY;

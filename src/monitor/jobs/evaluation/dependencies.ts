@@ -74,7 +74,7 @@ function listSiblingKeys(job: DeepReadonly<Job>): readonly (string | undefined)[
   return [...new Set([listKeyOf(job), ...(isFinishedJob(job) ? [key, provenKey] : [])])];
 }
 
-function listAffectedKeys(resource: Resource, object: DeepReadonly<KubeObject>, withLabels: boolean): Dependency[] {
+function listChangeKeys(resource: Resource, object: DeepReadonly<KubeObject>, withLabels: boolean): Dependency[] {
   const { namespace = "", labels = {} } = object.metadata;
   const all = [nameDependency(resource, object.metadata)];
   if (resource === lookupResources.nodes || resource === resources.cronJobs) all.push(byType(resource));
@@ -127,9 +127,7 @@ export class Dependencies {
   /** Returns the recorded dependencies that a change of this object affects. */
   changedBy(resource: Resource, object: DeepReadonly<KubeObject>): readonly Dependency[] {
     if (this.#types.size === 0 || !this.#types.has(getOrCreate(typeKeys, resource, () => typeKey(resource)))) return [];
-    return listAffectedKeys(resource, object, this.#labels > 0).filter((dependency) =>
-      this.#dependents.has(dependency),
-    );
+    return listChangeKeys(resource, object, this.#labels > 0).filter((dependency) => this.#dependents.has(dependency));
   }
 
   #add(dependency: Dependency, key: string): void {

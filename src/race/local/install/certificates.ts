@@ -20,11 +20,9 @@ export function certificateSecrets(objects: readonly Json[], workload: OperatorP
     ...withKind("Certificate").map((certificate) => textAt(fieldsAt(certificate, "spec"), "secretName")),
     ...withKind("Service").map((each) => textAt(fieldsAt(fieldsAt(each, "metadata"), "annotations"), OF_OPENSHIFT)),
   ];
-  const fromJobs = new Set(withKind("Job").flatMap(namesInCertificateJob));
+  const byJobs = new Set(withKind("Job").flatMap(namesInCertificateJob));
   const mounted = recordsIn(valueAt(pod, "spec", "volumes")).flatMap(secretsOf);
-  const expected = mounted.filter(
-    ({ name, isOptional }) => fromJobs.has(name) || (!isOptional && /cert|tls/.test(name)),
-  );
+  const expected = mounted.filter(({ name, isOptional }) => byJobs.has(name) || (!isOptional && /cert|tls/.test(name)));
   const names = new Set([...issued, ...expected.map(({ name }) => name)]);
   const missing = [...names].filter((name) => name !== "" && !withKind("Secret").map(readName).includes(name));
   return missing.map((name) => {

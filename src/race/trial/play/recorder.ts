@@ -176,15 +176,8 @@ export class RunRecorder {
       const respondedAt = this.#clock.monotonic();
       const isLate = actor === "program" && this.#delay && PERTURBATIONS[this.#delay.lateness].delaysResponses;
       const deliveredAt = respondedAt + (isLate && isSuccess(response) ? this.delayOf(resource) : 0);
-      const common = {
-        actor,
-        verb,
-        resource,
-        subresource: path.subresource,
-        sentAt,
-        respondedAt,
-        deliveredAt,
-      } as const;
+      const { subresource } = path;
+      const common = { actor, verb, resource, subresource, sentAt, respondedAt, deliveredAt } as const;
       if (actor === "program" && response.status === 409) this.#noteConflict(common, path, jsonIn(bytes));
       for (const subject of isSuccess(response) ? subjectsOf(jsonIn(bytes)) : [])
         await this.#noteWrite({ ...common, ...subject });
@@ -213,11 +206,10 @@ function isCompared(path: ApiPath): boolean {
 }
 
 /** Returns the objects that the response to a write names. For a deletion, that is the object, a list, or a Status. */
-function subjectsOf(response: Json): readonly Pick<RunWrite, "name" | "uid" | "version">[] {
-  const { name, uid } = fieldsAt(response, "details");
-  if (response["kind"] === "Status" && typeof uid === "string")
-    return [{ name: String(name), uid, version: undefined }];
-  const objects = [response, ...recordsIn(response["items"])].filter(isObject);
+function subjectsOf(body: Json): readonly Pick<RunWrite, "name" | "uid" | "version">[] {
+  const { name, uid } = fieldsAt(body, "details");
+  if (body["kind"] === "Status" && typeof uid === "string") return [{ name: String(name), uid, version: undefined }];
+  const objects = [body, ...recordsIn(body["items"])].filter(isObject);
   return objects.map(({ metadata }) => ({ name: metadata.name, uid: metadata.uid, version: metadata.resourceVersion }));
 }
 

@@ -117,8 +117,8 @@ export class Samples {
 
   async #create(type: ApiResource, draft: Json): Promise<AppliedObject | { readonly refusal: string }> {
     const { namespace } = fieldsAt(draft, "metadata") as { namespace?: string };
-    const response = await this.#api.send("POST", pathOf(type, namespace), draft);
-    return isObject(response.body) ? appliedOf(type, draft, response.body) : { refusal: statusMessage(response) };
+    const reply = await this.#api.send("POST", pathOf(type, namespace), draft);
+    return isObject(reply.body) ? appliedOf(type, draft, reply.body) : { refusal: statusMessage(reply) };
   }
 
   async #applyObject(object: Json, file: string): Promise<void> {
@@ -128,21 +128,20 @@ export class Samples {
     const namespace = type.namespaced ? await this.#namespaceFor(written) : undefined;
     const draft = { ...object, metadata: { ...others, name, namespace } };
     const key = sampleKey(type, namespace, String(name));
-    const response = await this.#createOrChange(type, draft, key);
-    if (type.kind === "Namespace" && response.status === 409) return;
-    if (!isSuccess(response) || !isObject(response.body)) {
-      const message = `the API server rejected the ${type.kind} in ${file}: ${statusMessage(response)}`;
+    const reply = await this.#createOrChange(type, draft, key);
+    if (type.kind === "Namespace" && reply.status === 409) return;
+    if (!isSuccess(reply) || !isObject(reply.body)) {
+      const message = `the API server rejected the ${type.kind} in ${file}: ${statusMessage(reply)}`;
       throw new StalewatchError(
         "RACE_SAMPLE",
         message,
         "fix the sample. Defaulting webhooks only run if they are in --install",
       );
     }
-    for (const warning of response.warnings.filter((text) => text.startsWith("unknown field ")))
+    for (const warning of reply.warnings.filter((text) => text.startsWith("unknown field ")))
       this.#note?.(`the API server dropped the ${warning} of the ${type.kind} in ${file}`);
     if (this.#changed.has(key)) this.#changed.set(key, draft);
-    else
-      this.#applied.set(sampleKey(type, namespace, response.body.metadata.name), appliedOf(type, draft, response.body));
+    else this.#applied.set(sampleKey(type, namespace, reply.body.metadata.name), appliedOf(type, draft, reply.body));
   }
 
   async #createOrChange(type: ApiResource, draft: Json, key: string): Promise<ApiResponse> {
@@ -151,9 +150,9 @@ export class Samples {
       this.#api.send("PATCH", pathOf(type, namespace, name), mergePatch(before, draft));
     const before = this.#applied.get(key)?.draft ?? this.#changed.get(key);
     if (before) return await patch(before);
-    const response = await this.#api.send("POST", pathOf(type, namespace), draft);
-    const exists = response.body["reason"] === "AlreadyExists" && name !== undefined;
-    if (!exists || this.#cluster.isShared || type.kind === "Namespace") return response;
+    const reply = await this.#api.send("POST", pathOf(type, namespace), draft);
+    const exists = reply.body["reason"] === "AlreadyExists" && name !== undefined;
+    if (!exists || this.#cluster.isShared || type.kind === "Namespace") return reply;
     // The program may not survive the deletion of its own settings.
     if (isOfKubernetes(type.group)) this.#changed.set(key, draft);
     return await patch(this.#installed.find((each) => isSame(each, draft)) ?? {});

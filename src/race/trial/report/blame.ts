@@ -45,7 +45,7 @@ export function findBlame(
   const missed = lateCreates.find(({ resource }) => deviations.some(({ fact }) => fact.resource === resource));
   // A write of the usual fields can still have a wrong value, or be refused.
   const traced =
-    inOrder(traceWrites(causes)).find(isStale) ?? (harm && findUnretriedConflict(harm.fact, refused, controllerWrites));
+    inOrder(traceWrites(causes)).find(isStale) ?? (harm && findConflict(harm.fact, refused, controllerWrites));
   const unusual = harm && (harm.fact.write || !missed) ? findUnusualWrite(harm.fact, run, usual) : undefined;
   const write = [
     inOrder([traced, unusual].filter((candidate) => candidate !== undefined))[0],
@@ -125,11 +125,7 @@ function fieldOf({ kind, status = "", field = "" }: Fact): string | undefined {
  * Returns the last write to an object in a wrong state, if that write got a conflict and was never retried
  * successfully.
  */
-function findUnretriedConflict(
-  fact: Fact,
-  refused: readonly RunWrite[],
-  accepted: readonly RunWrite[],
-): RunWrite | undefined {
+function findConflict(fact: Fact, refused: readonly RunWrite[], accepted: readonly RunWrite[]): RunWrite | undefined {
   const isSame = ({ resource, name, subresource }: RunWrite): boolean =>
     resource === fact.resource && name === fact.name && (fact.kind !== "key" || subresource === undefined);
   const last = fact.step && inOrder([...refused, ...accepted].filter(isSame)).at(-1);
