@@ -78,7 +78,7 @@ export interface ControllerView {
   readonly loops: readonly LoopView[];
   /** When it last reconciled or ran. */
   readonly lastAnswerAt: string | null;
-  /** The time from a change until its reaction. Null until a watch has delivered one. */
+  /** The time from a change until the controller reacts. Null until a watch has delivered one. */
   readonly response: (DurationsView & { readonly usuallySeconds: number }) | null;
   /** The time from when a periodic run was due until it happened. */
   readonly lateness: readonly (DurationsView & { readonly interval: string })[];

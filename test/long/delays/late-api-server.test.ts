@@ -13,7 +13,7 @@ const SERVERS = [FALLS_BACK, REFUSES];
 
 const TOOLS = [...clusterTools, "prometheus", "prometheus-alertmanager"] as const;
 const DELAY_MS = 60_000;
-/** Long enough for a cache to be `stalled`, and for the late reconciles to the first changes to arrive. */
+/** Long enough for a cache to be `stalled`, and for the late reactions to the first changes to arrive. */
 const FAULT_MS = 140_000;
 /** Alerts wait a third of their time. The sidecar keeps its probe interval and its budget. */
 const SPEED = 3;

@@ -10,7 +10,7 @@ it.each([
   ["2026-01-02T11:30:00Z", "ok"],
   ["2026-01-02T09:00:00Z", "idle"],
 ])(
-  "a controller whose timer has just written, and whose last reconcile was to a change at %s, is %s",
+  "a controller whose timer has just written, and whose last reaction was to a change at %s, is %s",
   async (time, status) => {
     const metadata = {
       name: "a",

@@ -97,18 +97,18 @@ export class LiveEvaluation implements JobsEvaluation {
   }
 
   keptJobs(): readonly DeepReadonly<Job>[] {
-    return this.#ofJobs().flatMap(({ runs }) => Array.from(runs.kept(), ({ job }) => job));
+    return this.#jobEvaluators().flatMap(({ runs }) => Array.from(runs.kept(), ({ job }) => job));
   }
 
   addUnread(unread: UnreadParts): void {
     this.#lookups.addUnread(unread);
     for (const note of this.#discoveries().flatMap((discovery) => discovery.notes())) unread.addOwners(note);
-    for (const job of this.#ofJobs().flatMap((evaluator) => evaluator.withoutResult()))
+    for (const job of this.#jobEvaluators().flatMap((evaluator) => evaluator.withoutResult()))
       unread.addHeldBack(job.metadata);
   }
 
   heldBack(): readonly DeepReadonly<KubeObject>[] {
-    return this.#ofJobs().flatMap((evaluator) => evaluator.heldBack());
+    return this.#jobEvaluators().flatMap((evaluator) => evaluator.heldBack());
   }
 
   notes(): readonly string[] {
@@ -126,7 +126,7 @@ export class LiveEvaluation implements JobsEvaluation {
     return this.#lookups.isIdle && !isDiscovering && this.#evaluators.every(hasEvaluatedFirstLists);
   }
 
-  #ofJobs(): readonly Pick<Evaluator, "heldBack" | "withoutResult" | "runs">[] {
+  #jobEvaluators(): readonly Pick<Evaluator, "heldBack" | "withoutResult" | "runs">[] {
     return this.#evaluators.flatMap(({ evaluation }) => evaluation.jobs ?? []);
   }
 

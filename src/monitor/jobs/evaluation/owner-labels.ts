@@ -33,7 +33,7 @@ export class OwnerLabels {
 
   /** Starts to read the namespace, so that the first scrape with the finding has its labels. */
   prepare(finding: Finding | undefined): void {
-    if (finding && raisesAlert(finding)) this.#ofNamespace(finding.object.namespace);
+    if (finding && raisesAlert(finding)) this.#readNamespace(finding.object.namespace);
   }
 
   /** Returns the labels of the workloads with such a finding, except those whose namespace is being read. */
@@ -71,12 +71,12 @@ export class OwnerLabels {
   }
 
   #inNamespace(name: string, key: string): string | undefined {
-    const found = this.#ofNamespace(name);
+    const found = this.#readNamespace(name);
     return found && (firstValue(found, key) ?? "");
   }
 
   /** Returns undefined until the API server has responded, and no object if the namespace cannot be read. */
-  #ofNamespace(name: string): readonly DeepReadonly<KubeObject>[] | undefined {
+  #readNamespace(name: string): readonly DeepReadonly<KubeObject>[] | undefined {
     if (name === "") return [];
     const found = this.#options.namespaces.read(name);
     if (found === "pending") return undefined;

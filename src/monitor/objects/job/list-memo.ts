@@ -5,11 +5,11 @@ const SHORT_LIST = 16;
 
 /** Remembers what was computed from a list that does not change. An entry lives only as long as its list. */
 export class ListMemo<Item, Value> {
-  readonly #ofLongLists: WeakMap<readonly Item[], Value> = new WeakMap();
+  readonly #byLongList: WeakMap<readonly Item[], Value> = new WeakMap();
   #last: { readonly list: readonly Item[]; readonly value: Value } | undefined;
 
   get(list: readonly Item[], compute: () => Value): Value {
-    if (list.length > SHORT_LIST) return getOrCreate(this.#ofLongLists, list, compute);
+    if (list.length > SHORT_LIST) return getOrCreate(this.#byLongList, list, compute);
     if (this.#last?.list !== list) this.#last = { list, value: compute() };
     return this.#last.value;
   }

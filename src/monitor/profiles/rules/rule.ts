@@ -124,7 +124,7 @@ export const EXCUSE_MS = 3_600_000;
 /** Changes within this time are one occasion, and may be reconciled in any order. */
 export const BURST_MS = 60_000;
 
-/** The shortest grace period of a controller that need not reconcile at once. */
+/** The shortest grace period of a controller that need not react at once. */
 export const MIN_GRACE_MS: number = 3 * 60_000;
 
 /** The time from which the threshold of a wait counts, apart from its grace period. */

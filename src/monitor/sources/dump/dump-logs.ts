@@ -41,7 +41,7 @@ export class DumpLogs implements LogFiles {
   readonly #files: Map<string, () => Bytes> = new Map();
   /** By the key of a log or a pod. */
   readonly #copiers: Map<string, LogCopier> = new Map();
-  readonly #ofArchives: Map<ArchiveReader, LogCopier> = new Map();
+  readonly #byArchive: Map<ArchiveReader, LogCopier> = new Map();
   /** The reads that have not begun. The requests of one turn of the event loop share one read of a file. */
   readonly #pending: Map<LogCopier, PendingCopy> = new Map();
   readonly #ends: LogEnds = new LogEnds();
@@ -65,7 +65,7 @@ export class DumpLogs implements LogFiles {
   addArchived(path: string, archive: ArchiveReader): void {
     const key = keyOfPath(path) ?? podOfPath(path);
     if (key === undefined) return;
-    const copier = getOrCreate(this.#ofArchives, archive, () => (sinks: LogSinks) => copyFrom(archive, sinks));
+    const copier = getOrCreate(this.#byArchive, archive, () => (sinks: LogSinks) => copyFrom(archive, sinks));
     this.#copiers.set(key, copier);
   }
 
