@@ -44,13 +44,23 @@ export interface ControllersQuery extends ObjectFilter {
   readonly limit: number;
 }
 
-/** Finds the controllers that have stopped reconciling, and measures how long the others take. */
+/**
+ * Finds the controllers that have stopped reconciling, and measures how long the others take.
+ *
+ * As objects change, `followed` tracks which of them are waiting. The rest happens when someone asks: rows.ts groups
+ * the types by controller and finds their processes, and investigate.ts picks each row's worst problem and its cause.
+ * So findings aren't stored, and end as soon as their evidence does. Only a cause from a log outlives a query (see
+ * causes/kept-causes.ts).
+ */
 export class Controllers {
   readonly followed: FollowedObjects;
   readonly delays: Delays;
   readonly #source: ObjectSource;
   readonly #settings: Pick<QueryContext, "inspection" | "logs" | "thresholds">;
   readonly #keptCauses: KeptCauses = new KeptCauses();
+  /**
+   * The last time that a query saw an API server outage. Errors that controllers logged around then aren't their fault.
+   */
   #lastOutageAt: number = Number.NEGATIVE_INFINITY;
 
   constructor(source: ObjectSource, { thresholds, delayHistoryMs = 0, inspection, logs, env }: ControllersOptions) {
@@ -69,13 +79,13 @@ export class Controllers {
 
   /** Returns all controllers but those of Jobs and CronJobs. `findings` are those of objects that blame a controller or a Lease. */
   views(query: ControllersQuery, findings: readonly Finding[]): readonly ControllerView[] {
-    return this.#views(this.#contextOf(query, findings));
+    return this.#views(this.#buildContext(query, findings));
   }
 
   /** Returns the logs that `views` would use, so that the caller can read them first. */
   wantedLogs(query: ControllersQuery, findings: readonly Finding[]): readonly WantedLog[] {
     const wanted: WantedLog[] = [];
-    this.#views({ ...this.#contextOf(query, findings), onWantedLog: (log) => void wanted.push(log) });
+    this.#views({ ...this.#buildContext(query, findings), onWantedLog: (log) => void wanted.push(log) });
     return wanted;
   }
 
@@ -102,7 +112,7 @@ export class Controllers {
   report(query: ControllersQuery, findings: readonly Finding[]): ControllersReport {
     const { namespaces = [], selector } = query;
     const source = this.#source;
-    const context = this.#contextOf(query, findings);
+    const context = this.#buildContext(query, findings);
     const unreadJobs = unreadIn(unreadOfCronJobs(source.unread().list()), namespaces);
     const count = (type: Resource): number | string | undefined =>
       unreadJobs.find(({ what }) => what === pluralOf(type))?.message ??
@@ -145,7 +155,7 @@ export class Controllers {
     });
   }
 
-  #contextOf({ namespaces = [], selector = "", limit }: ControllersQuery, all: readonly Finding[]): QueryContext {
+  #buildContext({ namespaces = [], selector = "", limit }: ControllersQuery, all: readonly Finding[]): QueryContext {
     const source = this.#source;
     const hasLabels = parseLabelSelector(selector);
     const lag = source.serverLag();

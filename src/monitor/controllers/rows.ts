@@ -15,8 +15,12 @@ interface TypeProcess {
 }
 
 /**
- * Groups the objects into one row per controller, and finds its process. Types without a named controller share the row of their program.
- * Adds a row for each process without objects that has stopped, has lost its types, or has a role for some.
+ * Groups the objects into one row per controller, and finds each row's process.
+ *
+ * A profile names a type's controller, so Deployments get their own row although kube-controller-manager runs many
+ * others. Without a profile, we only know the program: an operator that reconciles Widgets and Gadgets gets one row for
+ * both, named after its workload. A process without any objects gets a row too, if it has stopped, has lost its types,
+ * or has a role for some.
  */
 export function buildRows(
   all: readonly ControllerObjects[],
@@ -36,7 +40,7 @@ export function buildRows(
   const byGroup = Map.groupBy([...named.filter(isOfItsType), ...unnamed], ({ objects }) => objects.waits.type.group);
   for (const linked of unnamed) {
     const siblings = byGroup.get(linked.objects.waits.type.group) ?? [];
-    addType(rows, linked.objects, processOfSibling(linked, siblings) ?? linked.process);
+    addType(rows, linked.objects, borrowProcess(linked, siblings) ?? linked.process);
   }
   for (const objects of unreadable) addUnreadable(rows, objects, context);
   addWithoutObjects(rows, context);
@@ -91,7 +95,10 @@ function addWithoutObjects(rows: Map<string, ControllerRow>, context: QueryConte
   }
 }
 
-/** False for the garbage collector and for a controller that objects name: these say nothing about the program of the type. */
+/**
+ * Whether this is the type's own controller. The garbage collector, or a controller that an object names, says nothing
+ * about the type's program.
+ */
 function isOfItsType({ objects: { controller, waits } }: TypeProcess): boolean {
   return controller === waits.type.controller;
 }
@@ -101,7 +108,7 @@ function addType(rows: Map<string, ControllerRow>, objects: ControllerObjects, p
   const same = rows.values().find((row) => row.name === row.program && isSameProcess(row.process, process));
   const name = same?.name ?? freeName(nameOfProgram(objects, process), process, rows);
   const row: ControllerRow = rows.get(name) ?? { name, program: name, byType: [], process };
-  const isBetter = certaintyOf(process) > certaintyOf(row.process);
+  const isBetter = rateProcess(process) > rateProcess(row.process);
   objects.row = name;
   const guessed = [...(row.guessed ?? []), ...(process.link?.isGuess ? [pluralOf(objects.waits.type)] : [])];
   rows.set(name, { ...row, guessed, byType: [...row.byType, objects], process: isBetter ? process : row.process });
@@ -112,8 +119,11 @@ function freeName(name: string, { workload }: ControllerProcess, rows: ReadonlyM
   return workload && rows.get(name)?.process.workload ? keyOf(workload.object.metadata) : name;
 }
 
-/** Types of one group whose status has the same field manager have the same program. */
-function processOfSibling(
+/**
+ * Borrows a better-known process from another type. Types in one group belong to the same program if their status has
+ * the same field manager.
+ */
+function borrowProcess(
   { objects, process }: TypeProcess,
   siblings: readonly TypeProcess[],
 ): ControllerProcess | undefined {
@@ -122,7 +132,7 @@ function processOfSibling(
   const writer = programOfManager(stats.manager);
   const candidates = process.link?.candidates ?? [];
   const better = siblings.filter(({ objects: { waits }, process: other }) => {
-    if (programOfManager(waits.stats.manager ?? "") !== writer || certaintyOf(other) <= certaintyOf(process))
+    if (programOfManager(waits.stats.manager ?? "") !== writer || rateProcess(other) <= rateProcess(process))
       return false;
     const { workload } = other;
     return !workload || (mayBeController(workload, type) && (candidates.length === 0 || candidates.includes(workload)));
@@ -133,7 +143,7 @@ function processOfSibling(
 
 const CERTAINTY = { unknown: 0, guess: 1, known: 2 };
 
-function certaintyOf({ workload, lease, link, isNamed }: ControllerProcess): number {
+function rateProcess({ workload, lease, link, isNamed }: ControllerProcess): number {
   if (!workload && !lease) return CERTAINTY.unknown;
   return !isNamed && (link?.isGuess || !workload) ? CERTAINTY.guess : CERTAINTY.known;
 }
@@ -196,7 +206,10 @@ function nameOfProgram(objects: ControllerObjects, { workload, lease }: Controll
   return workload?.object.metadata.name ?? nameWithoutWorkload(objects, lease?.metadata.name);
 }
 
-/** Field managers are often just "manager", and Leases have a hash. */
+/**
+ * Names a row whose workload is unknown. It falls back on the API group, because field managers are often just
+ * "manager", and Lease names contain a hash.
+ */
 function nameWithoutWorkload({ waits: { type, stats } }: ControllerObjects, lease?: string): string {
   const { manager = "" } = stats;
   if (distinctWords(manager).length > 0 || lease === manager) return shortened(oneLine(manager), 63);

@@ -34,8 +34,11 @@ interface SharedWatch {
 export const LINGER_MS = 600_000;
 
 /**
- * Runs the head watches of this process: callers with the same resource type and scope share one. Exports as metrics the head of each type,
- * and the lag of the API server's watch caches. `initialEvents` tests the types of caches that do not sync.
+ * Runs this process's head watches, and exports each type's head and the lag of the API server's watch caches.
+ *
+ * If five scraped controllers cache Jobs, they share one head watch, because they have the same type and scope. It
+ * counts its users, and ends `LINGER_MS` after the last one has released it. `initialEvents` tests the types of caches
+ * that don't sync.
  */
 export class HeadSet {
   readonly probeIntervalMs: ProbeInterval;

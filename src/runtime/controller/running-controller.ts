@@ -115,10 +115,19 @@ interface ControllerLoad extends Readonly<Record<WorkType, { readonly count: num
   readonly client?: Readonly<ClientUsage> | undefined;
 }
 
-/** Workers yield to the event loop after this time, in case no reconcile ever waits for anything. The slices of all workers add up. */
+/**
+ * A worker yields to the event loop after this long, in case its reconciles never await any I/O. It's short because the
+ * slices of all workers add up.
+ */
 const SLICE_MS = 1;
 
-/** A controller in a Manager: its caches, its queue and its workers. */
+/**
+ * A controller that's running in a Manager: its caches, its queue and its workers.
+ *
+ * When a Job changes, the partition for its namespace enqueues its owner's key. A worker takes that key, and has the
+ * partition's `ReconcileRunner` reconcile it. This class handles what follows: it retries a failure with backoff or
+ * schedules the requeue, and tells the metrics and the write loop detector how the reconcile ended.
+ */
 export class RunningController {
   readonly everyReplica: boolean;
   readonly #name: string;
@@ -348,6 +357,7 @@ export class RunningController {
     work.ms += ms;
   }
 
+  /** Attributes a reconcile to its event, and tells the write loop detector whether the key's streak goes on. */
   #countOrigin(key: string, event: BlamedEvent | undefined, outcome: ReconcileOutcome, ms: number): void {
     if (outcome === "skipped") return event && this.#origins.putBack(key, event);
     const origin = event && this.#origins.count(event, ms);

@@ -1,4 +1,5 @@
-// Reads the pods, log, metrics, conditions and RBAC of one controller, and collects the evidence in them. Lists Events only on trouble.
+// Reads one controller's pods, log, metrics, conditions and RBAC, and collects the evidence in them. Events are
+// expensive to list, so that only happens if something looks wrong.
 import type { Severity } from "../../findings/index.ts";
 import type { WantedLog } from "../../logs/index.ts";
 import type { Wait } from "../../profiles/index.ts";
@@ -13,11 +14,11 @@ import type { ProgramFacts } from "./program.ts";
 import { evidenceInObjects } from "./refusals.ts";
 import { evidenceInRoles } from "./roles.ts";
 
-/** A wait counts from this age. A younger one is the normal time of a reaction. */
+/** A wait only counts from this age. Anything shorter is a controller's normal reaction time. */
 export const PENDING_AFTER_MS = 10_000;
 /** A workload whose status has changed within this time may have a container that crashes. */
 const RECENT_STATUS_MS = 10 * 60_000;
-/** The log is searched for the names of so many waiting objects. */
+/** We search the log for the names of at most this many waiting objects. */
 const MAX_SEARCHED_NAMES = 20;
 
 /** The objects of one resource type of a controller, with their current waits and problems. */
@@ -39,7 +40,7 @@ export function gatherEvidence(
 ): GatheredEvidence {
   const { process } = row;
   const { details, inspection, logs, now } = context;
-  // A younger wait is the normal time of a reaction, and a list of Events is expensive.
+  // Ignore waits within the normal reaction time, because each one could cost a list of Events.
   const isPending = ({ isRemark, sinceMs }: Wait): boolean => !isRemark && now - sinceMs >= PENDING_AFTER_MS;
   const waits = examined.flatMap((one) => one.waits.filter(isPending)).toSorted((a, b) => a.sinceMs - b.sinceMs);
   // A sidecar lists pods before the threshold, so that a finding has its cause from the start.

@@ -40,14 +40,19 @@ interface DueObjects {
 /** The time at which the objects of a list count as seen, so that none of their changes counts as recent. */
 const LISTED = Number.POSITIVE_INFINITY;
 
+/** A shorter list is cheap enough to evaluate at every change. */
 const MIN_LONG_LIST = 256;
+/** The pause between evaluations grows by this much per item of a long list, which limits their cost per second. */
 const PAUSE_PER_ITEM_MS = 20;
 /** An evaluation takes about as long as checks need for this many items of a list. */
 const ITEMS_PER_EVALUATION = 16;
 
 /**
- * Checks read whole lists, such as all pods of a Job. To evaluate at each change of a long list would take quadratic time, so evaluations
- * wait for a multiple of an interval that grows with the list. Returns undefined for a short list.
+ * Returns the time to which an evaluation is postponed, or undefined if its list is short.
+ *
+ * Checks read whole lists. If a Job has 10,000 pods, evaluating it at each pod's change would take quadratic time. So
+ * evaluations wait for the next multiple of an interval that grows with the list, which merges many changes into one
+ * evaluation.
  */
 function postpone(ms: number, length: number): number | undefined {
   if (length < MIN_LONG_LIST) return undefined;
@@ -129,7 +134,7 @@ export class OfflineEvaluation implements JobsEvaluation {
     return object ? this.#snapshot.longestListAround(type.resource, object) : 0;
   }
 
-  /** Evaluates everything that depends on the result to a lookup. */
+  /** Evaluates everything that depends on the result of a lookup. */
   evaluateDependents(dependency: Dependency, now: number): void {
     for (const schedule of this.#schedules) {
       const keys = [...schedule.evaluator.dependencies.dependentsOf(dependency)].map(keyOf);

@@ -50,7 +50,17 @@ export interface RecordingWriterOptions<T extends KubeObject> extends FieldManag
 /** What a write does, and to which object. */
 type Call = Pick<ForeignWrite, "verb" | "resource" | "ref">;
 
-/** The writes of one reconcile. Reports each of them to the consistency gate, and remembers whether any changed something. */
+/**
+ * Sends the writes of one reconcile, reports each of them to the consistency gate, and remembers whether any changed
+ * something.
+ *
+ * Suppose that a reconcile creates a Job. If the API server accepts it, the gate gets the new resourceVersion to wait
+ * for. If the API server rejects it, nothing has changed. If the request times out, we can't tell, so the gate is told
+ * to find out with a consistent read. A write that returns a version that we've already seen was a no-op, and doesn't
+ * count as a change.
+ *
+ * Each reconcile has its own writer, so nothing here outlives it.
+ */
 export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T> {
   /** The last response to a write of the reconciled object. It has the fields that the cache keeps. */
   latest: KubeObject | undefined;
@@ -105,12 +115,12 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
 
   /**
    * Records a write of another client. `send` returns the stored object, if the response has one, and rejects with an `ApiError` for a
-   * failure status. Calls `onWarning` if only a consistent read can show what has changed. Such a client ignores the signal, so its writes
+   * failure status. Calls `onUncertain` if only a consistent read can show what has changed. Such a client ignores the signal, so its writes
    * are also recorded after an abort.
    */
   async record(
     { verb, resource, ref, body, subresource }: ForeignWrite,
-    onWarning: () => void,
+    onUncertain: () => void,
     send: () => Promise<KubeObject | undefined>,
   ): Promise<void> {
     const uid = verb === "delete" ? this.#uidOf(resource, ref as ObjectRef) : undefined;
@@ -126,16 +136,16 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
       });
     } catch (error) {
       if (isNotFound(error) && uid !== undefined) deleted("gone");
-      if (!isRejection(error) || verb === "deletecollection") onWarning();
+      if (!isRejection(error) || verb === "deletecollection") onUncertain();
       throw error;
     }
     if (uid !== undefined) deleted("terminating");
     else if (verb === "delete" && !stored) {
       // The cache did not have the object yet, and may still add it.
-      onWarning();
+      onUncertain();
       deleted("terminating");
     } else if (verb === "deletecollection") {
-      onWarning();
+      onUncertain();
       this.#lostResponse(resource);
     }
   }
@@ -389,7 +399,7 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     this.#options.gate.lostResponse(this.#options.object, resource);
   }
 
-  /** `response` is undefined if the object was deleted. */
+  /** `stored` is undefined if the object was deleted. */
   #wrote(resource: Resource, stored: KubeObject | undefined): void {
     if (!stored) return void (this.#changed = true);
     const { calls, gate, object, origins, writeSpans } = this.#options;
