@@ -147,7 +147,7 @@ describe("the advice", () => {
     ["is the same if the cache lacked an own write", { unseen: [foreign, own] }, ["framework", "live"]],
     ["is only a live read if it lacked only changes by others", { unseen: [foreign] }, ["live"]],
     ["covers events that come together", { lateness: "together" }, ["framework", "merged", "live"]],
-    ["is its own for a late answer", { lateness: "answers" }, [expect.stringContaining("waits for a response")]],
+    ["is its own for a late response", { lateness: "answers" }, [expect.stringContaining("waits for a response")]],
   ])("%s", (_, race, topics) => {
     expect(topicsOf(race)).toEqual(topics);
   });
