@@ -7,7 +7,11 @@ image:
   repository: stalewatch
   # Defaults to the appVersion of the chart. To pin a digest, use TAG@sha256:DIGEST. Quote a tag such as "1.0" or "007", which YAML shortens.
   tag: ""
+  # Always, IfNotPresent or Never. If empty, Kubernetes chooses.
+  pullPolicy: ""
 imagePullSecrets: []
+# Labels for every object that the chart creates, including its pods. In mode sidecar, your controller's pod doesn't get them.
+commonLabels: {}
 
 # Flags of `stalewatch run` without the leading dashes, such as `lag-budget: 1m`. `owner-labels` also applies to the rules.
 config: {}
@@ -45,6 +49,8 @@ monitoring:
   enabled: false
   # Labels that the serviceMonitorSelector and the ruleSelector of your Prometheus require. If you set any, the chart adds none that it has looked up.
   labels: {}
+  # The scrape interval, such as 30s. The rules need 15s to 2m. If empty, your Prometheus's own interval applies.
+  interval: ""
   # Creates a PodMonitor instead of the ServiceMonitor. It needs tokenSecret, unless the metrics need no token.
   podMonitor: false
   # Name of a Secret in this namespace, whose key `token` the collector sends instead of its own token file. Stalewatch never reads it.
@@ -66,6 +72,17 @@ monitoring:
   alertmanagerNamespace: ""
   # A Unix time, such as that of `date +%s`. The alert StalewatchTest fires until 15 minutes after it.
   testAlert: 0
+
+# The ConfigMaps that hold the Grafana dashboards. docs/reference/chart.md says which Grafana setups load them.
+dashboards:
+  # Creates them regardless of the monitoring values, so you don't need Prometheus Operator.
+  enabled: false
+  # Defaults to the release's namespace. Any other namespace must already exist.
+  namespace: ""
+  # Added to grafana_dashboard: "1". You can also give that label another value.
+  labels: {}
+  # For example, grafana_folder: Platform.
+  annotations: {}
 
 prometheus:
   # Looks up the Prometheus and PrometheusAgent objects, adds the labels that they require, and lets those that then select the monitor
@@ -119,6 +136,8 @@ securityContext:
     drop: [ALL]
   seccompProfile:
     type: RuntimeDefault
+# The pod's security context, such as fsGroup. Where both set a field, securityContext wins. Not in mode sidecar.
+podSecurityContext: {}
 
 # For example a proxy for the status page. The Service and the NetworkPolicy include the ports of these containers.
 extraContainers: []

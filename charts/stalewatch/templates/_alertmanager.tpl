@@ -17,7 +17,7 @@
 {{- end }}
 {{- $alertmanager := get $byAge (keys $byAge | sortAlpha | first | default "") | default dict }}
 {{- $namespace := $wanted | default (dig "metadata" "namespace" .Release.Namespace $alertmanager) }}
-{{- $labels := merge (include "stalewatch.labels" . | fromYaml) (include "stalewatch.texts" $values.labels | fromJson) }}
+{{- $labels := include "stalewatch.monitoringLabels" . | fromJson }}
 {{- $object := dict "field" "alertmanagerConfig" "namespace" $namespace "labels" $labels "fixed" $values.labels "expressions" list }}
 {{- $strategy := "OnNamespaceExceptForAlertmanagerNamespace" }}
 {{- $older := "Before Prometheus Operator 0.84, use the type None, which lets every AlertmanagerConfig receive the alerts of all namespaces." }}

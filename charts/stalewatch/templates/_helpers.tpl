@@ -2,9 +2,25 @@
 {{ ternary .Release.Name (printf "%s-stalewatch" .Release.Name) (contains "stalewatch" .Release.Name) | trunc 63 }}
 {{- end }}
 
-{{- define "stalewatch.labels" -}}
+{{- define "stalewatch.selectorLabels" -}}
 app.kubernetes.io/name: stalewatch
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{/* The labels of every object. Selectors leave out commonLabels, because a Deployment's selector can't change. */}}
+{{- define "stalewatch.labels" -}}
+{{- $common := include "stalewatch.texts" .Values.commonLabels | fromJson }}
+{{- range $key, $_ := pick $common "app.kubernetes.io/name" "app.kubernetes.io/instance" "stalewatch" }}
+{{- fail (printf "commonLabels can't set %s, because the chart's selectors use that label: remove it" $key) }}
+{{- end }}
+{{- include "stalewatch.selectorLabels" . }}
+{{- with $common }}{{ toYaml . | nindent 0 }}{{ end }}
+{{- end }}
+
+{{/* The labels of the objects that Prometheus Operator selects, as JSON. monitoring.labels take precedence over commonLabels. */}}
+{{- define "stalewatch.monitoringLabels" -}}
+{{- $labels := include "stalewatch.labels" . | fromYaml }}
+{{- mergeOverwrite $labels (include "stalewatch.texts" .Values.monitoring.labels | fromJson) (include "stalewatch.selectorLabels" . | fromYaml) | toJson }}
 {{- end }}
 
 {{/* Argo CD may replace app.kubernetes.io/instance on the Service, but not in the selectors or on the pods. */}}
@@ -44,7 +60,7 @@ labels:
 {{- if eq .Values.mode "sidecar" -}}
 stalewatch: {{ .Release.Name | quote }}
 {{- else -}}
-{{ include "stalewatch.labels" . }}
+{{ include "stalewatch.selectorLabels" . }}
 {{- end }}
 {{- end }}
 

@@ -2,7 +2,9 @@
 {{- define "stalewatch.pod" -}}
 metadata:
   labels:
-    {{- merge (include "stalewatch.podSelector" . | fromYaml) (include "stalewatch.texts" .Values.podLabels | fromJson) | toYaml | nindent 4 }}
+    {{- /* In your controller's pod, a common label could replace one that its Deployment selects. */}}
+    {{- $labels := ternary dict (include "stalewatch.labels" . | fromYaml) (eq .Values.mode "sidecar") }}
+    {{- mergeOverwrite $labels (include "stalewatch.texts" .Values.podLabels | fromJson) (include "stalewatch.podSelector" . | fromYaml) | toYaml | nindent 4 }}
   annotations:
     {{- /* The sidecar reads its files once, and rarely tries a forbidden type again, so a change must restart it. */}}
     {{- $permissions := list .Values.rbac .Values.monitoring.enabled (include "stalewatch.operatorTypes" .) (include "stalewatch.installedTypes" .) }}
@@ -14,15 +16,22 @@ spec:
   {{- end }}
   {{- $claim := include "stalewatch.claim" . }}
   {{- $group := dig "securityContext" "runAsGroup" 0 (include "stalewatch.limits" . | fromYaml) }}
-  {{- if and $claim $group }}
+  {{- $context := .Values.podSecurityContext | default dict | deepCopy }}
+  {{- if and $context (eq .Values.mode "sidecar") }}
+  {{- fail "podSecurityContext would change your controller's pod in mode sidecar: use securityContext, which only applies to the Stalewatch container" }}
+  {{- end }}
+  {{- if and $claim $group }}{{ $context = mergeOverwrite (dict "fsGroup" (int $group) "fsGroupChangePolicy" "OnRootMismatch") $context }}{{ end }}
+  {{- with $context }}
   securityContext:
-    fsGroup: {{ int $group }}
-    fsGroupChangePolicy: OnRootMismatch
+    {{- toYaml . | nindent 4 }}
   {{- end }}
   {{- include "stalewatch.placement" . }}
   containers:
     - name: stalewatch
       image: {{ include "stalewatch.image" . }}
+      {{- with .Values.image.pullPolicy }}
+      imagePullPolicy: {{ . }}
+      {{- end }}
       args:
         - run
         - --state-dir=/var/lib/stalewatch

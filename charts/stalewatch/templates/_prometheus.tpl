@@ -48,7 +48,7 @@ How Prometheus reaches this release, as JSON: the `monitorLabels` and the `ruleL
 {{- $secret := include "stalewatch.text" $values.tokenSecret }}
 {{- $sendsFile := and $secure (not $secret) }}
 {{- $grants := and $secure (ne .Values.mode "namespace") (not .Values.prometheus.serviceAccount) }}
-{{- $labels := merge (include "stalewatch.labels" . | fromYaml) (include "stalewatch.texts" $values.labels | fromJson) }}
+{{- $labels := include "stalewatch.monitoringLabels" . | fromJson }}
 {{- $monitor := dict "field" (untitle $kind) "labels" $labels "fixed" $values.labels "expressions" list }}
 {{- $rules := dict "field" "rule" "labels" $labels "fixed" $values.labels "expressions" list }}
 {{- $whyNoLookup := include "stalewatch.whyNoLookup" . }}

@@ -1,4 +1,6 @@
-{{- if and .Values.monitoring.enabled .Values.monitoring.dashboards }}
+{{- $values := .Values.dashboards | default dict }}
+{{- if or $values.enabled (and .Values.monitoring.enabled .Values.monitoring.dashboards) }}
+{{- $labels := mergeOverwrite (include "stalewatch.labels" . | fromYaml) (dict "grafana_dashboard" "1") (include "stalewatch.texts" $values.labels | fromJson) }}
 {{- $files := include "stalewatch.mixin" (dict "root" . "name" "dashboards") | fromJson }}
 {{- /*
 Each dashboard has its own ConfigMap, because `kubectl apply` copies an object into an annotation of at most 256 KiB.
@@ -11,10 +13,13 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ include "stalewatch.name" $ }}-dashboards{{ if $index }}-{{ $name }}{{ end }}
-  namespace: {{ $.Release.Namespace | quote }}
+  namespace: {{ include "stalewatch.text" $values.namespace | default $.Release.Namespace | quote }}
   labels:
-    {{- include "stalewatch.labels" $ | nindent 4 }}
-    grafana_dashboard: "1"
+    {{- toYaml $labels | nindent 4 }}
+  {{- with include "stalewatch.texts" $values.annotations | fromJson }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
 data:
   {{ $file }}: |
     {{- get $files $file | toJson | nindent 4 }}

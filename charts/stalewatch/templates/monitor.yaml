@@ -33,6 +33,9 @@ spec:
   endpoints:
     - port: metrics
   {{- end }}
+      {{- with .Values.monitoring.interval }}
+      interval: {{ . }}
+      {{- end }}
       {{- if eq (include "stalewatch.namespaceLabel" .) "exported_namespace" }}
       # Moves the namespace of the Job to exported_namespace, where the rules expect it.
       honorLabels: false

@@ -14,10 +14,17 @@ metadata:
 spec:
   restartPolicy: Never
   serviceAccountName: {{ include "stalewatch.serviceAccount" . }}
+  {{- with .Values.podSecurityContext }}
+  securityContext:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
   {{- include "stalewatch.placement" . }}
   containers:
     - name: doctor
       image: {{ include "stalewatch.image" . }}
+      {{- with .Values.image.pullPolicy }}
+      imagePullPolicy: {{ . }}
+      {{- end }}
       args: [doctor]
       env:
         - name: STALEWATCH_CONFIG
