@@ -31,13 +31,14 @@ OpenTelemetry's standard variables turn the export on:
 |---|---|
 | \`OTEL_EXPORTER_OTLP_ENDPOINT\`, such as \`http://collector:4318\` | [traces](../traces.md) of reconciles |
 | \`OTEL_TRACES_EXPORTER=console\` | traces of reconciles, to standard output: you need no collector |
-| \`OTEL_METRICS_EXPORTER=otlp\` or \`OTEL_EXPORTER_OTLP_METRICS_ENDPOINT\` | all metrics of \`/metrics\`, with the same names and labels |
+| \`OTEL_METRICS_EXPORTER=otlp\` or \`OTEL_EXPORTER_OTLP_METRICS_ENDPOINT\` | all metrics of \`/metrics\`, with the same names, labels and help. Names that end in seconds or bytes also get that unit |
 | \`OTEL_METRICS_EXPORTER=prometheus\` | no metrics with OTLP: \`/metrics\` serves them |
 
 - Protocol, headers, sampler, \`OTEL_METRIC_EXPORT_INTERVAL\`, \`OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE\` and \`OTEL_SDK_DISABLED\` work as
-  [specified](https://opentelemetry.io/docs/specs/otel/configuration/sdk-environment-variables/). Write \`gzip\` in lower case, or the SDK logs a warning.
+  [specified](https://opentelemetry.io/docs/specs/otel/configuration/sdk-environment-variables/). Write \`gzip\` in lower case, or the SDK logs a warning. Stalewatch doesn't read \`OTEL_CONFIG_FILE\`, and warns if it's set.
 - A pushed series without the label \`namespace\` gets that of the pod, as in a scrape. \`OTEL_RESOURCE_ATTRIBUTES=k8s.namespace.name=NAME\` overrides it.
 - The service name is the option \`program\`, or else the name of the first controller. It is \`stalewatch\` for the sidecar. \`OTEL_SERVICE_NAME\` overrides it.
+- In a pod, \`service.instance.id\` is \`NAMESPACE.POD.SERVICE\`, so series continue after a container restart. The pod's name comes from the host name, so with \`hostNetwork\`, set \`k8s.pod.name\` in \`OTEL_RESOURCE_ATTRIBUTES\`. If two processes in a pod share a service name, give each its own \`k8s.container.name\` or \`service.instance.id\` there.
 - If your application registers its own OpenTelemetry SDK, for example with \`node --import\`, that SDK exports the traces.
 - A collector that is down never blocks reconciles. While the collector is down, Stalewatch logs one warning per minute. \`stalewatch doctor\` checks the variables.
 `;

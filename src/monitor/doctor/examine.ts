@@ -16,7 +16,12 @@ import {
   type UnreadVersion,
 } from "../../runtime/kube/index.ts";
 import { reviewTypes } from "../../runtime/server/index.ts";
-import { type EnvironmentVariables, type InvalidSetting, otlpSettings } from "../../runtime/telemetry/index.ts";
+import {
+  type EnvironmentVariables,
+  findIgnoredConfigFile,
+  type InvalidSetting,
+  otlpSettings,
+} from "../../runtime/telemetry/index.ts";
 import { type AggregatedApi, apiServices, endsInitialEvents, listAggregatedApis, NEVER_ENDS } from "../lag/index.ts";
 import { type MonitorOptions } from "../sidecar/index.ts";
 import {
@@ -97,6 +102,8 @@ function* examineOpenTelemetry(variables: EnvironmentVariables): Generator<Docto
       yield { check, ok: true, message: "disabled: the OTEL_* variables do not turn it on" };
     }
   }
+  const ignored = findIgnoredConfigFile(variables);
+  if (ignored) yield { check: "tracing", ok: true, note: true, message: `${ignored.problem}: ${ignored.remedy}` };
 }
 
 async function* examineCluster(options: DoctorOptions): AsyncGenerator<DoctorResult> {

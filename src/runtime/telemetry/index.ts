@@ -8,4 +8,9 @@ export { createLog, type LogFormat, type LogLevel } from "./log.ts";
 export { publishProgram } from "./program.ts";
 export { PrometheusMeter, type PrometheusMeterOptions } from "./prometheus-meter.ts";
 export { type OpenTelemetry, type OpenTelemetryOptions, startOpenTelemetry } from "./otel.ts";
-export { type EnvironmentVariables, type InvalidSetting, otlpSettings } from "./otel-settings.ts";
+export {
+  type EnvironmentVariables,
+  findIgnoredConfigFile,
+  type InvalidSetting,
+  otlpSettings,
+} from "./otel-settings.ts";

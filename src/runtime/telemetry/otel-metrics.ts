@@ -39,9 +39,9 @@ export class ScrapeProducer implements MetricProducer {
   }
 
   async collect(): Promise<CollectionResult> {
-    const { samples, types } = await parse((await this.#meter.scrape()).body, this.#namespace);
+    const page = await parse((await this.#meter.scrape()).body, this.#namespace);
     const times = { startTime: this.#startTime, endTime: hrTime(this.#clock.now()) };
-    const metrics = metricsOf(samples, types, times);
+    const metrics = metricsOf(page, times);
     const scopeMetrics = [{ scope: { name: "stalewatch" }, metrics: this.#deltas?.next(metrics) ?? metrics }];
     return { resourceMetrics: { resource: emptyResource(), scopeMetrics }, errors: [] };
   }
@@ -50,9 +50,19 @@ export class ScrapeProducer implements MetricProducer {
 type Types = ReadonlyMap<string, string>;
 type Times = Pick<DataPoint<number>, "startTime" | "endTime">;
 
-async function parse(page: Buffer, namespace: string | undefined): Promise<{ samples: Sample[]; types: Types }> {
+interface Page {
+  readonly samples: readonly Sample[];
+  readonly types: Types;
+  /** The help text of each family. */
+  readonly helps: ReadonlyMap<string, string>;
+}
+
+const HELP_LINE = /^# HELP ([\w:]+) (.*)/;
+
+async function parse(page: Buffer, namespace: string | undefined): Promise<Page> {
   const samples: Sample[] = [];
   const types = new Map<string, string>();
+  const helps = new Map<string, string>();
   for (let start = 0, lines = 1; start < page.length; lines += 1) {
     const newline = page.indexOf("\n", start);
     const end = newline < 0 ? page.length : newline;
@@ -60,12 +70,18 @@ async function parse(page: Buffer, namespace: string | undefined): Promise<{ sam
     start = end + 1;
     const [, family, type] = TYPE_LINE.exec(line) ?? [];
     if (family && type) types.set(family, type);
+    const [, described, help] = HELP_LINE.exec(line) ?? [];
+    if (described && help) helps.set(described, unescapeHelp(help));
     const name = /^[\w:]+(?=[\s{])/.exec(line)?.[0];
     const series = name && parseSeries(line.slice(name.length));
     if (series) samples.push({ name, labels: withNamespace(series.labels, namespace), value: series.value });
     if (lines % LINES_PER_TURN === 0) await setImmediate();
   }
-  return { samples, types };
+  return { samples, types, helps };
+}
+
+function unescapeHelp(help: string): string {
+  return help.replaceAll(/\\([\\n"])/g, (_, escaped: string) => (escaped === "n" ? "\n" : escaped));
 }
 
 /** It is a label, because Prometheus does not copy the attributes of a resource to its series by default. */
@@ -74,7 +90,7 @@ function withNamespace(labels: Sample["labels"], namespace: string | undefined):
 }
 
 /** Converts samples as https://opentelemetry.io/docs/specs/otel/compatibility/prometheus_and_openmetrics/ describes. */
-function metricsOf(samples: readonly Sample[], types: Types, times: Times): MetricData[] {
+function metricsOf({ samples, types, helps }: Page, times: Times): MetricData[] {
   const numbers = new Map<string, DataPoint<number>[]>();
   const histograms = new Map<string, Map<string, DataPoint<Histogram>>>();
   for (const { name, labels, value } of samples) {
@@ -89,20 +105,27 @@ function metricsOf(samples: readonly Sample[], types: Types, times: Times): Metr
   return [
     ...Array.from(numbers, ([name, dataPoints]): MetricData =>
       isCounter(name, types)
-        ? { ...common(name), dataPointType: DataPointType.SUM, isMonotonic: true, dataPoints }
-        : { ...common(name), dataPointType: DataPointType.GAUGE, dataPoints },
+        ? { ...common(name, helps), dataPointType: DataPointType.SUM, isMonotonic: true, dataPoints }
+        : { ...common(name, helps), dataPointType: DataPointType.GAUGE, dataPoints },
     ),
     ...Array.from(histograms, ([name, series]): MetricData => {
-      return { ...common(name), dataPointType: DataPointType.HISTOGRAM, dataPoints: [...series.values()] };
+      return { ...common(name, helps), dataPointType: DataPointType.HISTOGRAM, dataPoints: [...series.values()] };
     }),
   ];
 }
 
-function common(name: string): Pick<MetricData, "descriptor" | "aggregationTemporality"> {
+function common(name: string, helps: Page["helps"]): Pick<MetricData, "descriptor" | "aggregationTemporality"> {
+  const description = helps.get(name) ?? helps.get(name.replace(/_(total|sum|count)$/, "")) ?? "";
   return {
-    descriptor: { name, description: "", unit: "", valueType: ValueType.DOUBLE },
+    descriptor: { name, description, unit: inferUnit(name), valueType: ValueType.DOUBLE },
     aggregationTemporality: AggregationTemporality.CUMULATIVE,
   };
+}
+
+/** Only returns a unit that the name already ends in, because Prometheus would append any other one to the name. */
+function inferUnit(name: string): string {
+  if (/_seconds(_total|_sum)?$/.test(name)) return "s";
+  return /_bytes(_total|_sum)?$/.test(name) ? "By" : "";
 }
 
 /** OpenMetrics declares a counter without `_total`. The SDK has no summaries, so their sums and counts become counters. */

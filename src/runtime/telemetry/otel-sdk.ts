@@ -1,15 +1,6 @@
 import { context, diag, logs, propagation, trace } from "@opentelemetry/api";
 import { AsyncLocalStorageContextManager } from "@opentelemetry/context-async-hooks";
-import {
-  defaultResource,
-  detectResources,
-  envDetector,
-  hostDetector,
-  osDetector,
-  type Resource,
-  resourceFromAttributes,
-  serviceInstanceIdDetector,
-} from "@opentelemetry/resources";
+import type { Resource } from "@opentelemetry/resources";
 import {
   AggregationTemporality,
   InstrumentType,
@@ -19,7 +10,6 @@ import {
 } from "@opentelemetry/sdk-metrics";
 import { ConsoleSpanExporter, SimpleSpanProcessor, type SpanExporter, TracerProvider } from "@opentelemetry/sdk-trace";
 import { type Clock, omitUndefined } from "../base/index.ts";
-import { podNamespace } from "../kube/index.ts";
 import { registeredTracer } from "./otel-api.ts";
 import { Deltas } from "./otel-deltas.ts";
 import { ScrapeProducer } from "./otel-metrics.ts";
@@ -31,6 +21,7 @@ import {
   selectedSampler,
   spanLimits,
 } from "./otel-options.ts";
+import { ownNamespace } from "./otel-resource.ts";
 import type { OtlpSettings } from "./otel-settings.ts";
 import type { PrometheusMeter } from "./prometheus-meter.ts";
 
@@ -127,16 +118,6 @@ export async function exportMetrics(
   return new MeterProvider({ resource, readers: [reader] });
 }
 
-function ownNamespace(): string | undefined {
-  const configured = detectResources({ detectors: [envDetector] }).attributes["k8s.namespace.name"];
-  try {
-    return configured?.toString() ?? podNamespace();
-  } catch {
-    diag.warn("Cannot read the namespace of the pod. Set k8s.namespace.name in OTEL_RESOURCE_ATTRIBUTES.");
-    return undefined;
-  }
-}
-
 /** The SDK reads this variable only for readers that it creates itself, which cannot have other sources. */
 function exportInterval(): number {
   const text = process.env["OTEL_METRIC_EXPORT_INTERVAL"]?.trim() || "60000";
@@ -144,18 +125,6 @@ function exportInterval(): number {
   if (intervalMs > 0 && intervalMs < 2 ** 31) return intervalMs;
   diag.warn("OTEL_METRIC_EXPORT_INTERVAL is not a number of milliseconds. Using 60000.");
   return 60_000;
-}
-
-/** Describes this process. Leaves out its arguments and its user, which the SDK would add: arguments can contain tokens. */
-export function processResource(serviceName: string): Resource {
-  const attributes = {
-    "service.name": serviceName,
-    "process.pid": process.pid,
-    "process.runtime.name": "nodejs",
-    "process.runtime.version": process.versions.node,
-  };
-  const detectors = [serviceInstanceIdDetector, hostDetector, osDetector, envDetector];
-  return defaultResource().merge(resourceFromAttributes(attributes)).merge(detectResources({ detectors }));
 }
 
 interface Exporter<Items> {

@@ -76,6 +76,16 @@ export function otlpSettings(
   return { protocol: protocol ?? "http/protobuf", endpoint, variable, toCollector: true, toConsole };
 }
 
+/** An SDK that supports this file would take all its settings from there, so whoever sets it probably expects an export. */
+export function findIgnoredConfigFile(variables: EnvironmentVariables): InvalidSetting | undefined {
+  const variable = ["OTEL_CONFIG_FILE", "OTEL_EXPERIMENTAL_CONFIG_FILE"].find((name) => variables[name]?.trim());
+  if (variable === undefined) return undefined;
+  return {
+    problem: `${variable} is set, but Stalewatch doesn't read that file`,
+    remedy: "use OTEL_EXPORTER_OTLP_ENDPOINT and the other OTEL_* variables instead",
+  };
+}
+
 /** The exporter `prometheus` is what /metrics does anyway. */
 function pushesNothing(exporters: ReadonlySet<string>): boolean {
   return exporters.has("none") || (exporters.has("prometheus") && !exporters.has("otlp"));

@@ -19,6 +19,7 @@ import {
 import { registeredTracer } from "./otel-api.ts";
 import {
   type EnvironmentVariables,
+  findIgnoredConfigFile,
   type InvalidSetting,
   type OtlpSettings,
   otlpSettings,
@@ -59,8 +60,12 @@ export async function startOpenTelemetry(options: OpenTelemetryOptions = {}): Pr
   const invalid = (setting: InvalidSetting): void =>
     warn(setting.problem, "Ignoring OpenTelemetry setting", { ...setting });
   const hasSdk = registeredTracer() !== undefined;
-  const traces = hasSdk || options.tracer ? undefined : otlpSettings("traces", variables, invalid);
+  const appTraces = hasSdk || options.tracer !== undefined;
+  const traces = appTraces ? undefined : otlpSettings("traces", variables, invalid);
   const metrics = options.meter && otlpSettings("metrics", variables, invalid);
+  // The application's own SDK may well read the file.
+  const configFile = appTraces && !metrics ? undefined : findIgnoredConfigFile(variables);
+  if (configFile) invalid(configFile);
   const isExporting = traces !== undefined || metrics !== undefined;
   const hasOurLog = isExporting && !hasSdk && registerLog(variables, warn);
   const stops = isExporting ? await startExports({ traces, metrics }, { ...options, clock }, warn) : [];
@@ -97,7 +102,8 @@ async function startExports(
     const failed = failureLog(signal, settings, warn);
     try {
       const sdk = await import("./otel-sdk.ts");
-      resource ??= sdk.processResource(serviceName);
+      const { processResource } = await import("./otel-resource.ts");
+      resource ??= processResource(serviceName);
       const options = { ...settings, resource, failed };
       const running = await (signal === "metrics" && meter
         ? sdk.exportMetrics(options, meter, clock)

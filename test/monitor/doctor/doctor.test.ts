@@ -383,6 +383,12 @@ describe("stalewatch doctor", () => {
     expect(await diagnosis("tracing", { variables })).toMatchObject({ ok, message });
   });
 
+  it("notes an ignored OTEL_CONFIG_FILE without failing", async () => {
+    const results = await diagnoses({ variables: { OTEL_CONFIG_FILE: "otel.yaml" } });
+    const about = results.filter(({ message }) => message.includes("OTEL_CONFIG_FILE"));
+    expect(about).toMatchObject([{ check: "tracing", ok: true, note: true }]);
+  });
+
   it("reports where metrics are exported to", async () => {
     const variables = { OTEL_EXPORTER_OTLP_METRICS_ENDPOINT: "http://user:secret@collector:4318/x" };
     expect(await diagnosis("metrics", { variables })).toMatchObject({ message: "enabled, to http://collector:4318" });

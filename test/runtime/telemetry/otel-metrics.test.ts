@@ -1,6 +1,7 @@
+import { hostname } from "node:os";
 import { Registry, Summary } from "prom-client";
 import { afterEach, expect, it, vi } from "vitest";
-import type { MetricDefinition } from "../../../src/runtime/base/index.ts";
+import { type MetricDefinition, noopLog, noopTracer } from "../../../src/runtime/base/index.ts";
 import { type OpenTelemetry, PrometheusMeter, startOpenTelemetry } from "../../../src/runtime/telemetry/index.ts";
 import { Deltas } from "../../../src/runtime/telemetry/otel-deltas.ts";
 import { ScrapeProducer } from "../../../src/runtime/telemetry/otel-metrics.ts";
@@ -158,6 +159,77 @@ it("exports attached registries and their summaries", async () => {
   expect(pointsOf(named.get("app_size")?.gauge?.dataPoints, ({ asDouble }) => asDouble)).toEqual([["quantile=0.5", 4]]);
   expect(named.get("app_size_sum")?.sum?.dataPoints[0]?.asDouble).toBe(4);
   expect(named.get("app_size_count")?.sum?.isMonotonic).toBe(true);
+});
+
+it("exports each metric's help, and the unit that its name ends in", async () => {
+  const { receiver, meter, otel } = await exported({ OTEL_METRICS_EXPORTER: "otlp" });
+  const help = 'Time in C:\\new.\nSee "docs".';
+  const labels = { name: "a" };
+  meter
+    .histogram({ ...seconds, help })
+    .labels(labels)
+    .observe(1);
+  meter
+    .counter({ ...total, name: "test_bytes_total" })
+    .labels(labels)
+    .inc();
+  meter
+    .gauge({ ...depth, name: "test_seconds_objects" })
+    .labels(labels)
+    .set(1);
+  const registry = new Registry();
+  new Summary({ name: "app_seconds", help: "Delay.", percentiles: [0.5], registers: [registry] }).observe(4);
+  meter.attach(registry);
+  await otel.stop(5_000);
+  const described = receiver.metrics.map(({ name, description, unit = "" }) => [name, [description, unit]]);
+  expect(Object.fromEntries(described)).toMatchObject({
+    test_seconds: [expect.stringContaining(help), "s"],
+    test_bytes_total: [expect.stringContaining("Help."), "By"],
+    test_seconds_objects: [expect.stringContaining("Help."), ""],
+    app_seconds: ["Delay.", "s"],
+    app_seconds_sum: ["Delay.", "s"],
+    app_seconds_count: ["Delay.", ""],
+  });
+});
+
+it.each([
+  ["", `shop.${hostname()}.stalewatch`, hostname()],
+  [",service.name=orders", `shop.${hostname()}.orders`, hostname()],
+  [",k8s.pod.name=orders-0,k8s.container.name=manager", "shop.orders-0.manager", "orders-0"],
+  [",service.instance.id=own", "own", hostname()],
+])("identifies its pod with the attributes '%s'", async (attributes, id, pod) => {
+  const { receiver, meter, otel } = await exported({
+    OTEL_METRICS_EXPORTER: "otlp",
+    OTEL_RESOURCE_ATTRIBUTES: `k8s.namespace.name=shop${attributes}`,
+    KUBERNETES_SERVICE_HOST: "127.0.0.1",
+  });
+  meter.gauge(depth).labels({ name: "a" }).set(1);
+  await otel.stop(5_000);
+  expect(receiver.resource).toMatchObject({ "service.instance.id": id, "k8s.pod.name": pod });
+});
+
+it("doesn't take its host for a pod outside Kubernetes", async () => {
+  const { receiver, meter, otel } = await exported({
+    OTEL_METRICS_EXPORTER: "otlp",
+    OTEL_RESOURCE_ATTRIBUTES: "k8s.namespace.name=shop",
+    KUBERNETES_SERVICE_HOST: "",
+  });
+  meter.gauge(depth).labels({ name: "a" }).set(1);
+  await otel.stop(5_000);
+  expect(receiver.resource["k8s.pod.name"]).toBeUndefined();
+  expect(receiver.resource["service.instance.id"]).toMatch(/^[\da-f-]{36}$/);
+});
+
+it.each([
+  [{ OTEL_CONFIG_FILE: "otel.yaml" }, undefined, 1],
+  [{ OTEL_EXPERIMENTAL_CONFIG_FILE: "otel.yaml" }, undefined, 1],
+  [{ OTEL_CONFIG_FILE: "" }, undefined, 0],
+  [{ OTEL_CONFIG_FILE: "otel.yaml" }, noopTracer, 0],
+])("warns about an ignored configuration file: %j, case %#", async (variables, tracer, count) => {
+  const warn = vi.fn();
+  await startOpenTelemetry({ variables, tracer, meter: new PrometheusMeter(), log: { ...noopLog, warn } });
+  const named = { problem: expect.stringContaining(Object.keys(variables).join()) };
+  expect(warn.mock.calls.map(([, fields]) => fields)).toMatchObject(Array.from({ length: count }, () => named));
 });
 
 it("exports periodically, and stops to export removed series", async () => {

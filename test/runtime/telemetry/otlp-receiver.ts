@@ -33,6 +33,8 @@ interface ReceivedPoints {
 
 export interface ReceivedMetric {
   readonly name: string;
+  readonly description?: string;
+  readonly unit?: string;
   readonly sum?: ReceivedPoints;
   readonly gauge?: ReceivedPoints;
   readonly histogram?: ReceivedPoints;

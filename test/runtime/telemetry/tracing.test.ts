@@ -129,6 +129,7 @@ describe("startOpenTelemetry", () => {
   });
 
   it("describes the process without its arguments and its user", async () => {
+    vi.stubEnv("OTEL_RESOURCE_ATTRIBUTES", "k8s.namespace.name=shop,k8s.pod.name=orders-0");
     const { receiver, tracing } = await traced();
     tracing.tracer.startSpan("reconcile jobs").end();
     await tracing.stop(5_000);
@@ -137,6 +138,8 @@ describe("startOpenTelemetry", () => {
       "host.arch",
       "host.id",
       "host.name",
+      "k8s.namespace.name",
+      "k8s.pod.name",
       "os.type",
       "os.version",
       "process.pid",
