@@ -2,16 +2,8 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { stringify } from "yaml";
-import { yamlOf } from "../src/cli/rules-yaml.ts";
 import { renderFlagsPage } from "./generate/flags-doc.ts";
-import {
-  alertmanagerFile,
-  alertmanagerNotes,
-  dashboardFiles,
-  inhibitionsFile,
-  operatorRules,
-  ruleFile,
-} from "../src/monitor/mixin/index.ts";
+import { alertmanagerFile, alertmanagerNotes, dashboardFiles, inhibitionsFile } from "../src/monitor/mixin/index.ts";
 import { LAGGING_REASONS, STALLED_REASONS } from "../src/monitor/mixin/stale-reasons.ts";
 import { pagesWithOutputs, withOutputs } from "../test/docs/outputs.ts";
 import { DOCUMENTED, recordingFiles } from "../test/field/recordings.ts";
@@ -25,14 +17,10 @@ import { recommendedPeriodsForGo } from "./generate/go-periods.ts";
 import { goVersionFile } from "./generate/go-version.ts";
 import { metricNamesDoc, metricsDoc } from "./generate/metrics-doc.ts";
 import { referencePages } from "./generate/reference-doc.ts";
+import { MIXIN_HEADER, ruleFiles } from "./generate/rule-files.ts";
 import { traceSearches, withTraceSearch } from "./generate/runbook-traces.ts";
 import { goRemediesFile, withReasons } from "./generate/stale-reasons.ts";
 import { checksDoc } from "./generate/checks-doc.ts";
-
-const HEADER = "# Generated from src/monitor/mixin: npm run generate. Changes made here are lost.\n";
-const RULES_HEADER: string = `${HEADER}# Load inhibitions.yaml into Alertmanager too. It hides the symptoms of an alert, and keep_firing_for makes each cause
-# outlast its symptoms. Gauges are read with last_over_time, so that a lost scrape doesn't restart "for".
-`;
 
 const REASONS_OF_ALERT: Readonly<Record<string, typeof STALLED_REASONS>> = {
   StalewatchWatchLagging: LAGGING_REASONS,
@@ -41,9 +29,7 @@ const REASONS_OF_ALERT: Readonly<Record<string, typeof STALLED_REASONS>> = {
 
 /** Every generated file by its path, as its whole text. */
 const files: Readonly<Record<string, () => string | Promise<string>>> = {
-  "alerts/stalewatch.rules.yaml": () => RULES_HEADER + yamlOf(ruleFile()),
-  "alerts/controller.rules.yaml": () => RULES_HEADER + yamlOf(ruleFile({ controllerOnly: true })),
-  "alerts/stalewatch.prometheusrule.yaml": () => RULES_HEADER + yamlOf(operatorRules()),
+  ...ruleFiles(),
   "alerts/alertmanager.yaml": () => yaml(alertmanagerFile(), alertmanagerNotes.file),
   "alerts/inhibitions.yaml": () => yaml(inhibitionsFile(), alertmanagerNotes.inhibitions),
   ...Object.fromEntries(Object.entries(dashboardFiles()).map(([name, text]) => [`dashboards/${name}`, () => text])),
@@ -91,7 +77,7 @@ if (check && drifted.length > 0) process.exitCode = 1;
 
 function yaml(value: object, notes: readonly string[]): string {
   const comment = notes.map((line) => `# ${line}\n`).join("");
-  return `${HEADER}${comment}${stringify(value, { lineWidth: 0 })}`;
+  return `${MIXIN_HEADER}${comment}${stringify(value, { lineWidth: 0 })}`;
 }
 
 function read(path: string): string | undefined {

@@ -46,6 +46,7 @@ const SLOWEST = [
   "long/delays/race-library",
   "long/delays/tune-limits",
   "long/packages/demo",
+  "long/packages/release-rehearsal",
   "long/packages/release-files",
   "long/packages/side-by-side",
   "long/packages/status-page-states",

@@ -1,6 +1,9 @@
-# Runs the tests of a release. The lanes timed and patient each get a machine, and so does each suite of the lane alone.
+# Runs the long suites on a schedule and before a release. The lanes timed and patient each get a machine, and so does each suite of the lane alone.
 name: Long tests
 on:
+  # Twice a week, because GitHub drops the cached tools after seven days without use.
+  schedule:
+    - cron: "17 2 * * 1,4"
   workflow_dispatch:
   workflow_call:
 permissions:
@@ -28,7 +31,8 @@ jobs:
           list="$(node -p 'JSON.stringify(process.argv.slice(1))' "${runs[@]}")"
           printf 'runs=%s\ncache-key=%s\n' "$list" "$CACHE_KEY" >>"$GITHUB_OUTPUT"
         env:
-          CACHE_KEY: all-tools-${{ hashFiles('tools/**', 'scripts/ci/build-tools.sh', 'scripts/install-kubernetes.sh', 'test/real/harness/versions.ts') }}
+          # Several tools are built with the Go package.
+          CACHE_KEY: all-tools-${{ hashFiles('tools/**', 'go/**', 'scripts/ci/build-tools.sh', 'scripts/install-kubernetes.sh', 'test/real/harness/versions.ts') }}
       - uses: actions/setup-go@v6
         with:
           go-version: stable
@@ -41,6 +45,8 @@ jobs:
           path: ~/.cache/stalewatch
           key: ${{ steps.plan.outputs.cache-key }}
           restore-keys: all-tools-
+      # Go asks Git for the revision, and Git distrusts a checkout that belongs to another user.
+      - run: git config --global --add safe.directory "$PWD"
       - run: scripts/ci/install-packages.sh --all && scripts/ci/build-tools.sh --all
 
   run:
@@ -63,6 +69,10 @@ jobs:
           persist-credentials: false
           # side-by-side takes earlier releases from the history.
           fetch-depth: 0
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          cache: false
       # Installs the older versions of Kubernetes.
       - uses: mamba-org/setup-micromamba@v2
         with:

@@ -1,4 +1,4 @@
-# Publishes the executables, the image, the chart and the package for a tag. See docs/maintaining.md.
+# Publishes the executables, the image, the chart, the npm package and the Go module for a tag. See docs/maintaining.md.
 name: Release
 on:
   push:
@@ -6,6 +6,9 @@ on:
 permissions:
   contents: read
 concurrency: release-${{ github.ref }}
+env:
+  REPOSITORY: ${{ github.server_url }}/${{ github.repository }}
+  REGISTRY: ${{ vars.REGISTRY }}
 jobs:
   test:
     uses: ./.github/workflows/test.yaml
@@ -13,10 +16,13 @@ jobs:
   long:
     uses: ./.github/workflows/long.yaml
 
-  executable:
+  # The publish job builds the executable for Linux on amd64, and leaves out any of these platforms that fails.
+  optional-executable:
+    continue-on-error: true
     strategy:
+      fail-fast: false
       matrix:
-        runner: [ubuntu-24.04, ubuntu-24.04-arm, macos-15]
+        runner: [ubuntu-24.04-arm, macos-15]
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 20
     steps:
@@ -27,7 +33,9 @@ jobs:
         with:
           node-version: 24
           package-manager-cache: false
-      - run: npm ci --ignore-scripts && npm run executable && release/stalewatch demo --for 3m >demo.log && grep "export KUBECONFIG" demo.log
+      - run: npm ci --ignore-scripts
+      - run: npm run release -- executable release --repository "$REPOSITORY" --registry "$REGISTRY"
+      - run: release/stalewatch demo --for 3m >demo.log && grep "export KUBECONFIG" demo.log
       - uses: actions/upload-artifact@v4
         with:
           name: executable-${{ matrix.runner }}
@@ -36,7 +44,8 @@ jobs:
           overwrite: true
 
   publish:
-    needs: [test, long, executable]
+    needs: [test, long, optional-executable]
+    if: ${{ !cancelled() && needs.test.result == 'success' && needs.long.result == 'success' }}
     runs-on: ubuntu-24.04
     environment: release
     timeout-minutes: 60
@@ -70,17 +79,9 @@ jobs:
           pattern: executable-*
           merge-multiple: true
           path: ${{ runner.temp }}/release
-      - name: Create the files of the release
-        run: |
-          image="${REGISTRY:?set this variable of the repository}/${GITHUB_REPOSITORY,,}"
-          echo "IMAGE=$image" >>"$GITHUB_ENV"
-          npm ci --ignore-scripts # this job can sign and publish
-          # npm accepts provenance only for a package that names its repository.
-          npm pkg set "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
-          scripts/release-files.sh "$GITHUB_REF_NAME" "$image" "$RUNNER_TEMP/release"
-          node scripts/release/manifests.ts "$RUNNER_TEMP/release" "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
-        env:
-          REGISTRY: ${{ vars.REGISTRY }}
+      - run: npm ci --ignore-scripts # this job can sign and publish
+      - name: Build the release's files
+        run: npm run release -- build "$RUNNER_TEMP/release" --repository "$REPOSITORY" --registry "$REGISTRY"
       - uses: docker/login-action@v3
         with:
           registry: ${{ vars.REGISTRY }}
@@ -90,6 +91,8 @@ jobs:
         with:
           subject-path: ${{ runner.temp }}/release/*
       - name: Publish what is not yet published
-        run: scripts/release/publish.sh "$GITHUB_REF_NAME" "$GITHUB_SHA" "$IMAGE" "$RUNNER_TEMP/release"
+        run: |
+          gh auth setup-git # to push the Go module's tag
+          npm run release -- publish "$RUNNER_TEMP/release" --repository "$REPOSITORY" --registry "$REGISTRY"
         env:
           GH_TOKEN: ${{ github.token }}

@@ -35,10 +35,15 @@ export function fail(message: string, exitCode: number = 1): never {
   process.exit(exitCode);
 }
 
-/** Runs a program in the root of the repository. If it fails, prints its output and exits. */
-export function run(command: string, ...args: readonly string[]): void {
-  const { status, error, stdout, stderr } = spawnSync(command, args, { cwd: root, encoding: "utf8" });
-  if (status !== 0) fail(`${[command, ...args].join(" ")} has failed:\n${error?.message ?? stdout + stderr}`);
+/** Runs a program in the root of the repository, and returns its output. If it fails, prints that and exits. */
+export function run(command: string, ...args: readonly string[]): string {
+  return runIn(root, command, ...args);
+}
+
+export function runIn(cwd: string, command: string, ...args: readonly string[]): string {
+  const { status, error, stdout, stderr } = spawnSync(command, args, { cwd, encoding: "utf8", maxBuffer: Infinity });
+  if (status !== 0) fail(`${[command, ...args].join(" ")} failed:\n${error?.message ?? stdout + stderr}`);
+  return stdout;
 }
 
 /** Returns a folder that is removed when the script exits. */

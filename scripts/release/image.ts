@@ -53,7 +53,10 @@ function writeLayout(files: Buffer): void {
   const settings = {
     architecture: thisPlatform.arch,
     os: thisPlatform.os,
-    config: configOf(readFileSync(join(root, "Dockerfile"), "utf8")),
+    config: {
+      ...configOf(readFileSync(join(root, "Dockerfile"), "utf8")),
+      Labels: { "org.opencontainers.image.revision": readFileSync(join(root, "dist/commit"), "utf8").trim() },
+    },
     rootfs: { type: "layers", diff_ids: [`sha256:${sha256(files)}`] },
   };
   const config = addBlob("config.v1+json", JSON.stringify(settings));

@@ -21,25 +21,30 @@ case $call in
   "cosign sign"*) echo "$3" >>signed ;;
   "npm view"*) cat placeholder || { echo '{"error":{}}'; refuse E404; }; cat package || true ;;
   "npm publish"*) publish package '"1.2.3"' ;;
+  "git ls-remote"*go/stalewatch/v1.2.3*) [ ! -e module ] || cat module ;;
+  "git ls-remote"*) [ -z "$TAGGED" ] || printf 'annotation\\trefs/tags/v1.2.3\\n%s\\trefs/tags/v1.2.3^{}\\n' "$TAGGED" ;;
+  "git push"*:refs/tags/go/stalewatch/v1.2.3) publish module "\${3%%:*}" ;;
   "gh release view"*) cat release || cat draft || refuse "release not found" ;;
   "gh release create"*) publish draft true ;;
   "gh release upload"*) [ ! -e release ] && touch files ;;
   "gh release edit"*) [ -e files ] && publish release false ;;
 esac
 `;
-const ALL = ["image", "chart", "package", "draft", "release"];
+const ADDRESSES = ["https://git.test/team/stalewatch", "registry.test/team"];
+const ALL = ["image", "chart", "package", "module", "draft", "release"];
 
 function registries({ hasPlaceholder = true } = {}) {
   const folder = mkdtempDisposableSync(join(tmpdir(), "stalewatch-publish-"));
   const path = (name) => join(folder.path, name);
   writeFileSync(path("program"), PROGRAM, { mode: 0o755 });
-  for (const name of ["cosign", "crane", "docker", "gh", "helm", "npm"]) symlinkSync("program", path(name));
+  for (const name of ["cosign", "crane", "docker", "gh", "git", "helm", "npm"]) symlinkSync("program", path(name));
   if (hasPlaceholder) writeFileSync(path("placeholder"), '"0.0.0"');
   return {
-    publish: ({ broken = "", commit = "first" } = {}) =>
-      spawnSync(join(root, "scripts/release/publish.sh"), ["v1.2.3", commit, "registry.test/team", folder.path], {
+    path,
+    publish: ({ broken = "", commit = "first", tagged = commit } = {}) =>
+      spawnSync(join(root, "scripts/release/publish.sh"), ["v1.2.3", commit, ...ADDRESSES, folder.path, folder.path], {
         cwd: root,
-        env: { PATH: `${folder.path}:${process.env["PATH"]}`, BROKEN: broken },
+        env: { PATH: `${folder.path}:${process.env["PATH"]}`, BROKEN: broken, TAGGED: tagged },
         encoding: "utf8",
       }),
     lines: (name) => (existsSync(path(name)) ? readFileSync(path(name), "utf8").trimEnd().split("\n") : []),
@@ -48,6 +53,7 @@ function registries({ hasPlaceholder = true } = {}) {
 }
 
 test.each([
+  "git ls-remote",
   "npm view",
   "crane digest",
   "docker",
@@ -57,6 +63,7 @@ test.each([
   "helm",
   "cosign sign --yes registry.test/team/charts",
   "npm publish",
+  "git push",
   "gh release view",
   "gh release create",
   "gh release upload",
@@ -89,4 +96,17 @@ test("a release does not continue with another commit", () => {
   const stderr = expect.stringContaining("release a new version");
   expect(remote.publish({ commit: "second" })).toMatchObject({ status: 1, stderr });
   expect(remote.lines("published")).toEqual(["image"]);
+});
+
+test.each(["", "other"])("nothing is published if the version's tag is at '%s'", (tagged) => {
+  using remote = registries();
+  expect(remote.publish({ tagged })).toMatchObject({ status: 1, stderr: expect.stringContaining("v1.2.3") });
+  expect(remote.lines("published")).toEqual([]);
+});
+
+test("nothing is published if the Go module has this version from another commit", () => {
+  using remote = registries();
+  writeFileSync(remote.path("module"), "other");
+  expect(remote.publish()).toMatchObject({ status: 1, stderr: expect.stringContaining("go/stalewatch/v1.2.3") });
+  expect(remote.lines("published")).toEqual([]);
 });

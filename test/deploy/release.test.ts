@@ -1,13 +1,17 @@
 import { spawnSync } from "node:child_process";
 import { hash } from "node:crypto";
-import { mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { releases } from "../released/releases.ts";
+import { deriveAddresses, refusePublishing } from "../../scripts/release/addresses.ts";
 import { configOf } from "../../scripts/release/dockerfile.ts";
 import { root, version } from "../../scripts/release/files.ts";
+import { goGetPage } from "../../scripts/release/go-get-page.ts";
+import { writeManifests } from "../../scripts/release/manifests.ts";
+import { fillInAddresses } from "../../scripts/release/source.ts";
 import { read } from "../docs/markdown.ts";
 
 const HOME = "https://git.example.com/team/stalewatch";
@@ -30,7 +34,7 @@ function folderWith(platforms) {
 describe("the manifests of a release", () => {
   test("give krew the archive of each platform, and each file a checksum", () => {
     using folder = folderWith(PLATFORMS);
-    expect(script("manifests", folder.path, HOME)).toMatchObject({ status: 0, stderr: "" });
+    expect(writeManifests(folder.path, HOME)).toEqual([]);
     const krew = readFileSync(join(folder.path, "krew.yaml"), "utf8");
     expect(parse(krew).spec.platforms).toEqual(
       PLATFORMS.map((one) => ({
@@ -46,10 +50,97 @@ describe("the manifests of a release", () => {
     ]);
   });
 
-  test("are not written if a platform is missing", () => {
-    using folder = folderWith(PLATFORMS.slice(1));
-    const stderr = expect.stringContaining(`lacks stalewatch-${version}-linux-amd64.tar.gz: run npm run executable`);
-    expect(script("manifests", folder.path, HOME)).toMatchObject({ status: 1, stderr });
+  test("leave out a platform that wasn't built", () => {
+    using folder = folderWith(["linux-amd64", "linux-arm64"]);
+    expect(writeManifests(folder.path, HOME)).toEqual([`stalewatch-${version}-darwin-arm64.tar.gz`]);
+    const { platforms } = parse(readFileSync(join(folder.path, "krew.yaml"), "utf8")).spec;
+    expect(platforms.map(({ selector }) => selector.matchLabels.os)).toEqual(["linux", "linux"]);
+  });
+});
+
+describe("the addresses of a release", () => {
+  const runbooks = `https://git.example.com/Team/stalewatch/blob/v${version}/docs/runbooks`;
+  const addresses = {
+    repository: "https://git.example.com/Team/stalewatch",
+    image: "registry.example.com/team/stalewatch",
+    runbooks,
+  };
+
+  test.each(["", "/", ".git"])("come from a repository address that ends in '%s'", (end) => {
+    expect(deriveAddresses(addresses.repository + end, "registry.example.com")).toEqual(addresses);
+  });
+
+  test.each([
+    ["https://user:token@git.example.com/team/stalewatch", "registry.example.com"],
+    ["git@git.example.com:team/stalewatch.git", "registry.example.com"],
+    ["https://git.example.com/team", "registry.example.com"],
+    [HOME, "https://registry.example.com"],
+    [HOME, ""],
+  ])("don't come from %s and '%s'", (repository, registry) => {
+    expect(deriveAddresses(repository, registry)).toBeUndefined();
+  });
+
+  test("reach the package, the chart, the manifests and the rule files", () => {
+    using folder = folderWith([]);
+    for (const path of ["package.json", "charts/stalewatch/values.yaml", "deploy", "alerts"])
+      cpSync(join(root, path), join(folder.path, path), { recursive: true });
+    fillInAddresses(folder.path, addresses);
+    const filled = (path) => readFileSync(join(folder.path, path), "utf8");
+    const repository = { url: `git+${addresses.repository}.git` };
+    expect(JSON.parse(filled("package.json"))).toMatchObject({ version, repository, runbookUrl: runbooks });
+    const values = parse(read("charts/stalewatch/values.yaml"));
+    values.image.repository = addresses.image;
+    values.monitoring.config["runbook-url"] = runbooks;
+    expect(parse(filled("charts/stalewatch/values.yaml"))).toEqual(values);
+    expect(filled("deploy/stalewatch.yaml")).toContain(`image: "${addresses.image}:${version}"`);
+    for (const name of ["stalewatch.rules", "controller.rules", "stalewatch.prometheusrule"])
+      expect(filled(`alerts/${name}.yaml`)).toContain(`runbook_url: ${runbooks}/StalewatchWatchStalled.md`);
+  });
+
+  test("tell go get to look for the module below the repository's root", () => {
+    expect(goGetPage(HOME)).toContain(`<meta name="go-import" content="stalewatch.dev git ${HOME}">`);
+  });
+});
+
+describe("publishing", () => {
+  const npm = "http://127.0.0.1:4873";
+  const local = { repository: "http://127.0.0.1:8080/a/b", image: "127.0.0.1:5000/a/b", runbooks: "" };
+
+  test("is allowed in the workflow, and as a local rehearsal", () => {
+    expect(refusePublishing({ ...local, repository: HOME }, undefined, true)).toBeUndefined();
+    expect(refusePublishing(local, npm, false)).toBeUndefined();
+  });
+
+  test.each([
+    [{ repository: HOME }, npm, HOME],
+    [{ image: "registry.example.com/a/b" }, npm, "registry.example.com"],
+    [{}, "https://npm.example.com", "npm.example.com"],
+    [{}, "", "127.0.0.1"],
+    [{}, undefined, "Release workflow"],
+  ])("is refused with %j and the npm registry %j", (change, rehearsal, named) => {
+    expect(refusePublishing({ ...local, ...change }, rehearsal, false)).toContain(named);
+  });
+});
+
+test.each([[[]], [["build"]], [["build", "out"]], [["--help"]]])(
+  "the release script prints its usage for %j",
+  (args) => {
+    expect(script("release", ...args)).toMatchObject({ status: 2, stderr: expect.stringContaining("STEP DIR") });
+  },
+);
+
+describe("the workflows", () => {
+  const { on, jobs } = parse(read(".github/workflows/long.yaml"));
+
+  test("run the long suites on a schedule, with the programs that they start", () => {
+    expect(on.schedule).toHaveLength(1);
+    const actions = jobs.run.steps.map(({ uses = "" }) => uses.split("@")[0]);
+    expect(actions).toEqual(expect.arrayContaining(["actions/setup-go", "mamba-org/setup-micromamba"]));
+  });
+
+  test("publish only if the tests pass, whatever happens to the optional platforms", () => {
+    const { publish } = parse(read(".github/workflows/release.yaml")).jobs;
+    expect(publish.if.match(/(?<=needs\.)[\w-]+(?=\.result == 'success')/g)).toEqual(["test", "long"]);
   });
 });
 

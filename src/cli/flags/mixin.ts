@@ -1,3 +1,4 @@
+import manifest from "../../../package.json" with { type: "json" };
 import { parseDuration } from "../../runtime/base/index.ts";
 import {
   type AlertRule,
@@ -146,13 +147,17 @@ export const mixinFlags: Flags<MixinSettings & ConfigSettings> = {
   ),
 };
 
+/** The release script adds this field, because a clone doesn't know where its runbooks are hosted. */
+const releasedRunbooks: string | undefined = (manifest as { runbookUrl?: string }).runbookUrl;
+
 export const ruleFlags: Flags<Omit<RuleSettings, "controllerOnly"> & ConfigSettings> = {
   ...mixinFlags,
   grafanaUrl: flag("--grafana-url URL", "Grafana's address, for the dashboard_url annotation", address),
   runbookUrl: flag(
     "--runbook-url URL",
-    "where you host a copy of docs/runbooks, for the runbook_url annotation",
+    "where you host a copy of docs/runbooks, for the runbook_url annotation. A published release links to its own runbooks by default",
     address,
+    releasedRunbooks === undefined ? {} : { default: releasedRunbooks },
   ),
   labels: list(
     "--label NAME=VALUE",
