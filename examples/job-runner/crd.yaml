@@ -57,7 +57,7 @@ spec:
                     intervalSeconds:
                       type: integer
                       minimum: 0
-                      description: Time between drift checks. 0 disables them. Defaults to 1800.
+                      description: Time between drift checks. 0 disables them. Defaults to the controller's --drift-default-interval, which is 30m unless set.
                 health:
                   type: object
                   description: Reads the state after each apply, and regularly.

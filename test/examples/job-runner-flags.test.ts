@@ -9,6 +9,10 @@ test.each([
   expect(parseFlags(args)).toEqual({ syncPeriod });
 });
 
+test("--drift-default-interval sets the default drift interval", () => {
+  expect(parseFlags(["--drift-default-interval=1h"])).toMatchObject({ driftDefaultInterval: "1h" });
+});
+
 test("a misspelled flag is an error", () => {
   expect(() => parseFlags(["--sync-periods", "1h"])).toThrow("--sync-periods");
 });

@@ -124,6 +124,22 @@ describe("a run", () => {
 });
 
 describe("schedules", () => {
+  test.each([
+    [undefined, 11, ["own drift"]],
+    ["10m", 11, ["default drift", "own drift"]],
+    ["0", 34, ["own drift", "own drift", "own drift"]],
+  ])(
+    "with the default drift interval %s, check within %i minutes: %j",
+    async (driftDefaultInterval, minutes, drifts) => {
+      await restart({ driftDefaultInterval });
+      infra.create("default", { drift: {} });
+      infra.create("own", { drift: { intervalSeconds: 600 } });
+      infra.create("off", { drift: { intervalSeconds: 0 } });
+      await infra.advance(minutes * 60_000 + 5_000);
+      expect(infra.started.filter((job) => job.endsWith("drift")).toSorted()).toEqual(drifts);
+    },
+  );
+
   test("start a drift check after the interval and a jitter", async () => {
     infra.create("web", { drift: { intervalSeconds: 600 } });
     infra.create("api", { drift: { intervalSeconds: 600 } });

@@ -9,6 +9,7 @@ export interface ProcessOptions {
   /** Turns off the feature gate, so that only `LagGuard` protects from stale caches. */
   gateOff?: true;
   seed?: number;
+  driftDefaultInterval?: string;
 }
 
 /** One process that runs the example controller. */
@@ -19,12 +20,12 @@ export class RunnerProcess {
   readonly #stop: AbortController = new AbortController();
   readonly #manager: Manager;
 
-  constructor(infra: Infrastructure, { leaderElection, gateOff, seed = 1 }: ProcessOptions = {}) {
+  constructor(infra: Infrastructure, { leaderElection, gateOff, seed = 1, driftDefaultInterval }: ProcessOptions = {}) {
     const transport = new KillableTransport(infra.cluster.transport(), () => this.#stop.abort());
     const env: Partial<Env> = { clock: infra.clock, random: seededRandom(seed) };
     this.transport = transport;
     this.#manager = new Manager({
-      controllers: [jobRunner()],
+      controllers: [jobRunner({ driftDefaultInterval })],
       cluster: { ...infra.cluster.connect(), transport },
       syncPeriod: "2m",
       env,
