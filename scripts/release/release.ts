@@ -1,6 +1,7 @@
 // Runs one step of a release of the checked-out commit. The Release workflow and its rehearsal both call it: see docs/maintaining.md.
 import { spawnSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
+import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { type Addresses, deriveAddresses, refusePublishing } from "./addresses.ts";
 import { buildExecutable, buildRelease } from "./build.ts";
@@ -51,5 +52,6 @@ function readArguments(): Release {
 
 function publish({ addresses, folder, rehearse = "" }: Release): void {
   const args = [`v${version}`, commit, addresses.repository, addresses.image, source, folder, rehearse];
-  process.exitCode = spawnSync("scripts/release/publish.sh", args, { cwd: root, stdio: "inherit" }).status ?? 1;
+  process.exitCode =
+    spawnSync(join(import.meta.dirname, "publish.sh"), args, { cwd: root, stdio: "inherit" }).status ?? 1;
 }

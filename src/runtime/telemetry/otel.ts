@@ -57,15 +57,8 @@ export interface OpenTelemetry {
 export async function startOpenTelemetry(options: OpenTelemetryOptions = {}): Promise<OpenTelemetry> {
   const { variables = process.env, clock = systemClock, log = noopLog } = options;
   const warn = oncePerMinute(log, clock);
-  const invalid = (setting: InvalidSetting): void =>
-    warn(setting.problem, "Ignoring OpenTelemetry setting", { ...setting });
   const hasSdk = registeredTracer() !== undefined;
-  const appTraces = hasSdk || options.tracer !== undefined;
-  const traces = appTraces ? undefined : otlpSettings("traces", variables, invalid);
-  const metrics = options.meter && otlpSettings("metrics", variables, invalid);
-  // The application's own SDK may well read the file.
-  const configFile = appTraces && !metrics ? undefined : findIgnoredConfigFile(variables);
-  if (configFile) invalid(configFile);
+  const { traces, metrics } = readSettings({ ...options, variables }, hasSdk, warn);
   const isExporting = traces !== undefined || metrics !== undefined;
   const hasOurLog = isExporting && !hasSdk && registerLog(variables, warn);
   const stops = isExporting ? await startExports({ traces, metrics }, { ...options, clock }, warn) : [];
@@ -76,6 +69,23 @@ export async function startOpenTelemetry(options: OpenTelemetryOptions = {}): Pr
       if (hasOurLog) diag.disable();
     },
   };
+}
+
+/** Returns where we export each signal ourselves, and warns about the variables that we ignore. */
+function readSettings(
+  { variables, tracer, meter }: OpenTelemetryOptions & { variables: EnvironmentVariables },
+  hasSdk: boolean,
+  warn: Warn,
+): Readonly<Record<Signal, OtlpSettings | undefined>> {
+  const invalid = (setting: InvalidSetting): void =>
+    warn(setting.problem, "Ignoring OpenTelemetry setting", { ...setting });
+  const hasOwnTracing = hasSdk || Boolean(tracer);
+  const traces = hasOwnTracing ? undefined : otlpSettings("traces", variables, invalid);
+  const metrics = meter && otlpSettings("metrics", variables, invalid);
+  // The application's own SDK may well read the file.
+  const configFile = hasOwnTracing && !metrics ? undefined : findIgnoredConfigFile(variables);
+  if (configFile) invalid(configFile);
+  return { traces, metrics };
 }
 
 function tracerOf({ version, keepNoop = true }: OpenTelemetryOptions, clock: Clock): Tracer {

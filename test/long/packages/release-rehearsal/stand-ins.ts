@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { buffer, json } from "node:stream/consumers";
+import type { Json } from "../../../real/harness/index.ts";
 
 export interface StandIn extends AsyncDisposable {
   readonly url: string;
@@ -54,7 +55,7 @@ export function serveNpm(): Promise<StandIn> {
   const tarballs = new Map<string, Buffer>();
   return serve(async (request, response) => {
     if (request.method === "PUT") {
-      const published: any = await json(request);
+      const published = (await json(request)) as Json;
       if (Object.keys(published.versions).some((version) => version in versions)) return response.writeHead(403).end();
       Object.assign(versions, published.versions);
       Object.assign(packument["dist-tags"], published["dist-tags"]);
