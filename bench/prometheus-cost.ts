@@ -21,7 +21,7 @@ type Costs = ReadonlyMap<string, QueryCost>;
 
 interface DashboardJson {
   readonly time: { readonly from: string };
-  readonly panels: readonly { readonly targets?: readonly { readonly expr: string; readonly range?: boolean }[] }[];
+  readonly panels: readonly { readonly targets?: readonly { readonly expr?: string; readonly range?: boolean }[] }[];
 }
 
 interface Mixin {
@@ -58,10 +58,11 @@ function firstScreenOf(dashboard: DashboardJson): readonly FleetQuery[] {
     $__rate_interval: `${4 * range.step}s`,
   };
   const targets = dashboard.panels.flatMap((panel) => panel.targets ?? []);
-  return targets.map((target) => ({
-    expr: target.expr.replaceAll(/\$[a-z_]+/g, (variable) => values[variable] ?? ".*"),
-    ...(target.range && { range }),
-  }));
+  // A panel that reuses the results of another has no query.
+  return targets.flatMap(({ expr, range: isRange }) => {
+    if (expr === undefined) return [];
+    return { expr: expr.replaceAll(/\$[a-z_]+/g, (variable) => values[variable] ?? ".*"), ...(isRange && { range }) };
+  });
 }
 
 /** Replaces each query with a sum of each metric that it reads, and for a counter of its rate. That is the least that reading them costs. */

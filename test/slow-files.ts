@@ -17,7 +17,7 @@ export const SLOW_FILES: readonly string[] = [
   "monitor/mixin/controller-only",
   "monitor/mixin/controllers-dashboard",
   "monitor/mixin/dashboard-stacks",
-  "monitor/mixin/problems-table",
+  "monitor/mixin/program-table",
   "monitor/mixin/recurring-faults",
   "monitor/mixin/repairs",
   "monitor/mixin/rules",

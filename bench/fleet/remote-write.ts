@@ -6,6 +6,9 @@ const VARINT = 0;
 const DOUBLE = 1;
 const BYTES = 2;
 
+/** The NaN with which Prometheus marks the end of a series. */
+const STALE_MARKER = 0x7f_f0_00_00_00_00_00_02n;
+
 function varint(number: number): number[] {
   return number < 128 ? [number] : [(number % 128) + 128, ...varint(Math.floor(number / 128))];
 }
@@ -55,10 +58,13 @@ export class RemoteWriter {
       nested(1, nested(1, Buffer.from(name)), nested(2, Buffer.from(labels[name] ?? ""))),
     );
     const valueOffset = 3;
+    let wasPresent = false;
     for (const [offset, sample] of this.#samples) {
       const value = at(offset);
-      if (value === undefined) continue;
-      sample.writeDoubleLE(value, valueOffset);
+      if (value === undefined && !wasPresent) continue;
+      if (value === undefined) sample.writeBigUInt64LE(STALE_MARKER, valueOffset);
+      else sample.writeDoubleLE(value, valueOffset);
+      wasPresent = value !== undefined;
       parts.push(sample);
     }
     return nested(1, ...parts);

@@ -44,8 +44,8 @@ export function reportOf(readings: readonly Reading[]): string {
   ].join("\n");
 }
 
-/** A name with hyphens or dots is one word, so "job-runner job" repeats none. */
+/** A name with hyphens, dots or slashes is one word, so neither "job-runner job" nor "keda/keda" repeats one. */
 function repeatsWord(legend: string): boolean {
-  const words = legend.toLowerCase().match(/\p{L}[\p{L}\d_.-]*/gu) ?? [];
+  const words = legend.toLowerCase().match(/\p{L}[\p{L}\d_./-]*/gu) ?? [];
   return new Set(words).size < words.length;
 }

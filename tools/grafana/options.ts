@@ -13,7 +13,7 @@ const DASHBOARD: Known = [
   ...words("time timepicker links panels timezone=utc timezone=browser"),
   ...below(
     "templating.list",
-    "type=datasource type=query type=custom type=constant name label description hide query definition",
+    "type=datasource type=query type=custom type=constant type=textbox name label description hide query definition",
   ),
   ...below("templating.list", "datasource current options multi includeAll allValue allowCustomValue regex refresh"),
   ...below("templating.list", "sort skipUrlSync auto=false auto_min auto_count"),
@@ -28,7 +28,10 @@ const PANEL: Known = words("type id title description gridPos transparent repeat
 /** The page refuses a transformation or a matcher that Grafana's library does not have. */
 const QUERIES: Known = [
   ...words("datasource interval maxDataPoints transformations fieldConfig.overrides"),
-  ...below("targets", "refId expr datasource instant range legendFormat interval editorMode exemplar hide=false"),
+  ...below(
+    "targets",
+    "refId expr datasource instant range legendFormat interval editorMode exemplar hide=false panelId",
+  ),
   ...below("targets", "format=table format=time_series"),
 ];
 

@@ -46,8 +46,8 @@ async function observe(notifications: readonly Notification[]): Promise<Notifica
   return seen;
 }
 
-function problemsIn({ readings }: Drawing): string | undefined {
-  return readings.find(({ title }) => title === "Problems")?.text;
+function textIn({ readings }: Drawing, title: string): string | undefined {
+  return readings.find((reading) => reading.title === title)?.text.replaceAll(/\s+/g, " ");
 }
 
 describeReal("an operator in an ordinary monitoring stack", TOOLS, () => {
@@ -139,21 +139,22 @@ describeReal("an operator in an ordinary monitoring stack", TOOLS, () => {
       const emptyGraphs = visible.filter(({ type, isEmpty }) => type === "timeseries" && isEmpty);
       expect.soft(emptyGraphs.map(({ title }) => title)).toEqual([]);
       expect.soft(visible.map(({ text }) => text).join("\n")).not.toContain("apiserver");
-      // A narrow graph has no room for the namespace after these names. Its full legends must still differ.
-      const unfolded = (await draw(name, phase, { isUnfolded: true })).readings;
-      expect(flawsOf(unfolded.map((reading) => ({ ...reading, visibleLegends: reading.legends })))).toEqual([]);
+      expect(flawsOf((await draw(name, phase, { isUnfolded: true })).readings)).toEqual([]);
     });
   });
 
-  test.each(FAULTS)("Problems has a row for $name", async ({ namespace }) => {
-    expect(problemsIn(await draw("controllers", "broken", { choices: { namespace: [namespace] } }))).toContain(
-      namespace,
-    );
+  test.each(FAULTS)("the table shows $name as the only row of its namespace", async ({ namespace }) => {
+    const drawing = await draw("controllers", "broken", { choices: { namespace: [namespace] } });
+    expect(textIn(drawing, "Programs")).toBe("Programs 1");
+    expect(textIn(drawing, "With a problem")).toBe("With a problem 1");
+    expect(textIn(drawing, "Programs, worst first")).toContain(`${PROGRAM} ${namespace}`);
   });
 
-  test("Problems has no row before the faults, and none for the healthy namespace", async () => {
-    expect(problemsIn(await draw("controllers", "healthy"))).toContain("No problem found");
-    const choices = { namespace: [HEALTHY] };
-    expect(problemsIn(await draw("controllers", "broken", { choices }))).toContain("No problem found");
+  test("the table has no problem before the faults, and none in the healthy namespace", async () => {
+    const before = await draw("controllers", "healthy");
+    expect(textIn(before, "Programs")).toBe(`Programs ${FAULTS.length + 1}`);
+    expect(textIn(before, "With a problem")).toBe("With a problem 0");
+    const after = await draw("controllers", "broken", { choices: { namespace: [HEALTHY] } });
+    expect(textIn(after, "Programs, worst first")).toContain(`${PROGRAM} ${HEALTHY} OK leader`);
   });
 });

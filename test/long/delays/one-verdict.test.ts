@@ -147,7 +147,9 @@ describeReal("one verdict per cache, with default settings", TOOLS, () => {
   test("the panel Skipped reconciles agrees with the spans of machines within a quarter", () => {
     const { count, seconds } = observed.tracedSkips;
     const numbers = numbersOf(observed.screens.late, "Controllers", "Skipped reconciles");
-    const shown = numbers.filter(([name]) => name.startsWith("jobs machines")).map(([, rate]) => Number(rate) / 60);
+    const shown = numbers
+      .filter(([name]) => name.startsWith("machines: jobs cache"))
+      .map(([, rate]) => Number(rate) / 60);
     const both = `the panel shows ${shown.join(" and ")} per second, and Jaeger has ${count} skips in ${seconds} s`;
     expect(shown, both).toHaveLength(1);
     expect(count, both).toBeGreaterThan(0);

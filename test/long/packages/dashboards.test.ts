@@ -126,14 +126,6 @@ describeReal("drawn dashboards", [...clusterTools, "prometheus", "fleet-operator
     return answers.flat().length === 0 ? end : undefined;
   }
 
-  /** An older kube-controller-manager exports nothing about its caches. */
-  async function hasCaches(setup: Setup): Promise<boolean> {
-    const versions = await servers
-      .get(setup)
-      ?.query(`store_resource_version @ ${to} or informer_store_resource_version @ ${to}`);
-    return versions?.length !== 0;
-  }
-
   async function sumInCrowd(selector: string): Promise<number> {
     const answer = await servers.get("crowd")?.query(`sum(${selector} @ ${to})`);
     return Number(answer?.[0]?.value[1]);
@@ -180,8 +172,8 @@ describeReal("drawn dashboards", [...clusterTools, "prometheus", "fleet-operator
       const hasLongNames = setup === "crowd" || setup === "kube-controller-manager";
       const flaws = flawsOf(readings).filter((flaw) => !hasLongNames || !flaw.includes("cuts the legend"));
       expect.soft(flaws).toEqual([]);
-      const applies =
-        SETUPS[setup].some((other) => other === name) && (name !== "controllers" || (await hasCaches(setup)));
+      const applies = SETUPS[setup].some((other) => other === name);
+      if (name === "controllers") expect(emptyShareOf(firstScreen.readings)).toBeLessThanOrEqual(0.2);
       expect(emptyShareOf(firstScreen.readings) > MOSTLY, "the first screen is mostly empty").toBe(!applies);
     });
   });
@@ -189,7 +181,7 @@ describeReal("drawn dashboards", [...clusterTools, "prometheus", "fleet-operator
   test.each(SETUPS.go)("%s names the program, and neither its scrape job nor the API server", async (name) => {
     const { readings } = await draw(dashboardOf(name), "go");
     const shown = readings.flatMap(({ text, legends }) => [text, ...legends]).join("\n");
-    expect(shown).toContain("fleet fleet-system");
+    expect(shown).toContain("fleet-system/fleet");
     expect(shown).not.toMatch(/apiserver|metrics-service/);
   });
 

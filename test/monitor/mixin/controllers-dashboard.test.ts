@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { dashboardFiles } from "../../../src/monitor/mixin/index.ts";
 import { OWN_CACHE_STATES, requeueDelaySeconds } from "../../../src/runtime/controller/metrics.ts";
-import { panelsOf } from "./dashboard-panels.ts";
+import { panelsOf, tidied } from "./dashboard-panels.ts";
 import { type Labels, labelledResults, type Series } from "./evaluate.ts";
 import { filledIn } from "./promql.ts";
 import { promtoolMissing } from "./promtool.ts";
@@ -28,13 +28,14 @@ function withQueues(series: readonly Series[]): Series[] {
 
 /** Returns the lines that a graph or a stat shows in minute 20, as "LEGEND: VALUE". */
 function shown(title: string, series: readonly Series[], controller = ".*"): string[] {
-  const { targets } = panels.find((panel) => panel.title === title) as Panel;
+  const graph = panels.find((panel) => panel.title === title) as Panel;
+  const { targets } = graph;
   const queries = targets.map(({ expr }) => filledIn(expr.replaceAll("$controller", controller)));
   return labelledResults(queries, withQueues(series), 20).flatMap((results, index) =>
     results.map(({ labels, value }) => {
       const { legendFormat = "" } = targets[index] ?? {};
       const legend = legendFormat.replaceAll(/\{\{(\w+)\}\}/g, (_, name: string) => labels[name] ?? "");
-      const words = legend.replaceAll(/ +/g, " ").trim();
+      const words = tidied(graph, legend);
       return words ? `${words}: ${value}` : String(value);
     }),
   );
@@ -134,8 +135,12 @@ describe.skipIf(promtoolMissing)("the panels of queues", () => {
   ];
 
   it("show the depth of a queue without the label controller", () => {
-    expect(shown("Queued objects", depths, "machine")).toEqual(["machine runner: 6"]);
-    expect(shown("Queued objects", depths)).toEqual(["deployment kcm: 889", "job kcm: 0", "machine runner: 6"]);
+    expect(shown("Queued objects", depths, "machine")).toEqual(["runner: machine queue: 6"]);
+    expect(shown("Queued objects", depths)).toEqual([
+      "kcm: deployment queue: 889",
+      "kcm: job queue: 0",
+      "runner: machine queue: 6",
+    ]);
   });
 
   it("show the time in such a queue, and omit an idle one", () => {
@@ -143,7 +148,7 @@ describe.skipIf(promtoolMissing)("the panels of queues", () => {
       ...histogram("workqueue_queue_duration_seconds", deployments, [10, 100], [50]),
       ...histogram("workqueue_queue_duration_seconds", { ...MANAGER, name: "job" }, [10, 100], []),
     ];
-    expect(shown("Time in the queue", series)).toEqual(["deployment mean kcm: 50"]);
+    expect(shown("Time in the queue", series)).toEqual(["kcm: deployment queue, mean: 50"]);
   });
 
   it("keep the sidecar's queues apart, also from a program in the same scrape job", () => {
@@ -152,7 +157,7 @@ describe.skipIf(promtoolMissing)("the panels of queues", () => {
       steady("workqueue_depth", { ...OWN, name: "jobs", controller: "jobs" }, 500),
       steady("workqueue_depth", { ...OWN, instance: "e:8080", name: "orders", controller: "orders" }, 3),
     ];
-    expect(shown("Queued objects", series)).toEqual(["orders stalewatch: 3"]);
+    expect(shown("Queued objects", series)).toEqual(["stalewatch: orders queue: 3"]);
     expect(table("Queues (sidecar)", series)).toEqual([{ Queue: "jobs", Queued: 500 }]);
     expect(rowsOf(panelNamed("sync-period", "Controllers"), withQueues(series))).toMatchObject([{ Queued: 3 }]);
   });
@@ -161,7 +166,7 @@ describe.skipIf(promtoolMissing)("the panels of queues", () => {
 describe.skipIf(promtoolMissing)("the panel Skipped reconciles", () => {
   const direct = [scraped("replicaset", 120), scraped("horizontal_pod_autoscaler", 30)];
   const ofSidecar = [sidecar, relayed("replicaset", 120), relayed("horizontal_pod_autoscaler", 30)];
-  const lines = ["horizontalpodautoscaler pods kcm: 30", "replicaset pods kcm: 120"];
+  const lines = ["kcm: pods cache of horizontalpodautoscaler: 30", "kcm: pods cache of replicaset: 120"];
 
   it("shows the counters of Kubernetes without a sidecar", () => {
     expect(shown("Skipped reconciles", direct)).toEqual(lines);
@@ -177,14 +182,14 @@ describe.skipIf(promtoolMissing)("the panel Skipped reconciles", () => {
       return { ...series, isScraped: (minute: number) => minute < 20 };
     });
     expect(shown("Skipped reconciles", [...missed, sidecar, relayed("machine", 60)])).toEqual([
-      expect.stringMatching(/^jobs runner: /),
+      expect.stringMatching(/^runner: jobs cache: /),
     ]);
   });
 
   it("shows those that only the sidecar scrapes", () => {
     expect(shown("Skipped reconciles", ofSidecar)).toEqual([
-      "horizontal_pod_autoscaler pods manager: 30",
-      "replicaset pods manager: 120",
+      "manager: pods cache of horizontal_pod_autoscaler: 30",
+      "manager: pods cache of replicaset: 120",
     ]);
   });
 
@@ -192,7 +197,9 @@ describe.skipIf(promtoolMissing)("the panel Skipped reconciles", () => {
     const queues = ["replicaset", "horizontalpodautoscaler"].map((name) =>
       steady("workqueue_adds_total", { ...MANAGER, name }, 1),
     );
-    expect(shown("Skipped reconciles", [...direct, ...queues], "replicaset")).toEqual(["replicaset pods kcm: 120"]);
+    expect(shown("Skipped reconciles", [...direct, ...queues], "replicaset")).toEqual([
+      "kcm: pods cache of replicaset: 120",
+    ]);
   });
 
   it("shows the library and Cluster API", () => {
@@ -200,7 +207,7 @@ describe.skipIf(promtoolMissing)("the panel Skipped reconciles", () => {
       steady("stale_sync_skips_total", RUNNER, 60),
       steady("capi_reconcile_stale_cache_skips_total", { job: "capi", controller: "set", cached_kind: "Machine" }, 6),
     ];
-    expect(shown("Skipped reconciles", series)).toEqual(["jobs runner: 60", "set Machine capi: 6"]);
+    expect(shown("Skipped reconciles", series)).toEqual(["runner: jobs cache: 60", "capi: Machine cache of set: 6"]);
   });
 });
 
@@ -218,13 +225,13 @@ it.skipIf(promtoolMissing)("the panel Intervals shows a fixed delay as it is", (
 describe.skipIf(promtoolMissing)("the waits of controller-runtime's reads", () => {
   it.each([[[0.005, 1, 10]], [["0.005", "1.0", "10.0"]]])("show beyond the last of the buckets %j", (bounds) => {
     expect(shown("Wait for a stale cache", reads(45, bounds))).toEqual([
-      "slow reads operator: 44.98",
-      "mean of all reads operator: 9",
+      "operator: slow reads: 44.98",
+      "operator: mean of all reads: 9",
     ]);
   });
 
   it("show only as a mean while they are short", () => {
-    expect(shown("Wait for a stale cache", reads(2))).toEqual(["mean of all reads operator: 0.4"]);
+    expect(shown("Wait for a stale cache", reads(2))).toEqual(["operator: mean of all reads: 0.4"]);
   });
 });
 
@@ -276,10 +283,10 @@ it.skipIf(promtoolMissing)("shows only the renewals that have found missed chang
   const renewals = ["quiet", "missed_changes"].map((result) => {
     return steady("stalewatch_watch_renewals_total", { job: "runner", resource: "jobs", result }, 6);
   });
-  expect(shown("Failed watches and requests", renewals)).toEqual(["jobs frozen, renewed runner: 6"]);
+  expect(shown("Failed watches and requests", renewals)).toEqual(["runner: jobs cache, frozen watches: 6"]);
 });
 
-describe.skipIf(promtoolMissing)("the graphs of the first screen", () => {
+describe.skipIf(promtoolMissing)("the graphs about caches", () => {
   // 60 more in each minute.
   const version = { ...steady("store_resource_version", WRITTEN, 0), samples: "100+60x20" };
   const head = steady("stalewatch_head_resource_version", { ...OWN, group: "batch", resource: "jobs" }, 1_500);
@@ -291,13 +298,13 @@ describe.skipIf(promtoolMissing)("the graphs of the first screen", () => {
   );
 
   it("show the increase of a version, and with the sidecar its distance from the head", () => {
-    expect(shown("Progress of cache versions", [version])).toEqual(["jobs runner: 60"]);
-    expect(shown("Progress of cache versions", [version, head])).toEqual(["jobs runner: 60"]);
-    expect(shown("Versions behind the head", [version, head])).toEqual(["jobs runner: 200"]);
+    expect(shown("Progress of cache versions", [version])).toEqual(["runner: jobs cache: 60"]);
+    expect(shown("Progress of cache versions", [version, head])).toEqual(["runner: jobs cache: 60"]);
+    expect(shown("Versions behind the head", [version, head])).toEqual(["runner: jobs cache: 200"]);
   });
 
   it("show requeues by interval, and not the retries of queues", () => {
-    expect(shown("Requeues by interval", [retries, fired])).toEqual(["Poll machine runner: 30"]);
+    expect(shown("Requeues by interval", [retries, fired])).toEqual(["runner: Poll interval, machine: 30"]);
     expect(shown("Requeues by interval", [retries])).toEqual([]);
   });
 
@@ -308,10 +315,12 @@ describe.skipIf(promtoolMissing)("the graphs of the first screen", () => {
   });
 
   it("show a wait that has not ended", () => {
-    expect(shown("Wait for a stale cache", [waiting(600)])).toEqual(["machine jobs running runner: 600"]);
+    expect(shown("Wait for a stale cache", [waiting(600)])).toEqual([
+      "runner: jobs cache of machine, still waiting: 600",
+    ]);
   });
 
   it("call the sidecar by that name", () => {
-    expect(shown("Lag, at least", measured("self", "lagging", 45))).toEqual(["measured sidecar: 0.75"]);
+    expect(shown("Lag, at least", measured("self", "lagging", 45))).toEqual(["sidecar: measured lag: 0.75"]);
   });
 });

@@ -1,7 +1,7 @@
 // What keeps every dashboard readable on a laptop, and editable.
 import { describe, expect, it } from "vitest";
 import { dashboardFiles } from "../../../src/monitor/mixin/index.ts";
-import { panelsOf } from "./dashboard-panels.ts";
+import { panelsOf, tidied } from "./dashboard-panels.ts";
 import { filledIn, parseQuery } from "./promql.ts";
 
 interface Panel {
@@ -21,6 +21,11 @@ type Column = Readonly<Record<string, unknown>> & { readonly heading: string };
 /** What a window of 1440×790 has room for. */
 const GRID_ROWS = 17;
 const PIXELS_PER_GRID_COLUMN = 59;
+
+/** The table of programs, and the counts that reuse its results. */
+const OF_PROGRAMS = /^(Programs|With a problem)/;
+/** These work out each program's workload without the rules, and must fit into 20 queries. */
+const NAMES_PROGRAMS = /^(Programs|With a problem|Queue wait$|Errors$)/;
 
 const STATUS_URL = "https://status.test";
 const files = dashboardFiles({ statusUrl: STATUS_URL });
@@ -42,7 +47,7 @@ function columnsOf(table: Panel): Column[] {
   return Array.from(headings, (heading) => {
     const { properties = [] } = table.fieldConfig.overrides.find(({ matcher }) => matcher.options === heading) ?? {};
     return { ...Object.fromEntries(properties.map(({ id, value }) => [id, value])), heading };
-  });
+  }).filter((column: Column) => !column["custom.hidden"]);
 }
 
 function readsRules({ expr }: { expr: string }): boolean {
@@ -63,10 +68,12 @@ describe.each(Object.entries(files))("%s", (_file, json) => {
     for (const row of dashboard.panels.slice(open.length)) expect(row).toMatchObject({ collapsed: true });
   });
 
-  it("has no query of over 1,500 characters, and none that VictoriaMetrics rejects with ten long cluster names", () => {
+  it("has no overlong query, and none that VictoriaMetrics rejects with ten long cluster names", () => {
     const clusters = Array.from({ length: 10 }, (_, index) => `production-europe-west-1-payments-blue-${index}`);
     const bytesOf = (expr: string): number => Buffer.byteLength(expr.replaceAll("$cluster", `(${clusters.join("|")})`));
-    expect(titlesWhere(({ targets }) => targets.some(({ expr }) => expr.length > 1_500))).toEqual([]);
+    const isLong = ({ title, targets }: Panel): boolean =>
+      targets.some(({ expr }) => expr.length > (NAMES_PROGRAMS.test(title) ? 6_000 : 1_500));
+    expect(titlesWhere(isLong)).toEqual([]);
     expect(titlesWhere(({ targets }) => targets.some(({ expr }) => bytesOf(expr) > 16_384))).toEqual([]);
   });
 
@@ -79,12 +86,12 @@ describe.each(Object.entries(files))("%s", (_file, json) => {
 
   it("limits each query of a graph to ten lines", () => {
     const queries = graphs.flatMap(({ targets }) => targets.map(({ expr }) => expr));
-    expect(queries.filter((expr) => !expr.includes("topk(10,"))).toEqual([]);
+    expect(queries.filter((expr) => !/topk\((10|5),/.test(expr))).toEqual([]);
   });
 
-  it("needs the rules only for the table of problems", () => {
+  it("reads alerts only in the table of programs", () => {
     expect(titlesWhere(({ targets }) => targets.some(readsRules))).toEqual(
-      titlesWhere(({ title }) => title === "Problems"),
+      titlesWhere(({ title }) => OF_PROGRAMS.test(title)),
     );
   });
 
@@ -136,29 +143,43 @@ describe.each(Object.entries(files))("%s", (_file, json) => {
 });
 
 describe("the first screen of Controllers", () => {
-  const graphs = dashboardIn(files["stalewatch-controllers.json"]).panels.filter(({ type }) => type === "timeseries");
+  const { panels } = dashboardIn(files["stalewatch-controllers.json"]);
 
-  it.each([
-    "stalewatch_cache_lag_lower_bound_seconds",
-    "stalewatch_cache_missing_write_seconds",
-    "stale_sync_skips_total",
-    "store_resource_version",
-    "requeues_total",
-  ])("has a graph of %s", (metric) => {
-    const selectors = graphs.flatMap(({ targets }) =>
-      targets.flatMap(({ expr }) => parseQuery(filledIn(expr)).selectors),
-    );
-    expect(selectors).toContainEqual(expect.objectContaining({ metric }));
+  it("sends at most 20 queries, including that of the annotation", () => {
+    const queries = panels.flatMap(({ targets = [] }) => targets.filter(({ expr }) => expr !== undefined));
+    expect(queries.length + 1).toBeLessThanOrEqual(20);
+  });
+
+  it("has words for every status that a query can return", () => {
+    const table = panels.find(({ type }) => type === "table") as Panel;
+    const keys = table.targets.flatMap(({ expr }) => expr.match(/(?<='status',)'[a-z]+:\w+'/g) ?? []);
+    expect(keys.length).toBeGreaterThan(20);
+    expect(keys.filter((key) => !JSON.stringify(table.fieldConfig).includes(key.replaceAll("'", '"')))).toEqual([]);
   });
 
   it.each([
-    [" orders orders p99", " orders p99"],
-    ["eu orders Tick orders", "eu orders Tick"],
-    ["orders order jobs", "orders order jobs"],
-    ["job-runner job jobs", "job-runner job jobs"],
+    ["stale_sync_skips_total", "stale_sync_skips_total"],
+    ["store_resource_version", "store_resource_version"],
+    ["requeues_total", "requeues_total"],
+    ["Queue wait", "workqueue_queue_duration_seconds_sum"],
+    ["Errors", "workqueue_retries_total"],
+    ["Reconciles by result", "controller_runtime_reconcile_total"],
+  ])("has the panel %s, which reads %s", (title, metric) => {
+    const [target] = panels.find((panel) => panel.title === title)?.targets ?? [];
+    expect(parseQuery(filledIn(target?.expr ?? "")).selectors).toContainEqual(expect.objectContaining({ metric }));
+  });
+
+  it.each([
+    ["//orders: orders, p99", "orders: p99"],
+    ["eu//orders: Tick interval, orders", "eu/orders: Tick interval"],
+    ["/orders/orders: jobs cache of orders", "orders/orders: jobs cache"],
+    ["/shop/orders: orders queue, ", "shop/orders: queue"],
+    ["/shop/orders: orders", "shop/orders"],
+    ["//orders: order, jobs", "orders: order, jobs"],
+    ["//job-runner: job, , jobs", "job-runner: job, jobs"],
+    [": error", "error"],
   ])("shows the legend %j as %j", (legend, shown) => {
-    const { regex, renamePattern } = optionsOf(graphs[0] as Panel, "renameByRegex") as Record<string, string>;
-    expect(legend.replace(new RegExp(regex?.slice(1, -1) ?? ""), renamePattern ?? "")).toBe(shown);
+    expect(tidied(panels.find(({ type }) => type === "timeseries") as Panel, legend)).toBe(shown);
   });
 });
 

@@ -3,8 +3,6 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import type { MetricDefinition } from "../../../src/runtime/base/index.ts";
 import { dashboardFiles, ruleFile } from "../../../src/monitor/mixin/index.ts";
-import { NAMES } from "../../../src/monitor/mixin/rules/identity.ts";
-import { INSTALLED } from "../../../src/monitor/mixin/rules/jobs.ts";
 import { panelsOf } from "./dashboard-panels.ts";
 import { exportedFamilies, filledIn, foreignFamilies, parseQuery, unknownIn, variableQuery } from "./promql.ts";
 import { promtoolMissing, promtoolOn } from "./promtool.ts";
@@ -14,6 +12,7 @@ interface Target {
   readonly expr: string;
   readonly legendFormat?: string;
   readonly exemplar?: boolean;
+  readonly range?: boolean;
   readonly interval?: string;
   readonly datasource?: { uid: string };
 }
@@ -99,14 +98,18 @@ describe.each(Object.entries(dashboardFiles()))("%s", (file, json) => {
     targetsOf(panel).map(({ expr, refId }) => [`${panel.title} ${refId}`, expr] as const),
   );
 
-  it.each(queries)("%s only uses exported metrics and labels", (_name, expr) => {
-    const ofAlerts = ["alertname", "program", "program_id", "controller", "target"].map((name) => [name, "open"]);
+  it.each(queries)("%s only uses exported metrics and labels", (name, expr) => {
+    const ofAlerts = ["alertname", "program", "program_id", "controller", "target", "severity"].map((name) => [
+      name,
+      "open",
+    ]);
     const alerts = { ...Object.fromEntries(ofAlerts), alertstate: ["pending", "firing"] };
-    const known = new Map([...families, ...foreignFamilies]).set("ALERTS", alerts).set("ALERTS_FOR_STATE", alerts);
-    known.set(NAMES, { program: "open" }).set(INSTALLED, {});
-    // The rows of a table share their labels, although some have no value for one.
-    const unknown = unknownIn(filledIn(expr), known);
-    expect(unknown.filter((text) => !expr.startsWith("sort_desc") || text !== "label resource")).toEqual([]);
+    const known = new Map([...families, ...foreignFamilies]).set("ALERTS", alerts);
+    // A series without the label only matches while all controllers are selected, which is how that filter hides it.
+    const withoutFilter = /^Programs|^With a problem/.test(name)
+      ? expr.replaceAll(',controller=~"$controller"', "")
+      : expr;
+    expect(unknownIn(filledIn(withoutFilter), known)).toEqual([]);
   });
 
   it.skipIf(promtoolMissing)("has queries that are valid for promtool", () => {
@@ -116,7 +119,8 @@ describe.each(Object.entries(dashboardFiles()))("%s", (file, json) => {
 
   it("uses the selected data source for all queries", () => {
     for (const panel of panels) {
-      expect(panel.datasource?.uid).toBe("${datasource}");
+      const reusesTable = ["Programs", "With a problem"].includes(panel.title ?? "");
+      expect(panel.datasource?.uid).toBe(reusesTable ? "-- Dashboard --" : "${datasource}");
       expect(targetsOf(panel).filter(({ datasource }) => datasource)).toEqual([]);
     }
     expect(dashboard.templating?.list?.[0]).toMatchObject({
@@ -164,8 +168,8 @@ describe.each(Object.entries(dashboardFiles()))("%s", (file, json) => {
 
   it("has a step of at least a minute in graphs, and nothing else that depends on the zoom", () => {
     for (const panel of panels) {
-      for (const { expr, interval } of targetsOf(panel)) {
-        if (panel.type === "timeseries") expect(interval).toBe("1m");
+      for (const { expr, interval, range } of targetsOf(panel)) {
+        if (range) expect(interval).toBe("1m");
         else expect(expr).not.toContain("$__");
         // A shorter range may hold only one scrape.
         expect(expr).not.toMatch(/\[(\d+s|[1-4]m)\]/);
@@ -180,7 +184,7 @@ describe.each(Object.entries(dashboardFiles()))("%s", (file, json) => {
   it("defines the variables that it uses, from exported metrics and labels", () => {
     const variables = dashboard.templating?.list ?? [];
     expect(new Set(json.match(/(?<=\$\{?)[a-z]+/g))).toEqual(new Set(variables.map(({ name }) => name)));
-    for (const variable of variables.slice(1)) {
+    for (const variable of variables.filter(({ type }) => type === "query")) {
       expect(variable).toMatchObject({ refresh: 2, allValue: ".*", includeAll: true });
       expect(unknownIn(variableQuery(variable.definition), families)).toEqual([]);
     }
@@ -198,10 +202,12 @@ describe.each(Object.entries(dashboardFiles()))("%s", (file, json) => {
       else expect(defaults?.unit).toBeTruthy();
       expect(new Set(targets.map(({ refId }) => refId)).size).toBe(targets.length);
       for (const { expr, legendFormat = "" } of targets) {
-        if (panel.type === "timeseries") expect(expr).not.toMatch(/(rate|irate)\([^[]+\[(?!\$__rate_interval\])/);
+        if (panel.type === "timeseries")
+          expect(expr).not.toMatch(/(rate|irate)\([^[]+\[(?!\$__rate_interval\]|\$__range\] @ end)/);
         const { grouping, selectors } = parseQuery(filledIn(expr));
         expect(expr.match(/cluster=~"\$cluster"/g)).toHaveLength(selectors.length);
-        if (panel.type === "timeseries") expect(legendFormat).toContain("{{cluster}}");
+        const isTotal = title === "Reconciles by result";
+        if (panel.type === "timeseries" && !isTotal) expect(legendFormat).toContain("{{cluster}}");
         for (const [, label] of legendFormat.matchAll(/\{\{(\w+)\}\}/g)) expect(grouping).toContain(label);
       }
     },

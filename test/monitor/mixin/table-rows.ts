@@ -6,17 +6,36 @@ import { filledIn } from "./promql.ts";
 type Cell = string | number;
 type Row = Record<string, Cell>;
 
+interface Transformation {
+  readonly options: {
+    readonly alias?: string;
+    readonly reduce?: { include: string[] };
+    readonly sort?: readonly { field: string; desc?: boolean }[];
+    readonly fields?: Readonly<Record<string, { aggregations: readonly string[] }>>;
+    readonly filters?: readonly { fieldName: string; config: { options: { value?: number } } }[];
+    readonly renameByName?: Record<string, string>;
+  };
+}
+
+interface Mapping {
+  readonly type: string;
+  readonly options: Record<Cell, Words | undefined> & { pattern?: string; result?: Words };
+}
+
+interface Words {
+  readonly text?: string;
+  readonly color?: string;
+}
+
 interface Table {
   readonly type: string;
   readonly title: string;
   readonly targets: readonly { refId: string; expr: string }[];
-  readonly transformations: readonly {
-    options: { alias?: string; reduce?: { include: string[] }; renameByName?: Record<string, string> };
-  }[];
+  readonly transformations: readonly Transformation[];
   readonly fieldConfig: {
     overrides: readonly { matcher: { options: string }; properties: readonly { id: string; value: unknown }[] }[];
   };
-  readonly options: { sortBy: readonly { displayName: string; desc: boolean }[] };
+  readonly options: { sortBy?: readonly { displayName: string; desc: boolean }[] };
 }
 
 /** The minute at which the queries run. */
@@ -30,8 +49,12 @@ export function panelNamed(dashboard: string, title: string): Table {
 }
 
 export interface TableView {
-  /** The value of the variable. Defaults to all. */
+  /** The values of the variables. Each defaults to all. */
   readonly namespace?: string;
+  readonly controller?: string;
+  readonly pod?: string;
+  /** Adds the color to the words of this column. */
+  readonly colored?: string;
   /** Defaults to none. */
   readonly rules?: RuleFile;
   /** Defaults to `NOW`. */
@@ -40,21 +63,34 @@ export interface TableView {
 
 /** Returns the rows of a table in their order, with the cells that are not empty by their heading. */
 export function rowsOf(table: Table, series: readonly Series[], view: TableView = {}): Row[] {
-  const { namespace = ".*", rules, minute = NOW } = view;
-  const queries = table.targets.map(({ expr }) => filledIn(expr.replaceAll("$namespace", namespace)));
+  const { namespace = ".*", controller = ".*", pod = ".*", rules, minute = NOW } = view;
+  const queries = table.targets.map(({ expr }) => {
+    return filledIn(
+      expr.replaceAll("$namespace", namespace).replaceAll("$controller", controller).replaceAll("$pod", pod),
+    );
+  });
+  return rowsFrom(table, labelledResults(queries, series, minute, rules), view.colored);
+}
+
+/** Like `rowsOf`, from the results of the table's queries. */
+export function rowsFrom(table: Table, results: ReturnType<typeof labelledResults>, colored?: string): Row[] {
   const merged: Row[] = [];
-  for (const [index, samples] of labelledResults(queries, series, minute, rules).entries()) {
+  for (const [index, samples] of results.entries()) {
     // In one answer, a label that only some series have is empty in the others.
     const empty = Object.fromEntries(samples.flatMap(({ labels }) => Object.keys(labels).map((name) => [name, ""])));
     for (const { labels, value } of samples)
       merge(merged, { ...empty, ...labels, [`Value #${table.targets[index]?.refId}`]: value });
   }
-  return merged
-    .map((row) => withHeadings(table, row))
-    .toSorted((a, b) => compare(table, a, b))
-    .map((row) =>
-      Object.fromEntries(Object.entries(row).map(([heading, cell]) => [heading, shown(table, heading, cell)])),
-    );
+  return table.transformations
+    .reduce(transform, merged)
+    .toSorted((a, b) => compare(table.options.sortBy ?? [], a, b))
+    .map((row) => {
+      const cells = Object.entries(row).map(([heading, cell]) => {
+        const { text = cell, color } = wordsFor(table, heading, cell);
+        return [heading, heading === colored ? `${text} (${color})` : text];
+      });
+      return Object.fromEntries(cells) as Row;
+    });
 }
 
 /** Like Grafana, adds the cells to each row that none of them contradicts. */
@@ -64,21 +100,51 @@ function merge(rows: Row[], cells: Row): void {
   if (fitting.length === 0) rows.push(cells);
 }
 
-function withHeadings({ transformations }: Table, row: Row): Row {
-  const cells: Row = {};
-  for (const { alias, reduce, renameByName = {} } of transformations.map(({ options }) => options)) {
-    const values = (reduce?.include ?? []).flatMap((field) => row[field] ?? []).map(Number);
-    if (alias !== undefined && values.length > 0) cells[alias] = Math.max(...values);
-    for (const [field, heading] of Object.entries(renameByName)) {
-      const cell = row[field];
-      if (cell !== undefined && cell !== "") cells[heading] = cell;
-    }
+/** Stands in for Grafana's transformations, which the long suites run. */
+function transform(rows: Row[], { options }: Transformation): Row[] {
+  const { alias = "", reduce, sort, fields, filters, renameByName } = options;
+  if (reduce) {
+    return rows.map((row) => {
+      const values = reduce.include.flatMap((field) => row[field] ?? []).map(Number);
+      return values.length > 0 ? { ...row, [alias]: Math.max(...values) } : row;
+    });
   }
-  return cells;
+  if (sort) {
+    const order = sort.map(({ field, desc = false }) => ({ displayName: field, desc }));
+    return rows.toSorted((a, b) => compare(order, a, b));
+  }
+  if (fields) return grouped(rows, fields);
+  if (filters) {
+    return rows.filter((row) =>
+      filters.every(({ fieldName, config }) => {
+        const { value } = config.options;
+        return value === undefined ? fieldName in row : Number(row[fieldName]) >= value;
+      }),
+    );
+  }
+  if (!renameByName) return rows;
+  return rows.map((row) => {
+    const filled = Object.entries(renameByName).filter(([field]) => String(row[field] ?? "").trim() !== "");
+    return Object.fromEntries(filled.map(([field, heading]) => [heading, row[field] ?? ""]));
+  });
 }
 
-function compare({ options }: Table, a: Row, b: Row): number {
-  for (const { displayName, desc } of options.sortBy) {
+function grouped(rows: Row[], fields: NonNullable<Transformation["options"]["fields"]>): Row[] {
+  const keys = Object.keys(fields).filter((field) => fields[field]?.aggregations.length === 0);
+  return Array.from(Map.groupBy(rows, (row) => keys.map((key) => row[key]).join()).values(), (group) => {
+    const cells: Row = {};
+    for (const [field, { aggregations }] of Object.entries(fields)) {
+      const [reducer] = aggregations;
+      const values = (reducer === "first" ? group.slice(0, 1) : group).flatMap((row) => row[field] ?? []);
+      const cell = reducer === "max" ? values.toSorted((a, b) => Number(b) - Number(a))[0] : values[0];
+      if (cell !== undefined) cells[reducer ? `${field} (${reducer})` : field] = cell;
+    }
+    return cells;
+  });
+}
+
+function compare(sortBy: NonNullable<Table["options"]["sortBy"]>, a: Row, b: Row): number {
+  for (const { displayName, desc } of sortBy) {
     const first = a[displayName] ?? -1;
     const second = b[displayName] ?? -1;
     if (first !== second) return first < second === desc ? 1 : -1;
@@ -86,10 +152,14 @@ function compare({ options }: Table, a: Row, b: Row): number {
   return 0;
 }
 
-function shown({ fieldConfig }: Table, heading: string, cell: Cell): Cell {
+function wordsFor({ fieldConfig }: Table, heading: string, cell: Cell): Words {
   const properties = fieldConfig.overrides.find(({ matcher }) => matcher.options === heading)?.properties;
-  const mappings = properties?.find(({ id }) => id === "mappings")?.value as
-    | { options: Record<Cell, { text?: string } | undefined> }[]
-    | undefined;
-  return mappings?.[0]?.options[cell]?.text ?? cell;
+  const mappings = (properties?.find(({ id }) => id === "mappings")?.value ?? []) as readonly Mapping[];
+  for (const { type, options } of mappings) {
+    const pattern = new RegExp(`^${options.pattern}$`);
+    if (type === "regex" && pattern.test(String(cell)))
+      return { text: String(cell).replace(pattern, options.result?.text ?? "") };
+    if (type === "value" && options[cell]) return options[cell];
+  }
+  return {};
 }

@@ -1,4 +1,4 @@
-// The graphs on the first screen of the Controllers dashboard, with more programs than fit.
+// The graphs about caches on the Controllers dashboard, with more programs than fit.
 import { describe, expect, it } from "vitest";
 import { type Labels, labelledResults, type Series } from "./evaluate.ts";
 import { filledIn } from "./promql.ts";
@@ -37,7 +37,7 @@ function linesOf(title: string, series: readonly Series[]): string[] {
   return lines.map(({ labels }) => labels["program"] ?? labels["target"] ?? "").toSorted();
 }
 
-describe.skipIf(promtoolMissing)("a graph of the first screen", () => {
+describe.skipIf(promtoolMissing)("a graph about caches", () => {
   it.each([
     ["Lag, at least", NUMBERS.slice(5)],
     ["Skipped reconciles", NUMBERS.slice(5)],

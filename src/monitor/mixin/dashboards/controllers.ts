@@ -1,4 +1,5 @@
 import { answers } from "./answers.ts";
+import { libraryMetrics, workGraphs } from "./overview.ts";
 import {
   CLUSTER,
   controllerVariables,
@@ -8,7 +9,7 @@ import {
   PER_MINUTE,
   PROCESS,
 } from "./panels.ts";
-import { problems } from "./problems.ts";
+import { programCounts, programTable } from "./program-table.ts";
 import { highestOf, labeled, meanOf, peakOf, perMinute, quantileOf, rateOf } from "./programs.ts";
 import { queuePanels, sidecarQueues } from "./queues.ts";
 import { intervals, latenessOfRequeues, requeues } from "./requeues.ts";
@@ -19,14 +20,14 @@ import { cacheVersions, lag, staleCaches, versionsBehind, waitForCache } from ".
 const CLIENTS = `workqueue_adds_total{${PROCESS}}`;
 
 const CACHE_FAILURES = labeled("line", {
-  watch: rateOf(
+  "failed watches": rateOf(
     "stalewatch_watch_restarts_total",
     `${CLUSTER}, reason!~"ended|relist"`,
     "group, version, reason, purpose",
   ),
-  list: rateOf("stalewatch_list_failures_total", CLUSTER, "group, version, reason, purpose"),
+  "failed lists": rateOf("stalewatch_list_failures_total", CLUSTER, "group, version, reason, purpose"),
   "lost events": rateOf("stalewatch_missed_watch_events_total", CLUSTER, "group, version, change"),
-  "frozen, renewed": rateOf("stalewatch_watch_renewals_total", `${CLUSTER}, result="missed_changes"`, "group, version"),
+  "frozen watches": rateOf("stalewatch_watch_renewals_total", `${CLUSTER}, result="missed_changes"`, "group, version"),
   timeouts: rateOf("stalewatch_stale_sync_timeouts_total", CLUSTER, "group, controller, write"),
 });
 const FAILED_REQUESTS = rateOf("rest_client_requests_total", `${CLUSTER}, code!~"2..|3..|404"`, "method, host");
@@ -41,8 +42,8 @@ const failures: PanelSpec = {
   quietUpTo: 0,
   noValue: "No requests have failed, or no controller exports request counts",
   queries: [
-    { expr: perMinute(CACHE_FAILURES, "resource, line", CLIENTS) },
-    { expr: perMinute(FAILED_REQUESTS, "code", CLIENTS) },
+    { legend: "{{resource}} cache, {{line}}", expr: perMinute(CACHE_FAILURES, "resource, line", CLIENTS) },
+    { legend: "status {{code}}", expr: perMinute(FAILED_REQUESTS, "code", CLIENTS) },
   ],
 };
 
@@ -66,17 +67,13 @@ const latency: PanelSpec = {
 export const controllersDashboard: DashboardSpec = {
   name: "controllers",
   title: "Controllers",
-  question: "Which controllers have a problem, which caches are stale, and are the queues draining?",
+  question: "Which controllers are running, which of them have a problem, and why?",
   variables: controllerVariables,
-  firstScreen: [
-    problems,
-    { ...lag, width: 5 },
-    { ...cacheVersions, width: 6 },
-    { ...skippedReconciles, width: 6 },
-    { ...requeues, width: 7 },
-  ],
+  filtersPods: true,
+  firstScreen: [...programCounts, ...libraryMetrics, programTable, ...workGraphs],
   rows: {
-    "Why is a cache stale?": [
+    "Which cache is stale, and why?": [
+      ...[lag, cacheVersions, skippedReconciles, requeues].map((graph) => ({ ...graph, width: 12 })),
       staleCaches,
       ...[waitForCache, versionsBehind, failures, latency].map((graph) => ({ ...graph, width: 12 })),
     ],

@@ -2,7 +2,7 @@ import * as grafana from "@grafana/grafana-foundation-sdk/dashboard";
 import { adaptQuery, type MixinSettings, renameLabels } from "../settings.ts";
 import { controllersDashboard } from "./controllers.ts";
 import { jobsDashboard } from "./jobs.ts";
-import { DATASOURCE, panelOf } from "./panel-json.ts";
+import { countPanel, DATASOURCE, panelOf } from "./panel-json.ts";
 import { type DashboardSpec, type DashboardVariable, OF_ALERTS } from "./panels.ts";
 import { syncPeriodDashboard } from "./sync-period.ts";
 
@@ -79,7 +79,9 @@ function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dash
         // Otherwise Grafana selects the first data source by name.
         .current({ text: "default", value: "default" }),
     );
-  const marked = spec.firstScreen.flatMap(({ showsAlerts }, index) => (showsAlerts ? index + 1 : []));
+  // Each row comes before its panels.
+  const inOrder = [...spec.firstScreen, ...Object.values(spec.rows).flatMap((panels) => [undefined, ...panels])];
+  const marked = inOrder.flatMap((panel, index) => (panel?.showsAlerts ? index + 1 : []));
   builder.annotations(marked.length > 0 ? [alertsOn(marked, settings)] : []);
   if (settings.statusUrl) {
     builder.link(
@@ -91,7 +93,15 @@ function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dash
   const series = ["stalewatch_build_info", "workqueue_adds_total"];
   const cluster = { name: "cluster", title: "Cluster", series, label: "cluster" };
   for (const variable of [cluster, ...spec.variables]) builder.withVariable(variableOf(variable, settings));
-  for (const panel of spec.firstScreen) builder.withPanel(panelOf(panel, settings));
+  if (spec.filtersPods) {
+    builder.withVariable(
+      new grafana.TextBoxVariableBuilder("pod").label("Pod").defaultValue(".*").current({ text: ".*", value: ".*" }),
+    );
+  }
+  for (const panel of spec.firstScreen) {
+    const tableId = inOrder.indexOf(panel.counts?.table) + 1;
+    builder.withPanel(panel.counts ? countPanel(panel, tableId, settings) : panelOf(panel, settings));
+  }
   for (const [title, panels] of Object.entries(spec.rows)) {
     const row = new grafana.RowBuilder(title);
     for (const panel of panels) row.withPanel(panelOf(panel, settings));

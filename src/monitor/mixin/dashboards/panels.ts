@@ -7,6 +7,8 @@ export interface DashboardSpec {
   readonly question: string;
   /** In addition to the data source and the cluster. Each offers the values of a label of some series. */
   readonly variables: readonly DashboardVariable[];
+  /** Adds a text box for a regular expression for pods, which selects one program of a shared scrape job. */
+  readonly filtersPods?: true;
   /** The panels that show the problem. A laptop has room for 17 rows of the grid. */
   readonly firstScreen: readonly PanelSpec[];
   /** The panels that explain it, by the title of their folded row. */
@@ -39,6 +41,8 @@ export interface PanelSpec {
   readonly legendOrder?: "lowest" | "names";
   /** The legend of a graph omits the lines that never exceed this value, so that it has room for the others. */
   readonly quietUpTo?: number;
+  /** The colors of a graph's fixed lines, by their legends. */
+  readonly lineColors?: Readonly<Record<string, Color>>;
   /** The axis of a graph reaches at least this value. Defaults to 1. */
   readonly softMax?: number;
   /** A graph is red while a critical alert about a cache fires. */
@@ -48,17 +52,35 @@ export interface PanelSpec {
   readonly queries: readonly PanelQuery[];
   /** The columns of a table, after that of the cluster. Other labels are hidden, but links can use them. */
   readonly columns?: readonly ColumnSpec[];
+  readonly ranking?: Ranking;
+  /** A stat without queries of its own counts the rows of a table on the same screen that have at least this rank. */
+  readonly counts?: { readonly table: PanelSpec; readonly fromRank: number };
+  /** A stat draws its value over the time range. */
+  readonly hasSparkline?: true;
   /** Each row of a table has room for two lines. Grafana makes a row taller for a long label, but not for the words that replace one. */
   readonly hasTallRows?: boolean;
   /** The headings by which a table is sorted, the first one first. */
   readonly sortBy?: Readonly<Record<string, "ascending" | "descending">>;
 }
 
+/** Reduces the rows of a table to one for each key and cluster, and sorts them by their highest rank. */
+export interface Ranking {
+  readonly key: string;
+  /** The name of the queries whose values are ranks. A row without a rank isn't shown. */
+  readonly rank: string;
+  /** A row without this label isn't shown either. */
+  readonly name: string;
+  /** The labels that come from the series with the highest rank. Any other comes from the highest one that has it. */
+  readonly ofHighest: readonly string[];
+  /** The hidden labels that links use, with the value for a row that lacks one. */
+  readonly linkDefaults: Readonly<Record<string, string>>;
+}
+
 export interface PanelQuery {
   readonly expr: string;
   /** The heading of its column in a table. If several queries fill one column, it shows the highest value. In a graph, a word of the legend. */
   readonly name?: string;
-  /** Such as "{{controller}} waits". The namespace, the program and the cluster follow it. Defaults to the other labels of the first `by`. */
+  /** Such as "{{resource}} cache". It follows the cluster, the namespace and the program. Defaults to the other labels of the first `by`. */
   readonly legend?: string;
   /** The color of its lines in a graph. */
   readonly color?: Color;
@@ -68,7 +90,7 @@ export interface PanelQuery {
   readonly exemplars?: boolean;
 }
 
-export type Color = "red" | "orange" | "green" | "blue" | "text";
+export type Color = "red" | "orange" | "yellow" | "green" | "blue" | "text";
 
 export interface ColumnSpec {
   readonly heading: string;
@@ -82,6 +104,8 @@ export interface ColumnSpec {
   readonly unit?: string;
   /** The color of each value that is a rating, and the words that replace it. */
   readonly verdicts?: Readonly<Record<string, { readonly color: Color; readonly text?: string }>>;
+  /** The words that replace a label, by a regular expression for it. They can use its groups, such as $1. */
+  readonly patterns?: Readonly<Record<string, string>>;
   /** A number is red from this value. */
   readonly redFrom?: number;
   readonly links?: readonly Link[];
@@ -108,8 +132,9 @@ export const MAX_LINES = 10;
 
 export const CLUSTER = 'cluster=~"$cluster"';
 
-/** Matchers for the processes and controllers that the user has selected in the dashboard's variables. */
-export const PROCESS: string = `${CLUSTER}, namespace=~"$namespace", job=~"$job"`;
+/** Matchers for the scrape jobs, processes and controllers that the user has selected in the dashboard's variables. */
+export const SCRAPE_JOB: string = `${CLUSTER}, namespace=~"$namespace", job=~"$job"`;
+export const PROCESS: string = `${SCRAPE_JOB}, pod=~"$pod"`;
 export const CONTROLLER: string = `${PROCESS}, controller=~"$controller"`;
 
 /** Matchers for the alerts of the selected processes, and for those of the sidecar, which name none. */

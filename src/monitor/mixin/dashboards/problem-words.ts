@@ -1,103 +1,116 @@
-// The texts of the table of problems. The queries return only keys, so that they stay short.
+// The texts of the table of programs. Its queries return only keys, so that they stay short.
 import { STALE_REASONS } from "../../../runtime/cache/index.ts";
 import { adviceFor } from "../stale-reasons.ts";
 import type { Color, ColumnSpec } from "./panels.ts";
 
-type Wording = readonly [color: Color, what: string, why: string];
-type ProblemWords = NonNullable<ColumnSpec["verdicts"]>;
+type Wording = readonly [status: string, why: string];
+type Verdicts = NonNullable<ColumnSpec["verdicts"]>;
 
-const ASK_FOR_LAG = "To find the cache, run: stalewatch lag";
+export type Severity = "ok" | "info" | "pending" | "warning" | "critical";
+
+const COLORS: Readonly<Record<Severity, Color>> = {
+  ok: "green",
+  info: "blue",
+  pending: "yellow",
+  warning: "orange",
+  critical: "red",
+};
+
+/** A stale cache outranks its alert, so these only show while the alert outlasts its problem, or the cache's state is unknown. */
+const WAS_STALLED: Wording = ["Cache alert", "A cache was stalled until recently. To check it, run: stalewatch lag"];
+const WAS_LAGGING: Wording = ["Cache alert", "A cache was lagging until recently. To check it, run: stalewatch lag"];
 
 /** By the name of the alert without its prefix. */
 const ALERTS: Readonly<Record<string, Wording>> = {
-  ApiServerUnreachable: [
-    "red",
-    "API server down",
-    "It isn't responding to the sidecar, or only returns server errors.",
-  ],
-  ApiServerStale: ["red", "API server stale", "Its watch cache is lagging or doesn't match etcd."],
-  LeaderMissing: [
-    "red",
-    "No leader",
-    "No replica holds its Lease, so none of its controllers is running. Check its pods.",
-  ],
-  ControllerDown: ["red", "Program down", "Every replica is down, keeps crashing or isn't the leader. Check its pods."],
-  Down: ["red", "Sidecar down", "It has stopped sending metrics, so its findings are missing here."],
-  WatchStalled: [
-    "red",
-    "Cache stalled",
-    "The watch for one of its caches is broken, or was within the last half hour.",
-  ],
-  CacheStalled: ["red", "Cache stalled", ASK_FOR_LAG],
-  CacheNeverSynced: ["red", "Cache not synced", ASK_FOR_LAG],
-  WatchLagging: ["orange", "Cache lagging", adviceFor("late")],
-  CacheLagging: ["orange", "Cache lagging", ASK_FOR_LAG],
-  WriteLoop: ["orange", "Write loop", "Its own writes keep triggering reconciles. Its log names the object."],
-  ControllerNotAnswering: ["red", "Not responding", "To see why, run: stalewatch controllers"],
-  WatchFailing: ["orange", "Watches failing", "Its lists or watches keep failing. Check its permissions and its log."],
-  EventsLost: ["orange", "Events lost", "A relist found changes that its watch had never delivered."],
-  StaleSkips: ["orange", "Skipping reconciles", "It keeps waiting for its own writes to reach its cache."],
-  StaleReads: ["orange", "Slow reads", "Its reads keep waiting for its own writes to reach its cache."],
-  ControllerStopped: ["red", "Stopped", "Objects are waiting, but no reconciles are finishing. Read its log."],
-  WorkerHung: ["orange", "Reconcile stuck", "One reconcile hasn't returned. Save its log, then restart the process."],
-  ReconcileErrors: ["orange", "Reconciles failing", "Many of its reconciles return an error. Read its log."],
-  QueueNotDraining: [
-    "orange",
-    "Queue backlog",
-    "Objects keep waiting for a worker. The Sync period dashboard shows why.",
-  ],
-  TargetDown: ["red", "Target down", "The sidecar can't scrape it. To see why, run: stalewatch lag"],
-  CollectorFailing: ["orange", "Old values", "A Stalewatch collector keeps failing, so problems may be missing here."],
+  ApiServerUnreachable: ["Unreachable", "The sidecar gets no response, or only errors. Check it and etcd."],
+  ApiServerStale: ["Serves old data", "Its watch cache is lagging or doesn't match etcd. Run: stalewatch lag"],
+  LeaderMissing: ["No leader", "No replica holds its Lease, so its controllers are idle. Check its pods."],
+  ControllerDown: ["Unavailable", "Every replica is down, keeps crashing or isn't the leader. Check its pods."],
+  Down: ["Sidecar down", "The sidecar's metrics and findings are missing. Check its pod."],
+  WatchStalled: WAS_STALLED,
+  CacheStalled: WAS_STALLED,
+  CacheNeverSynced: WAS_STALLED,
+  WatchLagging: WAS_LAGGING,
+  CacheLagging: WAS_LAGGING,
+  WriteLoop: ["Write loop", "Its own writes keep triggering it. Its log names the object."],
+  ControllerNotAnswering: ["Not responding", "Objects are waiting for it. To see why, run: stalewatch controllers"],
+  WatchFailing: ["Watches failing", "Its lists or watches keep failing. Check its permissions and its log."],
+  EventsLost: ["Events lost", "A relist found changes that its watch never delivered. Check any proxy."],
+  StaleSkips: ["Skipping", "Its cache keeps missing its own writes. Run: stalewatch lag"],
+  StaleReads: ["Slow reads", "Its reads keep waiting for a stale cache. Run: stalewatch lag"],
+  ControllerStopped: ["Stopped", "No reconciles finish. Save its log, then restart the process."],
+  WorkerHung: ["Reconcile stuck", "A reconcile hasn't returned. Save its log, then restart it."],
+  ReconcileErrors: ["Failing", "Many reconciles return an error. Find the error in its log."],
+  QueueNotDraining: ["Queue backlog", "Objects keep waiting for a worker. Run: stalewatch tune"],
+  TargetDown: ["Target down", "The sidecar can't scrape this target. To see why, run: stalewatch lag"],
+  CollectorFailing: ["Old values", "Problems may be missing. Search the logs for Collector failed."],
 };
 
-/** The rows that no alert stands for. */
-const REMARKS: Readonly<Record<string, Wording>> = {
-  gone: ["orange", "Gone", "Its metrics have stopped. If you didn't remove it, check its pods."],
-  "no rules": [
-    "orange",
-    "Rules not loaded",
-    "This table needs the alert rules from the same release. Load the output of: stalewatch rules",
-  ],
-  "no metrics": [
-    "blue",
-    "No metrics",
-    "Prometheus has no metrics from a controller or the sidecar. Check the data source and the filters.",
-  ],
-  unmeasured: [
-    "orange",
-    "Not measured",
-    "The sidecar can't tell if its caches are fresh. To see why, run: stalewatch lag",
-  ],
-  unobserved: ["blue", "Lag unknown", "It doesn't export the state of its caches. To measure them, add the sidecar."],
+export const ALERT_NAMES: readonly string[] = Object.keys(ALERTS);
+
+/** What only the metrics say. Each has one severity. */
+const OBSERVED: Readonly<Record<string, readonly [Severity, ...Wording]>> = {
+  leading: ["ok", "OK", ""],
+  running: ["ok", "OK", ""],
+  gone: ["info", "Gone", "Its metrics have stopped. Unless you removed it, check its pods."],
+  unmeasured: ["info", "Not measured", "The state of its caches is unknown. To see why, run: stalewatch lag"],
+  interrupted: ["pending", "Interrupted", "It was working minutes ago. This may be a rollout or a failover."],
+  unscraped: ["warning", "Never scraped", "Prometheus can't reach it. See the error on its Targets page."],
+  lagging: ["warning", "Cache lagging", "Changes arrive late. Check its CPU, its network and the API server."],
+  stalled: ["critical", "Cache stalled", "Its watch is dead, so it acts on stale objects. Restart the process."],
+  crashing: ["critical", "Crash loop", "No replica stays up. Run kubectl logs --previous to see why."],
+  down: ["critical", "Down", "Prometheus can't scrape any of its replicas. Check its pods."],
 };
 
-const STATES: Readonly<Record<string, Wording>> = {
-  stalled: ["red", "Stalled", "Its watch is dead, so it's acting on stale objects. Restart the process."],
-  rewind: ["red", "Rewound", "The cache may contain changes that an etcd restore removed. Restart the process."],
-  never_synced: ["red", "Not synced", "Its first list never finished. Check its permissions and its log."],
-  lagging: ["red", "Lagging", "Changes arrive late. Check the process's CPU and network, and the API server."],
+/** The Status column, by the severity and the problem. The user decides on an alert's severity. */
+export const STATUS_WORDS: Verdicts = Object.fromEntries([
+  ...Object.entries(OBSERVED).map(
+    ([problem, [severity, text]]) => [`${severity}:${problem}`, { color: COLORS[severity], text }] as const,
+  ),
+  ...(["pending", "warning", "critical"] as const).flatMap((severity) =>
+    Object.entries(ALERTS).map(
+      ([problem, [text]]) => [`${severity}:${problem}`, { color: COLORS[severity], text }] as const,
+    ),
+  ),
+]);
+
+const NOT_UP = { color: "red", text: "no" } as const;
+
+/** The Up column. */
+export const UP_WORDS: Verdicts = {
+  leading: { color: "text", text: "leader" },
+  running: { color: "text", text: "yes" },
+  crashing: { color: "red", text: "crashes" },
+  interrupted: { color: "yellow", text: "paused" },
+  LeaderMissing: { color: "red", text: "standby" },
+  down: NOT_UP,
+  unscraped: NOT_UP,
+  gone: { color: "text", text: "no" },
 };
 
-const PROBLEMS: readonly (readonly [string, Wording])[] = [
-  ...Object.entries(ALERTS).map(([name, wording]) => [`Stalewatch${name}`, wording] as const),
-  ...Object.entries(REMARKS),
+/** Grafana makes a row taller for a long label, but not for the words that replace it. So each key is padded to the length of a text. */
+export const FILLER: string = " pad".repeat(15);
+/** The advice for a stale cache's reason is longer than the other texts. */
+export const REASON_FILLER: string = " pad".repeat(7);
+
+const WHY: readonly (readonly [key: string, why: string])[] = [
+  ...Object.entries(ALERTS).map(([problem, [, why]]) => [problem, why] as const),
+  ...Object.entries(OBSERVED).map(([problem, [, , why]]) => [problem, why] as const),
+  ["rewind", "It may contain changes that an etcd restore removed. Restart the process."],
+  ["never_synced", "Its first list never finished. Check its permissions and its log."],
+  ...STALE_REASONS.map((reason) => [reason, adviceFor(reason)] as const),
 ];
 
-function wordsOf(wordings: readonly (readonly [string, Wording])[]): ProblemWords {
-  return Object.fromEntries(wordings.map(([key, [color, text]]) => [key, { color, text }]));
-}
-
-/** The Problem column, by the `alertname` label. */
-export const PROBLEM_WORDS: ProblemWords = wordsOf(PROBLEMS);
+/** The explanations, by a pattern for the `why` label. Its group is the affected cache or controller. The last is for an unknown reason. */
+export const EXPLANATIONS: Readonly<Record<string, string>> = Object.fromEntries([
+  ...WHY.filter(([, why]) => why !== "").map(([key, why]) => [`${key}[|](.*)[|].*`, `$1${why}`] as const),
+  ["(.*)[|](.*)[|]( pad)+", "$2$1"],
+]);
 
 /** By the `state` label of a cache. */
-export const STATE_WORDS: ProblemWords = wordsOf(Object.entries(STATES));
-
-/** The Why column, by the `message` label. */
-export const EXPLANATIONS: ProblemWords = Object.fromEntries(
-  [
-    ...[...PROBLEMS, ...Object.entries(STATES)].map(([key, [, , why]]) => [key, why] as const),
-    ["recovered", "This is no longer being reported. Either the cache has recovered, or its state is unknown."],
-    ...STALE_REASONS.map((reason) => [`reason ${reason}`, `${reason}: ${adviceFor(reason)}`] as const),
-  ].map(([message, text]) => [message, { color: "text", text }]),
-);
+export const STATE_WORDS: Verdicts = {
+  stalled: { color: "red", text: "Stalled" },
+  rewind: { color: "red", text: "Rewound" },
+  never_synced: { color: "red", text: "Not synced" },
+  lagging: { color: "orange", text: "Lagging" },
+};

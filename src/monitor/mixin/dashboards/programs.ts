@@ -20,17 +20,19 @@ export function withProgram(expr: string, unnamed: string = WITH_QUEUES): string
 /** The processes with work queues, except the sidecar. It matches by instance, because a scrape job may cover other programs too. */
 const WITH_QUEUES = `workqueue_adds_total{${PROCESS}} unless on (cluster, job, instance) ${SIDECAR}`;
 
-/** In k3s, the process of the API server also runs the controllers of Kubernetes. */
-const API_SERVERS = `workqueue_adds_total{${CLUSTER}, name="autoregister"} unless ignoring (name) workqueue_adds_total{${CLUSTER}, name="deployment"}`;
-
-/** Omits the sidecar and the API server. */
-export function exceptForeign(series: string): string {
-  return `${series} unless on (cluster, job, instance) (${SIDECAR} or ${API_SERVERS})`;
+/** Omits the sidecar and the API server. In k3s, the API server's process also runs the Kubernetes controllers, so it stays. */
+export function exceptForeign(series: string, select: (selector: string) => string = String): string {
+  const queue = (name: string): string => select(`workqueue_adds_total{${CLUSTER}, name="${name}"}`);
+  const apiServers = `${queue("autoregister")} unless ignoring (name) ${queue("deployment")}`;
+  return `${series} unless on (cluster, job, instance) (${select(SIDECAR)} or ${apiServers})`;
 }
 
-/** The processes for a first screen. The kubelet and the scheduler queue only their certificates and logs. */
+/** The only queues of the kubelet and the scheduler, which are for their certificates and logs. */
+export const CERTIFICATE_QUEUES = "(Dynamic(CA|Client|Serving)|RequestHeaderAuth|kubelet_).+";
+
+/** The processes for a first screen. */
 export const WITH_CONTROLLERS: string = exceptForeign(
-  `workqueue_adds_total{${PROCESS}, name!~"(Dynamic(CA|Client|Serving)|RequestHeaderAuth|kubelet_).+"}`,
+  `workqueue_adds_total{${PROCESS}, name!~"${CERTIFICATE_QUEUES}"}`,
 );
 
 export function exceptStandbys(series: string): string {

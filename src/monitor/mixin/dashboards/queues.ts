@@ -1,5 +1,5 @@
 import { queueAsController } from "../definitions.ts";
-import { CLUSTER, CONTROLLER, type PanelSpec, PER_MINUTE, SIDECAR } from "./panels.ts";
+import { CLUSTER, CONTROLLER, type PanelSpec, PER_MINUTE, PROCESS, SIDECAR } from "./panels.ts";
 import {
   durationGraph,
   exceptStandbys,
@@ -17,11 +17,13 @@ export const BACKLOG = 20;
 
 /** Selects work queues by their name: those of kube-controller-manager and old controller-runtime have no label `controller`. */
 export const QUEUE: string = `${CLUSTER}, name=~"$controller"`;
+/** Only those of the selected processes. */
+export const SELECTED_QUEUE: string = `${PROCESS}, name=~"$controller"`;
 
 const DEPTHS = queueAsController(exceptStandbys(peakOf(`workqueue_depth{${QUEUE}}`)));
 const BY_PRIORITY = `label_replace(label_replace(${DEPTHS}, "priority", "changes", "priority", "0"), "priority", "resyncs", "priority", "-100")`;
 
-const WAIT = "workqueue_queue_duration_seconds";
+export const WAIT = "workqueue_queue_duration_seconds";
 
 /** The buckets of work queues are tenfold, so a quantile would show waits of 2 s as 5 s or 10 s. */
 const WAITS = labeled("line", {
@@ -42,7 +44,7 @@ export const queuePanels: readonly PanelSpec[] = [
     unit: "short",
     width: 12,
     noValue: "No controller exports workqueue_depth",
-    queries: [{ expr: totalOf(BY_PRIORITY, "controller, priority") }],
+    queries: [{ legend: "{{controller}} queue, {{priority}}", expr: totalOf(BY_PRIORITY, "controller, priority") }],
   },
   {
     type: "graph",
@@ -52,11 +54,11 @@ export const queuePanels: readonly PanelSpec[] = [
     unit: "s",
     width: 12,
     noValue: "Nothing has been dequeued, or no controller exports work queue metrics",
-    queries: [{ expr: highestOf(WAITS, "name, line") }],
+    queries: [{ legend: "{{name}} queue, {{line}}", expr: highestOf(WAITS, "name, line") }],
   },
   {
     type: "graph",
-    title: "Reconciles by result",
+    title: "Results by controller",
     description:
       "Errors are retried with backoff. Skipped reconciles count as requeue_after in TypeScript, and as success or requeue in Go.",
     unit: PER_MINUTE,

@@ -15,13 +15,16 @@ export const requeues: PanelSpec = {
   quietUpTo: 0,
   noValue: "Needs a controller that exports requeues_total",
   queries: [
-    eachMinute(
-      worstLines({
-        series: rateOf("requeues_total", CONTROLLER, "outcome"),
-        by: "interval, controller",
-        replicas: "sum",
-      }),
-    ),
+    {
+      ...eachMinute(
+        worstLines({
+          series: rateOf("requeues_total", CONTROLLER, "outcome"),
+          by: "interval, controller",
+          replicas: "sum",
+        }),
+      ),
+      legend: "{{interval}} interval, {{controller}}",
+    },
   ],
 };
 

@@ -1,4 +1,5 @@
 import { SKIPPING_CONTROLLERS } from "../../targets/index.ts";
+import { jobAsName } from "../definitions.ts";
 import { withLabel } from "../promql.ts";
 import { CLUSTER, CONTROLLER, type PanelQuery, type PanelSpec, PER_MINUTE, PROCESS } from "./panels.ts";
 import { rateOf } from "./programs.ts";
@@ -15,10 +16,18 @@ function ofKubernetes([queue, counter]: readonly [string, string]): PanelQuery {
   const others = `workqueue_adds_total{${CLUSTER}, name="${queue}", name!~"$controller"}`;
   const rates = `${withLabel("controller", queue, rateOf(counter, PROCESS))} unless on (cluster, job) ${others}`;
   return {
-    expr: `60 * max by (cluster, job, controller, resource) (${rates})`,
-    legend: "{{controller}} {{resource}} {{job}}",
+    expr: `60 * max by (cluster, namespace, program, controller, resource) (${jobAsName(rates)})`,
+    legend: "{{resource}} cache of {{controller}}",
   };
 }
+
+/** The skips per second that the libraries and kube-controller-manager count, by controller and resource. */
+export const SKIPS_OF_PROCESSES: string = [
+  rateOf(OF_LIBRARY, CONTROLLER),
+  ...Object.entries(SKIPPING_CONTROLLERS).map(([queue, counter]) =>
+    withLabel("controller", queue, rateOf(counter, PROCESS)),
+  ),
+].join(" or ");
 
 const OF_TARGET = "cluster, target, controller, resource";
 const RELAYED = worstOf(rateOf("stalewatch_target_stale_sync_skips_total", CLUSTER), OF_TARGET);
@@ -54,14 +63,19 @@ export const skippedReconciles: PanelSpec = {
           scores: staleFirst(highestEver(SKIPS)),
         }),
       ),
+      legend: "{{resource}} cache",
       exemplars: true,
     },
-    eachMinute(
-      worstLines({ series: rateOf(OF_CLUSTER_API, CONTROLLER), by: "controller, cached_kind", replicas: "sum" }),
-    ),
+    {
+      ...eachMinute(
+        worstLines({ series: rateOf(OF_CLUSTER_API, CONTROLLER), by: "controller, cached_kind", replicas: "sum" }),
+      ),
+      legend: "{{cached_kind}} cache of {{controller}}",
+    },
     ...Object.entries(SKIPPING_CONTROLLERS).map(ofKubernetes),
     {
       expr: `60 * max by (${OF_TARGET}) (${RELAYED}) unless on (cluster, controller) group by (cluster, controller) (${SCRAPED})`,
+      legend: "{{resource}} cache of {{controller}}",
       isBounded: true,
     },
   ],

@@ -46,7 +46,7 @@ function recentMax(gauge: string): string {
 }
 
 /** A missing write is as old as the lag only just before it arrives, which a scrape rarely sees. So its whole delay counts too. */
-const OWN_LAG = `${LATE} > ${recentMax(MISSING)} or ${recentMax(MISSING)}`;
+export const OWN_LAG: string = `${LATE} > ${recentMax(MISSING)} or ${recentMax(MISSING)}`;
 
 /** Gives each stale cache its lag, or -1 if none is known, as after a restore of etcd or before the first write. */
 function withLag(states: string, lags: string): string {
@@ -110,7 +110,11 @@ export const lag: PanelSpec = {
   noValue: "Needs the sidecar, or a write by a controller that uses Stalewatch",
   queries: [
     { ...OWN_LAGS, expr: `${OWN_LAGS.expr} / 60` },
-    { name: "measured", expr: `max by (cluster, target) (${withSidecarNamed(MEASURED_LAGS)}) / 60`, isBounded: true },
+    {
+      name: "measured lag",
+      expr: `max by (cluster, target) (${withSidecarNamed(MEASURED_LAGS)}) / 60`,
+      isBounded: true,
+    },
   ],
 };
 
@@ -125,7 +129,7 @@ const WITH_VERSIONS = exceptForeign(`(${VERSION_METRICS.map((name) => `${name}{$
 function slowestVersions(metric: string, rank: (scores: string) => string): PanelQuery {
   const version = `${metric}{${PROCESS}}`;
   const lowest = `min_over_time(${version}[$__rate_interval])`;
-  return eachMinute(
+  const lines = eachMinute(
     worstLines({
       series: `deriv(${version}[$__rate_interval]) and ${lowest} > 0`,
       by: "resource",
@@ -134,6 +138,8 @@ function slowestVersions(metric: string, rank: (scores: string) => string): Pane
       processes: `${metric}{${CLUSTER}}`,
     }),
   );
+  // The slope of a frozen version has rounding errors, such as -1e-12.
+  return { ...lines, legend: "{{resource}} cache", expr: `round(${lines.expr}, 0.001)` };
 }
 
 const STALLED = `stalewatch_cache_state{${CLUSTER}, state="stalled"} == 1`;
@@ -147,7 +153,10 @@ export const cacheVersions: PanelSpec = {
   legendOrder: "lowest",
   noValue: "Needs a controller that exports store_resource_version",
   queries: [
-    { name: "stalled", expr: `0 * max by (cluster, target, resource) (${withSidecarNamed(STALLED)})` },
+    {
+      legend: "{{resource}} cache, stalled",
+      expr: `0 * max by (cluster, target, resource) (${withSidecarNamed(STALLED)})`,
+    },
     slowestVersions("store_resource_version", staleFirst),
     // The libraries export both names. The API server has caches of its own, which no controller reads.
     slowestVersions(
@@ -166,7 +175,7 @@ export const versionsBehind: PanelSpec = needsSidecar({
   description:
     "Peaks are normal, but a cache that never returns to 0 is either stale or only watching a subset of the objects.",
   unit: "short",
-  queries: [{ expr: `clamp_min(${highestOf(BEHIND, "resource", WITH_VERSIONS)}, 0)` }],
+  queries: [{ legend: "{{resource}} cache", expr: `clamp_min(${highestOf(BEHIND, "resource", WITH_VERSIONS)}, 0)` }],
 });
 
 /** Only ratios of these are shown, so a second scrape changes nothing. */
@@ -202,11 +211,16 @@ export const waitForCache: PanelSpec = {
   noValue: "No controller exports wait times",
   queries: [
     {
+      legend: "{{resource}} cache of {{controller}}",
       name: "p99",
       expr: highestOf(quantileOf(0.99, "stale_sync_wait_seconds", CONTROLLER), "controller, resource"),
       exemplars: true,
     },
-    { name: "running", expr: highestOf(peakOf(`${LONGEST_WAIT}{${CONTROLLER}}`), "controller, resource") },
+    {
+      legend: "{{resource}} cache of {{controller}}",
+      name: "still waiting",
+      expr: highestOf(peakOf(`${LONGEST_WAIT}{${CONTROLLER}}`), "controller, resource"),
+    },
     { name: "lag at most", expr: `max by (cluster, target) (${withSidecarNamed(UPPER_BOUND)})` },
     ...Object.entries(WAITS_OF_READS).map(([name, waits]) => ({ name, expr: highestOf(waits, "") })),
   ],

@@ -138,6 +138,7 @@ export const syncPeriodDashboard: DashboardSpec = {
   title: "Sync period",
   question: "How long does a change wait, where does the workers' time go, and what should --sync-period be?",
   variables: controllerVariables,
+  filtersPods: true,
   firstScreen: [waitForWorker, { ...workByCause, queries: workByCause.queries.map(withNamespace) }, controllers],
   rows: {
     "Is the queue draining?": [

@@ -14,52 +14,111 @@ function clusterColumn({ width = 24, columns = [] }: PanelSpec): ColumnSpec {
 /** A mean is NaN if nothing was observed. */
 const NO_OBSERVATIONS = { type: "special", options: { match: "nan", result: { text: "none" } } };
 
-export function tablePanel(spec: PanelSpec, settings: MixinSettings): TableBuilder {
-  const { width = 24, height = 8, queries, sortBy = {} } = spec;
-  const labels = [...new Set(queries.flatMap(groupingLabels))];
-  const columns = [clusterColumn(spec), ...(spec.columns ?? [])];
-  const builder = new TableBuilder()
-    .span(width)
-    .height(height)
-    .cellHeight(spec.hasTallRows ? common.TableCellHeight.Lg : common.TableCellHeight.Sm)
-    .withTransformation({ id: "merge", options: {} })
-    .sortBy(
-      Object.entries(sortBy).map(([heading, order]) => {
-        return new common.TableSortByFieldStateBuilder().displayName(heading).desc(order === "descending");
-      }),
-    );
-  const excludeByName: Record<string, boolean> = { Time: true };
-  const indexByName: Record<string, number> = {};
-  const renameByName: Record<string, string> = {};
-  for (const [index, column] of columns.entries()) {
-    const { heading, label } = column;
-    let fields = label ? [renameLabels(label, settings)] : valueFields(queries, heading);
-    if (queries.filter(({ name }) => name === heading).length > 1) {
-      const reduce = { reducer: "max", include: fields };
-      const options = { mode: "reduceRow", reduce, alias: heading, timeSeries: false };
-      builder.withTransformation({ id: "calculateField", options });
-      for (const field of fields) excludeByName[field] = true;
-      fields = [heading];
-    }
-    for (const field of fields) {
-      indexByName[field] = index;
-      renameByName[field] = heading;
-    }
-    builder.overrideByName(heading, propertiesOf(column, spec, settings));
+/** The names of the queries that fill one field together, which gets their highest value. */
+function sharedNames({ queries }: PanelSpec): readonly string[] {
+  const groups = Map.groupBy(queries, ({ name = "" }) => name);
+  return [...groups].flatMap(([name, group]) => (name !== "" && group.length > 1 ? [name] : []));
+}
+
+function mergedRows(spec: PanelSpec): grafana.DataTransformerConfig[] {
+  const highest = sharedNames(spec).map((alias) => {
+    const reduce = { reducer: "max", include: valueFields(spec.queries, alias) };
+    return { id: "calculateField", options: { mode: "reduceRow", reduce, alias, timeSeries: false } };
+  });
+  return [{ id: "merge", options: {} }, ...highest];
+}
+
+/** The fields with a column's values after `mergedRows`. */
+function fieldsOf({ heading, label }: ColumnSpec, spec: PanelSpec, settings: MixinSettings): readonly string[] {
+  if (label) return [renameLabels(label, settings)];
+  return sharedNames(spec).includes(heading) ? [heading] : valueFields(spec.queries, heading);
+}
+
+export interface RankedRows {
+  readonly steps: readonly grafana.DataTransformerConfig[];
+  readonly rankField: string;
+  /** Returns what a field is called after the steps. */
+  readonly nameAfter: (field: string) => string;
+}
+
+/** Returns the transformations that turn the results of a table's queries into its rows. See `Ranking`. */
+export function rankedRows(spec: PanelSpec, settings: MixinSettings): RankedRows {
+  if (!spec.ranking) return { steps: mergedRows(spec), rankField: "", nameAfter: (field) => field };
+  const { key, rank, name, ofHighest, linkDefaults } = spec.ranking;
+  const reducers = new Map<string, string>([[rank, "max"]]);
+  for (const column of spec.columns ?? []) {
+    for (const field of fieldsOf(column, spec, settings)) reducers.set(field, column.label ? "firstNotNull" : "max");
   }
-  const hidden = [
-    ...labels
+  for (const label of Object.keys(linkDefaults)) reducers.set(label, "firstNotNull");
+  for (const label of ofHighest) reducers.set(label, "first");
+  const fields = Object.fromEntries([
+    ...Array.from(reducers, ([field, reducer]) => [field, { operation: "aggregate", aggregations: [reducer] }]),
+    ...[renameLabels("cluster", settings), key].map((field) => [field, { operation: "groupby", aggregations: [] }]),
+  ]) as Record<string, { operation: string; aggregations: string[] }>;
+  const nameAfter = (field: string): string => {
+    const [reducer] = fields[field]?.aggregations ?? [];
+    return reducer ? `${field} (${reducer})` : field;
+  };
+  const filters = [rank, name].map((field) => ({ fieldName: nameAfter(field), config: { id: "isNull", options: {} } }));
+  const steps = [
+    ...mergedRows(spec),
+    // Grafana sorts by one field at a time, and keeps the order of equal rows.
+    { id: "sortBy", options: { sort: [{ field: key }] } },
+    { id: "sortBy", options: { sort: [{ field: rank, desc: true }] } },
+    { id: "groupBy", options: { fields } },
+    { id: "filterByValue", options: { type: "exclude", match: "any", filters } },
+  ];
+  return { steps, rankField: nameAfter(rank), nameAfter };
+}
+
+/** The labels and values that have no column. */
+function hiddenFields(spec: PanelSpec, columns: readonly ColumnSpec[], settings: MixinSettings): readonly string[] {
+  const { queries, ranking } = spec;
+  if (ranking) return [ranking.key, ranking.rank, ...Object.keys(ranking.linkDefaults)];
+  return [
+    ...[...new Set(queries.flatMap(groupingLabels))]
       .filter((name) => !columns.some(({ label }) => label === name))
       .map((name) => renameLabels(name, settings)),
     ...[...new Set(queries.map(({ name }) => name))]
       .filter((name) => !columns.some(({ heading, label }) => heading === name && !label))
       .flatMap((name) => valueFields(queries, name)),
   ];
-  for (const field of hidden) {
+}
+
+export function tablePanel(spec: PanelSpec, settings: MixinSettings): TableBuilder {
+  const { width = 24, height = 8, queries, sortBy = {}, ranking } = spec;
+  const columns = [clusterColumn(spec), ...(spec.columns ?? [])];
+  const { steps, nameAfter } = rankedRows(spec, settings);
+  const builder = new TableBuilder()
+    .span(width)
+    .height(height)
+    .cellHeight(spec.hasTallRows ? common.TableCellHeight.Lg : common.TableCellHeight.Sm)
+    .transformations([...steps])
+    .sortBy(
+      Object.entries(sortBy).map(([heading, order]) => {
+        return new common.TableSortByFieldStateBuilder().displayName(heading).desc(order === "descending");
+      }),
+    );
+  const excluded = ["Time", ...sharedNames(spec).flatMap((name) => valueFields(queries, name))];
+  const excludeByName = Object.fromEntries(excluded.map((field) => [field, true]));
+  const indexByName: Record<string, number> = {};
+  const renameByName: Record<string, string> = {};
+  for (const [index, column] of columns.entries()) {
+    for (const field of fieldsOf(column, spec, settings).map(nameAfter)) {
+      indexByName[field] = index;
+      renameByName[field] = column.heading;
+    }
+    builder.overrideByName(column.heading, propertiesOf(column, spec, settings));
+  }
+  for (const field of hiddenFields(spec, columns, settings)) {
+    if (nameAfter(field) !== field) renameByName[nameAfter(field)] = field;
+    const text = ranking?.linkDefaults[field];
+    const mappings = [{ type: "special", options: { match: "null", result: { text } } }];
     // Grafana 12.2 has replaced the first option with the second.
     builder.overrideByName(field, [
       { id: "custom.hidden", value: true },
       { id: "custom.hideFrom.viz", value: true },
+      ...(text === undefined ? [] : [{ id: "mappings", value: mappings }]),
     ]);
   }
   return builder.withTransformation({ id: "organize", options: { excludeByName, indexByName, renameByName } });
@@ -104,12 +163,13 @@ function propertiesOf(
 }
 
 function mappingsOf(
-  { heading, label, verdicts }: ColumnSpec,
+  { heading, label, verdicts, patterns = {} }: ColumnSpec,
   queries: readonly PanelQuery[],
 ): readonly object[] | undefined {
   const canBeNaN = !label && queries.some(({ name, expr }) => name === heading && /histogram_quantile|\//.test(expr));
   const mappings = [
     ...(verdicts ? [{ type: "value", options: verdicts }] : []),
+    ...Object.entries(patterns).map(([pattern, text]) => ({ type: "regex", options: { pattern, result: { text } } })),
     ...(canBeNaN ? [NO_OBSERVATIONS] : []),
   ];
   return mappings.length > 0 ? mappings : undefined;
@@ -118,7 +178,8 @@ function mappingsOf(
 function linksOf(link: Link, settings: MixinSettings): readonly { title: string; url: string; targetBlank?: true }[] {
   const cell = (label: string): string => `\${__data.fields.${renameLabels(label, settings)}:percentencode}`;
   if ("dashboard" in link) {
-    const kept = ["${__url_time_range}", "${datasource:queryparam}", "${cluster:queryparam}"];
+    const kept = ["${__url_time_range}", "${datasource:queryparam}"];
+    if (!("cluster" in link.variables)) kept.push("${cluster:queryparam}");
     const variables = Object.entries(link.variables).map(([name, label]) => `var-${name}=${cell(label)}`);
     return [{ title: link.title, url: `/d/stalewatch-${link.dashboard}?${[...kept, ...variables].join("&")}` }];
   }

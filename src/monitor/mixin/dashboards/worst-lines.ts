@@ -1,4 +1,4 @@
-// The graphs of a first screen, which must stay cheap and readable in a fleet. Prometheus chooses ten lines and looks up the names of
+// The graphs that must stay cheap and readable in a fleet. Prometheus chooses ten lines and looks up the names of
 // programs once for the whole time range, because `@ end()` makes both the same at every step.
 import { INSTANCE, JOB, jobAsName, PROGRAM, PROGRAM_INFO, withExportedName } from "../definitions.ts";
 import { CLUSTER, MAX_LINES, type PanelQuery, SIDECAR } from "./panels.ts";

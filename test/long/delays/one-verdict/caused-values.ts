@@ -48,7 +48,7 @@ const FREEZE = "the watch has delivered nothing that is younger than three minut
 
 const NO_METRONOME = "the sidecar has little to do, unlike the metronome";
 /** A requeue keeps the priority of the first list. */
-const QUEUED_OBJECTS = [value("quiet", /^beat (resyncs )?metronome/, [5, 7], QUEUED)];
+const QUEUED_OBJECTS = [value("quiet", /^metronome: beat( queue)?(, resyncs)?$/, [5, 7], QUEUED)];
 const FINDINGS = [
   value("quiet", /^Critical Stuck kube-system Lease kube-scheduler .*For$/, [135, 170], "it has expired after 15 s"),
   value("healthy", /^Warning Failed shop Job migrate .*For$/, [125, 155], "it has failed at the start of the phase"),
@@ -75,51 +75,63 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
   },
   Controllers: {
     "Skipped reconciles": [
-      value("late", /^jobs machines/, SKIPS_OF_MACHINES, "1 to 11 Machines wait for their Jobs"),
-      value("late", /^job pods kube-controller-manager/, [1.2, 300], "the Job controller waits for its pods"),
-      value("late", /^jobs fleet/, [1.2, 30], "each of 1 to 7 new Jobs is followed by a skip, and a resync adds some"),
-      value("quiet", /^jobs machines/, [0, 0], "nothing is written"),
-      value("quiet", /^jobs fleet/, [0, 0], "nothing is written"),
+      value("late", /^machines: jobs cache/, SKIPS_OF_MACHINES, "1 to 11 Machines wait for their Jobs"),
+      value("late", /^kube-controller-manager: pods cache of job/, [1.2, 300], "the Job controller waits for its pods"),
+      value(
+        "late",
+        /^fleet: jobs cache/,
+        [1.2, 30],
+        "each of 1 to 7 new Jobs is followed by a skip, and a resync adds some",
+      ),
+      value("quiet", /^machines: jobs cache/, [0, 0], "nothing is written"),
+      value("quiet", /^fleet: jobs cache/, [0, 0], "nothing is written"),
     ],
-    "Progress of cache versions": [value("frozen", /^jobs reports/, [0, 0], FREEZE)],
+    "Progress of cache versions": [value("frozen", /^reports: jobs cache/, [0, 0], FREEZE)],
     "Versions behind the head": [
-      value("frozen", /^jobs reports/, [20, 2_000], FREEZE),
+      value("frozen", /^reports: jobs cache/, [20, 2_000], FREEZE),
       // The graph has room for ten lines, and which of those at 0 it shows is arbitrary.
-      value("quiet", /^(jobs|machines|configmaps)\b/, [0, 0], "none of these objects changes"),
+      value("quiet", /: (jobs |machines |configmaps )?cache$/, [0, 0], "none of these objects changes"),
     ],
-    "Requeues by interval": [value("quiet", /^Beat beat metronome$/, ONE_PER_SECOND, BEATS)],
+    "Requeues by interval": [value("quiet", /^metronome: Beat interval, beat$/, ONE_PER_SECOND, BEATS)],
     "Requeue lateness": [
-      value("quiet", /^beat Beat p99 metronome$/, [6, 10], QUEUE_TIME),
-      value("quiet", /^beat Beat p50 metronome$/, [5, 10], QUEUE_TIME),
-      value("healthy", /^fleet DriftCheck p50$/, [0, 0.5], "its worker is idle"),
+      value("quiet", /^metronome: beat, Beat, p99$/, [6, 10], QUEUE_TIME),
+      value("quiet", /^metronome: beat, Beat, p50$/, [5, 10], QUEUE_TIME),
+      value("healthy", /^fleet: DriftCheck, p50$/, [0, 0.5], "its worker is idle"),
     ],
     "Are the controllers responding?": [value("late", /^job .*Response time$/, [2, 5], JOB_CONTROLLER)],
-    Problems: [
-      value("frozen", /^Cache \w+ \w+ reports jobs /, [120, 720], "the watch is frozen, after 8 late minutes"),
-      value("quiet", /^No leader \w+ \S*kube-scheduler /, [0, 170], "its Lease has expired after 15 s"),
-      value("no sidecar", /^Sidecar down /, [0, 300], "the sidecar stopped over three minutes ago"),
+    Programs: [value("quiet", undefined, [5, 20], "five programs are scraped, and the sidecar knows a few more")],
+    "With a problem": [value("frozen", undefined, [2, 10], "two caches are frozen")],
+    stale_sync_skips_total: [value("late", undefined, [SKIPS_OF_MACHINES[0], 600], "Machines wait for their Jobs")],
+    store_resource_version: [value("frozen", undefined, [0, 0], FREEZE)],
+    requeues_total: [value("quiet", undefined, [ONE_PER_SECOND[0], 120], BEATS)],
+    "Programs, worst first": [
+      value("frozen", /^reports Cache \w+ jobs: .*Lag$/, [120, 230], FREEZE),
+      value("quiet", /^metronome .*Wait$/, [1, 10], QUEUE_TIME),
     ],
+    "Queue wait": [value("quiet", /^metronome$/, [1, 10], QUEUE_TIME)],
+    Errors: [value("quiet", /: error$/, [0, 0], "no reconcile fails")],
+    "Reconciles by result": [value("quiet", /^requeue_after$/, [ONE_PER_SECOND[0], 120], BEATS)],
     "All stale caches": [
       value("frozen", /^\w+ reports jobs /, [120, 230], FREEZE),
       value("frozen", /^\w+ fleet jobs /, [120, 230], FREEZE),
     ],
     "Lag, at least": [
-      value("late", /^measured reports$/, [15 / 60, LONGEST_LAG_SECONDS / 60], DELAY),
-      value("frozen", /^measured reports$/, [120 / 60, 230 / 60], FREEZE),
-      value("frozen", /^measured gold-reports$/, [0, 2 / 60], "the twin is not delayed"),
+      value("late", /^reports: measured lag$/, [15 / 60, LONGEST_LAG_SECONDS / 60], DELAY),
+      value("frozen", /^reports: measured lag$/, [120 / 60, 230 / 60], FREEZE),
+      value("frozen", /^gold-reports: measured lag$/, [0, 2 / 60], "the twin is not delayed"),
     ],
     "Wait for a stale cache": [
-      value("reports waited", /^slow reads reports$/, [30, LONGEST_LAG_SECONDS], DELAY),
-      value("machines waited", /^machine jobs p99 machines$/, [30, 120], DELAY),
-      value("fleet waited", /^fleet jobs p99$/, [30, 120], DELAY),
+      value("reports waited", /^reports: slow reads$/, [30, LONGEST_LAG_SECONDS], DELAY),
+      value("machines waited", /^machines: jobs cache of machine, p99$/, [30, 120], DELAY),
+      value("fleet waited", /^fleet: jobs cache, p99$/, [30, 120], DELAY),
     ],
     "Failed watches and requests": [
-      value("cut", /^jobs watch machines$/, [0.6, 3], "one watch was cut"),
-      value("quiet", /^409 metronome$/, ONE_PER_SECOND, "each beat has one conflict"),
+      value("cut", /^machines: jobs cache, failed watches$/, [0.6, 3], "one watch was cut"),
+      value("quiet", /^metronome: status 409$/, ONE_PER_SECOND, "each beat has one conflict"),
     ],
     "Request and event loop latency": [
-      value("quiet", /^mean metronome$/, [0.25, 0.6], "each response is 300 ms late"),
-      value("no twin", /^event loop metronome$/, [0.9, 3.5], "it is halted for 3 s, and sampled every 2 s"),
+      value("quiet", /^metronome: mean$/, [0.25, 0.6], "each response is 300 ms late"),
+      value("no twin", /^metronome: event loop$/, [0.9, 3.5], "it is halted for 3 s, and sampled every 2 s"),
     ],
     Intervals: [
       value("invoiced", /^cronjob schedule Runs are late by$/, [20, 30], LATE_INVOICES),
@@ -135,11 +147,11 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
       value("healthy", /^fleet fleet ActiveJobRequeue Mean requested$/, [59.9, 60.1], "the interval is 60 s"),
     ],
     "Queued objects": QUEUED_OBJECTS,
-    "Time in the queue": [value("quiet", /^beat mean metronome$/, [1, 10], QUEUE_TIME)],
-    "Reconciles by result": [value("quiet", /^beat requeue_after metronome$/, ONE_PER_SECOND, BEATS)],
+    "Time in the queue": [value("quiet", /^metronome: beat queue, mean$/, [1, 10], QUEUE_TIME)],
+    "Results by controller": [value("quiet", /^metronome: beat, requeue_after$/, ONE_PER_SECOND, BEATS)],
     "Reconcile duration": [
-      value("quiet", /^beat p50 metronome$/, [0.9, 1.25], "a beat takes a second"),
-      value("frozen", /^reports in progress$/, [115, 230], "its read waits for the cache"),
+      value("quiet", /^metronome: beat, p50$/, [0.9, 1.25], "a beat takes a second"),
+      value("frozen", /^reports: in progress$/, [115, 230], "its read waits for the cache"),
     ],
     "Queues (sidecar)": [
       value("quiet", /^jobs Queued$/, [0, 1], NO_METRONOME),
@@ -157,26 +169,26 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
       value("healthy", /^fleet fleet Period$/, [120, 120], "its period is two minutes"),
     ],
     "Worker time": [
-      value("quiet", /^in reconciles metronome$/, [0.9, 1.05], "its only worker never rests"),
-      value("quiet", /^in API requests metronome$/, [0.28, 0.58], "each beat waits for the server and 300 ms, once"),
+      value("quiet", /^metronome: in reconciles$/, [0.9, 1.05], "its only worker never rests"),
+      value("quiet", /^metronome: in API requests$/, [0.28, 0.58], "each beat waits for the server and 300 ms, once"),
     ],
     // A line that is 0 is left out, so these match only one line each.
     "Failed requests": [
-      value("quiet", /^(409|429) metronome$/, ONE_PER_SECOND, "each beat has one conflict, and no 429"),
+      value("quiet", /^metronome: (409|429)$/, ONE_PER_SECOND, "each beat has one conflict, and no 429"),
     ],
     "Errors and retries": [
-      value("quiet", /^beat (retries|errors) metronome$/, ONE_PER_SECOND, "each beat is requeued, and none fails"),
+      value("quiet", /^metronome: beat, (retries|errors)$/, ONE_PER_SECOND, "each beat is requeued, and none fails"),
     ],
     "Queued objects": QUEUED_OBJECTS,
     "Work by cause": [
       value("quiet", /^metronome beat (requeue.*|all causes) Busy$/, [0.9, 1.05], "its only worker never rests"),
     ],
-    "Wait for a worker": [value("healthy", /^machine machines$/, [0, 5], "a worker is free")],
-    "Busy workers": [value("quiet", /^beat metronome$/, [0.9, 1.05], "its only worker never rests")],
+    "Wait for a worker": [value("healthy", /^machines: machine$/, [0, 5], "a worker is free")],
+    "Busy workers": [value("quiet", /^metronome: beat$/, [0.9, 1.05], "its only worker never rests")],
     "Share of the sync period": [
-      value("quiet", /^machine resync machines$/, [0, 0.1], "the Machines need little of two minutes"),
+      value("quiet", /^machines: machine, resync$/, [0, 0.1], "the Machines need little of two minutes"),
     ],
-    "Reconcile triggers": [value("quiet", /^beat enqueued metronome$/, ONE_PER_SECOND, BEATS)],
+    "Reconcile triggers": [value("quiet", /^metronome: beat, enqueued$/, ONE_PER_SECOND, BEATS)],
   },
 };
 

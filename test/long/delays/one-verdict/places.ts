@@ -32,7 +32,7 @@ export interface Sample {
   readonly ownPages: Readonly<Record<string, string>>;
   readonly sidecarPage: string;
   readonly lag: readonly Cache[];
-  /** The rows of the table of problems. */
+  /** The rows of the table of programs. */
   readonly dashboard: readonly string[];
   readonly alerts: readonly Alert[];
 }
@@ -42,7 +42,7 @@ export async function takeSample({ running, sidecar, monitoring: { prometheus } 
   const ownPages: Record<string, string> = {};
   for (const [name, { page }] of Object.entries(running)) if (page) ownPages[name] = await textOfPage(page);
   const sidecarPage = await textOfPage(sidecar.urls.status);
-  const rows = await computePanel(problemsPanel(), answersOf(prometheus));
+  const rows = await computePanel(programsPanel(), answersOf(prometheus));
   const { data } = (await (await fetch(`${prometheus.url}/api/v1/alerts`)).json()) as { data: { alerts: Alert[] } };
   const { stdout } = await stalewatch("lag", `--sidecar=${sidecar.urls.status}`, "--all", "--output=json");
   const { caches } = JSON.parse(stdout) as { caches: Cache[] };
@@ -55,9 +55,9 @@ async function textOfPage(url: string): Promise<string> {
   return (await response.text()).replaceAll(/(?:<[^>]*>|\s)+/g, " ");
 }
 
-function problemsPanel(): Panel {
-  const panel = dashboards.flatMap(panelsOf).find(({ title }) => title === "Problems");
-  if (!panel) throw new Error("no dashboard has the table of problems");
+function programsPanel(): Panel {
+  const panel = dashboards.flatMap(panelsOf).find(({ title }) => title === "Programs, worst first");
+  if (!panel) throw new Error("no dashboard has the table of programs");
   return panel;
 }
 
@@ -86,12 +86,11 @@ export function saysStale(sample: Sample, place: Place, { name }: Program, resou
     );
   }
   const lag = sample.lag.map((cache) => `${cache.target} ${cache.resource} ${cache.state}`);
-  const problems = sample.dashboard.filter((row) => !row.includes("no longer being reported"));
   const rows = {
     "own page": [sample.ownPages[name] ?? "", String.raw` ${resource}[\w.]* ${STALE}`],
     "sidecar's page": [sample.sidecarPage, String.raw` ${resource}[\w.]* in ${name} ${STALE}`],
     lag: [lag.join("\n"), `^${name} ${resource} ${STALE}`],
-    dashboard: [problems.join("\n"), String.raw`^Cache ${STALE} \| \w+ \| ${name} \| ${resource} `],
+    dashboard: [sample.dashboard.join("\n"), String.raw`^${name} \| Cache ${STALE} \| ${resource}: `],
   } as const;
   const [text, row] = rows[place];
   return new RegExp(row, "m").test(text);

@@ -52,10 +52,14 @@ interface Display {
   readonly color?: string;
 }
 
+type Mapping =
+  | { type: "regex"; options: { pattern: string } }
+  | { type: "value" | "special"; options: Readonly<Record<string, { text?: string }>> };
+
 interface Field {
   readonly name: string;
   readonly type: string;
-  readonly config: { readonly mappings?: readonly { options: Readonly<Record<string, { text?: string }>> }[] };
+  readonly config: { readonly mappings?: readonly Mapping[] };
   readonly values: readonly unknown[];
   display(value: unknown): Display;
   getLinks(row: { valueRowIndex: number }): readonly { href: string }[];
@@ -138,13 +142,13 @@ export async function computePanel(panel: Panel, ask: Ask): Promise<readonly (re
   if (panel.type === "table") {
     const [frame] = data;
     if (!frame || data.length > 1) throw new Error(`the table ${panel.title} has ${data.length} frames, and shows one`);
-    const visible = frame.fields.filter(({ name }) => !isHidden(panel, name));
+    const visible = frame.fields.filter((field) => !isHidden(panel, grafana.getFieldDisplayName(field, frame)));
     return rowsOf(panel, frame).map((row) =>
       visible.map((field) => ({
         name: grafana.getFieldDisplayName(field, frame),
         isLabel: field.type === "string",
         value: field.values[row],
-        isReworded: field.config.mappings?.[0]?.options[String(field.values[row])]?.text !== undefined,
+        isReworded: isReworded(field, String(field.values[row])),
         links: field.getLinks({ valueRowIndex: row }).map(({ href }) => href),
         ...shown(field.display(field.values[row])),
       })),
@@ -158,6 +162,12 @@ export async function computePanel(panel: Panel, ask: Ask): Promise<readonly (re
     const name = isStat ? "" : (display.title ?? "").replaceAll(/ +/g, " ").trim();
     return [{ name, isLabel: false, value: isEmpty ? undefined : display.numeric, links: [], ...shown(display) }];
   });
+}
+
+function isReworded({ config: { mappings = [] } }: Field, value: string): boolean {
+  return mappings.some(({ type, options }) =>
+    type === "regex" ? new RegExp(`^${options.pattern}$`).test(value) : options[value]?.text !== undefined,
+  );
 }
 
 function isHidden({ fieldConfig }: Panel, field: string): boolean {

@@ -47,7 +47,7 @@ function filledIn(expr: string, cluster = ".*", job = ".*"): string {
   return expr
     .replaceAll(":$__interval", ":5s")
     .replaceAll(/\$__\w+/g, "1m")
-    .replaceAll(/\[(5m|3h)\]/g, "[1m]")
+    .replaceAll(/\[(5m|10m|20m|3h)\]/g, "[1m]")
     .replaceAll("$cluster", cluster)
     .replaceAll("$job", job)
     .replaceAll(/\$[a-z]+/g, ".*");
@@ -114,7 +114,7 @@ export async function graphsWithTraces(prometheus: Prometheus): Promise<readonly
 /** Such as "shop | Job | export <https://...> | For: 2 mins". It has only the links to findings, and no empty cells. */
 export function lineOf(row: readonly Cell[]): string {
   return row
-    .filter(({ text }) => text !== "")
+    .filter(({ text }) => text.trim() !== "")
     .map(({ name, isLabel, text, links }) =>
       [
         isLabel || name === "" ? text : `${name}: ${text}`,

@@ -13,7 +13,7 @@ const PARTS: Patterns = {
   SHARE: `${NUMBER}%`,
   RATE: `${NUMBER} /min`,
   WORD: String.raw`[\w./-]+`,
-  LEGEND: String.raw`[\w./<>(), -]+`,
+  LEGEND: String.raw`[\w./<>(),: -]+`,
   TEXT: "[^|\\n]+",
   ROWS: String.raw`(?:.*\n)*`,
 };
@@ -24,6 +24,9 @@ function each(pattern: string, titles: readonly string[]): Patterns {
 
 const OF_JOBS = ["Stuck", "Failed", "Late CronJobs"];
 const COUNTS = [...OF_JOBS, "Silent clusters"];
+
+const PROGRAMS = "Programs, worst first";
+const OF_LIBRARY = ["stale_sync_skips_total", "store_resource_version", "requeues_total"];
 
 const WORST = "Stuck or failed";
 const FINDINGS = "Everything that is stuck or failed";
@@ -44,22 +47,21 @@ const ROWS: Patterns = {
   [FINDINGS]: String.raw`${FINDING} | \4`,
   "Failed runs of frequent work": "WORD | WORD | TEXT | Share: SHARE | Failed: COUNT | Runs: COUNT",
   CronJobs: `WORD | WORD( | [A-Z][a-z ]+)?${optional({ "Last result": "TEXT", Missed: "COUNT", "Succeeded ago": "TIME", "Next run in": "(TIME|due now)" })}`,
-  Problems: "TEXT | (Firing|Pending|–)( | WORD){0,2} | TEXT | For: (TIME|–)",
+  ...each("COUNT( in red)?", ["Programs", "With a problem"]),
+  ...each("RATE", OF_LIBRARY),
+  [PROGRAMS]: `TEXT( | TEXT){1,4}${optional({ Queued: "COUNT", Wait: "TIME", Errors: "SHARE", Cache: "WORD", Lag: "TIME", Skips: "RATE" })}`,
   "All stale caches": "TEXT( | WORD){2,3} | Lag: (TIME|–)",
   "Are the controllers responding?": `WORD( | WORD | Waiting objects: COUNT | Longest wait: TIME)?${optional({ "Response time": "(TIME|none)" })}`,
   Intervals: `(WORD | )?WORD | WORD${optional({ Configured: "TIME", "Mean requested": "TIME", Fired: "RATE", Superseded: "RATE", "Runs are late by": "(TIME|none)" })}`,
   "Queues (sidecar)": `WORD${optional({ Queued: "COUNT", "Mean wait": "TIME", "Mean duration": "TIME", "Longest in progress": "TIME", Reconciles: "RATE", Errors: "RATE" })}`,
   Controllers: `WORD | WORD${optional({ Busy: "SHARE", Queued: "COUNT", Workers: "COUNT", Objects: "COUNT", "Work per resync": "TIME", Period: "(TIME|off)", Recommended: "TIME" })}`,
   "Work by cause": `WORD | WORD | TEXT${optional({ Busy: "SHARE", Reconciles: "RATE", "Late by": "TIME" })}`,
-  ...each("(LEGEND )?p(99|50)( LEGEND)?: TIME", [
-    "Delay of scheduled runs",
-    "Delay of the Job controller",
-    "Requeue lateness",
-  ]),
+  ...each("(LEGEND )?p(99|50): TIME", ["Delay of scheduled runs", "Delay of the Job controller", "Requeue lateness"]),
   ...each("LEGEND: TIME", [
     "Duration of successful runs",
     "Lag, at least",
     "Wait for a stale cache",
+    "Queue wait",
     "Time in the queue",
     "Wait for a worker",
     "Reconcile duration",
@@ -73,7 +75,9 @@ const ROWS: Patterns = {
     "Skipped reconciles",
     "Failed watches and requests",
     "Requeues by interval",
+    "Errors",
     "Reconciles by result",
+    "Results by controller",
     "Reconcile triggers",
     "Errors and retries",
   ]),
@@ -107,14 +111,18 @@ const HEALTHY: Patterns = {
   "Failed runs of frequent work": "ROWS",
   "All stale caches": "",
   // A resync may be in the queue.
-  Problems: "(Queue backlog | Pending | shop-operator | .*\n)?",
+  [PROGRAMS]: "(shop-operator | Queue backlog | .*\n)?(WORD( | WORD)? | OK.*\n)+",
+  Programs: "COUNT\n",
+  // The faults check the rows that it counts.
+  "With a problem": "COUNT( in red)?\n",
+  ...each("RATE\n", OF_LIBRARY),
   CronJobs: among(
     "steady | heartbeat | WORD | Last result: Succeeded | Missed: 0 | Succeeded ago: TIME | Next run in: TEXT",
   ),
-  "Skipped reconciles": among("configmaps shop-operator: RATE"),
-  "Versions behind the head": among(String.raw`pods kube-controller-manager: [12]?\d`),
-  "Requeues by interval": among("Tick orders shop-operator: RATE"),
-  "Requeue lateness": among("orders Tick p99 shop-operator: TIME"),
+  "Skipped reconciles": among("shop-operator: configmaps cache: RATE"),
+  "Versions behind the head": among(String.raw`kube-controller-manager: pods cache: [12]?\d`),
+  "Requeues by interval": among("shop-operator: Tick interval, orders: RATE"),
+  "Requeue lateness": among("shop-operator: orders, Tick, p99: TIME"),
   "Are the controllers responding?": "(WORD | (ok|idle|pending|unknown) | Waiting objects: .*\n){7,8}",
   Intervals: among("cronjob | schedule | .*"),
   "Queues (sidecar)": "ROWS",
@@ -123,12 +131,12 @@ const HEALTHY: Patterns = {
 };
 
 const IMAGE = "Image example.test/main cannot be pulled | image-pull";
-const PODS_BEHIND = among(String.raw`pods kube-controller-manager: ([3-9]\d|\d{3}|[\d.]+ K)`);
+const PODS_BEHIND = among(String.raw`kube-controller-manager: pods cache: ([3-9]\d|\d{3}|[\d.]+ K)`);
 
 /** The one stale cache, and what may follow from it. */
 function staleCache(state: string, lag: string): Patterns {
   return {
-    Problems: `Cache ${state} | Firing | kube-controller-manager | pods | TEXT | For: TIME\n((?!Cache).*\n)*`,
+    [PROGRAMS]: `kube-controller-manager( | WORD)? | Cache ${state} | pods: .*\n((?!.*Cache (lagging|stalled)).*\n)*`,
     "All stale caches": `(Lagging|Stalled) | kube-controller-manager | pods | Lag: ${lag}\n`,
     "Versions behind the head": PODS_BEHIND,
   };
@@ -179,13 +187,13 @@ const FAULTS: Readonly<Record<string, Patterns>> = {
     ...LATE_JOBS,
     Stuck: "COUNT in red\n",
     [FINDINGS]: among("Critical | Stuck | kube-system | Lease | kube-controller-manager <TEXT> | .* | stale-lock"),
-    Problems: `No leader | Firing | (kube-system/)?kube-controller-manager | .*\n${among("Target down | WORD | kube-controller-manager | .*")}`,
-    "Versions behind the head": "(?!ROWSWORD kube-controller-manager)ROWS",
+    [PROGRAMS]: "kube-controller-manager( | WORD)? | (No leader|Down) | .*\nROWS",
+    "Versions behind the head": "(?!ROWSkube-controller-manager: )ROWS",
   },
   "short sync period": {
     // Resyncs supersede the requeues.
     "Requeue lateness": "ROWS",
-    Problems: "Queue backlog | Firing | shop-operator | orders | .*\n",
+    [PROGRAMS]: "shop-operator | Queue backlog | orders: .*\n(WORD( | WORD)? | OK.*\n)*",
     Controllers: `${orders(String.raw`([89]|10)\d`, "1 s")}\nROWS`,
   },
   "failed nightly run": {
@@ -203,7 +211,7 @@ const FAULTS: Readonly<Record<string, Patterns>> = {
     ...each("(COUNT|none seen)\n", ["Unfinished Jobs", "Succeeded in 1 hour"]),
     ...each("", [WORST, "CronJobs"]),
     "Silent clusters": "1 in red\n",
-    Problems: among("Sidecar down | .*"),
+    [PROGRAMS]: among("Stalewatch | Sidecar down | .*"),
     "Versions behind the head": "",
     // Only what covers the time range remains.
     "Are the controllers responding?": "(WORD | Response time: TEXT\n)*",

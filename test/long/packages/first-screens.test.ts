@@ -1,0 +1,154 @@
+// Draws the first screen of the Controllers dashboard for modelled setups. DRAWINGS names a folder for the pictures.
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { dashboardFiles, ruleFile } from "../../../src/monitor/mixin/index.ts";
+import type { Dashboard, Reading } from "../../../tools/grafana/dashboard.ts";
+import { Easel } from "../../../tools/grafana/draw.ts";
+import { emptyShareOf, flawsOf } from "../../../tools/grafana/flaws.ts";
+import { describeReal, requireTool } from "../../real/harness/index.ts";
+import { startHistory } from "./dashboards/modelled-history.ts";
+import type { Fault, ModelledProgram } from "./dashboards/modelled-programs.ts";
+
+const DASHBOARD = JSON.parse(dashboardFiles()["stalewatch-controllers.json"] ?? "") as Dashboard;
+
+const PLAIN: ModelledProgram = {
+  name: "postgres-operator",
+  namespace: "databases",
+  kind: "controller-runtime",
+  controllers: ["cluster", "backup"],
+};
+const LIBRARY: ModelledProgram = { name: "orders", namespace: "shop", kind: "library", controllers: ["order"] };
+
+const FLUX = ["source", "kustomize", "helm", "notification", "image-reflector", "image-automation"].map(
+  (part): ModelledProgram => ({
+    ...PLAIN,
+    name: `${part}-controller`,
+    namespace: "flux-system",
+    job: "monitoring/flux-system",
+    controllers: [part],
+  }),
+);
+
+const MANAGER: ModelledProgram = {
+  name: "kube-controller-manager",
+  namespace: "kube-system",
+  job: "kube-controller-manager",
+  kind: "client-go",
+  controllers: ["deployment", "replicaset", "job", "garbage_collector_attempt_to_delete"],
+};
+
+const FAULTS: readonly Fault[] = ["down", "crashing", "no leader", "stalled", "failing", "hung", "backlog", "lagging"];
+const KINDS = [
+  "database",
+  "certificate",
+  "bucket",
+  "tenant",
+  "network",
+  "gateway",
+  "snapshot",
+  "queue",
+  "dns",
+  "model",
+];
+
+const FLEET = Array.from({ length: 200 }, (_, index): ModelledProgram => {
+  const kind = KINDS[index % KINDS.length] ?? "";
+  return {
+    name: `${kind}-operator`,
+    namespace: `${kind}-system`,
+    cluster: `prod-${Math.floor(index / KINDS.length)}`,
+    kind: index % 2 === 1 ? "library" : "controller-runtime",
+    controllers: [kind],
+    fault: index % 23 === 0 ? FAULTS[index / 23] : undefined,
+  };
+});
+
+interface Setup {
+  readonly name: string;
+  readonly programs: readonly ModelledProgram[];
+  readonly problems: number;
+  readonly firstRow: RegExp;
+  readonly hasRules?: false;
+}
+
+const SETUPS: readonly Setup[] = [
+  { name: "plain-healthy", programs: [PLAIN], problems: 0, firstRow: /^postgres-operator-metrics databases OK leader/ },
+  {
+    name: "plain-failing",
+    programs: [{ ...PLAIN, fault: "failing" }],
+    problems: 1,
+    firstRow: /^postgres\S+ databases Failing cluster: /,
+  },
+  { name: "flux", programs: FLUX, problems: 0, firstRow: /^helm-controller flux-system OK/ },
+  {
+    name: "flux-one-dead",
+    programs: FLUX.map((program, index) => (index === 0 ? { ...program, fault: "down" } : program)),
+    problems: 1,
+    firstRow: /^source-controller flux-system Down/,
+  },
+  { name: "client-go", programs: [MANAGER], problems: 0, firstRow: /^kube-controller-manager kube-system OK/ },
+  { name: "fleet", programs: FLEET, problems: 8, firstRow: /^prod-0 database\S+ database-system Down/ },
+  {
+    name: "one-cluster-with-faults",
+    programs: FAULTS.map((fault, index) => ({ ...LIBRARY, name: `${KINDS[index]}-operator`, fault })),
+    problems: 8,
+    firstRow: /^bucket-operator shop No leader/,
+  },
+  {
+    name: "no-rules",
+    programs: [PLAIN, { ...LIBRARY, fault: "stalled" }],
+    hasRules: false,
+    problems: 1,
+    firstRow: /^orders shop Cache stalled orders: /,
+  },
+];
+
+function textOf(readings: readonly Reading[], title: string): string {
+  const text = readings.find((reading) => reading.title === title)?.text ?? "";
+  return text.replace(title, "").replaceAll(/\s+/g, " ").trim();
+}
+
+describeReal("the first screen of Controllers", ["prometheus", "chromium", "grafana-data"], () => {
+  const to = 60 * Math.floor(Date.now() / 60_000);
+  let easel: Easel;
+
+  beforeAll(async () => {
+    easel = await Easel.open({ chromium: requireTool("chromium"), libraries: requireTool("grafana-data") });
+  }, 300_000);
+  afterAll(() => easel[Symbol.asyncDispose]());
+
+  async function draw(
+    name: string,
+    programs: readonly ModelledProgram[],
+    hasRules = true,
+  ): Promise<readonly Reading[]> {
+    const rules = hasRules ? ruleFile({ controllerOnly: true }) : { groups: [] };
+    await using prometheus = await startHistory(programs, rules, to);
+    const { png, readings } = await easel.draw(DASHBOARD, { prometheus: prometheus.url, to, minutes: 60 });
+    const folder = process.env["DRAWINGS"];
+    if (folder !== undefined) writeFileSync(join(folder, `${name}.png`), png);
+    return readings;
+  }
+
+  test.each(SETUPS)("$name", { timeout: 300_000 }, async ({ name, programs, hasRules, problems, firstRow }) => {
+    const readings = await draw(name, programs, hasRules);
+    expect.soft(flawsOf(readings)).toEqual([]);
+    expect.soft(emptyShareOf(readings)).toBeLessThanOrEqual(0.2);
+    expect.soft(textOf(readings, "Programs")).toBe(String(programs.length));
+    expect.soft(textOf(readings, "With a problem")).toBe(String(problems));
+    expect.soft(textOf(readings, "Programs, worst first").replace(/^.*? Skips /, "")).toMatch(firstRow);
+  });
+
+  test("links each row to its program, also in a shared scrape job", { timeout: 300_000 }, async () => {
+    const links = (await draw("flux", FLUX)).flatMap((reading) => reading.links);
+    const filters = "&var-cluster=&var-namespace=flux-system&var-job=monitoring/flux-system&var-pod=helm-controller-.*";
+    expect(links).toContainEqual(expect.stringContaining(filters));
+  });
+
+  test("claims nothing if nothing is scraped", { timeout: 300_000 }, async () => {
+    const readings = await draw("nothing-scraped", []);
+    expect(readings.filter(({ isEmpty }) => !isEmpty)).toEqual([]);
+    expect(textOf(readings, "With a problem")).toBe("unknown");
+  });
+});
