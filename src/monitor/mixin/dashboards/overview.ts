@@ -24,31 +24,27 @@ function small(title: string, legend: string, description: string, perSecond: st
   };
 }
 
-/** `by` tells the series of a process apart, so that a second scrape doesn't count. */
-function total(rates: string, by: string): string {
-  return `sum(max by (cluster, instance, ${by}) (${rates}))`;
-}
-
 const VERSIONS = `store_resource_version{${PROCESS}}`;
 
+/** The `max` keeps a second scrape of a process from counting twice. */
 export const libraryMetrics: readonly PanelSpec[] = [
   small(
     "stale_sync_skips_total",
     "Skipped reconciles",
     "Reconciles that waited for a cache to receive the controller's own writes, in all selected programs. A few are normal after a burst of writes. The row below has a line for each cache.",
-    total(SKIPS_OF_PROCESSES, "controller, resource"),
+    `sum(max by (cluster, instance, counter) (${SKIPS_OF_PROCESSES}))`,
   ),
   small(
     "store_resource_version",
     "Slowest cache",
     "How fast the resourceVersion of the slowest cache grows. If it stays at 0 while objects are changing, a watch is dead. The row below has a line for each cache.",
-    `min(clamp_min(deriv(${VERSIONS}[$__rate_interval]), 0))`,
+    `clamp_min(min(deriv(${VERSIONS}[$__rate_interval])), 0)`,
   ),
   small(
     "requeues_total",
     "Requeues",
     "Requeues in all selected programs, including those that an earlier event superseded. The row below has a line for each interval.",
-    total(rateOf("requeues_total", CONTROLLER), "controller, interval, outcome"),
+    `sum(max by (cluster, instance) (${rateOf("requeues_total", CONTROLLER, "controller, interval, outcome")}))`,
   ),
 ];
 

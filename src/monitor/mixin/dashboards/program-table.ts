@@ -94,7 +94,7 @@ export const programTable: PanelSpec = {
     { name: "Cache", expr: `max by (${ROW}) (${ofTargets(MEASURED_STATES)})` },
     { name: "Lag", expr: worst(OWN_LAG) },
     { name: "Lag", expr: `max by (${ROW}) (${ofTargets(LOWER_BOUND)})` },
-    { name: "Skips", expr: `60 * ${worst(perProcess(SKIPS_OF_PROCESSES, "controller, resource"))}` },
+    { name: "Skips", expr: `60 * ${worst(perProcess(SKIPS_OF_PROCESSES, "counter"))}` },
   ],
   ranking: {
     key: "program_id",

@@ -21,11 +21,11 @@ function ofKubernetes([queue, counter]: readonly [string, string]): PanelQuery {
   };
 }
 
-/** The skips per second that the libraries and kube-controller-manager count, by controller and resource. */
+/** The skips per second that the libraries and kube-controller-manager count. A process has one series for each `counter`. */
 export const SKIPS_OF_PROCESSES: string = [
-  rateOf(OF_LIBRARY, CONTROLLER),
+  rateOf(OF_LIBRARY, CONTROLLER, "controller, group, resource"),
   ...Object.entries(SKIPPING_CONTROLLERS).map(([queue, counter]) =>
-    withLabel("controller", queue, rateOf(counter, PROCESS)),
+    withLabel("counter", queue, rateOf(counter, PROCESS, "group, resource")),
   ),
 ].join(" or ");
 

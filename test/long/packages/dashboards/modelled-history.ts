@@ -3,7 +3,7 @@ import { RemoteWriter } from "../../../../bench/fleet/remote-write.ts";
 import type { FleetSeries } from "../../../../bench/fleet/series.ts";
 import type { RuleFile } from "../../../../src/monitor/mixin/index.ts";
 import type { Series } from "../../../../tools/grafana/dashboard.ts";
-import { Prometheus } from "../../../real/harness/index.ts";
+import { Prometheus } from "../../../real/harness/prometheus.ts";
 import { type ModelledProgram, seriesOfProgram } from "./modelled-programs.ts";
 
 type Rule = RuleFile["groups"][number]["rules"][number];
