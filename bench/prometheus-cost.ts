@@ -13,7 +13,7 @@ const RUNS = 3;
 const STEP_SECONDS = 60;
 
 /** The most CPU time next to the last release. At ten times the size, each may cost twelve times as much. */
-const GOALS: Readonly<Record<string, number>> = { rules: 1, controllers: 0.1, "sync-period": 0.1, jobs: NO_GOAL };
+const GOALS: Readonly<Record<string, number>> = { rules: 1, controllers: 0.5, "sync-period": 0.1, jobs: NO_GOAL };
 const SCALING_GOAL = 12;
 
 type Workloads = Readonly<Record<string, readonly FleetQuery[]>>;

@@ -5,12 +5,13 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { parse } from "yaml";
 import { connectPrometheus } from "../../../src/cli/clients/prometheus.ts";
 import { ruleFile } from "../../../src/monitor/mixin/index.ts";
+import { adviceFor } from "../../../src/monitor/mixin/stale-reasons.ts";
 import { prometheusTargets } from "../../../src/monitor/targets/index.ts";
 import { measureWithPrometheus } from "../../../src/monitor/tune/index.ts";
 import { systemClock } from "../../../src/runtime/base/index.ts";
 import { PORTABLE, shippedQueries } from "../../monitor/mixin/shipped-queries.ts";
 import { filledIn } from "../../monitor/mixin/promql.ts";
-import { panelNamed } from "../../monitor/mixin/table-rows.ts";
+import { panelNamed, rowsFrom } from "../../monitor/mixin/table-rows.ts";
 import {
   Alertmanager,
   describeReal,
@@ -19,6 +20,7 @@ import {
   stalewatch,
   VictoriaMetrics,
 } from "../../real/harness/index.ts";
+import { type ModelledProgram, seriesOfProgram } from "../packages/dashboards/modelled-programs.ts";
 
 /** Metrics of one process. They differ only in their names. */
 const METRICS = ["informer_store_resource_version", "job_controller_stale_sync_skips_total", "workqueue_adds_total"];
@@ -89,6 +91,56 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "prometheus", "p
     const graph = filledIn(panelNamed("controllers", "Requeues by interval").targets[0]?.expr ?? "");
     const lines = await server.query(`round(max_over_time((${graph})[10m:1m]))`, start + 1_200);
     expect(lines.map(({ metric, value }) => `${metric["program"]} ${value[1]}`).toSorted()).toEqual(["orders 6"]);
+  });
+
+  it("fills the table of programs", async () => {
+    const end = Math.floor(Date.now() / 60_000) * 60 - 3 * 86_400;
+    const flux = { namespace: "flux-system", job: "flux", kind: "controller-runtime", controllers: ["sync"] } as const;
+    const programs: ModelledProgram[] = [
+      { ...flux, name: "helm-controller" },
+      { ...flux, name: "source-controller", fault: "down" },
+      { ...flux, name: "backup", namespace: "data", job: "backup-metrics", fault: "failing" },
+      { name: "orders", namespace: "shop", kind: "library", controllers: ["order"], fault: "forbidden" },
+    ];
+    const ofSidecar = { job: "stalewatch", instance: "s", target: "helm-controller", resource: "charts" };
+    const others = [
+      { __name__: "stalewatch_cache_state", ...ofSidecar, state: "fresh" },
+      { __name__: "ALERTS", alertname: "StalewatchApiServerStale", alertstate: "firing", severity: "critical" },
+    ].map((labels) => ({ labels, at: () => 1 }));
+    const offsets = Array.from({ length: 61 }, (_, minute) => 60 * (minute - 60));
+    const series = [...programs.flatMap((program) => seriesOfProgram(program, end)), ...others];
+    await server.write(
+      series.flatMap(({ labels, at }) =>
+        offsets.flatMap((offset) => {
+          const value = at(offset);
+          return value === undefined ? [] : { labels, atSeconds: end + offset, value };
+        }),
+      ),
+    );
+    const table = panelNamed("controllers", "Programs, worst first");
+    const results = await Promise.all(
+      table.targets.map(async ({ expr }) => {
+        const samples = await server.query(filledIn(expr), end);
+        return samples.map(({ metric, value }) => ({ labels: metric, value: Number(value[1]) }));
+      }),
+    );
+    const why = "Cause and next step";
+    expect(rowsFrom(table, results)).toMatchObject([
+      { Program: "API server", Status: "Serves old data" },
+      { Program: "source-controller", Status: "Down", Up: "no" },
+      { Program: "orders", Status: "Cache stalled", [why]: `orders: ${adviceFor("forbidden")}`, Lag: 1_800 },
+      { Program: "backup-metrics", Status: "Failing", [why]: expect.stringMatching(/^sync: /) },
+      { Program: "helm-controller", Namespace: "flux-system", Status: "OK", Cache: "ok", pods: "helm-controller-.*" },
+    ]);
+    const lines = await server.query(
+      filledIn(panelNamed("controllers", "Errors").targets[0]?.expr.replaceAll("$__range", "1h") ?? ""),
+      end,
+    );
+    expect(lines.map(({ metric }) => metric["program"] ?? "").toSorted()).toEqual([
+      "backup-metrics",
+      "helm-controller",
+      "orders",
+    ]);
   });
 
   it("copies the labels of owners to their alerts", async () => {

@@ -50,6 +50,10 @@ function columnsOf(table: Panel): Column[] {
   }).filter((column: Column) => !column["custom.hidden"]);
 }
 
+function isLong({ title, targets }: Panel): boolean {
+  return targets.some(({ expr }) => expr.length > (NAMES_PROGRAMS.test(title) ? 6_000 : 1_500));
+}
+
 function readsRules({ expr }: { expr: string }): boolean {
   return parseQuery(filledIn(expr)).selectors.some(({ metric }) => /:|^ALERTS/.test(metric));
 }
@@ -71,8 +75,6 @@ describe.each(Object.entries(files))("%s", (_file, json) => {
   it("has no overlong query, and none that VictoriaMetrics rejects with ten long cluster names", () => {
     const clusters = Array.from({ length: 10 }, (_, index) => `production-europe-west-1-payments-blue-${index}`);
     const bytesOf = (expr: string): number => Buffer.byteLength(expr.replaceAll("$cluster", `(${clusters.join("|")})`));
-    const isLong = ({ title, targets }: Panel): boolean =>
-      targets.some(({ expr }) => expr.length > (NAMES_PROGRAMS.test(title) ? 6_000 : 1_500));
     expect(titlesWhere(isLong)).toEqual([]);
     expect(titlesWhere(({ targets }) => targets.some(({ expr }) => bytesOf(expr) > 16_384))).toEqual([]);
   });
@@ -146,7 +148,9 @@ describe("the first screen of Controllers", () => {
   const { panels } = dashboardIn(files["stalewatch-controllers.json"]);
 
   it("sends at most 20 queries, including that of the annotation", () => {
-    const queries = panels.flatMap(({ targets = [] }) => targets.filter(({ expr }) => expr !== undefined));
+    const queries = panels
+      .filter(({ type }) => type !== "row")
+      .flatMap(({ targets }) => targets.filter(({ expr }) => expr !== undefined));
     expect(queries.length + 1).toBeLessThanOrEqual(20);
   });
 

@@ -110,6 +110,15 @@ function standby(workload: string): Series[] {
   return on(target, [steady("up", {}, 1), steady("leader_election_master_status", { name: workload }, 0)]);
 }
 
+function neverScraped(job: string): Series {
+  return steady("up", { namespace: "prod", job, instance: job }, 0);
+}
+
+function expired(namespace: string, name: string): Series {
+  const lease = { namespace, owner_name: name, reason: "LeaseNotRenewed", severity: "critical" };
+  return fromMinute(10, "stalewatch_stuck_since_timestamp_seconds", lease, 600);
+}
+
 function errors(perMinute: number): Series {
   return steady("controller_runtime_reconcile_total", { controller: "order", result: "error" }, perMinute);
 }
@@ -254,11 +263,10 @@ describe.skipIf(promtoolMissing)("the table of programs", { timeout: 60_000 }, (
   });
 
   it("shows a target that has never responded if it sounds like a controller, or if no controller is visible", () => {
-    const target = (job: string): Series => steady("up", { namespace: "prod", job, instance: job }, 0);
-    expect(statuses([target("orders")])).toEqual(["orders | Never scraped (orange)"]);
-    expect(statuses([target("orders"), ...plain("shop")])).toEqual([`pods | ${OK}`]);
-    expect(statuses([target("db-operator"), ...plain("shop")])).toEqual([
-      "db-operator | Never scraped (orange)",
+    expect(statuses([neverScraped("orders")])).toEqual(["orders | Not scraped (orange)"]);
+    expect(statuses([neverScraped("orders"), ...plain("shop")])).toEqual([`pods | ${OK}`]);
+    expect(statuses([neverScraped("db-operator"), ...plain("shop")])).toEqual([
+      "db-operator | Not scraped (orange)",
       `pods | ${OK}`,
     ]);
   });
@@ -357,14 +365,6 @@ describe.skipIf(promtoolMissing)("the table of programs", { timeout: 60_000 }, (
   });
 
   describe("the filters", () => {
-    const expired = (namespace: string, name: string): Series =>
-      fromMinute(
-        10,
-        "stalewatch_stuck_since_timestamp_seconds",
-        { namespace, owner_name: name, reason: "LeaseNotRenewed", severity: "critical" },
-        600,
-      );
-
     it.each([{}, { rules }])("hide every row except those about the whole cluster", (view) => {
       const series = [
         ...program(),

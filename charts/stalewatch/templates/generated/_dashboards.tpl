@@ -1556,7 +1556,7 @@ generated: {
                         "info:gone": {"color":"blue","text":"Gone"},
                         "info:unmeasured": {"color":"blue","text":"Not measured"},
                         "pending:interrupted": {"color":"yellow","text":"Interrupted"},
-                        "warning:unscraped": {"color":"orange","text":"Never scraped"},
+                        "warning:unscraped": {"color":"orange","text":"Not scraped"},
                         "warning:lagging": {"color":"orange","text":"Cache lagging"},
                         "critical:stalled": {"color":"red","text":"Cache stalled"},
                         "critical:crashing": {"color":"red","text":"Crash loop"},

@@ -93,11 +93,7 @@ function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dash
   const series = ["stalewatch_build_info", "workqueue_adds_total"];
   const cluster = { name: "cluster", title: "Cluster", series, label: "cluster" };
   for (const variable of [cluster, ...spec.variables]) builder.withVariable(variableOf(variable, settings));
-  if (spec.filtersPods) {
-    builder.withVariable(
-      new grafana.TextBoxVariableBuilder("pod").label("Pod").defaultValue(".*").current({ text: ".*", value: ".*" }),
-    );
-  }
+  if (spec.filtersPods) builder.withVariable(podVariable());
   for (const panel of spec.firstScreen) {
     const tableId = inOrder.indexOf(panel.counts?.table) + 1;
     builder.withPanel(panel.counts ? countPanel(panel, tableId, settings) : panelOf(panel, settings));
@@ -142,6 +138,11 @@ function alertsOn(panelIds: number[], settings: MixinSettings): grafana.Annotati
       // A text would show the name of each label that an alert lacks.
       .tagKeys(renameLabels("cluster,namespace,program,target", settings))
   );
+}
+
+/** Grafana doesn't escape the value of a text box, so a link can pass a pattern for a workload's pods. */
+function podVariable(): grafana.TextBoxVariableBuilder {
+  return new grafana.TextBoxVariableBuilder("pod").label("Pod").defaultValue(".*").current({ text: ".*", value: ".*" });
 }
 
 /** Selects all values by default, also of series without the label, because many users have no cluster label. */

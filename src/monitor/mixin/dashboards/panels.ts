@@ -57,14 +57,12 @@ export interface PanelSpec {
   readonly counts?: { readonly table: PanelSpec; readonly fromRank: number };
   /** A stat draws its value over the time range. */
   readonly hasSparkline?: true;
-  /** Each row of a table has room for two lines. Grafana makes a row taller for a long label, but not for the words that replace one. */
-  readonly hasTallRows?: boolean;
   /** The headings by which a table is sorted, the first one first. */
   readonly sortBy?: Readonly<Record<string, "ascending" | "descending">>;
 }
 
 /** Reduces the rows of a table to one for each key and cluster, and sorts them by their highest rank. */
-export interface Ranking {
+interface Ranking {
   readonly key: string;
   /** The name of the queries whose values are ranks. A row without a rank isn't shown. */
   readonly rank: string;

@@ -55,7 +55,7 @@ const OBSERVED: Readonly<Record<string, readonly [Severity, ...Wording]>> = {
   gone: ["info", "Gone", "Its metrics have stopped. Unless you removed it, check its pods."],
   unmeasured: ["info", "Not measured", "The state of its caches is unknown. To see why, run: stalewatch lag"],
   interrupted: ["pending", "Interrupted", "It was working minutes ago. This may be a rollout or a failover."],
-  unscraped: ["warning", "Never scraped", "Prometheus can't reach it. See the error on its Targets page."],
+  unscraped: ["warning", "Not scraped", "Prometheus can't reach it. See the error on its Targets page."],
   lagging: ["warning", "Cache lagging", "Changes arrive late. Check its CPU, its network and the API server."],
   stalled: ["critical", "Cache stalled", "Its watch is dead, so it acts on stale objects. Restart the process."],
   crashing: ["critical", "Crash loop", "No replica stays up. Run kubectl logs --previous to see why."],

@@ -5,20 +5,21 @@ import { copyLabel, relabel } from "../promql.ts";
 import { CONTROLLER, type PanelSpec, PER_MINUTE, PROCESS, SCRAPE_JOB } from "./panels.ts";
 import { EXPLANATIONS, STATUS_WORDS, UP_WORDS } from "./problem-words.ts";
 import { MEMORY, programIds, ROW, seenWithin, withProgramId, withProgramName } from "./program-names.ts";
-import {
-  FAILED_SCRAPES,
-  FAILING_SHARE,
-  measuredCaches,
-  ofTargets,
-  RANKS,
-  RECENT_ERRORS,
-  RECENT_RECONCILES,
-  STATUS_QUERIES,
-} from "./program-status.ts";
+import { RANKS } from "./program-status.ts";
 import { CERTIFICATE_QUEUES, exceptForeign, exceptStandbys, meanOf, WITH_CONTROLLERS } from "./programs.ts";
 import { BACKLOG, SELECTED_QUEUE, WAIT } from "./queues.ts";
 import { SKIPS_OF_PROCESSES } from "./skips.ts";
 import { LOWER_BOUND, OWN_LAG } from "./stale-caches.ts";
+import { FROM_ALERTS } from "./status-from-alerts.ts";
+import {
+  AVAILABILITY,
+  FAILED_SCRAPES,
+  FAILING_SHARE,
+  FROM_METRICS,
+  RECENT_ERRORS,
+  RECENT_RECONCILES,
+} from "./status-from-metrics.ts";
+import { FROM_SIDECAR, measuredCaches, ofTargets } from "./status-from-sidecar.ts";
 
 function remembered(selector: string): string {
   return seenWithin(MEMORY, selector);
@@ -83,7 +84,7 @@ export const programTable: PanelSpec = {
     "No controller is visible. Check the data source and the filters, and that Prometheus scrapes your controllers' metrics.",
   queries: [
     { name: "Directory", expr: DIRECTORY },
-    ...STATUS_QUERIES.map((expr) => ({ name: "Rank", expr })),
+    ...[AVAILABILITY, FROM_METRICS, FROM_SIDECAR, FROM_ALERTS].map((expr) => ({ name: "Rank", expr })),
     {
       name: "Queued",
       expr: worst(perProcess(exceptStandbys(`sum without (priority) (workqueue_depth{${SELECTED_QUEUE}})`), "name")),

@@ -92,7 +92,7 @@ export function tablePanel(spec: PanelSpec, settings: MixinSettings): TableBuild
   const builder = new TableBuilder()
     .span(width)
     .height(height)
-    .cellHeight(spec.hasTallRows ? common.TableCellHeight.Lg : common.TableCellHeight.Sm)
+    .cellHeight(common.TableCellHeight.Sm)
     .transformations([...steps])
     .sortBy(
       Object.entries(sortBy).map(([heading, order]) => {
