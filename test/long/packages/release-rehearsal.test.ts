@@ -190,7 +190,7 @@ describeReal("a rehearsed release", [...clusterTools, "kubectl", "crane", "helm"
     await go("mod", "init", "example.test/operator");
     writeFileSync(
       join(project, "main.go"),
-      `package main\n\nimport "${MODULE}"\n\nfunc main() { _ = stalewatch.NewGate }\n`,
+      `package main\n\nimport "${MODULE}"\n\nfunc main() { _ = stalewatch.Settings{} }\n`,
     );
     await go("get", `${MODULE}@${TAG}`);
     await go("build", "-o", "operator");
