@@ -95,8 +95,10 @@ function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dash
   for (const variable of [cluster, ...spec.variables]) builder.withVariable(variableOf(variable, settings));
   if (spec.filtersPods) builder.withVariable(podVariable());
   for (const panel of spec.firstScreen) {
-    const tableId = inOrder.indexOf(panel.counts?.table) + 1;
-    builder.withPanel(panel.counts ? countPanel(panel, tableId, settings) : panelOf(panel, settings));
+    const { counts } = panel;
+    builder.withPanel(
+      counts ? countPanel(panel, inOrder.indexOf(counts.table) + 1, settings) : panelOf(panel, settings),
+    );
   }
   for (const [title, panels] of Object.entries(spec.rows)) {
     const row = new grafana.RowBuilder(title);
