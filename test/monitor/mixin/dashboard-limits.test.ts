@@ -182,6 +182,8 @@ describe("the first screen of Controllers", () => {
     ["//orders: order, jobs", "orders: order, jobs"],
     ["//job-runner: job, , jobs", "job-runner: job, jobs"],
     [": error", "error"],
+    ["orders in //orders", "orders"],
+    ["orders in /shop/orders", "orders in shop/orders"],
   ])("shows the legend %j as %j", (legend, shown) => {
     expect(tidied(panels.find(({ type }) => type === "timeseries") as Panel, legend)).toBe(shown);
   });

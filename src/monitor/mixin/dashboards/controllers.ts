@@ -77,11 +77,7 @@ export const controllersDashboard: DashboardSpec = {
       staleCaches,
       ...[waitForCache, versionsBehind, failures, latency].map((graph) => ({ ...graph, width: 12 })),
     ],
-    "Are the controllers responding on time?": [
-      { ...needsSidecar(answers), width: 15, height: 9 },
-      latenessOfRequeues,
-      intervals,
-    ],
+    "Are the controllers responding on time?": [needsSidecar(answers), latenessOfRequeues, intervals],
     "Are the queues draining?": queuePanels,
     "Is the sidecar keeping up?": [needsSidecar(sidecarQueues)],
   },

@@ -14,8 +14,9 @@ export const DATASOURCE = { type: "prometheus", uid: "${datasource}" };
 /** Grafana applies these to each legend in turn, because PromQL can neither compare two labels nor omit the separator of a missing one. */
 const TIDY_LEGEND = [
   // A program often has the name of its controller.
+  [String.raw`/^(\S+) in \/*\1$/`, "$1"],
   [String.raw`/(^|[ /])([^ /:,]+)([:,]?(?: +\S+)*?),?(?: of)? +\2(?=,| |$)/`, "$1$2$3"],
-  [String.raw`/^[/: ]+|[:, ]+$|(?<=\/)\/|(?<=[:,]) *,|(?<= ) +/g`, ""],
+  [String.raw`/^[/: ]+|[:, ]+$|(?<=[/ ])\/|(?<=[:,]) *,|(?<= ) +/g`, ""],
 ].map(([regex, renamePattern]) => ({ id: "renameByRegex", options: { regex, renamePattern } }));
 
 /** Makes `$__rate_interval` at least 4 minutes, which hold two scrapes, whatever the data source takes for the scrape interval. */
@@ -59,7 +60,7 @@ export function panelOf(spec: PanelSpec, settings: MixinSettings): StatBuilder |
       .range()
       .interval(MIN_STEP)
       .exemplar(query.exemplars ?? false)
-      .legendFormat(legendOf(query, settings));
+      .legendFormat(legendOf(query, spec, settings));
   });
   const builderOf = { stat: statPanel, table: tablePanel, graph: graphPanel }[spec.type];
   const builder = builderOf(spec, settings)
@@ -91,15 +92,14 @@ function expressionOf({ expr, isBounded }: PanelQuery, { type, hasSparkline }: P
   return isBounded ? line : `topk(${MAX_LINES}, ${line})`;
 }
 
-function legendOf(query: PanelQuery, settings: MixinSettings): string {
+function legendOf(query: PanelQuery, { hasProgramLast }: PanelSpec, settings: MixinSettings): string {
   const labels = groupingLabels(query);
   const words = labels.flatMap((label) => (ORIGIN.includes(label) ? [] : `{{${label}}}`));
   const origin = ORIGIN.flatMap((label) => (labels.includes(label) ? `{{${label}}}` : []));
   const details = [query.legend ?? words, query.name || []].flat().join(", ");
-  return [origin.join("/"), details]
-    .filter(Boolean)
-    .join(": ")
-    .replaceAll(/\{\{\w+\}\}/g, (label) => renameLabels(label, settings));
+  const parts = [origin.join("/"), details].filter(Boolean);
+  const legend = hasProgramLast ? parts.toReversed().join(" in ") : parts.join(": ");
+  return legend.replaceAll(/\{\{\w+\}\}/g, (label) => renameLabels(label, settings));
 }
 
 function statPanel({ width = 4, height = 3, redFrom, unit, hasSparkline }: PanelSpec): StatBuilder {

@@ -41,6 +41,8 @@ export interface PanelSpec {
   readonly legendOrder?: "lowest" | "names";
   /** The legend of a graph omits the lines that never exceed this value, so that it has room for the others. */
   readonly quietUpTo?: number;
+  /** Legends read "order in shop/orders". In a narrow graph, a long program name would hide what tells its lines apart. */
+  readonly hasProgramLast?: true;
   /** The colors of a graph's fixed lines, by their legends. */
   readonly lineColors?: Readonly<Record<string, Color>>;
   /** The axis of a graph reaches at least this value. Defaults to 1. */

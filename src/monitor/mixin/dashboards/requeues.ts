@@ -32,7 +32,7 @@ export const latenessOfRequeues: PanelSpec = {
   title: "Requeue lateness",
   description:
     "Time from when a requeue was due until its reconcile started. If exemplars are stored, dots link to traces of the reconciles that requested the requeues.",
-  width: 9,
+  width: 24,
   noValue: "No requeues have fired yet, or no controller reports how late they fire",
   ...durationGraph(LATENESS, CONTROLLER, (series) => highestOf(series, BY)),
 };

@@ -97,6 +97,7 @@ const WORST_KEY_WAITS = `${highestEver(KEY_WAITS)} unless on (cluster, job, inst
 export const waitForWorker: PanelSpec = {
   type: "graph",
   title: "Wait for a worker",
+  hasProgramLast: true,
   description:
     "How long a change waits for a worker, on average, in the slowest controllers. stalewatch tune judges the same wait, and aims at 30 seconds. Without a Stalewatch library, the line includes resyncs and requeues. A rate limiter that requeues objects, as Crossplane's does, hides their wait.",
   unit: "s",

@@ -145,6 +145,7 @@ export const syncPeriodDashboard: DashboardSpec = {
       {
         type: "graph",
         title: "Share of the sync period",
+        width: 12,
         description:
           "How long a controller needs for one resync, and how long for its current backlog, each as a share of its sync period. At 100% or more, the next resync begins before the queue is empty. For Go controllers, the resync time is an estimate. Ignore it if a predicate filters out resyncs.",
         unit: "percentunit",
@@ -158,6 +159,7 @@ export const syncPeriodDashboard: DashboardSpec = {
       {
         type: "graph",
         title: "Queued objects",
+        width: 12,
         description: "Peak depth of the longest queues in each interval.",
         unit: "short",
         noValue: NO_QUEUES,
@@ -166,6 +168,7 @@ export const syncPeriodDashboard: DashboardSpec = {
       {
         type: "graph",
         title: "Busy workers",
+        width: 24,
         description:
           "The share of time that the workers spend reconciling. Near 100%, objects start to queue up. For a program that doesn't export its worker count, such as kube-controller-manager, 100% means one busy worker.",
         unit: "percentunit",
@@ -177,6 +180,7 @@ export const syncPeriodDashboard: DashboardSpec = {
       {
         type: "graph",
         title: "Worker time",
+        width: 12,
         description:
           "Summed over each program's controllers, where 100% means one busy worker. API request time includes time in the rate limiter. If the rate limiter takes most of the reconcile time, raise the client's rate limit, because more workers would only wait. If requests are slow even without that wait, the API server is slow. controller-runtime doesn't export either metric by default, so a missing line doesn't rule anything out.",
         unit: "percentunit",
@@ -189,6 +193,7 @@ export const syncPeriodDashboard: DashboardSpec = {
       {
         type: "graph",
         title: "Failed requests",
+        width: 12,
         description:
           "429 means that the API server is throttling the program, and more workers would make it worse. 409 is a conflict, or an object that already exists. <error> means no response.",
         unit: PER_MINUTE,
@@ -198,6 +203,7 @@ export const syncPeriodDashboard: DashboardSpec = {
       {
         type: "graph",
         title: "Errors and retries",
+        width: 24,
         description:
           "Each retry is one more reconcile. A work queue also counts planned requeues as retries, and client-go doesn't count errors.",
         unit: PER_MINUTE,

@@ -183,7 +183,7 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     "Work by cause": [
       value("quiet", /^metronome beat (requeue.*|all causes) Busy$/, [0.9, 1.05], "its only worker never rests"),
     ],
-    "Wait for a worker": [value("healthy", /^machines: machine$/, [0, 5], "a worker is free")],
+    "Wait for a worker": [value("healthy", /^machine in machines$/, [0, 5], "a worker is free")],
     "Busy workers": [value("quiet", /^metronome: beat$/, [0.9, 1.05], "its only worker never rests")],
     "Share of the sync period": [
       value("quiet", /^machines: machine, resync$/, [0, 0.1], "the Machines need little of two minutes"),
