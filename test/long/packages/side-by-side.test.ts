@@ -54,7 +54,7 @@ function reportOf(differences: readonly Difference[]): string {
 describe("the checkout", () => {
   it.for(SOURCES)("breaks no command line of the source %s", async (source, { annotate }) => {
     const { differences, withOutput } = await comparisonOf(source);
-    await annotate(`${lines[source].length} command lines, ${withOutput} with output, ${differences.length} differences`);
+    await annotate(`${lines[source].length} command lines, ${withOutput} printed, ${differences.length} differences`);
     expect(withOutput).toBeGreaterThan(lines[source].length * MIN_OUTPUT_SHARE);
     expect(reportOf(withoutCorrected(differences, CORRECTED_RESULTS).breaks)).toBe("");
   });
