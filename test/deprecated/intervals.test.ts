@@ -21,8 +21,8 @@ it("answers /api/v1/intervals with its own field names", async () => {
   const handler = statusApp(statusOf(controllers, env), env);
   const listener = await Listener.open({ name: "test", setBy: "--test", address: "127.0.0.1:0", handler });
   try {
-    const report = await fetch(`${listener?.url}/api/v1/intervals?limit=1`, { headers: { connection: "close" } });
-    expect(await report.json()).toEqual({
+    const response = await fetch(`${listener?.url}/api/v1/intervals?limit=1`, { headers: { connection: "close" } });
+    expect(await response.json()).toEqual({
       at: "2026-01-02T03:04:05.000Z",
       controllers: [
         {
