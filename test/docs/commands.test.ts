@@ -68,6 +68,7 @@ describe("commands in the docs", () => {
     foreign.push("--output-directory"); // of kubectl
     foreign.push("--master"); // of operators
     foreign.push("--beside"); // of the benchmarks
+    foreign.push("--drift-default-interval"); // of examples/job-runner
     // The changelog announces that a flag has left the help.
     const hidden = document === "CHANGELOG.md" ? Object.values(runFlags).filter((flag) => flag.hidden) : [];
     const known = new Set([...flags.values(), foreign, hidden.map((flag) => `--${nameOf(flag)}`)].flat());
