@@ -8,13 +8,16 @@ export const CHART = "charts/stalewatch";
 export const MONITORING = "/apis/monitoring.coreos.com/v1";
 export const RBAC = "/apis/rbac.authorization.k8s.io/v1";
 
+/** A release as JSON contains the dashboards twice, which exceeds the default of 1 MiB. */
+const MAX_OUTPUT_BYTES = 16 * 1_024 * 1_024;
+
 export function valuesOf(mode: string): string {
   return `${CHART}/ci/${mode}-values.yaml`;
 }
 
 /** Returns the output. Rejects if the program fails, or if the API server warns about Pod Security or an unknown field. */
 export async function run(program: string, ...args: readonly string[]): Promise<string> {
-  const { stdout, stderr } = await promisify(execFile)(program, args);
+  const { stdout, stderr } = await promisify(execFile)(program, args, { maxBuffer: MAX_OUTPUT_BYTES });
   if (/PodSecurity|unknown field/.test(stderr)) throw new Error(stderr);
   return stdout;
 }

@@ -76,8 +76,7 @@ export function panelOf(spec: PanelSpec, settings: MixinSettings): StatBuilder |
 
 /** Removes spaces, and shortens lists of strings. In the annotation of the ConfigMap, each double quote takes four bytes. */
 function compact(expr: string): string {
-  const stringOrSpaces =
-    /(, )?"((?:[^"\\]|\\.)*)"| ?\(\w+(?:, \w+)*\)|, (?=(?:namespace|job|pod|name|controller|check)[=!])| [*/^] | \(1, /g;
+  const stringOrSpaces = /(, )?"((?:[^"\\]|\\.)*)"| ?\(\w+(?:, \w+)*\)| [*/^] | \(1, /g;
   return expr.replaceAll(stringOrSpaces, (all, comma?: string, text?: string) => {
     if (text === undefined) return all.replaceAll(" ", "");
     return comma && !/['"]/.test(text) ? `,'${text}'` : all;

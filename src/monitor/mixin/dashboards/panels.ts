@@ -132,10 +132,10 @@ export const MAX_LINES = 10;
 
 export const CLUSTER = 'cluster=~"$cluster"';
 
-/** Matchers for the scrape jobs, processes and controllers that the user has selected in the dashboard's variables. */
-export const SCRAPE_JOB: string = `${CLUSTER}, namespace=~"$namespace", job=~"$job"`;
-export const PROCESS: string = `${SCRAPE_JOB}, pod=~"$pod"`;
-export const CONTROLLER: string = `${PROCESS}, controller=~"$controller"`;
+/** Matchers for the scrape jobs, processes and controllers that the user has selected in the dashboard's variables. They have no spaces, because every query repeats them. */
+export const SCRAPE_JOB: string = `${CLUSTER},namespace=~"$namespace",job=~"$job"`;
+export const PROCESS: string = `${SCRAPE_JOB},pod=~"$pod"`;
+export const CONTROLLER: string = `${PROCESS},controller=~"$controller"`;
 
 /** Matchers for the alerts of the selected processes, and for those of the sidecar, which name none. */
 export const OF_ALERTS: string = `${CLUSTER}, namespace=~"$namespace|", job=~"$job|", controller=~"$controller|"`;
@@ -147,7 +147,7 @@ export const controllerVariables: readonly DashboardVariable[] = [
 ];
 
 /** Selects one series per sidecar. */
-export const SIDECAR: string = `stalewatch_check_threshold_seconds{${CLUSTER}, check="job-failed"}`;
+export const SIDECAR: string = `stalewatch_check_threshold_seconds{${CLUSTER},check="job-failed"}`;
 
 /** A quantile of a histogram, whether Prometheus stores its native or its classic form. `sumOf` aggregates one form. */
 export function histogramQuantile(quantile: number, sumOf: (suffix: string, moreLabels: string) => string): string {

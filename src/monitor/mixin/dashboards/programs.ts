@@ -22,7 +22,7 @@ const WITH_QUEUES = `workqueue_adds_total{${PROCESS}} unless on (cluster, job, i
 
 /** Omits the sidecar and the API server. In k3s, the API server's process also runs the Kubernetes controllers, so it stays. */
 export function exceptForeign(series: string, select: (selector: string) => string = String): string {
-  const queue = (name: string): string => select(`workqueue_adds_total{${CLUSTER}, name="${name}"}`);
+  const queue = (name: string): string => select(`workqueue_adds_total{${CLUSTER},name="${name}"}`);
   const apiServers = `${queue("autoregister")} unless ignoring (name) ${queue("deployment")}`;
   return `${series} unless on (cluster, job, instance) (${select(SIDECAR)} or ${apiServers})`;
 }
@@ -31,9 +31,7 @@ export function exceptForeign(series: string, select: (selector: string) => stri
 export const CERTIFICATE_QUEUES = "(Dynamic(CA|Client|Serving)|RequestHeaderAuth|kubelet_).+";
 
 /** The processes for a first screen. */
-export const WITH_CONTROLLERS: string = exceptForeign(
-  `workqueue_adds_total{${PROCESS}, name!~"${CERTIFICATE_QUEUES}"}`,
-);
+export const WITH_CONTROLLERS: string = exceptForeign(`workqueue_adds_total{${PROCESS},name!~"${CERTIFICATE_QUEUES}"}`);
 
 export function exceptStandbys(series: string): string {
   return `(${series} unless on (${INSTANCE}) ${standbys(scraped(CLUSTER))})`;

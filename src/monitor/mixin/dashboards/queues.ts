@@ -16,9 +16,9 @@ import {
 export const BACKLOG = 20;
 
 /** Selects work queues by their name: those of kube-controller-manager and old controller-runtime have no label `controller`. */
-export const QUEUE: string = `${CLUSTER}, name=~"$controller"`;
+export const QUEUE: string = `${CLUSTER},name=~"$controller"`;
 /** Only those of the selected processes. */
-export const SELECTED_QUEUE: string = `${PROCESS}, name=~"$controller"`;
+export const SELECTED_QUEUE: string = `${PROCESS},name=~"$controller"`;
 
 const DEPTHS = queueAsController(exceptStandbys(peakOf(`workqueue_depth{${QUEUE}}`)));
 const BY_PRIORITY = `label_replace(label_replace(${DEPTHS}, "priority", "changes", "priority", "0"), "priority", "resyncs", "priority", "-100")`;
