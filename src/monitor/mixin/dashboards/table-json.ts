@@ -56,7 +56,7 @@ export function rankedRows(spec: PanelSpec, settings: MixinSettings): RankedRows
     ...[renameLabels("cluster", settings), key].map((field) => [field, { operation: "groupby", aggregations: [] }]),
   ]) as Record<string, { operation: string; aggregations: string[] }>;
   const nameAfter = (field: string): string => {
-    const [reducer] = fields[field]?.aggregations ?? [];
+    const reducer = reducers.get(field);
     return reducer ? `${field} (${reducer})` : field;
   };
   const filters = [rank, name].map((field) => ({ fieldName: nameAfter(field), config: { id: "isNull", options: {} } }));
@@ -104,7 +104,9 @@ export function tablePanel(spec: PanelSpec, settings: MixinSettings): TableBuild
   const indexByName: Record<string, number> = {};
   const renameByName: Record<string, string> = {};
   for (const [index, column] of columns.entries()) {
-    for (const field of fieldsOf(column, spec, settings).map(nameAfter)) {
+    const fields = fieldsOf(column, spec, settings);
+    // Rows are grouped by the cluster, so its field keeps its name, even if the user's label for it is `namespace`.
+    for (const field of column.label === "cluster" ? fields : fields.map(nameAfter)) {
       indexByName[field] = index;
       renameByName[field] = column.heading;
     }
