@@ -15,7 +15,7 @@ export const dashboards: readonly Dashboard[] = Object.values(dashboardFiles({ s
 );
 
 /** Matches the queries that need a metric that only some programs have. Quick tests cover them. */
-const OF_OTHER_PROGRAMS = /consistency_wait|_controller_stale_sync|capi_|deriv\(informer_|rate_limiter/;
+const OF_OTHER_PROGRAMS = /consistency_wait|_controller_stale_sync|capi_|deriv\(informer_|rate_limiter|\) stalewatch_work_reconciles_total/;
 
 /** Matches the queries that show a line only for failures. */
 const OF_FAILURES = /rest_client_requests_total\{[^}]*code|^topk.*(?:result="error"|_recovered_)|state="stalled"/;

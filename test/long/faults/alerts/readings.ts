@@ -12,7 +12,7 @@ const PARTS: Patterns = {
   COUNT: `${NUMBER}(?: K)?`,
   SHARE: `${NUMBER}%`,
   RATE: `${NUMBER} /min`,
-  WORD: String.raw`[\w./-]+`,
+  WORD: String.raw`[\w./*-]+`,
   LEGEND: String.raw`[\w./<>(),: -]+`,
   TEXT: "[^|\\n]+",
   ROWS: String.raw`(?:.*\n)*`,
@@ -161,7 +161,8 @@ const FAULTS: Readonly<Record<string, Patterns>> = {
     Intervals: "ROWS",
   },
   "full quota": {
-    Stuck: "10 in red\n",
+    // Each CronJob counts once, together with its stuck run.
+    Stuck: "8 in red\n",
     "Late CronJobs": "2 in red\n",
     ...findings(
       8,
