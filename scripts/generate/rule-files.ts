@@ -2,8 +2,8 @@ import { yamlOf } from "../../src/cli/rules-yaml.ts";
 import { operatorRules, ruleFile, type RuleSettings } from "../../src/monitor/mixin/index.ts";
 
 export const MIXIN_HEADER = "# Generated from src/monitor/mixin: npm run generate. Changes made here are lost.\n";
-const HEADER: string = `${MIXIN_HEADER}# Load inhibitions.yaml into Alertmanager too. It hides the symptoms of an alert, and keep_firing_for makes each cause
-# outlast its symptoms. Gauges are read with last_over_time, so that a lost scrape doesn't restart "for".
+const HEADER: string = `${MIXIN_HEADER}# These rules work with any Alertmanager. If you load inhibitions.yaml too, a cause also hides its symptoms.
+# Gauges are read with last_over_time, so that a lost scrape doesn't restart "for".
 `;
 
 /** The rule files by their path. A release writes them again, with links to its runbooks. */
