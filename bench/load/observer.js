@@ -22,12 +22,12 @@ subscribe("undici:client:sendHeaders", () => {
 });
 
 createServer(({ url }, response) => {
-  void answer(url).then((body) => response.end(JSON.stringify(body)));
+  void respond(url).then((body) => response.end(JSON.stringify(body)));
 })
   .listen(Number(process.env["STALEWATCH_TEST_OBSERVER"]), "127.0.0.1")
   .unref();
 
-async function answer(url) {
+async function respond(url) {
   const [, command, name] = url.split("/");
   if (command === "locate-findings") return locateFindings();
   if (command === "finding") return whenStuck(name);

@@ -50,15 +50,15 @@ export class AttachedRegistries {
   /** The text of all registries, without the EOF marker and without the families in `exported`. */
   async render(exported: ReadonlySet<string>): Promise<string> {
     const seen = new Set(exported);
-    const answers = await Promise.allSettled(this.#registries.map(({ registry }) => this.#metricsOf(registry)));
+    const results = await Promise.allSettled(this.#registries.map(({ registry }) => this.#metricsOf(registry)));
     let text = "";
-    for (const [at, answer] of answers.entries()) {
+    for (const [at, result] of results.entries()) {
       const report = this.#registries[at]?.report;
-      if (answer.status === "rejected") {
-        report?.(messageOf(answer.reason));
+      if (result.status === "rejected") {
+        report?.(messageOf(result.reason));
         continue;
       }
-      const { kept, repeated } = withoutSeen(answer.value, seen);
+      const { kept, repeated } = withoutSeen(result.value, seen);
       text += kept;
       if (repeated.length > 0) report?.(`rename metrics that are already exported: ${repeated.join(", ")}`);
     }

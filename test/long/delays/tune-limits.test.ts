@@ -2,7 +2,7 @@
 import { randomInt } from "node:crypto";
 import { afterAll, beforeAll, test } from "vitest";
 import { computePanel, loadGrafana } from "../faults/alerts/grafana.ts";
-import { answersOf, dashboards, emptySyncPeriodPanels, lineOf } from "../faults/alerts/panels.ts";
+import { responsesOf, dashboards, emptySyncPeriodPanels, lineOf } from "../faults/alerts/panels.ts";
 import {
   clusterTools,
   Daemon,
@@ -144,7 +144,7 @@ async function syncPeriodRows(prometheus: Prometheus): Promise<readonly string[]
   const table = dashboards
     .find(({ title }) => title.endsWith("Sync period"))
     ?.panels.find(({ title }) => title === "Controllers");
-  return table ? (await computePanel(table, answersOf(prometheus))).map(lineOf) : [];
+  return table ? (await computePanel(table, responsesOf(prometheus))).map(lineOf) : [];
 }
 
 /** NaN unless the program has exported its queue for most of this time. */

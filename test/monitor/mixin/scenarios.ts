@@ -1,5 +1,5 @@
 import type { RuleFile } from "../../../src/monitor/mixin/index.ts";
-import { answerCases } from "./cases/answers.ts";
+import { controllerFindingCases } from "./cases/controller-findings.ts";
 import { apiServerCases } from "./cases/api-server.ts";
 import { downCase } from "./cases/availability.ts";
 import { cacheCases } from "./cases/caches.ts";
@@ -17,7 +17,7 @@ export const cases: readonly RuleCase[] = [
   ...jobCases,
   ...apiServerCases,
   ...cacheCases,
-  ...answerCases,
+  ...controllerFindingCases,
   downCase,
   ...controllerCases,
   stalledWatchCase,

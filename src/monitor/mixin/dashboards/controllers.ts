@@ -1,4 +1,4 @@
-import { answers } from "./answers.ts";
+import { responseTimes } from "./response-times.ts";
 import { libraryMetrics, workGraphs } from "./overview.ts";
 import {
   CLUSTER,
@@ -77,7 +77,7 @@ export const controllersDashboard: DashboardSpec = {
       staleCaches,
       ...[waitForCache, versionsBehind, failures, latency].map((graph) => ({ ...graph, width: 12 })),
     ],
-    "Are the controllers responding on time?": [needsSidecar(answers), latenessOfRequeues, intervals],
+    "Are the controllers responding on time?": [needsSidecar(responseTimes), latenessOfRequeues, intervals],
     "Are the queues draining?": queuePanels,
     "Is the sidecar keeping up?": [needsSidecar(sidecarQueues)],
   },

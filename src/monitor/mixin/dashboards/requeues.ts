@@ -1,5 +1,5 @@
 import { withLabel } from "../promql.ts";
-import { recentMedian } from "./answers.ts";
+import { recentMedian } from "./response-times.ts";
 import { CLUSTER, CONTROLLER, type PanelSpec, PER_MINUTE } from "./panels.ts";
 import { durationGraph, highestOf, meanOf, perMinute, rateOf } from "./programs.ts";
 import { eachMinute, worstLines } from "./worst-lines.ts";

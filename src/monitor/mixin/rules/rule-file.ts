@@ -1,7 +1,7 @@
 import { JOB_ALERTS, type Severity } from "../../findings/index.ts";
 import { adaptQuery, type MixinSettings, renameLabels } from "../settings.ts";
 import { type AlertLinks, annotationsOf } from "./annotations.ts";
-import { answerRules } from "./answers.ts";
+import { controllerFindingRules } from "./controller-findings.ts";
 import { apiServerRules } from "./api-server.ts";
 import { withHolds } from "./api-server-faults.ts";
 import { availabilityRules } from "./availability.ts";
@@ -42,7 +42,7 @@ const groups: readonly RuleGroup[] = [
   jobRules,
   skipRules,
   cacheRules,
-  answerRules,
+  controllerFindingRules,
   availabilityRules,
   controllerRules,
   writeLoopRules,

@@ -1,5 +1,5 @@
 // One alert with two witnesses: a library counts the objects that its controller keeps triggering, and the sidecar sees frequent writes.
-import { findingMessages, LOOPING, SHOW_PROGRAM } from "./answers.ts";
+import { findingMessages, LOOPING, SHOW_PROGRAM } from "./controller-findings.ts";
 import type { Overrides, RuleGroup } from "./definition.ts";
 import { perProgram } from "./identity.ts";
 import { last } from "./lost-scrapes.ts";

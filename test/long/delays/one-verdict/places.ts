@@ -4,7 +4,7 @@ import { alertmanagerFile } from "../../../../src/monitor/mixin/index.ts";
 import { panelsOf } from "../../../monitor/mixin/dashboard-panels.ts";
 import { stalewatch } from "../../../real/harness/index.ts";
 import { computePanel, type Panel } from "../../faults/alerts/grafana.ts";
-import { answersOf, dashboards, lineOf } from "../../faults/alerts/panels.ts";
+import { responsesOf, dashboards, lineOf } from "../../faults/alerts/panels.ts";
 import type { Program, Stage } from "./stage.ts";
 
 export const PLACES = ["own page", "sidecar's page", "lag", "dashboard", "alert"] as const;
@@ -42,7 +42,7 @@ export async function takeSample({ running, sidecar, monitoring: { prometheus } 
   const ownPages: Record<string, string> = {};
   for (const [name, { page }] of Object.entries(running)) if (page) ownPages[name] = await textOfPage(page);
   const sidecarPage = await textOfPage(sidecar.urls.status);
-  const rows = await computePanel(programsPanel(), answersOf(prometheus));
+  const rows = await computePanel(programsPanel(), responsesOf(prometheus));
   const { data } = (await (await fetch(`${prometheus.url}/api/v1/alerts`)).json()) as { data: { alerts: Alert[] } };
   const { stdout } = await stalewatch("lag", `--sidecar=${sidecar.urls.status}`, "--all", "--output=json");
   const { caches } = JSON.parse(stdout) as { caches: Cache[] };

@@ -10,7 +10,7 @@ import {
 } from "../../../real/harness/index.ts";
 import { serverVersions, type Versions } from "../../../real/jobs.ts";
 import { type Cell, computePanel, loadGrafana } from "../../faults/alerts/grafana.ts";
-import { answersOf, dashboards } from "../../faults/alerts/panels.ts";
+import { responsesOf, dashboards } from "../../faults/alerts/panels.ts";
 import { programOf, type Sample, takeSample } from "./places.ts";
 import { type Stage, startStage } from "./stage.ts";
 import { Workload } from "./workload.ts";
@@ -216,7 +216,7 @@ async function firstIncrease(
   least = 0,
 ): Promise<number> {
   for (let at = from; at < to; at += 5_000) {
-    const grown = await answersOf(prometheus, at)(`${counter} - ${counter} offset 5s > ${least}`, false);
+    const grown = await responsesOf(prometheus, at)(`${counter} - ${counter} offset 5s > ${least}`, false);
     if (grown.length > 0) return at;
   }
   return to;
@@ -243,7 +243,7 @@ async function countTracedSkips({ jaeger, monitoring }: Stage, at: number): Prom
 }
 
 async function readScreens(prometheus: Prometheus, at: number): Promise<Screens> {
-  const ask = answersOf(prometheus, at);
+  const ask = responsesOf(prometheus, at);
   const screens: Record<string, Record<string, Rows>> = {};
   for (const dashboard of dashboards) {
     const screen: Record<string, Rows> = {};

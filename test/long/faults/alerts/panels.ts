@@ -15,7 +15,8 @@ export const dashboards: readonly Dashboard[] = Object.values(dashboardFiles({ s
 );
 
 /** Matches the queries that need a metric that only some programs have. Quick tests cover them. */
-const OF_OTHER_PROGRAMS = /consistency_wait|_controller_stale_sync|capi_|deriv\(informer_|rate_limiter|\) stalewatch_work_reconciles_total/;
+const OF_OTHER_PROGRAMS =
+  /consistency_wait|_controller_stale_sync|capi_|deriv\(informer_|rate_limiter|\) stalewatch_work_reconciles_total/;
 
 /** Matches the queries that show a line only for failures. */
 const OF_FAILURES = /rest_client_requests_total\{[^}]*code|^topk.*(?:result="error"|_recovered_)|state="stalled"/;
@@ -76,7 +77,7 @@ async function get<T>({ url }: Prometheus, path: string, parameters: Record<stri
 }
 
 /** Answers all queries for the same time, as for one refresh of a dashboard. A graph covers the 10 seconds before it. */
-export function answersOf(prometheus: Prometheus, at: number = Date.now(), cluster?: string, job?: string): Ask {
+export function responsesOf(prometheus: Prometheus, at: number = Date.now(), cluster?: string, job?: string): Ask {
   return async (expr, isRange) => {
     const [start, end] = [String((at - (isRange ? 10_000 : 0)) / 1_000), String(at / 1_000)];
     const parameters = { query: filledIn(expr, cluster, job), start, end, step: "2" };
@@ -88,7 +89,7 @@ export function answersOf(prometheus: Prometheus, at: number = Date.now(), clust
 export async function emptySyncPeriodPanels(prometheus: Prometheus, job: string): Promise<readonly string[]> {
   const dashboard = dashboards.find(({ title }) => title.endsWith("Sync period"));
   if (!dashboard) throw new Error("there is no dashboard Sync period");
-  const ask = answersOf(prometheus, Date.now(), undefined, job);
+  const ask = responsesOf(prometheus, Date.now(), undefined, job);
   const titles: string[] = [];
   const exempt = new Set([...EMPTY_IF_HEALTHY, "Share of the sync period"]); // only the libraries export a period
   for (const panel of panelsOf(dashboard).filter(({ title }) => !exempt.has(title))) {
@@ -100,12 +101,12 @@ export async function emptySyncPeriodPanels(prometheus: Prometheus, job: string)
 
 /** Returns the titles of the graphs that have dots with the ID of a trace. */
 export async function graphsWithTraces(prometheus: Prometheus): Promise<readonly string[]> {
-  type Answer = { exemplars: { labels: Record<string, string> }[] }[];
+  type Exemplars = { exemplars: { labels: Record<string, string> }[] }[];
   const titles: string[] = [];
   for (const { title, targets = [] } of dashboards.flatMap(panelsOf)) {
     for (const { expr } of targets.filter(({ exemplar }) => exemplar)) {
-      const answer = await get<Answer>(prometheus, "query_exemplars", { query: filledIn(expr), start: "0" });
-      if (answer.some(({ exemplars }) => exemplars.some(({ labels }) => labels["trace_id"]))) titles.push(title);
+      const response = await get<Exemplars>(prometheus, "query_exemplars", { query: filledIn(expr), start: "0" });
+      if (response.some(({ exemplars }) => exemplars.some(({ labels }) => labels["trace_id"]))) titles.push(title);
     }
   }
   return titles;
@@ -128,7 +129,7 @@ const VISIBLE_ROWS = 8;
 
 /** Returns what the first screen of each dashboard shows. */
 export async function firstRows(prometheus: Prometheus, cluster?: string): Promise<string> {
-  const ask = answersOf(prometheus, Date.now(), cluster);
+  const ask = responsesOf(prometheus, Date.now(), cluster);
   const lines: string[] = [];
   for (const { title, panels } of dashboards) {
     lines.push(title);

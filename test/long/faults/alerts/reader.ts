@@ -3,13 +3,13 @@ import { panelsOf } from "../../../monitor/mixin/dashboard-panels.ts";
 import { eventually, type Prometheus } from "../../../real/harness/index.ts";
 import { oldJobs } from "./faults.ts";
 import type { Ask, Series } from "./grafana.ts";
-import { answersOf, type Dashboard, dashboards, graphsWithTraces } from "./panels.ts";
+import { responsesOf, type Dashboard, dashboards, graphsWithTraces } from "./panels.ts";
 import { misreadings } from "./readings.ts";
 
-/** Reads the dashboards, and keeps the answers of Prometheus in each state. */
+/** Reads the dashboards, and keeps the responses of Prometheus in each state. */
 export class DashboardReader {
   readonly prometheus: () => Prometheus;
-  readonly #answers: Map<string, Ask> = new Map();
+  readonly #responses: Map<string, Ask> = new Map();
 
   constructor(prometheus: () => Prometheus) {
     this.prometheus = prometheus;
@@ -20,15 +20,15 @@ export class DashboardReader {
     const state = faults.join(", ") || "healthy";
     let problems: readonly string[] = [];
     const read = async (): Promise<boolean> => {
-      const live = answersOf(this.prometheus());
+      const live = responsesOf(this.prometheus());
       const kept = new Map<string, ReturnType<Ask>>();
       const ask: Ask = (expr, isRange) => {
         const key = `${isRange} ${expr}`;
-        const answer = kept.get(key) ?? live(expr, isRange);
-        kept.set(key, answer);
-        return answer;
+        const response = kept.get(key) ?? live(expr, isRange);
+        kept.set(key, response);
+        return response;
       };
-      this.#answers.set(state, ask);
+      this.#responses.set(state, ask);
       problems = await misreadings(faults, ask);
       return problems.length === 0;
     };
@@ -37,8 +37,8 @@ export class DashboardReader {
     );
   }
 
-  answersIn(state: string): Ask {
-    const ask = this.#answers.get(state);
+  responsesIn(state: string): Ask {
+    const ask = this.#responses.get(state);
     if (!ask) throw new Error(`the dashboards were not read in the state ${state}`);
     return ask;
   }
@@ -49,8 +49,8 @@ function readOldJobs(reader: DashboardReader, text = "", replacement = ""): Prom
   const panels = dashboards.flatMap(panelsOf).filter(({ title }) => title === "Everything that is stuck or failed");
   const dashboard = JSON.parse(JSON.stringify({ title: "Jobs", panels }).replaceAll(text, replacement)) as Dashboard;
   const ask: Ask = async (expr, isRange) => {
-    const answer = JSON.stringify(await reader.answersIn(oldJobs.name)(expr, isRange));
-    return JSON.parse(answer.replaceAll('"legacy"', '"2024"')) as Series[];
+    const response = JSON.stringify(await reader.responsesIn(oldJobs.name)(expr, isRange));
+    return JSON.parse(response.replaceAll('"legacy"', '"2024"')) as Series[];
   };
   return misreadings([oldJobs.name], ask, [dashboard]);
 }

@@ -6,7 +6,7 @@ import { withProgramId } from "./program-ids.ts";
 const FINDING = "stalewatch_controller_finding_since_timestamp_seconds";
 export const LOOPING = "program:stalewatch_internal_looping_since:min";
 const LOOPS: string = fromSidecar(`${FINDING}{check="write-loop", severity!="info"}`);
-const UNANSWERED = "controller:stalewatch_no_answer_since:min";
+const UNRECONCILED = "controller:stalewatch_no_answer_since:min";
 
 /** The command to run next. It omits a name that a shell would not take as one plain word, and then lists all controllers. */
 export const SHOW_PROGRAM: string = askSidecar(
@@ -21,10 +21,10 @@ export function findingMessages(check: string): string {
 }
 
 /** Alerts for controllers in any language that do not react to their objects. There is one per program. */
-export const answerRules: RuleGroup = {
+export const controllerFindingRules: RuleGroup = {
   name: "stalewatch.answers",
   records: {
-    [UNANSWERED]: `# Since when each controller has not answered, unless that is the effect of another finding.
+    [UNRECONCILED]: `# Since when each controller has not answered, unless that is the effect of another finding.
 min by (cluster, program, controller, severity) ${fromSidecar(`${FINDING}{check="no-answer", caused_by="", severity!="info"}`)}`,
     [LOOPING]: `# Since when the sidecar has seen a write loop in each program.
 ${withProgramId(`min by (cluster, program) ${LOOPS}`, "program", LOOPS)}`,
@@ -34,11 +34,11 @@ ${withProgramId(`min by (cluster, program) ${LOOPS}`, "program", LOOPS)}`,
       name: "StalewatchControllerNotAnswering",
       expr: withProgramId(
         `(time() - min by (cluster, program, severity) (
-  ${UNANSWERED}{severity="critical"}
-  or ${UNANSWERED} unless on (cluster, program) ${UNANSWERED}{severity="critical"}
+  ${UNRECONCILED}{severity="critical"}
+  or ${UNRECONCILED} unless on (cluster, program) ${UNRECONCILED}{severity="critical"}
 ))`,
         "controller",
-        UNANSWERED,
+        UNRECONCILED,
       ),
       // A warning that becomes critical within this time sends nothing.
       for: "1m",

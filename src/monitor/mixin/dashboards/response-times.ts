@@ -4,7 +4,7 @@ import { CLUSTER, histogramQuantile, type PanelSpec } from "./panels.ts";
 const ROW = "cluster, controller";
 const WAITING = `max by (${ROW}) (stalewatch_controller_waiting_objects{${CLUSTER}})`;
 
-/** The median of three hours, because answers and runs can be rare. */
+/** The median of three hours, because changes and runs can be rare. */
 export function recentMedian(histogram: string, by: string): string {
   return histogramQuantile(
     0.5,
@@ -16,7 +16,7 @@ const responses = recentMedian("stalewatch_controller_response_seconds", ROW);
 const jobStarts = recentMedian("stalewatch_job_start_delay_seconds", "cluster");
 
 /** A table of the controllers: how many objects wait for each one's reaction, since when, and how fast it usually reacts. */
-export const answers: PanelSpec = {
+export const responseTimes: PanelSpec = {
   type: "table",
   title: "Are the controllers responding?",
   description:

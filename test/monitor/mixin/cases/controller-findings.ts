@@ -73,7 +73,7 @@ function kubebuilderLoop(deployment: string): Changes {
   };
 }
 
-export const answerCases: readonly RuleCase[] = [
+export const controllerFindingCases: readonly RuleCase[] = [
   {
     alert: ALERT,
     series: {
