@@ -1,4 +1,4 @@
-# Generated from src/monitor/mixin: npm run generate. Changes made here are lost.
+# Generated from src/alerting: npm run generate. Changes made here are lost.
 # For Alertmanager 0.25 or newer. The receivers won't send anything until you add your integrations. Replace the team routes with your own.
 # The last 4 inhibitions replace kube-prometheus-stack's defaults, which would hide alerts about other causes.
 route:

@@ -1,4 +1,4 @@
-# Generated from src/monitor/mixin: npm run generate. Changes made here are lost.
+# Generated from src/alerting: npm run generate. Changes made here are lost.
 # Optional inhibit_rules for Alertmanager 0.25 or newer. They hide the warnings that another alert about the same program explains,
 # and never a critical alert. alertmanager.yaml includes them. If you tell your clusters apart by a label other than cluster,
 # replace that name.

@@ -1,5 +1,5 @@
 import { deepStrictEqual, partialDeepStrictEqual } from "node:assert";
-import type { JobsReport } from "../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../src/jobs/index.ts";
 import { usageOf } from "../test/real/harness/process-usage.ts";
 import { missingLine, missingTools } from "../test/real/harness/suites.ts";
 import { type Benchmark, compare, type Comparison, limit } from "./benchmark.ts";

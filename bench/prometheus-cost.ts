@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { parse } from "yaml";
-import type { RuleFile } from "../src/monitor/mixin/index.ts";
+import type { RuleFile } from "../src/alerting/index.ts";
 import { missingLine, missingTools } from "../test/real/harness/suites.ts";
 import { type Benchmark, compare, type Comparison, median, NO_GOAL } from "./benchmark.ts";
 import { type FleetQuery, LoadedFleet, type QueryCost } from "./fleet/loaded-fleet.ts";

@@ -1,8 +1,8 @@
-import type { Env } from "../src/runtime/base/index.ts";
-import { Controller, ControllerGroup } from "../src/runtime/controller/index.ts";
-import { KubeClient, resources } from "../src/runtime/kube/index.ts";
-import { createLog, PrometheusMeter, startOpenTelemetry } from "../src/runtime/telemetry/index.ts";
-import { catalog } from "../src/monitor/sidecar/index.ts";
+import type { Env } from "../src/library/base/index.ts";
+import { Controller, ControllerGroup } from "../src/library/controller/index.ts";
+import { KubeClient, resources } from "../src/library/kube/index.ts";
+import { createLog, PrometheusMeter, startOpenTelemetry } from "../src/library/telemetry/index.ts";
+import { catalog } from "../src/sidecar/index.ts";
 import { EmbeddedCluster } from "../src/testing/index.ts";
 import { type Benchmark, compare, median } from "./benchmark.ts";
 

@@ -3,7 +3,7 @@
 import { parser } from "@prometheus-io/lezer-promql";
 import { isDeepStrictEqual } from "node:util";
 import { renderTable } from "../src/cli/output.ts";
-import { type PrometheusRule, ruleFile } from "../src/monitor/mixin/index.ts";
+import { type PrometheusRule, ruleFile } from "../src/alerting/index.ts";
 import { renderedAlerts } from "../test/monitor/mixin/evaluate.ts";
 import type { RuleCase } from "../test/monitor/mixin/rule-case.ts";
 import { alertsIn, cases, seriesOf, timedVariantsOf, variantsOf } from "../test/monitor/mixin/scenarios.ts";

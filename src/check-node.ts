@@ -1,5 +1,5 @@
 // The build makes every entry point of the package load this file first. Otherwise an old Node fails later, at a function that it lacks.
-import { StalewatchError } from "./runtime/base/errors.ts";
+import { StalewatchError } from "./library/base/errors.ts";
 
 const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
 if (major < 22 || (major === 22 && minor < 19)) {

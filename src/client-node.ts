@@ -13,5 +13,5 @@ export {
   type OtherWrite,
   recordWrite,
   recordWrites,
-} from "./runtime/client-node/index.ts";
-export type { ApplicationRegistry } from "./runtime/telemetry/index.ts";
+} from "./library/client-node/index.ts";
+export type { ApplicationRegistry } from "./library/telemetry/index.ts";

@@ -24,7 +24,7 @@ export {
   type Timer,
   type Tracer,
   type Transport,
-} from "./runtime/base/index.ts";
+} from "./library/base/index.ts";
 export {
   defineIndex,
   type HandlerRegistration,
@@ -37,7 +37,7 @@ export {
   type InformerStatus,
   type Lister,
   type RelistRequest,
-} from "./runtime/cache/index.ts";
+} from "./library/cache/index.ts";
 export {
   addFinalizer,
   type AddOptions,
@@ -94,15 +94,15 @@ export {
   TerminalError,
   type Trigger,
   type Watch,
-} from "./runtime/controller/index.ts";
-export type { MetricsSecurity } from "./runtime/server/index.ts";
+} from "./library/controller/index.ts";
+export type { MetricsSecurity } from "./library/server/index.ts";
 export {
   type LivenessOptions,
   Manager,
   type ManagerCheck,
   type ManagerOptions,
   type ManagerStatus,
-} from "./runtime/manager/index.ts";
+} from "./library/manager/index.ts";
 export {
   type Access,
   ApiError,
@@ -192,6 +192,6 @@ export {
   type WatchOptions,
   type WriteOptions,
   type Writer,
-} from "./runtime/kube/index.ts";
-export type { AttachedRegistry } from "./runtime/telemetry/index.ts";
-export * from "./runtime/deprecated/index.ts";
+} from "./library/kube/index.ts";
+export type { AttachedRegistry } from "./library/telemetry/index.ts";
+export * from "./library/deprecated/index.ts";

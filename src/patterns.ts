@@ -7,8 +7,8 @@ export {
   RetryBase,
   RetryMax,
   StateRequeue,
-} from "./runtime/controller/index.ts";
-export { isFinishedJob, isFinishedPod } from "./runtime/kube/index.ts";
+} from "./library/controller/index.ts";
+export { isFinishedJob, isFinishedPod } from "./library/kube/index.ts";
 export {
   confirmRunLease,
   type ConfirmRunLeaseOptions,
@@ -44,4 +44,4 @@ export {
   standardSchedules,
   type StandardSchedules,
   StuckJobAge,
-} from "./runtime/patterns/index.ts";
+} from "./library/patterns/index.ts";

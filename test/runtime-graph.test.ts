@@ -29,7 +29,7 @@ test.each(["stalewatch", "stalewatch/patterns"])(
   async (specifier) => {
     const loaded = await graphOf(specifier);
     expect(loaded.filter((url) => heavy.test(url))).toEqual([]);
-    expect(loaded).toContain(new URL("src/runtime/controller/controller-group.ts", root).href);
+    expect(loaded).toContain(new URL("src/library/controller/controller-group.ts", root).href);
   },
 );
 
@@ -68,12 +68,12 @@ test("a Manager that reconciles and serves all its routes loads nothing of the m
       await response.text();
     }`;
   const loaded = await graphOf("stalewatch", code);
-  expect(loaded).toContain(new URL("src/runtime/status/status-app.ts", root).href);
+  expect(loaded).toContain(new URL("src/library/status/status-app.ts", root).href);
   expect(outsideLibrary(loaded)).toEqual([]);
 });
 
 test("the same check finds a module of the monitor", async () => {
-  expect(outsideLibrary(await graphOf("./src/monitor/lag/bounds.ts"))).not.toEqual([]);
+  expect(outsideLibrary(await graphOf("./src/lag/bounds.ts"))).not.toEqual([]);
 });
 
 test.each(["stalewatch", "./src/cli/commands/run.ts"])("%s loads nothing of the race detector", async (specifier) => {

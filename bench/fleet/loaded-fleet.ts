@@ -1,4 +1,4 @@
-import type { RuleFile } from "../../src/monitor/mixin/index.ts";
+import type { RuleFile } from "../../src/alerting/index.ts";
 import { Prometheus, type Sample } from "../../test/real/harness/prometheus.ts";
 import { RemoteWriter } from "./remote-write.ts";
 import { type FleetSeries, fleetSeries, type FleetSize } from "./series.ts";

@@ -1,6 +1,6 @@
 // The series of a generated fleet. Each cluster has a sidecar, and each operator has three controllers and ten caches.
-import { checks } from "../../src/monitor/checks/index.ts";
-import { OWN_CACHE_STATES } from "../../src/runtime/controller/metrics.ts";
+import { checks } from "../../src/checks/index.ts";
+import { OWN_CACHE_STATES } from "../../src/library/controller/metrics.ts";
 
 type FleetLabels = Readonly<Record<string, string>>;
 

@@ -1,5 +1,5 @@
-import { type Clock, systemClock } from "../../src/runtime/base/index.ts";
-import { resources } from "../../src/runtime/kube/index.ts";
+import { type Clock, systemClock } from "../../src/library/base/index.ts";
+import { resources } from "../../src/library/kube/index.ts";
 import { FINISH, HealthyRun, type RunOptions, START, type Step } from "./healthy-run.ts";
 import { jobTemplate, type Series, timestamp } from "./run-states.ts";
 import { type ClusterSize, namespaceOf, PODS_PER_JOB, RUNS, runsAt } from "./runs.ts";

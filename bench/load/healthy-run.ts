@@ -1,5 +1,5 @@
-import type { Random } from "../../src/runtime/base/index.ts";
-import { type Pod, resources } from "../../src/runtime/kube/index.ts";
+import type { Random } from "../../src/library/base/index.ts";
+import { type Pod, resources } from "../../src/library/kube/index.ts";
 import type { EmbeddedCluster } from "../../src/testing/index.ts";
 import { copyJson } from "../../src/testing/storage/values.ts";
 import {

@@ -1,8 +1,8 @@
 import { Gauge, Registry } from "prom-client";
-import type { LabelValues, MetricDefinition, Sample } from "../../src/runtime/base/index.ts";
-import { ExpositionParser } from "../../src/monitor/targets/index.ts";
-import { PrometheusMeter } from "../../src/runtime/telemetry/index.ts";
-import { catalog } from "../../src/monitor/sidecar/index.ts";
+import type { LabelValues, MetricDefinition, Sample } from "../../src/library/base/index.ts";
+import { ExpositionParser } from "../../src/lag/targets/index.ts";
+import { PrometheusMeter } from "../../src/library/telemetry/index.ts";
+import { catalog } from "../../src/sidecar/index.ts";
 import { median } from "../benchmark.ts";
 
 const ROUNDS = 21;

@@ -4,8 +4,8 @@
 import { writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { createInterface } from "node:readline";
-import { seededRandom } from "../../src/runtime/base/index.ts";
-import { type Resource, resources } from "../../src/runtime/kube/index.ts";
+import { seededRandom } from "../../src/library/base/index.ts";
+import { type Resource, resources } from "../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import type { Progress, Surroundings } from "./busy-cluster.ts";
 import { BackdatingClock, BusyCronJob } from "./busy-cronjob.ts";

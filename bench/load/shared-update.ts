@@ -1,4 +1,4 @@
-import type { DeepReadonly, KubeObject, ObjectRef, Resource } from "../../src/runtime/kube/index.ts";
+import type { DeepReadonly, KubeObject, ObjectRef, Resource } from "../../src/library/kube/index.ts";
 import { TRUSTED } from "../../src/testing/cluster-objects.ts";
 import { backendOf, type EmbeddedCluster } from "../../src/testing/embedded-cluster.ts";
 import type { StoredObject } from "../../src/testing/storage/served-resource.ts";

@@ -1,6 +1,6 @@
 // A model of Prometheus and Alertmanager, in whole minutes. promtool would take hours for a month, and doesn't group notifications.
-import { rootRoute } from "../../src/monitor/mixin/alertmanager/routes.ts";
-import { parseDuration } from "../../src/runtime/base/index.ts";
+import { rootRoute } from "../../src/alerting/alertmanager/routes.ts";
+import { parseDuration } from "../../src/library/base/index.ts";
 import { MINUTE } from "./scenario.ts";
 
 /** The minutes from `from` up to, but not including, `until`. */

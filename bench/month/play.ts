@@ -1,8 +1,8 @@
-import { LiveEvaluation } from "../../src/monitor/jobs/index.ts";
-import { ruleFile } from "../../src/monitor/mixin/index.ts";
-import { defaults } from "../../src/monitor/sidecar/options.ts";
-import { WatchedSource } from "../../src/monitor/sources/index.ts";
-import { getOrCreate, noopLog, noopMeter, resolveEnv, seededRandom } from "../../src/runtime/base/index.ts";
+import { LiveEvaluation } from "../../src/jobs/index.ts";
+import { ruleFile } from "../../src/alerting/index.ts";
+import { defaults } from "../../src/sidecar/options.ts";
+import { WatchedSource } from "../../src/cluster/sources/index.ts";
+import { getOrCreate, noopLog, noopMeter, resolveEnv, seededRandom } from "../../src/library/base/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { type Condition, minutesIn } from "./notifications.ts";
 import { DAY, type Incident, MINUTE, type Run, type Scenario } from "./scenario.ts";

@@ -9,7 +9,7 @@
 //   };
 //
 // Times are milliseconds since the start of the month, which is at midnight UTC. Stalewatch sees only the objects, never `work`.
-import type { ObjectMeta } from "../../src/runtime/kube/index.ts";
+import type { ObjectMeta } from "../../src/library/kube/index.ts";
 
 export const MINUTE = 60_000;
 export const HOUR: number = 60 * MINUTE;

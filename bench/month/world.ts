@@ -1,7 +1,7 @@
 // Plays a scenario on the embedded cluster, with just enough of the Job, CronJob and TTL controllers.
-import { rfc3339 } from "../../src/monitor/findings/index.ts";
-import { omitUndefined } from "../../src/runtime/base/index.ts";
-import { type KubeObject, type Pod, type Resource, resources } from "../../src/runtime/kube/index.ts";
+import { rfc3339 } from "../../src/cluster/findings/index.ts";
+import { omitUndefined } from "../../src/library/base/index.ts";
+import { type KubeObject, type Pod, type Resource, resources } from "../../src/library/kube/index.ts";
 import type { EmbeddedCluster } from "../../src/testing/index.ts";
 import {
   type Attempts,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Code generated from src/runtime/cache/stale-reasons.ts by npm run generate. DO NOT EDIT.
+// Code generated from src/library/cache/stale-reasons.ts by npm run generate. DO NOT EDIT.
 
 package stalewatch
 

@@ -1,5 +1,5 @@
-import { formatDuration } from "../../src/runtime/base/index.ts";
-import { type AlertRule, alerts } from "../../src/monitor/mixin/index.ts";
+import { formatDuration } from "../../src/library/base/index.ts";
+import { type AlertRule, alerts } from "../../src/alerting/index.ts";
 
 const INTRODUCTION = `# All alerts
 

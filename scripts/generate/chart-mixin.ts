@@ -10,7 +10,7 @@ import {
   SELECTOR_VARIABLES,
   testAlertGroup,
   USES_VARIABLE,
-} from "../../src/monitor/mixin/index.ts";
+} from "../../src/alerting/index.ts";
 
 /** Stands for this key of the template `stalewatch.mixinSettings`, and is also a valid name of a label. */
 const placeholder = (key: string): string => `HELM_${key}_VALUE`;
@@ -80,7 +80,7 @@ function template(name: string, switches: Switches, make: (settings: RuleSetting
   }
   const variants = combinations.map((settings) => JSON.parse(JSON.stringify(make(settings))) as unknown);
   return [
-    "{{/* Generated from src/monitor/mixin: npm run generate. Changes made here are lost. */}}",
+    "{{/* Generated from src/alerting: npm run generate. Changes made here are lost. */}}",
     `{{- define "stalewatch.generated.${name}" -}}`,
     ...merge("generated: ", variants, Object.keys(switches), ""),
     "{{- end }}\n",

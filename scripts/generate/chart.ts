@@ -3,10 +3,10 @@ import { readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, join } from "node:path";
 import { parse, stringify } from "yaml";
-import { version } from "../../src/runtime/base/index.ts";
+import { version } from "../../src/library/base/index.ts";
 import { type FlagTable, nameOf } from "../../src/cli/flags/definition.ts";
 import { runFlags } from "../../src/cli/flags/run.ts";
-import { alerts } from "../../src/monitor/mixin/index.ts";
+import { alerts } from "../../src/alerting/index.ts";
 import { alertmanagerTemplate, dashboardsTemplate, rulesTemplate, testAlertTemplate } from "./chart-mixin.ts";
 
 const CHART = "charts/stalewatch";

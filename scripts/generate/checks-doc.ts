@@ -1,4 +1,4 @@
-import { captfOwners } from "../../src/monitor/objects/index.ts";
+import { captfOwners } from "../../src/cluster/objects/index.ts";
 import {
   allChecks,
   cronJobOrder,
@@ -9,7 +9,7 @@ import {
   renderCheckInfo,
   type CheckStage,
   workloadOrder,
-} from "../../src/monitor/checks/index.ts";
+} from "../../src/checks/index.ts";
 
 /** Generates docs/reference/checks.md from the checks. */
 export function checksDoc(): string {

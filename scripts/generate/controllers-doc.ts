@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
-import { builtInProfiles, rules } from "../../src/monitor/profiles/index.ts";
+import { builtInProfiles, rules } from "../../src/cluster/profiles/index.ts";
 import { withBlock } from "./blocks.ts";
 
-const PROFILE_SOURCE = "src/monitor/profiles/profile.ts";
+const PROFILE_SOURCE = "src/cluster/profiles/profile.ts";
 
 /** Returns docs/reference/controllers.md with its table of the rules. */
 export function controllersDoc(text: string): string {

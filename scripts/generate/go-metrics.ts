@@ -1,6 +1,6 @@
-import { catalog } from "../../src/monitor/sidecar/index.ts";
-import type { MetricDefinition } from "../../src/runtime/base/index.ts";
-import { writeMetrics } from "../../src/runtime/controller/metrics.ts";
+import { catalog } from "../../src/sidecar/index.ts";
+import type { MetricDefinition } from "../../src/library/base/index.ts";
+import { writeMetrics } from "../../src/library/controller/metrics.ts";
 
 /** The families of the library that go/stalewatch exports too. */
 const SHARED: readonly string[] = [

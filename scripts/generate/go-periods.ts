@@ -1,4 +1,4 @@
-import { inputsFrom, recommend, type Values } from "../../src/runtime/tuning/index.ts";
+import { inputsFrom, recommend, type Values } from "../../src/library/tuning/index.ts";
 
 /** What go/stalewatch knows of a controller. `changeLoad` is the share of the workers' time that all but resyncs take. */
 interface GoWorkload extends Pick<

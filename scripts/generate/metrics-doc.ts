@@ -1,6 +1,6 @@
-import type { MetricDefinition } from "../../src/runtime/base/index.ts";
-import { findingLabelsWith } from "../../src/monitor/jobs/index.ts";
-import { catalog } from "../../src/monitor/sidecar/index.ts";
+import type { MetricDefinition } from "../../src/library/base/index.ts";
+import { findingLabelsWith } from "../../src/jobs/index.ts";
+import { catalog } from "../../src/sidecar/index.ts";
 import { withBlock } from "./blocks.ts";
 import { GO_ONLY } from "./go-metrics.ts";
 

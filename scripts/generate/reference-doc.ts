@@ -1,5 +1,5 @@
-import { exactDuration } from "../../src/runtime/base/index.ts";
-import { standardIntervals } from "../../src/runtime/patterns/index.ts";
+import { exactDuration } from "../../src/library/base/index.ts";
+import { standardIntervals } from "../../src/library/patterns/index.ts";
 import { type ApiItem, apiModel, type EntryPoint, entryPoints } from "./api-model.ts";
 
 const GENERATED = "Generated from the doc comments: `npm run generate`.";

@@ -1,7 +1,7 @@
 import { yamlOf } from "../../src/cli/rules-yaml.ts";
-import { operatorRules, ruleFile, type RuleSettings } from "../../src/monitor/mixin/index.ts";
+import { operatorRules, ruleFile, type RuleSettings } from "../../src/alerting/index.ts";
 
-export const MIXIN_HEADER = "# Generated from src/monitor/mixin: npm run generate. Changes made here are lost.\n";
+export const MIXIN_HEADER = "# Generated from src/alerting: npm run generate. Changes made here are lost.\n";
 const HEADER: string = `${MIXIN_HEADER}# These rules work with any Alertmanager. If you load inhibitions.yaml too, a cause also hides its symptoms.
 # Gauges are read with last_over_time, so that a lost scrape doesn't restart "for".
 `;

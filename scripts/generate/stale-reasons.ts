@@ -1,12 +1,12 @@
-import { adviceFor } from "../../src/monitor/mixin/stale-reasons.ts";
-import { ADVICE, remedyOf, STALE_REASONS, type StaleReason } from "../../src/runtime/cache/index.ts";
+import { adviceFor } from "../../src/alerting/stale-reasons.ts";
+import { ADVICE, remedyOf, STALE_REASONS, type StaleReason } from "../../src/library/cache/index.ts";
 
 /** Returns go/stalewatch/remedies.go. */
 export function goRemediesFile(): string {
   const cases = STALE_REASONS.map((reason) => `\tcase "${reason}":\n\t\treturn ${JSON.stringify(remedyOf(reason))}\n`);
   return `// SPDX-License-Identifier: Apache-2.0
 
-// Code generated from src/runtime/cache/stale-reasons.ts by npm run generate. DO NOT EDIT.
+// Code generated from src/library/cache/stale-reasons.ts by npm run generate. DO NOT EDIT.
 
 package stalewatch
 

@@ -1,4 +1,4 @@
-import { messageOf, oneLine, similarName, stackOf, StalewatchError } from "../runtime/base/index.ts";
+import { messageOf, oneLine, similarName, stackOf, StalewatchError } from "../library/base/index.ts";
 
 /** Exit codes of all commands. */
 export const EXIT: { readonly success: 0; readonly failure: 1; readonly usage: 2; readonly found: 10 } = {

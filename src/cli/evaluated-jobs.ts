@@ -1,7 +1,7 @@
-import { type Clock, sleep } from "../runtime/base/index.ts";
-import { changesExitCode } from "../monitor/findings/index.ts";
-import type { JobsReport } from "../monitor/jobs/index.ts";
-import { UnreadParts } from "../monitor/sources/index.ts";
+import { type Clock, sleep } from "../library/base/index.ts";
+import { changesExitCode } from "../cluster/findings/index.ts";
+import type { JobsReport } from "../jobs/index.ts";
+import { UnreadParts } from "../cluster/sources/index.ts";
 import { mayHideFindings } from "./unread.ts";
 
 const POLL_MS = 500;

@@ -1,8 +1,8 @@
 // Decides what `controllers` reads beyond the API, and says what it could not read.
-import type { InspectOptions } from "../monitor/answers/index.ts";
-import { type ProgramMetrics, readProgramMetrics } from "../monitor/controllers/index.ts";
-import { WHY_NO_LOG } from "../monitor/findings/index.ts";
-import { messageOf, oneLine, pluralize, StalewatchError } from "../runtime/base/index.ts";
+import type { InspectOptions } from "../reports/index.ts";
+import { type ProgramMetrics, readProgramMetrics } from "../controllers/index.ts";
+import { WHY_NO_LOG } from "../cluster/findings/index.ts";
+import { messageOf, oneLine, pluralize, StalewatchError } from "../library/base/index.ts";
 import type { Context } from "./commands/definition.ts";
 import { UsageError } from "./errors.ts";
 import type { PrometheusSettings } from "./flags/prometheus.ts";

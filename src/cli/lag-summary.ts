@@ -1,7 +1,7 @@
-import { oneLine, pluralize } from "../runtime/base/index.ts";
-import { NEVER_READS_SECRETS } from "../runtime/kube/index.ts";
-import { type CachesReport, type CacheView, isUnmeasurable, isWatchCache } from "../runtime/status/index.ts";
-import { isMeasured, type TargetView } from "../monitor/targets/index.ts";
+import { oneLine, pluralize } from "../library/base/index.ts";
+import { NEVER_READS_SECRETS } from "../library/kube/index.ts";
+import { type CachesReport, type CacheView, isUnmeasurable, isWatchCache } from "../library/status/index.ts";
+import { isMeasured, type TargetView } from "../lag/targets/index.ts";
 
 // Sums up the caches of `stalewatch lag`. The summary and the exit code have the same outcome.
 

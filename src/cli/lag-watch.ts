@@ -1,5 +1,5 @@
-import { type Clock, formatDuration, getOrCreate, pause, pluralize } from "../runtime/base/index.ts";
-import type { CacheView } from "../runtime/status/index.ts";
+import { type Clock, formatDuration, getOrCreate, pause, pluralize } from "../library/base/index.ts";
+import type { CacheView } from "../library/status/index.ts";
 import { showProgress, type Terminal } from "./terminal.ts";
 
 export const DEFAULT_WATCH_MS = 30_000;

@@ -1,6 +1,6 @@
-import { type Clock, formatDuration, pluralize, systemClock, type Timer } from "../runtime/base/index.ts";
+import { type Clock, formatDuration, pluralize, systemClock, type Timer } from "../library/base/index.ts";
 import { showProgress, type Terminal } from "./terminal.ts";
-import type { ListedOptions } from "../monitor/sources/index.ts";
+import type { ListedOptions } from "../cluster/sources/index.ts";
 
 const INTERVAL_MS = 1_000;
 

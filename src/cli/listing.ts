@@ -1,4 +1,4 @@
-import { oneLine } from "../runtime/base/index.ts";
+import { oneLine } from "../library/base/index.ts";
 import { flag, type Flags, oneOf, toggle } from "./flags/definition.ts";
 import { type Paint, print, renderRows, widthsOf } from "./output.ts";
 import { type Terminal, warn } from "./terminal.ts";

@@ -1,8 +1,8 @@
 // Decides whether a command reads logs, and how much of them it shows.
-import { compareText, pluralize, systemClock } from "../runtime/base/index.ts";
-import { type Finding, WHY_NO_LOG } from "../monitor/findings/index.ts";
-import type { JobsReport, JobView } from "../monitor/jobs/index.ts";
-import { type LogSource, repeatedErrorIn, withLogs, withoutLogLines, withProgress } from "../monitor/logs/index.ts";
+import { compareText, pluralize, systemClock } from "../library/base/index.ts";
+import { type Finding, WHY_NO_LOG } from "../cluster/findings/index.ts";
+import type { JobsReport, JobView } from "../jobs/index.ts";
+import { type LogSource, repeatedErrorIn, withLogs, withoutLogLines, withProgress } from "../cluster/logs/index.ts";
 import { UsageError } from "./errors.ts";
 import { DEFAULT_REQUEST_TIMEOUT_MS, type SidecarSettings } from "./flags/common.ts";
 import { type Flags, toggle } from "./flags/definition.ts";

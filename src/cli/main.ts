@@ -1,5 +1,5 @@
 import { Command as Parser, CommanderError, type Option } from "commander";
-import { oneLine } from "../runtime/base/index.ts";
+import { oneLine } from "../library/base/index.ts";
 import { isSecretFlag, withCommandFirst, withLongFlags } from "./arguments.ts";
 import type { Command, CommandEntry } from "./commands/definition.ts";
 import { deprecatedKeysOf } from "./deprecated.ts";

@@ -1,7 +1,7 @@
-import { oneLine, StalewatchError } from "../runtime/base/index.ts";
-import { type ControllersReport, type ControllerView, splitType } from "../monitor/controllers/index.ts";
-import { pluralOf } from "../monitor/sources/index.ts";
-import { resources } from "../runtime/kube/index.ts";
+import { oneLine, StalewatchError } from "../library/base/index.ts";
+import { type ControllersReport, type ControllerView, splitType } from "../controllers/index.ts";
+import { pluralOf } from "../cluster/sources/index.ts";
+import { resources } from "../library/kube/index.ts";
 import { didYouMean, UsageError } from "./errors.ts";
 import { inNamespaces } from "./listing.ts";
 import { looksLikeDump } from "./read-files.ts";

@@ -1,5 +1,5 @@
-import { oneLine, StalewatchError } from "../runtime/base/index.ts";
-import type { JobsReport, JobsQuery } from "../monitor/jobs/index.ts";
+import { oneLine, StalewatchError } from "../library/base/index.ts";
+import type { JobsReport, JobsQuery } from "../jobs/index.ts";
 import { UsageError } from "./errors.ts";
 import { inNamespaces } from "./listing.ts";
 import { looksLikeDump } from "./read-files.ts";

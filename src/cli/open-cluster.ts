@@ -1,5 +1,5 @@
-import { type Log, messageOf, noopLog, oneLine, systemClock } from "../runtime/base/index.ts";
-import { type Cluster, intercepted, loadClusterWithoutSecrets } from "../runtime/kube/index.ts";
+import { type Log, messageOf, noopLog, oneLine, systemClock } from "../library/base/index.ts";
+import { type Cluster, intercepted, loadClusterWithoutSecrets } from "../library/kube/index.ts";
 import type { ClusterSettings, SidecarSettings } from "./flags/common.ts";
 import { note, type Terminal, warn } from "./terminal.ts";
 

@@ -1,4 +1,4 @@
-import { formatDuration, oneLine, terminalJson } from "../runtime/base/index.ts";
+import { formatDuration, oneLine, terminalJson } from "../library/base/index.ts";
 import { flag, type Flags, oneOf } from "./flags/definition.ts";
 import { type Style, styled, type Terminal } from "./terminal.ts";
 

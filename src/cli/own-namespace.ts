@@ -1,6 +1,6 @@
-import { messageOf, omitUndefined, StalewatchError, systemClock, version, withTimeout } from "../runtime/base/index.ts";
-import { apiTimeout } from "../monitor/sources/index.ts";
-import { ApiError, type Cluster, isForbidden, KubeClient, type Resource } from "../runtime/kube/index.ts";
+import { messageOf, omitUndefined, StalewatchError, systemClock, version, withTimeout } from "../library/base/index.ts";
+import { apiTimeout } from "../cluster/sources/index.ts";
+import { ApiError, type Cluster, isForbidden, KubeClient, type Resource } from "../library/kube/index.ts";
 import { namespacesOf, type ScopeSettings, type SidecarSettings } from "./flags/common.ts";
 import { note, type Terminal } from "./terminal.ts";
 

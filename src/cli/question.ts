@@ -1,8 +1,8 @@
-import type { Resource } from "../runtime/kube/index.ts";
-import type { Reports, AskClusterOptions, Feature, FeatureOptions, FilesOptions } from "../monitor/answers/index.ts";
-import type { LogSource } from "../monitor/logs/index.ts";
-import type { OwnerOptions } from "../monitor/objects/index.ts";
-import type { ReportBase } from "../monitor/sources/index.ts";
+import type { Resource } from "../library/kube/index.ts";
+import type { Reports, AskClusterOptions, Feature, FeatureOptions, FilesOptions } from "../reports/index.ts";
+import type { LogSource } from "../cluster/logs/index.ts";
+import type { OwnerOptions } from "../cluster/objects/index.ts";
+import type { ReportBase } from "../cluster/sources/index.ts";
 import type { ClusterSettings, ScopeSettings, SidecarSettings } from "./flags/common.ts";
 import type { FileSettings } from "./flags/files.ts";
 import type { SelectorSettings, WatchSettings } from "./flags/selection.ts";

@@ -1,5 +1,5 @@
-import { systemClock } from "../runtime/base/index.ts";
-import type { ReportBase, DumpProgress } from "../monitor/sources/index.ts";
+import { systemClock } from "../library/base/index.ts";
+import type { ReportBase, DumpProgress } from "../cluster/sources/index.ts";
 import type { Context } from "./commands/definition.ts";
 import { showProgress } from "./terminal.ts";
 

@@ -1,5 +1,5 @@
 import { Document, isScalar, visit } from "yaml";
-import { ruleComments } from "../monitor/mixin/index.ts";
+import { ruleComments } from "../alerting/index.ts";
 
 /** Prometheus and kubectl read YAML 1.1, in which these may be a boolean, a number, a time or null. */
 const AMBIGUOUS = /^(?:y|n|yes|no|on|off|<<|=|[-+.\d][-+.:\w]*|\d{4}-.*)$/i;

@@ -1,6 +1,6 @@
-import { omitUndefined, systemClock, version } from "../runtime/base/index.ts";
-import { fileReports, askCluster, type AskClusterOptions } from "../monitor/answers/index.ts";
-import type { ReportBase } from "../monitor/sources/index.ts";
+import { omitUndefined, systemClock, version } from "../library/base/index.ts";
+import { fileReports, askCluster, type AskClusterOptions } from "../reports/index.ts";
+import type { ReportBase } from "../cluster/sources/index.ts";
 import type { Context } from "./commands/definition.ts";
 import { EXIT, UsageError } from "./errors.ts";
 import { DEFAULT_REQUEST_TIMEOUT_MS, namespacesOf } from "./flags/common.ts";

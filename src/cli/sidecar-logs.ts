@@ -1,7 +1,7 @@
 // Joins the report of a sidecar about controllers with the logs that only the user may read.
 import { isDeepStrictEqual } from "node:util";
-import { CONTROLLER_STATUSES, hasProblem } from "../monitor/controllers/index.ts";
-import { messageOf, omitUndefined, StalewatchError } from "../runtime/base/index.ts";
+import { CONTROLLER_STATUSES, hasProblem } from "../controllers/index.ts";
+import { messageOf, omitUndefined, StalewatchError } from "../library/base/index.ts";
 import { showingLogs } from "./inspect.ts";
 import { type LogSettings, wantsLogs } from "./logs.ts";
 import type { ShownReport, ShownController } from "./named-controller.ts";

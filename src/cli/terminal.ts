@@ -1,6 +1,6 @@
 import { isatty } from "node:tty";
 import { styleText } from "node:util";
-import { oneLine } from "../runtime/base/index.ts";
+import { oneLine } from "../library/base/index.ts";
 
 /** The input and output of a command. Tests pass their own. */
 export interface Terminal {

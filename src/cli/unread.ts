@@ -1,7 +1,7 @@
-import { oneLine } from "../runtime/base/index.ts";
-import type { JobsReport } from "../monitor/jobs/index.ts";
-import { type Unread, unreadIn, UnreadParts } from "../monitor/sources/index.ts";
-import { type Outage, resources } from "../runtime/kube/index.ts";
+import { oneLine } from "../library/base/index.ts";
+import type { JobsReport } from "../jobs/index.ts";
+import { type Unread, unreadIn, UnreadParts } from "../cluster/sources/index.ts";
+import { type Outage, resources } from "../library/kube/index.ts";
 import { note, type Terminal, warn } from "./terminal.ts";
 
 export interface Remarks {

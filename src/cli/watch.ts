@@ -1,8 +1,8 @@
-import { pause, resolveEnv, systemClock, version } from "../runtime/base/index.ts";
-import { stopOnSignals } from "../runtime/controller/index.ts";
-import { KubeClient } from "../runtime/kube/index.ts";
-import { ClusterMonitor } from "../monitor/sidecar/index.ts";
-import { type ReportBase, eachNamespace } from "../monitor/sources/index.ts";
+import { pause, resolveEnv, systemClock, version } from "../library/base/index.ts";
+import { stopOnSignals } from "../library/controller/index.ts";
+import { KubeClient } from "../library/kube/index.ts";
+import { ClusterMonitor } from "../sidecar/index.ts";
+import { type ReportBase, eachNamespace } from "../cluster/sources/index.ts";
 import { ChangePrinter } from "./change-printer.ts";
 import type { Context } from "./commands/definition.ts";
 import { EXIT } from "./errors.ts";

@@ -1,4 +1,4 @@
-import { alertInfo } from "../monitor/jobs/index.ts";
+import { alertInfo } from "../jobs/index.ts";
 import { targetOf } from "./stage.ts";
 
 /** Returns the name and the summary of the first Job alert that the sidecar exports, as the shipped rules would word it. */

@@ -1,9 +1,9 @@
-import type { ControllersReport, ControllerView } from "../monitor/controllers/index.ts";
-import { shellQuoted } from "../monitor/findings/index.ts";
-import type { JobsReport } from "../monitor/jobs/index.ts";
-import type { Cluster } from "../runtime/kube/index.ts";
-import type { CachesReport } from "../runtime/status/index.ts";
-import type { Recommendation } from "../runtime/tuning/index.ts";
+import type { ControllersReport, ControllerView } from "../controllers/index.ts";
+import { shellQuoted } from "../cluster/findings/index.ts";
+import type { JobsReport } from "../jobs/index.ts";
+import type { Cluster } from "../library/kube/index.ts";
+import type { CachesReport } from "../library/status/index.ts";
+import type { Recommendation } from "../library/tuning/index.ts";
 import type { RaceResult } from "../testing/index.ts";
 import type { Narrator } from "./narrator.ts";
 import type { Stage } from "./stage.ts";

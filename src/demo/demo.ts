@@ -1,8 +1,8 @@
-import { exactDuration, isAbort, type Log, systemClock, whenAborted } from "../runtime/base/index.ts";
-import type { CachesReport, CacheView, SyncPeriodReport } from "../runtime/status/index.ts";
-import { shellQuoted } from "../monitor/findings/index.ts";
-import { isFinishedJob, resources } from "../runtime/kube/index.ts";
-import type { Manager } from "../runtime/manager/index.ts";
+import { exactDuration, isAbort, type Log, systemClock, whenAborted } from "../library/base/index.ts";
+import type { CachesReport, CacheView, SyncPeriodReport } from "../library/status/index.ts";
+import { shellQuoted } from "../cluster/findings/index.ts";
+import { isFinishedJob, resources } from "../library/kube/index.ts";
+import type { Manager } from "../library/manager/index.ts";
 import { firstAlert } from "./alert.ts";
 import { type CommandLine, Commands } from "./commands.ts";
 import { upgradeWithFailingHook } from "./helm-stand-in.ts";

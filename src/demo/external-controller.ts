@@ -5,11 +5,11 @@ import {
   sleep,
   systemClock,
   type Transport,
-} from "../runtime/base/index.ts";
-import { InformerSet } from "../runtime/cache/index.ts";
-import { Listener, metricsApp } from "../runtime/server/index.ts";
-import { KubeClient, type Resource, resources } from "../runtime/kube/index.ts";
-import { PrometheusMeter } from "../runtime/telemetry/index.ts";
+} from "../library/base/index.ts";
+import { InformerSet } from "../library/cache/index.ts";
+import { Listener, metricsApp } from "../library/server/index.ts";
+import { KubeClient, type Resource, resources } from "../library/kube/index.ts";
+import { PrometheusMeter } from "../library/telemetry/index.ts";
 
 /** A controller in another process, as far as the sidecar can tell: it caches Jobs and exports the version of its cache. */
 export interface ExternalController {

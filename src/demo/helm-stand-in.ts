@@ -1,5 +1,5 @@
-import { pause } from "../runtime/base/index.ts";
-import { isFinishedJob, resources } from "../runtime/kube/index.ts";
+import { pause } from "../library/base/index.ts";
+import { isFinishedJob, resources } from "../library/kube/index.ts";
 import type { EmbeddedCluster } from "../testing/index.ts";
 import { createJob, deleteJob, type Work } from "./jobs.ts";
 

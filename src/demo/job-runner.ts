@@ -1,7 +1,7 @@
 // A controller that is written with the library, and its objects.
-import { rfc3339 } from "../monitor/findings/index.ts";
-import type { Profile } from "../monitor/profiles/index.ts";
-import { Controller, defineInterval, type ManagedController } from "../runtime/controller/index.ts";
+import { rfc3339 } from "../cluster/findings/index.ts";
+import type { Profile } from "../cluster/profiles/index.ts";
+import { Controller, defineInterval, type ManagedController } from "../library/controller/index.ts";
 import {
   controllerOf,
   defineResource,
@@ -10,7 +10,7 @@ import {
   type KubeObject,
   type Resource,
   resources,
-} from "../runtime/kube/index.ts";
+} from "../library/kube/index.ts";
 import type { EmbeddedCluster } from "../testing/index.ts";
 import { NAMESPACE } from "./jobs.ts";
 

@@ -1,6 +1,6 @@
 // The simulated Jobs of the demo.
-import { omitUndefined } from "../runtime/base/index.ts";
-import { type Job, type ObjectMeta, type ObjectRef, resources } from "../runtime/kube/index.ts";
+import { omitUndefined } from "../library/base/index.ts";
+import { type Job, type ObjectMeta, type ObjectRef, resources } from "../library/kube/index.ts";
 import { type EmbeddedCluster, LOG_ANNOTATION, OUTCOME_ANNOTATION } from "../testing/index.ts";
 
 export const NAMESPACE = "shop";

@@ -1,5 +1,5 @@
 import { styleText } from "node:util";
-import { type Clock, sleep, StalewatchError } from "../runtime/base/index.ts";
+import { type Clock, sleep, StalewatchError } from "../library/base/index.ts";
 
 export interface NarratorOptions {
   readonly write: (text: string) => void;

@@ -1,6 +1,6 @@
 // The problems that the demo leaves to explore. They are backdated, so that the commands find them with their default thresholds.
-import { rfc3339 } from "../monitor/findings/index.ts";
-import { isFinishedJob, KubeClient, type OwnerReference, resources } from "../runtime/kube/index.ts";
+import { rfc3339 } from "../cluster/findings/index.ts";
+import { isFinishedJob, KubeClient, type OwnerReference, resources } from "../library/kube/index.ts";
 import { createJob, FAILING_INVOICES, NAMESPACE } from "./jobs.ts";
 import type { Narrator } from "./narrator.ts";
 import { backups, type Stage } from "./stage.ts";

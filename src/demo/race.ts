@@ -1,7 +1,7 @@
-import { noopLog } from "../runtime/base/index.ts";
-import { Controller } from "../runtime/controller/index.ts";
-import { resources } from "../runtime/kube/index.ts";
-import { Manager } from "../runtime/manager/index.ts";
+import { noopLog } from "../library/base/index.ts";
+import { Controller } from "../library/controller/index.ts";
+import { resources } from "../library/kube/index.ts";
+import { Manager } from "../library/manager/index.ts";
 import { findRaces, type RaceResult } from "../testing/index.ts";
 
 /** Tries a controller that runs one Job for each ConfigMap. */

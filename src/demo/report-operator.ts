@@ -1,14 +1,14 @@
 // An operator that has no profile, and whose ServiceAccount lacks a permission.
-import { type Log, messageOf } from "../runtime/base/index.ts";
+import { type Log, messageOf } from "../library/base/index.ts";
 import {
   Controller,
   defineInterval,
   type ManagedController,
   type ObjectWithConditions,
   setConditions,
-} from "../runtime/controller/index.ts";
-import { type Cluster, defineResource, intercepted, type Resource, resources } from "../runtime/kube/index.ts";
-import { Manager } from "../runtime/manager/index.ts";
+} from "../library/controller/index.ts";
+import { type Cluster, defineResource, intercepted, type Resource, resources } from "../library/kube/index.ts";
+import { Manager } from "../library/manager/index.ts";
 import type { EmbeddedCluster } from "../testing/index.ts";
 import { NAMESPACE } from "./jobs.ts";
 

@@ -1,7 +1,7 @@
 // The healthy work that continues at the end of the demo. Without it, the graphs of rates and delays would be empty.
-import { rfc3339 } from "../monitor/findings/index.ts";
-import type { Timer } from "../runtime/base/index.ts";
-import { type ObjectMeta, resources } from "../runtime/kube/index.ts";
+import { rfc3339 } from "../cluster/findings/index.ts";
+import type { Timer } from "../library/base/index.ts";
+import { type ObjectMeta, resources } from "../library/kube/index.ts";
 import type { EmbeddedCluster } from "../testing/index.ts";
 import { terraformRuns } from "./job-runner.ts";
 import { createJob, deleteJob, NAMESPACE, type Work } from "./jobs.ts";

@@ -1,4 +1,4 @@
-import { Sidecar, type SidecarOptions } from "../monitor/sidecar/index.ts";
+import { Sidecar, type SidecarOptions } from "../sidecar/index.ts";
 
 export type SidecarUrls = Readonly<Record<"metrics" | "health" | "status", string>>;
 

@@ -1,12 +1,12 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Log, sleep, systemClock, version } from "../runtime/base/index.ts";
-import { Controller } from "../runtime/controller/index.ts";
-import { type Cluster, defineResource, loadCluster, type Resource, resources } from "../runtime/kube/index.ts";
-import { MetricsEndpoint, type Target } from "../monitor/targets/index.ts";
-import { Manager, type ManagerOptions } from "../runtime/manager/index.ts";
-import { startOpenTelemetry } from "../runtime/telemetry/index.ts";
+import { type Log, sleep, systemClock, version } from "../library/base/index.ts";
+import { Controller } from "../library/controller/index.ts";
+import { type Cluster, defineResource, loadCluster, type Resource, resources } from "../library/kube/index.ts";
+import { MetricsEndpoint, type Target } from "../lag/targets/index.ts";
+import { Manager, type ManagerOptions } from "../library/manager/index.ts";
+import { startOpenTelemetry } from "../library/telemetry/index.ts";
 import { EmbeddedCluster, simulateJobs } from "../testing/index.ts";
 import { DelayedEvents, type ExternalController, startExternalController } from "./external-controller.ts";
 import { jobRunner, RUNNER, runnerProfile, terraformRuns } from "./job-runner.ts";

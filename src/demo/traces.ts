@@ -6,7 +6,7 @@ import {
   type Span,
   type SpanOptions,
   type Tracer,
-} from "../runtime/base/index.ts";
+} from "../library/base/index.ts";
 
 interface RecordedSpan {
   readonly name: string;

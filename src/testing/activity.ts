@@ -1,4 +1,4 @@
-import { type Clock, sleep, systemClock, VirtualClock } from "../runtime/base/index.ts";
+import { type Clock, sleep, systemClock, VirtualClock } from "../library/base/index.ts";
 
 /** Counts requests and reads in progress, so that `settle` knows when the cluster is idle. */
 export class Activity {

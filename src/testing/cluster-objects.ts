@@ -1,5 +1,5 @@
-import type { Json } from "../runtime/base/index.ts";
-import { type DeepReadonly, keyOf, type KubeObject, type ObjectRef, refOf } from "../runtime/kube/index.ts";
+import type { Json } from "../library/base/index.ts";
+import { type DeepReadonly, keyOf, type KubeObject, type ObjectRef, refOf } from "../library/kube/index.ts";
 import type { DeleteOptions, ObjectDeleter } from "./storage/object-deleter.ts";
 import type { ObjectWriter, WriteOptions } from "./storage/object-writer.ts";
 import {

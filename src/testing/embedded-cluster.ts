@@ -5,8 +5,8 @@ import {
   systemClock,
   type Transport,
   VirtualClock,
-} from "../runtime/base/index.ts";
-import type { Cluster, ObjectRef } from "../runtime/kube/index.ts";
+} from "../library/base/index.ts";
+import type { Cluster, ObjectRef } from "../library/kube/index.ts";
 import { Activity, settleInRealTime } from "./activity.ts";
 import { AccessRules, type Denial } from "./api/access.ts";
 import { handleRequest } from "./api/request-handler.ts";

@@ -1,5 +1,5 @@
-import { type Env, type Json, messageOf, seededRandom, VirtualClock } from "../runtime/base/index.ts";
-import type { Cluster } from "../runtime/kube/index.ts";
+import { type Env, type Json, messageOf, seededRandom, VirtualClock } from "../library/base/index.ts";
+import type { Cluster } from "../library/kube/index.ts";
 import {
   type RunAccess,
   DEFAULT_DELAY_MS,

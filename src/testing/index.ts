@@ -29,5 +29,5 @@ export { type ResourceRef, type ResourceDefinition } from "./storage/served-reso
 /** @internal For `stalewatch race`. */
 export { openEmbedded } from "./trial-cluster.ts";
 export { type Replica } from "./watching/replica.ts";
-export { VirtualClock, type VirtualClockOptions } from "../runtime/base/index.ts";
+export { VirtualClock, type VirtualClockOptions } from "../library/base/index.ts";
 export * from "./deprecated.ts";

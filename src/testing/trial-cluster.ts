@@ -1,5 +1,5 @@
-import { type Clock, type Random, seededRandom, type Transport } from "../runtime/base/index.ts";
-import { isOfKubernetes } from "../runtime/kube/index.ts";
+import { type Clock, type Random, seededRandom, type Transport } from "../library/base/index.ts";
+import { isOfKubernetes } from "../library/kube/index.ts";
 import { parsePath, type TrialCluster, typeName } from "../race/trial/index.ts";
 import { backendOf, EmbeddedCluster } from "./embedded-cluster.ts";
 import { builtInResources } from "./resources/built-in.ts";

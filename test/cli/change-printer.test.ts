@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { ChangePrinter } from "../../src/cli/change-printer.ts";
 import type { Listing, ListingSettings } from "../../src/cli/listing.ts";
-import type { Unread } from "../../src/monitor/sources/index.ts";
-import type { Outage } from "../../src/runtime/kube/index.ts";
+import type { Unread } from "../../src/cluster/sources/index.ts";
+import type { Outage } from "../../src/library/kube/index.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 
 /** Each step is the rows of a report, such as `a warning 1m`, what it lacks, and why. */

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import type { ControllersReport, ControllerView } from "../../src/monitor/controllers/index.ts";
-import { systemClock } from "../../src/runtime/base/index.ts";
+import type { ControllersReport, ControllerView } from "../../src/controllers/index.ts";
+import { systemClock } from "../../src/library/base/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { addOperator, refusedLine, registerRoles } from "../monitor/logs/operators.ts";
 import { folderOf } from "../monitor/sources/files.ts";

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { ControllersReport, ControllerView } from "../../src/monitor/controllers/index.ts";
-import { systemClock } from "../../src/runtime/base/index.ts";
-import { resources } from "../../src/runtime/kube/index.ts";
+import type { ControllersReport, ControllerView } from "../../src/controllers/index.ts";
+import { systemClock } from "../../src/library/base/index.ts";
+import { resources } from "../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { folderOf } from "../monitor/sources/files.ts";
 import { stalewatch } from "./run-command.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { CronJobsReport } from "../../src/monitor/cronjobs/index.ts";
+import type { CronJobsReport } from "../../src/jobs/cronjobs/index.ts";
 import { jsonList, type WireObject } from "../monitor/sources/files.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 import { runCommand } from "./run-command.ts";

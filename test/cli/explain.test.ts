@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { allChecks } from "../../src/monitor/checks/index.ts";
-import { alerts } from "../../src/monitor/mixin/index.ts";
+import { allChecks } from "../../src/checks/index.ts";
+import { alerts } from "../../src/alerting/index.ts";
 import { read } from "../docs/markdown.ts";
 import { stalewatch } from "./run-command.ts";
 

@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { jobsListing, renderJobs } from "../../src/cli/tables/jobs.ts";
-import type { Finding } from "../../src/monitor/findings/index.ts";
-import type { JobsReport } from "../../src/monitor/jobs/index.ts";
+import type { Finding } from "../../src/cluster/findings/index.ts";
+import type { JobsReport } from "../../src/jobs/index.ts";
 
 const REPORT = JSON.parse(readFileSync(`${import.meta.dirname}/thirty-faults.json`, "utf8")) as JobsReport;
 const SCREEN_LINES = 24;

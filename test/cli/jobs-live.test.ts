@@ -1,7 +1,7 @@
 import type { RequestListener } from "node:http";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { JobsReport } from "../../src/monitor/jobs/index.ts";
-import { resources } from "../../src/runtime/kube/index.ts";
+import type { JobsReport } from "../../src/jobs/index.ts";
+import { resources } from "../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { fileOf } from "../monitor/sources/files.ts";
 import { stalewatch } from "./run-command.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { JobsReport } from "../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../src/jobs/index.ts";
 import { stalewatch } from "./run-command.ts";
 
 function run(report: string, ...argv: string[]) {

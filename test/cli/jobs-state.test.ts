@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { CronJobsReport } from "../../src/monitor/cronjobs/index.ts";
-import type { JobsReport } from "../../src/monitor/jobs/index.ts";
-import { resources } from "../../src/runtime/kube/index.ts";
+import type { CronJobsReport } from "../../src/jobs/cronjobs/index.ts";
+import type { JobsReport } from "../../src/jobs/index.ts";
+import { resources } from "../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { fileOf, folderOf, jsonList, type WireObject } from "../monitor/sources/files.ts";
 import { stalewatch } from "./run-command.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import type { JobsReport } from "../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../src/jobs/index.ts";
 import {
   doneJob,
   fileOf,

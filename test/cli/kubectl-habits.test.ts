@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import { main } from "../../src/cli/index.ts";
-import { systemClock } from "../../src/runtime/base/index.ts";
-import { apiVersionOf, type Resource, resources } from "../../src/runtime/kube/index.ts";
+import { systemClock } from "../../src/library/base/index.ts";
+import { apiVersionOf, type Resource, resources } from "../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { fileOf } from "../monitor/sources/files.ts";
 import { startSidecar } from "../monitor/sidecar/rig.ts";

@@ -3,8 +3,8 @@ import type { Terminal } from "../../src/cli/index.ts";
 import { command } from "../../src/cli/commands/lag.ts";
 import { readSettings } from "../../src/cli/flags/settings.ts";
 import { type LagWatch, watchLag } from "../../src/cli/lag-watch.ts";
-import { VirtualClock } from "../../src/runtime/base/index.ts";
-import type { CacheView } from "../../src/runtime/status/index.ts";
+import { VirtualClock } from "../../src/library/base/index.ts";
+import type { CacheView } from "../../src/library/status/index.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 
 interface Case extends Partial<Pick<LagWatch, "forMs" | "awaitsBound">> {

@@ -1,9 +1,9 @@
 import { describe, expect, it, vi } from "vitest";
 import { parse } from "yaml";
-import type { CachesReport, CacheView, DelayView } from "../../src/runtime/status/index.ts";
-import type { TargetView } from "../../src/monitor/targets/index.ts";
+import type { CachesReport, CacheView, DelayView } from "../../src/library/status/index.ts";
+import type { TargetView } from "../../src/lag/targets/index.ts";
 import { STATES } from "../../src/cli/lag-summary.ts";
-import { resources } from "../../src/runtime/kube/index.ts";
+import { resources } from "../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { fileOf } from "../monitor/sources/files.ts";
 import { FakeTarget } from "../monitor/sidecar/fake-target.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { renderLog } from "../../src/cli/tables/log.ts";
-import { type ContainerLog, shortened } from "../../src/monitor/findings/index.ts";
-import { withText } from "../../src/monitor/logs/excerpt/tail.ts";
+import { type ContainerLog, shortened } from "../../src/cluster/findings/index.ts";
+import { withText } from "../../src/cluster/logs/excerpt/tail.ts";
 
 const LOG: ContainerLog = { pod: "a", container: "manager", previous: false };
 const TIME = "2026-03-10T12:00:00Z";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { JobsReport } from "../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../src/jobs/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { addJob } from "../monitor/jobs/rig.ts";
 import { fileOf } from "../monitor/sources/files.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { ownersFlag } from "../../src/cli/flags/owners.ts";
-import { captfOwners, genericOwner, type OwnerOptions } from "../../src/monitor/objects/index.ts";
+import { captfOwners, genericOwner, type OwnerOptions } from "../../src/cluster/objects/index.ts";
 import { fileOf } from "../monitor/sources/files.ts";
 
 function read(...sources: readonly string[]): OwnerOptions {

@@ -1,7 +1,7 @@
 // What `stalewatch jobs pod/NAME` says about a pod that owns a Job.
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { JobsReport } from "../../src/monitor/jobs/index.ts";
-import { resources } from "../../src/runtime/kube/index.ts";
+import type { JobsReport } from "../../src/jobs/index.ts";
+import { resources } from "../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { startSidecar } from "../monitor/sidecar/rig.ts";
 import { fileOf, folderOf } from "../monitor/sources/files.ts";

@@ -3,7 +3,7 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { openTargets } from "../../src/cli/flags/targets.ts";
 import { runFlags, type RunSettings } from "../../src/cli/flags/run.ts";
 import { readSettings } from "../../src/cli/flags/settings.ts";
-import { systemClock } from "../../src/runtime/base/index.ts";
+import { systemClock } from "../../src/library/base/index.ts";
 import { fileOf } from "../monitor/sources/files.ts";
 import { LoopbackNetwork, tlsFile } from "../runtime/kube/loopback-network.ts";
 import { certificate, key, LoopbackServer } from "../runtime/kube/loopback-server.ts";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { type RuleFile, ruleFile, selectorProblem, templateProblem } from "../../src/monitor/mixin/index.ts";
+import { type RuleFile, ruleFile, selectorProblem, templateProblem } from "../../src/alerting/index.ts";
 import { fileOf, folderOf } from "../monitor/sources/files.ts";
 import { promtool, promtoolMissing, promtoolOn } from "../monitor/mixin/promtool.ts";
 import { stalewatch } from "./run-command.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { alertmanagerFile, dashboardFiles, type RuleFile, ruleFile } from "../../src/monitor/mixin/index.ts";
+import { alertmanagerFile, dashboardFiles, type RuleFile, ruleFile } from "../../src/alerting/index.ts";
 import { promtoolMissing, promtoolOn } from "../monitor/mixin/promtool.ts";
 import { stalewatch } from "./run-command.ts";
 import { fileOf } from "../monitor/sources/files.ts";

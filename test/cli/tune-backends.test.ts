@@ -2,7 +2,7 @@
 import type { RequestListener } from "node:http";
 import { describe, expect, it } from "vitest";
 import { connectPrometheus } from "../../src/cli/clients/prometheus.ts";
-import { type PromQuery, rankControllers, type Ranking } from "../../src/monitor/tune/index.ts";
+import { type PromQuery, rankControllers, type Ranking } from "../../src/tune/index.ts";
 import { fakePrometheus, NOW, type Queue, samplesOf } from "../monitor/tune/fake-prometheus.ts";
 import { scrapes } from "../monitor/tune/scrapes.ts";
 import { LoopbackServer } from "../runtime/kube/loopback-server.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { measureWithPrometheus, type PromQuery, type Ranking } from "../../src/monitor/tune/index.ts";
-import type { Measurement } from "../../src/runtime/tuning/index.ts";
+import { measureWithPrometheus, type PromQuery, type Ranking } from "../../src/tune/index.ts";
+import type { Measurement } from "../../src/library/tuning/index.ts";
 import { fakePrometheus, NOW, type Queue, samplesOf } from "../monitor/tune/fake-prometheus.ts";
 import { scrapes } from "../monitor/tune/scrapes.ts";
 import { LoopbackServer } from "../runtime/kube/loopback-server.ts";

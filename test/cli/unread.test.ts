@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { JobsReport } from "../../src/monitor/jobs/index.ts";
-import { type Resource, resources } from "../../src/runtime/kube/index.ts";
+import type { JobsReport } from "../../src/jobs/index.ts";
+import { type Resource, resources } from "../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { breakLabelledObjects } from "../monitor/broken-watches.ts";
 import { doneJob, fileOf, folderOf, jsonList, wireJob, wirePod } from "../monitor/sources/files.ts";

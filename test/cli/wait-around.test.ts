@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { WrappedCommand } from "../../src/cli/wait/command/around.ts";
 import { scopeOf } from "../../src/cli/wait/command/programs.ts";
 import type { WaitRequest } from "../../src/cli/wait/observer.ts";
-import { resources } from "../../src/runtime/kube/index.ts";
+import { resources } from "../../src/library/kube/index.ts";
 import { addJob } from "../monitor/jobs/rig.ts";
 import { withLogs } from "../monitor/logs/kubelet.ts";
 import {

@@ -2,8 +2,8 @@
 import { describe, expect, it } from "vitest";
 import { AwaitedJobs } from "../../src/cli/wait/awaited-jobs.ts";
 import { Observer } from "../../src/cli/wait/observer.ts";
-import { resolveEnv, seededRandom, sleep, type Transport } from "../../src/runtime/base/index.ts";
-import { resources } from "../../src/runtime/kube/index.ts";
+import { resolveEnv, seededRandom, sleep, type Transport } from "../../src/library/base/index.ts";
+import { resources } from "../../src/library/kube/index.ts";
 import { addJob } from "../monitor/jobs/rig.ts";
 import { withLogs } from "../monitor/logs/kubelet.ts";
 import { memoryTerminal } from "./memory-terminal.ts";

@@ -3,8 +3,8 @@ import { waitAround, type WrappedCommand } from "../../src/cli/wait/command/arou
 import type { Child } from "../../src/cli/wait/command/child.ts";
 import type { WaitRequest } from "../../src/cli/wait/observer.ts";
 import { waitForJobs } from "../../src/cli/wait/wait.ts";
-import { resolveEnv, seededRandom, type Transport } from "../../src/runtime/base/index.ts";
-import { resources } from "../../src/runtime/kube/index.ts";
+import { resolveEnv, seededRandom, type Transport } from "../../src/library/base/index.ts";
+import { resources } from "../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { addJob, addPod } from "../monitor/jobs/rig.ts";
 import { memoryTerminal } from "./memory-terminal.ts";

@@ -1,8 +1,8 @@
 import { chmodSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { Transport } from "../../src/runtime/base/index.ts";
-import { resources } from "../../src/runtime/kube/index.ts";
+import type { Transport } from "../../src/library/base/index.ts";
+import { resources } from "../../src/library/kube/index.ts";
 import { simulateJobs } from "../../src/testing/index.ts";
 import { addJob, addPod } from "../monitor/jobs/rig.ts";
 import { withLogs } from "../monitor/logs/kubelet.ts";

@@ -1,7 +1,7 @@
 // What the commands say about objects in a dump whose status was cut off.
 import { describe, expect, it } from "vitest";
-import type { ControllersReport } from "../../src/monitor/controllers/index.ts";
-import type { JobsReport } from "../../src/monitor/jobs/index.ts";
+import type { ControllersReport } from "../../src/controllers/index.ts";
+import type { JobsReport } from "../../src/jobs/index.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 import { runCommand } from "./run-command.ts";
 

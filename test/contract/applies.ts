@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { isConflict, KubeClient, resources } from "../../src/runtime/kube/index.ts";
+import { isConflict, KubeClient, resources } from "../../src/library/kube/index.ts";
 import { type Reply, type Client, configMap, idleJob, type Json } from "./target.ts";
 
 const type = "application/apply-patch+yaml";

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll } from "vitest";
-import type { ExchangeRequest, Transport } from "../../src/runtime/base/index.ts";
+import type { ExchangeRequest, Transport } from "../../src/library/base/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { contract } from "./contract.ts";
 import type { ContractTarget } from "./target.ts";

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { Agent, request as startRequest } from "node:https";
-import type { ExchangeRequest, ExchangeResponse, Transport } from "../../src/runtime/base/index.ts";
+import type { ExchangeRequest, ExchangeResponse, Transport } from "../../src/library/base/index.ts";
 
 export interface HttpsOptions {
   server: string;
@@ -11,7 +11,7 @@ export interface HttpsOptions {
   token?: string;
 }
 
-/** An HTTPS transport that does not use src/runtime/kube, so that a bug in our client cannot hide a wrong response. */
+/** An HTTPS transport that does not use src/library/kube, so that a bug in our client cannot hide a wrong response. */
 export class HttpsTransport implements Transport {
   readonly #options: HttpsOptions;
   readonly #agent: Agent;

@@ -1,4 +1,4 @@
-import type { ExchangeRequest, Transport } from "../../src/runtime/base/index.ts";
+import type { ExchangeRequest, Transport } from "../../src/library/base/index.ts";
 
 /** A server to test against the contract. */
 export interface ContractTarget {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { TraceRecorder } from "../../src/demo/traces.ts";
-import { systemClock } from "../../src/runtime/base/index.ts";
+import { systemClock } from "../../src/library/base/index.ts";
 import { RecordingTracer } from "../runtime/controller/recording.ts";
 
 function recordTwoReconciles() {

@@ -5,7 +5,7 @@ import { parseAllDocuments } from "yaml";
 import { attributeOf, type FlagTable, nameOf } from "../../src/cli/flags/definition.ts";
 import { runFlags } from "../../src/cli/flags/run.ts";
 import { readSettings } from "../../src/cli/flags/settings.ts";
-import { builtInProfiles } from "../../src/monitor/profiles/index.ts";
+import { builtInProfiles } from "../../src/cluster/profiles/index.ts";
 
 interface Manifest {
   readonly kind: string;

@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { thresholdsFlag } from "../../src/cli/flags/thresholds.ts";
-import type { JobsReport } from "../../src/monitor/jobs/index.ts";
-import { type CheckInfo, checks } from "../../src/monitor/checks/index.ts";
+import type { JobsReport } from "../../src/jobs/index.ts";
+import { type CheckInfo, checks } from "../../src/checks/index.ts";
 import { folderOf, jsonList, wireJob, wirePod } from "../monitor/sources/files.ts";
 import { casesEnding } from "../monitor/checks/cases-ending.ts";
 import { casesRunning } from "../monitor/checks/cases-running.ts";

@@ -34,7 +34,7 @@ test("the list has all 252 exports of d025546", () => {
 });
 
 test("no deprecated export is replaced by a type that users have to compute", () => {
-  expect(read("src/runtime/deprecated/index.ts").match(/@deprecated.*(Parameters|ReturnType)<.*/g)).toBeNull();
+  expect(read("src/library/deprecated/index.ts").match(/@deprecated.*(Parameters|ReturnType)<.*/g)).toBeNull();
 });
 
 test.each([

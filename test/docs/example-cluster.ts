@@ -1,5 +1,5 @@
 // The cluster in the manual's examples. Its time is virtual, so each run gives the same objects.
-import { defineResource, KubeClient, resources } from "../../src/runtime/kube/index.ts";
+import { defineResource, KubeClient, resources } from "../../src/library/kube/index.ts";
 import {
   EmbeddedCluster,
   OUTCOME_ANNOTATION,

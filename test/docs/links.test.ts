@@ -42,7 +42,7 @@ describe("paths", () => {
   it.each(documents())("in %s exist", (document) => expect(missingPaths(read(document))).toEqual([]));
 
   it("that do not exist are reported", () => {
-    expect(missingPaths("`src/index.ts`, `src/indices.ts`, `src/runtime/cache/`, `/metrics`")).toEqual([
+    expect(missingPaths("`src/index.ts`, `src/indices.ts`, `src/library/cache/`, `/metrics`")).toEqual([
       "src/indices.ts",
     ]);
   });

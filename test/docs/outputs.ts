@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { parseArgs } from "node:util";
 import { main, type Terminal } from "../../src/cli/index.ts";
 import { waitForJobs } from "../../src/cli/wait/wait.ts";
-import { resolveEnv, seededRandom } from "../../src/runtime/base/index.ts";
+import { resolveEnv, seededRandom } from "../../src/library/base/index.ts";
 import { memoryTerminal } from "../cli/memory-terminal.ts";
 import { FakeTarget } from "../monitor/sidecar/fake-target.ts";
 import { startSidecar } from "../monitor/sidecar/rig.ts";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { examineVersion } from "../../src/monitor/doctor/kubernetes-version.ts";
+import { examineVersion } from "../../src/cli/doctor/kubernetes-version.ts";
 import { OLDER_VERSIONS } from "../real/harness/versions.ts";
 
 const tested = OLDER_VERSIONS.map((version) => Number(version.split(".")[1]));

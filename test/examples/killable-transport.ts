@@ -1,4 +1,4 @@
-import type { ExchangeRequest, ExchangeResponse, Transport } from "../../src/runtime/base/index.ts";
+import type { ExchangeRequest, ExchangeResponse, Transport } from "../../src/library/base/index.ts";
 
 /** The network of a process that can be killed or paused between any two of its writes. */
 export class KillableTransport implements Transport {

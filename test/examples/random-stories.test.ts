@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { seededRandom } from "../../src/runtime/base/index.ts";
+import { seededRandom } from "../../src/library/base/index.ts";
 import { resources } from "stalewatch";
 import { isFinishedJob } from "stalewatch/patterns";
 import type { RequestMatch } from "stalewatch/testing";

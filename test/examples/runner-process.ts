@@ -1,4 +1,4 @@
-import { seededRandom } from "../../src/runtime/base/index.ts";
+import { seededRandom } from "../../src/library/base/index.ts";
 import { type Env, Manager } from "stalewatch";
 import { jobRunner } from "../../examples/job-runner/job-runner.ts";
 import { KillableTransport } from "./killable-transport.ts";

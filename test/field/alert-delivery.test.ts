@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { alerts, operatorRules } from "../../src/monitor/mixin/index.ts";
+import { alerts, operatorRules } from "../../src/alerting/index.ts";
 
 interface Route {
   readonly receiver: string;

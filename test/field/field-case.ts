@@ -1,5 +1,5 @@
-import type { ThresholdRules } from "../../src/monitor/findings/index.ts";
-import type { OwnerRules } from "../../src/monitor/objects/index.ts";
+import type { ThresholdRules } from "../../src/cluster/findings/index.ts";
+import type { OwnerRules } from "../../src/cluster/objects/index.ts";
 import type { RecordingBuilder } from "./recording-builder.ts";
 
 /** A public report, and a recording of the watch events that show it. Times are in seconds from the start of the recording. */

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { groupByCause } from "../../src/monitor/findings/index.ts";
+import { groupByCause } from "../../src/cluster/findings/index.ts";
 import { folderOf } from "../monitor/sources/files.ts";
 import { replayFile } from "../monitor/sources/replay-file.ts";
 import { fieldCases } from "./field-cases.ts";

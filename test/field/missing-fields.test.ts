@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
-import { readDump } from "../../src/monitor/sources/index.ts";
-import { resources } from "../../src/runtime/kube/index.ts";
+import { readDump } from "../../src/cluster/sources/index.ts";
+import { resources } from "../../src/library/kube/index.ts";
 import type { WireObject } from "../monitor/sources/files.ts";
 import { cronJobsInDump, jobsInDump } from "../monitor/reports.ts";
 

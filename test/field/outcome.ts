@@ -1,8 +1,8 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Finding } from "../../src/monitor/findings/index.ts";
-import type { ReplayReport } from "../../src/monitor/answers/index.ts";
+import type { Finding } from "../../src/cluster/findings/index.ts";
+import type { ReplayReport } from "../../src/reports/index.ts";
 import { replayFile } from "../monitor/sources/replay-file.ts";
 import type { ExpectedFinding, FieldCase } from "./field-case.ts";
 import { from, RecordingBuilder, type RecordingLine, textOf } from "./recording-builder.ts";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { main } from "../../src/cli/index.ts";
-import type { JobsReport } from "../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../src/jobs/index.ts";
 import { memoryTerminal } from "../cli/memory-terminal.ts";
 import { trials } from "../trials.ts";
 

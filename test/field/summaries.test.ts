@@ -3,8 +3,8 @@ import { globSync } from "node:fs";
 import { relative } from "node:path";
 import { describe, expect, it } from "vitest";
 import { main } from "../../src/cli/index.ts";
-import type { JobsReport } from "../../src/monitor/jobs/index.ts";
-import { seededRandom } from "../../src/runtime/base/index.ts";
+import type { JobsReport } from "../../src/jobs/index.ts";
+import { seededRandom } from "../../src/library/base/index.ts";
 import { memoryTerminal } from "../cli/memory-terminal.ts";
 
 const dumps = globSync(`${import.meta.dirname}/reports/*/*.yaml`).map((path) => relative(process.cwd(), path));

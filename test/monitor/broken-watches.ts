@@ -1,4 +1,4 @@
-import type { Transport } from "../../src/runtime/base/index.ts";
+import type { Transport } from "../../src/library/base/index.ts";
 
 interface WireEvent {
   readonly type: string;

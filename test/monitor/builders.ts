@@ -1,8 +1,8 @@
-import type { ClusterView } from "../../src/monitor/objects/index.ts";
-import { evaluateObject } from "../../src/monitor/jobs/evaluation/evaluate-object.ts";
-import { jobOrder } from "../../src/monitor/checks/index.ts";
-import type { ThresholdRules } from "../../src/monitor/findings/index.ts";
-import { type Job, type ObjectMeta, type Pod, resources } from "../../src/runtime/kube/index.ts";
+import type { ClusterView } from "../../src/cluster/objects/index.ts";
+import { evaluateObject } from "../../src/jobs/evaluation/evaluate-object.ts";
+import { jobOrder } from "../../src/checks/index.ts";
+import type { ThresholdRules } from "../../src/cluster/findings/index.ts";
+import { type Job, type ObjectMeta, type Pod, resources } from "../../src/library/kube/index.ts";
 import { TestCluster } from "./test-cluster.ts";
 
 export const CREATED = "2026-01-02T03:04:05Z";

@@ -1,12 +1,12 @@
-import { dumpReports } from "../../src/monitor/answers/dump.ts";
-import { fileReports, askCluster, type AskClusterOptions, type FilesOptions } from "../../src/monitor/answers/index.ts";
-import type { ControllersReport } from "../../src/monitor/controllers/index.ts";
-import type { CronJobsReport } from "../../src/monitor/cronjobs/cronjobs.ts";
-import type { JobsQuery } from "../../src/monitor/jobs/report.ts";
-import type { JobsReport } from "../../src/monitor/jobs/index.ts";
-import type { ObjectFilter } from "../../src/monitor/sources/report.ts";
-import type { Dump } from "../../src/monitor/sources/dump/dump.ts";
-import { DumpedDigests } from "../../src/monitor/sources/dump/dumped-digests.ts";
+import { dumpReports } from "../../src/reports/dump.ts";
+import { fileReports, askCluster, type AskClusterOptions, type FilesOptions } from "../../src/reports/index.ts";
+import type { ControllersReport } from "../../src/controllers/index.ts";
+import type { CronJobsReport } from "../../src/jobs/cronjobs/cronjobs.ts";
+import type { JobsQuery } from "../../src/jobs/report.ts";
+import type { JobsReport } from "../../src/jobs/index.ts";
+import type { ObjectFilter } from "../../src/cluster/sources/report.ts";
+import type { Dump } from "../../src/cluster/sources/dump/dump.ts";
+import { DumpedDigests } from "../../src/cluster/sources/dump/dumped-digests.ts";
 
 // One question to one source.
 

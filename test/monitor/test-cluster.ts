@@ -4,11 +4,11 @@ import {
   jobsOfWorkload,
   RecordOfRuns,
   workloadOf,
-} from "../../src/monitor/objects/index.ts";
-import type { FailureEvent } from "../../src/monitor/objects/cluster/cluster-view.ts";
-import { findFailureEvent } from "../../src/monitor/objects/job/run-events.ts";
-import type { DeepReadonly, Job, KubeObject } from "../../src/runtime/kube/index.ts";
-import { observedAt, type Since } from "../../src/monitor/findings/index.ts";
+} from "../../src/cluster/objects/index.ts";
+import type { FailureEvent } from "../../src/cluster/objects/cluster/cluster-view.ts";
+import { findFailureEvent } from "../../src/cluster/objects/job/run-events.ts";
+import type { DeepReadonly, Job, KubeObject } from "../../src/library/kube/index.ts";
+import { observedAt, type Since } from "../../src/cluster/findings/index.ts";
 
 /** A snapshot as checks see it. Remembers observed states between evaluations, as an evaluator does. */
 export class TestCluster extends ClusterSnapshot implements ClusterView {

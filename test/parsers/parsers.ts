@@ -1,11 +1,11 @@
 // The parsers that this project wrote, as their callers use them.
 import { Readable } from "node:stream";
 import { stringify } from "yaml";
-import { readDump } from "../../src/monitor/sources/index.ts";
-import { CronSchedule } from "../../src/monitor/objects/index.ts";
-import { ExpositionParser } from "../../src/monitor/targets/index.ts";
-import { parseDuration, parseTime, StalewatchError } from "../../src/runtime/base/index.ts";
-import { KubeClient, resources, type Shape } from "../../src/runtime/kube/index.ts";
+import { readDump } from "../../src/cluster/sources/index.ts";
+import { CronSchedule } from "../../src/cluster/objects/index.ts";
+import { ExpositionParser } from "../../src/lag/targets/index.ts";
+import { parseDuration, parseTime, StalewatchError } from "../../src/library/base/index.ts";
+import { KubeClient, resources, type Shape } from "../../src/library/kube/index.ts";
 import { bytesField, encode, unknown, varint, watchFrame } from "../runtime/kube/protobuf-writer.ts";
 import { type ScriptedResponse, ScriptedTransport } from "../runtime/kube/scripted-transport.ts";
 import type { Material } from "./inputs.ts";

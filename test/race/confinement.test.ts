@@ -2,7 +2,7 @@ import { EmbeddedCluster } from "stalewatch/testing";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { Confinement } from "../../src/race/local/confinement.ts";
 import { Api } from "../../src/race/trial/index.ts";
-import { systemClock, type Transport } from "../../src/runtime/base/index.ts";
+import { systemClock, type Transport } from "../../src/library/base/index.ts";
 
 const FLEETS = "/apis/example.com/v1/fleets";
 const OWN = "/api/v1/namespaces/run/configmaps";

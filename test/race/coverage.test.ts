@@ -4,7 +4,7 @@ import { findRaces } from "stalewatch/testing";
 import { describe, expect, it } from "vitest";
 import { renderTrial } from "../../src/cli/tables/race.ts";
 import { Api, EventReader } from "../../src/race/trial/index.ts";
-import { noopLog, sleep } from "../../src/runtime/base/index.ts";
+import { noopLog, sleep } from "../../src/library/base/index.ts";
 import { EVERY_SECOND, JOB_SPEC, managerOf, RACES, TASK, TASKS } from "./controllers.ts";
 
 /** `before` runs at each start of the program, with a client of its own. */

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { VirtualClock } from "../../src/runtime/base/index.ts";
+import { VirtualClock } from "../../src/library/base/index.ts";
 import { openEmbedded } from "../../src/testing/index.ts";
 
 test.each([

@@ -5,7 +5,7 @@ import { EmbeddedCluster } from "stalewatch/testing";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { ExistingCluster } from "../../src/race/local/existing-cluster.ts";
 import { Api } from "../../src/race/trial/index.ts";
-import { systemClock } from "../../src/runtime/base/index.ts";
+import { systemClock } from "../../src/library/base/index.ts";
 import { folderOf } from "../monitor/sources/files.ts";
 
 const OWN = "example.com/own";

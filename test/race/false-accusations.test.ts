@@ -2,7 +2,7 @@
 import { hash } from "node:crypto";
 import { findRaces } from "stalewatch/testing";
 import { expect, it } from "vitest";
-import { sleep } from "../../src/runtime/base/index.ts";
+import { sleep } from "../../src/library/base/index.ts";
 import { trials } from "../trials.ts";
 import { programOf, RED, TEAMS } from "./teams.ts";
 

@@ -1,7 +1,7 @@
 import { Controller, KubeClient, Manager, type ReconcileContext, resources } from "stalewatch";
 import { findRaces, type FindRacesOptions, type RaceResult } from "stalewatch/testing";
 import { describe, expect, it } from "vitest";
-import { noopLog, sleep } from "../../src/runtime/base/index.ts";
+import { noopLog, sleep } from "../../src/library/base/index.ts";
 import { EVERY_SECOND, JOB_SPEC, managerOf, RACES, type Reconcile, TASK, TASKS, tasks } from "./controllers.ts";
 
 function trial(reconcile: Reconcile, hasGate: boolean, more: Partial<FindRacesOptions> = {}): Promise<RaceResult> {

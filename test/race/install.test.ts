@@ -10,7 +10,7 @@ import { addressOf, localTarget, webhooksIn } from "../../src/race/local/install
 import { containerArguments } from "../../src/race/local/install/workload.ts";
 import { Api, NODE_NAME, runTrial } from "../../src/race/trial/index.ts";
 import { Mirror } from "../../src/race/trial/cluster/mirror.ts";
-import { systemClock, VirtualClock } from "../../src/runtime/base/index.ts";
+import { systemClock, VirtualClock } from "../../src/library/base/index.ts";
 import { openEmbedded } from "../../src/testing/index.ts";
 import { folderOf } from "../monitor/sources/files.ts";
 import { TASK } from "./controllers.ts";

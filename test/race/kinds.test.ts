@@ -2,7 +2,7 @@
 import { findRaces } from "stalewatch/testing";
 import { describe, expect, it } from "vitest";
 import { Api } from "../../src/race/trial/index.ts";
-import { sleep } from "../../src/runtime/base/index.ts";
+import { sleep } from "../../src/library/base/index.ts";
 import { FAULTS, programOf, RED, TEAM_PATH, TEAMS } from "./teams.ts";
 
 const trial = (program, more = {}) => findRaces({ program, types: [TEAMS], samples: [RED], ...more });

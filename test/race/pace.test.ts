@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from "vitest";
 import { RunPacer } from "../../src/race/trial/play/pace.ts";
-import { VirtualClock } from "../../src/runtime/base/index.ts";
+import { VirtualClock } from "../../src/library/base/index.ts";
 
 const SIMULATED = { "simulation.stalewatch.dev/revision": "1" };
 

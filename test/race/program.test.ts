@@ -9,7 +9,7 @@ import { describe, expect, it } from "vitest";
 import { startBehindProxy } from "../../src/race/local/program.ts";
 import { accessNotes } from "../../src/race/local/variables.ts";
 import { bodyOf, type StartedProgram } from "../../src/race/trial/index.ts";
-import type { ExchangeRequest } from "../../src/runtime/base/index.ts";
+import type { ExchangeRequest } from "../../src/library/base/index.ts";
 import { isRunning } from "./processes.ts";
 
 const PATH = process.env["PATH"];

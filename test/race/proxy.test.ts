@@ -5,7 +5,7 @@ import { text } from "node:stream/consumers";
 import { describe, expect, it } from "vitest";
 import { ApiProxy } from "../../src/race/local/proxy.ts";
 import { bodyOf } from "../../src/race/trial/index.ts";
-import { selfSignedPair } from "../../src/runtime/server/index.ts";
+import { selfSignedPair } from "../../src/library/server/index.ts";
 
 const WATCH = "/api/v1/pods?allowWatchBookmarks=true&resourceVersion=4&timeoutSeconds=600&watch=true";
 const EVENT = '{"type":"BOOKMARK"}\n';

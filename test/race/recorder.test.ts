@@ -2,7 +2,7 @@ import { text } from "node:stream/consumers";
 import { describe, expect, it } from "vitest";
 import { inJson, RunRecorder } from "../../src/race/trial/play/recorder.ts";
 import { bodyOf } from "../../src/race/trial/cluster/streams.ts";
-import { sleep, VirtualClock } from "../../src/runtime/base/index.ts";
+import { sleep, VirtualClock } from "../../src/library/base/index.ts";
 
 const CORE = "/api/v1/namespaces/shop";
 const PODS = `${CORE}/pods`;

@@ -1,7 +1,7 @@
 import { Readable } from "node:stream";
 import { expect, it } from "vitest";
 import { runTrial } from "../../src/race/trial/index.ts";
-import { noopLog, VirtualClock } from "../../src/runtime/base/index.ts";
+import { noopLog, VirtualClock } from "../../src/library/base/index.ts";
 import { embeddedConnection } from "../../src/testing/transport/in-process-transport.ts";
 import { openEmbedded } from "../../src/testing/index.ts";
 import { managerOf, RACES, TASK, TASKS } from "./controllers.ts";

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { RestartingProgram } from "../../src/race/local/restarts.ts";
 import { Api, runTrial } from "../../src/race/trial/index.ts";
-import { sleep, VirtualClock } from "../../src/runtime/base/index.ts";
+import { sleep, VirtualClock } from "../../src/library/base/index.ts";
 import { openEmbedded } from "../../src/testing/index.ts";
 
 const MAPS = "/api/v1/namespaces/default/configmaps";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { Api } from "../../src/race/trial/cluster/api.ts";
 import { runOnce } from "../../src/race/trial/play/run.ts";
-import { VirtualClock } from "../../src/runtime/base/index.ts";
+import { VirtualClock } from "../../src/library/base/index.ts";
 import { openEmbedded } from "../../src/testing/trial-cluster.ts";
 
 const CORE = "/api/v1/namespaces/default";

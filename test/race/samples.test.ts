@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from "vitest";
 import { Api, bodyOf, type SampleFile } from "../../src/race/trial/index.ts";
 import { Samples } from "../../src/race/trial/play/samples.ts";
-import { type Transport, VirtualClock } from "../../src/runtime/base/index.ts";
+import { type Transport, VirtualClock } from "../../src/library/base/index.ts";
 import { openEmbedded } from "../../src/testing/trial-cluster.ts";
 import { TASK, TASKS } from "./controllers.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { Scenario } from "../../src/race/trial/play/scenario.ts";
-import { sleep, VirtualClock } from "../../src/runtime/base/index.ts";
+import { sleep, VirtualClock } from "../../src/library/base/index.ts";
 
 const PODS = { group: "", version: "v1", resource: "pods" };
 const STEP_MS = 5_000;

@@ -2,7 +2,7 @@
 import { findRaces } from "stalewatch/testing";
 import { describe, expect, it } from "vitest";
 import { renderRaces, renderTrial } from "../../src/cli/tables/race.ts";
-import { sleep } from "../../src/runtime/base/index.ts";
+import { sleep } from "../../src/library/base/index.ts";
 import { programOf, RED, TEAMS } from "./teams.ts";
 
 const trial = (define, isCorrect, more = {}) =>

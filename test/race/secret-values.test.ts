@@ -6,7 +6,7 @@ import { main } from "../../src/cli/index.ts";
 import { SecretValues } from "../../src/race/local/index.ts";
 import { keepingSecrets } from "../../src/race/local/secret-traffic.ts";
 import { bodyOf } from "../../src/race/trial/index.ts";
-import { readBody } from "../../src/runtime/kube/index.ts";
+import { readBody } from "../../src/library/kube/index.ts";
 import { memoryTerminal } from "../cli/memory-terminal.ts";
 import { folderOf } from "../monitor/sources/files.ts";
 import { deployment, namespaced } from "./installations.ts";

@@ -5,7 +5,7 @@ import { Mirror } from "../../src/race/trial/cluster/mirror.ts";
 import { parsePath } from "../../src/race/trial/cluster/paths.ts";
 import { RunRecorder } from "../../src/race/trial/play/recorder.ts";
 import { simulate, withNamespaceDefaults } from "../../src/race/trial/simulation/index.ts";
-import { VirtualClock } from "../../src/runtime/base/index.ts";
+import { VirtualClock } from "../../src/library/base/index.ts";
 import { openEmbedded } from "../../src/testing/index.ts";
 
 export const CORE = "/api/v1/namespaces/default";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { bodyOf, delayed, EventReader } from "../../src/race/trial/cluster/streams.ts";
-import { sleep, VirtualClock } from "../../src/runtime/base/index.ts";
+import { sleep, VirtualClock } from "../../src/library/base/index.ts";
 
 /** Sends `a`, `b` and the end, 100 ms apart and from one buffer. Returns what the reader gets, and when. */
 async function receive(delays, { error, abortAfterMs = 9_000 } = {}) {

@@ -1,7 +1,7 @@
 // A small operator without the library, with one fault for each kind of race. Each Team has ConfigMaps as its children.
 import { Api } from "../../src/race/trial/index.ts";
 import { EventReader } from "../../src/race/trial/cluster/streams.ts";
-import { sleep } from "../../src/runtime/base/index.ts";
+import { sleep } from "../../src/library/base/index.ts";
 
 export const TEAMS = { group: "example.com", version: "v1", kind: "Team", resource: "teams", subresources: ["status"] };
 export const RED = { apiVersion: "example.com/v1", kind: "Team", metadata: { name: "red" }, spec: { size: 2 } };

@@ -4,7 +4,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { Api, isObject, isSuccess, jsonIn } from "../../src/race/trial/cluster/api.ts";
 import { withLeaseNamespaces } from "../../src/race/trial/play/lease-namespaces.ts";
 import { Mirror } from "../../src/race/trial/cluster/mirror.ts";
-import { VirtualClock, whenAborted } from "../../src/runtime/base/index.ts";
+import { VirtualClock, whenAborted } from "../../src/library/base/index.ts";
 
 const PODS = { group: "", version: "v1", resource: "pods" };
 const NODES = { ...PODS, resource: "nodes" };

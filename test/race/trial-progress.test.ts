@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { renderTrial } from "../../src/cli/tables/race.ts";
 import { Api, runTrial } from "../../src/race/trial/index.ts";
-import { sleep, StalewatchError, VirtualClock } from "../../src/runtime/base/index.ts";
+import { sleep, StalewatchError, VirtualClock } from "../../src/library/base/index.ts";
 import { openEmbedded } from "../../src/testing/index.ts";
 
 const CORE = "/api/v1/namespaces/default";

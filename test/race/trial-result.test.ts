@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { nextRun } from "../../src/race/trial/judge/next-run.ts";
 import { patienceFor } from "../../src/race/trial/judge/suspects.ts";
 import { trialResult } from "../../src/race/trial/report/trial-result.ts";
-import { StalewatchError } from "../../src/runtime/base/index.ts";
+import { StalewatchError } from "../../src/library/base/index.ts";
 
 const RULES = { delayMs: 1_000, latenesses: ["late"] };
 const STEP = { position: 0, name: "a.yaml" };

@@ -12,8 +12,8 @@ import { readInstallation } from "../../src/race/local/index.ts";
 import { shakeHands } from "../../src/race/local/install/handshake.ts";
 import { WebhookCalls } from "../../src/race/local/install/webhook-calls.ts";
 import { ServiceRouter } from "../../src/race/local/service-router.ts";
-import { VirtualClock } from "../../src/runtime/base/index.ts";
-import { type KeyPair, selfSignedPair } from "../../src/runtime/server/index.ts";
+import { VirtualClock } from "../../src/library/base/index.ts";
+import { type KeyPair, selfSignedPair } from "../../src/library/server/index.ts";
 import { folderOf } from "../monitor/sources/files.ts";
 import { deployment, NAMESPACE, service, toService, webhookConfiguration } from "./installations.ts";
 

@@ -3,7 +3,7 @@ import { createServer as createPlainServer } from "node:http";
 import { createServer, type Server } from "node:https";
 import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import type { DoctorResult } from "../../src/monitor/doctor/index.ts";
+import type { DoctorResult } from "../../src/cli/doctor/index.ts";
 import { clusterTools, describeReal, eventually, RealCluster, stalewatch } from "./harness/index.ts";
 
 const GROUP = "/apis/aggregated.example.com/v1";

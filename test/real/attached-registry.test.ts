@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { Counter, Gauge, Histogram, Registry, Summary } from "prom-client";
 import { expect, test } from "vitest";
-import { PrometheusMeter } from "../../src/runtime/telemetry/index.ts";
+import { PrometheusMeter } from "../../src/library/telemetry/index.ts";
 import { describeReal, eventually, Prometheus } from "./harness/index.ts";
 
 describeReal("an attached registry in the text format", ["prometheus"], () => {

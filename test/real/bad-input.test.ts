@@ -1,10 +1,10 @@
 import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
-import { Informer, type InformerStatus } from "../../src/runtime/cache/index.ts";
-import { defineResource, KubeClient, loadCluster, type Resource, resources } from "../../src/runtime/kube/index.ts";
-import { PrometheusMeter } from "../../src/runtime/telemetry/index.ts";
-import { catalog } from "../../src/monitor/sidecar/index.ts";
+import { Informer, type InformerStatus } from "../../src/library/cache/index.ts";
+import { defineResource, KubeClient, loadCluster, type Resource, resources } from "../../src/library/kube/index.ts";
+import { PrometheusMeter } from "../../src/library/telemetry/index.ts";
+import { catalog } from "../../src/sidecar/index.ts";
 import {
   Authority,
   type ClusterAccess,

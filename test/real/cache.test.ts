@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Informer } from "../../src/runtime/cache/index.ts";
-import { type Cluster, KubeClient, loadCluster, resources } from "../../src/runtime/kube/index.ts";
+import { Informer } from "../../src/library/cache/index.ts";
+import { type Cluster, KubeClient, loadCluster, resources } from "../../src/library/kube/index.ts";
 import { type ClusterAccess, clusterTools, describeReal, eventually, Kubelet, sharedCluster } from "./harness/index.ts";
 import { background, createJob, endOf, forEach, jobNames, serverVersions, thirds, versionsOf } from "./jobs.ts";
 

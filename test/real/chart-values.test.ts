@@ -3,7 +3,7 @@ import { cpSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { builtInProfiles } from "../../src/monitor/profiles/index.ts";
+import { builtInProfiles } from "../../src/cluster/profiles/index.ts";
 import { fileWith, ofKind, template, temporaryFolder } from "./chart/templates.ts";
 import { CHART, helm, objectsOf, valuesOf } from "./chart/tools.ts";
 import { describeReal, type Json } from "./harness/index.ts";

@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
-import { isOfKubernetes } from "../../src/runtime/kube/index.ts";
-import type { DoctorResult } from "../../src/monitor/doctor/index.ts";
+import { isOfKubernetes } from "../../src/library/kube/index.ts";
+import type { DoctorResult } from "../../src/cli/doctor/index.ts";
 import {
   type ClusterAccess,
   clusterTools,

@@ -7,7 +7,7 @@ import {
   operatorAlertmanagerConfig,
   ruleFile,
   type RuleSettings,
-} from "../../src/monitor/mixin/index.ts";
+} from "../../src/alerting/index.ts";
 import { stuck } from "../monitor/mixin/cases/jobs.ts";
 import { withDecisions } from "../monitor/mixin/decided.ts";
 import { firedAlerts, type Labels, type Series } from "../monitor/mixin/evaluate.ts";

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { noopLog } from "../../src/runtime/base/index.ts";
-import { Controller, defineInterval, type ManagedController } from "../../src/runtime/controller/index.ts";
-import { type Cluster, loadCluster, resources } from "../../src/runtime/kube/index.ts";
-import { Manager } from "../../src/runtime/manager/index.ts";
+import { noopLog } from "../../src/library/base/index.ts";
+import { Controller, defineInterval, type ManagedController } from "../../src/library/controller/index.ts";
+import { type Cluster, loadCluster, resources } from "../../src/library/kube/index.ts";
+import { Manager } from "../../src/library/manager/index.ts";
 import { clusterTools, describeReal, eventually, Prometheus, sharedCluster } from "./harness/index.ts";
 
 /** The metrics of controller-runtime that the dashboards of Kubebuilder read, each with the labels that tell its series apart. */

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { readObjects } from "../../src/race/local/index.ts";
-import { resources } from "../../src/runtime/kube/index.ts";
+import { resources } from "../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { MANIFEST_FORMS, TEMPLATES } from "../race/manifest-forms.ts";
 import { describeReal, requireTool } from "./harness/index.ts";

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from "vitest";
-import { Controller, ControllerGroup } from "../../src/runtime/controller/index.ts";
-import { KubeClient, loadCluster, resources } from "../../src/runtime/kube/index.ts";
+import { Controller, ControllerGroup } from "../../src/library/controller/index.ts";
+import { KubeClient, loadCluster, resources } from "../../src/library/kube/index.ts";
 import { type ClusterAccess, clusterTools, describeReal, eventually, sharedCluster } from "./harness/index.ts";
 
 const { configMaps, leases } = resources;

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Controller, ControllerGroup } from "../../src/runtime/controller/index.ts";
-import { type Cluster, KubeClient, loadCluster, resources } from "../../src/runtime/kube/index.ts";
+import { Controller, ControllerGroup } from "../../src/library/controller/index.ts";
+import { type Cluster, KubeClient, loadCluster, resources } from "../../src/library/kube/index.ts";
 import { type ClusterAccess, clusterTools, describeReal, eventually, sharedCluster } from "./harness/index.ts";
 
 const { configMaps, jobs } = resources;

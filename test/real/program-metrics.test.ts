@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, test } from "vitest";
 import { connectPrometheus } from "../../src/cli/clients/prometheus.ts";
-import { readProgramMetrics } from "../../src/monitor/controllers/index.ts";
+import { readProgramMetrics } from "../../src/controllers/index.ts";
 import { describeReal, Prometheus } from "./harness/index.ts";
 
 const PAGE = `workqueue_longest_running_processor_seconds{name="widget"} 900

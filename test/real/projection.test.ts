@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { ExchangeRequest, Transport } from "../../src/runtime/base/index.ts";
+import type { ExchangeRequest, Transport } from "../../src/library/base/index.ts";
 import {
   type Cluster,
   type Job,
@@ -9,7 +9,7 @@ import {
   loadCluster,
   type Resource,
   resources,
-} from "../../src/runtime/kube/index.ts";
+} from "../../src/library/kube/index.ts";
 import { type ClusterAccess, clusterTools, describeReal, eventually, Kubelet, sharedCluster } from "./harness/index.ts";
 import { createVariedObjects, jobNames, planOf } from "./varied-objects.ts";
 

@@ -5,7 +5,7 @@ import { UNROUTED_RANGE } from "../../src/race/local/service-range.ts";
 import { Api } from "../../src/race/trial/index.ts";
 import { Mirror } from "../../src/race/trial/cluster/mirror.ts";
 import { simulate } from "../../src/race/trial/simulation/index.ts";
-import { systemClock } from "../../src/runtime/base/index.ts";
+import { systemClock } from "../../src/library/base/index.ts";
 import { definitionOf, TASK } from "../race/controllers.ts";
 import { describeReal, requireTool } from "./harness/index.ts";
 

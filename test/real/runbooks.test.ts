@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
-import { ruleFile } from "../../src/monitor/mixin/index.ts";
+import { ruleFile } from "../../src/alerting/index.ts";
 import { read } from "../docs/markdown.ts";
 import { runbookLines } from "../monitor/mixin/runbooks.ts";
 import {

@@ -6,7 +6,7 @@ import {
   loadCluster,
   resources,
   versionsOf,
-} from "../../src/runtime/kube/index.ts";
+} from "../../src/library/kube/index.ts";
 import { type ClusterAccess, clusterTools, describeReal, sharedCluster } from "./harness/index.ts";
 
 const pod = { containers: [{ name: "main", image: "main" }] };

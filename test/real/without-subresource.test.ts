@@ -3,7 +3,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { ControllersReport, ControllerView } from "../../src/monitor/controllers/index.ts";
+import type { ControllersReport, ControllerView } from "../../src/controllers/index.ts";
 import { clusterTools, describeReal, pause, persistently, RealCluster, Sidecar, stalewatch } from "./harness/index.ts";
 
 const RBAC = "/apis/rbac.authorization.k8s.io/v1";

@@ -1,6 +1,6 @@
 // Routes, silences and inhibitions of a user match the labels of alerts.
 import { parse } from "yaml";
-import type { RuleFile } from "../../src/monitor/mixin/index.ts";
+import type { RuleFile } from "../../src/alerting/index.ts";
 import { stuck } from "../monitor/mixin/cases/jobs.ts";
 import { firedAlerts } from "../monitor/mixin/evaluate.ts";
 import { sidecar } from "../monitor/mixin/rule-case.ts";

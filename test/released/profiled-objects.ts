@@ -1,5 +1,5 @@
 // Objects for the profiles of `config/profiles.yaml`. Frozen names depend on them: add to them, but change nothing.
-import { type KubeObject, resources } from "../../src/runtime/kube/index.ts";
+import { type KubeObject, resources } from "../../src/library/kube/index.ts";
 import type { EmbeddedCluster } from "../../src/testing/index.ts";
 import { RUNS } from "./scene.ts";
 

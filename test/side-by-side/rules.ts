@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { parse } from "yaml";
-import type { RuleFile } from "../../src/monitor/mixin/index.ts";
+import type { RuleFile } from "../../src/alerting/index.ts";
 import type { Labels, Series } from "../monitor/mixin/evaluate.ts";
 import { type NotifiedAlert, notifiedAlerts } from "../monitor/mixin/notifications.ts";
 import { firedIn } from "../monitor/mixin/scenarios.ts";

@@ -1,5 +1,5 @@
 import { text as readText } from "node:stream/consumers";
-import type { ExchangeRequest, Transport } from "../../src/runtime/base/index.ts";
+import type { ExchangeRequest, Transport } from "../../src/library/base/index.ts";
 
 export interface Reply {
   readonly status: number;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { resources } from "../../src/runtime/kube/index.ts";
+import { resources } from "../../src/library/kube/index.ts";
 import { EmbeddedCluster, simulateJobs, StatusError, VirtualClock } from "../../src/testing/index.ts";
 import { call, readFrames, startWatch } from "./client.ts";
 

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { type ConfigMap, resources } from "../../src/runtime/kube/index.ts";
+import { type ConfigMap, resources } from "../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { call, type Frame, startWatch } from "./client.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { resources } from "../../src/runtime/kube/index.ts";
+import { resources } from "../../src/library/kube/index.ts";
 import { EmbeddedCluster, LOG_ANNOTATION, OUTCOME_ANNOTATION, simulateJobs } from "../../src/testing/index.ts";
 
 const spec = { nodeName: "node-1", containers: [{ name: "main", image: "busybox:1" }] };

@@ -1,6 +1,6 @@
 import { buffer } from "node:stream/consumers";
 import { beforeEach, describe, expect, test } from "vitest";
-import { resources } from "../../src/runtime/kube/index.ts";
+import { resources } from "../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 
 const PROTOBUF = "application/vnd.kubernetes.protobuf";

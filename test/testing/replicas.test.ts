@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { resources } from "../../src/runtime/kube/index.ts";
+import { resources } from "../../src/library/kube/index.ts";
 import { EmbeddedCluster, type Replica } from "../../src/testing/index.ts";
 import { call, startWatch } from "./client.ts";
 

@@ -1,5 +1,5 @@
 import { beforeEach, expect, test } from "vitest";
-import { type Job, resources } from "../../src/runtime/kube/index.ts";
+import { type Job, resources } from "../../src/library/kube/index.ts";
 import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs } from "../../src/testing/index.ts";
 
 const template = { spec: { restartPolicy: "Never", containers: [{ name: "main", image: "busybox:1" }] } };

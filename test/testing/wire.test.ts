@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import type { ExchangeRequest, Transport } from "../../src/runtime/base/index.ts";
-import { KubeClient, type KubeObject, type Resource, resources } from "../../src/runtime/kube/index.ts";
+import type { ExchangeRequest, Transport } from "../../src/library/base/index.ts";
+import { KubeClient, type KubeObject, type Resource, resources } from "../../src/library/kube/index.ts";
 import { EmbeddedCluster, simulateJobs } from "../../src/testing/index.ts";
 import { call } from "./client.ts";
 import { trials } from "../trials.ts";

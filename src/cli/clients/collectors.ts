@@ -1,6 +1,6 @@
-import type { DoctorResult } from "../../monitor/doctor/index.ts";
-import { isRecord, StalewatchError } from "../../runtime/base/index.ts";
-import type { CollectorStatus } from "../../runtime/telemetry/index.ts";
+import type { DoctorResult } from "../doctor/index.ts";
+import { isRecord, StalewatchError } from "../../library/base/index.ts";
+import type { CollectorStatus } from "../../library/telemetry/index.ts";
 import { querySidecar } from "./sidecar.ts";
 
 const TIMEOUT_MS = 3_000;

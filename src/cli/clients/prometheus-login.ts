@@ -1,6 +1,6 @@
 import { unescape } from "node:querystring";
-import { type HttpGetRequest, readCredentials } from "../../monitor/targets/index.ts";
-import { fileProblem, oneLine, readText } from "../../runtime/base/index.ts";
+import { type HttpGetRequest, readCredentials } from "../../lag/targets/index.ts";
+import { fileProblem, oneLine, readText } from "../../library/base/index.ts";
 import { UsageError } from "../errors.ts";
 import type { PrometheusSettings } from "../flags/prometheus.ts";
 import { parseAddress } from "./query.ts";

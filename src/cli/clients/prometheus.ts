@@ -1,4 +1,4 @@
-import { HttpClient, type PrometheusConnection, type PromSeries } from "../../monitor/targets/index.ts";
+import { HttpClient, type PrometheusConnection, type PromSeries } from "../../lag/targets/index.ts";
 import {
   type Clock,
   isRecord,
@@ -9,8 +9,8 @@ import {
   recordsIn,
   sleep,
   StalewatchError,
-} from "../../runtime/base/index.ts";
-import { proxiedAgents, TransportFailure } from "../../runtime/kube/index.ts";
+} from "../../library/base/index.ts";
+import { proxiedAgents, TransportFailure } from "../../library/kube/index.ts";
 import type { PrometheusSettings } from "../flags/prometheus.ts";
 import { loginOf, readLogin } from "./prometheus-login.ts";
 import { type QueryResponse, apiUrl, getResponse, MAX_RESPONSE_BYTES } from "./query.ts";

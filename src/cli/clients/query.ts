@@ -1,6 +1,6 @@
-import type { HttpClient, HttpGetRequest } from "../../monitor/targets/index.ts";
-import { oneLine } from "../../runtime/base/index.ts";
-import { readBody } from "../../runtime/kube/index.ts";
+import type { HttpClient, HttpGetRequest } from "../../lag/targets/index.ts";
+import { oneLine } from "../../library/base/index.ts";
+import { readBody } from "../../library/kube/index.ts";
 import { UsageError } from "../errors.ts";
 
 /** 50,000 findings are smaller. */

@@ -1,5 +1,5 @@
-import { HttpClient } from "../../monitor/targets/index.ts";
-import { isRecord, messageOf, oneLine, parseJson, StalewatchError } from "../../runtime/base/index.ts";
+import { HttpClient } from "../../lag/targets/index.ts";
+import { isRecord, messageOf, oneLine, parseJson, StalewatchError } from "../../library/base/index.ts";
 import type { SidecarSettings } from "../flags/common.ts";
 import { apiUrl, getResponse, MAX_RESPONSE_BYTES, parseAddress } from "./query.ts";
 

@@ -1,5 +1,5 @@
-import { allChecks } from "../../monitor/checks/index.ts";
-import { alerts } from "../../monitor/mixin/index.ts";
+import { allChecks } from "../../checks/index.ts";
+import { alerts } from "../../alerting/index.ts";
 import { takesValue } from "../arguments.ts";
 import type { Command, CommandEntry } from "./definition.ts";
 import { EXIT, unknownName } from "../errors.ts";

@@ -1,6 +1,6 @@
-import { hasProblem } from "../../monitor/controllers/index.ts";
-import type { Profile } from "../../monitor/profiles/index.ts";
-import { resources } from "../../runtime/kube/index.ts";
+import { hasProblem } from "../../controllers/index.ts";
+import type { Profile } from "../../cluster/profiles/index.ts";
+import { resources } from "../../library/kube/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { EXIT, UsageError } from "../errors.ts";
 import {

@@ -1,4 +1,4 @@
-import { type CronJobsReport, cronJobTypes } from "../../monitor/cronjobs/index.ts";
+import { type CronJobsReport, cronJobTypes } from "../../jobs/cronjobs/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { cronJobsListing } from "../tables/cronjobs.ts";
 import { clusterFlags, cronFlags, type CronSettings, namespacesOf, scopeFlags, sidecarFlags } from "../flags/common.ts";
@@ -10,7 +10,7 @@ import { type SidecarReport, unreadBySidecar } from "../unread.ts";
 import { fileFlags } from "../flags/files.ts";
 import type { Question, QuestionSettings } from "../question.ts";
 import { runQuestion } from "../run-question.ts";
-import { isInNamespaces } from "../../monitor/sources/index.ts";
+import { isInNamespaces } from "../../cluster/sources/index.ts";
 
 type CronJobsSettings = QuestionSettings & CronSettings;
 

@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { dashboardFiles, type MixinSettings } from "../../monitor/mixin/index.ts";
+import { dashboardFiles, type MixinSettings } from "../../alerting/index.ts";
 import type { Command } from "./definition.ts";
 import { EXIT, unknownName } from "../errors.ts";
 import { mixinFlags, ruleFlags } from "../flags/mixin.ts";

@@ -1,4 +1,4 @@
-import type { Log } from "../../runtime/base/index.ts";
+import type { Log } from "../../library/base/index.ts";
 import type { Flags, FlagTable } from "../flags/definition.ts";
 import type { Terminal } from "../terminal.ts";
 

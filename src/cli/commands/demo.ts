@@ -1,5 +1,5 @@
-import { resolveEnv } from "../../runtime/base/index.ts";
-import { stopOnSignals } from "../../runtime/controller/index.ts";
+import { resolveEnv } from "../../library/base/index.ts";
+import { stopOnSignals } from "../../library/controller/index.ts";
 import { runDemo, type WrappedProgram } from "../../demo/index.ts";
 import type { Command } from "./definition.ts";
 import { invocation } from "./installation.ts";

@@ -1,7 +1,7 @@
-import { oneLine, systemClock } from "../../runtime/base/index.ts";
-import { isSecured } from "../../runtime/server/index.ts";
-import type { Cluster } from "../../runtime/kube/index.ts";
-import { type DoctorResult, examine, isFailedCheck, isNote, summarize } from "../../monitor/doctor/index.ts";
+import { oneLine, systemClock } from "../../library/base/index.ts";
+import { isSecured } from "../../library/server/index.ts";
+import type { Cluster } from "../../library/kube/index.ts";
+import { type DoctorResult, examine, isFailedCheck, isNote, summarize } from "../doctor/index.ts";
 import type { Command } from "./definition.ts";
 import { examineCollectors } from "../clients/collectors.ts";
 import { EXIT } from "../errors.ts";

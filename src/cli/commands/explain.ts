@@ -1,6 +1,6 @@
 import { posix } from "node:path";
-import { allChecks, type CheckInfo, renamedCheck, renderCheckInfo } from "../../monitor/checks/index.ts";
-import { alerts as alertRules, ruleFile, TEST_ALERT } from "../../monitor/mixin/index.ts";
+import { allChecks, type CheckInfo, renamedCheck, renderCheckInfo } from "../../checks/index.ts";
+import { alerts as alertRules, ruleFile, TEST_ALERT } from "../../alerting/index.ts";
 import type { Command } from "./definition.ts";
 import { locationOf, readPackaged } from "./installation.ts";
 import { renamedAlert } from "../deprecated.ts";

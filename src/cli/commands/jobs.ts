@@ -1,12 +1,12 @@
-import { omitUndefined, systemClock } from "../../runtime/base/index.ts";
-import { isNarrow, type JobsReport, type JobsQuery } from "../../monitor/jobs/index.ts";
+import { omitUndefined, systemClock } from "../../library/base/index.ts";
+import { isNarrow, type JobsReport, type JobsQuery } from "../../jobs/index.ts";
 import {
   type Finding,
   groupByCause,
   changesExitCode,
   withoutTerminationMessage,
-} from "../../monitor/findings/index.ts";
-import { resources } from "../../runtime/kube/index.ts";
+} from "../../cluster/findings/index.ts";
+import { resources } from "../../library/kube/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { EXIT, UsageError } from "../errors.ts";
 import { askUntilEvaluated } from "../evaluated-jobs.ts";

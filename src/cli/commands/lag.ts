@@ -1,15 +1,15 @@
-import { formatDuration, messageOf, resolveEnv, version } from "../../runtime/base/index.ts";
-import { stopOnSignals } from "../../runtime/controller/index.ts";
-import { type CachesReport, type CacheView, isWatchCache, lateRequeuesViews } from "../../runtime/status/index.ts";
-import { KubeClient } from "../../runtime/kube/index.ts";
+import { formatDuration, messageOf, resolveEnv, version } from "../../library/base/index.ts";
+import { stopOnSignals } from "../../library/controller/index.ts";
+import { type CachesReport, type CacheView, isWatchCache, lateRequeuesViews } from "../../library/status/index.ts";
+import { KubeClient } from "../../library/kube/index.ts";
 import {
   leaderOf,
   type TargetsReport,
   type TargetView,
   targetView,
   WHO_EXPORTS_VERSIONS,
-} from "../../monitor/targets/index.ts";
-import { ClusterMonitor } from "../../monitor/sidecar/index.ts";
+} from "../../lag/targets/index.ts";
+import { ClusterMonitor } from "../../sidecar/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { EXIT } from "../errors.ts";
 import { namespacesOf, scopeFlags, type ScopeSettings, sidecarFlags, type SidecarSettings } from "../flags/common.ts";

@@ -7,7 +7,7 @@ import {
   SecretValues,
 } from "../../race/local/index.ts";
 import { DEFAULT_DELAY_MS, MissingFeatureError, type RaceResult } from "../../race/trial/index.ts";
-import { oneLine } from "../../runtime/base/index.ts";
+import { oneLine } from "../../library/base/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { UsageError } from "../errors.ts";
 import { raceFlags, type RaceSettings } from "../race/flags.ts";

@@ -1,7 +1,7 @@
-import { systemClock, systemRandom, version } from "../../runtime/base/index.ts";
-import { stopOnSignals } from "../../runtime/controller/index.ts";
-import { recordCluster } from "../../monitor/sources/index.ts";
-import { Discovery, KubeClient } from "../../runtime/kube/index.ts";
+import { systemClock, systemRandom, version } from "../../library/base/index.ts";
+import { stopOnSignals } from "../../library/controller/index.ts";
+import { recordCluster } from "../../cluster/sources/index.ts";
+import { Discovery, KubeClient } from "../../library/kube/index.ts";
 import type { Command } from "./definition.ts";
 import { EXIT, UsageError } from "../errors.ts";
 import { clusterFlags, type ClusterSettings, namespacesOf, scopeFlags, type ScopeSettings } from "../flags/common.ts";

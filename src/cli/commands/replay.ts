@@ -1,9 +1,9 @@
-import { StalewatchError, systemClock } from "../../runtime/base/index.ts";
-import type { CacheView } from "../../runtime/status/index.ts";
-import { targetCacheView } from "../../monitor/targets/index.ts";
-import { DEFAULT_STEP_MS, readDumpOrRecording, type ReplayReport } from "../../monitor/answers/index.ts";
-import { withShownName } from "../../monitor/controllers/index.ts";
-import { dumpName } from "../../monitor/sources/index.ts";
+import { StalewatchError, systemClock } from "../../library/base/index.ts";
+import type { CacheView } from "../../library/status/index.ts";
+import { targetCacheView } from "../../lag/targets/index.ts";
+import { DEFAULT_STEP_MS, readDumpOrRecording, type ReplayReport } from "../../reports/index.ts";
+import { withShownName } from "../../controllers/index.ts";
+import { dumpName } from "../../cluster/sources/index.ts";
 import type { Command } from "./definition.ts";
 import { EXIT } from "../errors.ts";
 import { checkFlags, type CheckSettings } from "../flags/common.ts";

@@ -5,7 +5,7 @@ import {
   operatorRules,
   ruleFile,
   type RuleSettings,
-} from "../../monitor/mixin/index.ts";
+} from "../../alerting/index.ts";
 import type { Command } from "./definition.ts";
 import { EXIT, UsageError } from "../errors.ts";
 import { toggle } from "../flags/definition.ts";

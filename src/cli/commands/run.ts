@@ -1,7 +1,7 @@
 import { hostname } from "node:os";
-import { version } from "../../runtime/base/index.ts";
-import { stopOnSignals } from "../../runtime/controller/index.ts";
-import { Sidecar } from "../../monitor/sidecar/index.ts";
+import { version } from "../../library/base/index.ts";
+import { stopOnSignals } from "../../library/controller/index.ts";
+import { Sidecar } from "../../sidecar/index.ts";
 import type { Command } from "./definition.ts";
 import { EXIT } from "../errors.ts";
 import { connectionFlags, type ConnectionSettings } from "../flags/connection.ts";

@@ -1,7 +1,7 @@
-import { formatDuration, oneLine, pluralize, systemClock } from "../../runtime/base/index.ts";
-import type { SyncPeriodReport } from "../../runtime/status/index.ts";
-import { shellQuoted } from "../../monitor/findings/index.ts";
-import type { PromSeries } from "../../monitor/targets/index.ts";
+import { formatDuration, oneLine, pluralize, systemClock } from "../../library/base/index.ts";
+import type { SyncPeriodReport } from "../../library/status/index.ts";
+import { shellQuoted } from "../../cluster/findings/index.ts";
+import type { PromSeries } from "../../lag/targets/index.ts";
 import {
   controllerNames,
   measureWithPrometheus,
@@ -9,7 +9,7 @@ import {
   type QueryOptions,
   rankControllers,
   recommendInProcess,
-} from "../../monitor/tune/index.ts";
+} from "../../tune/index.ts";
 import {
   assess,
   type Inputs,
@@ -22,7 +22,7 @@ import {
   type Values,
   WEEK_SECONDS,
   withProcessPeriod,
-} from "../../runtime/tuning/index.ts";
+} from "../../library/tuning/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { EXIT, unknownName, UsageError } from "../errors.ts";
 import { sidecarFlags, type SidecarSettings } from "../flags/common.ts";

@@ -1,4 +1,4 @@
-import { version } from "../../runtime/base/index.ts";
+import { version } from "../../library/base/index.ts";
 import type { Command } from "./definition.ts";
 import { isClone, readPackaged } from "./installation.ts";
 import { EXIT } from "../errors.ts";

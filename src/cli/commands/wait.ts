@@ -1,7 +1,7 @@
 import { constants } from "node:os";
-import { resolveEnv } from "../../runtime/base/index.ts";
-import { signalBehind, stopOnSignals } from "../../runtime/controller/index.ts";
-import { resources } from "../../runtime/kube/index.ts";
+import { resolveEnv } from "../../library/base/index.ts";
+import { signalBehind, stopOnSignals } from "../../library/controller/index.ts";
+import { resources } from "../../library/kube/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { errorText, UsageError } from "../errors.ts";
 import {

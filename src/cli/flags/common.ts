@@ -1,5 +1,5 @@
-import { isTimeZone, type OwnerOptions } from "../../monitor/objects/index.ts";
-import type { ThresholdRules } from "../../monitor/findings/index.ts";
+import { isTimeZone, type OwnerOptions } from "../../cluster/objects/index.ts";
+import type { ThresholdRules } from "../../cluster/findings/index.ts";
 import { connectionFlags, type ConnectionSettings } from "./connection.ts";
 import { duration, flag, type Flag, type Flags, inGroup, text, toggle, type ValueType } from "./definition.ts";
 import { namespacesFlag } from "./names.ts";

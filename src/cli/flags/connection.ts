@@ -1,4 +1,4 @@
-import type { ConnectionOverrides } from "../../runtime/kube/index.ts";
+import type { ConnectionOverrides } from "../../library/kube/index.ts";
 import { flag, type Flag, type Flags, inGroup, integer, list, toggle, type ValueType } from "./definition.ts";
 
 export interface ConnectionSettings extends ConnectionOverrides {

@@ -1,6 +1,6 @@
-import { messageOf, omitUndefined, StalewatchError } from "../../runtime/base/index.ts";
-import { checkProfile, frameworks, type Profile } from "../../monitor/profiles/index.ts";
-import { checkPattern, type OnWarning, parseInterval, parsePath, parseTest } from "../../monitor/language/index.ts";
+import { messageOf, omitUndefined, StalewatchError } from "../../library/base/index.ts";
+import { checkProfile, frameworks, type Profile } from "../../cluster/profiles/index.ts";
+import { checkPattern, type OnWarning, parseInterval, parsePath, parseTest } from "../../cluster/expressions/index.ts";
 import { UsageError } from "../errors.ts";
 import type { Flag } from "./definition.ts";
 import { splitPaths } from "./lists.ts";

@@ -6,7 +6,7 @@ import {
   parseDuration,
   parseTime,
   StalewatchError,
-} from "../../runtime/base/index.ts";
+} from "../../library/base/index.ts";
 import { UsageError } from "../errors.ts";
 
 /** The headings of flags in the help and in the docs, in their order. */

@@ -1,5 +1,5 @@
 import manifest from "../../../package.json" with { type: "json" };
-import { parseDuration } from "../../runtime/base/index.ts";
+import { parseDuration } from "../../library/base/index.ts";
 import {
   type AlertRule,
   alerts,
@@ -7,7 +7,7 @@ import {
   type RuleSettings,
   selectorProblem,
   templateProblem,
-} from "../../monitor/mixin/index.ts";
+} from "../../alerting/index.ts";
 import { unknownName } from "../errors.ts";
 import {
   duration,

@@ -1,6 +1,6 @@
 // A name that cannot match would hide findings. These only warn, because files with such names must keep opening.
-import { messageOf } from "../../runtime/base/index.ts";
-import type { OnWarning } from "../../monitor/language/index.ts";
+import { messageOf } from "../../library/base/index.ts";
+import type { OnWarning } from "../../cluster/expressions/index.ts";
 import { type Flag, list, type ParseContext, text } from "./definition.ts";
 import type { Entry } from "./yaml.ts";
 

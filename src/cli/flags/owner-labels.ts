@@ -1,5 +1,5 @@
-import { ownerLabelName } from "../../monitor/findings/index.ts";
-import type { RuleSettings } from "../../monitor/mixin/index.ts";
+import { ownerLabelName } from "../../cluster/findings/index.ts";
+import type { RuleSettings } from "../../alerting/index.ts";
 import { UsageError } from "../errors.ts";
 import { type Flag, list, text } from "./definition.ts";
 

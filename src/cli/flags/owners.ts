@@ -1,13 +1,13 @@
-import { isRecord, omitUndefined } from "../../runtime/base/index.ts";
+import { isRecord, omitUndefined } from "../../library/base/index.ts";
 import {
   captfOwners,
   genericOwner,
   type OwnerOptions,
   type OwnerRules,
   type OwnerSchedule,
-} from "../../monitor/objects/index.ts";
-import { checkName, checkPattern, parseInterval, parsePath, parseTest } from "../../monitor/language/index.ts";
-import { isSecret, NEVER_READS_SECRETS } from "../../runtime/kube/index.ts";
+} from "../../cluster/objects/index.ts";
+import { checkName, checkPattern, parseInterval, parsePath, parseTest } from "../../cluster/expressions/index.ts";
+import { isSecret, NEVER_READS_SECRETS } from "../../library/kube/index.ts";
 import type { Flag, ParseContext } from "./definition.ts";
 import { splitPaths } from "./lists.ts";
 import { warnAboutFields, warnAboutType } from "./names.ts";

@@ -1,9 +1,9 @@
-import type { Log } from "../../runtime/base/index.ts";
-import { defaultMetricsAddress } from "../../runtime/server/index.ts";
-import { type Cluster, isSecret, NEVER_READS_SECRETS } from "../../runtime/kube/index.ts";
-import { defaults, type SidecarOptions } from "../../monitor/sidecar/index.ts";
-import type { WatchedResource } from "../../monitor/sources/index.ts";
-import { createLog } from "../../runtime/telemetry/index.ts";
+import type { Log } from "../../library/base/index.ts";
+import { defaultMetricsAddress } from "../../library/server/index.ts";
+import { type Cluster, isSecret, NEVER_READS_SECRETS } from "../../library/kube/index.ts";
+import { defaults, type SidecarOptions } from "../../sidecar/index.ts";
+import type { WatchedResource } from "../../cluster/sources/index.ts";
+import { createLog } from "../../library/telemetry/index.ts";
 import type { Terminal } from "../terminal.ts";
 import {
   checkFlags,

@@ -1,4 +1,4 @@
-import { parseLabelSelector } from "../../runtime/kube/index.ts";
+import { parseLabelSelector } from "../../library/kube/index.ts";
 import { UsageError } from "../errors.ts";
 import { flag, type Flags, text, toggle } from "./definition.ts";
 

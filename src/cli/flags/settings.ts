@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { bareValue, isRecord } from "../../runtime/base/index.ts";
+import { bareValue, isRecord } from "../../library/base/index.ts";
 import type { Alias } from "./aliases.ts";
 import { attributeOf, type Flag, type Flags, type FlagTable, nameOf, parseFlag, type Remarks } from "./definition.ts";
 

@@ -1,5 +1,5 @@
-import { omitUndefined, oneLine, withoutCredentials } from "../../runtime/base/index.ts";
-import { type Cluster, KubeClient } from "../../runtime/kube/index.ts";
+import { omitUndefined, oneLine, withoutCredentials } from "../../library/base/index.ts";
+import { type Cluster, KubeClient } from "../../library/kube/index.ts";
 import {
   ApiServerMetrics,
   isMetricsPath,
@@ -10,9 +10,9 @@ import {
   prometheusTargets,
   type Target,
   type TargetGroup,
-} from "../../monitor/targets/index.ts";
-import type { CacheScope } from "../../monitor/lag/index.ts";
-import { defaults } from "../../monitor/sidecar/index.ts";
+} from "../../lag/targets/index.ts";
+import type { CacheScope } from "../../lag/index.ts";
+import { defaults } from "../../sidecar/index.ts";
 import { UsageError } from "../errors.ts";
 import { connectPrometheus } from "../clients/prometheus.ts";
 import { loginOf } from "../clients/prometheus-login.ts";

@@ -1,7 +1,7 @@
-import { omitUndefined, oneLine, parseDuration } from "../../runtime/base/index.ts";
-import { allChecks, renamedCheck } from "../../monitor/checks/index.ts";
-import type { ThresholdRule, ThresholdRules } from "../../monitor/findings/index.ts";
-import { parseLabelSelector } from "../../runtime/kube/index.ts";
+import { omitUndefined, oneLine, parseDuration } from "../../library/base/index.ts";
+import { allChecks, renamedCheck } from "../../checks/index.ts";
+import type { ThresholdRule, ThresholdRules } from "../../cluster/findings/index.ts";
+import { parseLabelSelector } from "../../library/kube/index.ts";
 import { DEPRECATED_CHECK_KEY } from "../deprecated.ts";
 import { unknownName, UsageError } from "../errors.ts";
 import type { Flag, ParseContext } from "./definition.ts";

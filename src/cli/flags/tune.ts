@@ -1,5 +1,5 @@
-import { exactDuration, parseDuration, roundedDuration } from "../../runtime/base/index.ts";
-import { DEFAULT_MAX_WAIT_SECONDS, type Values } from "../../runtime/tuning/index.ts";
+import { exactDuration, parseDuration, roundedDuration } from "../../library/base/index.ts";
+import { DEFAULT_MAX_WAIT_SECONDS, type Values } from "../../library/tuning/index.ts";
 import {
   duration,
   durationOrZero,

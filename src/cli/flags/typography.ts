@@ -1,6 +1,6 @@
 // YAML takes the characters that documents and chats put in place of spaces and quotes as part of a value.
 import { CST, Lexer } from "yaml";
-import { CURLY_QUOTED } from "../../runtime/base/index.ts";
+import { CURLY_QUOTED } from "../../library/base/index.ts";
 
 const ODD_SPACE = String.raw`[\u00a0\u2000-\u200a\u202f\u3000]`;
 /** Where YAML expects a space: not between two words. */

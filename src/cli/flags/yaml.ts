@@ -19,7 +19,7 @@ import {
   StalewatchError,
   withoutPaste,
   yamlProblem,
-} from "../../runtime/base/index.ts";
+} from "../../library/base/index.ts";
 import { unknownName, UsageError } from "../errors.ts";
 import { withPlainTypography } from "./typography.ts";
 

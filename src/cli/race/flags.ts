@@ -1,4 +1,4 @@
-import { formatDuration } from "../../runtime/base/index.ts";
+import { formatDuration } from "../../library/base/index.ts";
 import { DEFAULT_SUITE_DELAY_MS } from "../../race/suite/index.ts";
 import { DEFAULT_DELAY_MS, type Lateness, LATENESSES } from "../../race/trial/index.ts";
 import { duration, flag, type Flag, type Flags, list, oneOf, text, toggle } from "../flags/definition.ts";

@@ -1,6 +1,6 @@
 // Prints the result of a trial, with what only the command knows.
-import { formatDuration, isRecord, messageOf } from "../../runtime/base/index.ts";
-import { shellQuoted } from "../../monitor/findings/index.ts";
+import { formatDuration, isRecord, messageOf } from "../../library/base/index.ts";
+import { shellQuoted } from "../../cluster/findings/index.ts";
 import { ASSET_VARIABLES, type SecretValues, type TrialPlace } from "../../race/local/index.ts";
 import {
   InconclusiveError,

@@ -1,5 +1,5 @@
 // Runs `stalewatch race --tests`, and prints its result.
-import { shellQuoted } from "../../monitor/findings/index.ts";
+import { shellQuoted } from "../../cluster/findings/index.ts";
 import { prepareArtifacts, SecretValues } from "../../race/local/index.ts";
 import {
   DEFAULT_SUITE_DELAY_MS,
@@ -10,7 +10,7 @@ import {
   titleOf,
 } from "../../race/suite/index.ts";
 import { fitsGlob } from "../../race/trial/index.ts";
-import { formatDuration, oneLine } from "../../runtime/base/index.ts";
+import { formatDuration, oneLine } from "../../library/base/index.ts";
 import type { Context } from "../commands/definition.ts";
 import { EXIT } from "../errors.ts";
 import { print } from "../output.ts";

@@ -1,6 +1,6 @@
-import { oneLine } from "../../runtime/base/index.ts";
-import { withShownName } from "../../monitor/controllers/index.ts";
-import { joinStopped } from "../../monitor/controllers/page/index.ts";
+import { oneLine } from "../../library/base/index.ts";
+import { withShownName } from "../../controllers/index.ts";
+import { joinStopped } from "../../controllers/page/index.ts";
 import { inNamespaces, type Listing, type ListingView } from "../listing.ts";
 import type { ShownReport, ShownController } from "../named-controller.ts";
 import { formatAgo, indented, renderRows, renderTable, titled, widthsOf } from "../output.ts";

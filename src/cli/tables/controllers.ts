@@ -1,7 +1,7 @@
-import type { NextStep } from "../../monitor/findings/index.ts";
+import type { NextStep } from "../../cluster/findings/index.ts";
 import { aligned, stepLines } from "./job.ts";
 import { excerptLines, renderLog } from "./log.ts";
-import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
+import { formatDuration, oneLine, pluralize } from "../../library/base/index.ts";
 import {
   quoteOfLog,
   ruledOutLines,
@@ -9,7 +9,7 @@ import {
   type TypeCoverage,
   typeCoverage,
   withShownName,
-} from "../../monitor/controllers/index.ts";
+} from "../../controllers/index.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
 import type { ShownReport, ShownController } from "../named-controller.ts";
 import { colored, indented, type Paint, renderTable } from "../output.ts";

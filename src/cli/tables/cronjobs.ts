@@ -1,5 +1,5 @@
-import { pluralize } from "../../runtime/base/index.ts";
-import type { CronJobsReport, CronJobSummary } from "../../monitor/cronjobs/index.ts";
+import { pluralize } from "../../library/base/index.ts";
+import type { CronJobsReport, CronJobSummary } from "../../jobs/cronjobs/index.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
 import { colored, formatAge, renderTable } from "../output.ts";
 import type { Style, Terminal } from "../terminal.ts";

@@ -1,5 +1,5 @@
 // The words and colors that a finding has in every view.
-import { type Finding, withOutput } from "../../monitor/findings/index.ts";
+import { type Finding, withOutput } from "../../cluster/findings/index.ts";
 import { colored, type Paint } from "../output.ts";
 import type { Style, Terminal } from "../terminal.ts";
 

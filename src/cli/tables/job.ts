@@ -1,7 +1,7 @@
-import { oneLine } from "../../runtime/base/index.ts";
-import type { JobsReport, JobView } from "../../monitor/jobs/index.ts";
-import { type Finding, kubectl, WHY_NO_LOG } from "../../monitor/findings/index.ts";
-import { repeatsItself } from "../../monitor/logs/index.ts";
+import { oneLine } from "../../library/base/index.ts";
+import type { JobsReport, JobView } from "../../jobs/index.ts";
+import { type Finding, kubectl, WHY_NO_LOG } from "../../cluster/findings/index.ts";
+import { repeatsItself } from "../../cluster/logs/index.ts";
 import { inNamespaces, type Listing, type ListingView } from "../listing.ts";
 import { formatAge, formatAgo, indented, renderRows, titled, widthsOf } from "../output.ts";
 import type { Terminal } from "../terminal.ts";

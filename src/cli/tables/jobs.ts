@@ -1,7 +1,7 @@
-import { oneLine, pluralize } from "../../runtime/base/index.ts";
-import { keyOf } from "../../runtime/kube/index.ts";
-import type { JobsReport } from "../../monitor/jobs/index.ts";
-import type { Finding } from "../../monitor/findings/index.ts";
+import { oneLine, pluralize } from "../../library/base/index.ts";
+import { keyOf } from "../../library/kube/index.ts";
+import type { JobsReport } from "../../jobs/index.ts";
+import type { Finding } from "../../cluster/findings/index.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
 import { renderTable } from "../output.ts";
 import type { Terminal } from "../terminal.ts";

@@ -1,12 +1,12 @@
-import { compareText, formatDuration } from "../../runtime/base/index.ts";
+import { compareText, formatDuration } from "../../library/base/index.ts";
 import {
   type CachesReport,
   type CacheView,
   type DelayView,
   isUnmeasurable,
   isWatchCache,
-} from "../../runtime/status/index.ts";
-import { pluralOf } from "../../monitor/sources/index.ts";
+} from "../../library/status/index.ts";
+import { pluralOf } from "../../cluster/sources/index.ts";
 import { isHealthy, isUnknown, type Measurement, STATES } from "../lag-summary.ts";
 import { colored, renderTable } from "../output.ts";
 import type { Style, Terminal } from "../terminal.ts";

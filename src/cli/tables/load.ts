@@ -1,5 +1,5 @@
-import { pluralize } from "../../runtime/base/index.ts";
-import type { Limit, Load, WorkerTime } from "../../runtime/tuning/index.ts";
+import { pluralize } from "../../library/base/index.ts";
+import type { Limit, Load, WorkerTime } from "../../library/tuning/index.ts";
 
 export const LIMITS: Readonly<Record<Limit, string>> = {
   "rate-limiter": "rate limiter",

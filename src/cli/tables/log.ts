@@ -1,7 +1,7 @@
-import { isRecord, oneLine } from "../../runtime/base/index.ts";
-import { type ContainerLog, rfc3339 } from "../../monitor/findings/index.ts";
+import { isRecord, oneLine } from "../../library/base/index.ts";
+import { type ContainerLog, rfc3339 } from "../../cluster/findings/index.ts";
 import { masked } from "../../formats/mask/index.ts";
-import { loggerTime, type LogSubject } from "../../monitor/logs/index.ts";
+import { loggerTime, type LogSubject } from "../../cluster/logs/index.ts";
 import { jsonRecordOf } from "../../formats/log-lines/index.ts";
 
 /** The end of a log, if that was asked for. */

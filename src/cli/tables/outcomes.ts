@@ -1,6 +1,6 @@
 // The two outcomes that tune always reports, the wait and the calls, and whether each goal is met.
-import { exactDuration, roundedDuration } from "../../runtime/base/index.ts";
-import type { CallCost, Calls, Goal, Recommendation, ReportedWait } from "../../runtime/tuning/index.ts";
+import { exactDuration, roundedDuration } from "../../library/base/index.ts";
+import type { CallCost, Calls, Goal, Recommendation, ReportedWait } from "../../library/tuning/index.ts";
 import { formatQuota } from "../flags/tune.ts";
 import { waitText } from "./work.ts";
 

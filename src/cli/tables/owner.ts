@@ -1,6 +1,6 @@
-import { oneLine, pluralize } from "../../runtime/base/index.ts";
-import type { Finding } from "../../monitor/findings/index.ts";
-import type { CronJobView, JobsReport, JobView, OwnerName } from "../../monitor/jobs/index.ts";
+import { oneLine, pluralize } from "../../library/base/index.ts";
+import type { Finding } from "../../cluster/findings/index.ts";
+import type { CronJobView, JobsReport, JobView, OwnerName } from "../../jobs/index.ts";
 import type { Listing, ListingView } from "../listing.ts";
 import { formatAge } from "../output.ts";
 import type { Terminal } from "../terminal.ts";

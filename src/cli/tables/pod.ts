@@ -1,5 +1,5 @@
-import { oneLine } from "../../runtime/base/index.ts";
-import type { JobsReport, PodView } from "../../monitor/jobs/index.ts";
+import { oneLine } from "../../library/base/index.ts";
+import type { JobsReport, PodView } from "../../jobs/index.ts";
 import type { Listing, ListingView } from "../listing.ts";
 import { formatAgo } from "../output.ts";
 import type { Terminal } from "../terminal.ts";

@@ -1,4 +1,4 @@
-import { shellQuoted } from "../../monitor/findings/index.ts";
+import { shellQuoted } from "../../cluster/findings/index.ts";
 import {
   type OtherFailure,
   type SuiteRace,
@@ -6,7 +6,7 @@ import {
   type TestFailure,
   titleOf,
 } from "../../race/suite/index.ts";
-import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
+import { formatDuration, oneLine, pluralize } from "../../library/base/index.ts";
 import { indented } from "../output.ts";
 import { styled, type Terminal } from "../terminal.ts";
 import { describeFound, firstOf, listed, MAX_LISTED, quoted, renderFixes, section } from "./race.ts";

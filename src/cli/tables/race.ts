@@ -1,5 +1,5 @@
-import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
-import { shellQuoted } from "../../monitor/findings/index.ts";
+import { formatDuration, oneLine, pluralize } from "../../library/base/index.ts";
+import { shellQuoted } from "../../cluster/findings/index.ts";
 import {
   causesOf,
   LISTEN_MS,

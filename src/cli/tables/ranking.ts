@@ -1,6 +1,6 @@
-import type { RankedController, Ranking } from "../../monitor/tune/index.ts";
-import { exactDuration, pluralize, roundedDuration } from "../../runtime/base/index.ts";
-import { type Inputs, type Limit, type Load, shownPeriods } from "../../runtime/tuning/index.ts";
+import type { RankedController, Ranking } from "../../tune/index.ts";
+import { exactDuration, pluralize, roundedDuration } from "../../library/base/index.ts";
+import { type Inputs, type Limit, type Load, shownPeriods } from "../../library/tuning/index.ts";
 import { renderTable, titled } from "../output.ts";
 import { headroomOf, LIMITS, percent } from "./load.ts";
 import { bulleted, renderMissing, wrapped } from "./tune.ts";

@@ -1,4 +1,4 @@
-import { exactDuration, oneLine, pluralize, roundedDuration } from "../../runtime/base/index.ts";
+import { exactDuration, oneLine, pluralize, roundedDuration } from "../../library/base/index.ts";
 import {
   asChange,
   DROPPED_RESYNCS,
@@ -6,7 +6,7 @@ import {
   type Recommendation,
   type SettingChange,
   shownPeriods,
-} from "../../runtime/tuning/index.ts";
+} from "../../library/tuning/index.ts";
 import { type FlagTable, nameOf } from "../flags/definition.ts";
 import { inputFlags } from "../flags/tune.ts";
 import { renderTable, titled } from "../output.ts";

@@ -1,5 +1,5 @@
-import { exactDuration, roundedDuration } from "../../runtime/base/index.ts";
-import type { LedgerEntry, Recommendation } from "../../runtime/tuning/index.ts";
+import { exactDuration, roundedDuration } from "../../library/base/index.ts";
+import type { LedgerEntry, Recommendation } from "../../library/tuning/index.ts";
 import { renderTable } from "../output.ts";
 import { either, percent } from "./load.ts";
 

@@ -1,4 +1,4 @@
-import type { InformerEvent, InformerHandler } from "../../runtime/cache/index.ts";
+import type { InformerEvent, InformerHandler } from "../../library/cache/index.ts";
 import {
   controllerOf,
   type DeepReadonly,
@@ -7,8 +7,8 @@ import {
   isUndecodable,
   type Job,
   parseLabelSelector,
-} from "../../runtime/kube/index.ts";
-import { annotationNames, conditionOf, isRunOfCronJob } from "../../monitor/objects/index.ts";
+} from "../../library/kube/index.ts";
+import { annotationNames, conditionOf, isRunOfCronJob } from "../../cluster/objects/index.ts";
 
 /** `deleted`: before it had finished. `lost`: deleted while no watch was open, so it may have finished before. */
 type Outcome = "succeeded" | "failed" | "deleted" | "lost";

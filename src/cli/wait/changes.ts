@@ -1,5 +1,5 @@
-import { resources } from "../../runtime/kube/index.ts";
-import type { ClusterMonitor } from "../../monitor/sidecar/index.ts";
+import { resources } from "../../library/kube/index.ts";
+import type { ClusterMonitor } from "../../sidecar/index.ts";
 import type { AwaitedJobs } from "./awaited-jobs.ts";
 
 /** Notices each change of what a look reads, at a fraction of its cost. */

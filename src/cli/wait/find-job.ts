@@ -1,6 +1,6 @@
-import { version, withTimeout } from "../../runtime/base/index.ts";
-import { type DeepReadonly, type Job, KubeClient, resources } from "../../runtime/kube/index.ts";
-import { apiTimeout } from "../../monitor/sources/index.ts";
+import { version, withTimeout } from "../../library/base/index.ts";
+import { type DeepReadonly, type Job, KubeClient, resources } from "../../library/kube/index.ts";
+import { apiTimeout } from "../../cluster/sources/index.ts";
 import type { WaitContext, WaitRequest } from "./observer.ts";
 
 /** Asks the API server, because a cache may be behind. Needs only the permission to list. */

@@ -1,6 +1,6 @@
-import type { Finding } from "../../monitor/findings/index.ts";
-import { type KeptLogs, type LogSubject, withLogs } from "../../monitor/logs/index.ts";
-import { runningLogIn } from "../../monitor/objects/index.ts";
+import type { Finding } from "../../cluster/findings/index.ts";
+import { type KeptLogs, type LogSubject, withLogs } from "../../cluster/logs/index.ts";
+import { runningLogIn } from "../../cluster/objects/index.ts";
 import { MAX_PRINTED_LOGS, withLinesOf } from "../logs.ts";
 import type { WaitContext, WaitRequest } from "./observer.ts";
 import type { JobState } from "./steps.ts";

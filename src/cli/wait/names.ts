@@ -9,8 +9,8 @@ import {
   readText,
   recordsIn,
   withoutPaste,
-} from "../../runtime/base/index.ts";
-import { readBody } from "../../runtime/kube/index.ts";
+} from "../../library/base/index.ts";
+import { readBody } from "../../library/kube/index.ts";
 import { UsageError } from "../errors.ts";
 
 export interface NamedJob {

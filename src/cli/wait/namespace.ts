@@ -1,5 +1,5 @@
-import { oneLine } from "../../runtime/base/index.ts";
-import { isForbidden } from "../../runtime/kube/index.ts";
+import { oneLine } from "../../library/base/index.ts";
+import { isForbidden } from "../../library/kube/index.ts";
 import { UsageError } from "../errors.ts";
 import { note } from "../terminal.ts";
 import { findJob } from "./find-job.ts";

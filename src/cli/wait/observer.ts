@@ -1,10 +1,10 @@
-import { type Env, sleep, version } from "../../runtime/base/index.ts";
-import { type Cluster, isFinishedPod, resources } from "../../runtime/kube/index.ts";
-import type { FeatureOptions } from "../../monitor/answers/index.ts";
-import { aged, type Finding, needsAttention } from "../../monitor/findings/index.ts";
-import type { KeptLogs } from "../../monitor/logs/index.ts";
-import { ClusterMonitor } from "../../monitor/sidecar/index.ts";
-import { pluralOf } from "../../monitor/sources/index.ts";
+import { type Env, sleep, version } from "../../library/base/index.ts";
+import { type Cluster, isFinishedPod, resources } from "../../library/kube/index.ts";
+import type { FeatureOptions } from "../../reports/index.ts";
+import { aged, type Finding, needsAttention } from "../../cluster/findings/index.ts";
+import type { KeptLogs } from "../../cluster/logs/index.ts";
+import { ClusterMonitor } from "../../sidecar/index.ts";
+import { pluralOf } from "../../cluster/sources/index.ts";
 import type { Terminal } from "../terminal.ts";
 import type { AwaitedJobs, JobSelection } from "./awaited-jobs.ts";
 import { Changes } from "./changes.ts";

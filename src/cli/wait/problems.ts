@@ -1,4 +1,4 @@
-import { type CheckId, type Finding, needsAttention, type ThresholdRule } from "../../monitor/findings/index.ts";
+import { type CheckId, type Finding, needsAttention, type ThresholdRule } from "../../cluster/findings/index.ts";
 
 // Decides which findings end a wait. Thresholds are made for alerts, and are longer than most pipelines.
 

@@ -1,6 +1,6 @@
-import { oneLine } from "../../runtime/base/index.ts";
-import { type Outage, resources } from "../../runtime/kube/index.ts";
-import { pluralOf, type Unread } from "../../monitor/sources/index.ts";
+import { oneLine } from "../../library/base/index.ts";
+import { type Outage, resources } from "../../library/kube/index.ts";
+import { pluralOf, type Unread } from "../../cluster/sources/index.ts";
 import { formatAge } from "../output.ts";
 import { excerptLines } from "../tables/log.ts";
 import { note, type Terminal, warn } from "../terminal.ts";

@@ -1,5 +1,5 @@
-import { formatDuration, oneLine } from "../../runtime/base/index.ts";
-import type { NextStep } from "../../monitor/findings/index.ts";
+import { formatDuration, oneLine } from "../../library/base/index.ts";
+import type { NextStep } from "../../cluster/findings/index.ts";
 import { EXIT } from "../errors.ts";
 import { titled } from "../output.ts";
 import { renderFinding, stepLines } from "../tables/job.ts";

@@ -1,5 +1,5 @@
 import { addAbortSignal, Readable } from "node:stream";
-import { oneLine, systemClock, withTimeout } from "../../runtime/base/index.ts";
+import { oneLine, systemClock, withTimeout } from "../../library/base/index.ts";
 import { UsageError } from "../errors.ts";
 import type { Terminal } from "../terminal.ts";
 import { jobsInArguments, jobsInFile, jobsInInput, type NamedJob } from "./names.ts";

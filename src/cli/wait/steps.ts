@@ -1,6 +1,6 @@
-import { pluralize } from "../../runtime/base/index.ts";
-import type { DeepReadonly, Job, Pod } from "../../runtime/kube/index.ts";
-import { type ContainerLog, type Finding, withLogLine } from "../../monitor/findings/index.ts";
+import { pluralize } from "../../library/base/index.ts";
+import type { DeepReadonly, Job, Pod } from "../../library/kube/index.ts";
+import { type ContainerLog, type Finding, withLogLine } from "../../cluster/findings/index.ts";
 import { masked } from "../../formats/mask/index.ts";
 import {
   conditionOf,
@@ -9,7 +9,7 @@ import {
   isSuspended,
   type WaitingPod,
   waitingPods,
-} from "../../monitor/objects/index.ts";
+} from "../../cluster/objects/index.ts";
 import { formatAge } from "../output.ts";
 import type { AwaitedJob } from "./awaited-jobs.ts";
 import { isNotable, needsPerson } from "./problems.ts";

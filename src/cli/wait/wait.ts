@@ -1,4 +1,4 @@
-import { sleep } from "../../runtime/base/index.ts";
+import { sleep } from "../../library/base/index.ts";
 import { EXIT } from "../errors.ts";
 import { note } from "../terminal.ts";
 import { AwaitedJobs } from "./awaited-jobs.ts";

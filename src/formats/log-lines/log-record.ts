@@ -1,5 +1,5 @@
 // Reads the level and the message of one line, in the usual formats of loggers.
-import { isRecord, parseJson } from "../../runtime/base/index.ts";
+import { isRecord, parseJson } from "../../library/base/index.ts";
 
 type Level = "fatal" | "error" | "warning" | "info";
 

@@ -1,5 +1,5 @@
 // Shortens a line of a log to its message, its error and the place in the source that has logged it.
-import { isRecord, parseJson } from "../../runtime/base/index.ts";
+import { isRecord, parseJson } from "../../library/base/index.ts";
 import { fieldsOfLine, firstText, fromFields, type LineFields, parseLogLine, traceIn } from "./log-record.ts";
 
 const MAX_LENGTH = 240;

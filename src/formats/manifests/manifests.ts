@@ -1,7 +1,7 @@
 // Reads manifests as kubectl does, for `wait` and `race`.
 import { CORE_SCHEMA, defineScalarTag, loadAll, mergeTag, NOT_RESOLVED, Schema } from "js-yaml";
 import { type Document, isCollection, parseAllDocuments, visit } from "yaml";
-import { isRecord, type Json, yamlProblem } from "../../runtime/base/index.ts";
+import { isRecord, type Json, yamlProblem } from "../../library/base/index.ts";
 import { asExactJson, MAY_BE_NUMBER, readNumber } from "./manifest-numbers.ts";
 
 type ErrorFor = (problem: string, remedy: string) => Error;

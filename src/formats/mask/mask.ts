@@ -1,5 +1,5 @@
 // Hides credentials in what a container has written. Mask a text before you cut it: no pattern recognizes half of a credential.
-import { isRecord } from "../../runtime/base/index.ts";
+import { isRecord } from "../../library/base/index.ts";
 import { withoutPasswordLines } from "./password-lines.ts";
 import { withoutKeys } from "./pem.ts";
 import { withoutSecretData } from "./secret-data.ts";

@@ -1,7 +1,7 @@
 // Keeps the log and the writes of each run in the folder of --artifacts.
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileProblem, oneLine, StalewatchError } from "../../runtime/base/index.ts";
+import { fileProblem, oneLine, StalewatchError } from "../../library/base/index.ts";
 import type { OutputLine, RunRecord } from "../trial/index.ts";
 import type { SecretValues } from "./secret-values.ts";
 

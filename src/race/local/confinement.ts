@@ -1,5 +1,5 @@
-import { type ExchangeRequest, type ExchangeResponse, getOrCreate, type Transport } from "../../runtime/base/index.ts";
-import { readBody } from "../../runtime/kube/index.ts";
+import { type ExchangeRequest, type ExchangeResponse, getOrCreate, type Transport } from "../../library/base/index.ts";
+import { readBody } from "../../library/kube/index.ts";
 import {
   type Api,
   type ApiPath,

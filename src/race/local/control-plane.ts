@@ -11,9 +11,9 @@ import {
   sleep,
   StalewatchError,
   systemClock,
-} from "../../runtime/base/index.ts";
-import { loadCluster } from "../../runtime/kube/index.ts";
-import { selfSignedPair } from "../../runtime/server/index.ts";
+} from "../../library/base/index.ts";
+import { loadCluster } from "../../library/kube/index.ts";
+import { selfSignedPair } from "../../library/server/index.ts";
 import { Api, isSuccess, type TrialCluster } from "../trial/index.ts";
 import type { Binaries } from "./binaries.ts";
 import { installTypes } from "./custom-types.ts";

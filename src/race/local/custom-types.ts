@@ -1,5 +1,5 @@
 // Installs the CustomResourceDefinitions of a trial in the cluster of a run. A definition that the cluster has already stays as it is.
-import { type Json, recordsIn, StalewatchError } from "../../runtime/base/index.ts";
+import { type Json, recordsIn, StalewatchError } from "../../library/base/index.ts";
 import type { ResourceDefinition } from "../../testing/index.ts";
 import { type Api, fieldsAt, GENERATION_FIELD, isSuccess, statusMessage } from "../trial/index.ts";
 

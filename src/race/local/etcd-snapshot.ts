@@ -1,5 +1,5 @@
 // Resets the local API server between runs by restoring its keys directly in etcd, where no finalizer, webhook or owner can keep an object.
-import { type Json, recordsIn, sleep, systemClock } from "../../runtime/base/index.ts";
+import { type Json, recordsIn, sleep, systemClock } from "../../library/base/index.ts";
 import { jsonIn } from "../trial/index.ts";
 
 /** The keys and values of the API server, in base64. */

@@ -8,8 +8,8 @@ import {
   sleep,
   StalewatchError,
   systemClock,
-} from "../../runtime/base/index.ts";
-import { type Cluster, loadCluster } from "../../runtime/kube/index.ts";
+} from "../../library/base/index.ts";
+import { type Cluster, loadCluster } from "../../library/kube/index.ts";
 import { Api, type ApiType, isObject, pathOf, type TrialCluster, typeName, type WholeObject } from "../trial/index.ts";
 import { Confinement, type CreatedObject } from "./confinement.ts";
 import { installTypes } from "./custom-types.ts";

@@ -1,4 +1,4 @@
-import { type Json, seededRandom, systemClock } from "../../runtime/base/index.ts";
+import { type Json, seededRandom, systemClock } from "../../library/base/index.ts";
 import { openEmbedded } from "../../testing/index.ts";
 import { type RaceResult, runTrial, type TrialCluster, type TrialListener, type TrialSetup } from "../trial/index.ts";
 import { prepareArtifacts, saveRun } from "./artifacts.ts";

@@ -11,7 +11,7 @@ import {
   readText,
   recordsIn,
   StalewatchError,
-} from "../../runtime/base/index.ts";
+} from "../../library/base/index.ts";
 import { fieldsAt, jsonIn, MAX_BODY_BYTES, type SampleFile } from "../trial/index.ts";
 
 type NoteSink = (message: string) => void;

@@ -1,4 +1,4 @@
-import { withoutEscapes } from "../../runtime/base/index.ts";
+import { withoutEscapes } from "../../library/base/index.ts";
 import { masked } from "../../formats/mask/index.ts";
 import type { OutputLine } from "../trial/index.ts";
 

@@ -1,8 +1,8 @@
 import { hash, randomBytes } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { systemClock } from "../../runtime/base/index.ts";
-import { selfSignedPair } from "../../runtime/server/index.ts";
+import { systemClock } from "../../library/base/index.ts";
+import { selfSignedPair } from "../../library/server/index.ts";
 import type { RunAccess, StartedProgram } from "../trial/index.ts";
 import { ApiProxy } from "./proxy.ts";
 import { DisposalStack } from "./disposal-stack.ts";

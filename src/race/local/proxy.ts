@@ -3,9 +3,9 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { createServer, type Server } from "node:https";
 import type { AddressInfo } from "node:net";
 import { pipeline } from "node:stream/promises";
-import type { ExchangeRequest, ExchangeResponse, Transport } from "../../runtime/base/index.ts";
-import { readBody } from "../../runtime/kube/index.ts";
-import type { KeyPair } from "../../runtime/server/index.ts";
+import type { ExchangeRequest, ExchangeResponse, Transport } from "../../library/base/index.ts";
+import { readBody } from "../../library/kube/index.ts";
+import type { KeyPair } from "../../library/server/index.ts";
 import { type RunAccess, bodyOf, MAX_BODY_BYTES, PROXY_NAME } from "../trial/index.ts";
 
 export interface ProxyOptions {

@@ -1,4 +1,4 @@
-import { type Clock, type ExchangeRequest, sleep, type Transport } from "../../runtime/base/index.ts";
+import { type Clock, type ExchangeRequest, sleep, type Transport } from "../../library/base/index.ts";
 import { Api, isSuccess, type OutputLine, parsePath, pathOf, type StartedProgram, typeName } from "../trial/index.ts";
 import type { Subprocess } from "./subprocess.ts";
 

@@ -1,5 +1,5 @@
 // Collects the values of each Secret that is sent to the cluster of a run, or read from it.
-import { type Json, parseJson, recordsIn, type Transport } from "../../runtime/base/index.ts";
+import { type Json, parseJson, recordsIn, type Transport } from "../../library/base/index.ts";
 import {
   EventReader,
   fieldsAt,

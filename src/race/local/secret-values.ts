@@ -1,6 +1,6 @@
 // Hides the values of the Secrets that a trial has seen, in any text that leaves it.
 import { MASK, masked } from "../../formats/mask/index.ts";
-import { getOrCreate } from "../../runtime/base/index.ts";
+import { getOrCreate } from "../../library/base/index.ts";
 
 /** A shorter value is in every text. Values are found by a prefix of this length. */
 const MIN_LENGTH = 4;

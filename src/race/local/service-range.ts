@@ -1,5 +1,5 @@
 // Chooses the range from which the API server of a trial gives Services their addresses.
-import { isRecord } from "../../runtime/base/index.ts";
+import { isRecord } from "../../library/base/index.ts";
 
 /** It is reserved for documentation, so a program that calls a Service reaches nothing in the user's network. */
 export const UNROUTED_RANGE = "192.0.2.0/24";

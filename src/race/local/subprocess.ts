@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { endsWithin, fileProblem, systemClock } from "../../runtime/base/index.ts";
+import { endsWithin, fileProblem, systemClock } from "../../library/base/index.ts";
 import type { OutputLine, StartedProgram } from "../trial/index.ts";
 import { descendantsOf } from "./descendants.ts";
 import { ProcessOutput } from "./output.ts";

@@ -1,5 +1,5 @@
 // Finds out whether the delayed runs of a type have tried it: each test that succeeds without a delay must do so again, or be evaluated.
-import { formatDuration, pluralize } from "../../runtime/base/index.ts";
+import { formatDuration, pluralize } from "../../library/base/index.ts";
 import { failuresIn, type FailureVerdict, isLateEvent, type JudgedFailure } from "./oracle.ts";
 import type { SuiteRun } from "./suite-run.ts";
 import { isSubtest, type NamedTest, testKey } from "./test-results.ts";

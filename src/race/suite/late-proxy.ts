@@ -9,8 +9,8 @@ import { resolve } from "node:path";
 import type { Duplex } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { connect, type ConnectionOptions, type TLSSocket } from "node:tls";
-import { type Clock, getOrCreate, messageOf, StalewatchError } from "../../runtime/base/index.ts";
-import { ClientAuthority } from "../../runtime/server/index.ts";
+import { type Clock, getOrCreate, messageOf, StalewatchError } from "../../library/base/index.ts";
+import { ClientAuthority } from "../../library/server/index.ts";
 import { addSecretValues, type SecretValues } from "../local/index.ts";
 import {
   type ApiPath,

@@ -2,7 +2,7 @@
 // port. So envtest's signals reach that server, and the proxy on envtest's port is part of the trial's own process.
 import { chmodSync, existsSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { StalewatchError } from "../../runtime/base/index.ts";
+import { StalewatchError } from "../../library/base/index.ts";
 import { downloadedBinaries, type EnvVars, programsStartedBy, type Scratch } from "../local/index.ts";
 import { LateProxy, type LateProxyOptions, type SuiteEvent, type SuiteServer } from "./late-proxy.ts";
 

@@ -1,5 +1,5 @@
 // Sorts the output of a run by test binary. It comes from the wrapper, or else from the command, as text or as that of `go test -json`.
-import { getOrCreate, isRecord, parseJson, withoutEscapes } from "../../runtime/base/index.ts";
+import { getOrCreate, isRecord, parseJson, withoutEscapes } from "../../library/base/index.ts";
 import { GoOutput } from "./go-output.ts";
 import type { SpecCount, TestResult } from "./test-results.ts";
 import { WRAPPER_NOTICE } from "./test-wrapper.ts";

@@ -1,7 +1,7 @@
 // Runs the command of a suite once, with the stand-in as its kube-apiserver.
 import { spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { sleep, systemClock } from "../../runtime/base/index.ts";
+import { sleep, systemClock } from "../../library/base/index.ts";
 import { type EnvVars, saveLog, Scratch, type SecretValues, Subprocess } from "../local/index.ts";
 import type { Delay, GoLibrary, StartedProgram } from "../trial/index.ts";
 import { GINKGO_TIME_FORMAT } from "./ginkgo-output.ts";

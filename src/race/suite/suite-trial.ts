@@ -1,5 +1,5 @@
 // The main loop of a trial of a suite: one run without a delay, one for each type, and repetitions and a control for a suspect.
-import { formatDuration, pluralize } from "../../runtime/base/index.ts";
+import { formatDuration, pluralize } from "../../library/base/index.ts";
 import {
   frameworkFixes,
   type Delay,

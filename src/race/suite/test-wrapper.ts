@@ -3,7 +3,7 @@
 import { chmodSync, closeSync, openSync, readdirSync, readSync } from "node:fs";
 import { join } from "node:path";
 import { StringDecoder } from "node:string_decoder";
-import { getOrCreate } from "../../runtime/base/index.ts";
+import { getOrCreate } from "../../library/base/index.ts";
 import type { Scratch } from "../local/index.ts";
 
 /** Begins the output of a wrapped binary in that of the command, so that it is not read twice. */

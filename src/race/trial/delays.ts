@@ -1,5 +1,5 @@
 // The ways in which a trial makes a cluster slow. Each is something that a real cluster can do, and none loses or reorders an event.
-import { formatDuration } from "../../runtime/base/index.ts";
+import { formatDuration } from "../../library/base/index.ts";
 
 export const LATENESSES = ["late", "together", "answers"] as const;
 

@@ -1,5 +1,5 @@
 // The input of `runTrial`: the cluster of each run, a way to start the program, the samples and the options.
-import type { Clock, ExchangeRequest, Json, Transport } from "../../runtime/base/index.ts";
+import type { Clock, ExchangeRequest, Json, Transport } from "../../library/base/index.ts";
 import type { NotTried } from "./result.ts";
 import type { Api } from "./cluster/api.ts";
 import type { Mirror } from "./cluster/mirror.ts";

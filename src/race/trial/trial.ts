@@ -1,5 +1,5 @@
 // The main loop of a trial: plays the runs that `nextRun` asks for, one at a time, and returns the result.
-import { formatDuration, messageOf, pluralize, StalewatchError } from "../../runtime/base/index.ts";
+import { formatDuration, messageOf, pluralize, StalewatchError } from "../../library/base/index.ts";
 import type { RaceResult } from "./result.ts";
 import { assess, failedStartsInRow, nextRun, runsLeft } from "./judge/next-run.ts";
 import { describeAttempt } from "./report/race.ts";

@@ -1,4 +1,4 @@
-import { isRecord, type Json, pluralize } from "../../runtime/base/index.ts";
+import { isRecord, type Json, pluralize } from "../../library/base/index.ts";
 import { required } from "../causes.ts";
 import { badRequest, invalidOptions, StatusError, unsupportedMediaType } from "../errors.ts";
 import { fromParts, partsOf, pathOfPart, TYPES_WITH_SCHEMA } from "../storage/field-schema.ts";

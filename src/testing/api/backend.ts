@@ -1,4 +1,4 @@
-import type { Random } from "../../runtime/base/index.ts";
+import type { Random } from "../../library/base/index.ts";
 import type { RequestFaults } from "../faults/request-faults.ts";
 import type { ContainerLogs } from "../storage/container-logs.ts";
 import type { Storage } from "../storage/garbage-collector.ts";

@@ -1,5 +1,5 @@
-import { isRecord, type Json, messageOf } from "../../runtime/base/index.ts";
-import type { Shape } from "../../runtime/kube/index.ts";
+import { isRecord, type Json, messageOf } from "../../library/base/index.ts";
+import type { Shape } from "../../library/kube/index.ts";
 import { badRequest, unknownFormat } from "../errors.ts";
 import type { ServedResource } from "../storage/served-resource.ts";
 import { readProtobuf, UnknownFieldError } from "../wire/protobuf-reader.ts";

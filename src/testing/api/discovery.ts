@@ -1,4 +1,4 @@
-import { apiVersionOf, type Field, type Shape } from "../../runtime/kube/index.ts";
+import { apiVersionOf, type Field, type Shape } from "../../library/kube/index.ts";
 import type { ServedResource, ResourceRegistry } from "../storage/served-resource.ts";
 import { metadataOnlyShape } from "../wire/shapes.ts";
 import { SUBRESOURCES } from "./subresources.ts";

@@ -1,5 +1,5 @@
 import { applyPatch, type Operation, Pointer } from "rfc6902";
-import { isRecord, type Json } from "../../runtime/base/index.ts";
+import { isRecord, type Json } from "../../library/base/index.ts";
 import { badRequest, StatusError, unknownFormat } from "../errors.ts";
 import type { ServedResource } from "../storage/served-resource.ts";
 import { mergePatch } from "../storage/values.ts";

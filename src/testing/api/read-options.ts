@@ -1,5 +1,5 @@
-import { StalewatchError } from "../../runtime/base/index.ts";
-import { type FieldRequirement, parseFieldSelector, parseLabelSelector } from "../../runtime/kube/index.ts";
+import { StalewatchError } from "../../library/base/index.ts";
+import { type FieldRequirement, parseFieldSelector, parseLabelSelector } from "../../library/kube/index.ts";
 import { type FieldCause, forbidden, unsupported } from "../causes.ts";
 import { badRequest, invalidOptions, StatusError } from "../errors.ts";
 import type { ServedResource, StoredObject } from "../storage/served-resource.ts";

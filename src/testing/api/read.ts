@@ -1,5 +1,5 @@
-import { countLeading, parseJson } from "../../runtime/base/index.ts";
-import { keyOf } from "../../runtime/kube/index.ts";
+import { countLeading, parseJson } from "../../library/base/index.ts";
+import { keyOf } from "../../library/kube/index.ts";
 import { badRequest, expired, notFound, tooLargeVersion } from "../errors.ts";
 import { fieldsOf } from "../resources/fields.ts";
 import type { ServedResource, StoredObject } from "../storage/served-resource.ts";

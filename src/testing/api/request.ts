@@ -1,5 +1,5 @@
 import type { ApiPath } from "../../race/trial/index.ts";
-import type { ObjectRef } from "../../runtime/kube/index.ts";
+import type { ObjectRef } from "../../library/kube/index.ts";
 import { methodNotAllowed, noSuchResource } from "../errors.ts";
 import type { ServedResource } from "../storage/served-resource.ts";
 import type { Replica } from "../watching/replica.ts";

@@ -1,4 +1,4 @@
-import { formatTime } from "../../runtime/base/index.ts";
+import { formatTime } from "../../library/base/index.ts";
 import { invalidValue } from "../causes.ts";
 import { conflict, invalid, methodNotAllowed } from "../errors.ts";
 import { fieldsOf, itemsOf, numberOf, textOf } from "../resources/fields.ts";

@@ -1,5 +1,5 @@
-import type { Json } from "../../runtime/base/index.ts";
-import { keyOf, type ObjectRef } from "../../runtime/kube/index.ts";
+import type { Json } from "../../library/base/index.ts";
+import { keyOf, type ObjectRef } from "../../library/kube/index.ts";
 import { invalidValue, unsupported } from "../causes.ts";
 import {
   badRequest,

@@ -1,4 +1,4 @@
-import { type Clock, sleep } from "../../runtime/base/index.ts";
+import { type Clock, sleep } from "../../library/base/index.ts";
 import type { ResourceRequest, Verb } from "../api/request.ts";
 import { connectionReset, type StatusError } from "../errors.ts";
 import type { Replica } from "../watching/replica.ts";

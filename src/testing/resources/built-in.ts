@@ -1,4 +1,4 @@
-import { recordOf } from "../../runtime/base/index.ts";
+import { recordOf } from "../../library/base/index.ts";
 import { type ResourceRules, type ServedResource, servedResource } from "../storage/served-resource.ts";
 import { objectShapes } from "../wire/shapes.ts";
 import { defaults, fieldsOf, itemsOf, mapAt, textAt } from "./fields.ts";

@@ -1,5 +1,5 @@
 // Accessors for untyped JSON. They return an empty value if a field is missing or has another type.
-import { isRecord, type Json } from "../../runtime/base/index.ts";
+import { isRecord, type Json } from "../../library/base/index.ts";
 
 export function fieldsOf(value: unknown): Json {
   return isRecord(value) ? value : {};

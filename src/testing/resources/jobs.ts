@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { formatDuration, type Json } from "../../runtime/base/index.ts";
+import { formatDuration, type Json } from "../../library/base/index.ts";
 import { type FieldCause, immutable, required } from "../causes.ts";
 import type { ResourceRules, StoredObject } from "../storage/served-resource.ts";
 import { defaults, fieldsOf, itemsOf, mapAt, numberOf, textAt, textOf } from "./fields.ts";

@@ -1,4 +1,4 @@
-import { type Json, recordOf } from "../../runtime/base/index.ts";
+import { type Json, recordOf } from "../../library/base/index.ts";
 import { type FieldCause, required } from "../causes.ts";
 import type { ResourceRules, StoredObject } from "../storage/served-resource.ts";
 import { defaults, fieldsOf, itemsOf, mapAt, numberOf, textAt, textOf } from "./fields.ts";

@@ -1,4 +1,4 @@
-import { formatTime } from "../../runtime/base/index.ts";
+import { formatTime } from "../../library/base/index.ts";
 import {
   type Condition,
   controllerOf,
@@ -8,7 +8,7 @@ import {
   type JobStatus,
   type Pod,
   resources,
-} from "../../runtime/kube/index.ts";
+} from "../../library/kube/index.ts";
 import type { EmbeddedCluster } from "../embedded-cluster.ts";
 import type { PodOutcome } from "./pod-outcome.ts";
 import { type EventText, recordEvent } from "./record-event.ts";

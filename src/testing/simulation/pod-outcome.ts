@@ -1,5 +1,5 @@
-import { parseDuration, StalewatchError } from "../../runtime/base/index.ts";
-import type { Job } from "../../runtime/kube/index.ts";
+import { parseDuration, StalewatchError } from "../../library/base/index.ts";
+import type { Job } from "../../library/kube/index.ts";
 
 /** How a pod of a simulated Job behaves. */
 export type PodOutcome =

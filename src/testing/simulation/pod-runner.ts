@@ -1,4 +1,4 @@
-import { formatTime, type Timer } from "../../runtime/base/index.ts";
+import { formatTime, type Timer } from "../../library/base/index.ts";
 import {
   type ContainerState,
   isFinishedPod,
@@ -6,7 +6,7 @@ import {
   type Pod,
   type PodContainer,
   resources,
-} from "../../runtime/kube/index.ts";
+} from "../../library/kube/index.ts";
 import type { EmbeddedCluster } from "../embedded-cluster.ts";
 import type { PodOutcome } from "./pod-outcome.ts";
 import { type KubeletView, podStatusOf } from "./pod-status.ts";

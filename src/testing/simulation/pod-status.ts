@@ -1,4 +1,4 @@
-import type { Condition, ContainerState, Pod, PodStatus } from "../../runtime/kube/index.ts";
+import type { Condition, ContainerState, Pod, PodStatus } from "../../library/kube/index.ts";
 
 /** What the kubelet knows about a pod. All containers of a simulated pod are in the same state. */
 export interface KubeletView {

@@ -1,5 +1,5 @@
-import { formatTime } from "../../runtime/base/index.ts";
-import { type KubeObject, resources } from "../../runtime/kube/index.ts";
+import { formatTime } from "../../library/base/index.ts";
+import { type KubeObject, resources } from "../../library/kube/index.ts";
 import type { EmbeddedCluster } from "../embedded-cluster.ts";
 
 export interface EventText {

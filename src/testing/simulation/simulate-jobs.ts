@@ -1,5 +1,5 @@
-import { requireOneName, type Timer } from "../../runtime/base/index.ts";
-import { controllerOf, type Job, keyOf, type Pod, resources } from "../../runtime/kube/index.ts";
+import { requireOneName, type Timer } from "../../library/base/index.ts";
+import { controllerOf, type Job, keyOf, type Pod, resources } from "../../library/kube/index.ts";
 import type { EmbeddedCluster } from "../embedded-cluster.ts";
 import { releasePod, syncJob } from "./job-controller.ts";
 import { annotatedOutcome, LOG_ANNOTATION, type PodOutcome } from "./pod-outcome.ts";

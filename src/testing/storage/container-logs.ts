@@ -1,4 +1,4 @@
-import { type Clock, getOrCreate } from "../../runtime/base/index.ts";
+import { type Clock, getOrCreate } from "../../library/base/index.ts";
 import type { Store } from "./store.ts";
 
 export interface LogLine {

@@ -1,4 +1,4 @@
-import { isRecord } from "../../runtime/base/index.ts";
+import { isRecord } from "../../library/base/index.ts";
 
 /** The resource types whose lists and maps the tables below describe. */
 export const TYPES_WITH_SCHEMA: readonly string[] = [

@@ -1,5 +1,5 @@
-import { type Clock, getOrCreate, type Timer } from "../../runtime/base/index.ts";
-import { keyOf, type OwnerReference } from "../../runtime/kube/index.ts";
+import { type Clock, getOrCreate, type Timer } from "../../library/base/index.ts";
+import { keyOf, type OwnerReference } from "../../library/kube/index.ts";
 import { FOREGROUND, type ObjectDeleter, ORPHAN } from "./object-deleter.ts";
 import type { ObjectWriter } from "./object-writer.ts";
 import {

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { Json } from "../../runtime/base/index.ts";
+import type { Json } from "../../library/base/index.ts";
 import { partsOf, pathOfPart } from "./field-schema.ts";
 import type { ServedResource, StoredObject } from "./served-resource.ts";
 

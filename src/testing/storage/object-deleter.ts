@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { type Clock, formatTime } from "../../runtime/base/index.ts";
-import type { ObjectRef } from "../../runtime/kube/index.ts";
+import { type Clock, formatTime } from "../../library/base/index.ts";
+import type { ObjectRef } from "../../library/kube/index.ts";
 import { preconditionFailed } from "../errors.ts";
 import type { ServedResource, StoredMeta, StoredObject } from "./served-resource.ts";
 import type { Store } from "./store.ts";

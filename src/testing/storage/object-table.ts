@@ -1,4 +1,4 @@
-import { countLeading } from "../../runtime/base/index.ts";
+import { countLeading } from "../../library/base/index.ts";
 import type { StoredObject } from "./served-resource.ts";
 
 /** The objects at the time of the last list, and their keys. Both are sorted by key. */

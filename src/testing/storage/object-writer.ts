@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { type Clock, formatTime, type Random } from "../../runtime/base/index.ts";
-import { keyOf, type ObjectRef } from "../../runtime/kube/index.ts";
+import { type Clock, formatTime, type Random } from "../../library/base/index.ts";
+import { keyOf, type ObjectRef } from "../../library/kube/index.ts";
 import { type FieldCause, forbidden } from "../causes.ts";
 import { alreadyExists, conflict, invalid, namespaceMismatch, StatusError } from "../errors.ts";
 import { changesOwnership, type ManagedWrite, recordManager } from "./managed-fields.ts";

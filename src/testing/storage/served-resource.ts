@@ -1,6 +1,6 @@
 import { typeName } from "../../race/trial/index.ts";
-import { StalewatchError } from "../../runtime/base/index.ts";
-import { apiVersionOf, type ObjectMeta, type Shape } from "../../runtime/kube/index.ts";
+import { StalewatchError } from "../../library/base/index.ts";
+import { apiVersionOf, type ObjectMeta, type Shape } from "../../library/kube/index.ts";
 import type { FieldCause } from "../causes.ts";
 
 /** A stored object, without `apiVersion` and `kind`. Immutable once stored. */

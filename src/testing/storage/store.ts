@@ -1,5 +1,5 @@
-import { type Clock, countLeading, getOrCreate } from "../../runtime/base/index.ts";
-import { keyOf, type ObjectRef } from "../../runtime/kube/index.ts";
+import { type Clock, countLeading, getOrCreate } from "../../library/base/index.ts";
+import { keyOf, type ObjectRef } from "../../library/kube/index.ts";
 import { notFound } from "../errors.ts";
 import { ObjectTable } from "./object-table.ts";
 import type { ServedResource, StoredObject } from "./served-resource.ts";

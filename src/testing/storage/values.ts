@@ -1,4 +1,4 @@
-import { isRecord, type Json, type Random } from "../../runtime/base/index.ts";
+import { isRecord, type Json, type Random } from "../../library/base/index.ts";
 import { type FieldCause, invalidValue, required } from "../causes.ts";
 import type { StoredMeta } from "./served-resource.ts";
 

@@ -4,8 +4,8 @@ import {
   type ExchangeResponse,
   getOrCreate,
   type Transport,
-} from "../../runtime/base/index.ts";
-import type { Cluster } from "../../runtime/kube/index.ts";
+} from "../../library/base/index.ts";
+import type { Cluster } from "../../library/kube/index.ts";
 import type { Activity } from "../activity.ts";
 import type { ServerRequest, ServerResponse } from "../api/request.ts";
 import { connectionReset, idleTimeout } from "../errors.ts";

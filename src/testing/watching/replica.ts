@@ -1,4 +1,4 @@
-import { type Clock, sleep } from "../../runtime/base/index.ts";
+import { type Clock, sleep } from "../../library/base/index.ts";
 import type { ServedResource } from "../storage/served-resource.ts";
 import type { Store } from "../storage/store.ts";
 

@@ -1,4 +1,4 @@
-import { type Clock, getOrCreate, type Timer } from "../../runtime/base/index.ts";
+import { type Clock, getOrCreate, type Timer } from "../../library/base/index.ts";
 import type { Selection } from "../api/read-options.ts";
 import { type ApiStatus, connectionReset } from "../errors.ts";
 import type { ServedResource, StoredObject } from "../storage/served-resource.ts";

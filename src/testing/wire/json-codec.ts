@@ -1,4 +1,4 @@
-import { type Clock, formatDuration } from "../../runtime/base/index.ts";
+import { type Clock, formatDuration } from "../../library/base/index.ts";
 import type { ApiStatus } from "../errors.ts";
 import type { Column, ServedResource, StoredObject } from "../storage/served-resource.ts";
 import type { ChangeType } from "../storage/store.ts";

@@ -1,4 +1,4 @@
-import type { Clock } from "../../runtime/base/index.ts";
+import type { Clock } from "../../library/base/index.ts";
 import { StatusError } from "../errors.ts";
 import type { ServedResource } from "../storage/served-resource.ts";
 import type { Codec } from "./codec.ts";

@@ -1,6 +1,6 @@
 import protobuf, { type Reader } from "protobufjs/minimal.js";
-import type { Json } from "../../runtime/base/index.ts";
-import { type Field, objectMetaShape, type Shape } from "../../runtime/kube/index.ts";
+import type { Json } from "../../library/base/index.ts";
+import { type Field, objectMetaShape, type Shape } from "../../library/kube/index.ts";
 import { MANAGED_FIELDS } from "./shapes.ts";
 
 const VARINT = 0;

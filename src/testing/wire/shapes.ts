@@ -16,7 +16,7 @@ import {
   string,
   strings,
   time,
-} from "../../runtime/kube/index.ts";
+} from "../../library/kube/index.ts";
 
 /** PartialObjectMetadata. */
 export const metadataOnlyShape: Shape<unknown> = untyped({ metadata: message(1, objectMetaShape) });

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { isRecord } from "../../../src/runtime/base/index.ts";
+import { isRecord } from "../../../src/library/base/index.ts";
 
 export interface Difference {
   /** Such as `controllers[job].status`. `controllers[]` is the order of a list. */

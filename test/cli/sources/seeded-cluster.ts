@@ -1,5 +1,5 @@
-import { seededRandom } from "../../../src/runtime/base/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import { seededRandom } from "../../../src/library/base/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import type { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { addJob, addPod } from "../../monitor/jobs/rig.ts";
 

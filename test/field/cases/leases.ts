@@ -1,4 +1,4 @@
-import { genericOwner } from "../../../src/monitor/objects/index.ts";
+import { genericOwner } from "../../../src/cluster/objects/index.ts";
 import type { ExpectedFinding, FieldCase } from "../field-case.ts";
 import type { RecordingBuilder } from "../recording-builder.ts";
 import { DAY, HOUR, iso, MINUTE } from "../time.ts";

@@ -1,4 +1,4 @@
-import { genericOwner, type OwnerRules } from "../../../src/monitor/objects/index.ts";
+import { genericOwner, type OwnerRules } from "../../../src/cluster/objects/index.ts";
 import type { ExpectedFinding, FieldCase } from "../field-case.ts";
 import { DAY, HOUR, iso, MINUTE } from "../time.ts";
 import {

@@ -3,7 +3,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { ControllersReport } from "../../../src/monitor/controllers/index.ts";
+import type { ControllersReport } from "../../../src/controllers/index.ts";
 import { controllersFlag } from "../../../src/cli/flags/controllers.ts";
 import { controllersInFiles } from "../../monitor/reports.ts";
 import {

@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import type { ControllersReport, ControllerView } from "../../../src/monitor/controllers/index.ts";
+import type { ControllersReport, ControllerView } from "../../../src/controllers/index.ts";
 
 type Status = ControllerView["status"];
 type Finding = NonNullable<ControllerView["finding"]>;

@@ -3,7 +3,7 @@
 // "Changed": two objects of each were changed over two minutes ago. The right results are model-labelled.
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { ControllersReport, ControllerView } from "../../../src/monitor/controllers/index.ts";
+import type { ControllersReport, ControllerView } from "../../../src/controllers/index.ts";
 import { controllersInFiles } from "../../monitor/reports.ts";
 import { CHANGE, expectFaults, type Fault, IN_PROGRESS, named, PAGE, PROCESS, RUN, WARNING } from "./expectations.ts";
 

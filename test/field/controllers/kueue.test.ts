@@ -4,8 +4,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
-import { fileReports } from "../../../src/monitor/answers/index.ts";
-import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
+import { fileReports } from "../../../src/reports/index.ts";
+import type { JobsReport } from "../../../src/jobs/index.ts";
 import { folderOf } from "../../monitor/sources/files.ts";
 
 const AT = "2026-12-26T19:57:00Z";

@@ -2,8 +2,8 @@
 import { spawnSync } from "node:child_process";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { connectPrometheus } from "../../../src/cli/clients/prometheus.ts";
-import { measureWithPrometheus } from "../../../src/monitor/tune/index.ts";
-import { inputsFrom, type Pressure, recommend, type Values } from "../../../src/runtime/tuning/index.ts";
+import { measureWithPrometheus } from "../../../src/tune/index.ts";
+import { inputsFrom, type Pressure, recommend, type Values } from "../../../src/library/tuning/index.ts";
 import {
   clusterTools,
   ControllerManager,

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from "vitest";
-import { ruleFile } from "../../../src/monitor/mixin/index.ts";
+import { ruleFile } from "../../../src/alerting/index.ts";
 import { type FiredAlert, type Labels, withoutTimes } from "../../monitor/mixin/evaluate.ts";
 import {
   cases,

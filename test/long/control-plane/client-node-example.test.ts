@@ -1,9 +1,9 @@
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { isInhibited } from "../../../src/monitor/doctor/monitoring/routing.ts";
-import { alertmanagerFile, ruleFile } from "../../../src/monitor/mixin/index.ts";
-import type { CachesReport } from "../../../src/runtime/status/index.ts";
+import { isInhibited } from "../../../src/cli/doctor/monitoring/routing.ts";
+import { alertmanagerFile, ruleFile } from "../../../src/alerting/index.ts";
+import type { CachesReport } from "../../../src/library/status/index.ts";
 import { codeBlocks, read } from "../../docs/markdown.ts";
 import { scrapeJobs } from "../../real/alerts/monitoring.ts";
 import { queriesOf, resultsOf } from "../faults/alerts/panels.ts";

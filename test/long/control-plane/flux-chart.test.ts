@@ -2,7 +2,7 @@
 import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { ruleFile } from "../../../src/monitor/mixin/index.ts";
+import { ruleFile } from "../../../src/alerting/index.ts";
 import { CHART, dashboardsOf, helm, installOperatorCrds, MONITORING, objectsOf } from "../../real/chart/tools.ts";
 import {
   clusterTools,

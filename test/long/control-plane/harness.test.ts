@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Controller } from "../../../src/runtime/controller/index.ts";
+import { Controller } from "../../../src/library/controller/index.ts";
 import {
   type ClusterAccess,
   clusterTools,

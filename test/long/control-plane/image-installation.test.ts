@@ -2,11 +2,11 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Agent, request } from "undici";
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
-import { isOfKubernetes } from "../../../src/runtime/kube/index.ts";
-import type { CacheView } from "../../../src/runtime/status/index.ts";
-import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
-import { builtInProfiles } from "../../../src/monitor/profiles/index.ts";
-import type { DoctorResult } from "../../../src/monitor/doctor/index.ts";
+import { isOfKubernetes } from "../../../src/library/kube/index.ts";
+import type { CacheView } from "../../../src/library/status/index.ts";
+import type { JobsReport } from "../../../src/jobs/index.ts";
+import { builtInProfiles } from "../../../src/cluster/profiles/index.ts";
+import type { DoctorResult } from "../../../src/cli/doctor/index.ts";
 import { CHART, helm, installOperatorCrds, kubectl, MONITORING } from "../../real/chart/tools.ts";
 import {
   clusterTools,

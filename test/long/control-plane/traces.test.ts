@@ -1,9 +1,9 @@
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
-import { Controller, ControllerGroup } from "../../../src/runtime/controller/index.ts";
-import { type Cluster, KubeClient, loadCluster, resources } from "../../../src/runtime/kube/index.ts";
-import { type OpenTelemetry, startOpenTelemetry } from "../../../src/runtime/telemetry/index.ts";
+import { Controller, ControllerGroup } from "../../../src/library/controller/index.ts";
+import { type Cluster, KubeClient, loadCluster, resources } from "../../../src/library/kube/index.ts";
+import { type OpenTelemetry, startOpenTelemetry } from "../../../src/library/telemetry/index.ts";
 import { codeBlocks, read } from "../../docs/markdown.ts";
 import { startProgram } from "../../real/documented-program.ts";
 import {

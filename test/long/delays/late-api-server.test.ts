@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { ControllersReport } from "../../../src/monitor/controllers/index.ts";
+import type { ControllersReport } from "../../../src/controllers/index.ts";
 import { headOf, scrapeJobs, startMonitoring, textOf } from "../../real/alerts/monitoring.ts";
 import { clusterTools, describeReal, eventually, pause, stalewatch } from "../../real/harness/index.ts";
 import { TARGET } from "./lag-proof/proof.ts";

@@ -2,7 +2,7 @@ import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
-import type { Recommendation } from "../../../src/runtime/tuning/index.ts";
+import type { Recommendation } from "../../../src/library/tuning/index.ts";
 import { headOf, textOf } from "../../real/alerts/monitoring.ts";
 import { clusterTools, describeReal } from "../../real/harness/index.ts";
 import { CAUSED_VALUES, LONGEST_LAG_SECONDS, numbersOf } from "./one-verdict/caused-values.ts";

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { defineResource, KubeClient } from "../../../src/runtime/kube/index.ts";
+import { defineResource, KubeClient } from "../../../src/library/kube/index.ts";
 import { contract } from "../../contract/contract.ts";
 import { HttpsTransport } from "../../contract/https-transport.ts";
 import type { ContractTarget } from "../../contract/target.ts";

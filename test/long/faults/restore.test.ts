@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { CachesReport, CacheView } from "../../../src/runtime/status/index.ts";
+import type { CachesReport, CacheView } from "../../../src/library/status/index.ts";
 import {
   clusterTools,
   describeReal,

@@ -1,7 +1,7 @@
 // Installs chart 0.2.0 in each mode on a real node, upgrades it, deletes its pod, rolls back and uninstalls.
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
-import type { ControllersReport } from "../../../src/monitor/controllers/index.ts";
+import type { ControllersReport } from "../../../src/controllers/index.ts";
 import { CHART, helm, run } from "../../real/chart/tools.ts";
 import type { Json } from "../../real/harness/index.ts";
 import { REGISTRIES } from "../../real/harness/node/index.ts";

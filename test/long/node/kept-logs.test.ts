@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../../src/jobs/index.ts";
 import { CHART, helm, objectsOf } from "../../real/chart/tools.ts";
 import { eventually, Sidecar, stalewatch } from "../../real/harness/index.ts";
 import { Jaeger } from "../../real/harness/jaeger.ts";

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs } from "../../../src/testing/index.ts";
 import { buildCache, eventually, type Json } from "../../real/harness/index.ts";
 import { type NodeAccess, useNode } from "../../real/harness/node/index.ts";

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, test } from "vitest";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs } from "../../../src/testing/index.ts";
 import { eventually, type Json, Kubelet, type PodStep } from "../../real/harness/index.ts";
 import { BUSYBOX } from "../../real/harness/node/index.ts";

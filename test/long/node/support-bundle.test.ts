@@ -2,8 +2,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
-import { MAX_PAUSE_MS } from "../../../src/monitor/sources/dump/dump-times.ts";
+import type { JobsReport } from "../../../src/jobs/index.ts";
+import { MAX_PAUSE_MS } from "../../../src/cluster/sources/dump/dump-times.ts";
 import { run } from "../../real/chart/tools.ts";
 import { eventually, requireTool, stalewatch } from "../../real/harness/index.ts";
 import { useNode } from "../../real/harness/node/index.ts";

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import type { Json } from "../../../src/runtime/base/index.ts";
+import type { Json } from "../../../src/library/base/index.ts";
 import type { FiringMinutes } from "../../monitor/mixin/evaluate.ts";
 import { describeReal } from "../../real/harness/index.ts";
 import { root } from "../../released/workspace.ts";

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { ruleFile } from "../../../src/monitor/mixin/index.ts";
+import { ruleFile } from "../../../src/alerting/index.ts";
 import {
   clusterTools,
   Daemon,

@@ -3,7 +3,7 @@ import { mkdtempDisposableSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { ruleFile } from "../../../src/monitor/mixin/index.ts";
+import { ruleFile } from "../../../src/alerting/index.ts";
 import { describeReal, eventually, Prometheus } from "../../real/harness/index.ts";
 import { LoopbackServer } from "../../runtime/kube/loopback-server.ts";
 

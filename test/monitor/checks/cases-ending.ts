@@ -1,4 +1,4 @@
-import type { Job, Pod } from "../../../src/runtime/kube/index.ts";
+import type { Job, Pod } from "../../../src/library/kube/index.ts";
 import { CREATED, job } from "../builders.ts";
 import type { CheckCase } from "./check-case.ts";
 import { condition, endedPod, nodeNamed, podOf, type Scene, time } from "./scene.ts";

@@ -1,4 +1,4 @@
-import type { ContainerStatus, Job, Pod } from "../../../src/runtime/kube/index.ts";
+import type { ContainerStatus, Job, Pod } from "../../../src/library/kube/index.ts";
 import { CREATED, job, meta } from "../builders.ts";
 import type { CheckCase } from "./check-case.ts";
 import { condition, endedPod, eventAbout, podEvent, podOf, type Scene, time } from "./scene.ts";

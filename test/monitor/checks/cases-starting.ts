@@ -1,4 +1,4 @@
-import type { Pod } from "../../../src/runtime/kube/index.ts";
+import type { Pod } from "../../../src/library/kube/index.ts";
 import { job, waitingPod } from "../builders.ts";
 import type { CheckCase } from "./check-case.ts";
 import { condition, eventAbout, podOf, type Scene, time } from "./scene.ts";

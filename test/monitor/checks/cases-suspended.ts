@@ -1,4 +1,4 @@
-import type { KueueWorkload } from "../../../src/monitor/objects/index.ts";
+import type { KueueWorkload } from "../../../src/cluster/objects/index.ts";
 import { job, meta } from "../builders.ts";
 import type { CheckCase } from "./check-case.ts";
 import { condition, type Scene, time, workloadOf } from "./scene.ts";

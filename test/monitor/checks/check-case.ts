@@ -1,4 +1,4 @@
-import type { AgeThresholds } from "../../../src/monitor/findings/index.ts";
+import type { AgeThresholds } from "../../../src/cluster/findings/index.ts";
 import type { Scene } from "./scene.ts";
 
 /** A scene in which a check finds something, and the same scene with one difference that makes it healthy. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { NO_EARLY_WARNING } from "../../../src/cli/wait/problems.ts";
-import type { Finding, ThresholdRules } from "../../../src/monitor/findings/index.ts";
-import type { Job, Pod } from "../../../src/runtime/kube/index.ts";
+import type { Finding, ThresholdRules } from "../../../src/cluster/findings/index.ts";
+import type { Job, Pod } from "../../../src/library/kube/index.ts";
 import { at, CREATED, evaluateJob, job } from "../builders.ts";
 import { condition, endedPod, findingAt, podOf, time } from "./scene.ts";
 

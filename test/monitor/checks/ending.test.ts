@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Job } from "../../../src/runtime/kube/index.ts";
+import type { Job } from "../../../src/library/kube/index.ts";
 import { CREATED, job } from "../builders.ts";
 import { condition, endedPod, findingAt, nodeNamed, podOf, type Scene, time, evaluationAt } from "./scene.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { AgeThresholds } from "../../../src/monitor/findings/index.ts";
-import { type CheckInfo, checks, jobOrder, podOrder, workloadOrder } from "../../../src/monitor/checks/index.ts";
+import type { AgeThresholds } from "../../../src/cluster/findings/index.ts";
+import { type CheckInfo, checks, jobOrder, podOrder, workloadOrder } from "../../../src/checks/index.ts";
 import { at } from "../builders.ts";
 import { casesEnding } from "./cases-ending.ts";
 import { casesRunning } from "./cases-running.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { OfflineEvaluation } from "../../../src/monitor/jobs/evaluation/offline.ts";
-import { evaluatedTypes } from "../../../src/monitor/jobs/evaluation/evaluated-types.ts";
-import { type Event, type Job, type ObjectMeta, type Pod, resources } from "../../../src/runtime/kube/index.ts";
+import { OfflineEvaluation } from "../../../src/jobs/evaluation/offline.ts";
+import { evaluatedTypes } from "../../../src/jobs/evaluation/evaluated-types.ts";
+import { type Event, type Job, type ObjectMeta, type Pod, resources } from "../../../src/library/kube/index.ts";
 import { at, job, meta } from "../builders.ts";
 import { clusterOf, condition, eventAbout, findingAt, podEvent, podOf, time } from "./scene.ts";
 

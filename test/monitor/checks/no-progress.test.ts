@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Finding } from "../../../src/monitor/findings/index.ts";
-import type { Event, Pod } from "../../../src/runtime/kube/index.ts";
+import type { Finding } from "../../../src/cluster/findings/index.ts";
+import type { Event, Pod } from "../../../src/library/kube/index.ts";
 import { trials } from "../../trials.ts";
 import { at, CREATED, evaluateJob, job, waitingPod } from "../builders.ts";
 import { casesEnding } from "./cases-ending.ts";

@@ -1,5 +1,5 @@
 import * as fc from "fast-check";
-import type { ContainerStatus, Job, Pod } from "../../../src/runtime/kube/index.ts";
+import type { ContainerStatus, Job, Pod } from "../../../src/library/kube/index.ts";
 import { job } from "../builders.ts";
 import { condition, eventAbout, podOf, type Scene, time } from "./scene.ts";
 

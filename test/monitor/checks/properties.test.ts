@@ -1,9 +1,9 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { checks, jobOrder } from "../../../src/monitor/checks/index.ts";
-import { type ClusterView, RecordOfRuns } from "../../../src/monitor/objects/index.ts";
-import type { ObjectResult } from "../../../src/monitor/jobs/evaluation/evaluate-object.ts";
-import type { Finding } from "../../../src/monitor/findings/index.ts";
+import { checks, jobOrder } from "../../../src/checks/index.ts";
+import { type ClusterView, RecordOfRuns } from "../../../src/cluster/objects/index.ts";
+import type { ObjectResult } from "../../../src/jobs/evaluation/evaluate-object.ts";
+import type { Finding } from "../../../src/cluster/findings/index.ts";
 import { at, CREATED, job } from "../builders.ts";
 import { randomScene } from "./random-scenes.ts";
 import { podOf, type Scene, evaluationAt, clusterOf } from "./scene.ts";

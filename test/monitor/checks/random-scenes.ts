@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
-import type { NodeSummary, KueueWorkload } from "../../../src/monitor/objects/index.ts";
-import type { Condition, ContainerStatus, Event, Job, ObjectMeta, Pod } from "../../../src/runtime/kube/index.ts";
+import type { NodeSummary, KueueWorkload } from "../../../src/cluster/objects/index.ts";
+import type { Condition, ContainerStatus, Event, Job, ObjectMeta, Pod } from "../../../src/library/kube/index.ts";
 import { meta } from "../builders.ts";
 import { nodeNamed, podOf, type Scene, time, workloadOf } from "./scene.ts";
 

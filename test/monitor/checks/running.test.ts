@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type Job, type Pod, resources } from "../../../src/runtime/kube/index.ts";
+import { type Job, type Pod, resources } from "../../../src/library/kube/index.ts";
 import { at, CREATED, job, evaluateJob, meta, waitingPod } from "../builders.ts";
 import { condition, endedPod, findingAt, podOf, time, evaluationAt, clusterOf } from "./scene.ts";
 

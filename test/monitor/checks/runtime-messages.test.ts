@@ -1,6 +1,6 @@
 // Pairs of messages that look alike, and have different causes.
 import { describe, expect, it } from "vitest";
-import type { Finding } from "../../../src/monitor/findings/index.ts";
+import type { Finding } from "../../../src/cluster/findings/index.ts";
 import { job } from "../builders.ts";
 import { condition, findingAt, podOf } from "./scene.ts";
 

@@ -1,7 +1,7 @@
-import { evaluateObject, type ObjectResult } from "../../../src/monitor/jobs/evaluation/evaluate-object.ts";
-import type { Finding } from "../../../src/monitor/findings/index.ts";
-import { jobOrder, podOrder, workloadOrder } from "../../../src/monitor/checks/index.ts";
-import { lookupResources, type NodeSummary, type KueueWorkload } from "../../../src/monitor/objects/index.ts";
+import { evaluateObject, type ObjectResult } from "../../../src/jobs/evaluation/evaluate-object.ts";
+import type { Finding } from "../../../src/cluster/findings/index.ts";
+import { jobOrder, podOrder, workloadOrder } from "../../../src/checks/index.ts";
+import { lookupResources, type NodeSummary, type KueueWorkload } from "../../../src/cluster/objects/index.ts";
 import {
   type Condition,
   type Event,
@@ -9,7 +9,7 @@ import {
   type ObjectMeta,
   type Pod,
   resources,
-} from "../../../src/runtime/kube/index.ts";
+} from "../../../src/library/kube/index.ts";
 import { at, CREATED, meta } from "../builders.ts";
 import { TestCluster } from "../test-cluster.ts";
 

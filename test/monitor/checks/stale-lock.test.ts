@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { evaluateObject, type ObjectResult } from "../../../src/monitor/jobs/evaluation/evaluate-object.ts";
-import { leaseClassOf } from "../../../src/monitor/objects/index.ts";
-import { leaseOrder } from "../../../src/monitor/checks/index.ts";
-import { type Job, type Lease, type ObjectMeta, type Pod, resources } from "../../../src/runtime/kube/index.ts";
+import { evaluateObject, type ObjectResult } from "../../../src/jobs/evaluation/evaluate-object.ts";
+import { leaseClassOf } from "../../../src/cluster/objects/index.ts";
+import { leaseOrder } from "../../../src/checks/index.ts";
+import { type Job, type Lease, type ObjectMeta, type Pod, resources } from "../../../src/library/kube/index.ts";
 import { at, CREATED, job, meta } from "../builders.ts";
 import { TestCluster } from "../test-cluster.ts";
 import { condition, time } from "./scene.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { ContainerStatus, Pod } from "../../../src/runtime/kube/index.ts";
+import type { ContainerStatus, Pod } from "../../../src/library/kube/index.ts";
 import { at, CREATED, job, waitingPod } from "../builders.ts";
 import { condition, findingAt, eventAbout, podOf, time, evaluationAt } from "./scene.ts";
 

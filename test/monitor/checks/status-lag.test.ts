@@ -1,6 +1,6 @@
 // A Job's status lags behind each pod that ends. A dump can keep that moment, and reads Jobs and pods at different times.
 import { expect, it } from "vitest";
-import type { Job, Pod } from "../../../src/runtime/kube/index.ts";
+import type { Job, Pod } from "../../../src/library/kube/index.ts";
 import { CREATED, job } from "../builders.ts";
 import { findingAt, podOf, time } from "./scene.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { correctedImage } from "../../../src/monitor/checks/starting/corrected-image.ts";
-import { explainByRuns, type Finding, RootCauses } from "../../../src/monitor/findings/index.ts";
-import { withHookOrder } from "../../../src/monitor/objects/index.ts";
+import { correctedImage } from "../../../src/checks/starting/corrected-image.ts";
+import { explainByRuns, type Finding, RootCauses } from "../../../src/cluster/findings/index.ts";
+import { withHookOrder } from "../../../src/cluster/objects/index.ts";
 import { job, waitingPod } from "../builders.ts";
 import { active, cronJob, findingAt as findingOfCronJob, iso, LAST_MS, run } from "../cronjobs/scene.ts";
 import { findingAt, podOf } from "./scene.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { type Finding, SharedCauses } from "../../../src/monitor/findings/index.ts";
-import { podTimeline } from "../../../src/monitor/objects/index.ts";
-import type { Pod } from "../../../src/runtime/kube/index.ts";
+import { type Finding, SharedCauses } from "../../../src/cluster/findings/index.ts";
+import { podTimeline } from "../../../src/cluster/objects/index.ts";
+import type { Pod } from "../../../src/library/kube/index.ts";
 import { CREATED, job } from "../builders.ts";
 import { condition, eventAbout, findingAt, nodeNamed, podOf, type Scene, time } from "./scene.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { KueueWorkload } from "../../../src/monitor/objects/index.ts";
-import type { Pod } from "../../../src/runtime/kube/index.ts";
+import type { KueueWorkload } from "../../../src/cluster/objects/index.ts";
+import type { Pod } from "../../../src/library/kube/index.ts";
 import { job, meta } from "../builders.ts";
 import { condition, findingAt, podOf, type Scene, time, evaluationAt, workloadOf } from "./scene.ts";
 

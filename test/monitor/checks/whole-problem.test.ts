@@ -1,8 +1,8 @@
 // Two problems of one Job, the history of its failures, and what was in force.
 import { describe, expect, it } from "vitest";
 import { parseLogLine } from "../../../src/formats/log-lines/index.ts";
-import { stepsForCause } from "../../../src/monitor/objects/index.ts";
-import type { Event, Job, Pod } from "../../../src/runtime/kube/index.ts";
+import { stepsForCause } from "../../../src/cluster/objects/index.ts";
+import type { Event, Job, Pod } from "../../../src/library/kube/index.ts";
 import { CREATED, job, waitingPod } from "../builders.ts";
 import { condition, endedPod, eventAbout, findingAt, podOf, time } from "./scene.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Event, Job, Pod } from "../../../src/runtime/kube/index.ts";
+import type { Event, Job, Pod } from "../../../src/library/kube/index.ts";
 import { CREATED, job, meta, waitingPod } from "../builders.ts";
 import { endedPod, findingAt, eventAbout, podOf, type Scene, time, evaluationAt } from "./scene.ts";
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { ThresholdRules } from "../../../src/monitor/findings/index.ts";
-import { defineResource, KubeClient, resources } from "../../../src/runtime/kube/index.ts";
+import type { ThresholdRules } from "../../../src/cluster/findings/index.ts";
+import { defineResource, KubeClient, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { controllersInCluster } from "../reports.ts";
 

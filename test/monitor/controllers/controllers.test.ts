@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { ControllersReport, ControllerView } from "../../../src/monitor/controllers/index.ts";
-import { frameworks } from "../../../src/monitor/profiles/index.ts";
-import { defineResource, parseLabelSelector, type Resource, resources } from "../../../src/runtime/kube/index.ts";
+import type { ControllersReport, ControllerView } from "../../../src/controllers/index.ts";
+import { frameworks } from "../../../src/cluster/profiles/index.ts";
+import { defineResource, parseLabelSelector, type Resource, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { type Rig, startSidecar } from "../sidecar/rig.ts";
 

@@ -1,9 +1,9 @@
 import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { resolveEnv, type SpanOptions, type Tracer } from "../../../src/runtime/base/index.ts";
-import { Informer } from "../../../src/runtime/cache/index.ts";
-import type { CachesReport, DelayView } from "../../../src/runtime/status/index.ts";
-import { Delays } from "../../../src/monitor/controllers/index.ts";
+import { resolveEnv, type SpanOptions, type Tracer } from "../../../src/library/base/index.ts";
+import { Informer } from "../../../src/library/cache/index.ts";
+import type { CachesReport, DelayView } from "../../../src/library/status/index.ts";
+import { Delays } from "../../../src/controllers/index.ts";
 import {
   defineResource,
   type Job,
@@ -11,13 +11,13 @@ import {
   type KubeObject,
   type Resource,
   resources,
-} from "../../../src/runtime/kube/index.ts";
-import { PrometheusMeter } from "../../../src/runtime/telemetry/index.ts";
+} from "../../../src/library/kube/index.ts";
+import { PrometheusMeter } from "../../../src/library/telemetry/index.ts";
 import { EmbeddedCluster, simulateJobs } from "../../../src/testing/index.ts";
 import { delayCacheWatches } from "../lag/delayed-watches.ts";
 import { type Rig, startSidecar } from "../sidecar/rig.ts";
 import { trials } from "../../trials.ts";
-import { WatchedSource } from "../../../src/monitor/sources/index.ts";
+import { WatchedSource } from "../../../src/cluster/sources/index.ts";
 import { iso } from "../cronjobs/scene.ts";
 import { addJob } from "../jobs/rig.ts";
 

@@ -1,6 +1,6 @@
 // Which evidence belongs to a problem, and which is a finding by itself.
 import { describe, expect, it } from "vitest";
-import { parseQuantity } from "../../../src/runtime/kube/index.ts";
+import { parseQuantity } from "../../../src/library/kube/index.ts";
 import { commandsOf, inspected, logOf, operator, pod, running } from "./inspected.ts";
 import { binding, clusterRole, grant } from "./roles.ts";
 import {

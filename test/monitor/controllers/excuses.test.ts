@@ -1,6 +1,6 @@
 // Each excuse with its proof, and with the one difference that ends it.
 import { describe, expect, it } from "vitest";
-import type { ControllerView } from "../../../src/monitor/controllers/index.ts";
+import type { ControllerView } from "../../../src/controllers/index.ts";
 import {
   ago,
   reconciled,

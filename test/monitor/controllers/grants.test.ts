@@ -1,8 +1,8 @@
 // Who is advised which permission. The operator is in the namespace `ops`, and a tenant controls the namespace `shop`.
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { dangerOf } from "../../../src/monitor/controllers/causes/permissions.ts";
-import type { ControllerView } from "../../../src/monitor/controllers/index.ts";
+import { dangerOf } from "../../../src/controllers/causes/permissions.ts";
+import type { ControllerView } from "../../../src/controllers/index.ts";
 import { commandsOf, inspected, logOf, operator, pod } from "./inspected.ts";
 import { binding, clusterRole, grant } from "./roles.ts";
 import { ago, reportOf, changed, condition, deployment, event, lease, podOf, READY, widget } from "./small-dumps.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { ControllerFinding } from "../../../src/monitor/controllers/report.ts";
-import { controllerHeadline } from "../../../src/monitor/controllers/page/headline.ts";
+import type { ControllerFinding } from "../../../src/controllers/report.ts";
+import { controllerHeadline } from "../../../src/controllers/page/headline.ts";
 
 const FINDING: ControllerFinding = {
   check: "no-answer",

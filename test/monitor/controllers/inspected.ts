@@ -1,12 +1,12 @@
 // The row of widget-operator in a small dump, with the log and the metrics that a command would read.
 import { Readable } from "node:stream";
-import { Features } from "../../../src/monitor/answers/reports.ts";
-import { type ControllerView, CommandInputs, type ProgramMetrics } from "../../../src/monitor/controllers/index.ts";
-import { evaluateDump } from "../../../src/monitor/jobs/index.ts";
-import { CommandLogs } from "../../../src/monitor/logs/index.ts";
-import { allProfiles } from "../../../src/monitor/profiles/index.ts";
-import { DumpedDigests, DumpSource, readDump } from "../../../src/monitor/sources/index.ts";
-import { systemClock } from "../../../src/runtime/base/index.ts";
+import { Features } from "../../../src/reports/reports.ts";
+import { type ControllerView, CommandInputs, type ProgramMetrics } from "../../../src/controllers/index.ts";
+import { evaluateDump } from "../../../src/jobs/index.ts";
+import { CommandLogs } from "../../../src/cluster/logs/index.ts";
+import { allProfiles } from "../../../src/cluster/profiles/index.ts";
+import { DumpedDigests, DumpSource, readDump } from "../../../src/cluster/sources/index.ts";
+import { systemClock } from "../../../src/library/base/index.ts";
 import { type LogReply, withLogs } from "../logs/kubelet.ts";
 import { grant } from "./roles.ts";
 import { ago, deployment, NOW } from "./small-dumps.ts";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import type { CauseEvidence } from "../../../src/monitor/controllers/causes/evidence.ts";
-import { KeptCauses } from "../../../src/monitor/controllers/causes/kept-causes.ts";
-import type { ProgramFacts } from "../../../src/monitor/controllers/causes/program.ts";
+import type { CauseEvidence } from "../../../src/controllers/causes/evidence.ts";
+import { KeptCauses } from "../../../src/controllers/causes/kept-causes.ts";
+import type { ProgramFacts } from "../../../src/controllers/causes/program.ts";
 
 const line = { text: "no permission", isCause: true };
 const explanation = { text: "it crashes", next: [] };

@@ -1,13 +1,13 @@
-import { FollowedObjects } from "../../../src/monitor/controllers/followed/followed-objects.ts";
-import { type ControllerProcess, Processes } from "../../../src/monitor/controllers/process/processes.ts";
-import type { ControllerObjects } from "../../../src/monitor/controllers/row.ts";
-import { RootCauses } from "../../../src/monitor/findings/index.ts";
-import { allProfiles } from "../../../src/monitor/profiles/index.ts";
-import type { DumpOrigin } from "../../../src/monitor/sources/dump/dump.ts";
-import { DumpedDigests } from "../../../src/monitor/sources/dump/dumped-digests.ts";
-import type { RbacLinks } from "../../../src/monitor/sources/index.ts";
-import { type Json, resolveEnv } from "../../../src/runtime/base/index.ts";
-import { groupVersionOf, type Lease } from "../../../src/runtime/kube/index.ts";
+import { FollowedObjects } from "../../../src/controllers/followed/followed-objects.ts";
+import { type ControllerProcess, Processes } from "../../../src/controllers/process/processes.ts";
+import type { ControllerObjects } from "../../../src/controllers/row.ts";
+import { RootCauses } from "../../../src/cluster/findings/index.ts";
+import { allProfiles } from "../../../src/cluster/profiles/index.ts";
+import type { DumpOrigin } from "../../../src/cluster/sources/dump/dump.ts";
+import { DumpedDigests } from "../../../src/cluster/sources/dump/dumped-digests.ts";
+import type { RbacLinks } from "../../../src/cluster/sources/index.ts";
+import { type Json, resolveEnv } from "../../../src/library/base/index.ts";
+import { groupVersionOf, type Lease } from "../../../src/library/kube/index.ts";
 import { NOW } from "./small-dumps.ts";
 
 interface Linked {

@@ -1,6 +1,6 @@
 import { Readable } from "node:stream";
 import { expect, it } from "vitest";
-import { frameworks } from "../../../src/monitor/profiles/index.ts";
+import { frameworks } from "../../../src/cluster/profiles/index.ts";
 import { controllersInFiles } from "../reports.ts";
 
 const now = Date.parse("2026-01-02T12:00:00Z");

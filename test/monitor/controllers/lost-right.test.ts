@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { lostStatusRight } from "../../../src/monitor/controllers/process/lost-permission.ts";
-import type { RbacLinks } from "../../../src/monitor/sources/index.ts";
-import { withRevoked } from "../../../src/monitor/sources/links/status-rights.ts";
+import { lostStatusRight } from "../../../src/controllers/process/lost-permission.ts";
+import type { RbacLinks } from "../../../src/cluster/sources/index.ts";
+import { withRevoked } from "../../../src/cluster/sources/links/status-rights.ts";
 import { linkedIn } from "./linked.ts";
 import { binding, clusterRole, grant } from "./roles.ts";
 import { ago, deployment, program, widget } from "./small-dumps.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { frameworks, type Profile } from "../../../src/monitor/profiles/index.ts";
+import { frameworks, type Profile } from "../../../src/cluster/profiles/index.ts";
 import {
   ago,
   reconciled,

@@ -1,7 +1,7 @@
 // Each test of a name has real names that must match, and real names that only look alike.
 import { describe, expect, it } from "vitest";
-import { namedAfter, parseName, spellsGroup, spellsKind } from "../../../src/monitor/controllers/process/names.ts";
-import { namePatternOf } from "../../../src/monitor/objects/index.ts";
+import { namedAfter, parseName, spellsGroup, spellsKind } from "../../../src/controllers/process/names.ts";
+import { namePatternOf } from "../../../src/cluster/objects/index.ts";
 import {
   isErrorType,
   isPauseKey,
@@ -10,8 +10,8 @@ import {
   protectsFromDeletion,
   saysDone,
   saysPaused,
-} from "../../../src/monitor/profiles/meanings.ts";
-import type { Job } from "../../../src/runtime/kube/index.ts";
+} from "../../../src/cluster/profiles/meanings.ts";
+import type { Job } from "../../../src/library/kube/index.ts";
 import { reportOf, deployment, lease } from "./small-dumps.ts";
 
 const fits = (test: ReturnType<typeof namedAfter>) => (name: string) => test.fits(parseName(name));

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { ResponseStats } from "../../../src/monitor/controllers/followed/response-stats.ts";
-import { POLICIES } from "../../../src/monitor/profiles/policy.ts";
-import type { ProfiledType } from "../../../src/monitor/profiles/index.ts";
+import { ResponseStats } from "../../../src/controllers/followed/response-stats.ts";
+import { POLICIES } from "../../../src/cluster/profiles/policy.ts";
+import type { ProfiledType } from "../../../src/cluster/profiles/index.ts";
 
 const ofKopf = { policy: POLICIES.user, profile: { handledSpec: "metadata.annotations[last].spec" } } as ProfiledType;
 

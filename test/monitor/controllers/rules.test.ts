@@ -1,6 +1,6 @@
 // Each rule has an object that waits, and its healthy case, which differs in one thing.
 import { describe, expect, it } from "vitest";
-import { rules } from "../../../src/monitor/profiles/index.ts";
+import { rules } from "../../../src/cluster/profiles/index.ts";
 import {
   ago,
   ahead,

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { settingThatExcludes } from "../../../src/monitor/controllers/process/scope.ts";
-import { workloadFactsIn } from "../../../src/monitor/profiles/workload-facts.ts";
+import { settingThatExcludes } from "../../../src/controllers/process/scope.ts";
+import { workloadFactsIn } from "../../../src/cluster/profiles/workload-facts.ts";
 import { linkedIn } from "./linked.ts";
 import { deployment, widget } from "./small-dumps.ts";
 

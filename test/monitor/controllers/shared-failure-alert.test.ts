@@ -1,7 +1,7 @@
 // Objects that fail alike, from their status to the notification.
 import { describe, expect, it } from "vitest";
-import { ruleFile } from "../../../src/monitor/mixin/rules/rule-file.ts";
-import { defineResource, KubeClient } from "../../../src/runtime/kube/index.ts";
+import { ruleFile } from "../../../src/alerting/rules/rule-file.ts";
+import { defineResource, KubeClient } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { firedAlerts } from "../mixin/evaluate.ts";
 import { promtoolMissing } from "../mixin/promtool.ts";

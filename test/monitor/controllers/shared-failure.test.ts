@@ -1,6 +1,6 @@
 // Which failures of objects are a warning, and how they are quoted.
 import { describe, expect, it } from "vitest";
-import { annotationNames } from "../../../src/monitor/objects/index.ts";
+import { annotationNames } from "../../../src/cluster/objects/index.ts";
 import { forbidden } from "./causes/facts.ts";
 import { commandsOf, inspected, operator, pod } from "./inspected.ts";
 import { ago, ahead, condition, type Shape, widget } from "./small-dumps.ts";

@@ -1,9 +1,9 @@
 // Dumps of a few objects, each written in one line. Times are durations before the dump, such as "10m".
 import { Readable } from "node:stream";
 import { expect } from "vitest";
-import type { ControllersReport, ControllerView } from "../../../src/monitor/controllers/index.ts";
-import type { Profile } from "../../../src/monitor/profiles/index.ts";
-import { parseDuration } from "../../../src/runtime/base/index.ts";
+import type { ControllersReport, ControllerView } from "../../../src/controllers/index.ts";
+import type { Profile } from "../../../src/cluster/profiles/index.ts";
+import { parseDuration } from "../../../src/library/base/index.ts";
 import { controllersInFiles } from "../reports.ts";
 
 export const NOW = Date.parse("2026-03-10T12:00:00Z");

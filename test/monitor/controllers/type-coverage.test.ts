@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { typeCoverage } from "../../../src/monitor/controllers/type-coverage.ts";
+import { typeCoverage } from "../../../src/controllers/type-coverage.ts";
 
 it.each([
   ["widgets.example.com", "unreadable", "1 type checked, and 1 could not be read"],

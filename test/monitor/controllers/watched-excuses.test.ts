@@ -1,6 +1,6 @@
 // When a sidecar with the default thresholds reports an operator without a profile.
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { defineResource, KubeClient, resources } from "../../../src/runtime/kube/index.ts";
+import { defineResource, KubeClient, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { type Rig, startSidecar } from "../sidecar/rig.ts";
 import { widgetRow } from "./small-dumps.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { ControllersReport } from "../../../src/monitor/controllers/index.ts";
-import { defineResource, KubeClient, resources } from "../../../src/runtime/kube/index.ts";
+import type { ControllersReport } from "../../../src/controllers/index.ts";
+import { defineResource, KubeClient, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { registerRoles } from "../logs/operators.ts";
 import { startSidecar } from "../sidecar/rig.ts";

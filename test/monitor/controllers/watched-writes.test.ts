@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { defineResource, KubeClient } from "../../../src/runtime/kube/index.ts";
+import { defineResource, KubeClient } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { type Rig, startSidecar } from "../sidecar/rig.ts";
 import { widgetRow } from "./small-dumps.ts";

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { ControllersReport } from "../../../src/monitor/controllers/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import type { ControllersReport } from "../../../src/controllers/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { type Rig, startSidecar } from "../sidecar/rig.ts";
 import { grant } from "./roles.ts";

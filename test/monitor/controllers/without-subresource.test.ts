@@ -1,6 +1,6 @@
 // Custom types without the `status` subresource.
 import { describe, expect, it } from "vitest";
-import type { ControllersReport } from "../../../src/monitor/controllers/index.ts";
+import type { ControllersReport } from "../../../src/controllers/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { startSidecar } from "../sidecar/rig.ts";
 import { binding, clusterRole } from "./roles.ts";

@@ -1,16 +1,16 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { cronJobOrder, jobOrder } from "../../../src/monitor/checks/index.ts";
-import { evaluateObject } from "../../../src/monitor/jobs/evaluation/evaluate-object.ts";
-import { type Finding, needsAttention } from "../../../src/monitor/findings/index.ts";
-import { CronSchedule } from "../../../src/monitor/objects/index.ts";
-import { type CronJob, isFinishedJob, type Job, resources } from "../../../src/runtime/kube/index.ts";
+import { cronJobOrder, jobOrder } from "../../../src/checks/index.ts";
+import { evaluateObject } from "../../../src/jobs/evaluation/evaluate-object.ts";
+import { type Finding, needsAttention } from "../../../src/cluster/findings/index.ts";
+import { CronSchedule } from "../../../src/cluster/objects/index.ts";
+import { type CronJob, isFinishedJob, type Job, resources } from "../../../src/library/kube/index.ts";
 import { trials } from "../../trials.ts";
 import { cronJobsInDump } from "../reports.ts";
 import { TestCluster } from "../test-cluster.ts";
 import { active, cronJob, dueRun, iso, LAST_MS } from "./scene.ts";
-import { cronJobTypes } from "../../../src/monitor/cronjobs/index.ts";
-import { Dump } from "../../../src/monitor/sources/index.ts";
+import { cronJobTypes } from "../../../src/jobs/cronjobs/index.ts";
+import { Dump } from "../../../src/cluster/sources/index.ts";
 
 const RUNS = { numRuns: trials({ quick: 300, full: 5_000 }), seed: 1 };
 const MINUTE = 60_000;

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { ObjectResult } from "../../../src/monitor/jobs/evaluation/evaluate-object.ts";
-import type { CronJob, Event, Job } from "../../../src/runtime/kube/index.ts";
+import type { ObjectResult } from "../../../src/jobs/evaluation/evaluate-object.ts";
+import type { CronJob, Event, Job } from "../../../src/library/kube/index.ts";
 import { trials } from "../../trials.ts";
 import { cronJob, eventAbout, finishedRun, iso, evaluationAt, LAST_MS, run } from "./scene.ts";
 

@@ -1,7 +1,7 @@
-import { cronJobOrder } from "../../../src/monitor/checks/index.ts";
-import { evaluateObject, type ObjectResult } from "../../../src/monitor/jobs/evaluation/evaluate-object.ts";
-import type { Finding, ThresholdRules } from "../../../src/monitor/findings/index.ts";
-import { type CronJob, type Event, type Job, type ObjectMeta, resources } from "../../../src/runtime/kube/index.ts";
+import { cronJobOrder } from "../../../src/checks/index.ts";
+import { evaluateObject, type ObjectResult } from "../../../src/jobs/evaluation/evaluate-object.ts";
+import type { Finding, ThresholdRules } from "../../../src/cluster/findings/index.ts";
+import { type CronJob, type Event, type Job, type ObjectMeta, resources } from "../../../src/library/kube/index.ts";
 import { CREATED, meta } from "../builders.ts";
 import { TestCluster } from "../test-cluster.ts";
 

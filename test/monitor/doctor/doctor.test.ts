@@ -1,12 +1,12 @@
 import { Readable } from "node:stream";
 import { parse } from "yaml";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { type Clock, systemClock, type Transport } from "../../../src/runtime/base/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
-import { genericOwner } from "../../../src/monitor/objects/index.ts";
-import { apiServices } from "../../../src/monitor/lag/index.ts";
-import { ScrapeError } from "../../../src/monitor/targets/index.ts";
-import { type DoctorResult, type DoctorOptions, examine } from "../../../src/monitor/doctor/index.ts";
+import { type Clock, systemClock, type Transport } from "../../../src/library/base/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
+import { genericOwner } from "../../../src/cluster/objects/index.ts";
+import { apiServices } from "../../../src/lag/index.ts";
+import { ScrapeError } from "../../../src/lag/targets/index.ts";
+import { type DoctorResult, type DoctorOptions, examine } from "../../../src/cli/doctor/index.ts";
 import { EmbeddedCluster, type ResourceDefinition, VirtualClock } from "../../../src/testing/index.ts";
 import { FakeTarget } from "../sidecar/fake-target.ts";
 

@@ -2,11 +2,11 @@
 import { Readable } from "node:stream";
 import { stringify } from "yaml";
 import { describe, expect, it } from "vitest";
-import { systemClock, type Transport } from "../../../src/runtime/base/index.ts";
-import { Discovery, KubeClient, resources } from "../../../src/runtime/kube/index.ts";
-import { type DoctorResult, isFailedCheck, summarize } from "../../../src/monitor/doctor/index.ts";
-import { examineMonitoring } from "../../../src/monitor/doctor/monitoring/monitoring.ts";
-import { alertmanagerFile, stackInhibitionValues } from "../../../src/monitor/mixin/index.ts";
+import { systemClock, type Transport } from "../../../src/library/base/index.ts";
+import { Discovery, KubeClient, resources } from "../../../src/library/kube/index.ts";
+import { type DoctorResult, isFailedCheck, summarize } from "../../../src/cli/doctor/index.ts";
+import { examineMonitoring } from "../../../src/cli/doctor/monitoring/monitoring.ts";
+import { alertmanagerFile, stackInhibitionValues } from "../../../src/alerting/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 
 const group = "monitoring.coreos.com";

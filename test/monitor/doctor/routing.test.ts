@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { isInhibited, receiversOf } from "../../../src/monitor/doctor/monitoring/routing.ts";
-import { alertmanagerFile } from "../../../src/monitor/mixin/index.ts";
+import { isInhibited, receiversOf } from "../../../src/cli/doctor/monitoring/routing.ts";
+import { alertmanagerFile } from "../../../src/alerting/index.ts";
 
 const receivers = [{ name: "null" }, { name: "chat", slack_configs: [{}] }, { name: "pager", webhook_configs: [{}] }];
 const WARNING = { alertname: "StalewatchJobFailed", severity: "warning", namespace: "shop" };

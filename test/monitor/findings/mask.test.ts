@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { quoted } from "../../../src/monitor/findings/index.ts";
+import { quoted } from "../../../src/cluster/findings/index.ts";
 import { masked, withMaskedMessages } from "../../../src/formats/mask/index.ts";
-import { quotedTerminationMessage } from "../../../src/monitor/objects/pod/termination-message.ts";
+import { quotedTerminationMessage } from "../../../src/cluster/objects/pod/termination-message.ts";
 
 /** The credential is between « and ». All are made up. */
 const CREDENTIALS = String.raw`

@@ -1,5 +1,5 @@
 import * as fc from "fast-check";
-import { identifier, jsonWord, shell } from "../../../src/monitor/findings/shell.ts";
+import { identifier, jsonWord, shell } from "../../../src/cluster/findings/shell.ts";
 
 const SPECIAL = "a0-=/.:@%~^!#$&*?;|<>(){}[]`'\"\\ ,".split("");
 

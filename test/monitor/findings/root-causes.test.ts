@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { noopMeter } from "../../../src/runtime/base/index.ts";
-import { type Finding, RootCauses } from "../../../src/monitor/findings/index.ts";
-import { Findings } from "../../../src/monitor/jobs/evaluation/open-findings.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import { noopMeter } from "../../../src/library/base/index.ts";
+import { type Finding, RootCauses } from "../../../src/cluster/findings/index.ts";
+import { Findings } from "../../../src/jobs/evaluation/open-findings.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { at, evaluateJob, job, waitingPod } from "../builders.ts";
 
 const base = evaluateJob(job(), [waitingPod("ContainerCreating")], at(3_600)).finding as Finding;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type Finding, SharedCauses } from "../../../src/monitor/findings/index.ts";
+import { type Finding, SharedCauses } from "../../../src/cluster/findings/index.ts";
 import { CREATED, job } from "../builders.ts";
 import { condition, eventAbout, findingAt, podOf, type Scene, time } from "../checks/scene.ts";
 

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
-import { identifier, shell } from "../../../src/monitor/findings/index.ts";
-import { jsonWord } from "../../../src/monitor/findings/shell.ts";
+import { identifier, shell } from "../../../src/cluster/findings/index.ts";
+import { jsonWord } from "../../../src/cluster/findings/shell.ts";
 import { pastedWords } from "./pasted-words.ts";
 
 describe("a value in a printed command", () => {

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { type Finding, groupByCause } from "../../../src/monitor/findings/index.ts";
+import { type Finding, groupByCause } from "../../../src/cluster/findings/index.ts";
 import { at, job, evaluateJob } from "../builders.ts";
 
 const webhook = "webhook deny.example.com";

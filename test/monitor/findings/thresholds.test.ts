@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { ThresholdRules } from "../../../src/monitor/findings/index.ts";
-import { parseLabelSelector, resources } from "../../../src/runtime/kube/index.ts";
+import type { ThresholdRules } from "../../../src/cluster/findings/index.ts";
+import { parseLabelSelector, resources } from "../../../src/library/kube/index.ts";
 import { at, job, evaluateJob, meta } from "../builders.ts";
 import { TestCluster } from "../test-cluster.ts";
 

@@ -1,9 +1,9 @@
 import { assert, asyncProperty } from "fast-check";
 import { expect, test } from "vitest";
-import { countJobs } from "../../../src/monitor/findings/index.ts";
-import { CachedCounts } from "../../../src/monitor/jobs/cached-counts.ts";
-import { CheckedCaches } from "../../../src/monitor/sources/watched/checked-caches.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import { countJobs } from "../../../src/cluster/findings/index.ts";
+import { CachedCounts } from "../../../src/jobs/cached-counts.ts";
+import { CheckedCaches } from "../../../src/cluster/sources/watched/checked-caches.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { trials } from "../../trials.ts";
 import { JobLives, moves, TICK_MS } from "./job-lives.ts";

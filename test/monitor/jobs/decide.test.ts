@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { type Finding, JOB_ALERTS } from "../../../src/monitor/findings/index.ts";
-import { AlertDecider } from "../../../src/monitor/jobs/alerts/decide.ts";
-import { WorkloadRecords } from "../../../src/monitor/jobs/evaluation/workloads.ts";
+import { type Finding, JOB_ALERTS } from "../../../src/cluster/findings/index.ts";
+import { AlertDecider } from "../../../src/jobs/alerts/decide.ts";
+import { WorkloadRecords } from "../../../src/jobs/evaluation/workloads.ts";
 import { at, evaluateJob, job } from "../builders.ts";
 
 const NOW = at(3_600);

@@ -3,9 +3,9 @@ import { expect, test } from "vitest";
 import {
   hasEvaluatedFirstLists,
   isEvaluatingFirstLists,
-} from "../../../src/monitor/jobs/evaluation/namespace-evaluators.ts";
-import { lookupResources } from "../../../src/monitor/objects/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+} from "../../../src/jobs/evaluation/namespace-evaluators.ts";
+import { lookupResources } from "../../../src/cluster/objects/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { trials } from "../../trials.ts";
 import { iso } from "../cronjobs/scene.ts";

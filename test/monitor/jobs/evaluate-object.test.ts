@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { jobOrder } from "../../../src/monitor/checks/index.ts";
+import { jobOrder } from "../../../src/checks/index.ts";
 import { at, CREATED, job, evaluateJob, waitingPod } from "../builders.ts";
 
 const untouched = { status: {} };

@@ -1,5 +1,5 @@
 import { expect, it, vi } from "vitest";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { addJob, addPod, LiveEvaluation } from "./rig.ts";
 import { trials } from "../../trials.ts";

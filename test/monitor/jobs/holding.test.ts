@@ -1,7 +1,7 @@
 import { assert, asyncProperty } from "fast-check";
 import { expect, test } from "vitest";
-import { compareText } from "../../../src/runtime/base/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import { compareText } from "../../../src/library/base/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { trials } from "../../trials.ts";
 import { type Alert, LiveEvaluation } from "./rig.ts";

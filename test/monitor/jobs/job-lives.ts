@@ -1,5 +1,5 @@
 import { type Arbitrary, array, constantFrom, integer, record } from "fast-check";
-import { type Job, type Pod, resources } from "../../../src/runtime/kube/index.ts";
+import { type Job, type Pod, resources } from "../../../src/library/kube/index.ts";
 import type { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { iso } from "../cronjobs/scene.ts";
 import { addJob, addPod } from "./rig.ts";

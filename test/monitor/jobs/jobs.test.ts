@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { evaluateObject } from "../../../src/monitor/jobs/evaluation/evaluate-object.ts";
-import { jobOrder } from "../../../src/monitor/checks/index.ts";
-import { type DeepReadonly, type Job, resources } from "../../../src/runtime/kube/index.ts";
+import { evaluateObject } from "../../../src/jobs/evaluation/evaluate-object.ts";
+import { jobOrder } from "../../../src/checks/index.ts";
+import { type DeepReadonly, type Job, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs } from "../../../src/testing/index.ts";
 import { breakLabelledObjects } from "../broken-watches.ts";
 import { TestCluster } from "../test-cluster.ts";

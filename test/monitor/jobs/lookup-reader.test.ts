@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { resolveEnv } from "../../../src/runtime/base/index.ts";
-import { LookupReader } from "../../../src/monitor/jobs/evaluation/lookups.ts";
-import { type DeepReadonly, type KubeObject, type Resource, resources } from "../../../src/runtime/kube/index.ts";
+import { resolveEnv } from "../../../src/library/base/index.ts";
+import { LookupReader } from "../../../src/jobs/evaluation/lookups.ts";
+import { type DeepReadonly, type KubeObject, type Resource, resources } from "../../../src/library/kube/index.ts";
 import { VirtualClock } from "../../../src/testing/index.ts";
 
 const PAGE = 500;

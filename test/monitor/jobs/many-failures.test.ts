@@ -1,10 +1,10 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { expect, it } from "vitest";
-import { AlertDecider } from "../../../src/monitor/jobs/alerts/decide.ts";
-import { evaluatedTypes, OfflineEvaluation } from "../../../src/monitor/jobs/index.ts";
-import { ClusterSnapshot } from "../../../src/monitor/objects/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import { AlertDecider } from "../../../src/jobs/alerts/decide.ts";
+import { evaluatedTypes, OfflineEvaluation } from "../../../src/jobs/index.ts";
+import { ClusterSnapshot } from "../../../src/cluster/objects/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { at, job } from "../builders.ts";
 import { condition, time } from "../checks/scene.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { resolveEnv } from "../../../src/runtime/base/index.ts";
-import { LookupReader } from "../../../src/monitor/jobs/evaluation/lookups.ts";
+import { resolveEnv } from "../../../src/library/base/index.ts";
+import { LookupReader } from "../../../src/jobs/evaluation/lookups.ts";
 import {
   type DeepReadonly,
   intercepted,
@@ -8,7 +8,7 @@ import {
   type Resource,
   resources,
   type Scope,
-} from "../../../src/runtime/kube/index.ts";
+} from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
 import { addJob, addPod, LiveEvaluation } from "./rig.ts";
 import { jobsInCluster } from "../reports.ts";

@@ -1,12 +1,12 @@
 import { beforeEach, describe, expect, it } from "vitest";
-import { type Meter, noopMeter } from "../../../src/runtime/base/index.ts";
-import { checks } from "../../../src/monitor/checks/index.ts";
-import { type Finding, RootCauses } from "../../../src/monitor/findings/index.ts";
-import { openProblem } from "../../../src/monitor/findings/page/index.ts";
-import { AlertDecider } from "../../../src/monitor/jobs/alerts/decide.ts";
-import { pageFindings } from "../../../src/monitor/jobs/page-state.ts";
-import { Findings } from "../../../src/monitor/jobs/evaluation/open-findings.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import { type Meter, noopMeter } from "../../../src/library/base/index.ts";
+import { checks } from "../../../src/checks/index.ts";
+import { type Finding, RootCauses } from "../../../src/cluster/findings/index.ts";
+import { openProblem } from "../../../src/cluster/findings/page/index.ts";
+import { AlertDecider } from "../../../src/jobs/alerts/decide.ts";
+import { pageFindings } from "../../../src/jobs/page-state.ts";
+import { Findings } from "../../../src/jobs/evaluation/open-findings.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { at, CREATED, createdMs, job, evaluateJob, waitingPod } from "../builders.ts";
 
 function keyOf(name: string, labels: Readonly<Record<string, string>>): string {

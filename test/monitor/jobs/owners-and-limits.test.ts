@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { isBlocking, needsPerson } from "../../../src/cli/wait/problems.ts";
-import { withStuckRuns } from "../../../src/monitor/cronjobs/stuck-runs.ts";
-import { changesExitCode } from "../../../src/monitor/findings/index.ts";
+import { withStuckRuns } from "../../../src/jobs/cronjobs/stuck-runs.ts";
+import { changesExitCode } from "../../../src/cluster/findings/index.ts";
 import { stalewatch } from "../../cli/run-command.ts";
 import { at, CREATED, evaluateJob, job } from "../builders.ts";
 import { endedPod, evaluationAt, findingAt, podOf } from "../checks/scene.ts";

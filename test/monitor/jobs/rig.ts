@@ -1,15 +1,15 @@
 import { vi } from "vitest";
-import { type Log, noopLog, noopMeter, resolveEnv, type Transport } from "../../../src/runtime/base/index.ts";
-import type { Informer } from "../../../src/runtime/cache/index.ts";
-import { Controller, ControllerGroup, type ControllerGroupOptions } from "../../../src/runtime/controller/index.ts";
-import { EvaluationControllers } from "../../../src/monitor/jobs/evaluation/reconcilers.ts";
-import { FindingLog } from "../../../src/monitor/jobs/evaluation/finding-log.ts";
-import { Findings } from "../../../src/monitor/jobs/evaluation/open-findings.ts";
-import { LookupReader } from "../../../src/monitor/jobs/evaluation/lookups.ts";
-import { optionalTypes } from "../../../src/monitor/sources/index.ts";
-import { type Finding, needsAttention, OBSERVED, type ThresholdRules } from "../../../src/monitor/findings/index.ts";
-import type { OwnerRules } from "../../../src/monitor/objects/index.ts";
-import { Discovery, keyOf, KubeClient, type Resource, resources, whenServed } from "../../../src/runtime/kube/index.ts";
+import { type Log, noopLog, noopMeter, resolveEnv, type Transport } from "../../../src/library/base/index.ts";
+import type { Informer } from "../../../src/library/cache/index.ts";
+import { Controller, ControllerGroup, type ControllerGroupOptions } from "../../../src/library/controller/index.ts";
+import { EvaluationControllers } from "../../../src/jobs/evaluation/reconcilers.ts";
+import { FindingLog } from "../../../src/jobs/evaluation/finding-log.ts";
+import { Findings } from "../../../src/jobs/evaluation/open-findings.ts";
+import { LookupReader } from "../../../src/jobs/evaluation/lookups.ts";
+import { optionalTypes } from "../../../src/cluster/sources/index.ts";
+import { type Finding, needsAttention, OBSERVED, type ThresholdRules } from "../../../src/cluster/findings/index.ts";
+import type { OwnerRules } from "../../../src/cluster/objects/index.ts";
+import { Discovery, keyOf, KubeClient, type Resource, resources, whenServed } from "../../../src/library/kube/index.ts";
 import { type EmbeddedCluster, OUTCOME_ANNOTATION } from "../../../src/testing/index.ts";
 
 const template = { spec: { restartPolicy: "Never", containers: [{ name: "main", image: "registry.example/a:1" }] } };

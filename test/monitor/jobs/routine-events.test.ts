@@ -1,8 +1,8 @@
 // Which events wait. Each event that does not wait differs in one thing from one that does.
 import { describe, expect, test } from "vitest";
-import { type HoldingOptions, createHoldPolicy } from "../../../src/monitor/jobs/evaluation/holding.ts";
-import { Informer } from "../../../src/runtime/cache/index.ts";
-import { KubeClient, type Resource, resources } from "../../../src/runtime/kube/index.ts";
+import { type HoldingOptions, createHoldPolicy } from "../../../src/jobs/evaluation/holding.ts";
+import { Informer } from "../../../src/library/cache/index.ts";
+import { KubeClient, type Resource, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 
 const { cronJobs, jobs, leases, pods } = resources;

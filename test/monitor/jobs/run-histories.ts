@@ -2,8 +2,8 @@ import { type Arbitrary, array, constantFrom, oneof, record } from "fast-check";
 import { FINISH, HealthyRun, START, type Step } from "../../../bench/load/healthy-run.ts";
 import { jobTemplate, type Series, timestamp } from "../../../bench/load/run-states.ts";
 import { sharedUpdateOf } from "../../../bench/load/shared-update.ts";
-import { seededRandom } from "../../../src/runtime/base/index.ts";
-import { isNotFound, resources } from "../../../src/runtime/kube/index.ts";
+import { seededRandom } from "../../../src/library/base/index.ts";
+import { isNotFound, resources } from "../../../src/library/kube/index.ts";
 import type { EmbeddedCluster } from "../../../src/testing/index.ts";
 
 const { jobs, pods, cronJobs, leases } = resources;

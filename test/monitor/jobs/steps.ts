@@ -1,4 +1,4 @@
-import { resources } from "../../../src/runtime/kube/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import type { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { addJob, addPod } from "./rig.ts";
 

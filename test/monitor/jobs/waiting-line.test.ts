@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type Job, type Pod, resources } from "../../../src/runtime/kube/index.ts";
+import { type Job, type Pod, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { job, meta } from "../builders.ts";
 import { condition, findingAt, podOf, time } from "../checks/scene.ts";

@@ -6,7 +6,7 @@ import {
   lagBounds,
   type LagBounds,
   type ReadSource,
-} from "../../../src/monitor/lag/index.ts";
+} from "../../../src/lag/index.ts";
 
 function head(options?: ConstructorParameters<typeof HeadTable>[0]) {
   const table = new HeadTable(options);

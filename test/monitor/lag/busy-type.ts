@@ -1,7 +1,7 @@
 // Feeds a head table with 2 000 events per second for hours, and measures its memory and its bounds.
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { HeadTable, lagBounds } from "../../../src/monitor/lag/index.ts";
+import { HeadTable, lagBounds } from "../../../src/lag/index.ts";
 
 const HOUR_MS = 3_600_000;
 const INTERVAL_MS = 0.5;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { seededRandom } from "../../../src/runtime/base/index.ts";
-import { Informer } from "../../../src/runtime/cache/index.ts";
-import { KubeClient, type ListerWatcher, type Resource, resources } from "../../../src/runtime/kube/index.ts";
-import { CacheLag, HeadSet, type HeadWatch, type LagStatus, LocalCaches } from "../../../src/monitor/lag/index.ts";
+import { seededRandom } from "../../../src/library/base/index.ts";
+import { Informer } from "../../../src/library/cache/index.ts";
+import { KubeClient, type ListerWatcher, type Resource, resources } from "../../../src/library/kube/index.ts";
+import { CacheLag, HeadSet, type HeadWatch, type LagStatus, LocalCaches } from "../../../src/lag/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { type Recorded, recordingEnv } from "../../runtime/kube/recording-env.ts";
 import { delayCacheWatches } from "./delayed-watches.ts";

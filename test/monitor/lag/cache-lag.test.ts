@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { CacheLag, HeadTable, type LagStatus } from "../../../src/monitor/lag/index.ts";
+import { CacheLag, HeadTable, type LagStatus } from "../../../src/lag/index.ts";
 import { VirtualClock } from "../../../src/testing/index.ts";
 
 const ms = (seconds: number): number => seconds * 1_000;

@@ -1,14 +1,14 @@
 // Runs a random history on an embedded cluster with a real cache and head watch, and compares the lag with the cluster's log of changes.
-import { type Clock, type Env, type Random, resolveEnv, type Transport } from "../../../src/runtime/base/index.ts";
-import { Informer } from "../../../src/runtime/cache/index.ts";
+import { type Clock, type Env, type Random, resolveEnv, type Transport } from "../../../src/library/base/index.ts";
+import { Informer } from "../../../src/library/cache/index.ts";
 import {
   compareVersions,
   KubeClient,
   type ListerWatcher,
   type Resource,
   resources,
-} from "../../../src/runtime/kube/index.ts";
-import { CacheLag, HeadWatch, type LagStatus } from "../../../src/monitor/lag/index.ts";
+} from "../../../src/library/kube/index.ts";
+import { CacheLag, HeadWatch, type LagStatus } from "../../../src/lag/index.ts";
 import type { Commit, EmbeddedCluster } from "../../../src/testing/index.ts";
 import { delayCacheWatches } from "./delayed-watches.ts";
 

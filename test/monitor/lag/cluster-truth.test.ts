@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { seededRandom } from "../../../src/runtime/base/index.ts";
+import { seededRandom } from "../../../src/library/base/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
 import { trials } from "../../trials.ts";
 import { clusterTrial, type Outcome, sumOf } from "./cluster-trial.ts";

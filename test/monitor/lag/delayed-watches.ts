@@ -1,4 +1,4 @@
-import { type Clock, sleep, type Transport } from "../../../src/runtime/base/index.ts";
+import { type Clock, sleep, type Transport } from "../../../src/library/base/index.ts";
 
 /** Delays the watches of caches by `delayMs`, which is read for each chunk. Head watches are not delayed: they request only metadata. */
 export function delayCacheWatches(transport: Transport, clock: Clock, delayMs: () => number): Transport {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { HeadTable } from "../../../src/monitor/lag/index.ts";
+import { HeadTable } from "../../../src/lag/index.ts";
 import { followBusyType } from "./busy-type.ts";
 import { trials } from "../../trials.ts";
 

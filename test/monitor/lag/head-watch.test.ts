@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import type { ExchangeRequest, ExchangeResponse } from "../../../src/runtime/base/index.ts";
-import { KubeClient, type Resource, resources } from "../../../src/runtime/kube/index.ts";
-import { HeadWatch, type HeadWatchOptions, lagBounds, type LagBounds } from "../../../src/monitor/lag/index.ts";
+import type { ExchangeRequest, ExchangeResponse } from "../../../src/library/base/index.ts";
+import { KubeClient, type Resource, resources } from "../../../src/library/kube/index.ts";
+import { HeadWatch, type HeadWatchOptions, lagBounds, type LagBounds } from "../../../src/lag/index.ts";
 import { EmbeddedCluster, type VirtualClock } from "../../../src/testing/index.ts";
 import { type Recorded, recordingEnv } from "../../runtime/kube/recording-env.ts";
 

@@ -1,4 +1,4 @@
-import type { HeadView, LagStatus } from "../../../src/monitor/lag/index.ts";
+import type { HeadView, LagStatus } from "../../../src/lag/index.ts";
 import type { Commit } from "./simulated-server.ts";
 
 /** A scrape with everything that Stalewatch knew at that time, and the true lag. */

@@ -1,6 +1,6 @@
 // Simulates etcd and its API servers: when each change was committed, and when watches receive it.
-import type { Random } from "../../../src/runtime/base/index.ts";
-import { countBefore } from "../../../src/monitor/lag/index.ts";
+import type { Random } from "../../../src/library/base/index.ts";
+import { countBefore } from "../../../src/lag/index.ts";
 
 export interface Commit {
   readonly version: number;

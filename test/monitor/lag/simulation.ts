@@ -1,7 +1,7 @@
 // Simulates a random history of an API server, a head watch, a cache and its scrapes. Uses monotonic milliseconds and no promises, so that
 // thousands of histories run within seconds.
-import { type Clock, type Random, seededRandom } from "../../../src/runtime/base/index.ts";
-import { CacheLag, HeadTable, type HeadView, type ReadSource } from "../../../src/monitor/lag/index.ts";
+import { type Clock, type Random, seededRandom } from "../../../src/library/base/index.ts";
+import { CacheLag, HeadTable, type HeadView, type ReadSource } from "../../../src/lag/index.ts";
 import type { Arrival, Scrape, SimulationResult, Traits } from "./simulated-scrape.ts";
 import { SimulatedServer } from "./simulated-server.ts";
 

@@ -6,7 +6,7 @@ import {
   type HeadView,
   lagBounds,
   type LagBounds,
-} from "../../../src/monitor/lag/index.ts";
+} from "../../../src/lag/index.ts";
 import { trials } from "../../trials.ts";
 import type { Scrape, SimulationResult } from "./simulated-scrape.ts";
 import { BUDGET_MS, simulate } from "./simulation.ts";

@@ -5,7 +5,7 @@ import {
   keptErrors,
   longestRetryOf,
   nextRetryWithin,
-} from "../../../src/monitor/logs/client-errors/client-errors.ts";
+} from "../../../src/cluster/logs/client-errors/client-errors.ts";
 
 const SECOND = 1_000;
 const MINUTE = 60_000;

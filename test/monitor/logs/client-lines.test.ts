@@ -1,7 +1,7 @@
 // One line for each wording of `signatures.ts`. The rows of that table have one example each, but most match several wordings.
 import { describe, expect, it } from "vitest";
-import { type ClientError, clientErrorsIn } from "../../../src/monitor/logs/client-errors/client-errors.ts";
-import type { ClientObstacle } from "../../../src/monitor/logs/client-errors/signatures.ts";
+import { type ClientError, clientErrorsIn } from "../../../src/cluster/logs/client-errors/client-errors.ts";
+import type { ClientObstacle } from "../../../src/cluster/logs/client-errors/signatures.ts";
 
 const errorsIn = (...lines: readonly string[]) => clientErrorsIn(lines.map((text) => ({ at: 1_000, text })));
 

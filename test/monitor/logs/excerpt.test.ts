@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { ContainerLog } from "../../../src/monitor/findings/index.ts";
-import { withText } from "../../../src/monitor/logs/excerpt/tail.ts";
+import type { ContainerLog } from "../../../src/cluster/findings/index.ts";
+import { withText } from "../../../src/cluster/logs/excerpt/tail.ts";
 
 const FAILED: ContainerLog = { pod: "a", container: "main", previous: false };
 const KILLED: ContainerLog = { ...FAILED, isUnfinished: true };

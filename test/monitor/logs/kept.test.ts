@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import type { JobsReport } from "../../../src/jobs/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { memoryTerminal } from "../../cli/memory-terminal.ts";
 import { runCommand } from "../../cli/run-command.ts";

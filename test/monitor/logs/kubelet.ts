@@ -1,6 +1,6 @@
 import { Readable } from "node:stream";
-import type { LogFiles } from "../../../src/monitor/logs/index.ts";
-import type { ExchangeRequest, Transport } from "../../../src/runtime/base/index.ts";
+import type { LogFiles } from "../../../src/cluster/logs/index.ts";
+import type { ExchangeRequest, Transport } from "../../../src/library/base/index.ts";
 
 /** The text "hangs" means that no response comes. */
 export type LogReply = string | number | Iterable<Uint8Array>;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { stepsForMissingToken } from "../../../src/monitor/logs/missing-token.ts";
+import { stepsForMissingToken } from "../../../src/cluster/logs/missing-token.ts";
 
 it.each([
   ["Kubernetes cluster", 1],

@@ -1,6 +1,6 @@
 // Operators in an embedded cluster, and a kubelet that serves their logs.
-import type { Clock } from "../../../src/runtime/base/index.ts";
-import { defineResource, resources } from "../../../src/runtime/kube/index.ts";
+import type { Clock } from "../../../src/library/base/index.ts";
+import { defineResource, resources } from "../../../src/library/kube/index.ts";
 import type { EmbeddedCluster } from "../../../src/testing/index.ts";
 
 const RBAC = "rbac.authorization.k8s.io";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { ownWordsOf } from "../../../src/monitor/logs/client-errors/own-words.ts";
+import { ownWordsOf } from "../../../src/cluster/logs/client-errors/own-words.ts";
 
 const json = (fields: object): string => JSON.stringify({ level: "error", msg: "failed", ...fields });
 const zap = (fields: string): string => `2026-03-10T11:59:00Z\tERROR\twidget\tfailed\t${fields}`;

@@ -5,9 +5,9 @@ import {
   type LogFiles,
   type WantedLog,
   type ProgramLog,
-} from "../../../src/monitor/logs/index.ts";
-import { loggerTime } from "../../../src/monitor/logs/reading/line-times.ts";
-import { seededRandom, VirtualClock } from "../../../src/runtime/base/index.ts";
+} from "../../../src/cluster/logs/index.ts";
+import { loggerTime } from "../../../src/cluster/logs/reading/line-times.ts";
+import { seededRandom, VirtualClock } from "../../../src/library/base/index.ts";
 import { type LogReply, inFile, withLogs } from "./kubelet.ts";
 import { logAt, ordinaryLine, refusedLine, type Writer } from "./operators.ts";
 

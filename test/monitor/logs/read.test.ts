@@ -1,8 +1,8 @@
 import { Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
-import { type LogFiles, type LogSubject, withLogs as read } from "../../../src/monitor/logs/index.ts";
-import { Tail } from "../../../src/monitor/logs/excerpt/tail.ts";
-import { type Transport, VirtualClock } from "../../../src/runtime/base/index.ts";
+import { type LogFiles, type LogSubject, withLogs as read } from "../../../src/cluster/logs/index.ts";
+import { Tail } from "../../../src/cluster/logs/excerpt/tail.ts";
+import { type Transport, VirtualClock } from "../../../src/library/base/index.ts";
 import { type LogReply, inFile, withLogs } from "./kubelet.ts";
 
 const subjectOf = (pod: string): LogSubject => ({

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { clientErrorsIn, signatureOf } from "../../../src/monitor/logs/client-errors/client-errors.ts";
-import { FAST_FILTER, OBSTACLES, SIGNATURES } from "../../../src/monitor/logs/client-errors/signatures.ts";
+import { clientErrorsIn, signatureOf } from "../../../src/cluster/logs/client-errors/client-errors.ts";
+import { FAST_FILTER, OBSTACLES, SIGNATURES } from "../../../src/cluster/logs/client-errors/signatures.ts";
 
 /** An innocent text has so many characters in a row in common with the example. */
 const SHARED_LENGTH = 10;

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { askCluster } from "../../../src/monitor/answers/index.ts";
-import type { ControllerView } from "../../../src/monitor/controllers/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import { askCluster } from "../../../src/reports/index.ts";
+import type { ControllerView } from "../../../src/controllers/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { withLogs } from "./kubelet.ts";
 import { addOperator, registerRoles } from "./operators.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { excerptOf } from "../../../src/monitor/logs/excerpt/excerpt.ts";
+import { excerptOf } from "../../../src/cluster/logs/excerpt/excerpt.ts";
 
 const NOISE = ["ERROR cannot reach the cache: connection refused", "INFO connected", "row 1", "row 2"];
 

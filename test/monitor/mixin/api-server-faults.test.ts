@@ -1,6 +1,6 @@
 // What fires while the API server is down or stale, without any inhibition.
 import { beforeAll, describe, expect, it } from "vitest";
-import { ruleFile, type RuleSettings } from "../../../src/monitor/mixin/index.ts";
+import { ruleFile, type RuleSettings } from "../../../src/alerting/index.ts";
 import { watchCache, watchCacheLag } from "./cases/api-server.ts";
 import { stuck } from "./cases/jobs.ts";
 import { staleCache } from "./cases/own-caches.ts";

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from "vitest";
-import { alertmanagerFile, ruleFile } from "../../../src/monitor/mixin/index.ts";
+import { alertmanagerFile, ruleFile } from "../../../src/alerting/index.ts";
 import { type FiredAlert, firedAlerts, type Labels, renderedAlerts, type Series, START } from "./evaluate.ts";
 import { notifiedAlerts } from "./notifications.ts";
 import { promtoolMissing } from "./promtool.ts";

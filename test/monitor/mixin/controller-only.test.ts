@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { Controller, Manager, resources } from "../../../src/index.ts";
-import { type RuleFile, ruleFile } from "../../../src/monitor/mixin/index.ts";
-import { noopLog } from "../../../src/runtime/base/index.ts";
-import { PrometheusMeter } from "../../../src/runtime/telemetry/index.ts";
+import { type RuleFile, ruleFile } from "../../../src/alerting/index.ts";
+import { noopLog } from "../../../src/library/base/index.ts";
+import { PrometheusMeter } from "../../../src/library/telemetry/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
 import { firedAlerts, type Series } from "./evaluate.ts";
 import { parseQuery } from "./promql.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { dashboardFiles } from "../../../src/monitor/mixin/index.ts";
-import { OWN_CACHE_STATES, requeueDelaySeconds } from "../../../src/runtime/controller/metrics.ts";
+import { dashboardFiles } from "../../../src/alerting/index.ts";
+import { OWN_CACHE_STATES, requeueDelaySeconds } from "../../../src/library/controller/metrics.ts";
 import { panelsOf, tidied } from "./dashboard-panels.ts";
 import { type Labels, labelledResults, type Series } from "./evaluate.ts";
 import { filledIn } from "./promql.ts";

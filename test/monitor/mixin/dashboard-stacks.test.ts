@@ -1,6 +1,6 @@
 // The dashboards give one answer, however Prometheus scrapes the programs.
 import { describe, expect, it } from "vitest";
-import { LEADER, PROGRAM_INFO, WORKERS } from "../../../src/monitor/mixin/definitions.ts";
+import { LEADER, PROGRAM_INFO, WORKERS } from "../../../src/alerting/definitions.ts";
 import { type Labels, queryResults, type Series, valuesOf } from "./evaluate.ts";
 import { filledIn } from "./promql.ts";
 import { promtoolMissing } from "./promtool.ts";

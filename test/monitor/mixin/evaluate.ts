@@ -1,4 +1,4 @@
-import type { RuleFile } from "../../../src/monitor/mixin/index.ts";
+import type { RuleFile } from "../../../src/alerting/index.ts";
 import { promtoolOn } from "./promtool.ts";
 
 export type Labels = Readonly<Record<string, string>>;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { ruleFile, type RuleSettings } from "../../../src/monitor/mixin/rules/rule-file.ts";
+import { ruleFile, type RuleSettings } from "../../../src/alerting/rules/rule-file.ts";
 import { firedAlerts, renderedAlerts, type Series } from "./evaluate.ts";
 import { promtoolMissing } from "./promtool.ts";
 import { OPERATOR, series as seriesNamed } from "./rule-case.ts";

@@ -1,7 +1,7 @@
 // Which name and which program_id the alerts about a program get. Alertmanager groups by that id.
 import { beforeAll, describe, expect, it } from "vitest";
-import { WORKLOAD_OF_POD } from "../../../src/monitor/mixin/definitions.ts";
-import { ruleFile } from "../../../src/monitor/mixin/index.ts";
+import { WORKLOAD_OF_POD } from "../../../src/alerting/definitions.ts";
+import { ruleFile } from "../../../src/alerting/index.ts";
 import { stuck } from "./cases/jobs.ts";
 import { noAnswer } from "./cases/rivals.ts";
 import { type FiredAlert, firedAlerts, type Labels, type Series } from "./evaluate.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { dashboardFiles } from "../../../src/monitor/mixin/index.ts";
+import { dashboardFiles } from "../../../src/alerting/index.ts";
 import { type Labels, queryResults, type Series } from "./evaluate.ts";
 import { filledIn } from "./promql.ts";
 import { promtoolMissing } from "./promtool.ts";

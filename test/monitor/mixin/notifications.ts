@@ -1,6 +1,6 @@
 // A model of Alertmanager's inhibitions. test/real/inhibitions.test.ts compares it with a real Alertmanager.
-import { isInhibited } from "../../../src/monitor/doctor/monitoring/routing.ts";
-import { alertmanagerFile } from "../../../src/monitor/mixin/index.ts";
+import { isInhibited } from "../../../src/cli/doctor/monitoring/routing.ts";
+import { alertmanagerFile } from "../../../src/alerting/index.ts";
 import type { FiredAlert } from "./evaluate.ts";
 
 export interface NotifiedAlert extends FiredAlert {

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from "vitest";
-import { ruleFile, type RuleSettings } from "../../../src/monitor/mixin/index.ts";
+import { ruleFile, type RuleSettings } from "../../../src/alerting/index.ts";
 import { stuck } from "./cases/jobs.ts";
 import { withDecisions } from "./decided.ts";
 import { type FiredAlert, firedAlerts, type Series } from "./evaluate.ts";

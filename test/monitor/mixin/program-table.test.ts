@@ -1,8 +1,8 @@
 // The first table of the Controllers dashboard, with and without the shipped rules.
 import { describe, expect, it } from "vitest";
-import { ruleFile } from "../../../src/monitor/mixin/index.ts";
-import { adviceFor } from "../../../src/monitor/mixin/stale-reasons.ts";
-import { OWN_CACHE_STATES } from "../../../src/runtime/controller/metrics.ts";
+import { ruleFile } from "../../../src/alerting/index.ts";
+import { adviceFor } from "../../../src/alerting/stale-reasons.ts";
+import { OWN_CACHE_STATES } from "../../../src/library/controller/metrics.ts";
 import { labelledResults, type Labels, type Series } from "./evaluate.ts";
 import { promtoolMissing } from "./promtool.ts";
 import { cases, seriesOf } from "./scenarios.ts";

@@ -1,8 +1,8 @@
 // It has peer dependencies: @lezer/lr and @lezer/highlight.
 import { parser } from "@prometheus-io/lezer-promql";
-import type { MetricDefinition } from "../../../src/runtime/base/index.ts";
-import { PrometheusMeter } from "../../../src/runtime/telemetry/index.ts";
-import { catalog } from "../../../src/monitor/sidecar/index.ts";
+import type { MetricDefinition } from "../../../src/library/base/index.ts";
+import { PrometheusMeter } from "../../../src/library/telemetry/index.ts";
+import { catalog } from "../../../src/sidecar/index.ts";
 
 /** Labels that Prometheus adds to every target. */
 const TARGET_LABELS = ["cluster", "namespace", "job", "instance", "pod"];

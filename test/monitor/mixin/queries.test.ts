@@ -1,8 +1,8 @@
 import type { Dashboard, Panel, RowPanel } from "@grafana/grafana-foundation-sdk/dashboard";
 import { beforeAll, describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import type { MetricDefinition } from "../../../src/runtime/base/index.ts";
-import { dashboardFiles, ruleFile } from "../../../src/monitor/mixin/index.ts";
+import type { MetricDefinition } from "../../../src/library/base/index.ts";
+import { dashboardFiles, ruleFile } from "../../../src/alerting/index.ts";
 import { panelsOf } from "./dashboard-panels.ts";
 import { exportedFamilies, filledIn, foreignFamilies, parseQuery, unknownIn, variableQuery } from "./promql.ts";
 import { promtoolMissing, promtoolOn } from "./promtool.ts";

@@ -1,7 +1,7 @@
 // The counters of the controllers of Kubernetes 1.37, once a minute, during rollouts every 30 s. docs/evidence.md describes the run.
 import { describe, expect, it } from "vitest";
-import { ruleFile } from "../../../src/monitor/mixin/index.ts";
-import type { RuleSettings } from "../../../src/monitor/mixin/rules/rule-file.ts";
+import { ruleFile } from "../../../src/alerting/index.ts";
+import type { RuleSettings } from "../../../src/alerting/rules/rule-file.ts";
 import { firedAlerts, type Labels, type Series } from "./evaluate.ts";
 import { promtoolMissing } from "./promtool.ts";
 

@@ -1,6 +1,6 @@
 // A fault that has ended raises no alert, unless it keeps coming back.
 import { expect, it } from "vitest";
-import { ruleFile } from "../../../src/monitor/mixin/index.ts";
+import { ruleFile } from "../../../src/alerting/index.ts";
 import { firedAlerts, type Series } from "./evaluate.ts";
 import { promtoolMissing } from "./promtool.ts";
 import { series } from "./rule-case.ts";

@@ -1,7 +1,7 @@
 // One fault often meets the conditions of two alerts. Each pair runs the cases of both in one program, and repairs both at the same moment.
 import { beforeAll, describe, expect, it } from "vitest";
-import { isInhibited } from "../../../src/monitor/doctor/monitoring/routing.ts";
-import { alertmanagerFile, alerts, inhibitionsFile, ruleFile } from "../../../src/monitor/mixin/index.ts";
+import { isInhibited } from "../../../src/cli/doctor/monitoring/routing.ts";
+import { alertmanagerFile, alerts, inhibitionsFile, ruleFile } from "../../../src/alerting/index.ts";
 import { overload } from "./cases/controllers.ts";
 import { staleCache } from "./cases/own-caches.ts";
 import { type FiredAlert, type Labels, type Series, START } from "./evaluate.ts";

@@ -9,9 +9,9 @@ import {
   type RuleFile,
   ruleFile,
   type RuleSettings,
-} from "../../../src/monitor/mixin/index.ts";
-import { SHARED_JOBS } from "../../../src/monitor/mixin/rules/identity.ts";
-import { INSTALLED } from "../../../src/monitor/mixin/rules/jobs.ts";
+} from "../../../src/alerting/index.ts";
+import { SHARED_JOBS } from "../../../src/alerting/rules/identity.ts";
+import { INSTALLED } from "../../../src/alerting/rules/jobs.ts";
 import { datedAlerts } from "./evaluate.ts";
 import { parseQuery } from "./promql.ts";
 import { promtoolMissing } from "./promtool.ts";

@@ -1,5 +1,5 @@
 // What other rulers and unreliable scrapes do to the rules and their input.
-import type { RuleFile } from "../../../src/monitor/mixin/index.ts";
+import type { RuleFile } from "../../../src/alerting/index.ts";
 import type { Labels, Series } from "./evaluate.ts";
 
 /** Adds labels to the result of every rule, as vmalert does with -external.label. */

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from "vitest";
-import { alerts, ruleFile, type RuleSettings } from "../../../src/monitor/mixin/index.ts";
+import { alerts, ruleFile, type RuleSettings } from "../../../src/alerting/index.ts";
 import { jobCases, stuck, withMessage } from "./cases/jobs.ts";
 import { withDecisions, withoutDecisions } from "./decided.ts";
 import { datedAlerts, firedAlerts, type Labels, renderedAlerts, type Series } from "./evaluate.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { traceSearches, withTraceSearch } from "../../../scripts/generate/runbook-traces.ts";
-import { alerts } from "../../../src/monitor/mixin/index.ts";
+import { alerts } from "../../../src/alerting/index.ts";
 import { read } from "../../docs/markdown.ts";
 import { runbookOf } from "./runbooks.ts";
 

@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { alerts, ruleFile } from "../../../src/monitor/mixin/index.ts";
+import { alerts, ruleFile } from "../../../src/alerting/index.ts";
 import { codeBlocks, root, withoutBlocks } from "../../docs/markdown.ts";
 import { exportedFamilies, foreignFamilies, unknownIn } from "./promql.ts";
 import { runbookLines, runbookOf } from "./runbooks.ts";

@@ -1,4 +1,4 @@
-import { alerts } from "../../../src/monitor/mixin/index.ts";
+import { alerts } from "../../../src/alerting/index.ts";
 import { codeBlocks, read } from "../../docs/markdown.ts";
 
 export function runbookOf(alert: string): string {

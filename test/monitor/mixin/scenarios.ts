@@ -1,4 +1,4 @@
-import type { RuleFile } from "../../../src/monitor/mixin/index.ts";
+import type { RuleFile } from "../../../src/alerting/index.ts";
 import { controllerFindingCases } from "./cases/controller-findings.ts";
 import { apiServerCases } from "./cases/api-server.ts";
 import { downCase } from "./cases/availability.ts";

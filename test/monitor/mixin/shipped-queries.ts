@@ -1,5 +1,5 @@
 import type { Dashboard, Panel } from "@grafana/grafana-foundation-sdk/dashboard";
-import { dashboardFiles, ruleFile, type RuleSettings } from "../../../src/monitor/mixin/index.ts";
+import { dashboardFiles, ruleFile, type RuleSettings } from "../../../src/alerting/index.ts";
 import { panelsOf } from "./dashboard-panels.ts";
 import { filledIn, variableQuery } from "./promql.ts";
 

@@ -1,6 +1,6 @@
 // Runs the case of each alert as ordinary monitoring stacks scrape it.
 import { beforeAll, describe, expect, it } from "vitest";
-import { ruleFile } from "../../../src/monitor/mixin/index.ts";
+import { ruleFile } from "../../../src/alerting/index.ts";
 import { type FiredAlert, type Labels, renderedAlerts, type Series, START, valuesOf } from "./evaluate.ts";
 import { promtoolMissing } from "./promtool.ts";
 import { OPERATOR, type RuleCase, series } from "./rule-case.ts";

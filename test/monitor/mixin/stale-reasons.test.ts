@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from "vitest";
-import { ruleFile } from "../../../src/monitor/mixin/index.ts";
-import { adviceFor, LAGGING_REASONS, STALLED_REASONS } from "../../../src/monitor/mixin/stale-reasons.ts";
-import type { StaleReason } from "../../../src/runtime/cache/index.ts";
+import { ruleFile } from "../../../src/alerting/index.ts";
+import { adviceFor, LAGGING_REASONS, STALLED_REASONS } from "../../../src/alerting/stale-reasons.ts";
+import type { StaleReason } from "../../../src/library/cache/index.ts";
 import { staleCache } from "./cases/own-caches.ts";
 import { type Labels, renderedAlerts } from "./evaluate.ts";
 import { promtoolMissing } from "./promtool.ts";

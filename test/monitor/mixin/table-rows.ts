@@ -1,4 +1,4 @@
-import { dashboardFiles, type RuleFile } from "../../../src/monitor/mixin/index.ts";
+import { dashboardFiles, type RuleFile } from "../../../src/alerting/index.ts";
 import { panelsOf } from "./dashboard-panels.ts";
 import { labelledResults, type Series } from "./evaluate.ts";
 import { filledIn } from "./promql.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { isInhibited } from "../../../src/monitor/doctor/monitoring/routing.ts";
-import { alertmanagerFile } from "../../../src/monitor/mixin/index.ts";
+import { isInhibited } from "../../../src/cli/doctor/monitoring/routing.ts";
+import { alertmanagerFile } from "../../../src/alerting/index.ts";
 
 const LOOP = { alertname: "StalewatchWriteLoop", severity: "warning", cluster: "eu" };
 const OF_LIBRARY = { ...LOOP, namespace: "prod", program: "orders", program_id: "prod/orders", controller: "order" };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { autoscalerRefusal, stepsForCause } from "../../../src/monitor/objects/index.ts";
+import { autoscalerRefusal, stepsForCause } from "../../../src/cluster/objects/index.ts";
 import { job } from "../builders.ts";
 import { condition, eventAbout, findingAt, podEvent, podOf, time } from "../checks/scene.ts";
 

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { CronSchedule } from "../../../src/monitor/objects/index.ts";
+import { CronSchedule } from "../../../src/cluster/objects/index.ts";
 
 interface Row {
   line: string;

@@ -3,10 +3,10 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { controllersFlag } from "../../../src/cli/flags/controllers.ts";
 import { ownersFlag } from "../../../src/cli/flags/owners.ts";
-import { profiledType, profileFor } from "../../../src/monitor/profiles/index.ts";
-import { genericOwner, ownerResource, ownerText } from "../../../src/monitor/objects/index.ts";
-import { matcherOf, parseTest } from "../../../src/monitor/language/index.ts";
-import { JsonObjects } from "../../../src/runtime/kube/index.ts";
+import { profiledType, profileFor } from "../../../src/cluster/profiles/index.ts";
+import { genericOwner, ownerResource, ownerText } from "../../../src/cluster/objects/index.ts";
+import { matcherOf, parseTest } from "../../../src/cluster/expressions/index.ts";
+import { JsonObjects } from "../../../src/library/kube/index.ts";
 import { folderOf } from "../sources/files.ts";
 
 const type = { group: "example.com", version: "v1", kind: "Run", resource: "runs", namespaced: true };

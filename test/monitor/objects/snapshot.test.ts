@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { ClusterSnapshot } from "../../../src/monitor/objects/index.ts";
-import { type Job, resources } from "../../../src/runtime/kube/index.ts";
+import { ClusterSnapshot } from "../../../src/cluster/objects/index.ts";
+import { type Job, resources } from "../../../src/library/kube/index.ts";
 import { at, job, evaluateJob, meta } from "../builders.ts";
 import { TestCluster } from "../test-cluster.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { checkWorkloadAnnotation, workloadOf } from "../../../src/monitor/objects/index.ts";
-import type { Job, ObjectMeta } from "../../../src/runtime/kube/index.ts";
+import { checkWorkloadAnnotation, workloadOf } from "../../../src/cluster/objects/index.ts";
+import type { Job, ObjectMeta } from "../../../src/library/kube/index.ts";
 import { at, job, meta } from "../builders.ts";
 
 const UUID = "2cb85f3f-4a24-439a-9d99-8017f5e2fc57";

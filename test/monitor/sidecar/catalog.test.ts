@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { catalog } from "../../../src/monitor/sidecar/index.ts";
+import { catalog } from "../../../src/sidecar/index.ts";
 
 /** Names that upstream projects or the users of the library have fixed. All others start with `stalewatch_`. */
 const FIXED_PREFIX = /^(workqueue|controller_runtime|rest_client|leader_election|informer)_/;

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { CronJobsReport } from "../../../src/monitor/cronjobs/index.ts";
-import { type CronJob, resources } from "../../../src/runtime/kube/index.ts";
+import type { CronJobsReport } from "../../../src/jobs/cronjobs/index.ts";
+import { type CronJob, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { type Rig, startSidecar } from "./rig.ts";
 import { stalewatch } from "../../cli/run-command.ts";

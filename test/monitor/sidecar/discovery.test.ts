@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { ControllersReport } from "../../../src/monitor/controllers/index.ts";
-import { type DoctorResult, examine } from "../../../src/monitor/doctor/index.ts";
-import { genericOwner } from "../../../src/monitor/objects/index.ts";
-import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import type { ControllersReport } from "../../../src/controllers/index.ts";
+import { type DoctorResult, examine } from "../../../src/cli/doctor/index.ts";
+import { genericOwner } from "../../../src/cluster/objects/index.ts";
+import type { JobsReport } from "../../../src/jobs/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { DiscoveryFaults, type GroupFault } from "../../runtime/kube/discovery-faults.ts";
 import { FakeTarget } from "./fake-target.ts";

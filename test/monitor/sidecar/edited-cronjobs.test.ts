@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { fileReports } from "../../../src/monitor/answers/index.ts";
-import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
-import { KubeClient, resources } from "../../../src/runtime/kube/index.ts";
+import { fileReports } from "../../../src/reports/index.ts";
+import type { JobsReport } from "../../../src/jobs/index.ts";
+import { KubeClient, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { jobsInCluster } from "../reports.ts";
 import { iso } from "../cronjobs/scene.ts";

@@ -1,11 +1,11 @@
-import { type Clock, sleep } from "../../../src/runtime/base/index.ts";
+import { type Clock, sleep } from "../../../src/library/base/index.ts";
 import {
   ExpositionParser,
   type ScrapeSource,
   type ScrapeResult,
   type Target,
-} from "../../../src/monitor/targets/index.ts";
-import type { CacheScope } from "../../../src/monitor/lag/index.ts";
+} from "../../../src/lag/targets/index.ts";
+import type { CacheScope } from "../../../src/lag/index.ts";
 
 /** A cache in the metrics of the target. */
 export interface FakeStore {

@@ -1,8 +1,8 @@
 // The names, labels, help texts and buckets of all metrics, with placeholder values. whole-scrape.test.ts checks real values.
 import { describe, expect, it } from "vitest";
-import type { LabelValues, MetricDefinition, SpanContext } from "../../../src/runtime/base/index.ts";
-import { PrometheusMeter } from "../../../src/runtime/telemetry/index.ts";
-import { catalog } from "../../../src/monitor/sidecar/index.ts";
+import type { LabelValues, MetricDefinition, SpanContext } from "../../../src/library/base/index.ts";
+import { PrometheusMeter } from "../../../src/library/telemetry/index.ts";
+import { catalog } from "../../../src/sidecar/index.ts";
 import { promtool, promtoolMissing } from "../../monitor/mixin/promtool.ts";
 import { ManualClock } from "../../runtime/telemetry/manual-clock.ts";
 

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { Controller } from "../../../src/runtime/controller/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
-import { Manager } from "../../../src/runtime/manager/index.ts";
-import { ruleFile } from "../../../src/monitor/mixin/index.ts";
-import type { SidecarOptions } from "../../../src/monitor/sidecar/index.ts";
+import { Controller } from "../../../src/library/controller/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
+import { Manager } from "../../../src/library/manager/index.ts";
+import { ruleFile } from "../../../src/alerting/index.ts";
+import type { SidecarOptions } from "../../../src/sidecar/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { startSidecar } from "./rig.ts";
 

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { CronJobsReport } from "../../../src/monitor/cronjobs/index.ts";
-import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
-import type { ExchangeRequest } from "../../../src/runtime/base/index.ts";
-import { type Resource, resources } from "../../../src/runtime/kube/index.ts";
+import type { CronJobsReport } from "../../../src/jobs/cronjobs/index.ts";
+import type { JobsReport } from "../../../src/jobs/index.ts";
+import type { ExchangeRequest } from "../../../src/library/base/index.ts";
+import { type Resource, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { addJob, addPod } from "../jobs/rig.ts";
 import { delayCacheWatches } from "../lag/delayed-watches.ts";

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { defineResource, resources } from "../../../src/runtime/kube/index.ts";
+import { defineResource, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster, type FaultControl } from "../../../src/testing/index.ts";
 import { FakeTarget } from "./fake-target.ts";
 import { type Line, type Rig, startSidecar } from "./rig.ts";

@@ -1,11 +1,11 @@
 // Several API servers, old versions and proxies, with the default settings.
 import { Readable } from "node:stream";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { type ExchangeRequest, seededRandom, type Transport } from "../../../src/runtime/base/index.ts";
-import { type Resource, resources } from "../../../src/runtime/kube/index.ts";
-import type { CachesReport, CacheView } from "../../../src/runtime/status/index.ts";
-import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
-import type { SidecarOptions } from "../../../src/monitor/sidecar/index.ts";
+import { type ExchangeRequest, seededRandom, type Transport } from "../../../src/library/base/index.ts";
+import { type Resource, resources } from "../../../src/library/kube/index.ts";
+import type { CachesReport, CacheView } from "../../../src/library/status/index.ts";
+import type { JobsReport } from "../../../src/jobs/index.ts";
+import type { SidecarOptions } from "../../../src/sidecar/index.ts";
 import { connectionReset } from "../../../src/testing/errors.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { FakeTarget } from "./fake-target.ts";

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
-import { ruleFile } from "../../../src/monitor/mixin/index.ts";
-import { lookupResources } from "../../../src/monitor/objects/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import type { JobsReport } from "../../../src/jobs/index.ts";
+import { ruleFile } from "../../../src/alerting/index.ts";
+import { lookupResources } from "../../../src/cluster/objects/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { addJob } from "../jobs/rig.ts";
 import { firedAlerts, type Labels, type Series } from "../mixin/evaluate.ts";

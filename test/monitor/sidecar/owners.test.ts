@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { Transport } from "../../../src/runtime/base/index.ts";
-import type { CachesReport, DelayView } from "../../../src/runtime/status/index.ts";
-import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
-import { captfOwners, genericOwner } from "../../../src/monitor/objects/index.ts";
-import { apiVersionOf, defineResource, type Resource, resources } from "../../../src/runtime/kube/index.ts";
+import type { Transport } from "../../../src/library/base/index.ts";
+import type { CachesReport, DelayView } from "../../../src/library/status/index.ts";
+import type { JobsReport } from "../../../src/jobs/index.ts";
+import { captfOwners, genericOwner } from "../../../src/cluster/objects/index.ts";
+import { apiVersionOf, defineResource, type Resource, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { type Rig, startSidecar } from "./rig.ts";
 

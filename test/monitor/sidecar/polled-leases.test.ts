@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { ControllersReport } from "../../../src/monitor/controllers/index.ts";
-import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import type { ControllersReport } from "../../../src/controllers/index.ts";
+import type { JobsReport } from "../../../src/jobs/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { samplesOf } from "../../real/harness/sidecar.ts";
 import { addJob } from "../jobs/rig.ts";

@@ -1,6 +1,6 @@
-import { type Log, type LogFields, noopLog, seededRandom } from "../../../src/runtime/base/index.ts";
-import type { ListenerUrls } from "../../../src/runtime/server/index.ts";
-import { Sidecar, type SidecarOptions } from "../../../src/monitor/sidecar/index.ts";
+import { type Log, type LogFields, noopLog, seededRandom } from "../../../src/library/base/index.ts";
+import type { ListenerUrls } from "../../../src/library/server/index.ts";
+import { Sidecar, type SidecarOptions } from "../../../src/sidecar/index.ts";
 import type { EmbeddedCluster } from "../../../src/testing/index.ts";
 
 export interface Line {

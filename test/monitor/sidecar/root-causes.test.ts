@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
-import { apiVersionOf, type Resource, resources } from "../../../src/runtime/kube/index.ts";
+import type { JobsReport } from "../../../src/jobs/index.ts";
+import { apiVersionOf, type Resource, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { folderOf, jsonList } from "../sources/files.ts";
 import { addJob, addPod } from "../jobs/rig.ts";

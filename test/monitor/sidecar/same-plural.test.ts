@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
-import { genericOwner } from "../../../src/monitor/objects/index.ts";
-import { apiVersionOf, defineResource, resources } from "../../../src/runtime/kube/index.ts";
+import type { JobsReport } from "../../../src/jobs/index.ts";
+import { genericOwner } from "../../../src/cluster/objects/index.ts";
+import { apiVersionOf, defineResource, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { startSidecar } from "./rig.ts";
 

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { defineResource, type KubeObject } from "../../../src/runtime/kube/index.ts";
-import { type DoctorResult, examine } from "../../../src/monitor/doctor/index.ts";
-import { ruleFile } from "../../../src/monitor/mixin/index.ts";
+import { defineResource, type KubeObject } from "../../../src/library/kube/index.ts";
+import { type DoctorResult, examine } from "../../../src/cli/doctor/index.ts";
+import { ruleFile } from "../../../src/alerting/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
 import { startSidecar } from "./rig.ts";
 

@@ -1,10 +1,10 @@
 import { createServer } from "node:net";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { Transport } from "../../../src/runtime/base/index.ts";
-import type { CachesReport, QueuesReport, RequeuesReport } from "../../../src/runtime/status/index.ts";
-import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
-import { defineResource, resources } from "../../../src/runtime/kube/index.ts";
-import { Sidecar } from "../../../src/monitor/sidecar/index.ts";
+import type { Transport } from "../../../src/library/base/index.ts";
+import type { CachesReport, QueuesReport, RequeuesReport } from "../../../src/library/status/index.ts";
+import type { JobsReport } from "../../../src/jobs/index.ts";
+import { defineResource, resources } from "../../../src/library/kube/index.ts";
+import { Sidecar } from "../../../src/sidecar/index.ts";
 import { EmbeddedCluster, simulateJobs } from "../../../src/testing/index.ts";
 import { optionsFor, type Rig, startSidecar } from "./rig.ts";
 

@@ -1,7 +1,7 @@
 // A day on call: the series of the sidecar go through the shipped rules. The stories share a cluster, which saves time.
 import { beforeAll, describe, expect, it } from "vitest";
-import { ruleFile } from "../../../src/monitor/mixin/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import { ruleFile } from "../../../src/alerting/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster, simulateJobs } from "../../../src/testing/index.ts";
 import { firedAlerts, renderedAlerts, type Series } from "../mixin/evaluate.ts";
 import { promtoolMissing } from "../mixin/promtool.ts";

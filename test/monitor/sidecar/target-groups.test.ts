@@ -1,7 +1,7 @@
 import { Readable } from "node:stream";
 import { expect, it } from "vitest";
-import type { Transport } from "../../../src/runtime/base/index.ts";
-import { ApiServerMetrics, type ScrapeSource, type TargetGroup } from "../../../src/monitor/targets/index.ts";
+import type { Transport } from "../../../src/library/base/index.ts";
+import { ApiServerMetrics, type ScrapeSource, type TargetGroup } from "../../../src/lag/targets/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { FakeTarget } from "./fake-target.ts";
 import { startSidecar } from "./rig.ts";

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { CachesReport, CacheView } from "../../../src/runtime/status/index.ts";
-import type { TargetsReport, TargetView } from "../../../src/monitor/targets/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
-import { apiServices } from "../../../src/monitor/lag/index.ts";
+import type { CachesReport, CacheView } from "../../../src/library/status/index.ts";
+import type { TargetsReport, TargetView } from "../../../src/lag/targets/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
+import { apiServices } from "../../../src/lag/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { type FakeStore, FakeTarget } from "./fake-target.ts";
 import { type Rig, startSidecar } from "./rig.ts";

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { builtInProfiles, type Profile } from "../../../src/monitor/profiles/index.ts";
-import type { ControllersReport, ControllerView } from "../../../src/monitor/controllers/index.ts";
-import type { SidecarOptions } from "../../../src/monitor/sidecar/index.ts";
-import type { Transport } from "../../../src/runtime/base/index.ts";
-import { JOB_NAME_LABEL, KubeClient, parseLabelSelector, resources } from "../../../src/runtime/kube/index.ts";
+import { builtInProfiles, type Profile } from "../../../src/cluster/profiles/index.ts";
+import type { ControllersReport, ControllerView } from "../../../src/controllers/index.ts";
+import type { SidecarOptions } from "../../../src/sidecar/index.ts";
+import type { Transport } from "../../../src/library/base/index.ts";
+import { JOB_NAME_LABEL, KubeClient, parseLabelSelector, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { type Rig, startSidecar } from "./rig.ts";
 

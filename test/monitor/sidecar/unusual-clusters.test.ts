@@ -1,8 +1,8 @@
 import { Readable } from "node:stream";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { systemClock, type Transport } from "../../../src/runtime/base/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
-import { type DoctorResult, type DoctorOptions, examine } from "../../../src/monitor/doctor/index.ts";
+import { systemClock, type Transport } from "../../../src/library/base/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
+import { type DoctorResult, type DoctorOptions, examine } from "../../../src/cli/doctor/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { DiscoveryFaults } from "../../runtime/kube/discovery-faults.ts";
 import { startSidecar } from "./rig.ts";

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { addJob, addPod } from "../jobs/rig.ts";
 import { startSidecar } from "./rig.ts";

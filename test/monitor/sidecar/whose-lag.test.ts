@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { Transport } from "../../../src/runtime/base/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
-import type { CachesReport, CacheView } from "../../../src/runtime/status/index.ts";
+import type { Transport } from "../../../src/library/base/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
+import type { CachesReport, CacheView } from "../../../src/library/status/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { FakeTarget } from "./fake-target.ts";
 import { type Rig, startSidecar } from "./rig.ts";

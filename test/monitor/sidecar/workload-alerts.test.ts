@@ -2,11 +2,11 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { rfc3339 } from "../../../src/monitor/findings/index.ts";
-import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
-import { lookupResources } from "../../../src/monitor/objects/index.ts";
-import type { SidecarOptions } from "../../../src/monitor/sidecar/index.ts";
-import { type ObjectMeta, resources } from "../../../src/runtime/kube/index.ts";
+import { rfc3339 } from "../../../src/cluster/findings/index.ts";
+import type { JobsReport } from "../../../src/jobs/index.ts";
+import { lookupResources } from "../../../src/cluster/objects/index.ts";
+import type { SidecarOptions } from "../../../src/sidecar/index.ts";
+import { type ObjectMeta, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs } from "../../../src/testing/index.ts";
 import { type Labels, parseLabels } from "../mixin/evaluate.ts";
 import { folderOf } from "../sources/files.ts";

@@ -2,9 +2,9 @@
 // a cluster, each in its own namespace.
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { rootRoute } from "../../../src/monitor/mixin/alertmanager/routes.ts";
-import { ruleFile } from "../../../src/monitor/mixin/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import { rootRoute } from "../../../src/alerting/alertmanager/routes.ts";
+import { ruleFile } from "../../../src/alerting/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster, simulateJobs } from "../../../src/testing/index.ts";
 import { trials } from "../../trials.ts";
 import { type FiredAlert, firedAlerts, type Labels, type Series } from "../mixin/evaluate.ts";

@@ -1,10 +1,10 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { Features } from "../../../src/monitor/answers/reports.ts";
-import { JobDelays } from "../../../src/monitor/controllers/delays/job-delays.ts";
-import { evaluateDump } from "../../../src/monitor/jobs/index.ts";
-import { cacheTransformOf, DumpedDigests, DumpSource } from "../../../src/monitor/sources/index.ts";
-import { type ContainerStatus, type Job, type Pod, resources } from "../../../src/runtime/kube/index.ts";
+import { Features } from "../../../src/reports/reports.ts";
+import { JobDelays } from "../../../src/controllers/delays/job-delays.ts";
+import { evaluateDump } from "../../../src/jobs/index.ts";
+import { cacheTransformOf, DumpedDigests, DumpSource } from "../../../src/cluster/sources/index.ts";
+import { type ContainerStatus, type Job, type Pod, resources } from "../../../src/library/kube/index.ts";
 import { trials } from "../../trials.ts";
 import { job, meta } from "../builders.ts";
 import { casesEnding } from "../checks/cases-ending.ts";

@@ -1,9 +1,9 @@
 import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
-import { LogEnds } from "../../../src/monitor/sources/dump/marked-logs.ts";
-import { readLog } from "../../../src/monitor/logs/read-log.ts";
-import type { Dump } from "../../../src/monitor/sources/index.ts";
-import { systemClock } from "../../../src/runtime/base/index.ts";
+import { LogEnds } from "../../../src/cluster/sources/dump/marked-logs.ts";
+import { readLog } from "../../../src/cluster/logs/read-log.ts";
+import type { Dump } from "../../../src/cluster/sources/index.ts";
+import { systemClock } from "../../../src/library/base/index.ts";
 import { tar, zip } from "./archives.ts";
 import { dumpAt, dumpOf, fileOf, folderOf, jsonList, wireJob, wirePod } from "./files.ts";
 

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { ClusterMonitor } from "../../../src/monitor/sidecar/index.ts";
-import { resolveEnv } from "../../../src/runtime/base/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import { ClusterMonitor } from "../../../src/sidecar/index.ts";
+import { resolveEnv } from "../../../src/library/base/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { jobsInCluster } from "../reports.ts";
 import { addJob } from "../jobs/rig.ts";

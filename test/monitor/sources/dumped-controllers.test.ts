@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { folderOf, jsonList, NOW, wireJob, type WireObject } from "./files.ts";
 import { after } from "./recordings.ts";
 import { controllersInFiles } from "../reports.ts";
-import type { ControllersReport } from "../../../src/monitor/controllers/index.ts";
+import type { ControllersReport } from "../../../src/controllers/index.ts";
 
 type Options = Partial<Parameters<typeof controllersInFiles>[0]>;
 

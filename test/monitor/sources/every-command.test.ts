@@ -1,7 +1,7 @@
 import { Readable } from "node:stream";
 import { constants, gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
-import type { ReplayReport } from "../../../src/monitor/answers/index.ts";
+import type { ReplayReport } from "../../../src/reports/index.ts";
 import { memoryTerminal } from "../../cli/memory-terminal.ts";
 import { type Files, tar, zip } from "./archives.ts";
 import { doneJob, fileOf, folderOf, jsonList, wireJob, wirePod } from "./files.ts";

@@ -4,8 +4,8 @@ import { dirname, join } from "node:path";
 import { Readable } from "node:stream";
 import { onTestFinished } from "vitest";
 import { stringify } from "yaml";
-import { type Dump, readDump } from "../../../src/monitor/sources/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import { type Dump, readDump } from "../../../src/cluster/sources/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { CREATED } from "../builders.ts";
 
 /** Creates a directory with these files for the duration of the test. */

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { constants, gunzipSync } from "node:zlib";
 import { expect, it, vi } from "vitest";
-import { RecordingFile } from "../../../src/monitor/sources/recording/format.ts";
+import { RecordingFile } from "../../../src/cluster/sources/recording/format.ts";
 import { VirtualClock } from "../../../src/testing/index.ts";
 import { folderOf } from "./files.ts";
 

@@ -1,9 +1,9 @@
 import { Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import type { Dump } from "../../../src/monitor/sources/index.ts";
-import { readDumpOrRecording } from "../../../src/monitor/answers/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import type { Dump } from "../../../src/cluster/sources/index.ts";
+import { readDumpOrRecording } from "../../../src/reports/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { FILE_FORMS } from "../../file-forms.ts";
 import { doneJob, dumpOf, fileOf, jobNames, jsonList, kyamlList, wireJob, wirePod, yamlList } from "./files.ts";
 import { after, end, listed, replay, until } from "./recordings.ts";

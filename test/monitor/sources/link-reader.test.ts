@@ -1,6 +1,6 @@
 import { beforeEach, expect, it } from "vitest";
-import { LinkReader } from "../../../src/monitor/sources/links/link-reader.ts";
-import { ApiError, type KubeClient, type Resource, type ServedTypes } from "../../../src/runtime/kube/index.ts";
+import { LinkReader } from "../../../src/cluster/sources/links/link-reader.ts";
+import { ApiError, type KubeClient, type Resource, type ServedTypes } from "../../../src/library/kube/index.ts";
 import { VirtualClock } from "../../../src/testing/index.ts";
 import { grant } from "../controllers/roles.ts";
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { ListedDetails } from "../../../src/monitor/sources/details/listed-details.ts";
-import { KubeClient, resources } from "../../../src/runtime/kube/index.ts";
+import { ListedDetails } from "../../../src/cluster/sources/details/listed-details.ts";
+import { KubeClient, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 
 const MINUTE = 60_000;

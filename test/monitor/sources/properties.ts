@@ -2,12 +2,12 @@ import * as fc from "fast-check";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { type Dump, recordedTypes } from "../../../src/monitor/sources/index.ts";
-import { apiVersionOf, resources } from "../../../src/runtime/kube/index.ts";
+import { type Dump, recordedTypes } from "../../../src/cluster/sources/index.ts";
+import { apiVersionOf, resources } from "../../../src/library/kube/index.ts";
 import { arbitraryOf } from "../../runtime/kube/arbitrary-objects.ts";
 import { dumpOf, folderOf, jobNames, jsonList, NOW, wireJob, yamlList } from "./files.ts";
 import { jobsInDump } from "../reports.ts";
-import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
+import type { JobsReport } from "../../../src/jobs/index.ts";
 import { replayFile } from "./replay-file.ts";
 
 type Json = Record<string, unknown>;

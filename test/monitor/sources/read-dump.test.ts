@@ -3,8 +3,8 @@ import { Readable } from "node:stream";
 import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import { type Dump, readDump } from "../../../src/monitor/sources/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import { type Dump, readDump } from "../../../src/cluster/sources/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { CREATED } from "../builders.ts";
 import {
   dumpAt,

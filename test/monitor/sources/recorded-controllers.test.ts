@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
-import type { ControllersReport } from "../../../src/monitor/controllers/index.ts";
-import type { Profile } from "../../../src/monitor/profiles/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import type { ControllersReport } from "../../../src/controllers/index.ts";
+import type { Profile } from "../../../src/cluster/profiles/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { startSidecar } from "../sidecar/rig.ts";
 import { doneJob, fileOf } from "./files.ts";

@@ -1,4 +1,4 @@
-import type { ReplayResult, ReplayOptions } from "../../../src/monitor/answers/replay.ts";
+import type { ReplayResult, ReplayOptions } from "../../../src/reports/replay.ts";
 import { CREATED } from "../builders.ts";
 import { fileOf, jsonList, type WireObject } from "./files.ts";
 import { replayFile } from "./replay-file.ts";

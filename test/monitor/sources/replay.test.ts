@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { ReplayResult } from "../../../src/monitor/answers/replay.ts";
+import type { ReplayResult } from "../../../src/reports/replay.ts";
 import { CREATED } from "../builders.ts";
 import { doneJob, wireJob, type WireObject, wirePod } from "./files.ts";
 import { after, end, event, listed, replay, until } from "./recordings.ts";

@@ -1,7 +1,7 @@
 import { Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
-import { readDump } from "../../../src/monitor/sources/index.ts";
-import { genericOwner } from "../../../src/monitor/objects/index.ts";
+import { readDump } from "../../../src/cluster/sources/index.ts";
+import { genericOwner } from "../../../src/cluster/objects/index.ts";
 import { CREATED } from "../builders.ts";
 import { doneJob, jsonList, NOW, wireJob, type WireObject, wirePod } from "./files.ts";
 import { end, listed, replay } from "./recordings.ts";

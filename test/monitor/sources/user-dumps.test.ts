@@ -4,7 +4,7 @@ import { gzipSync } from "node:zlib";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import type { Dump } from "../../../src/monitor/sources/index.ts";
+import type { Dump } from "../../../src/cluster/sources/index.ts";
 import { trials } from "../../trials.ts";
 import { type Files, tar, zip } from "./archives.ts";
 import {

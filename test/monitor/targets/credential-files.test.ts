@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { readCredentials } from "../../../src/monitor/targets/http-client.ts";
-import { selfSignedPair } from "../../../src/runtime/server/self-signed.ts";
+import { readCredentials } from "../../../src/lag/targets/http-client.ts";
+import { selfSignedPair } from "../../../src/library/server/self-signed.ts";
 import { SAVED_FORMS } from "../../file-forms.ts";
 import { folderOf } from "../sources/files.ts";
 

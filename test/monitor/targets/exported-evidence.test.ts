@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { CacheScope } from "../../../src/monitor/lag/index.ts";
-import { prometheusTargets, type PromSeries } from "../../../src/monitor/targets/prometheus-targets.ts";
-import { longestReadWaitMs, type ReadWaits } from "../../../src/monitor/targets/read-waits.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import type { CacheScope } from "../../../src/lag/index.ts";
+import { prometheusTargets, type PromSeries } from "../../../src/lag/targets/prometheus-targets.ts";
+import { longestReadWaitMs, type ReadWaits } from "../../../src/lag/targets/read-waits.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { FakeTarget } from "../sidecar/fake-target.ts";
 import { type Scraper, startScraper } from "./scraper.ts";

@@ -5,7 +5,7 @@ import {
   ExpositionParser,
   type ScrapeResult,
   ScrapeError,
-} from "../../../src/monitor/targets/index.ts";
+} from "../../../src/lag/targets/index.ts";
 
 const all = (): boolean => true;
 

@@ -11,7 +11,7 @@ import {
   type MetricsEndpointOptions,
   type ScrapeResult,
   ScrapeError,
-} from "../../../src/monitor/targets/index.ts";
+} from "../../../src/lag/targets/index.ts";
 import { certificate } from "../../runtime/kube/loopback-server.ts";
 import { MetricsServer } from "./metrics-server.ts";
 import { fileOf, folderOf } from "../sources/files.ts";

@@ -1,7 +1,7 @@
-import { HeadSet } from "../../../src/monitor/lag/index.ts";
-import { type Target, type TargetGroup, Targets } from "../../../src/monitor/targets/index.ts";
-import { type Env, resolveEnv, seededRandom } from "../../../src/runtime/base/index.ts";
-import { Discovery, KubeClient } from "../../../src/runtime/kube/index.ts";
+import { HeadSet } from "../../../src/lag/index.ts";
+import { type Target, type TargetGroup, Targets } from "../../../src/lag/targets/index.ts";
+import { type Env, resolveEnv, seededRandom } from "../../../src/library/base/index.ts";
+import { Discovery, KubeClient } from "../../../src/library/kube/index.ts";
 import type { EmbeddedCluster } from "../../../src/testing/index.ts";
 
 export interface Scraper extends AsyncDisposable {

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { ExpositionParser, type Target } from "../../../src/monitor/targets/index.ts";
-import { noopLog, seededRandom } from "../../../src/runtime/base/index.ts";
-import { Controller } from "../../../src/runtime/controller/index.ts";
-import { resources, type Scope } from "../../../src/runtime/kube/index.ts";
-import { Manager } from "../../../src/runtime/manager/index.ts";
-import { type CachesReport, ownCacheView } from "../../../src/runtime/status/index.ts";
-import { PrometheusMeter } from "../../../src/runtime/telemetry/index.ts";
+import { ExpositionParser, type Target } from "../../../src/lag/targets/index.ts";
+import { noopLog, seededRandom } from "../../../src/library/base/index.ts";
+import { Controller } from "../../../src/library/controller/index.ts";
+import { resources, type Scope } from "../../../src/library/kube/index.ts";
+import { Manager } from "../../../src/library/manager/index.ts";
+import { type CachesReport, ownCacheView } from "../../../src/library/status/index.ts";
+import { PrometheusMeter } from "../../../src/library/telemetry/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { UnreliableTransport } from "../../runtime/cache/unreliable-transport.ts";
 import { delayCacheWatches } from "../lag/delayed-watches.ts";

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { resources } from "../../../src/runtime/kube/index.ts";
-import { PrometheusMeter } from "../../../src/runtime/telemetry/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
+import { PrometheusMeter } from "../../../src/library/telemetry/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { FakeTarget } from "../sidecar/fake-target.ts";
 import { type Scraper, startScraper } from "./scraper.ts";

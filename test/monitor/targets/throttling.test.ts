@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { causeInTarget } from "../../../src/monitor/controllers/process/target-metrics.ts";
-import { parseTargetMetrics, ThrottlingDetector } from "../../../src/monitor/targets/index.ts";
+import { causeInTarget } from "../../../src/controllers/process/target-metrics.ts";
+import { parseTargetMetrics, ThrottlingDetector } from "../../../src/lag/targets/index.ts";
 
 type Totals = readonly [work: number, waits: number];
 

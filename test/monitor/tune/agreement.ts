@@ -1,6 +1,6 @@
 import { expect } from "vitest";
 import { renderRecommendation } from "../../../src/cli/tables/tune.ts";
-import type { Recommendation } from "../../../src/runtime/tuning/index.ts";
+import type { Recommendation } from "../../../src/library/tuning/index.ts";
 
 /** Checks that the fields of a recommendation agree with each other, and with its text. */
 export function expectAgreement(advice: Recommendation): void {

@@ -1,6 +1,6 @@
 // Follows the advice of `tune` for random controllers, and measures again.
 import { expect, test } from "vitest";
-import { parseDuration, seededRandom } from "../../../src/runtime/base/index.ts";
+import { parseDuration, seededRandom } from "../../../src/library/base/index.ts";
 import { trials } from "../../trials.ts";
 import { expectAgreement } from "./agreement.ts";
 import { objectsOf, SimulatedController, withIntervals } from "./simulated-controller.ts";

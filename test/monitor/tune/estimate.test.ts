@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { renderRanking } from "../../../src/cli/tables/ranking.ts";
 import { renderDetails, renderRecommendation } from "../../../src/cli/tables/tune.ts";
-import { measureWithPrometheus, type QueryOptions, type QueueScrape } from "../../../src/monitor/tune/index.ts";
-import { type Inputs, inputsFrom, recommend, type Recommendation } from "../../../src/runtime/tuning/index.ts";
+import { measureWithPrometheus, type QueryOptions, type QueueScrape } from "../../../src/tune/index.ts";
+import { type Inputs, inputsFrom, recommend, type Recommendation } from "../../../src/library/tuning/index.ts";
 import { samplesOf } from "./fake-prometheus.ts";
 import { scrapes } from "./scrapes.ts";
 

@@ -1,5 +1,5 @@
 import type { RequestListener } from "node:http";
-import type { QueueScrape } from "../../../src/monitor/tune/index.ts";
+import type { QueueScrape } from "../../../src/tune/index.ts";
 
 /** The time of the last of 200 scrapes, in seconds. */
 export const NOW: number = 199 * 30;

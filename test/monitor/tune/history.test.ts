@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { measureHistory, type QueueScrape } from "../../../src/monitor/tune/index.ts";
-import { recommend } from "../../../src/runtime/tuning/index.ts";
+import { measureHistory, type QueueScrape } from "../../../src/tune/index.ts";
+import { recommend } from "../../../src/library/tuning/index.ts";
 import { NOTHING } from "./scrapes.ts";
 
 /** Scrapes every 30 s of a process with one worker. A resync has 3,000 keys of 50 ms, and each second has one change of 250 ms. */

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { renderRecommendation } from "../../../src/cli/tables/tune.ts";
-import { seededRandom } from "../../../src/runtime/base/index.ts";
-import { inputsFrom, recommend } from "../../../src/runtime/tuning/index.ts";
+import { seededRandom } from "../../../src/library/base/index.ts";
+import { inputsFrom, recommend } from "../../../src/library/tuning/index.ts";
 import { objectsOf, SimulatedController, withIntervals } from "./simulated-controller.ts";
 
 const POLLING = {

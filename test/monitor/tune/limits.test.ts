@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { renderRanking } from "../../../src/cli/tables/ranking.ts";
 import { renderDetails, renderRecommendation } from "../../../src/cli/tables/tune.ts";
-import { measureWithPrometheus, type PromQuery, rankControllers } from "../../../src/monitor/tune/index.ts";
-import { recommend, type Recommendation } from "../../../src/runtime/tuning/index.ts";
+import { measureWithPrometheus, type PromQuery, rankControllers } from "../../../src/tune/index.ts";
+import { recommend, type Recommendation } from "../../../src/library/tuning/index.ts";
 
 /** By metric: the increase per second of a counter, or the value of a gauge. A function gets the number of the scrape. */
 type Metrics = Readonly<Record<string, number | ((at: number) => number) | undefined>>;

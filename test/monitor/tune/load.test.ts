@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { measureHistory, type QueueScrape } from "../../../src/monitor/tune/index.ts";
-import { inputsFrom, recommend, type Recommendation, type Values } from "../../../src/runtime/tuning/index.ts";
+import { measureHistory, type QueueScrape } from "../../../src/tune/index.ts";
+import { inputsFrom, recommend, type Recommendation, type Values } from "../../../src/library/tuning/index.ts";
 import { NOTHING, scrapes } from "./scrapes.ts";
 
 const adviceFor = (history: readonly QueueScrape[], known: Partial<Values> = {}): Recommendation =>

@@ -1,7 +1,7 @@
 // The wait and the calls decide the verdict. Each case has a twin that differs in one thing.
 import { describe, expect, it } from "vitest";
-import { seededRandom } from "../../../src/runtime/base/index.ts";
-import { inputsFrom, recommend } from "../../../src/runtime/tuning/index.ts";
+import { seededRandom } from "../../../src/library/base/index.ts";
+import { inputsFrom, recommend } from "../../../src/library/tuning/index.ts";
 import { expectAgreement } from "./agreement.ts";
 import { objectsOf, SimulatedController } from "./simulated-controller.ts";
 

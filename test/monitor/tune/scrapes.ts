@@ -1,4 +1,4 @@
-import type { QueueScrape } from "../../../src/monitor/tune/index.ts";
+import type { QueueScrape } from "../../../src/tune/index.ts";
 
 /** The counters of a process that has just started. */
 export const NOTHING: QueueScrape = {

@@ -2,9 +2,9 @@
 import { describe, expect, it } from "vitest";
 import { renderRanking } from "../../../src/cli/tables/ranking.ts";
 import { renderDetails, renderRecommendation } from "../../../src/cli/tables/tune.ts";
-import { measureHistory } from "../../../src/monitor/tune/history.ts";
-import { seededRandom } from "../../../src/runtime/base/index.ts";
-import type { Recommendation } from "../../../src/runtime/tuning/index.ts";
+import { measureHistory } from "../../../src/tune/history.ts";
+import { seededRandom } from "../../../src/library/base/index.ts";
+import type { Recommendation } from "../../../src/library/tuning/index.ts";
 import { scrapes } from "./scrapes.ts";
 import { objectsOf, SimulatedController } from "./simulated-controller.ts";
 

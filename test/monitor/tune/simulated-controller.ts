@@ -1,7 +1,7 @@
 // A Go controller in virtual time, and a Prometheus that responds to the queries of `tune` about it. It shares no formula with the product.
-import { measureWithPrometheus } from "../../../src/monitor/tune/index.ts";
-import { KeyedHeap } from "../../../src/runtime/base/index.ts";
-import { inputsFrom, recommend } from "../../../src/runtime/tuning/index.ts";
+import { measureWithPrometheus } from "../../../src/tune/index.ts";
+import { KeyedHeap } from "../../../src/library/base/index.ts";
+import { inputsFrom, recommend } from "../../../src/library/tuning/index.ts";
 
 const SCRAPE_SECONDS = 30;
 const PRECEDENCE = ["change", "first_list", "requeue", "resync"];

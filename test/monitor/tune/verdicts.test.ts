@@ -2,9 +2,9 @@
 import { describe, expect, it } from "vitest";
 import { renderRanking } from "../../../src/cli/tables/ranking.ts";
 import { renderRecommendation } from "../../../src/cli/tables/tune.ts";
-import { seededRandom } from "../../../src/runtime/base/index.ts";
-import { estimateDemand } from "../../../src/runtime/tuning/demand.ts";
-import { assess, inputsFrom, recommend } from "../../../src/runtime/tuning/index.ts";
+import { seededRandom } from "../../../src/library/base/index.ts";
+import { estimateDemand } from "../../../src/library/tuning/demand.ts";
+import { assess, inputsFrom, recommend } from "../../../src/library/tuning/index.ts";
 import { objectsOf, SimulatedController } from "./simulated-controller.ts";
 
 const USUAL = {

@@ -2,7 +2,7 @@
 import { parse, parseAllDocuments } from "yaml";
 import { nameOf } from "../../../src/cli/flags/definition.ts";
 import { ruleFlags } from "../../../src/cli/flags/mixin.ts";
-import { isRecord } from "../../../src/runtime/base/index.ts";
+import { isRecord } from "../../../src/library/base/index.ts";
 import { codeBlocks, codeSpans, documents, read } from "../../docs/markdown.ts";
 import { CHART } from "./tools.ts";
 

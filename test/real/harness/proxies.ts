@@ -9,7 +9,7 @@ import {
   type ExchangeResponse,
   systemClock,
   whenAborted,
-} from "../../../src/runtime/base/index.ts";
+} from "../../../src/library/base/index.ts";
 import type { ClusterAccess } from "./cluster-access.ts";
 import { pause } from "./daemon.ts";
 

@@ -2,9 +2,9 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { changes, type NextStep } from "../../../src/monitor/findings/index.ts";
-import type { JobsReport } from "../../../src/monitor/jobs/index.ts";
-import type { KubeObject } from "../../../src/runtime/kube/index.ts";
+import { changes, type NextStep } from "../../../src/cluster/findings/index.ts";
+import type { JobsReport } from "../../../src/jobs/index.ts";
+import type { KubeObject } from "../../../src/library/kube/index.ts";
 import { eventually, type Json, stalewatch } from "../harness/index.ts";
 import { useNode } from "../harness/node/index.ts";
 import { endOf } from "../jobs.ts";

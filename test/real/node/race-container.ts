@@ -7,7 +7,7 @@ import { readInstallation } from "../../../src/race/local/index.ts";
 import { startInstalled } from "../../../src/race/local/install/start.ts";
 import { Api } from "../../../src/race/trial/index.ts";
 import { Mirror } from "../../../src/race/trial/cluster/mirror.ts";
-import { systemClock } from "../../../src/runtime/base/index.ts";
+import { systemClock } from "../../../src/library/base/index.ts";
 import { openEmbedded } from "../../../src/testing/index.ts";
 import { eventually } from "../harness/index.ts";
 import { BUSYBOX, type NodeAccess } from "../harness/node/index.ts";

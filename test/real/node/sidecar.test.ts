@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { scanRoutineEvent, statusDigest } from "../../../src/monitor/checks/index.ts";
-import { KubeClient, loadCluster, type Resource, resources, type Span } from "../../../src/runtime/kube/index.ts";
+import { scanRoutineEvent, statusDigest } from "../../../src/checks/index.ts";
+import { KubeClient, loadCluster, type Resource, resources, type Span } from "../../../src/library/kube/index.ts";
 import { type ClusterAccess, eventually, lintMetrics, sampleOf, Sidecar } from "../harness/index.ts";
 import { useNode } from "../harness/node/index.ts";
 import { endOf, forEach, jobNames } from "../jobs.ts";

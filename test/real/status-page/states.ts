@@ -1,6 +1,6 @@
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { noopLog } from "../../../src/runtime/base/index.ts";
+import { noopLog } from "../../../src/library/base/index.ts";
 import { startExternalController } from "../../../src/demo/external-controller.ts";
 import { targetOf } from "../../../src/demo/stage.ts";
 import { loadCluster } from "../../../src/index.ts";

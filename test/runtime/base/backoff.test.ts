@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { Backoff, type BackoffOptions, seededRandom, VirtualClock } from "../../../src/runtime/base/index.ts";
+import { Backoff, type BackoffOptions, seededRandom, VirtualClock } from "../../../src/library/base/index.ts";
 
 function setUp(options: Partial<BackoffOptions> = {}, random = () => 0) {
   const clock = new VirtualClock();

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { pauseUntilTick, sleep, systemClock, VirtualClock } from "../../../src/runtime/base/index.ts";
+import { pauseUntilTick, sleep, systemClock, VirtualClock } from "../../../src/library/base/index.ts";
 
 describe("sleep", () => {
   test("resolves after the delay", async () => {

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { formatDuration, parseDuration, parseGoDuration, spacedDuration } from "../../../src/runtime/base/index.ts";
+import { formatDuration, parseDuration, parseGoDuration, spacedDuration } from "../../../src/library/base/index.ts";
 
 describe("parseDuration", () => {
   test.each([

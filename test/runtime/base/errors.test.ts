@@ -7,7 +7,7 @@ import {
   messageOf,
   oneLine,
   StalewatchError,
-} from "../../../src/runtime/base/index.ts";
+} from "../../../src/library/base/index.ts";
 
 describe("oneLine", () => {
   test.each([

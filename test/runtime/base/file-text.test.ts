@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { decodeText, FileDecoder, readText, readTextSync, withoutPaste } from "../../../src/runtime/base/index.ts";
+import { decodeText, FileDecoder, readText, readTextSync, withoutPaste } from "../../../src/library/base/index.ts";
 import { FILE_FORMS, SAVED_FORMS } from "../../file-forms.ts";
 
 const TEXT = "name: Zoë 🚀\nlist:\n- a: 1\n  b: 2\nmap:\n  text: long enough to be more than the start of the file\n";

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { KeyedHeap } from "../../../src/runtime/base/index.ts";
+import { KeyedHeap } from "../../../src/library/base/index.ts";
 import { trials } from "../../trials.ts";
 
 const key = fc.constantFrom("a", "b", "c", "d", "e", "f", "g", "h");

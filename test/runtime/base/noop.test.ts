@@ -7,7 +7,7 @@ import {
   seededRandom,
   systemClock,
   systemRandom,
-} from "../../../src/runtime/base/index.ts";
+} from "../../../src/library/base/index.ts";
 
 describe("resolveEnv", () => {
   test("defaults to the system without telemetry", () => {

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { seededRandom } from "../../../src/runtime/base/index.ts";
+import { seededRandom } from "../../../src/library/base/index.ts";
 
 function draw(seed: number): number[] {
   return Array.from({ length: 20 }, seededRandom(seed));

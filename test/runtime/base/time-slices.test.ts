@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { systemClock, TimeSlices } from "../../../src/runtime/base/index.ts";
+import { systemClock, TimeSlices } from "../../../src/library/base/index.ts";
 
 test.each([
   [0, 0],

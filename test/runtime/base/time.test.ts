@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { parseTime } from "../../../src/runtime/base/index.ts";
+import { parseTime } from "../../../src/library/base/index.ts";
 
 const ms = Date.UTC(2026, 5, 1, 11);
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { TokenBucket } from "../../../src/runtime/base/index.ts";
+import { TokenBucket } from "../../../src/library/base/index.ts";
 
 test("reserves tokens in order after the burst, and saves no more than the burst", () => {
   const bucket = new TokenBucket(100, 2);

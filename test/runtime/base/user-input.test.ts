@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { callHandler, requireKnownOptions } from "../../../src/runtime/base/index.ts";
+import { callHandler, requireKnownOptions } from "../../../src/library/base/index.ts";
 
 test.each([
   [

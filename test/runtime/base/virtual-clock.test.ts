@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { sleep, VirtualClock } from "../../../src/runtime/base/index.ts";
+import { sleep, VirtualClock } from "../../../src/library/base/index.ts";
 
 describe("time", () => {
   test("advances only on request, and by the requested amount", async () => {

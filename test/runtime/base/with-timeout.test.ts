@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { sleep, VirtualClock, withTimeout } from "../../../src/runtime/base/index.ts";
+import { sleep, VirtualClock, withTimeout } from "../../../src/library/base/index.ts";
 
 const timeoutError = (): Error => new Error("timed out");
 

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { advanceAudit, type AuditEvent, type AuditState } from "../../../src/runtime/cache/audit-states.ts";
+import { advanceAudit, type AuditEvent, type AuditState } from "../../../src/library/cache/audit-states.ts";
 
 const table = new URL("../../../go/stalewatch/testdata/audit-states.json", import.meta.url);
 const rows: { name: string; from: AuditState; on: AuditEvent; to: string; wait: string }[] = JSON.parse(

@@ -1,5 +1,5 @@
 import { beforeEach, expect, test } from "vitest";
-import { isUndecodable, type KubeObject, type WatchEvent } from "../../../src/runtime/kube/index.ts";
+import { isUndecodable, type KubeObject, type WatchEvent } from "../../../src/library/kube/index.ts";
 import { Rig } from "./rig.ts";
 import { added, apiError, bookmark, deleted, expired, modified, object } from "./scripted-server.ts";
 

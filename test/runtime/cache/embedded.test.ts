@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
-import type { Log, Transport } from "../../../src/runtime/base/index.ts";
-import { Informer } from "../../../src/runtime/cache/index.ts";
+import type { Log, Transport } from "../../../src/library/base/index.ts";
+import { Informer } from "../../../src/library/cache/index.ts";
 import {
   type DeepReadonly,
   defineResource,
@@ -8,7 +8,7 @@ import {
   type KubeObject,
   type Resource,
   resources,
-} from "../../../src/runtime/kube/index.ts";
+} from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
 import { RecordingMeter } from "../controller/recording.ts";
 import { UnreliableTransport } from "./unreliable-transport.ts";

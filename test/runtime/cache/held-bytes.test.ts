@@ -1,9 +1,9 @@
 // Held events without a watch, for what an API server rarely sends.
 import { expect, test } from "vitest";
-import { VirtualClock } from "../../../src/runtime/base/index.ts";
-import { HeldEvents } from "../../../src/runtime/cache/held-events.ts";
-import { Store } from "../../../src/runtime/cache/store.ts";
-import type { KubeObject, Span, WatchEvent } from "../../../src/runtime/kube/index.ts";
+import { VirtualClock } from "../../../src/library/base/index.ts";
+import { HeldEvents } from "../../../src/library/cache/held-events.ts";
+import { Store } from "../../../src/library/cache/store.ts";
+import type { KubeObject, Span, WatchEvent } from "../../../src/library/kube/index.ts";
 
 const PAGE_BYTES = 32 * 1024;
 

@@ -1,8 +1,8 @@
 import { expect, test, vi } from "vitest";
-import { scanRoutineEvent } from "../../../src/monitor/checks/index.ts";
-import { BytePages } from "../../../src/runtime/cache/byte-pages.ts";
-import { type HoldPolicy, Informer } from "../../../src/runtime/cache/index.ts";
-import { type Job, KubeClient, resources } from "../../../src/runtime/kube/index.ts";
+import { scanRoutineEvent } from "../../../src/checks/index.ts";
+import { BytePages } from "../../../src/library/cache/byte-pages.ts";
+import { type HoldPolicy, Informer } from "../../../src/library/cache/index.ts";
+import { type Job, KubeClient, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 
 const { jobs } = resources;

@@ -1,5 +1,5 @@
 import * as fc from "fast-check";
-import { type DeepReadonly, keyOf, type KubeObject, type Resource } from "../../../src/runtime/kube/index.ts";
+import { type DeepReadonly, keyOf, type KubeObject, type Resource } from "../../../src/library/kube/index.ts";
 import type { EmbeddedCluster, RequestFault, VirtualClock } from "../../../src/testing/index.ts";
 import type { UnreliableTransport } from "./unreliable-transport.ts";
 

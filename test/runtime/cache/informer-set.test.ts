@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { type LogFields, noopLog } from "../../../src/runtime/base/index.ts";
-import { Informer, InformerSet } from "../../../src/runtime/cache/index.ts";
-import { defineResource, type Resource, resources } from "../../../src/runtime/kube/index.ts";
+import { type LogFields, noopLog } from "../../../src/library/base/index.ts";
+import { Informer, InformerSet } from "../../../src/library/cache/index.ts";
+import { defineResource, type Resource, resources } from "../../../src/library/kube/index.ts";
 import { VirtualClock } from "../../../src/testing/index.ts";
 import { things } from "./rig.ts";
 import { added, bookmark, ScriptedServer } from "./scripted-server.ts";

@@ -1,6 +1,6 @@
 import { beforeEach, expect, test } from "vitest";
-import { Informer, type InformerEvent } from "../../../src/runtime/cache/index.ts";
-import type { KubeObject } from "../../../src/runtime/kube/index.ts";
+import { Informer, type InformerEvent } from "../../../src/library/cache/index.ts";
+import type { KubeObject } from "../../../src/library/kube/index.ts";
 import { Rig, describe as text, things } from "./rig.ts";
 import { added, bookmark, deleted, expired, modified, object, ScriptedServer } from "./scripted-server.ts";
 

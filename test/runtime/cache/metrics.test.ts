@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { cacheMetrics, headCounters, Informer } from "../../../src/runtime/cache/index.ts";
-import { PrometheusMeter } from "../../../src/runtime/telemetry/index.ts";
+import { cacheMetrics, headCounters, Informer } from "../../../src/library/cache/index.ts";
+import { PrometheusMeter } from "../../../src/library/telemetry/index.ts";
 import { VirtualClock } from "../../../src/testing/index.ts";
 import { things } from "./rig.ts";
 import { added, bookmark, ScriptedServer } from "./scripted-server.ts";

@@ -1,5 +1,5 @@
-import type { Informer, InformerEvent } from "../../../src/runtime/cache/index.ts";
-import { compareVersions, keyOf, type KubeObject } from "../../../src/runtime/kube/index.ts";
+import type { Informer, InformerEvent } from "../../../src/library/cache/index.ts";
+import { compareVersions, keyOf, type KubeObject } from "../../../src/library/kube/index.ts";
 import { type HistoryPlayer, type Snapshot, snapshot } from "./histories.ts";
 
 /** Keeps a copy of the cache from events alone, and records events that contradict earlier ones. */

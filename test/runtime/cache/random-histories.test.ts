@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { seededRandom } from "../../../src/runtime/base/index.ts";
-import { Informer } from "../../../src/runtime/cache/index.ts";
-import { KubeClient, type Resource, resources } from "../../../src/runtime/kube/index.ts";
+import { seededRandom } from "../../../src/library/base/index.ts";
+import { Informer } from "../../../src/library/cache/index.ts";
+import { KubeClient, type Resource, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
 import { trials } from "../../trials.ts";
 import { HistoryPlayer, histories, type History, REPLICAS, snapshot } from "./histories.ts";

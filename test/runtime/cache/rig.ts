@@ -1,6 +1,6 @@
-import { seededRandom } from "../../../src/runtime/base/index.ts";
-import { Informer, type InformerEvent, type InformerOptions } from "../../../src/runtime/cache/index.ts";
-import { defineResource, type KubeObject, type Resource, type WatchEvent } from "../../../src/runtime/kube/index.ts";
+import { seededRandom } from "../../../src/library/base/index.ts";
+import { Informer, type InformerEvent, type InformerOptions } from "../../../src/library/cache/index.ts";
+import { defineResource, type KubeObject, type Resource, type WatchEvent } from "../../../src/library/kube/index.ts";
 import { VirtualClock } from "../../../src/testing/index.ts";
 import { type LogLine, recordingLog, RecordingMeter } from "../controller/recording.ts";
 import { rejected, ScriptedServer } from "./scripted-server.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { isSameData } from "../../../src/runtime/cache/same-data.ts";
+import { isSameData } from "../../../src/library/cache/same-data.ts";
 
 test("ignores the order of keys", () => {
   expect(isSameData({ a: [1, { b: null }], c: "d" }, { c: "d", a: [1, { b: null }] })).toBe(true);

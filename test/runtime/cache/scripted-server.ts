@@ -8,7 +8,7 @@ import {
   type UndecodableObject,
   type WatchEvent,
   type WatchOptions,
-} from "../../../src/runtime/kube/index.ts";
+} from "../../../src/library/kube/index.ts";
 
 type Chunk = readonly WatchEvent<KubeObject>[];
 

@@ -1,4 +1,4 @@
-import type { ExchangeRequest, ExchangeResponse, Transport } from "../../../src/runtime/base/index.ts";
+import type { ExchangeRequest, ExchangeResponse, Transport } from "../../../src/library/base/index.ts";
 import { responseWith } from "../kube/scripted-transport.ts";
 
 /** Counts requests, and can reject WatchList and damage frames. */

@@ -13,7 +13,7 @@ import {
   wrapHttpLibrary,
 } from "@kubernetes/client-node";
 import { recordWrites } from "../../../src/client-node.ts";
-import { sleep } from "../../../src/runtime/base/index.ts";
+import { sleep } from "../../../src/library/base/index.ts";
 import type { EmbeddedCluster } from "../../../src/testing/index.ts";
 
 const HEADERS = { accept: "application/json" };

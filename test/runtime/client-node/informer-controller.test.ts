@@ -3,7 +3,7 @@ import { Counter, Registry } from "prom-client";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { InformerController, type InformerControllerOptions } from "../../../src/client-node.ts";
 import { defineInterval, resources } from "../../../src/index.ts";
-import { type LogFields, noopLog, sleep } from "../../../src/runtime/base/index.ts";
+import { type LogFields, noopLog, sleep } from "../../../src/library/base/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { batchOf, informerOf } from "./application.ts";
 

@@ -9,9 +9,9 @@ import {
   recordWrites,
 } from "../../../src/client-node.ts";
 import { type KubeObject, resources } from "../../../src/index.ts";
-import { type LogFields, noopLog } from "../../../src/runtime/base/index.ts";
-import { BuiltInformer } from "../../../src/runtime/client-node/built-informer.ts";
-import { defineResource, KubeClient, type Resource, type Scope } from "../../../src/runtime/kube/index.ts";
+import { type LogFields, noopLog } from "../../../src/library/base/index.ts";
+import { BuiltInformer } from "../../../src/library/client-node/built-informer.ts";
+import { defineResource, KubeClient, type Resource, type Scope } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 
 const namespace = "shop";

@@ -1,7 +1,7 @@
 // What a process has recorded is a state of its modules, so vitest.config.ts gives this file its own.
 import { BatchV1Api, KubeConfig } from "@kubernetes/client-node";
 import { expect, it } from "vitest";
-import { hasRecordingClients, recordWrites } from "../../../src/runtime/client-node/recorded-writes.ts";
+import { hasRecordingClients, recordWrites } from "../../../src/library/client-node/recorded-writes.ts";
 
 const cluster = { name: "a", server: "https://cluster.test", skipTLSVerify: false };
 

@@ -7,9 +7,9 @@ import { Gauge, Registry } from "prom-client";
 import { afterEach, expect, it, onTestFinished, vi } from "vitest";
 import { InformerController } from "../../../src/client-node.ts";
 import { resources } from "../../../src/index.ts";
-import { noopLog, systemClock } from "../../../src/runtime/base/index.ts";
-import { shareTelemetry } from "../../../src/runtime/client-node/shared-telemetry.ts";
-import { ApplicationMeter } from "../../../src/runtime/telemetry/index.ts";
+import { noopLog, systemClock } from "../../../src/library/base/index.ts";
+import { shareTelemetry } from "../../../src/library/client-node/shared-telemetry.ts";
+import { ApplicationMeter } from "../../../src/library/telemetry/index.ts";
 
 const isTracing = (): boolean => trace.getTracer("test").startSpan("probe").isRecording();
 const informer = {

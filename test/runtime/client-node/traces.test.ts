@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { InformerController } from "../../../src/client-node.ts";
 import { resources } from "../../../src/index.ts";
-import { noopLog } from "../../../src/runtime/base/index.ts";
+import { noopLog } from "../../../src/library/base/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { RecordingTracer } from "../controller/recording.ts";
 import { batchOf } from "./application.ts";

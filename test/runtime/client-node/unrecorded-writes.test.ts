@@ -2,8 +2,8 @@
 import { Registry } from "prom-client";
 import { expect, it } from "vitest";
 import { InformerController } from "../../../src/client-node.ts";
-import { noopLog } from "../../../src/runtime/base/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import { noopLog } from "../../../src/library/base/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { batchOf, informerOf } from "./application.ts";
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { writeOf } from "../../../src/runtime/client-node/write-request.ts";
+import { writeOf } from "../../../src/library/client-node/write-request.ts";
 
 it.each([
   ["POST", "/apis/batch/v1/namespaces/a/jobs", "create batch/jobs a/"],

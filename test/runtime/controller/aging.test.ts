@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { LOW_PRIORITY, PriorityQueue } from "../../../src/runtime/controller/index.ts";
+import { LOW_PRIORITY, PriorityQueue } from "../../../src/library/controller/index.ts";
 import { ManualClock } from "../telemetry/manual-clock.ts";
 
 const AGING_MS = 10_000;

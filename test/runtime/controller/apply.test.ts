@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { Controller, type ReconcileContext } from "../../../src/runtime/controller/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import { Controller, type ReconcileContext } from "../../../src/library/controller/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { jobFor, type Run, runNamed, runs } from "./objects.ts";
 import { Rig } from "./rig.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { seededRandom } from "../../../src/runtime/base/index.ts";
-import { ControllerGroup } from "../../../src/runtime/controller/index.ts";
-import { ApiError, resources } from "../../../src/runtime/kube/index.ts";
+import { seededRandom } from "../../../src/library/base/index.ts";
+import { ControllerGroup } from "../../../src/library/controller/index.ts";
+import { ApiError, resources } from "../../../src/library/kube/index.ts";
 import { start } from "./watch-scene.ts";
 
 const { jobs } = resources;

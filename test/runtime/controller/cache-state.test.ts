@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { stalenessOf } from "../../../src/runtime/controller/consistency/cache-state.ts";
+import { stalenessOf } from "../../../src/library/controller/consistency/cache-state.ts";
 
 const table = new URL("../../../go/stalewatch/testdata/cache-states.json", import.meta.url);
 const rows: { name: string; evidence: object; state: string; reason: string }[] = JSON.parse(

@@ -1,6 +1,6 @@
-import { type Env, type LogFields, seededRandom, sleep } from "../../../src/runtime/base/index.ts";
-import { LeaderElector, type LeaderElectorOptions } from "../../../src/runtime/controller/index.ts";
-import { type DeepReadonly, KubeClient, type Lease, resources } from "../../../src/runtime/kube/index.ts";
+import { type Env, type LogFields, seededRandom, sleep } from "../../../src/library/base/index.ts";
+import { LeaderElector, type LeaderElectorOptions } from "../../../src/library/controller/index.ts";
+import { type DeepReadonly, KubeClient, type Lease, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
 import { SimulatedProcess } from "./simulated-process.ts";
 

@@ -8,8 +8,8 @@ import {
   resources,
   setConditions,
 } from "stalewatch";
-import type { RecordingWriter } from "../../../src/runtime/controller/reconcile/writer.ts";
-import { rejectionOf } from "../../../src/runtime/client-node/rejection.ts";
+import type { RecordingWriter } from "../../../src/library/controller/reconcile/writer.ts";
+import { rejectionOf } from "../../../src/library/client-node/rejection.ts";
 import { Rig } from "./rig.ts";
 
 const runs = defineResource<ObjectWithConditions>({

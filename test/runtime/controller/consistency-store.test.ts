@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { ConsistencyError, ConsistencyStore } from "../../../src/runtime/controller/index.ts";
+import { ConsistencyError, ConsistencyStore } from "../../../src/library/controller/index.ts";
 import { trials } from "../../trials.ts";
 
 const OWNER = "shop/run-1";

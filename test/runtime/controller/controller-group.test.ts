@@ -6,8 +6,8 @@ import {
   ControllerGroup,
   type ControllerGroupOptions,
   TerminalError,
-} from "../../../src/runtime/controller/index.ts";
-import { defineResource, type ObjectMeta, type Resource, resources } from "../../../src/runtime/kube/index.ts";
+} from "../../../src/library/controller/index.ts";
+import { defineResource, type ObjectMeta, type Resource, resources } from "../../../src/library/kube/index.ts";
 import { jobFor, type Run, runs } from "./objects.ts";
 import { Rig } from "./rig.ts";
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { type Clock, systemClock } from "../../../src/runtime/base/index.ts";
-import { Controller, ControllerGroup } from "../../../src/runtime/controller/index.ts";
-import { KubeClient } from "../../../src/runtime/kube/index.ts";
+import { type Clock, systemClock } from "../../../src/library/base/index.ts";
+import { Controller, ControllerGroup } from "../../../src/library/controller/index.ts";
+import { KubeClient } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { runs } from "./objects.ts";
 

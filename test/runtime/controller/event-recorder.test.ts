@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { type Log, seededRandom } from "../../../src/runtime/base/index.ts";
-import { EventRecorder } from "../../../src/runtime/controller/index.ts";
-import { KubeClient, resources } from "../../../src/runtime/kube/index.ts";
+import { type Log, seededRandom } from "../../../src/library/base/index.ts";
+import { EventRecorder } from "../../../src/library/controller/index.ts";
+import { KubeClient, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
 import { MemoryWriter } from "./memory-writer.ts";
 import { runNamed, runs } from "./objects.ts";

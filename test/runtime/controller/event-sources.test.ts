@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { Controller, type ControllerOptions, defineWatch } from "../../../src/runtime/controller/index.ts";
-import { apiVersionOf, type Job, type OwnerReference, resources } from "../../../src/runtime/kube/index.ts";
+import { Controller, type ControllerOptions, defineWatch } from "../../../src/library/controller/index.ts";
+import { apiVersionOf, type Job, type OwnerReference, resources } from "../../../src/library/kube/index.ts";
 import { jobFor, type Run, runs } from "./objects.ts";
 import { Rig } from "./rig.ts";
 

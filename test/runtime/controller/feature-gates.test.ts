@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { consistencyGate, parseFeatureGates } from "../../../src/runtime/controller/feature-gates.ts";
+import { consistencyGate, parseFeatureGates } from "../../../src/library/controller/feature-gates.ts";
 
 const known = [consistencyGate("Job"), consistencyGate("Pod")];
 

@@ -5,7 +5,7 @@ import {
   defineInterval,
   type Interval,
   Requeue,
-} from "../../../src/runtime/controller/index.ts";
+} from "../../../src/library/controller/index.ts";
 import { type Run, runs } from "./objects.ts";
 
 const Approval = defineInterval({ name: "Approval", type: "wait", duration: "10m" });

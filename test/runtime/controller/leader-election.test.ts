@@ -1,13 +1,13 @@
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { ExchangeRequest } from "../../../src/runtime/base/index.ts";
+import type { ExchangeRequest } from "../../../src/library/base/index.ts";
 import {
   Controller,
   LeadershipLostError,
   ControllerGroup,
   type ControllerGroupOptions,
   type ReconcileContext,
-} from "../../../src/runtime/controller/index.ts";
-import { KubeClient, resources } from "../../../src/runtime/kube/index.ts";
+} from "../../../src/library/controller/index.ts";
+import { KubeClient, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
 import { type Run, runs } from "./objects.ts";
 import { RecordingMeter } from "./recording.ts";

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { LeaderElector, LeadershipLostError } from "../../../src/runtime/controller/index.ts";
-import { KubeClient, resources } from "../../../src/runtime/kube/index.ts";
+import { LeaderElector, LeadershipLostError } from "../../../src/library/controller/index.ts";
+import { KubeClient, resources } from "../../../src/library/kube/index.ts";
 import { Election, LEASE } from "./candidates.ts";
 import { RecordingMeter } from "./recording.ts";
 

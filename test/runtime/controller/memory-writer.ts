@@ -8,7 +8,7 @@ import {
   type PatchOptions,
   type Resource,
   type WriteOptions,
-} from "../../../src/runtime/kube/index.ts";
+} from "../../../src/library/kube/index.ts";
 
 export interface WriteCall {
   readonly verb: "create" | "patch";

@@ -6,8 +6,8 @@ import {
   removeFinalizer,
   resolveController,
   setOwner,
-} from "../../../src/runtime/controller/index.ts";
-import type { KubeObject, OwnerReference } from "../../../src/runtime/kube/index.ts";
+} from "../../../src/library/controller/index.ts";
+import type { KubeObject, OwnerReference } from "../../../src/library/kube/index.ts";
 import { MemoryWriter } from "./memory-writer.ts";
 import { runNamed, runs } from "./objects.ts";
 

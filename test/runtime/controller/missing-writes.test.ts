@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { Controller, type ReconcileWriter, writeEvidenceOf } from "../../../src/runtime/controller/index.ts";
-import { resources, type Scope } from "../../../src/runtime/kube/index.ts";
-import { Manager } from "../../../src/runtime/manager/index.ts";
+import { Controller, type ReconcileWriter, writeEvidenceOf } from "../../../src/library/controller/index.ts";
+import { resources, type Scope } from "../../../src/library/kube/index.ts";
+import { Manager } from "../../../src/library/manager/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { delayCacheWatches } from "../../monitor/lag/delayed-watches.ts";
 

@@ -1,7 +1,7 @@
 import { V1Job, type V1CustomResourceDefinition, type V1NetworkPolicy } from "@kubernetes/client-node";
 import { expect, test, vi } from "vitest";
 import { Controller, defineResource, resources } from "stalewatch";
-import { toDraft } from "../../../src/runtime/kube/index.ts";
+import { toDraft } from "../../../src/library/kube/index.ts";
 import { runs } from "./objects.ts";
 import { Rig } from "./rig.ts";
 

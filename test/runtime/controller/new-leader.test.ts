@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { Controller, ControllerGroup, type ControllerGroupOptions } from "../../../src/runtime/controller/index.ts";
-import { KubeClient, resources } from "../../../src/runtime/kube/index.ts";
+import { Controller, ControllerGroup, type ControllerGroupOptions } from "../../../src/library/controller/index.ts";
+import { KubeClient, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
 import { jobFor, type Run, runs } from "./objects.ts";
 import { RecordingMeter } from "./recording.ts";

@@ -4,7 +4,7 @@ import {
   type Draft,
   type ObjectMeta,
   type Resource,
-} from "../../../src/runtime/kube/index.ts";
+} from "../../../src/library/kube/index.ts";
 
 /** A custom resource that gets one Job once it is approved. */
 export interface Run {

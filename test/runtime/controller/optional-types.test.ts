@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { Controller, defineResource, type Resource, resources } from "stalewatch";
-import { ignoreNotFound } from "../../../src/runtime/kube/index.ts";
+import { ignoreNotFound } from "../../../src/library/kube/index.ts";
 import { type Run, runs } from "./objects.ts";
 import { Rig } from "./rig.ts";
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { noopLog, seededRandom } from "../../../src/runtime/base/index.ts";
-import { Controller } from "../../../src/runtime/controller/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
-import { Manager } from "../../../src/runtime/manager/index.ts";
-import { ownCacheView } from "../../../src/runtime/status/index.ts";
-import { PrometheusMeter } from "../../../src/runtime/telemetry/index.ts";
+import { noopLog, seededRandom } from "../../../src/library/base/index.ts";
+import { Controller } from "../../../src/library/controller/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
+import { Manager } from "../../../src/library/manager/index.ts";
+import { ownCacheView } from "../../../src/library/status/index.ts";
+import { PrometheusMeter } from "../../../src/library/telemetry/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { delayCacheWatches } from "../../monitor/lag/delayed-watches.ts";
 

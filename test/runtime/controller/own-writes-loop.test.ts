@@ -5,8 +5,8 @@ import {
   type ReconcileContext,
   removeFinalizer,
   TerminalError,
-} from "../../../src/runtime/controller/index.ts";
-import { defineResource, type KubeObject } from "../../../src/runtime/kube/index.ts";
+} from "../../../src/library/controller/index.ts";
+import { defineResource, type KubeObject } from "../../../src/library/kube/index.ts";
 import { Rig } from "./rig.ts";
 
 interface Thing extends KubeObject {

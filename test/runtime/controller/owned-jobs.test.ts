@@ -10,9 +10,9 @@ import {
   type ReconcileContext,
   removeFinalizer,
   resolveController,
-} from "../../../src/runtime/controller/index.ts";
-import { defineResource, type Job, type ObjectMeta, resources } from "../../../src/runtime/kube/index.ts";
-import { Expectations } from "../../../src/runtime/patterns/index.ts";
+} from "../../../src/library/controller/index.ts";
+import { defineResource, type Job, type ObjectMeta, resources } from "../../../src/library/kube/index.ts";
+import { Expectations } from "../../../src/library/patterns/index.ts";
 import { jobFor, type Run, runs } from "./objects.ts";
 import { Rig } from "./rig.ts";
 

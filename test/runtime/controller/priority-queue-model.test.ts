@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { PriorityQueue, type TriggerType } from "../../../src/runtime/controller/index.ts";
+import { PriorityQueue, type TriggerType } from "../../../src/library/controller/index.ts";
 import { ManualClock } from "../telemetry/manual-clock.ts";
 import { trials } from "../../trials.ts";
 

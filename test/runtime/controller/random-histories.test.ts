@@ -1,13 +1,13 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { type Random, seededRandom, sleep, type Transport } from "../../../src/runtime/base/index.ts";
+import { type Random, seededRandom, sleep, type Transport } from "../../../src/library/base/index.ts";
 import {
   Controller,
   defineInterval,
   ControllerGroup,
   type ReconcileContext,
-} from "../../../src/runtime/controller/index.ts";
-import { type ConfigMap, keyOf, KubeClient, resources } from "../../../src/runtime/kube/index.ts";
+} from "../../../src/library/controller/index.ts";
+import { type ConfigMap, keyOf, KubeClient, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
 import { trials } from "../../trials.ts";
 import { HistoryPlayer, histories, type History, REPLICAS } from "../cache/histories.ts";

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { Controller, ControllerGroup } from "../../../src/runtime/controller/index.ts";
-import { KubeClient, resources } from "../../../src/runtime/kube/index.ts";
+import { Controller, ControllerGroup } from "../../../src/library/controller/index.ts";
+import { KubeClient, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
 import { trials } from "../../trials.ts";
 import { jobFor, type Run, runs } from "./objects.ts";

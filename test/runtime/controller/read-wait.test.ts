@@ -1,7 +1,7 @@
 // What a read sees of the writes that the gate doesn't cover: those of other controllers, of other objects and of the same reconcile.
 import { describe, expect, it } from "vitest";
-import { Controller, defineInterval, type ReconcileContext } from "../../../src/runtime/controller/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import { Controller, defineInterval, type ReconcileContext } from "../../../src/library/controller/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { type Run, runs } from "./objects.ts";
 import { Rig, type RigOptions } from "./rig.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { Controller, defineWatch, removeFinalizer } from "../../../src/runtime/controller/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import { Controller, defineWatch, removeFinalizer } from "../../../src/library/controller/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { jobFor, type Run, runs } from "./objects.ts";
 import { Rig } from "./rig.ts";
 import { trials } from "../../trials.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { StalewatchError } from "../../../src/runtime/base/index.ts";
+import { StalewatchError } from "../../../src/library/base/index.ts";
 import {
   Controller,
   type ControllerOptions,
@@ -8,8 +8,8 @@ import {
   type ReconcileContext,
   Requeue,
   TerminalError,
-} from "../../../src/runtime/controller/index.ts";
-import { defineResource, ApiError, isConflict, resources } from "../../../src/runtime/kube/index.ts";
+} from "../../../src/library/controller/index.ts";
+import { defineResource, ApiError, isConflict, resources } from "../../../src/library/kube/index.ts";
 import { jobFor, type Run, runs } from "./objects.ts";
 import type { LogLine } from "./recording.ts";
 import { Rig } from "./rig.ts";

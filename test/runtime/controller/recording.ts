@@ -13,7 +13,7 @@ import type {
   SpanContext,
   SpanOptions,
   Tracer,
-} from "../../../src/runtime/base/index.ts";
+} from "../../../src/library/base/index.ts";
 
 /** Records all measurements. */
 export class RecordingMeter implements Meter {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { sleep } from "../../../src/runtime/base/index.ts";
+import { sleep } from "../../../src/library/base/index.ts";
 import {
   Controller,
   type ControllerOptions,
@@ -7,8 +7,8 @@ import {
   defineWatch,
   type ReconcileContext,
   type Requeue,
-} from "../../../src/runtime/controller/index.ts";
-import { type ConfigMap, type DeepReadonly, type ObjectRef, resources } from "../../../src/runtime/kube/index.ts";
+} from "../../../src/library/controller/index.ts";
+import { type ConfigMap, type DeepReadonly, type ObjectRef, resources } from "../../../src/library/kube/index.ts";
 import { type Run, runs } from "./objects.ts";
 import { Rig } from "./rig.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { Controller } from "../../../src/runtime/controller/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import { Controller } from "../../../src/library/controller/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { runs } from "./objects.ts";
 import { Rig } from "./rig.ts";
 

@@ -1,11 +1,11 @@
-import type { Env, ExchangeRequest, ExchangeResponse, Random, Transport } from "../../../src/runtime/base/index.ts";
+import type { Env, ExchangeRequest, ExchangeResponse, Random, Transport } from "../../../src/library/base/index.ts";
 import {
   type ControllerStatus,
   type ManagedController,
   ControllerGroup,
   type ControllerGroupOptions,
-} from "../../../src/runtime/controller/index.ts";
-import { type Job, KubeClient, resources } from "../../../src/runtime/kube/index.ts";
+} from "../../../src/library/controller/index.ts";
+import { type Job, KubeClient, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
 import { type Run, runs } from "./objects.ts";
 import { type LogLine, recordingLog, RecordingMeter, RecordingTracer } from "./recording.ts";

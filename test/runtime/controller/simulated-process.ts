@@ -5,7 +5,7 @@ import {
   sleep,
   type Timer,
   type Transport,
-} from "../../../src/runtime/base/index.ts";
+} from "../../../src/library/base/index.ts";
 import type { VirtualClock } from "../../../src/testing/index.ts";
 
 /** State of a process's network. Open watches are not affected. */

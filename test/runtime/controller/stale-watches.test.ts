@@ -1,6 +1,6 @@
 // Faults of the watch of a type that a controller only reads, with each kind of cache.
 import { describe, expect, it } from "vitest";
-import { ApiError, resources } from "../../../src/runtime/kube/index.ts";
+import { ApiError, resources } from "../../../src/library/kube/index.ts";
 import { start } from "./watch-scene.ts";
 
 const { jobs } = resources;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { stopOnSignals } from "../../../src/runtime/controller/index.ts";
+import { stopOnSignals } from "../../../src/library/controller/index.ts";
 
 test.each(["SIGTERM", "SIGINT"] as const)("%s aborts the signal; a second one ends the process", (name) => {
   const before = process.listenerCount(name);

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { seededRandom, sleep } from "../../../src/runtime/base/index.ts";
-import { Controller, type ControllerOptions } from "../../../src/runtime/controller/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import { seededRandom, sleep } from "../../../src/library/base/index.ts";
+import { Controller, type ControllerOptions } from "../../../src/library/controller/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { jobFor, type Run, runs } from "./objects.ts";
 import { Rig, type RigOptions } from "./rig.ts";
 import { trials } from "../../trials.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { Controller, defineInterval } from "../../../src/runtime/controller/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import { Controller, defineInterval } from "../../../src/library/controller/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { jobFor, runs } from "./objects.ts";
 import type { RecordedSpan } from "./recording.ts";
 import { Rig } from "./rig.ts";

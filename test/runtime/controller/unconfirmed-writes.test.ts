@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { Controller, type ControllerOptions } from "../../../src/runtime/controller/index.ts";
-import { isNotFound, isTransient, resources } from "../../../src/runtime/kube/index.ts";
+import { Controller, type ControllerOptions } from "../../../src/library/controller/index.ts";
+import { isNotFound, isTransient, resources } from "../../../src/library/kube/index.ts";
 import { jobFor, type Run, runs } from "./objects.ts";
 import { Rig } from "./rig.ts";
 

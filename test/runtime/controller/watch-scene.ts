@@ -1,11 +1,11 @@
 // A controller that only reads Jobs, with each kind of cache.
 import { Registry } from "prom-client";
 import { InformerController } from "../../../src/client-node.ts";
-import { type LogFields, noopLog, type Transport } from "../../../src/runtime/base/index.ts";
-import { BuiltInformer } from "../../../src/runtime/client-node/built-informer.ts";
-import { Controller, ControllerGroup, type ControllerGroupOptions } from "../../../src/runtime/controller/index.ts";
-import { KubeClient, type Resource, resources } from "../../../src/runtime/kube/index.ts";
-import { ApplicationMeter } from "../../../src/runtime/telemetry/index.ts";
+import { type LogFields, noopLog, type Transport } from "../../../src/library/base/index.ts";
+import { BuiltInformer } from "../../../src/library/client-node/built-informer.ts";
+import { Controller, ControllerGroup, type ControllerGroupOptions } from "../../../src/library/controller/index.ts";
+import { KubeClient, type Resource, resources } from "../../../src/library/kube/index.ts";
+import { ApplicationMeter } from "../../../src/library/telemetry/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { batchOf, informerOf } from "../client-node/application.ts";
 

@@ -1,11 +1,11 @@
 import { expect, test, vi } from "vitest";
-import { readOnlyMeter } from "../../../src/monitor/jobs/evaluation/namespace-evaluators.ts";
-import { type Clock, sleep } from "../../../src/runtime/base/index.ts";
-import { Controller, defineInterval, defineWatch, LOW_PRIORITY } from "../../../src/runtime/controller/index.ts";
-import { causeOf } from "../../../src/runtime/controller/queue/cause.ts";
-import type { QueueEntry, TriggerType } from "../../../src/runtime/controller/queue/triggers.ts";
-import { trackWork } from "../../../src/runtime/controller/reconcile/work.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+import { readOnlyMeter } from "../../../src/jobs/evaluation/namespace-evaluators.ts";
+import { type Clock, sleep } from "../../../src/library/base/index.ts";
+import { Controller, defineInterval, defineWatch, LOW_PRIORITY } from "../../../src/library/controller/index.ts";
+import { causeOf } from "../../../src/library/controller/queue/cause.ts";
+import type { QueueEntry, TriggerType } from "../../../src/library/controller/queue/triggers.ts";
+import { trackWork } from "../../../src/library/controller/reconcile/work.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import { runs } from "./objects.ts";
 import { Rig } from "./rig.ts";
 

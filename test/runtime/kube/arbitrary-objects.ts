@@ -1,5 +1,5 @@
 import * as fc from "fast-check";
-import type { Field, Shape } from "../../../src/runtime/kube/index.ts";
+import type { Field, Shape } from "../../../src/library/kube/index.ts";
 
 type Json = Record<string, unknown>;
 

@@ -1,7 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import { afterEach, describe, expect, it } from "vitest";
-import { VirtualClock } from "../../../src/runtime/base/index.ts";
-import { type Cluster, KubeClient, loadCluster, resources } from "../../../src/runtime/kube/index.ts";
+import { VirtualClock } from "../../../src/library/base/index.ts";
+import { type Cluster, KubeClient, loadCluster, resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { fileOf } from "../../monitor/sources/files.ts";
 import { LoopbackServer, sendJson } from "./loopback-server.ts";

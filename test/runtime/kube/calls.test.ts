@@ -8,7 +8,7 @@ import {
   isVersionTooLarge,
   KubeClient,
   resources,
-} from "../../../src/runtime/kube/index.ts";
+} from "../../../src/library/kube/index.ts";
 import { type Recorded, recordingEnv } from "./recording-env.ts";
 import { type ScriptedResponse, json, ScriptedTransport } from "./scripted-transport.ts";
 

@@ -3,9 +3,9 @@ import { chmodSync, existsSync, lstatSync, readdirSync, readFileSync, rmSync, st
 import { delimiter, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { stringify } from "yaml";
-import { type Clock, systemClock } from "../../../src/runtime/base/index.ts";
-import { type Cluster, KubeClient, loadCluster, type LoadClusterOptions } from "../../../src/runtime/kube/index.ts";
-import { saveTokens } from "../../../src/runtime/kube/auth/kubeconfig-tokens.ts";
+import { type Clock, systemClock } from "../../../src/library/base/index.ts";
+import { type Cluster, KubeClient, loadCluster, type LoadClusterOptions } from "../../../src/library/kube/index.ts";
+import { saveTokens } from "../../../src/library/kube/auth/kubeconfig-tokens.ts";
 import { SAVED_FORMS } from "../../file-forms.ts";
 import { oidcUser } from "./connection-cases.ts";
 import { idToken, LoopbackNetwork, REFRESHED_ID_TOKEN } from "./loopback-network.ts";

@@ -3,7 +3,7 @@ import { chmodSync, readFileSync } from "node:fs";
 import type { RequestListener } from "node:http";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { type Cluster, KubeClient, loadCluster } from "../../../src/runtime/kube/index.ts";
+import { type Cluster, KubeClient, loadCluster } from "../../../src/library/kube/index.ts";
 import { certificate, key, LoopbackServer, sendJson } from "./loopback-server.ts";
 import { type Recorded, recordingEnv } from "./recording-env.ts";
 import { kubeconfigText, TemporaryFiles } from "./temporary-files.ts";

@@ -1,5 +1,5 @@
-import { type ExchangeRequest, type ExchangeResponse, sleep, type Transport } from "../../../src/runtime/base/index.ts";
-import { readBody } from "../../../src/runtime/kube/index.ts";
+import { type ExchangeRequest, type ExchangeResponse, sleep, type Transport } from "../../../src/library/base/index.ts";
+import { readBody } from "../../../src/library/kube/index.ts";
 import type { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { responseWith } from "./scripted-transport.ts";
 

@@ -6,7 +6,7 @@ import {
   KubeClient,
   resources,
   whenServed,
-} from "../../../src/runtime/kube/index.ts";
+} from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { DiscoveryFaults } from "./discovery-faults.ts";
 import { recordingEnv } from "./recording-env.ts";

@@ -1,10 +1,10 @@
 import { readFileSync, truncateSync } from "node:fs";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { stringify } from "yaml";
-import { MAX_PEM_BYTES, pemOf } from "../../../src/runtime/kube/auth/credential-values.ts";
-import { KubeClient, loadCluster } from "../../../src/runtime/kube/index.ts";
-import { parseKubeconfig, readKubeconfig } from "../../../src/runtime/kube/auth/kubeconfig-file.ts";
-import { selfSignedPair } from "../../../src/runtime/server/self-signed.ts";
+import { MAX_PEM_BYTES, pemOf } from "../../../src/library/kube/auth/credential-values.ts";
+import { KubeClient, loadCluster } from "../../../src/library/kube/index.ts";
+import { parseKubeconfig, readKubeconfig } from "../../../src/library/kube/auth/kubeconfig-file.ts";
+import { selfSignedPair } from "../../../src/library/server/self-signed.ts";
 import { FILE_FORMS, SAVED_FORMS } from "../../file-forms.ts";
 import { fileOf } from "../../monitor/sources/files.ts";
 import { LoopbackNetwork, tlsFile } from "./loopback-network.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { isOfKubernetes } from "../../../src/runtime/kube/index.ts";
+import { isOfKubernetes } from "../../../src/library/kube/index.ts";
 
 it.each([
   ["", "example.com"],

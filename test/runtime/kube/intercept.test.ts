@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { ExchangeRequest, Transport } from "../../../src/runtime/base/index.ts";
-import { intercepted } from "../../../src/runtime/kube/index.ts";
+import type { ExchangeRequest, Transport } from "../../../src/library/base/index.ts";
+import { intercepted } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 
 test("an intercepted cluster shares the connection, and leaves the original unchanged", async () => {

@@ -1,7 +1,7 @@
 import { chmodSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { loadCluster } from "../../../src/runtime/kube/index.ts";
+import { loadCluster } from "../../../src/library/kube/index.ts";
 import { kubeconfigText, TemporaryFiles } from "./temporary-files.ts";
 
 let files: TemporaryFiles;

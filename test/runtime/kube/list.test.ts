@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
-import { systemClock } from "../../../src/runtime/base/index.ts";
+import { systemClock } from "../../../src/library/base/index.ts";
 import {
   defineResource,
   isExpired,
@@ -11,7 +11,7 @@ import {
   type Resource,
   resources,
   type Shape,
-} from "../../../src/runtime/kube/index.ts";
+} from "../../../src/library/kube/index.ts";
 import { bytesField, encode, intField, unknown, varint } from "./protobuf-writer.ts";
 import { recordingEnv } from "./recording-env.ts";
 import { type ScriptedResponse, json, ScriptedTransport } from "./scripted-transport.ts";

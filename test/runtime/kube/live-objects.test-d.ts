@@ -1,5 +1,5 @@
 import { expectTypeOf, test } from "vitest";
-import type { Job, KubeClient, Live } from "../../../src/runtime/kube/index.ts";
+import type { Job, KubeClient, Live } from "../../../src/library/kube/index.ts";
 
 test("live objects have their own type", () => {
   expectTypeOf<Parameters<typeof KubeClient.prototype.update<Job>>[1]>().toEqualTypeOf<Live<Job>>();

@@ -7,7 +7,7 @@ import {
   KubeClient,
   type Live,
   resources,
-} from "../../../src/runtime/kube/index.ts";
+} from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 
 const { jobs } = resources;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type ListOptions, probeVersion, resources } from "../../../src/runtime/kube/index.ts";
+import { type ListOptions, probeVersion, resources } from "../../../src/library/kube/index.ts";
 
 const NAME = "metadata.name=stalewatch-test";
 const DEFAULT = "metadata.namespace=default";

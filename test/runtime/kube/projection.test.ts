@@ -11,7 +11,7 @@ import {
   resources,
   type Shape,
   shape,
-} from "../../../src/runtime/kube/index.ts";
+} from "../../../src/library/kube/index.ts";
 import { arbitraryOf, projectionOf } from "./arbitrary-objects.ts";
 import { type Arrange, bytesField, encode, intField, unknown, varint } from "./protobuf-writer.ts";
 import { type ScriptedResponse, json, ScriptedTransport } from "./scripted-transport.ts";

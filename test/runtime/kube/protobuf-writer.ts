@@ -1,4 +1,4 @@
-import type { Field, Shape } from "../../../src/runtime/kube/index.ts";
+import type { Field, Shape } from "../../../src/library/kube/index.ts";
 
 /** The encoded fields of a message. */
 type Parts = Buffer[];

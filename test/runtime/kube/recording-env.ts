@@ -1,4 +1,4 @@
-import { type Clock, type Env, noopTracer, seededRandom, VirtualClock } from "../../../src/runtime/base/index.ts";
+import { type Clock, type Env, noopTracer, seededRandom, VirtualClock } from "../../../src/library/base/index.ts";
 import { RecordingMeter } from "../controller/recording.ts";
 
 export interface Recorded {

@@ -1,6 +1,6 @@
 import { chmodSync, linkSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { expect, it } from "vitest";
-import { replaceFile } from "../../../src/runtime/kube/auth/replace-file.ts";
+import { replaceFile } from "../../../src/library/kube/auth/replace-file.ts";
 import { TemporaryFiles } from "./temporary-files.ts";
 
 it.each(["short", "a text that is longer"])("overwrites a file that cannot be replaced with %j", async (text) => {

@@ -13,7 +13,7 @@ import {
   refOf,
   resourceName,
   resources,
-} from "../../../src/runtime/kube/index.ts";
+} from "../../../src/library/kube/index.ts";
 
 describe("a resource type", () => {
   it("has a name and an apiVersion, with or without a group", () => {

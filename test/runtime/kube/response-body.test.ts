@@ -1,7 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import type { Dispatcher } from "undici";
 import { describe, expect, it } from "vitest";
-import { ResponseBody } from "../../../src/runtime/kube/transport/response-body.ts";
+import { ResponseBody } from "../../../src/library/kube/transport/response-body.ts";
 import { VirtualClock } from "../../../src/testing/index.ts";
 
 const KIB = 1_024;

@@ -1,4 +1,4 @@
-import type { ExchangeRequest, ExchangeResponse, Transport } from "../../../src/runtime/base/index.ts";
+import type { ExchangeRequest, ExchangeResponse, Transport } from "../../../src/library/base/index.ts";
 
 export interface ScriptedResponse {
   status?: number;

@@ -2,11 +2,11 @@ import { inspect } from "node:util";
 import { ApiException } from "@kubernetes/client-node";
 import { describe, expect, test } from "vitest";
 import { setConditions } from "../../../src/index.ts";
-import { messageOf } from "../../../src/runtime/base/index.ts";
-import { rejectionOf } from "../../../src/runtime/client-node/rejection.ts";
-import { EventRecorder } from "../../../src/runtime/controller/event-recorder.ts";
-import { Rejections } from "../../../src/runtime/controller/reconcile/rejections.ts";
-import { defineResource, resources, spanError, statusError } from "../../../src/runtime/kube/index.ts";
+import { messageOf } from "../../../src/library/base/index.ts";
+import { rejectionOf } from "../../../src/library/client-node/rejection.ts";
+import { EventRecorder } from "../../../src/library/controller/event-recorder.ts";
+import { Rejections } from "../../../src/library/controller/reconcile/rejections.ts";
+import { defineResource, resources, spanError, statusError } from "../../../src/library/kube/index.ts";
 
 const secrets = defineResource({ group: "", version: "v1", kind: "Secret", resource: "secrets", namespaced: true });
 const VALUE = btoa("made-up-value");

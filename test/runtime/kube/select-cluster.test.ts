@@ -2,9 +2,9 @@ import { KubeConfig } from "@kubernetes/client-node";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { Credentials } from "../../../src/runtime/kube/auth/credentials.ts";
-import { loadCluster, type LoadClusterOptions } from "../../../src/runtime/kube/index.ts";
-import { podCluster, selectCluster } from "../../../src/runtime/kube/auth/select-cluster.ts";
+import { Credentials } from "../../../src/library/kube/auth/credentials.ts";
+import { loadCluster, type LoadClusterOptions } from "../../../src/library/kube/index.ts";
+import { podCluster, selectCluster } from "../../../src/library/kube/auth/select-cluster.ts";
 import { recordingEnv } from "./recording-env.ts";
 import { kubeconfigText, TemporaryFiles } from "./temporary-files.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { proxyFromEnvironment } from "../../../src/runtime/kube/transport/select-proxy.ts";
+import { proxyFromEnvironment } from "../../../src/library/kube/transport/select-proxy.ts";
 
 const HTTPS_PROXY = "http://proxy.test:3128";
 

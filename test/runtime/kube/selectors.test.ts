@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { parseFieldSelector, parseLabelSelector } from "../../../src/runtime/kube/index.ts";
+import { parseFieldSelector, parseLabelSelector } from "../../../src/library/kube/index.ts";
 
 describe("parseLabelSelector", () => {
   it.each([

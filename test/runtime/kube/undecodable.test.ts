@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { asUndecodable, isUndecodable, JsonObjects, resources } from "../../../src/runtime/kube/index.ts";
+import { asUndecodable, isUndecodable, JsonObjects, resources } from "../../../src/library/kube/index.ts";
 
 const metadata = { name: "a", namespace: "shop", uid: "uid-of-a", resourceVersion: "10" };
 

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { compareVersions, isComparableVersion, versionToMetric } from "../../../src/runtime/kube/index.ts";
+import { compareVersions, isComparableVersion, versionToMetric } from "../../../src/library/kube/index.ts";
 
 const digits = fc.bigInt({ min: 1n, max: 2n ** 128n });
 

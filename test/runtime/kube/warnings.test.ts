@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { KubeClient, resources } from "../../../src/runtime/kube/index.ts";
+import { KubeClient, resources } from "../../../src/library/kube/index.ts";
 import { recordingEnv } from "./recording-env.ts";
 import { json, ScriptedTransport } from "./scripted-transport.ts";
 

@@ -12,7 +12,7 @@ import {
   versionsOf,
   type WatchEvent,
   type WatchOptions,
-} from "../../../src/runtime/kube/index.ts";
+} from "../../../src/library/kube/index.ts";
 import { bytesField, encode, frame, intField, watchFrame } from "./protobuf-writer.ts";
 import { recordingEnv } from "./recording-env.ts";
 import { type ScriptedResponse, json, ScriptedTransport } from "./scripted-transport.ts";

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { requestError } from "../../../src/runtime/kube/errors.ts";
-import { resources, statusError, whyFailed } from "../../../src/runtime/kube/index.ts";
-import { Availability } from "../../../src/runtime/kube/outage.ts";
-import { describeFailure } from "../../../src/runtime/kube/transport/failure.ts";
+import { requestError } from "../../../src/library/kube/errors.ts";
+import { resources, statusError, whyFailed } from "../../../src/library/kube/index.ts";
+import { Availability } from "../../../src/library/kube/outage.ts";
+import { describeFailure } from "../../../src/library/kube/transport/failure.ts";
 
 it("says why a request has failed without naming the request", () => {
   const subject = { verb: "list", name: "pods.v1", resource: resources.pods };

@@ -2,8 +2,8 @@ import { spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { Controller } from "../../../src/runtime/controller/index.ts";
-import { Manager, type ManagerOptions } from "../../../src/runtime/manager/index.ts";
+import { Controller } from "../../../src/library/controller/index.ts";
+import { Manager, type ManagerOptions } from "../../../src/library/manager/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { type Run, runs } from "../controller/objects.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { Controller, Manager, type ManagerOptions, type ReconcileContext, resources } from "../../../src/index.ts";
-import { KubeClient } from "../../../src/runtime/kube/index.ts";
+import { KubeClient } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 
 const { configMaps } = resources;

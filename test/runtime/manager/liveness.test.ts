@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { Controller, Manager, resources } from "../../../src/index.ts";
-import { noopLog } from "../../../src/runtime/base/index.ts";
+import { noopLog } from "../../../src/library/base/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 
 const { configMaps } = resources;

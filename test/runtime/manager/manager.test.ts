@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { Controller } from "../../../src/runtime/controller/index.ts";
-import { Manager } from "../../../src/runtime/manager/index.ts";
+import { Controller } from "../../../src/library/controller/index.ts";
+import { Manager } from "../../../src/library/manager/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
 import { type Run, runs } from "../controller/objects.ts";
 import { SimulatedProcess } from "../controller/simulated-process.ts";

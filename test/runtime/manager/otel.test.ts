@@ -1,14 +1,14 @@
 import { trace } from "@opentelemetry/api";
 import { expect, test, vi } from "vitest";
-import { type LogFields, noopLog } from "../../../src/runtime/base/index.ts";
+import { type LogFields, noopLog } from "../../../src/library/base/index.ts";
 import {
   Controller,
   defineInterval,
   type ReconcileContext,
   TerminalError,
-} from "../../../src/runtime/controller/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
-import { Manager, type ManagerOptions } from "../../../src/runtime/manager/index.ts";
+} from "../../../src/library/controller/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
+import { Manager, type ManagerOptions } from "../../../src/library/manager/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
 import { startEndpoint } from "../telemetry/otlp-endpoint.ts";
 import type { ReceivedSpan } from "../telemetry/otlp-receiver.ts";

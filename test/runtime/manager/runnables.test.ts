@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { Controller, Manager, type ManagerOptions, resources, type Runnable } from "../../../src/index.ts";
-import { noopLog, sleep, whenAborted } from "../../../src/runtime/base/index.ts";
+import { noopLog, sleep, whenAborted } from "../../../src/library/base/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 
 let cluster: EmbeddedCluster;

@@ -8,9 +8,9 @@ import {
   noopTracer,
   type Span,
   type Tracer,
-} from "../../../src/runtime/base/index.ts";
-import { Controller, defineInterval } from "../../../src/runtime/controller/index.ts";
-import { Manager, type ManagerOptions } from "../../../src/runtime/manager/index.ts";
+} from "../../../src/library/base/index.ts";
+import { Controller, defineInterval } from "../../../src/library/controller/index.ts";
+import { Manager, type ManagerOptions } from "../../../src/library/manager/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
 import { type Run, runs } from "../controller/objects.ts";
 import { promtool, promtoolMissing } from "../../monitor/mixin/promtool.ts";

@@ -10,8 +10,8 @@ import {
   RetryBase,
   RetryMax,
   StateRequeue,
-} from "../../../src/runtime/controller/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
+} from "../../../src/library/controller/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
 import {
   DriftCheck,
   type DueRun,
@@ -25,7 +25,7 @@ import {
   standardIntervals,
   standardSchedules,
   StuckJobAge,
-} from "../../../src/runtime/patterns/index.ts";
+} from "../../../src/library/patterns/index.ts";
 import { VirtualClock } from "../../../src/testing/index.ts";
 import { jobFor, type Run, runs } from "../controller/objects.ts";
 import { Rig } from "../controller/rig.ts";

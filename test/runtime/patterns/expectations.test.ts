@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { beforeEach, describe, expect, test } from "vitest";
-import { Expectations } from "../../../src/runtime/patterns/index.ts";
+import { Expectations } from "../../../src/library/patterns/index.ts";
 import { VirtualClock } from "../../../src/testing/index.ts";
 import { trials } from "../../trials.ts";
 

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { seededRandom } from "../../../src/runtime/base/index.ts";
-import { DriftCheck, RunSchedule } from "../../../src/runtime/patterns/index.ts";
+import { seededRandom } from "../../../src/library/base/index.ts";
+import { DriftCheck, RunSchedule } from "../../../src/library/patterns/index.ts";
 
 const DRIFT_MS = 30 * 60_000;
 const UIDS = 10_000;

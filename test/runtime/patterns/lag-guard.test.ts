@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { noopTracer } from "../../../src/runtime/base/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
-import { LagGuard, type LagGuardContext } from "../../../src/runtime/patterns/index.ts";
+import { noopTracer } from "../../../src/library/base/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
+import { LagGuard, type LagGuardContext } from "../../../src/library/patterns/index.ts";
 import { Rig, type RigOptions } from "../controller/rig.ts";
 import {
   BLOCK_MOVE,

@@ -1,6 +1,6 @@
 // Combines all states of a Job and its marks with all combinations of stale caches.
 import { describe, expect, test } from "vitest";
-import { type ObjectMeta, resources } from "../../../src/runtime/kube/index.ts";
+import { type ObjectMeta, resources } from "../../../src/library/kube/index.ts";
 import { Rig } from "../controller/rig.ts";
 import { MachineCluster, FINALIZER, MachineController, machines, RESTORE } from "./machines.ts";
 

@@ -3,7 +3,7 @@ import {
   Controller,
   type ReconcileContext,
   type Requeue,
-} from "../../../src/runtime/controller/index.ts";
+} from "../../../src/library/controller/index.ts";
 import {
   defineResource,
   isFinishedJob,
@@ -13,8 +13,8 @@ import {
   type Patch,
   type Resource,
   resources,
-} from "../../../src/runtime/kube/index.ts";
-import { type GuardedCleanup, type LagConventions, LagGuard } from "../../../src/runtime/patterns/index.ts";
+} from "../../../src/library/kube/index.ts";
+import { type GuardedCleanup, type LagConventions, LagGuard } from "../../../src/library/patterns/index.ts";
 import type { Rig } from "../controller/rig.ts";
 
 /** A machine managed by Jobs, with the marks and leases of the Cluster API provider for Terraform. */

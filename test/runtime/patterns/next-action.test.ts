@@ -8,7 +8,7 @@ import {
   RetryBase,
   RetryMax,
   StateRequeue,
-} from "../../../src/runtime/controller/index.ts";
+} from "../../../src/library/controller/index.ts";
 import {
   type DueRun,
   IdentityReRead,
@@ -17,7 +17,7 @@ import {
   type OpBackoff,
   standardIntervals,
   standardSchedules,
-} from "../../../src/runtime/patterns/index.ts";
+} from "../../../src/library/patterns/index.ts";
 
 const SECOND = 1_000;
 const MINUTE = 60 * SECOND;

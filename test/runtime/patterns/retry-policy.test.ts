@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { defineInterval, RetryBase, RetryMax } from "../../../src/runtime/controller/index.ts";
-import { type PastRun, RetryPolicy, type RunOutcome } from "../../../src/runtime/patterns/index.ts";
+import { defineInterval, RetryBase, RetryMax } from "../../../src/library/controller/index.ts";
+import { type PastRun, RetryPolicy, type RunOutcome } from "../../../src/library/patterns/index.ts";
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { Job, Lease } from "../../../src/runtime/kube/index.ts";
-import { runLeaseState } from "../../../src/runtime/patterns/index.ts";
+import type { Job, Lease } from "../../../src/library/kube/index.ts";
+import { runLeaseState } from "../../../src/library/patterns/index.ts";
 
 const NOW = Date.UTC(2026, 0, 2);
 const ACQUIRED = "captf.io/lease-acquired-at";

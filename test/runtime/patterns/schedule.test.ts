@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { ActiveJobRequeue, defineInterval, overrideInterval } from "../../../src/runtime/controller/index.ts";
-import { DriftCheck, RunSchedule, standardSchedules } from "../../../src/runtime/patterns/index.ts";
+import { ActiveJobRequeue, defineInterval, overrideInterval } from "../../../src/library/controller/index.ts";
+import { DriftCheck, RunSchedule, standardSchedules } from "../../../src/library/patterns/index.ts";
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;

@@ -2,16 +2,16 @@ import type { RequestListener } from "node:http";
 import { gunzipSync } from "node:zlib";
 import { request } from "undici";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { defineInterval } from "../../../src/runtime/controller/index.ts";
+import { defineInterval } from "../../../src/library/controller/index.ts";
 import {
   type CachesReport,
   type CacheView,
   type QueuesReport,
   type RequeuesReport,
   statusApp,
-} from "../../../src/runtime/status/index.ts";
-import { healthApp, type HealthChecks, Listener, metricsApp } from "../../../src/runtime/server/index.ts";
-import { DriftCheck } from "../../../src/runtime/patterns/index.ts";
+} from "../../../src/library/status/index.ts";
+import { healthApp, type HealthChecks, Listener, metricsApp } from "../../../src/library/server/index.ts";
+import { DriftCheck } from "../../../src/library/patterns/index.ts";
 import { sourcesOf, statusOf, testEnv, waitingKey } from "./env.ts";
 
 async function serve(handler: RequestListener): Promise<string> {

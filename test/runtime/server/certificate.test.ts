@@ -4,7 +4,7 @@ import { lstatSync, mkdtempSync, renameSync, symlinkSync, writeFileSync } from "
 import { join } from "node:path";
 import { connect } from "node:tls";
 import { beforeEach, describe, expect, it } from "vitest";
-import { type KeyPair, selfSignedPair } from "../../../src/runtime/server/self-signed.ts";
+import { type KeyPair, selfSignedPair } from "../../../src/library/server/self-signed.ts";
 import { SAVED_FORMS } from "../../file-forms.ts";
 import { folderOf } from "../../monitor/sources/files.ts";
 import { type TestEnv, testEnv } from "./env.ts";

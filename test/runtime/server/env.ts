@@ -6,10 +6,10 @@ import {
   pageAssets,
   type Routes,
   type StatusSources,
-} from "../../../src/runtime/status/index.ts";
-import { type LogFields, noopLog } from "../../../src/runtime/base/index.ts";
-import type { ControllerStatus } from "../../../src/runtime/controller/index.ts";
-import type { AppEnv } from "../../../src/runtime/server/index.ts";
+} from "../../../src/library/status/index.ts";
+import { type LogFields, noopLog } from "../../../src/library/base/index.ts";
+import type { ControllerStatus } from "../../../src/library/controller/index.ts";
+import type { AppEnv } from "../../../src/library/server/index.ts";
 import { ManualClock } from "../telemetry/manual-clock.ts";
 
 export interface TestEnv extends AppEnv {

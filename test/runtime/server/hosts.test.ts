@@ -1,6 +1,6 @@
 import type { RequestListener } from "node:http";
 import { describe, expect, it } from "vitest";
-import type { ListenerUrls } from "../../../src/runtime/server/index.ts";
+import type { ListenerUrls } from "../../../src/library/server/index.ts";
 import { openForTest } from "./open-listeners.ts";
 import { RawClient } from "./raw-client.ts";
 

@@ -1,8 +1,8 @@
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import type { RequestListener } from "node:http";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { healthApp, type ListenerUrls, metricsApp, standardChecks } from "../../../src/runtime/server/index.ts";
-import { statusApp } from "../../../src/runtime/status/index.ts";
+import { healthApp, type ListenerUrls, metricsApp, standardChecks } from "../../../src/library/server/index.ts";
+import { statusApp } from "../../../src/library/status/index.ts";
 import { statusOf, type TestEnv, testEnv } from "./env.ts";
 import { openForTest } from "./open-listeners.ts";
 import { RawClient } from "./raw-client.ts";

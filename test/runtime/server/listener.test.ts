@@ -1,7 +1,7 @@
 import { type RequestListener, type ServerResponse } from "node:http";
 import { connect, type Socket } from "node:net";
 import { describe, expect, it } from "vitest";
-import { isLoopback, Listener, type ListenerOptions, parseBindAddress } from "../../../src/runtime/server/index.ts";
+import { isLoopback, Listener, type ListenerOptions, parseBindAddress } from "../../../src/library/server/index.ts";
 import { testEnv } from "./env.ts";
 
 const hello: RequestListener = (_request, response) => void response.end("hello");

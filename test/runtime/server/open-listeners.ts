@@ -1,5 +1,5 @@
 import { onTestFinished } from "vitest";
-import { type ListenerUrls, openListeners } from "../../../src/runtime/server/index.ts";
+import { type ListenerUrls, openListeners } from "../../../src/library/server/index.ts";
 import { testEnv } from "./env.ts";
 
 type Options = Parameters<typeof openListeners>[0];

@@ -1,9 +1,9 @@
 import type { RequestListener } from "node:http";
 import { Agent, request } from "undici";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { systemClock, whenAborted } from "../../../src/runtime/base/index.ts";
-import type { ListenerUrls, MetricsSecurity } from "../../../src/runtime/server/index.ts";
-import { KubeClient, type Writer } from "../../../src/runtime/kube/index.ts";
+import { systemClock, whenAborted } from "../../../src/library/base/index.ts";
+import type { ListenerUrls, MetricsSecurity } from "../../../src/library/server/index.ts";
+import { KubeClient, type Writer } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { type TestEnv, testEnv } from "./env.ts";
 import { openForTest } from "./open-listeners.ts";

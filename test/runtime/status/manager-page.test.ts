@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { Controller, defineInterval } from "../../../src/runtime/controller/index.ts";
-import { resources } from "../../../src/runtime/kube/index.ts";
-import { Manager, type ManagerOptions } from "../../../src/runtime/manager/index.ts";
-import { ownCachesSection } from "../../../src/runtime/status/page/sections/own-caches.ts";
-import type { ManagerState } from "../../../src/runtime/status/page/state.ts";
+import { Controller, defineInterval } from "../../../src/library/controller/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
+import { Manager, type ManagerOptions } from "../../../src/library/manager/index.ts";
+import { ownCachesSection } from "../../../src/library/status/page/sections/own-caches.ts";
+import type { ManagerState } from "../../../src/library/status/page/state.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 
 const ALL_CLEAR = "No cache is known to be stale, and no requeue is late";

@@ -1,7 +1,7 @@
 import { array, assert, asyncProperty, constantFrom, record } from "fast-check";
 import { Histogram } from "prom-client";
 import { expect, test } from "vitest";
-import { PrometheusMeter } from "../../../src/runtime/telemetry/index.ts";
+import { PrometheusMeter } from "../../../src/library/telemetry/index.ts";
 
 const buckets = [0.5, 1, 4];
 const observations = array(record({ team: constantFrom("a", "b"), value: constantFrom(-1, 0, 0.5, 0.75, 1, 4, 8) }));

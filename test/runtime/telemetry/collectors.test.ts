@@ -1,10 +1,10 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { expect, it } from "vitest";
-import { publishControllers } from "../../../src/monitor/controllers/index.ts";
-import { StateSeries } from "../../../src/monitor/cronjobs/state-series.ts";
-import { noopLog } from "../../../src/runtime/base/index.ts";
-import { PrometheusMeter } from "../../../src/runtime/telemetry/index.ts";
+import { publishControllers } from "../../../src/controllers/index.ts";
+import { StateSeries } from "../../../src/jobs/cronjobs/state-series.ts";
+import { noopLog } from "../../../src/library/base/index.ts";
+import { PrometheusMeter } from "../../../src/library/telemetry/index.ts";
 import { examineCollectors } from "../../../src/cli/clients/collectors.ts";
 import { VirtualClock } from "../../../src/testing/index.ts";
 

@@ -2,8 +2,8 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { describe, expect, it } from "vitest";
-import type { Log } from "../../../src/runtime/base/index.ts";
-import { createLog, type LogFormat, type LogLevel } from "../../../src/runtime/telemetry/index.ts";
+import type { Log } from "../../../src/library/base/index.ts";
+import { createLog, type LogFormat, type LogLevel } from "../../../src/library/telemetry/index.ts";
 import { ManualClock } from "./manual-clock.ts";
 
 function logTo(format: LogFormat, level: LogLevel = "info", color = false): { log: Log; lines: string[] } {
@@ -98,7 +98,7 @@ describe("createLog", () => {
   it("does not end the process if the reader of standard error exits", async () => {
     const script = `
       import { once } from "node:events";
-      import { createLog } from "./src/runtime/telemetry/index.ts";
+      import { createLog } from "./src/library/telemetry/index.ts";
       const log = createLog({ level: "info", format: "json" });
       await once(process.stdin.resume(), "end");
       for (const message of ["a", "b"]) {

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from "../../../src/runtime/base/index.ts";
+import type { Clock, Timer } from "../../../src/library/base/index.ts";
 
 const START = Date.UTC(2026, 0, 2, 3, 4, 5);
 

@@ -1,10 +1,10 @@
 import { hostname } from "node:os";
 import { Registry, Summary } from "prom-client";
 import { afterEach, expect, it, vi } from "vitest";
-import { type MetricDefinition, noopLog, noopTracer } from "../../../src/runtime/base/index.ts";
-import { type OpenTelemetry, PrometheusMeter, startOpenTelemetry } from "../../../src/runtime/telemetry/index.ts";
-import { Deltas } from "../../../src/runtime/telemetry/otel-deltas.ts";
-import { ScrapeProducer } from "../../../src/runtime/telemetry/otel-metrics.ts";
+import { type MetricDefinition, noopLog, noopTracer } from "../../../src/library/base/index.ts";
+import { type OpenTelemetry, PrometheusMeter, startOpenTelemetry } from "../../../src/library/telemetry/index.ts";
+import { Deltas } from "../../../src/library/telemetry/otel-deltas.ts";
+import { ScrapeProducer } from "../../../src/library/telemetry/otel-metrics.ts";
 import { ManualClock } from "./manual-clock.ts";
 import { startEndpoint } from "./otlp-endpoint.ts";
 import { OtlpReceiver, type ReceivedPoint } from "./otlp-receiver.ts";

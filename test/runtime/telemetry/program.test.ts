@@ -2,7 +2,7 @@ import { Registry } from "prom-client";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { InformerController } from "../../../src/client-node.ts";
 import { Controller, Manager, resources } from "../../../src/index.ts";
-import { noopLog } from "../../../src/runtime/base/index.ts";
+import { noopLog } from "../../../src/library/base/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 
 type Named = { program?: string };

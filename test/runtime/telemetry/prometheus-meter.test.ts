@@ -6,8 +6,8 @@ import {
   type MetricDefinition,
   noopLog,
   type SpanContext,
-} from "../../../src/runtime/base/index.ts";
-import { PrometheusMeter, type PrometheusMeterOptions } from "../../../src/runtime/telemetry/index.ts";
+} from "../../../src/library/base/index.ts";
+import { PrometheusMeter, type PrometheusMeterOptions } from "../../../src/library/telemetry/index.ts";
 import { ManualClock } from "./manual-clock.ts";
 
 const OPENMETRICS = "application/openmetrics-text;version=1.0.0;q=0.5,text/plain;version=0.0.4;q=0.2,*/*;q=0.1";

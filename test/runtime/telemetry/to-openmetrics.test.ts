@@ -1,8 +1,8 @@
 import { expect, test, vi } from "vitest";
-import { noopLog } from "../../../src/runtime/base/index.ts";
-import { contentTypes } from "../../../src/runtime/telemetry/format.ts";
-import { PrometheusMeter } from "../../../src/runtime/telemetry/index.ts";
-import { toOpenMetrics } from "../../../src/runtime/telemetry/to-openmetrics.ts";
+import { noopLog } from "../../../src/library/base/index.ts";
+import { contentTypes } from "../../../src/library/telemetry/format.ts";
+import { PrometheusMeter } from "../../../src/library/telemetry/index.ts";
+import { toOpenMetrics } from "../../../src/library/telemetry/to-openmetrics.ts";
 
 test.each([
   ["# TYPE a_total counter\na_total 1\n", "# TYPE a counter\na_total 1\n"],

@@ -3,13 +3,13 @@ import { context, logs, propagation, trace } from "@opentelemetry/api";
 import { NodeSDK } from "@opentelemetry/sdk-node";
 import { diag as olderDiag } from "opentelemetry-api-oldest";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { type Log, type LogFields, noopLog, noopTracer, type SpanContext } from "../../../src/runtime/base/index.ts";
+import { type Log, type LogFields, noopLog, noopTracer, type SpanContext } from "../../../src/library/base/index.ts";
 import {
   type OpenTelemetry,
   otlpSettings,
   PrometheusMeter,
   startOpenTelemetry,
-} from "../../../src/runtime/telemetry/index.ts";
+} from "../../../src/library/telemetry/index.ts";
 import { ManualClock } from "./manual-clock.ts";
 import { startEndpoint } from "./otlp-endpoint.ts";
 import { OtlpReceiver, type ReceivedSpan } from "./otlp-receiver.ts";
@@ -57,7 +57,7 @@ describe("startOpenTelemetry", () => {
       import { registerHooks } from "node:module";
       const loaded = [];
       registerHooks({ load: (url, context, next) => (loaded.push(url), next(url, context)) });
-      const { startOpenTelemetry } = await import("./src/runtime/telemetry/index.ts");
+      const { startOpenTelemetry } = await import("./src/library/telemetry/index.ts");
       await startOpenTelemetry();
       console.log(loaded.filter((url) => url.includes("@opentelemetry/sdk-")).length);`;
     await using receiver = await OtlpReceiver.start();

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { describeHiddenCause } from "../../../src/runtime/tuning/checks.ts";
-import type { Plan } from "../../../src/runtime/tuning/remedy.ts";
-import type { Situation } from "../../../src/runtime/tuning/situation.ts";
+import { describeHiddenCause } from "../../../src/library/tuning/checks.ts";
+import type { Plan } from "../../../src/library/tuning/remedy.ts";
+import type { Situation } from "../../../src/library/tuning/situation.ts";
 
 test.each([
   ["writes in every reconcile", 1, 1, null, true],

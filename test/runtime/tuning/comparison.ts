@@ -1,5 +1,5 @@
-import { type Random, seededRandom } from "../../../src/runtime/base/index.ts";
-import { type Behavior, predict, simulate, type Workload } from "../../../src/runtime/tuning/index.ts";
+import { type Random, seededRandom } from "../../../src/library/base/index.ts";
+import { type Behavior, predict, simulate, type Workload } from "../../../src/library/tuning/index.ts";
 
 export interface Comparison {
   readonly workload: Workload;

@@ -7,7 +7,7 @@ import {
   type Recommendation,
   ROUND_OF_REQUEUES,
   type Values,
-} from "../../../src/runtime/tuning/index.ts";
+} from "../../../src/library/tuning/index.ts";
 
 function advice(controller: string, values: Partial<Values>, measured: Inputs = {}): Recommendation {
   const inputs = { ...inputsFrom("flag", values), ...measured };

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { Controller, defineInterval, Manager, resources } from "../../../src/index.ts";
-import { sleep } from "../../../src/runtime/base/index.ts";
-import { KubeClient } from "../../../src/runtime/kube/index.ts";
-import { recommendLive } from "../../../src/runtime/tuning/index.ts";
+import { sleep } from "../../../src/library/base/index.ts";
+import { KubeClient } from "../../../src/library/kube/index.ts";
+import { recommendLive } from "../../../src/library/tuning/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 
 const Poll = defineInterval({ name: "Poll", type: "schedule", duration: "1s" });

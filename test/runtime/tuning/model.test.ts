@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { predict, predictOrSimulate, type Workload } from "../../../src/runtime/tuning/index.ts";
+import { predict, predictOrSimulate, type Workload } from "../../../src/library/tuning/index.ts";
 import { trials } from "../../trials.ts";
 import { compare, summaryOf } from "./comparison.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { inputsFrom, recommend } from "../../../src/runtime/tuning/index.ts";
+import { inputsFrom, recommend } from "../../../src/library/tuning/index.ts";
 
 // In each case, no usual period is both safe and short enough for the repair.
 test.each([

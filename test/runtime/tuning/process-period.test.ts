@@ -5,7 +5,7 @@ import {
   type ProcessRecommendation,
   type Values,
   withProcessPeriod,
-} from "../../../src/runtime/tuning/index.ts";
+} from "../../../src/library/tuning/index.ts";
 
 /** The recommendations for a controller whose resync takes 100 s of its period of 60 s, and for a light one. */
 function adviceFor(light: Partial<Values>, heavy: Partial<Values> = {}): ProcessRecommendation[] {

@@ -1,4 +1,4 @@
-{{/* Generated from src/monitor/mixin: npm run generate. Changes made here are lost. */}}
+{{/* Generated from src/alerting: npm run generate. Changes made here are lost. */}}
 {{- define "stalewatch.generated.alertmanager" -}}
 generated: {
   "route": {

@@ -1,5 +1,5 @@
 // Fits a table with a long last column to a terminal, and cuts nothing.
-import { oneLine } from "../../../runtime/base/index.ts";
+import { oneLine } from "../../../library/base/index.ts";
 import { indented, PADDING, type Paint, renderRows, widthsOf } from "../../output.ts";
 
 /** A last column with less room is hard to read, so it moves below its row. */

@@ -1,5 +1,5 @@
 // Compares the findings of the list.
-import type { CheckId, Finding } from "../../../monitor/findings/index.ts";
+import type { CheckId, Finding } from "../../../cluster/findings/index.ts";
 import { statusOf } from "../finding.ts";
 
 const STATUSES = ["critical", "warning", "pending", "info", "queued", "silenced"];

@@ -1,7 +1,7 @@
 // Decides which findings share a row of the list. JSON, alerts and the other formats keep each finding.
-import { omitUndefined } from "../../../runtime/base/index.ts";
-import type { Finding } from "../../../monitor/findings/index.ts";
-import type { PendingProblem } from "../../../monitor/jobs/index.ts";
+import { omitUndefined } from "../../../library/base/index.ts";
+import type { Finding } from "../../../cluster/findings/index.ts";
+import type { PendingProblem } from "../../../jobs/index.ts";
 import { problemKeyOf, statusOf } from "../finding.ts";
 import { byStatus, byTrouble } from "./order.ts";
 

@@ -1,8 +1,8 @@
 // The list of findings: its count, its rows, the next step and the pending problems.
-import { oneLine, pluralize } from "../../../runtime/base/index.ts";
-import { keyOf } from "../../../runtime/kube/index.ts";
-import type { Finding } from "../../../monitor/findings/index.ts";
-import type { JobsReport, PendingProblem } from "../../../monitor/jobs/index.ts";
+import { oneLine, pluralize } from "../../../library/base/index.ts";
+import { keyOf } from "../../../library/kube/index.ts";
+import type { Finding } from "../../../cluster/findings/index.ts";
+import type { JobsReport, PendingProblem } from "../../../jobs/index.ts";
 import { renderTable } from "../../output.ts";
 import type { Terminal } from "../../terminal.ts";
 import { paintFindings, statusOf } from "../finding.ts";

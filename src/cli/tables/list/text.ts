@@ -1,5 +1,5 @@
 // Builds the text of a row of the list, which is not yet safe to print.
-import { byAge, type ContainerLog, type Finding } from "../../../monitor/findings/index.ts";
+import { byAge, type ContainerLog, type Finding } from "../../../cluster/findings/index.ts";
 import { formatAge } from "../../output.ts";
 import { statusOf, whyOf } from "../finding.ts";
 import { excerptLines } from "../log.ts";

@@ -1,5 +1,5 @@
-import { endsWithin, StalewatchError } from "../../../runtime/base/index.ts";
-import { shell } from "../../../monitor/findings/index.ts";
+import { endsWithin, StalewatchError } from "../../../library/base/index.ts";
+import { shell } from "../../../cluster/findings/index.ts";
 import { errorText, EXIT } from "../../errors.ts";
 import { note, warn } from "../../terminal.ts";
 import { AwaitedJobs } from "../awaited-jobs.ts";

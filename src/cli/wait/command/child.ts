@@ -10,7 +10,7 @@ import {
   oneLine,
   StalewatchError,
   systemClock,
-} from "../../../runtime/base/index.ts";
+} from "../../../library/base/index.ts";
 import type { Terminal } from "../../terminal.ts";
 
 /** A command that has started. */

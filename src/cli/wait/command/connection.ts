@@ -1,5 +1,5 @@
 // Which cluster `wait` watches around a command.
-import { noopLog } from "../../../runtime/base/index.ts";
+import { noopLog } from "../../../library/base/index.ts";
 import type { ClusterSettings } from "../../flags/common.ts";
 import { loadCommandCluster } from "../../open-cluster.ts";
 import type { CommandScope } from "./programs.ts";

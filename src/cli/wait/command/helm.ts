@@ -1,7 +1,7 @@
 // What Helm leaves behind when a hook does not succeed.
-import type { DeepReadonly, Job } from "../../../runtime/kube/index.ts";
-import { changes, type NextStep, shell, shellQuoted } from "../../../monitor/findings/index.ts";
-import { annotationNames } from "../../../monitor/objects/index.ts";
+import type { DeepReadonly, Job } from "../../../library/kube/index.ts";
+import { changes, type NextStep, shell, shellQuoted } from "../../../cluster/findings/index.ts";
+import { annotationNames } from "../../../cluster/objects/index.ts";
 import type { ClusterSettings } from "../../flags/common.ts";
 import { isBlocked } from "../report.ts";
 import type { JobState } from "../steps.ts";

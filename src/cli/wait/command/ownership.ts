@@ -1,6 +1,6 @@
 // Tells the Jobs of a command from those of others in the same namespace.
-import type { DeepReadonly, KubeObject } from "../../../runtime/kube/index.ts";
-import { annotationNames } from "../../../monitor/objects/index.ts";
+import type { DeepReadonly, KubeObject } from "../../../library/kube/index.ts";
+import { annotationNames } from "../../../cluster/objects/index.ts";
 import type { JobState } from "../steps.ts";
 import type { HelmCall } from "./programs.ts";
 

@@ -1,7 +1,7 @@
 // Reads from the command lines of Helm and kubectl where their Jobs are. For other programs, `-n` may mean anything.
 import { basename } from "node:path";
-import { omitUndefined } from "../../../runtime/base/index.ts";
-import type { ConnectionOverrides } from "../../../runtime/kube/index.ts";
+import { omitUndefined } from "../../../library/base/index.ts";
+import type { ConnectionOverrides } from "../../../library/kube/index.ts";
 import type { KubeconfigSettings } from "../../flags/common.ts";
 import type { Terminal } from "../../terminal.ts";
 import { type Arguments, parseArguments, type Syntax } from "./arguments.ts";

@@ -1,7 +1,7 @@
 // Generates the Secrets with a certificate that cert-manager, a Job of the installation or the platform would create.
 import { posix } from "node:path";
-import { type Json, recordsIn } from "../../../runtime/base/index.ts";
-import type { KeyPair } from "../../../runtime/server/index.ts";
+import { type Json, recordsIn } from "../../../library/base/index.ts";
+import type { KeyPair } from "../../../library/server/index.ts";
 import { fieldsAt } from "../../trial/index.ts";
 import { namespaceOf, readName, textAt, valueAt, volumeSources, wordsAt } from "./objects.ts";
 import type { OperatorPod } from "./workload.ts";

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { checkServerIdentity, connect } from "node:tls";
-import { messageOf } from "../../../runtime/base/index.ts";
+import { messageOf } from "../../../library/base/index.ts";
 import { LOOPBACK } from "../service-router.ts";
 
 const HANDSHAKE_MS = 5_000;

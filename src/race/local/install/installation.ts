@@ -1,6 +1,6 @@
 // Turns the manifests of --install into the objects that each run creates. start.ts creates them, and starts the program.
-import { type Json, recordsIn } from "../../../runtime/base/index.ts";
-import { selfSignedPair } from "../../../runtime/server/index.ts";
+import { type Json, recordsIn } from "../../../library/base/index.ts";
+import { selfSignedPair } from "../../../library/server/index.ts";
 import { fieldsAt, type NotTried, notTriedIfAny } from "../../trial/index.ts";
 import { isType, readObjects } from "../manifests.ts";
 import { certificateSecrets, withKeystores } from "./certificates.ts";

@@ -1,7 +1,7 @@
 import { availableParallelism, totalmem } from "node:os";
 import { posix } from "node:path";
-import { parseQuantity } from "../../../runtime/kube/index.ts";
-import { type Json, recordsIn } from "../../../runtime/base/index.ts";
+import { parseQuantity } from "../../../library/kube/index.ts";
+import { type Json, recordsIn } from "../../../library/base/index.ts";
 import { type DirectAccess, fieldsAt, NODE_NAME } from "../../trial/index.ts";
 import type { ProxyAccess } from "../program.ts";
 import { badInstallation, liveObjects, namespaceOf, readName, textAt, valueAt, volumeSources } from "./objects.ts";

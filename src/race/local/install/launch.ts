@@ -1,7 +1,7 @@
 // Gives the program the arguments, the environment variables and the mounted files of the container that it replaces.
 import { existsSync } from "node:fs";
 import { basename, isAbsolute, join, resolve } from "node:path";
-import { type Json, recordsIn, StalewatchError } from "../../../runtime/base/index.ts";
+import { type Json, recordsIn, StalewatchError } from "../../../library/base/index.ts";
 import type { DirectAccess } from "../../trial/index.ts";
 import { KUBECONFIG_PLACEHOLDER, type LaunchSpec, type ProxyAccess } from "../program.ts";
 import { SERVICE_ACCOUNT } from "../variables.ts";

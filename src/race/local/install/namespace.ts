@@ -1,5 +1,5 @@
 // Finds the namespace of an installation whose objects have none, as in the output of `helm template --namespace`.
-import { type Json, recordsIn } from "../../../runtime/base/index.ts";
+import { type Json, recordsIn } from "../../../library/base/index.ts";
 import { fieldsAt } from "../../trial/index.ts";
 import { namespaceOf, readName, textAt, valueAt, volumeSources } from "./objects.ts";
 import { subjectsFor } from "./roles.ts";

@@ -1,5 +1,5 @@
 // Reads names and fields from the manifests of --install, which are not validated, so any field may be missing.
-import { isRecord, type Json, oneLine, recordsIn, StalewatchError } from "../../../runtime/base/index.ts";
+import { isRecord, type Json, oneLine, recordsIn, StalewatchError } from "../../../library/base/index.ts";
 import { type DirectAccess, fieldsAt } from "../../trial/index.ts";
 
 export function readName(object: Json): string {

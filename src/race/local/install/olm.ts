@@ -1,5 +1,5 @@
 // Turns the ClusterServiceVersion of a bundle into the objects that the Operator Lifecycle Manager would create.
-import { type Json, recordsIn } from "../../../runtime/base/index.ts";
+import { type Json, recordsIn } from "../../../library/base/index.ts";
 import { fieldsAt } from "../../trial/index.ts";
 import { namespaceOf, readName, textAt, valueAt, wordsAt } from "./objects.ts";
 

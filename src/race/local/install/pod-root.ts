@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
-import { fileProblem } from "../../../runtime/base/index.ts";
+import { fileProblem } from "../../../library/base/index.ts";
 import type { Scratch } from "../scratch.ts";
 import type { EnvVars } from "../variables.ts";
 import { listFolder } from "./needed-paths.ts";

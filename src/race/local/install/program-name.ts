@@ -1,6 +1,6 @@
 // Compares a command line with the names of a container.
 import { basename } from "node:path";
-import type { Json } from "../../../runtime/base/index.ts";
+import type { Json } from "../../../library/base/index.ts";
 import { textAt, wordsAt } from "./objects.ts";
 
 /** Words that start a program without naming it: interpreters, their tools, and assignments for `env`. */

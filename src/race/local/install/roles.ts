@@ -1,6 +1,6 @@
 // Reads what the role bindings of an installation allow a pod to do.
-import { type Json, recordsIn } from "../../../runtime/base/index.ts";
-import { isOfKubernetes } from "../../../runtime/kube/index.ts";
+import { type Json, recordsIn } from "../../../library/base/index.ts";
+import { isOfKubernetes } from "../../../library/kube/index.ts";
 import { fieldsAt } from "../../trial/index.ts";
 import { readName, valueAt, wordsAt } from "./objects.ts";
 

@@ -1,4 +1,4 @@
-import { type Json, recordsIn } from "../../../runtime/base/index.ts";
+import { type Json, recordsIn } from "../../../library/base/index.ts";
 import { fieldsAt } from "../../trial/index.ts";
 import { readName, textAt } from "./objects.ts";
 

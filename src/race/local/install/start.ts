@@ -1,5 +1,5 @@
 // Creates the objects of an installation in the cluster of a run, and starts the program in place of its container.
-import { type Json, systemClock } from "../../../runtime/base/index.ts";
+import { type Json, systemClock } from "../../../library/base/index.ts";
 import {
   addNode,
   type Api,

@@ -1,5 +1,5 @@
 // Leads the API server's calls to the program during a run, and says when the samples can rely on them.
-import { type Clock, type Json, recordsIn } from "../../../runtime/base/index.ts";
+import { type Clock, type Json, recordsIn } from "../../../library/base/index.ts";
 import {
   type ApiType,
   type DirectAccess,

@@ -1,5 +1,5 @@
 // Reads and changes the webhooks of an object, and finds the port of the program to which one leads.
-import { type Json, recordsIn } from "../../../runtime/base/index.ts";
+import { type Json, recordsIn } from "../../../library/base/index.ts";
 import { fieldsAt } from "../../trial/index.ts";
 import type { Address } from "../service-router.ts";
 import { namespaceOf, readName, textAt, valueAt } from "./objects.ts";

@@ -1,6 +1,6 @@
 // Chooses the container that the program replaces, and merges its arguments with the command line.
 import { basename } from "node:path";
-import { isRecord, type Json, recordsIn } from "../../../runtime/base/index.ts";
+import { isRecord, type Json, recordsIn } from "../../../library/base/index.ts";
 import { fieldsAt } from "../../trial/index.ts";
 import { clusterFlagsIn } from "./cluster-flags.ts";
 import { badInstallation, readName, namespaceOf, textAt, valueAt, wordsAt } from "./objects.ts";

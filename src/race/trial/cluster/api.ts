@@ -9,8 +9,8 @@ import {
   StalewatchError,
   type Transport,
   withTimeout,
-} from "../../../runtime/base/index.ts";
-import { type ObjectMeta, parseWarnings, readBody } from "../../../runtime/kube/index.ts";
+} from "../../../library/base/index.ts";
+import { type ObjectMeta, parseWarnings, readBody } from "../../../library/kube/index.ts";
 import { type ApiType, pathOf, versionPathOf } from "./paths.ts";
 
 /** An object with all of its fields, which a cache of the library would not keep. */

@@ -1,4 +1,4 @@
-import { getOrCreate, type Json, recordsIn } from "../../../runtime/base/index.ts";
+import { getOrCreate, type Json, recordsIn } from "../../../library/base/index.ts";
 import {
   type Api,
   fieldsAt,

@@ -1,4 +1,4 @@
-import { type Clock, type Json, pause } from "../../../runtime/base/index.ts";
+import { type Clock, type Json, pause } from "../../../library/base/index.ts";
 import { jsonIn } from "./api.ts";
 
 export interface DelayOptions {

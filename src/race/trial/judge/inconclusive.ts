@@ -1,5 +1,5 @@
 // Decides when a trial proves nothing, and says why: without any delay, the program crashes, is blocked, or acts at random.
-import { formatDuration, StalewatchError } from "../../../runtime/base/index.ts";
+import { formatDuration, StalewatchError } from "../../../library/base/index.ts";
 import { Baseline } from "./baseline.ts";
 import { MAX_CREATES, type RunProblem } from "../play/limits.ts";
 import type { FailedRequest } from "../play/refusals.ts";

@@ -1,6 +1,6 @@
 // Finds the errors that keep a program from finishing even without a delay.
 import { parseLogLine, summarizeLine } from "../../../formats/log-lines/index.ts";
-import { getOrCreate } from "../../../runtime/base/index.ts";
+import { getOrCreate } from "../../../library/base/index.ts";
 import { hasEffect } from "../play/changed-fields.ts";
 import { startOfSamples, programWrites, type RunRecord } from "../play/run-record.ts";
 import type { OutputLine } from "../setup.ts";

@@ -1,5 +1,5 @@
 // Works out which fields each write of a run has changed, from the versions that the mirror has kept.
-import { isRecord, type Json, recordsIn } from "../../../runtime/base/index.ts";
+import { isRecord, type Json, recordsIn } from "../../../library/base/index.ts";
 import { type Mirror, withoutTimes } from "../cluster/mirror.ts";
 import type { RunWrite } from "./recorder.ts";
 

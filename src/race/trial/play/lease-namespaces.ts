@@ -1,4 +1,4 @@
-import type { Transport } from "../../../runtime/base/index.ts";
+import type { Transport } from "../../../library/base/index.ts";
 import type { Api } from "../cluster/api.ts";
 import { parsePath, typeName } from "../cluster/paths.ts";
 

@@ -1,5 +1,5 @@
 // The limits at which a run is aborted, and the problems that it then reports. The time limits of the program grow on a slow machine.
-import { formatDuration } from "../../../runtime/base/index.ts";
+import { formatDuration } from "../../../library/base/index.ts";
 import type { StartedProgram } from "../setup.ts";
 
 export const NO_REQUEST_MS = 30_000;

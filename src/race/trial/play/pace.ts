@@ -1,4 +1,4 @@
-import { sleep } from "../../../runtime/base/index.ts";
+import { sleep } from "../../../library/base/index.ts";
 import { MAX_CREATES, NO_REQUEST_MS, RunProblemError, slownessAfter, START_MS, STEP_MS } from "./limits.ts";
 import type { Mirror } from "../cluster/mirror.ts";
 import { typeName } from "../cluster/paths.ts";

@@ -8,8 +8,8 @@ import {
   sleep,
   type Transport,
   whenAborted,
-} from "../../../runtime/base/index.ts";
-import { readBody } from "../../../runtime/kube/index.ts";
+} from "../../../library/base/index.ts";
+import { readBody } from "../../../library/kube/index.ts";
 import { fieldsAt, isObject, isSuccess, jsonIn, MAX_BODY_BYTES } from "../cluster/api.ts";
 import { MAX_CREATES } from "./limits.ts";
 import type { Mirror } from "../cluster/mirror.ts";

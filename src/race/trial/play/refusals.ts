@@ -1,4 +1,4 @@
-import type { ExchangeRequest, Json } from "../../../runtime/base/index.ts";
+import type { ExchangeRequest, Json } from "../../../library/base/index.ts";
 import { fieldsAt, statusMessage } from "../cluster/api.ts";
 import { parsePath, typeName } from "../cluster/paths.ts";
 

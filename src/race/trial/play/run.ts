@@ -1,4 +1,4 @@
-import { formatDuration } from "../../../runtime/base/index.ts";
+import { formatDuration } from "../../../library/base/index.ts";
 import { Api } from "../cluster/api.ts";
 import { type RunFacts, sampleStates, type Fact, type RunState, type RunStep } from "./facts/facts.ts";
 import { findFacts } from "./facts/kinds.ts";

@@ -1,5 +1,5 @@
 // Finds out why a program ignores the samples, if they have only landed in the wrong namespace.
-import type { Json } from "../../../runtime/base/index.ts";
+import type { Json } from "../../../library/base/index.ts";
 import { fieldsAt } from "../cluster/api.ts";
 import { typeName } from "../cluster/paths.ts";
 import type { AppliedObject } from "./samples.ts";

@@ -1,5 +1,5 @@
-import { isRecord, type Json, messageWithoutRemedy, StalewatchError } from "../../../runtime/base/index.ts";
-import { isOfKubernetes } from "../../../runtime/kube/index.ts";
+import { isRecord, type Json, messageWithoutRemedy, StalewatchError } from "../../../library/base/index.ts";
+import { isOfKubernetes } from "../../../library/kube/index.ts";
 import {
   type Api,
   fieldsAt,

@@ -1,6 +1,6 @@
 // Plays the changes that a run makes to the cluster, the same with and without a delay: applies the samples, runs the user's script
 // or disturbs the program, and deletes the samples. To touch a sample is to change an annotation, which triggers another reconcile.
-import { compareText, pause, sleep } from "../../../runtime/base/index.ts";
+import { compareText, pause, sleep } from "../../../library/base/index.ts";
 import type { NotTried } from "../result.ts";
 import { BRIEF_SUFFIX, COPY_SUFFIXES, type ShortLivedCopy } from "./facts/facts.ts";
 import { RunProblemError, SCENARIO_MS, scenarioFailed } from "./limits.ts";

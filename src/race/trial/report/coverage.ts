@@ -1,5 +1,5 @@
 // Builds the parts of the result that say how much a trial proves: what the program has written, and what was not tried, and why.
-import { formatDuration, messageOf, messageWithoutRemedy } from "../../../runtime/base/index.ts";
+import { formatDuration, messageOf, messageWithoutRemedy } from "../../../library/base/index.ts";
 import type { Exercised, NotTried, Race, RaceResult } from "../result.ts";
 import {
   type SceneStatus,

@@ -1,5 +1,5 @@
 // Shows how the blamed write came about: in one sentence, and as a timeline.
-import { formatDuration } from "../../../runtime/base/index.ts";
+import { formatDuration } from "../../../library/base/index.ts";
 import { LAST_PATIENCE_MS } from "../play/limits.ts";
 import type { RunEvent, RunWrite } from "../play/recorder.ts";
 import type { RunRecord } from "../play/run-record.ts";

@@ -1,5 +1,5 @@
 // The parts that the simulated controllers share.
-import { type Clock, formatTime, type Json, pause, recordsIn } from "../../../runtime/base/index.ts";
+import { type Clock, formatTime, type Json, pause, recordsIn } from "../../../library/base/index.ts";
 import { type Api, fieldsAt, type WholeObject } from "../cluster/api.ts";
 import type { Mirror, MirrorEntry } from "../cluster/mirror.ts";
 import { type ApiType, pathOf } from "../cluster/paths.ts";

@@ -1,5 +1,5 @@
 // Simulates the pods of a Job.
-import type { Json } from "../../../runtime/base/index.ts";
+import type { Json } from "../../../library/base/index.ts";
 import { fieldsAt, isObject, type WholeObject } from "../cluster/api.ts";
 import type { MirrorEntry } from "../cluster/mirror.ts";
 import { pathOf, typeName } from "../cluster/paths.ts";

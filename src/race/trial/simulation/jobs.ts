@@ -1,5 +1,5 @@
 // Simulates the Job controller.
-import type { Json } from "../../../runtime/base/index.ts";
+import type { Json } from "../../../library/base/index.ts";
 import { fieldsAt, type WholeObject } from "../cluster/api.ts";
 import type { Mirror, MirrorEntry } from "../cluster/mirror.ts";
 import { typeName } from "../cluster/paths.ts";

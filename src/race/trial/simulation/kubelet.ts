@@ -1,5 +1,5 @@
 // Simulates the scheduler and the kubelet of the only node.
-import { type Json, recordsIn } from "../../../runtime/base/index.ts";
+import { type Json, recordsIn } from "../../../library/base/index.ts";
 import { type Api, fieldsAt, type WholeObject } from "../cluster/api.ts";
 import type { MirrorEntry } from "../cluster/mirror.ts";
 import { typeName } from "../cluster/paths.ts";

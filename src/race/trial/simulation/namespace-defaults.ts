@@ -1,6 +1,6 @@
 // Simulates the controllers that give each namespace the ServiceAccount `default` and the ConfigMap `kube-root-ca.crt`.
-import { type Json, recordsIn, type Transport } from "../../../runtime/base/index.ts";
-import { readBody } from "../../../runtime/kube/index.ts";
+import { type Json, recordsIn, type Transport } from "../../../library/base/index.ts";
+import { readBody } from "../../../library/kube/index.ts";
 import { type Api, fieldsAt, isObject, jsonIn, MAX_BODY_BYTES } from "../cluster/api.ts";
 import type { MirrorEntry } from "../cluster/mirror.ts";
 import { type ApiPath, parsePath, pathOf, typeName } from "../cluster/paths.ts";

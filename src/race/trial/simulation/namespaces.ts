@@ -1,5 +1,5 @@
 // Simulates the namespace controller.
-import { recordsIn } from "../../../runtime/base/index.ts";
+import { recordsIn } from "../../../library/base/index.ts";
 import { type Api, fieldsAt, isObject, type WholeObject } from "../cluster/api.ts";
 import type { MirrorEntry } from "../cluster/mirror.ts";
 import { type ApiType, pathOf, typeName } from "../cluster/paths.ts";

@@ -1,7 +1,7 @@
 // The pods that the simulation creates. Their names depend on neither time nor chance, so each run has the same.
 import { createHash } from "node:crypto";
-import type { Json } from "../../../runtime/base/index.ts";
-import type { OwnerReference } from "../../../runtime/kube/index.ts";
+import type { Json } from "../../../library/base/index.ts";
+import type { OwnerReference } from "../../../library/kube/index.ts";
 import type { WholeObject } from "../cluster/api.ts";
 import type { MirrorEntry } from "../cluster/mirror.ts";
 import type { ApiType } from "../cluster/paths.ts";

@@ -1,5 +1,5 @@
 // Simulates the pods of Deployments and other workloads.
-import { type Json, recordsIn } from "../../../runtime/base/index.ts";
+import { type Json, recordsIn } from "../../../library/base/index.ts";
 import { fieldsAt, type WholeObject } from "../cluster/api.ts";
 import type { MirrorEntry } from "../cluster/mirror.ts";
 import { pathOf } from "../cluster/paths.ts";

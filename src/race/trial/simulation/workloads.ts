@@ -1,5 +1,5 @@
 // Simulates the controllers of the group `apps`.
-import { type Json, recordsIn } from "../../../runtime/base/index.ts";
+import { type Json, recordsIn } from "../../../library/base/index.ts";
 import { fieldsAt, USER_AGENT, type WholeObject } from "../cluster/api.ts";
 import type { MirrorEntry } from "../cluster/mirror.ts";
 import { typeName } from "../cluster/paths.ts";

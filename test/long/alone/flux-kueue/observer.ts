@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type ControllersReport, hasProblem } from "../../../../src/monitor/controllers/index.ts";
+import { type ControllersReport, hasProblem } from "../../../../src/controllers/index.ts";
 import { withoutTimes } from "../../../monitor/mixin/evaluate.ts";
 import { type Monitoring, scrapeJobs, startMonitoring } from "../../../real/alerts/monitoring.ts";
 import { Sidecar } from "../../../real/harness/index.ts";

@@ -1,7 +1,7 @@
 // The rules about Jobs read their own results, so the replay of vmalert, which finishes one rule before the next, cannot run them.
 // This asks VictoriaMetrics minute by minute instead.
-import type { PrometheusRule, RuleFile } from "../../../../src/monitor/mixin/index.ts";
-import { parseDuration } from "../../../../src/runtime/base/index.ts";
+import type { PrometheusRule, RuleFile } from "../../../../src/alerting/index.ts";
+import { parseDuration } from "../../../../src/library/base/index.ts";
 import { type FiredAlert, type Labels, type Series, valuesOf } from "../../../monitor/mixin/evaluate.ts";
 import type { Point, VictoriaMetrics } from "../../../real/harness/index.ts";
 

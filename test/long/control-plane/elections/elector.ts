@@ -1,9 +1,9 @@
 // Runs for election with our elector: `node elector.ts JSON`. While it leads, it writes its identity to a ConfigMap five times per second.
 // Reports on standard output when it has started, when it leads, when it sends a write, and when it has lost the lease.
 import { writeSync } from "node:fs";
-import { sleep, systemClock } from "../../../../src/runtime/base/index.ts";
-import { LeaderElector, stopOnSignals } from "../../../../src/runtime/controller/index.ts";
-import { KubeClient, loadCluster, resources } from "../../../../src/runtime/kube/index.ts";
+import { sleep, systemClock } from "../../../../src/library/base/index.ts";
+import { LeaderElector, stopOnSignals } from "../../../../src/library/controller/index.ts";
+import { KubeClient, loadCluster, resources } from "../../../../src/library/kube/index.ts";
 
 interface Task {
   readonly kubeconfig: string;

@@ -1,7 +1,7 @@
-import { Controller, ControllerGroup } from "../../../../src/runtime/controller/index.ts";
-import { KubeClient, loadCluster, resources } from "../../../../src/runtime/kube/index.ts";
-import { PrometheusMeter } from "../../../../src/runtime/telemetry/index.ts";
-import { catalog } from "../../../../src/monitor/sidecar/index.ts";
+import { Controller, ControllerGroup } from "../../../../src/library/controller/index.ts";
+import { KubeClient, loadCluster, resources } from "../../../../src/library/kube/index.ts";
+import { PrometheusMeter } from "../../../../src/library/telemetry/index.ts";
+import { catalog } from "../../../../src/sidecar/index.ts";
 import { type ClusterAccess, DelayingProxy, eventually, sampleOf, samplesOf } from "../../../real/harness/index.ts";
 import { forEach, jobNames } from "../../../real/jobs.ts";
 

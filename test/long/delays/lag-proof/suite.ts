@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, test } from "vitest";
-import type { CachesReport } from "../../../../src/runtime/status/index.ts";
+import type { CachesReport } from "../../../../src/library/status/index.ts";
 import { clusterTools, describeReal } from "../../../real/harness/index.ts";
 import { type Proof, type ProofOptions, proofTable, prove, type Run } from "./manager-proof.ts";
 import { type CheckedReading, TARGET } from "./proof.ts";

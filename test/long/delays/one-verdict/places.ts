@@ -1,6 +1,6 @@
 // The five places where a person looks, and what each says about the caches of a program.
-import { isInhibited } from "../../../../src/monitor/doctor/monitoring/routing.ts";
-import { alertmanagerFile } from "../../../../src/monitor/mixin/index.ts";
+import { isInhibited } from "../../../../src/cli/doctor/monitoring/routing.ts";
+import { alertmanagerFile } from "../../../../src/alerting/index.ts";
 import { panelsOf } from "../../../monitor/mixin/dashboard-panels.ts";
 import { stalewatch } from "../../../real/harness/index.ts";
 import { computePanel, type Panel } from "../../faults/alerts/grafana.ts";

@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { noopLog, noopTracer, type Tracer } from "../../../../src/runtime/base/index.ts";
+import { noopLog, noopTracer, type Tracer } from "../../../../src/library/base/index.ts";
 import { Controller, defineInterval, loadCluster, Manager, resources } from "../../../../src/index.ts";
-import { checks } from "../../../../src/monitor/checks/index.ts";
+import { checks } from "../../../../src/checks/index.ts";
 import {
   ControllerManager,
   DelayingProxy,

@@ -2,11 +2,11 @@ import { randomUUID } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { catalog } from "../../../../src/monitor/sidecar/index.ts";
-import type { TargetsReport } from "../../../../src/monitor/targets/index.ts";
-import { Informer } from "../../../../src/runtime/cache/index.ts";
-import { type Job, KubeClient, loadCluster, resources } from "../../../../src/runtime/kube/index.ts";
-import { PrometheusMeter } from "../../../../src/runtime/telemetry/index.ts";
+import { catalog } from "../../../../src/sidecar/index.ts";
+import type { TargetsReport } from "../../../../src/lag/targets/index.ts";
+import { Informer } from "../../../../src/library/cache/index.ts";
+import { type Job, KubeClient, loadCluster, resources } from "../../../../src/library/kube/index.ts";
+import { PrometheusMeter } from "../../../../src/library/telemetry/index.ts";
 import {
   type Certificate,
   DelayingProxy,

@@ -3,7 +3,7 @@
 import { createServer } from "node:http";
 import { registerHooks } from "node:module";
 import { setImmediate } from "node:timers/promises";
-import type { Informer } from "../../../../src/runtime/cache/index.ts";
+import type { Informer } from "../../../../src/library/cache/index.ts";
 
 /** Weak, so that a stopped informer does not count as memory in use. */
 const informers: WeakRef<Informer>[] = [];

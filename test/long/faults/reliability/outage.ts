@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import type { CachesReport } from "../../../../src/runtime/status/index.ts";
+import type { CachesReport } from "../../../../src/library/status/index.ts";
 import { eventually, sampleOf, stalewatch } from "../../../real/harness/index.ts";
 import { createJob, forEach, jobNames, serverVersions } from "../../../real/jobs.ts";
 import type { Fault } from "./fault-bed.ts";

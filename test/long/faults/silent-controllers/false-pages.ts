@@ -2,7 +2,7 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
-import type { ControllersReport } from "../../../../src/monitor/controllers/index.ts";
+import type { ControllersReport } from "../../../../src/controllers/index.ts";
 import {
   ControllerManager,
   eventually,

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ControllersReport } from "../../../../src/monitor/controllers/index.ts";
+import type { ControllersReport } from "../../../../src/controllers/index.ts";
 import { type Monitoring, scrapeJobs, startMonitoring } from "../../../real/alerts/monitoring.ts";
 import {
   clusterTools,

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { type ControllersReport, hasProblem } from "../../../../src/monitor/controllers/index.ts";
-import { ruleFile } from "../../../../src/monitor/mixin/index.ts";
+import { type ControllersReport, hasProblem } from "../../../../src/controllers/index.ts";
+import { ruleFile } from "../../../../src/alerting/index.ts";
 import {
   headOf,
   type Monitoring,

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import type { Finding } from "../../../../src/monitor/findings/index.ts";
+import type { Finding } from "../../../../src/cluster/findings/index.ts";
 import { headOf, textOf } from "../../../real/alerts/monitoring.ts";
 import { ControllerManager, eventually, pause } from "../../../real/harness/index.ts";
 import { background, createJob, forEach, jobNames } from "../../../real/jobs.ts";

@@ -1,4 +1,4 @@
-import type { ControllersReport } from "../../../../src/monitor/controllers/index.ts";
+import type { ControllersReport } from "../../../../src/controllers/index.ts";
 import { eventually, FreezingProxy, kubernetesMinor, pause } from "../../../real/harness/index.ts";
 import { createJob, jobSpec } from "../../../real/jobs.ts";
 import { TARGET } from "../../delays/lag-proof/proof.ts";

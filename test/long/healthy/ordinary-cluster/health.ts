@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import { type ControllersReport, hasProblem } from "../../../../src/monitor/controllers/index.ts";
+import { type ControllersReport, hasProblem } from "../../../../src/controllers/index.ts";
 import { kubernetesMinor, pause, type RealCluster, type Sidecar, stalewatch } from "../../../real/harness/index.ts";
 import type { Report } from "../../../real/stuck-jobs/findings.ts";
 import { TARGET } from "../../delays/lag-proof/proof.ts";

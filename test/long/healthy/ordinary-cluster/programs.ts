@@ -1,4 +1,4 @@
-import type { ControllersReport } from "../../../../src/monitor/controllers/index.ts";
+import type { ControllersReport } from "../../../../src/controllers/index.ts";
 import {
   ControllerManager,
   Daemon,

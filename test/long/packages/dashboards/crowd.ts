@@ -4,16 +4,16 @@ import { DelayedEvents } from "../../../../src/demo/external-controller.ts";
 import { createJob, type Work } from "../../../../src/demo/jobs.ts";
 import { RunningSidecar } from "../../../../src/demo/running-sidecar.ts";
 import { targetOf } from "../../../../src/demo/stage.ts";
-import { noopLog, sleep, systemClock, version } from "../../../../src/runtime/base/index.ts";
-import { Controller, defineInterval, type ManagedController } from "../../../../src/runtime/controller/index.ts";
+import { noopLog, sleep, systemClock, version } from "../../../../src/library/base/index.ts";
+import { Controller, defineInterval, type ManagedController } from "../../../../src/library/controller/index.ts";
 import {
   defineResource,
   type KubeObject,
   type Pod,
   type Resource,
   resources,
-} from "../../../../src/runtime/kube/index.ts";
-import { Manager } from "../../../../src/runtime/manager/index.ts";
+} from "../../../../src/library/kube/index.ts";
+import { Manager } from "../../../../src/library/manager/index.ts";
 import { EmbeddedCluster, simulateJobs } from "../../../../src/testing/index.ts";
 import { eventually, pause } from "../../../real/harness/index.ts";
 import { scrapeJob, sidecarJob } from "./scrape-jobs.ts";

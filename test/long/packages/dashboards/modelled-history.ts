@@ -1,7 +1,7 @@
 // A real Prometheus with an hour of modelled series, and with what the rules make of them.
 import { RemoteWriter } from "../../../../bench/fleet/remote-write.ts";
 import type { FleetSeries } from "../../../../bench/fleet/series.ts";
-import type { RuleFile } from "../../../../src/monitor/mixin/index.ts";
+import type { RuleFile } from "../../../../src/alerting/index.ts";
 import type { Series } from "../../../../tools/grafana/dashboard.ts";
 import { Prometheus } from "../../../real/harness/prometheus.ts";
 import { type ModelledProgram, seriesOfProgram } from "./modelled-programs.ts";

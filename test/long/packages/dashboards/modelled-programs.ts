@@ -1,6 +1,6 @@
 // The series of modelled programs, for setups that would take too long or be too large to run.
 import type { FleetSeries } from "../../../../bench/fleet/series.ts";
-import { OWN_CACHE_STATES } from "../../../../src/runtime/controller/metrics.ts";
+import { OWN_CACHE_STATES } from "../../../../src/library/controller/metrics.ts";
 
 type Labels = Readonly<Record<string, string>>;
 type Values = FleetSeries["at"];

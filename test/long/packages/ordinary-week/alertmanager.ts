@@ -1,6 +1,6 @@
 // A model of when Alertmanager sends a notification about alerts that are new to its receiver. Reminders don't count.
-import { isInhibited } from "../../../../src/monitor/doctor/monitoring/routing.ts";
-import { type Json, parseDuration, recordsIn } from "../../../../src/runtime/base/index.ts";
+import { isInhibited } from "../../../../src/cli/doctor/monitoring/routing.ts";
+import { type Json, parseDuration, recordsIn } from "../../../../src/library/base/index.ts";
 import type { FiringMinutes, Labels } from "../../../monitor/mixin/evaluate.ts";
 
 export interface Notification {

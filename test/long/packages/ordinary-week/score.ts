@@ -1,6 +1,6 @@
 // Evaluates rules on the week, and compares the notifications with what really happened.
-import type { RuleFile } from "../../../../src/monitor/mixin/index.ts";
-import type { Json } from "../../../../src/runtime/base/index.ts";
+import type { RuleFile } from "../../../../src/alerting/index.ts";
+import type { Json } from "../../../../src/library/base/index.ts";
 import { type FiringMinutes, firingMinutes, type Labels } from "../../../monitor/mixin/evaluate.ts";
 import { withLabels } from "../../../monitor/mixin/scenarios.ts";
 import { notificationsOf } from "./alertmanager.ts";

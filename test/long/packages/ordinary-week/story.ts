@@ -1,5 +1,5 @@
 // What happens in an ordinary week of controllers. Times are minutes since the start of a day.
-import { seededRandom } from "../../../../src/runtime/base/index.ts";
+import { seededRandom } from "../../../../src/library/base/index.ts";
 
 export const DAY = 1_440;
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { jobOrder } from "../../../../src/monitor/checks/index.ts";
-import { type Finding, needsAttention, type ThresholdRules } from "../../../../src/monitor/findings/index.ts";
-import { evaluateObject, type ObjectResult } from "../../../../src/monitor/jobs/evaluation/evaluate-object.ts";
-import { type CronJob, type Job, resources } from "../../../../src/runtime/kube/index.ts";
+import { jobOrder } from "../../../../src/checks/index.ts";
+import { type Finding, needsAttention, type ThresholdRules } from "../../../../src/cluster/findings/index.ts";
+import { evaluateObject, type ObjectResult } from "../../../../src/jobs/evaluation/evaluate-object.ts";
+import { type CronJob, type Job, resources } from "../../../../src/library/kube/index.ts";
 import { active, cronJob, dueRun, evaluationAt, findingAt, iso, LAST_MS } from "../../cronjobs/scene.ts";
 import { TestCluster } from "../../test-cluster.ts";
 import { podOf } from "../scene.ts";

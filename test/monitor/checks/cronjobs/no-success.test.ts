@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { noopMeter } from "../../../../src/runtime/base/index.ts";
-import type { Finding } from "../../../../src/monitor/findings/index.ts";
-import { Findings } from "../../../../src/monitor/jobs/evaluation/open-findings.ts";
-import { type CronJob, resources } from "../../../../src/runtime/kube/index.ts";
+import { noopMeter } from "../../../../src/library/base/index.ts";
+import type { Finding } from "../../../../src/cluster/findings/index.ts";
+import { Findings } from "../../../../src/jobs/evaluation/open-findings.ts";
+import { type CronJob, resources } from "../../../../src/library/kube/index.ts";
 import { active, cronJob, dueRun, evaluationOf, findingAt, iso, LAST_MS } from "../../cronjobs/scene.ts";
 
 const MINUTE = 60_000;

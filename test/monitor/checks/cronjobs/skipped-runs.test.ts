@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { CronJob } from "../../../../src/runtime/kube/index.ts";
+import type { CronJob } from "../../../../src/library/kube/index.ts";
 import { active, cronJob, evaluationOf, findingAt, finishedRun, iso, LAST_MS, run } from "../../cronjobs/scene.ts";
 
 const MINUTE = 60_000;

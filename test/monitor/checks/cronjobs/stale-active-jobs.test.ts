@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { Finding } from "../../../../src/monitor/findings/index.ts";
-import type { CronJob, Job } from "../../../../src/runtime/kube/index.ts";
+import type { Finding } from "../../../../src/cluster/findings/index.ts";
+import type { CronJob, Job } from "../../../../src/library/kube/index.ts";
 import { active, cronJob, findingAt, finishedRun, iso, LAST_MS, run } from "../../cronjobs/scene.ts";
 
 const MINUTE = 60_000;

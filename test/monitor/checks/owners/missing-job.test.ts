@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { evaluateObject } from "../../../../src/monitor/jobs/evaluation/evaluate-object.ts";
-import type { Finding } from "../../../../src/monitor/findings/index.ts";
-import { type OwnerObject, ownerResource } from "../../../../src/monitor/objects/index.ts";
-import { ownerOrder } from "../../../../src/monitor/checks/index.ts";
-import { type Job, resources } from "../../../../src/runtime/kube/index.ts";
+import { evaluateObject } from "../../../../src/jobs/evaluation/evaluate-object.ts";
+import type { Finding } from "../../../../src/cluster/findings/index.ts";
+import { type OwnerObject, ownerResource } from "../../../../src/cluster/objects/index.ts";
+import { ownerOrder } from "../../../../src/checks/index.ts";
+import { type Job, resources } from "../../../../src/library/kube/index.ts";
 import { at } from "../../builders.ts";
 import { CONFIGURATION, jobOf, ownerObject, time, conditionAt } from "./scene.ts";
 import { TestCluster } from "../../test-cluster.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { captfOwners } from "../../../../src/monitor/objects/index.ts";
+import { captfOwners } from "../../../../src/cluster/objects/index.ts";
 import { findingAt, jobOf, ownerObject, time, conditionAt } from "./scene.ts";
 
 const MINUTE = 60;

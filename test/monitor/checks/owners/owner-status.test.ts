@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { captfOwners, ownerResource } from "../../../../src/monitor/objects/index.ts";
+import { captfOwners, ownerResource } from "../../../../src/cluster/objects/index.ts";
 import { CREATED } from "../../builders.ts";
 import { CONFIGURATION, findingAt, jobOf, ownerObject, time, conditionAt } from "./scene.ts";
 

@@ -1,20 +1,20 @@
-import { evaluateObject, type ObjectResult } from "../../../../src/monitor/jobs/evaluation/evaluate-object.ts";
-import type { Finding } from "../../../../src/monitor/findings/index.ts";
+import { evaluateObject, type ObjectResult } from "../../../../src/jobs/evaluation/evaluate-object.ts";
+import type { Finding } from "../../../../src/cluster/findings/index.ts";
 import {
   genericOwner,
   lookupResources,
   type OwnerObject,
   ownerResource,
   type OwnerRules,
-} from "../../../../src/monitor/objects/index.ts";
-import { ownerOrder } from "../../../../src/monitor/checks/index.ts";
+} from "../../../../src/cluster/objects/index.ts";
+import { ownerOrder } from "../../../../src/checks/index.ts";
 import {
   type Condition,
   type Event,
   type Job,
   type ObjectMeta,
   resources,
-} from "../../../../src/runtime/kube/index.ts";
+} from "../../../../src/library/kube/index.ts";
 import { at, CREATED, meta } from "../../builders.ts";
 import { TestCluster } from "../../test-cluster.ts";
 

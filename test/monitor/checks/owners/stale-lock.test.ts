@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { evaluateObject } from "../../../../src/monitor/jobs/evaluation/evaluate-object.ts";
-import { ownerOrder } from "../../../../src/monitor/checks/index.ts";
-import { ownerResource } from "../../../../src/monitor/objects/index.ts";
-import { type Pod, resources } from "../../../../src/runtime/kube/index.ts";
+import { evaluateObject } from "../../../../src/jobs/evaluation/evaluate-object.ts";
+import { ownerOrder } from "../../../../src/checks/index.ts";
+import { ownerResource } from "../../../../src/cluster/objects/index.ts";
+import { type Pod, resources } from "../../../../src/library/kube/index.ts";
 import { at, meta } from "../../builders.ts";
 import { CONFIGURATION, ownerObject, time, conditionAt } from "./scene.ts";
 import { TestCluster } from "../../test-cluster.ts";

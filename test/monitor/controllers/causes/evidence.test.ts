@@ -1,14 +1,14 @@
 // Which evidence fits a problem, which is the cause, and how long a cause is remembered.
 import { describe, expect, it } from "vitest";
-import { explainCause, isSameRefusal } from "../../../../src/monitor/controllers/causes/cause.ts";
+import { explainCause, isSameRefusal } from "../../../../src/controllers/causes/cause.ts";
 import {
   type CauseEvidence,
   selectCauses,
   problemScope,
   rankEvidence,
-} from "../../../../src/monitor/controllers/causes/evidence.ts";
-import { withFailingObjects } from "../../../../src/monitor/controllers/causes/failing-objects.ts";
-import { KeptCauses } from "../../../../src/monitor/controllers/causes/kept-causes.ts";
+} from "../../../../src/controllers/causes/evidence.ts";
+import { withFailingObjects } from "../../../../src/controllers/causes/failing-objects.ts";
+import { KeptCauses } from "../../../../src/controllers/causes/kept-causes.ts";
 import {
   ago,
   ALONE,

@@ -1,15 +1,15 @@
-// The inputs of src/monitor/controllers/causes, with only the fields that it reads. By default, ops/widget-operator runs and is healthy.
-import type { CauseEvidence, StandaloneFinding } from "../../../../src/monitor/controllers/causes/evidence.ts";
-import type { ProgramFacts } from "../../../../src/monitor/controllers/causes/program.ts";
-import type { ControllerProcess } from "../../../../src/monitor/controllers/process/processes.ts";
-import type { AppsWorkload } from "../../../../src/monitor/controllers/process/workloads.ts";
-import type { ProgramMetrics } from "../../../../src/monitor/controllers/index.ts";
-import type { ControllerObjects, QueryContext } from "../../../../src/monitor/controllers/row.ts";
-import type { NextStep } from "../../../../src/monitor/findings/index.ts";
-import type { ClientError, ProgramLog } from "../../../../src/monitor/logs/index.ts";
-import type { Digest, ProfiledType, RbacDenial, Wait } from "../../../../src/monitor/profiles/index.ts";
-import type { DetailReader } from "../../../../src/monitor/sources/index.ts";
-import { parseDuration } from "../../../../src/runtime/base/index.ts";
+// The inputs of src/controllers/causes, with only the fields that it reads. By default, ops/widget-operator runs and is healthy.
+import type { CauseEvidence, StandaloneFinding } from "../../../../src/controllers/causes/evidence.ts";
+import type { ProgramFacts } from "../../../../src/controllers/causes/program.ts";
+import type { ControllerProcess } from "../../../../src/controllers/process/processes.ts";
+import type { AppsWorkload } from "../../../../src/controllers/process/workloads.ts";
+import type { ProgramMetrics } from "../../../../src/controllers/index.ts";
+import type { ControllerObjects, QueryContext } from "../../../../src/controllers/row.ts";
+import type { NextStep } from "../../../../src/cluster/findings/index.ts";
+import type { ClientError, ProgramLog } from "../../../../src/cluster/logs/index.ts";
+import type { Digest, ProfiledType, RbacDenial, Wait } from "../../../../src/cluster/profiles/index.ts";
+import type { DetailReader } from "../../../../src/cluster/sources/index.ts";
+import { parseDuration } from "../../../../src/library/base/index.ts";
 
 export const NOW: number = Date.parse("2026-03-10T12:00:00Z");
 

@@ -1,10 +1,10 @@
 // What is read about a controller, and when. A sidecar must list little while its controllers are healthy.
 import { describe, expect, it } from "vitest";
-import { gatherEvidence, type TypeState } from "../../../../src/monitor/controllers/causes/gather.ts";
-import { evidenceInRoles } from "../../../../src/monitor/controllers/causes/roles.ts";
-import type { ControllerRow } from "../../../../src/monitor/controllers/row.ts";
-import type { WantedLog } from "../../../../src/monitor/logs/index.ts";
-import type { Digest } from "../../../../src/monitor/profiles/index.ts";
+import { gatherEvidence, type TypeState } from "../../../../src/controllers/causes/gather.ts";
+import { evidenceInRoles } from "../../../../src/controllers/causes/roles.ts";
+import type { ControllerRow } from "../../../../src/controllers/row.ts";
+import type { WantedLog } from "../../../../src/cluster/logs/index.ts";
+import type { Digest } from "../../../../src/cluster/profiles/index.ts";
 import {
   ago,
   commandsOf,

@@ -1,8 +1,8 @@
 // Which errors in a controller's log are evidence, which raise a finding, and what is said about them.
 import { describe, expect, it } from "vitest";
-import type { CauseEvidence } from "../../../../src/monitor/controllers/causes/evidence.ts";
-import { describeError } from "../../../../src/monitor/controllers/causes/log-text.ts";
-import { evidenceInLog } from "../../../../src/monitor/controllers/causes/log.ts";
+import type { CauseEvidence } from "../../../../src/controllers/causes/evidence.ts";
+import { describeError } from "../../../../src/controllers/causes/log-text.ts";
+import { evidenceInLog } from "../../../../src/controllers/causes/log.ts";
 import {
   ago,
   clientError,

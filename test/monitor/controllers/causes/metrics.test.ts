@@ -5,13 +5,13 @@ import {
   factsInMetrics,
   failingReconciles,
   longHungWorker,
-} from "../../../../src/monitor/controllers/causes/metrics.ts";
+} from "../../../../src/controllers/causes/metrics.ts";
 import {
   type MetricSample,
   metricsOfWorkload,
   type ProgramMetrics,
   readProgramMetrics,
-} from "../../../../src/monitor/controllers/causes/program-metrics.ts";
+} from "../../../../src/controllers/causes/program-metrics.ts";
 import { ago, commandsOf, factsOf, metricsOf, NOW, processOf, RESTART, SAVE_LOG, workload } from "./facts.ts";
 
 type Metrics = Partial<ProgramMetrics>;

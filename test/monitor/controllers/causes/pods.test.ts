@@ -1,6 +1,6 @@
 // Which pod represents a controller, why it is down, and which log is read.
 import { describe, expect, it } from "vitest";
-import { evidenceInPods, logStep, podsOf, type ProgramPods } from "../../../../src/monitor/controllers/causes/pods.ts";
+import { evidenceInPods, logStep, podsOf, type ProgramPods } from "../../../../src/controllers/causes/pods.ts";
 import {
   ago,
   commandsOf,

@@ -1,11 +1,11 @@
 // What a finding says about a refusal, and which steps it gives. grants.test.ts tests the advice from a dump.
 import { describe, expect, it } from "vitest";
-import type { CauseText } from "../../../../src/monitor/controllers/causes/cause-text.ts";
-import { adviseGrant } from "../../../../src/monitor/controllers/causes/grant.ts";
-import { dangerOf } from "../../../../src/monitor/controllers/causes/permissions.ts";
-import { describeWebhook, explainReports } from "../../../../src/monitor/controllers/causes/refusal-text.ts";
-import type { RefusalReport } from "../../../../src/monitor/controllers/causes/report.ts";
-import type { ApiRefusal, FailedWebhook, RbacDenial } from "../../../../src/monitor/profiles/index.ts";
+import type { CauseText } from "../../../../src/controllers/causes/cause-text.ts";
+import { adviseGrant } from "../../../../src/controllers/causes/grant.ts";
+import { dangerOf } from "../../../../src/controllers/causes/permissions.ts";
+import { describeWebhook, explainReports } from "../../../../src/controllers/causes/refusal-text.ts";
+import type { RefusalReport } from "../../../../src/controllers/causes/report.ts";
+import type { ApiRefusal, FailedWebhook, RbacDenial } from "../../../../src/cluster/profiles/index.ts";
 import { commandsOf, denial, processOf, RESTART, UNSERVED, WEBHOOK } from "./facts.ts";
 
 /** By default, from a condition of an object in the namespace `shop`. */

@@ -1,8 +1,8 @@
 // Which refusals of the API server in conditions and Events are a fault of the program.
 import { describe, expect, it } from "vitest";
-import type { CauseEvidence } from "../../../../src/monitor/controllers/causes/evidence.ts";
-import { evidenceInObjects, isOwnRefusal } from "../../../../src/monitor/controllers/causes/refusals.ts";
-import type { Digest, Wait } from "../../../../src/monitor/profiles/index.ts";
+import type { CauseEvidence } from "../../../../src/controllers/causes/evidence.ts";
+import { evidenceInObjects, isOwnRefusal } from "../../../../src/controllers/causes/refusals.ts";
+import type { Digest, Wait } from "../../../../src/cluster/profiles/index.ts";
 import {
   ago,
   contextOf,

@@ -1,11 +1,11 @@
 // Why a controller that runs leaves objects waiting: its namespaces, the objects, a reconcile, or a watch that has stopped.
 import { describe, expect, it } from "vitest";
-import type { CauseEvidence } from "../../../../src/monitor/controllers/causes/evidence.ts";
-import { otherNamespace } from "../../../../src/monitor/controllers/causes/other-namespace.ts";
-import { explainNoAnswer } from "../../../../src/monitor/controllers/causes/unreconciled.ts";
-import { whyLogIsUnread } from "../../../../src/monitor/controllers/causes/ruled-out.ts";
-import type { OverdueWaits } from "../../../../src/monitor/controllers/followed/assess.ts";
-import type { Wait } from "../../../../src/monitor/profiles/index.ts";
+import type { CauseEvidence } from "../../../../src/controllers/causes/evidence.ts";
+import { otherNamespace } from "../../../../src/controllers/causes/other-namespace.ts";
+import { explainNoAnswer } from "../../../../src/controllers/causes/unreconciled.ts";
+import { whyLogIsUnread } from "../../../../src/controllers/causes/ruled-out.ts";
+import type { OverdueWaits } from "../../../../src/controllers/followed/assess.ts";
+import type { Wait } from "../../../../src/cluster/profiles/index.ts";
 import {
   ago,
   commandsOf,

@@ -1,5 +1,5 @@
-import { ADVICE, type StaleReason } from "../../../../src/runtime/cache/index.ts";
-import { OWN_CACHE_STATES } from "../../../../src/runtime/controller/metrics.ts";
+import { ADVICE, type StaleReason } from "../../../../src/library/cache/index.ts";
+import { OWN_CACHE_STATES } from "../../../../src/library/controller/metrics.ts";
 import type { Labels, Series } from "../evaluate.ts";
 import { OPERATOR, type RuleCase, series } from "../rule-case.ts";
 import { cacheState } from "./caches.ts";

@@ -1,10 +1,10 @@
-import type { ThresholdRules } from "../../../../src/monitor/findings/index.ts";
-import type { PageProblem } from "../../../../src/monitor/findings/page/index.ts";
-import { publishLocation } from "../../../../src/monitor/sidecar/location-metric.ts";
-import { ClusterMonitor } from "../../../../src/monitor/sidecar/monitor.ts";
-import { resolveEnv } from "../../../../src/runtime/base/index.ts";
-import { resources } from "../../../../src/runtime/kube/index.ts";
-import { PrometheusMeter } from "../../../../src/runtime/telemetry/index.ts";
+import type { ThresholdRules } from "../../../../src/cluster/findings/index.ts";
+import type { PageProblem } from "../../../../src/cluster/findings/page/index.ts";
+import { publishLocation } from "../../../../src/sidecar/location-metric.ts";
+import { ClusterMonitor } from "../../../../src/sidecar/monitor.ts";
+import { resolveEnv } from "../../../../src/library/base/index.ts";
+import { resources } from "../../../../src/library/kube/index.ts";
+import { PrometheusMeter } from "../../../../src/library/telemetry/index.ts";
 import type { EmbeddedCluster } from "../../../../src/testing/index.ts";
 import { optionsFor } from "../rig.ts";
 

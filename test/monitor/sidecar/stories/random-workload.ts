@@ -1,8 +1,8 @@
 // A workload whose runs have a fault for a while, with the program that deletes and replaces its Jobs.
 import * as fc from "fast-check";
-import { rfc3339 } from "../../../../src/monitor/findings/index.ts";
-import { lookupResources } from "../../../../src/monitor/objects/index.ts";
-import { isFinishedJob, type Job, type ObjectMeta, resources } from "../../../../src/runtime/kube/index.ts";
+import { rfc3339 } from "../../../../src/cluster/findings/index.ts";
+import { lookupResources } from "../../../../src/cluster/objects/index.ts";
+import { isFinishedJob, type Job, type ObjectMeta, resources } from "../../../../src/library/kube/index.ts";
 import { type EmbeddedCluster, OUTCOME_ANNOTATION } from "../../../../src/testing/index.ts";
 import { createJob, type Limits, MINUTE } from "./workloads.ts";
 

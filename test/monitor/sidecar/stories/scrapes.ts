@@ -1,4 +1,4 @@
-import { getOrCreate } from "../../../../src/runtime/base/index.ts";
+import { getOrCreate } from "../../../../src/library/base/index.ts";
 import { type Labels, parseLabels, type Series } from "../../mixin/evaluate.ts";
 
 /** The metrics that the rules for Jobs read. One threshold is enough to show that the sidecar runs. */

@@ -1,6 +1,6 @@
 // The embedded cluster has no controller for CronJobs or TTLs.
-import { rfc3339 } from "../../../../src/monitor/findings/index.ts";
-import { isFinishedJob, type Job, type ObjectMeta, resources } from "../../../../src/runtime/kube/index.ts";
+import { rfc3339 } from "../../../../src/cluster/findings/index.ts";
+import { isFinishedJob, type Job, type ObjectMeta, resources } from "../../../../src/library/kube/index.ts";
 import type { EmbeddedCluster } from "../../../../src/testing/index.ts";
 
 export const MINUTE = 60_000;

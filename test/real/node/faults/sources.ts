@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Finding } from "../../../../src/monitor/findings/index.ts";
+import type { Finding } from "../../../../src/cluster/findings/index.ts";
 import { eventually, packedProduct, Sidecar, stalewatch } from "../../harness/index.ts";
 import type { NodeAccess } from "../../harness/node/index.ts";
 import { deployedPermissions } from "../../stuck-jobs/findings.ts";

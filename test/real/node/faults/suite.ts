@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { Finding } from "../../../../src/monitor/findings/index.ts";
+import type { Finding } from "../../../../src/cluster/findings/index.ts";
 import { pause } from "../../harness/index.ts";
 import type { NodeAccess } from "../../harness/node/index.ts";
 import { jobSpecOf, NodeNamespace } from "../node-namespace.ts";

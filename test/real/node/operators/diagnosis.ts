@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import type { ControllersReport, ControllerView } from "../../../../src/monitor/controllers/index.ts";
+import type { ControllersReport, ControllerView } from "../../../../src/controllers/index.ts";
 import { eventually, pause, stalewatch } from "../../harness/index.ts";
 import { runAsPrinted } from "../faults/printed.ts";
 import { PATIENCE } from "../node-namespace.ts";

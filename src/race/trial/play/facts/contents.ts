@@ -1,5 +1,5 @@
 // Flattens objects into fields and values that can be compared between runs, without those that differ even for a correct program.
-import { isRecord, type Json } from "../../../../runtime/base/index.ts";
+import { isRecord, type Json } from "../../../../library/base/index.ts";
 import type { WholeObject } from "../../cluster/api.ts";
 import { isAttemptKey, isIncidental, isOfTrial, namesCredential } from "./field-names.ts";
 

@@ -1,7 +1,7 @@
 // Extracts the facts of a run from its writes and its objects, free of UIDs, times and generated names, so that runs can be compared.
 // Each `find…` function returns one kind of fact for the table in kinds.ts.
-import { recordsIn } from "../../../../runtime/base/index.ts";
-import { isOfKubernetes } from "../../../../runtime/kube/index.ts";
+import { recordsIn } from "../../../../library/base/index.ts";
+import { isOfKubernetes } from "../../../../library/kube/index.ts";
 import { type ObjectState, type RecordedSample, stateOf } from "./object-state.ts";
 import type { FactKind } from "../../result.ts";
 import { fieldsAt, type WholeObject } from "../../cluster/api.ts";

@@ -1,5 +1,5 @@
 // Reads from the status of any object how far it is, and whether it has failed.
-import { type Json, recordsIn } from "../../../../runtime/base/index.ts";
+import { type Json, recordsIn } from "../../../../library/base/index.ts";
 import { masked } from "../../../../formats/mask/index.ts";
 import { fieldsAt } from "../../cluster/api.ts";
 import { wordsOf } from "./field-names.ts";

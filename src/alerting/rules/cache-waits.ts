@@ -1,0 +1,164 @@
+// Alerts for controllers that skip reconciles or delay reads until their cache contains their own writes. Each alert reads two ranges.
+// The short one finds a lasting lag within minutes, and forgets a burst before `for` has passed. The long one finds recurring waits.
+import { ADVICE } from "../../library/cache/index.ts";
+import { SKIPPING_CONTROLLERS } from "../../lag/targets/index.ts";
+import { INSTANCE, queueAsController, RECONCILES } from "../definitions.ts";
+import { BUDGET_SECONDS, LATE_WRITE, LONGEST_WAIT, withoutLateWrites } from "../own-staleness.ts";
+import { promql, withLabel } from "../promql.ts";
+import { PROGRAM_BEHIND, PROGRAM_CUT_OFF } from "./api-server-faults.ts";
+import { type AlertRule, ofResource, type Overrides, type RuleGroup } from "./definition.ts";
+import { orNative } from "./histograms.ts";
+import { ofAlerted, perProgram, PROGRAM_NAME, READ_WAITS } from "./identity.ts";
+import { last } from "./lost-scrapes.ts";
+
+export const SKIPS = "controller:stale_sync_skips:total";
+/** The sidecar's rules record it. */
+export const FRESH_CONTROLLERS = "controller:stalewatch_internal_fresh:group";
+
+const ATTEMPTS = "controller:stalewatch_internal_attempts:total";
+const RECENT_SHARE = "controller:stalewatch_internal_skipped:ratio3m";
+const USUAL_SHARE = "controller:stalewatch_internal_skipped:ratio15m";
+const LATE_CACHES = "cache:stalewatch_internal_late:group";
+const RECENT_READ_WAIT = "instance:stalewatch_internal_read_wait:mean4m";
+const USUAL_READ_WAIT = "instance:stalewatch_internal_read_wait:mean15m";
+
+const IN_PROCESS: string = `${INSTANCE}, controller`;
+
+/** The counters of skips of all known programs, with the labels of the library. */
+const SKIP_COUNTERS: readonly string[] = [
+  "stale_sync_skips_total",
+  'label_replace(capi_reconcile_stale_cache_skips_total, "resource", "$1", "cached_kind", "(.+)")',
+  ...Object.entries(SKIPPING_CONTROLLERS).map(([queue, counter]) => withLabel("controller", queue, counter)),
+];
+
+/** Returns the share of skipped reconciles in a range, for controllers with more skips than `minimum`. */
+function skippedShare(range: string, minimum: number): string {
+  return `(sum without (group, resource, cached_kind) (increase(${SKIPS}[${range}])) > ${minimum})
+/ on (${IN_PROCESS}) group_left () (increase(${ATTEMPTS}[${range}]) > 0)`;
+}
+
+/**
+ * Selects the series of the long range that have been above the threshold in each of the last minutes. A steady wait is left to the short
+ * range, which has raised the alert within 8 minutes unless the user has changed `for`, and which ends it sooner after the repair.
+ */
+function recurring(usual: string, recent: string, minutes: number, { hasOwnFor }: Overrides): string {
+  const lasting = `${usual} > $threshold
+  and count_over_time((${usual} > $threshold)[${minutes}m:1m]) >= ${minutes}`;
+  if (hasOwnFor) return lasting;
+  return `${lasting}
+  unless max_over_time(count_over_time((${recent} > $threshold)[450s:1m])[15m:1m]) >= 8`;
+}
+
+/** Scrapes miss the end of a wait, and the mean includes short waits, so either one counts. */
+const LONG_WAITS: string = `
+  increase(stale_sync_wait_seconds_sum[3m]) / increase(stale_sync_wait_seconds_count[3m]) > ${BUDGET_SECONDS}
+  or max_over_time(${LONGEST_WAIT}[3m]) > ${BUDGET_SECONDS}
+`;
+
+function skippingControllers(overrides: Overrides = {}): string {
+  const unlessFresh = overrides.controllerOnly ? "" : ` unless on (${IN_PROCESS}) ${FRESH_CONTROLLERS}`;
+  const shares = promql`(
+  ${RECENT_SHARE} and on (${IN_PROCESS})
+    (increase(stale_sync_skips_total[5m]) > 0
+    and on (${INSTANCE}, resource) ${LATE_CACHES})
+  or (
+    ${RECENT_SHARE} > $threshold
+      and ${USUAL_SHARE}
+    or ${recurring(USUAL_SHARE, RECENT_SHARE, 15, overrides)}
+  )${unlessFresh}
+)`;
+  return `round(${perProgram("max", shares, "controller")}, 0.01)`;
+}
+
+const staleSkips: AlertRule = {
+  name: "StalewatchStaleSkips",
+  severity: "warning",
+  records: {
+    [ATTEMPTS]: `# The reconciles of each controller, skipped or not. Both counters are recorded, so their ratio doesn't depend on
+# the scrape interval.
+max by (${IN_PROCESS}) (
+  ${queueAsController("workqueue_adds_total")}
+  or sum without (result) (${RECONCILES})
+)`,
+    [RECENT_SHARE]: `# The share of skipped reconciles in 3 minutes.
+${skippedShare("3m", 0)}`,
+    [USUAL_SHARE]: `# The share in 15 minutes, if more than 10 reconciles were skipped. A Stalewatch library measures the lag instead.
+${skippedShare("15m", 10)}
+unless on (${IN_PROCESS}) ${last(LONGEST_WAIT)}`,
+    [LATE_CACHES]: promql`# The caches that get their program's own writes over ${BUDGET_SECONDS} s late, according to a Stalewatch library. Libraries up to
+# 0.3.0 and client-node informers don't always measure that, so there a wait of that length counts instead.
+${last(LATE_WRITE)} > ${BUDGET_SECONDS}
+or ${withoutLateWrites(LONG_WAITS).replaceAll(" unless", "\n  unless")}`,
+  },
+  expr: skippingControllers(),
+  exprWith: skippingControllers,
+  // docs/evidence.md has the shares of kube-controller-manager, with a healthy and with a stale cache.
+  threshold: { value: 0.55, unit: "share" },
+  for: "6m",
+  heldBy: [PROGRAM_CUT_OFF, PROGRAM_BEHIND],
+  when: `reconciles are skipped because the program's writes reach a cache more than ${BUDGET_SECONDS} s late, or the share of skipped reconciles exceeds the threshold and the cache's lag isn't measured`,
+  why: "Even a healthy controller skips a reconcile when another event arrives before its own write does. The share is therefore ignored if the controller uses a Stalewatch library, or if the sidecar reports its caches as fresh.",
+  summary: `${PROGRAM_NAME} keeps waiting for its stale cache${ofResource(`topk(1, sum by (resource) (${ofAlerted(`increase(${SKIPS}{controller=%q}[15m])`)}))`)}`,
+  description:
+    "Its own writes reach the cache late. Controller {{ $labels.controller }} skips {{ if $value }}{{ $value | humanizePercentage }}{{ else }}some{{ end }} of its reconciles to wait for them, so its work is delayed.",
+  next: ADVICE.late.step,
+};
+
+/** Adds up the read waits of each process. `suffix` selects a part of the classic histogram, or is empty for the native one. */
+function readWaits(suffix: "_sum" | "_count" | "", range: string): string {
+  return `sum without (operation, result) (increase(${READ_WAITS}${suffix}[${range}]))`;
+}
+
+function nativeReadWait(quantile: number, range: string): string {
+  return `histogram_quantile(${quantile}, ${readWaits("", range)})`;
+}
+
+function waitingReads(overrides: Overrides = {}): string {
+  const waits = promql`(
+  ${RECENT_READ_WAIT} > $threshold
+  or ${recurring(USUAL_READ_WAIT, RECENT_READ_WAIT, 10, overrides)}
+)`;
+  return perProgram("max", waits);
+}
+
+const staleReads: AlertRule = {
+  name: "StalewatchStaleReads",
+  severity: "warning",
+  records: {
+    [RECENT_READ_WAIT]: `# How long controller-runtime's reads wait for the cache on average, if they have waited for over ${BUDGET_SECONDS} s in the
+# last 4 minutes. With a native histogram, it is the median.
+${orNative(
+  `(${readWaits("_sum", "4m")} > ${BUDGET_SECONDS})\n/ ${readWaits("_count", "4m")}`,
+  `${nativeReadWait(0.5, "4m")}\n  and ${nativeReadWait(1, "4m")} > ${BUDGET_SECONDS}`,
+)}`,
+    [USUAL_READ_WAIT]: `# The same for 15 minutes with more than 10 reads. With a native histogram, it counts reconciles instead of reads.
+${orNative(
+  `${readWaits("_sum", "15m")}\n/ (${readWaits("_count", "15m")} > 10)`,
+  `${nativeReadWait(0.5, "15m")}\n  and sum without (controller, result) (increase(${RECONCILES}[15m])) > 10`,
+)}`,
+  },
+  expr: waitingReads(),
+  exprWith: waitingReads,
+  threshold: { value: 0.25, unit: "seconds" },
+  for: "7m",
+  heldBy: [PROGRAM_CUT_OFF, PROGRAM_BEHIND],
+  when: "the average time that controller-runtime's reads wait for the cache exceeds the threshold",
+  why: "The second half of the expression catches intermittent waits. It takes 10 minutes longer to fire, so that a single spike doesn't count.",
+  summary: `Reads by ${PROGRAM_NAME} keep waiting for a stale cache`,
+  description:
+    "A read waits {{ $value | humanizeDuration }} on average until the cache contains the program's latest writes. Its work is delayed.",
+  next: ADVICE.late.step,
+};
+
+/** Has a group of its own, because the sidecar's rules read it before the alerts do. */
+export const skipRules: RuleGroup = {
+  name: "stalewatch.skips",
+  records: {
+    [SKIPS]: `# The skipped reconciles of all known programs. kube-controller-manager has the controller in the name of the
+# metric, which rate() would drop, so this records the counters.
+${SKIP_COUNTERS.join("\nor ")}`,
+  },
+  alerts: [],
+};
+
+export const waitRules: RuleGroup = { name: "stalewatch.waits", alerts: [staleSkips, staleReads] };

@@ -1,0 +1,272 @@
+// The sidecar decides which alert each workload raises (jobs/alerts/). These rules select its decision and wait.
+import { parseDuration } from "../../library/base/index.ts";
+import {
+  bySeverity,
+  controllerCause,
+  DEFAULT_SCHEDULER,
+  exportedLabelName,
+  JOB_ALERTS,
+  KUEUE,
+  KUEUE_CAUSE,
+  LEFT_BY_KUEUE,
+  ownerLabelName,
+  schedulerCause,
+} from "../../cluster/findings/index.ts";
+import { promql, relabel, type Relabeling } from "../promql.ts";
+import { AS_OF, AS_OF_VALUE } from "./annotations.ts";
+import { CLUSTER_BEHIND, PROGRAM_CUT_OFF } from "./api-server-faults.ts";
+import {
+  type AlertRule,
+  askSidecar,
+  listTemplate,
+  lookUp,
+  type Overrides,
+  type Records,
+  type RuleGroup,
+} from "./definition.ts";
+import { fromSidecar, recent } from "./lost-scrapes.ts";
+import { FROM_OLDER_SIDECARS, olderSidecarRecords, TEXTS } from "./older-sidecars.ts";
+import { withProgramId } from "./program-ids.ts";
+
+export const INSTALLED = "cluster:stalewatch_installed:timestamp";
+export const EXPLAINED = "cause:stalewatch_explained:group";
+const SINCE = "stalewatch_finding_alert_since_timestamp_seconds";
+const DECIDED = "owner:stalewatch_internal_alert_since:min";
+const OLD = "owner:stalewatch_internal_old:group";
+const BLOCKED = "cause:stalewatch_internal_blocked_owners:count";
+const EXPIRED_LEASES = "lease:stalewatch_internal_expired_since:min";
+
+/** The program behind the `cause` of blocked Jobs. A later step overrides an earlier one. */
+export const PROGRAM_OF_CAUSE: readonly Relabeling[] = [
+  ["program", "$1", "cause", schedulerCause("(.+)")],
+  ["program", "kube-scheduler", "cause", schedulerCause(DEFAULT_SCHEDULER)],
+  ["program", "kube-controller-manager", "cause", Object.values(controllerCause).join("|")],
+  ["program", KUEUE, "cause", KUEUE_CAUSE],
+];
+
+const OF_PROGRAMS: string = PROGRAM_OF_CAUSE.map(([, , , pattern]) => pattern).join("|");
+
+const OWNER_NAME =
+  "{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }}{{ with $labels.work_name }} ({{ . }}){{ end }}";
+const LIST_JOBS = "stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}";
+const OF_WORK = "object_namespace=%q, owner_kind=%q, owner_name=%q, work_name=%q, check=%q";
+/** Enough to find the sidecar that has raised an alert. */
+const OF_NAME = "object_namespace=%q, owner_name=%q";
+const OF_CAUSE = "cause=%q, object_namespace=~%q";
+
+const textsOf = (matchers: string): string => `${TEXTS}{cluster=%q, ${matchers}}`;
+
+/** Returns the end of a summary. In `text`, the dot has the labels with the alert's texts. Users may drop that metric. */
+function withTexts(matchers: string, text: string, otherwise: string = ""): string {
+  // The result has the time too, which saves a query for each alert.
+  const dated = lookUp(`time() * ${textsOf(matchers)}`);
+  const first = `{{ with sortByLabel "owner_name" . | first }}{{ with .Labels }}${text}{{ end }}${AS_OF_VALUE}{{ end }}`;
+  return `{{ with ${dated} }}${first}{{ else }}${otherwise}${AS_OF}{{ end }}`;
+}
+
+const CAUSES =
+  "{{ .message }}{{ with .log_line }}. Its log says: {{ . }}{{ end }}{{ with .first_message }}. First cause: {{ . }}{{ end }}";
+/** An alert for the whole cluster has no other word about where the Jobs are. */
+const EXAMPLE = "{{ if not $labels.namespace }}, among them {{ .object_namespace }}/{{ .owner_name }}{{ end }}";
+
+/** Aggregates by these labels and by the owner labels, under the names that the sidecar exports. */
+function aggregated(operator: string, labels: string, selector: string, keys: readonly string[] = []): string {
+  return promql`${operator} by (${[labels, ...keys.map(exportedLabelName)].join(", ")}) (\n  ${selector}\n)`;
+}
+
+/** The owner labels get their names in an alert's last step, so that no key can clash with a label of the series. */
+function withOwnerNames(expr: string, keys: readonly string[] = []): string {
+  if (keys.length === 0) return expr;
+  const renames = keys.map((key): Relabeling => [ownerLabelName(key), "$1", exportedLabelName(key), "(.+)"]);
+  return `max without (${keys.map(exportedLabelName).join(", ")}) (${relabel(expr, ...renames)})`;
+}
+
+/** Returns the recording rules that carry the labels of `--owner-labels`. */
+export function jobRecords(keys: readonly string[] = []): Records {
+  const scraped =
+    "cluster, object_namespace, owner_kind, owner_name, work_name, alert, alert_namespace, check, severity, cause, covered_by";
+  const chosen = promql`min by (${[scraped, ...keys.map(exportedLabelName)].join(", ")}) (
+  ${fromSidecar(SINCE)}
+  or ${FROM_OLDER_SIDECARS}
+  or (last_over_time(${SINCE}[1h]) or last_over_time(${FROM_OLDER_SIDECARS}[1h]))
+    and on (cluster, object_namespace, owner_kind, owner_name, check) stalewatch_finding_undated_info
+)`;
+  const scope = ["cluster, alert_namespace, cause, severity", ...keys.map(exportedLabelName)].join(", ");
+  const blocked = `count by (${scope}) (${DECIDED}{alert="${JOB_ALERTS.blocked}"})`;
+  const inScope = relabel(blocked, ["namespace", "$1", "alert_namespace", "(.+)"]);
+  const counted = aggregated("sum", "cluster, namespace, cause, severity", inScope, keys);
+  return {
+    ...olderSidecarRecords(keys),
+    [DECIDED]: `# The alert that the sidecar has chosen for each workload, if the trouble began after the installation.
+# An alert continues while a restarted sidecar sees its problem, but has lost its age.
+${relabel(chosen, ["namespace", "$1", "object_namespace", "(.+)"])}
+>= on (cluster) group_left () ${INSTALLED}
+unless on (cluster, check, cause) ${EXPLAINED}`,
+    [OLD]: `# The workloads whose trouble began before the installation.
+group by (cluster, object_namespace, owner_kind, owner_name, work_name) (
+  (${recent(SINCE)} or ${recent(FROM_OLDER_SIDECARS)})
+  < on (cluster) group_left () ${INSTALLED}
+)`,
+    [BLOCKED]: `# How many workloads each cause blocks, with the program behind that cause. A warning counts per namespace, for its
+# team, and a critical cause or kube-scheduler once for the cluster.
+${relabel(counted, ...PROGRAM_OF_CAUSE)}`,
+  };
+}
+
+const PER_WORKLOAD: readonly AlertRule["name"][] = [JOB_ALERTS.stuck, JOB_ALERTS.failed, JOB_ALERTS.ownerStuck];
+const WORKLOAD_WAIT = "2m";
+
+/** Selects the workloads that raise an alert. An earlier alert doesn't cover it if the user has made that one less severe or slower. */
+function selectorOf(name: AlertRule["name"], { severities = new Map(), durations = new Map() }: Overrides): string {
+  const waitOf = (alert: string): number => parseDuration(durations.get(alert) ?? WORKLOAD_WAIT);
+  const severityOf = (alert: string): Parameters<typeof bySeverity>[0] => {
+    const severity = severities.get(alert) ?? "warning";
+    return severity === "off" ? undefined : severity;
+  };
+  const weaker = PER_WORKLOAD.filter(
+    (other) => bySeverity(severityOf(other), severityOf(name)) > 0 || waitOf(other) > waitOf(name),
+  );
+  const coveredBy = weaker.length > 0 ? `=~"|${weaker.join("|")}"` : '=""';
+  return `${DECIDED}{alert="${name}", covered_by${coveredBy}}`;
+}
+
+function perWorkload(
+  name: AlertRule["name"],
+  state: string,
+  command: string = LIST_JOBS,
+): Omit<AlertRule, "when" | "why" | "description"> {
+  const exprWith = (overrides: Overrides): string => {
+    const labels = "cluster, namespace, owner_kind, owner_name, work_name, check, severity";
+    const since = aggregated("min", labels, selectorOf(name, overrides), overrides.ownerLabels);
+    return `time() - ${withOwnerNames(since, overrides.ownerLabels)}`;
+  };
+  return {
+    name,
+    expr: exprWith({}),
+    exprWith,
+    for: WORKLOAD_WAIT,
+    summary: `${OWNER_NAME} ${withTexts(OF_WORK, `{{ or .state "${state}" }}: ${CAUSES}`, `${state}: {{ $labels.check }}`)}`,
+    next: askSidecar(command, textsOf(OF_NAME)),
+    dashboard: "jobs",
+    page: `finding=${["namespace", "owner_kind", "owner_name"].map((label) => `{{ $labels.${label} | urlquery }}/`).join("")}{{ with $labels.work_name }}{{ . | urlquery }}/{{ end }}{{ $labels.check | urlquery }}`,
+  };
+}
+
+/** The selectors keep other causes away from the join, because VictoriaMetrics 1.79 gives them a wrong program. */
+const BLOCKED_BY_CAUSE: string = promql`max without (program) (
+  ${withProgramId(`${BLOCKED}{cause=~"${OF_PROGRAMS}"}`, "program", BLOCKED)}
+  or ${BLOCKED}{cause!~"${OF_PROGRAMS}"}
+)`;
+
+const BEGAN = "This began {{ $value | humanizeDuration }} ago.";
+const WITHOUT_LEADER =
+  'count(group by (object_namespace, resource, name) (stalewatch_stuck_since_timestamp_seconds{cluster=%q, caused_by="stale-lock"}))';
+
+/** Alerts for stuck and failed Jobs, and their owners. The sidecar decides the severity, because thresholds depend on the object. */
+export const jobRules: RuleGroup = {
+  name: "stalewatch.jobs",
+  records: {
+    [INSTALLED]: `# When the first sidecar started, for as long as one is scraped. A sidecar without a state directory forgets that
+# when it restarts, so the rule keeps its own last value. One that exports neither time gets a minute for its first list.
+min by (cluster) (
+  last_over_time(${INSTALLED}[7d])
+  or stalewatch_installed_timestamp_seconds
+  or stalewatch_check_start_timestamp_seconds
+  or group by (cluster) (stalewatch_check_threshold_seconds) * (time() + 60)
+)
+and on (cluster) last_over_time(stalewatch_check_threshold_seconds[3m])`,
+    [EXPLAINED]: `# The findings that a stale kube-controller-manager or a silent Kueue explains. Those have alerts of their own.
+group by (cluster, check, cause) (
+  stalewatch_stuck_since_timestamp_seconds{cause=~".+ controller"} and on (cluster) max_over_time(
+    stalewatch_cache_state{name="kube-controller-manager", resource=~"jobs|pods|cronjobs", state=~"lagging|stalled"}[10m]
+  ) == 1
+  or stalewatch_stuck_since_timestamp_seconds{check=~"${LEFT_BY_KUEUE.join("|")}"} and on (cluster) last_over_time(
+    stalewatch_controller_finding_since_timestamp_seconds{program="${KUEUE}", check="no-answer", severity!="info"}[10m]
+  )
+)`,
+    ...jobRecords(),
+  },
+  alerts: [
+    {
+      ...perWorkload(JOB_ALERTS.stuck, "is stuck"),
+      when: "a Job isn't making progress",
+      why: "It keeps firing if the Job hits its deadline, or if its replacement has the same problem.",
+      description: BEGAN,
+    },
+    {
+      ...perWorkload(JOB_ALERTS.failed, "has failed", `${LIST_JOBS} --logs`),
+      when: "the last run of a CronJob or another Job has failed, or keeps failing",
+      why: "Work that runs again within half an hour only alerts once it keeps failing. Retrying or failing again doesn't raise a new alert.",
+      description: BEGAN,
+    },
+    {
+      ...perWorkload(JOB_ALERTS.ownerStuck, "is stuck"),
+      when: "a CronJob or another object that owns Jobs is overdue or blocked",
+      why: "StalewatchJobsBlocked covers causes that several owners share.",
+      description: BEGAN,
+    },
+    {
+      name: JOB_ALERTS.blocked,
+      expr: BLOCKED_BY_CAUSE,
+      exprWith: ({ ownerLabels }) => withOwnerNames(BLOCKED_BY_CAUSE, ownerLabels),
+      for: "2m",
+      heldBy: [
+        {
+          on: "cluster, cause",
+          series: `(${BLOCKED}{cause=~".+ controller|scheduler .+"} and on (cluster) ${CLUSTER_BEHIND.series})`,
+        },
+      ],
+      when: "a quota, a webhook, a node, a scheduler or a stopped controller is blocking Jobs",
+      why: "If the cause is a controller or a scheduler, the alert carries that component's program_id label.",
+      summary: `Jobs are blocked by {{ $labels.cause }}${withTexts(OF_CAUSE, `${EXAMPLE}: {{ .message }}`)}`,
+      description: "Affected Jobs and CronJobs: {{ $value }}. They won't alert individually.",
+      next: askSidecar(LIST_JOBS, textsOf(OF_CAUSE)),
+      dashboard: "jobs",
+      page: "finding=cause/{{ $labels.cause | urlquery }}",
+    },
+    {
+      name: "StalewatchLeaderMissing",
+      records: {
+        [EXPIRED_LEASES]: promql`# Since when each lease has been expired.
+min by (cluster, namespace, owner_name, severity) (label_replace(
+  ${fromSidecar('stalewatch_stuck_since_timestamp_seconds{reason="LeaseNotRenewed", severity!="info"}')},
+  "namespace", "$1", "object_namespace", "(.*)"
+))`,
+      },
+      expr: withProgramId(
+        `(time() - min by (cluster, namespace, owner_name, severity) (${EXPIRED_LEASES}))`,
+        "lease",
+        EXPIRED_LEASES,
+      ),
+      for: "2m",
+      heldBy: [PROGRAM_CUT_OFF, CLUSTER_BEHIND],
+      when: "none of a controller's replicas is renewing its lease",
+      why: "It fires even if the lease expired before Stalewatch was installed, because the controller is still without a leader.",
+      summary: "{{ $labels.namespace }}/{{ $labels.owner_name }} has no leader",
+      description: `Its lease expired {{ $value | humanizeDuration }} ago. Its controllers won't do anything until a replica acquires the lease.{{ if eq $labels.owner_name "kube-controller-manager" }}{{ range ${lookUp(WITHOUT_LEADER)} }} Jobs and CronJobs that are waiting for a leader: {{ .Value }}.{{ end }}{{ end }}`,
+      next: "kubectl -n {{ $labels.namespace }} get pods",
+      page: "finding={{ $labels.namespace }}/Lease/{{ $labels.owner_name }}/stale-lock",
+    },
+    {
+      name: "StalewatchOldFindings",
+      severity: "warning",
+      expr: `count by (cluster) (${OLD})`,
+      for: "5m",
+      when: "Jobs were stuck or had failed before Stalewatch was installed",
+      why: "They share one warning, so that installing Stalewatch doesn't cause a flood of alerts.",
+      summary: `Jobs and CronJobs with problems from before Stalewatch was installed: {{ $value }}${listTemplate(
+        `${OLD}{cluster=%q}`,
+        "owner_name",
+        {
+          before: " (",
+          item: "{{ with .Labels.object_namespace }}{{ . }}/{{ end }}{{ .Labels.owner_name }}",
+          after: ")",
+        },
+      )}`,
+      description: "They won't alert individually until a run has succeeded.",
+      next: askSidecar("stalewatch jobs", "stalewatch_finding_info{cluster=%q}"),
+      dashboard: "jobs",
+      page: "show=stuck",
+    },
+  ],
+};

@@ -1,0 +1,198 @@
+import { controllerOf, type DeepReadonly, isFinishedJob, type Job, type Pod } from "../../library/kube/index.ts";
+import { type RawFinding, rfc3339, warningAfter } from "../../cluster/findings/index.ts";
+import {
+  type ClusterView,
+  conditionOf,
+  createdMs,
+  type CronJobFacts,
+  cronJobOf,
+  describeFailure,
+  EVENTS_SETTLE_MS,
+  type FailureStreak,
+  failureStreak,
+  type FinishedRun,
+  finishedSince,
+  graceByRecord,
+  graceBySchedule,
+  hasIndexIn,
+  historyAround,
+  indexOfPod,
+  isRunOfCronJob,
+  lastFailureIn,
+  latestMs,
+  needsEvents,
+  ownerByPattern,
+  type PodFailure,
+  presentFacts,
+  recordedStreak,
+  type RecordOfRuns,
+  startedSince,
+  toFinishedRun,
+  toRun,
+  workloadOf,
+} from "../../cluster/objects/index.ts";
+import type { Check } from "../definition.ts";
+
+/** A failure of this age becomes `info`, unless the Job is a run of a CronJob that is not suspended. */
+export const INFO_AFTER_MS: number = 24 * 60 * 60_000;
+
+export const jobFailed: Check<Job> = {
+  id: "job-failed",
+  title: "Job has failed",
+  description: "A Job has failed, and no later run has finished.",
+  detects:
+    "The Job has the `Failed` condition, and no later run has finished. A later run is a newer Job of the same " +
+    "workload. If the names of the two Jobs only look generated, the later one's success ends the alert, but the finding remains.",
+  healthyCase: "A pod failed but its retry succeeded, or a later run succeeded.",
+  explanation:
+    "Kubernetes does not retry a failed Job, so its work is not done. The finding remains while the next run is in " +
+    "progress. It clears when that run finishes, or when a user deletes the Job. If the next run fails too, the new " +
+    "finding counts the runs since the last success, and its age is measured from the first of them. The " +
+    "sidecar remembers a failed Job that is deleted by `ttlSecondsAfterFinished`, or by a tool within 20 seconds of the failure. It " +
+    "keeps the finding until a later run finishes or the namespace is deleted. If " +
+    "it can't read an owner for the Job, it keeps the finding for 24 hours. It remembers up to 2,000 deleted Jobs. If the " +
+    "Job failed in the last three hours and no pod shows why, Stalewatch takes the reason from events. If the Job exceeded its deadline, " +
+    "the sidecar also reports the Job's last finding. Work that usually runs again within half an hour only raises an " +
+    "alert once it has gone 25 minutes without a success, unless you set a threshold.",
+  remedy: [
+    "If a container exited with an error, read its log: `stalewatch jobs --logs`. A sidecar with `--keep-logs` keeps the log even after the pod is deleted.",
+    "Fix the cause. After an OOM kill, increase the memory limit. If the Job exceeded its deadline, check whether it was slow or never started.",
+    "Run the Job again. For a CronJob, use `kubectl create job NAME --from=cronjob/CRONJOB`. Delete the failed Job if it no longer matters.",
+  ],
+  alertState: "has failed",
+  thresholds: warningAfter(0),
+  severity: "warning immediately. Info after 24h, unless the Job is a run of a CronJob that is not suspended",
+  sources: [
+    "https://github.com/kubernetes/kube-state-metrics/issues/947",
+    "https://github.com/apache/airflow/issues/22693",
+  ],
+  reasons: {
+    OOMKilled: "a container ran out of memory",
+    Error: "a container exited with an error",
+    DeadlineExceeded: "it did not finish before its deadline",
+    Evicted: "its pod was evicted",
+    PodFailed: "Kubernetes stopped or rejected its pod",
+    BackoffLimitExceeded: "its pods failed too many times",
+    Failed: "its controller stopped it",
+  },
+  kubectlReasons: ["PodFailurePolicy", "FailedIndexes", "StartError"],
+  evaluate(job, cluster, now) {
+    const condition = conditionOf(job, "Failed");
+    const since = condition && (finishedSince(job) ?? startedSince(job));
+    if (!condition || !since) return undefined;
+    const run = toFinishedRun(job);
+    const record = cluster.recordOf(job, workloadOf(job).provenKey);
+    if (hasLaterRun(job, run, record, cluster)) return undefined;
+    const pods = cluster.podsOf(job.metadata.uid);
+    const failure = firstCause(job, pods, lastFailureIn(pods, cluster.lastFailureOf(job.metadata.uid)));
+    const pod = pods.find(({ metadata }) => metadata.name === failure?.pod);
+    const readsEvents = needsEvents({ condition, failure });
+    const words = readsEvents ? cluster.failureEventOf(job) : undefined;
+    const cronJob = cronJobOf(job, cluster);
+    const laterPods = (): readonly DeepReadonly<Pod>[] =>
+      (cronJob ? cluster.jobsOf(cronJob.metadata.uid) : [])
+        .filter((other) => !isFinishedJob(other) && createdMs(other) > createdMs(job))
+        .flatMap((other) => cluster.podsOf(other.metadata.uid));
+    const described = describeFailure({ job, condition, failure, pod, words, laterPods });
+    const facts = cronJob && presentFacts(cronJob, cluster, now);
+    const streak = findStreak(job, run && recordedStreak(run, record), facts);
+    const awaitsSuccess = isRunOfCronJob(job) && cronJob?.spec.suspend !== true;
+    return {
+      ...described,
+      ...since,
+      ...(streak && describeStreak(streak, described)),
+      state: "failed",
+      ...deadlineField(job),
+      ...(!awaitsSuccess && { infoFromMs: since.sinceMs + INFO_AFTER_MS }),
+      ...(readsEvents && { untilMs: since.sinceMs + EVENTS_SETTLE_MS }),
+      ...ownerByPattern(job),
+      ...(run && judgeByRhythm(job, run, { streak, facts, cluster })),
+    };
+  },
+};
+
+function describeStreak(streak: FailureStreak, last: Pick<RawFinding, "message" | "evidence">): Partial<RawFinding> {
+  const lastSuccess = Number.isFinite(streak.lastSuccessMs) ? rfc3339(streak.lastSuccessMs) : "none";
+  return {
+    ...streak.since,
+    failedInARow: streak.count,
+    sharedText: last.message,
+    message: `No success in ${streak.runs}: ${last.message}`,
+    evidence: [...last.evidence, `last success: ${lastSuccess}`],
+  };
+}
+
+/** A pod that the deadline stops may also use up the `backoffLimit`, which then becomes the reason of the final condition. */
+function deadlineField(job: DeepReadonly<Job>): Pick<RawFinding, "hitDeadline"> {
+  const hasHit = ["Failed", "FailureTarget"].some((type) => conditionOf(job, type)?.reason === "DeadlineExceeded");
+  return hasHit ? { hitDeadline: true } : {};
+}
+
+/** Indexes that wait for one that has failed for good run into their deadline, so the crash of that index is the cause. */
+function firstCause(
+  { status: { failedIndexes } }: DeepReadonly<Job>,
+  pods: readonly DeepReadonly<Pod>[],
+  last: PodFailure | undefined,
+): PodFailure | undefined {
+  if (!failedIndexes || last?.stopped?.reason !== "DeadlineExceeded") return last;
+  const byIndex = Map.groupBy(
+    pods.filter((pod) => hasIndexIn(pod, failedIndexes)),
+    indexOfPod,
+  );
+  const ends = [...byIndex.values()].flatMap((indexPods) => lastFailureIn(indexPods) ?? []);
+  const [first] = ends.toSorted((a, b) => a.atMs - b.atMs);
+  return first && !first.stopped ? first : last;
+}
+
+/** Whether a later run that certainly does the same work has finished. */
+function hasLaterRun(
+  job: DeepReadonly<Job>,
+  run: FinishedRun | undefined,
+  record: RecordOfRuns,
+  cluster: ClusterView,
+): boolean {
+  if (!run) return false;
+  if (record.successAfter(run) || record.hasRememberedFailureAfter(run)) return true;
+  if (!controllerOf(job)) return false;
+  const { failures, lastSuccessMs } = historyAround(job, cluster);
+  if (latestMs([failures.at(-1)?.createdAt]) >= run.laterFromMs) return true;
+  // A CronJob may keep its failed Jobs longer than its successful ones.
+  return latestMs([cronJobOf(job, cluster)?.status.lastSuccessfulTime]) > Math.max(run.endMs, lastSuccessMs);
+}
+
+/** A CronJob's schedule and status also show the runs from before the record began, and successes that it has missed. */
+function findStreak(
+  job: DeepReadonly<Job>,
+  recorded: FailureStreak | undefined,
+  facts: CronJobFacts | undefined,
+): FailureStreak | undefined {
+  if (!facts) return recorded;
+  const scheduled = failureStreak(toRun(job), facts);
+  const { metadata, status } = facts.cronJob;
+  const lastSuccessMs = latestMs([status.lastSuccessfulTime]);
+  const isCurrent =
+    recorded && recorded.since.sinceMs >= Math.max(lastSuccessMs, latestMs([metadata.creationTimestamp]));
+  if (!isCurrent || recorded.count <= (scheduled?.count ?? 1)) return scheduled;
+  return { ...recorded, lastSuccessMs: Math.max(lastSuccessMs, recorded.lastSuccessMs) };
+}
+
+interface FailureContext {
+  readonly streak: FailureStreak | undefined;
+  readonly facts: CronJobFacts | undefined;
+  readonly cluster: ClusterView;
+}
+
+/** Says whether and when the failure should alert. Unlike the finding, that also follows the Jobs that only seem to do the same work. */
+function judgeByRhythm(
+  job: DeepReadonly<Job>,
+  run: FinishedRun,
+  { streak, facts, cluster }: FailureContext,
+): Pick<RawFinding, "laterSuccess" | "alertsFromMs"> {
+  const record = cluster.recordOf(job, workloadOf(job).key);
+  const success = record.successAfter(run);
+  if (success) return { laterSuccess: success.job };
+  const graceMs = facts ? graceBySchedule(facts, run.createdMs) : graceByRecord(job, record);
+  if (graceMs === undefined) return {};
+  const firstMs = facts ? streak?.since.sinceMs : record.failingSinceMs(run);
+  return { alertsFromMs: Math.min(firstMs ?? run.endMs, run.endMs) + graceMs };
+}

@@ -1,0 +1,45 @@
+// findings/: a finding is what a check (../../checks/) reports about one object: what is wrong, since when, and the next steps for the user.
+// It is "pending", and raises no alert, until its age reaches a threshold. A "silence" is an annotation that mutes it. Its "cause" names a
+// fault that several findings may share, such as `node worker-3`. Its "owner" is the object's controller, such as the CronJob of a "run".
+// Start with finding.ts. page/ has what the status page needs in the browser.
+export * as changes from "./changes.ts";
+export type { CheckId } from "./check-ids.ts";
+export * from "./finding.ts";
+export {
+  alertedCause,
+  causeLabel,
+  JOB_ALERTS,
+  exportedLabelName,
+  messageLabel,
+  ownerLabelName,
+  ownerLabelValue,
+} from "./labels.ts";
+export * from "./log.ts";
+export { nodeCause, SharedCauses } from "./shared-causes.ts";
+export {
+  BEFORE_START,
+  blamesController,
+  causeOfController,
+  explainByKueue,
+  explainByRuns,
+  explainByServer,
+  leaderCause,
+  mayFollowFromControlPlane,
+  RootCauses,
+  serverFinding,
+} from "./root-causes.ts";
+export { identifier, kubectl, shellQuoted, shell } from "./shell.ts";
+export * from "./since.ts";
+export {
+  countJobs,
+  jobsNamedBy,
+  jobResult,
+  countPending,
+  type FindingGroup,
+  groupByCause,
+  type JobCounts,
+  ObjectCounts,
+} from "./summary.ts";
+export * from "./text.ts";
+export * from "./thresholds.ts";
+export { parseWorkloadKey, workloadKeyOf } from "./workload-key.ts";

@@ -1,0 +1,66 @@
+import { getOrCreate } from "../../library/base/index.ts";
+import type { Finding } from "./finding.ts";
+
+const MIN_OWNERS = 2;
+
+/** Only the end of messages is compared: an error ends with its reason, and a long message has lost its middle. */
+const COMPARED_LENGTH = 60;
+/** The API server cuts a longer `generateName`. */
+const MAX_GENERATE_NAME = 58;
+
+/** The `cause` of findings that this node explains. */
+export function nodeCause(name: string): string {
+  return `node ${name}`;
+}
+
+/** Decides if a suspected node, scheduler or webhook is the `cause`: one stuck pod does not prove it, but the same error for two owners does. */
+export class SharedCauses {
+  /** The owners by suspect and message. */
+  readonly #owners: Map<string, Map<string, Set<string>>> = new Map();
+
+  constructor(findings: Iterable<Finding>) {
+    for (const finding of findings) {
+      const { state, object, owner } = finding;
+      const suspect = suspectedCause(finding);
+      if (suspect === undefined || state === "pending") continue;
+      const byText = getOrCreate(this.#owners, suspect, () => new Map<string, Set<string>>());
+      const owners = getOrCreate(byText, comparableText(finding), () => new Set<string>());
+      owners.add(`${object.namespace} ${owner.kind} ${owner.name}`);
+    }
+  }
+
+  /** Returns the finding with its current `cause`: the same object if that has not changed. */
+  link(finding: Finding): Finding {
+    const suspect = suspectedCause(finding);
+    if (suspect === undefined) return finding;
+    const isCause = this.#isCause(suspect, finding);
+    if (isCause === (finding.cause !== undefined)) return finding;
+    const { cause: _, ...unlinked } = finding;
+    return isCause ? { ...unlinked, cause: suspect } : unlinked;
+  }
+
+  #isCause(suspect: string, finding: Finding): boolean {
+    const byText = this.#owners.get(suspect);
+    const agreeing = byText?.get(comparableText(finding))?.size ?? 0;
+    // A denial names its webhook, so it needs no second owner. But one webhook may enforce many unrelated rules.
+    const isUncontested = finding.reason === "WebhookDenied" && (byText?.size ?? 0) <= 1;
+    return agreeing >= MIN_OWNERS || isUncontested;
+  }
+}
+
+function suspectedCause({ node, suspect }: Finding): string | undefined {
+  return node === undefined ? suspect : nodeCause(node);
+}
+
+/** Returns `sharedText` without the names and IDs that differ by pod. */
+function comparableText({ check, reason, sharedText = "", object }: Finding): string {
+  const general = sharedText.replaceAll(/[a-z\d]+(?:[.-][a-z\d]+)*/gi, (word) =>
+    differsByPod(word, object) ? "*" : word,
+  );
+  return `${check} ${reason} ${general.slice(-COMPARED_LENGTH)}`;
+}
+
+/** Whether a word has a digit, is the namespace, or is the name of a pod, which starts with that of its Job. */
+function differsByPod(word: string, { namespace, name }: Finding["object"]): boolean {
+  return /\d/.test(word) || word === namespace || `${word}-`.startsWith(`${name}-`.slice(0, MAX_GENERATE_NAME));
+}

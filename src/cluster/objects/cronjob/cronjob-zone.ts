@@ -1,0 +1,73 @@
+import { BoundedMap, getOrCreate } from "../../../library/base/index.ts";
+import type { CronSchedule } from "./cron-schedule.ts";
+import { UTC } from "./time-zone.ts";
+
+/** A zone for each offset from UTC and each rule for daylight saving time that a server is likely to have. */
+const ZONES: readonly string[] = Object.entries({
+  Europe: "Berlin London Helsinki Moscow",
+  America:
+    "New_York Chicago Denver Los_Angeles Anchorage Halifax St_Johns Phoenix Mexico_City Bogota Caracas Santiago Sao_Paulo Noronha",
+  Asia: "Shanghai Tokyo Kolkata Bangkok Dubai Karachi Dhaka Tehran Kabul Kathmandu Yangon Jerusalem",
+  Africa: "Lagos Johannesburg Cairo",
+  Australia: "Sydney Brisbane Adelaide Darwin",
+  Pacific: "Auckland Honolulu Noumea Fiji Tongatapu Pago_Pago",
+  Atlantic: "Azores",
+}).flatMap(([area, cities]) => cities.split(" ").map((city) => `${area}/${city}`));
+
+/** Comparing all zones takes milliseconds, and many CronJobs have the same schedule and the same last runs. */
+const results: WeakMap<CronSchedule, BoundedMap<string, ZoneGuess>> = new WeakMap();
+const MAX_RESULTS = 20;
+
+/** What the runs of a CronJob without a time zone say about the zone of kube-controller-manager. */
+export interface ZoneGuess {
+  /** In UTC if that fits the runs as well as any zone. Otherwise, in the fitting zone in which the next run is due last. */
+  readonly schedule: CronSchedule;
+  /** When the next run is due in UTC and in every zone that fits, wall time in milliseconds. */
+  readonly dueEverywhereMs: number;
+}
+
+/**
+ * Finds the zones in which a schedule has these start times, the newest first, and compares their next run after `fromMs`. A time that no
+ * zone explains ends the search, because the schedule has changed since. UTC stays possible for the same reason.
+ */
+export function guessZone(inUtc: CronSchedule, startTimes: readonly number[], fromMs: number): ZoneGuess {
+  const known = getOrCreate(results, inUtc, () => new BoundedMap(MAX_RESULTS));
+  return getOrCreate(known, `${fromMs} ${startTimes.join(" ")}`, () => compareZones(inUtc, startTimes, fromMs));
+}
+
+function compareZones(inUtc: CronSchedule, startTimes: readonly number[], fromMs: number): ZoneGuess {
+  if (inUtc.next(fromMs) === undefined) return { schedule: inUtc, dueEverywhereMs: 0 };
+  let fitting = [inUtc, ...ZONES.flatMap((zone) => inUtc.inZone(zone) ?? [])];
+  for (const ms of startTimes) {
+    const rest = fitting.filter((schedule) => schedule.startsAt(ms));
+    if (rest.length === 0) break;
+    fitting = rest;
+  }
+  const dueMs = (schedule: CronSchedule): number => schedule.next(fromMs) ?? 0;
+  const latest = fitting.reduce((a, b) => (dueMs(b) > dueMs(a) ? b : a));
+  return { schedule: fitting.includes(inUtc) ? inUtc : latest, dueEverywhereMs: Math.max(dueMs(latest), dueMs(inUtc)) };
+}
+
+/** How far a change of the rules of a zone moves its clocks. */
+const SHIFTS_MS: readonly number[] = [-3_600_000, 3_600_000];
+
+/** A schedule as a controller with other rules for its zone runs it. */
+export interface ShiftedSchedule {
+  readonly schedule: CronSchedule;
+  /** Returns when the first run after this time is due with the rules of both sides, which may agree again by then. */
+  readonly dueEverywhere: (fromMs: number) => number;
+}
+
+/** Returns the schedule shifted by an hour, if only that fits the last start. The controller's zone data may differ from Node.js's. */
+export function shiftedSchedule(given: CronSchedule, lastMs: number): ShiftedSchedule | undefined {
+  if (given.zone === UTC || Number.isNaN(lastMs) || given.startsAt(lastMs)) return undefined;
+  const dueMs = (shiftMs: number): number => given.shiftedBy(shiftMs).next(lastMs) ?? 0;
+  const fitting = SHIFTS_MS.filter((ms) => given.shiftedBy(ms).startsAt(lastMs));
+  const [shiftMs] = fitting.toSorted((a, b) => dueMs(b) - dueMs(a));
+  if (shiftMs === undefined) return undefined;
+  const schedule = given.shiftedBy(shiftMs);
+  return {
+    schedule,
+    dueEverywhere: (fromMs) => Math.max(schedule.next(fromMs) ?? 0, given.next(fromMs + Math.max(0, shiftMs)) ?? 0),
+  };
+}

@@ -1,0 +1,45 @@
+// One of the 288 daily runs of a five-minute CronJob fails, and the next one succeeds. By the time someone reads an alert about that, there
+// is nothing left to do. So work that gets another chance soon only alerts once it has gone without a success for a while.
+import type { DeepReadonly, Job } from "../../../library/kube/index.ts";
+import { isHook } from "../causes/hooks.ts";
+import type { CronJobFacts } from "../cronjob/cronjob.ts";
+import { latestMs } from "../cronjob/cronjob-run.ts";
+import type { RecordOfRuns } from "./run-record.ts";
+
+/** Half an hour, and a minute for runs that differ in length. */
+const MAX_FREQUENT_INTERVAL_MS = 31 * 60_000;
+
+/**
+ * A lasting failure must notify within 35 minutes. That leaves ten for a scrape, a rule evaluation, the rule's `for` of two minutes, and
+ * Alertmanager's `group_interval` of five.
+ */
+const GRACE_MS = 25 * 60_000;
+
+/** If the next result is due after the usual grace, we wait as long as a new group's one-minute `group_wait` allows. */
+const LONGEST_GRACE_MS = 29 * 60_000;
+
+/** Returns how long work may go without a success before it alerts. Undefined if it alerts at once. */
+function graceFor(intervalMs: number): number | undefined {
+  if (!(intervalMs <= MAX_FREQUENT_INTERVAL_MS)) return undefined;
+  return intervalMs < GRACE_MS ? GRACE_MS : LONGEST_GRACE_MS;
+}
+
+/** Returns the grace of a CronJob's run that started at `startMs`. The last run before a night's pause gets none. */
+export function graceBySchedule({ cronJob, schedule }: CronJobFacts, startMs: number): number | undefined {
+  const hasSucceeded = Number.isFinite(latestMs([cronJob.status.lastSuccessfulTime]));
+  const nextMs = hasSucceeded && cronJob.spec.suspend !== true ? schedule?.next(startMs) : undefined;
+  if (nextMs === undefined) return undefined;
+  // A run that started late, or by hand, may be close to the next one even on a daily schedule.
+  const afterNextMs = schedule?.next(nextMs) ?? Number.POSITIVE_INFINITY;
+  return graceFor(Math.max(nextMs - startMs, afterNextMs - nextMs));
+}
+
+/** Returns the grace of a Job without a schedule. A hook gets none, because a deployment has failed with it. */
+export function graceByRecord(job: DeepReadonly<Job>, record: RecordOfRuns): number | undefined {
+  return record.lastSuccess && !isHook(job) ? graceFor(record.usualIntervalMs()) : undefined;
+}
+
+/** Whether the runs in a record are frequent enough that a single failure may raise no alert. */
+export function isFrequent(record: RecordOfRuns): boolean {
+  return graceFor(record.usualIntervalMs()) !== undefined;
+}

@@ -1,0 +1,227 @@
+// Velero keeps only its three newest Jobs. After a day of failures five minutes apart, the Jobs that exist suggest a quarter of an hour,
+// and a threshold of 30 minutes would never be reached. So the age of a failure, its count and the last success come from a record of the
+// runs that we have seen. A command that reads the cluster once builds the same record from the Jobs that exist.
+import { countLeading } from "../../../library/base/index.ts";
+import { controllerOf, type DeepReadonly, type Job } from "../../../library/kube/index.ts";
+import { conditionOf, createdMs, finishedSince, hasFixedName, isRunOfCronJob } from "./job.ts";
+import { annotatedWorkload } from "./workload.ts";
+
+/** Enough to tell a usual interval from a pause, and to show a share of failures in steps of 5%. */
+const MAX_RECENT = 20;
+
+/** A longer streak is reported as "over 100 runs". */
+const MAX_FAILURES = 101;
+
+/** Failures are rare, so how soon they were retried is remembered longer than the runs themselves. */
+const MAX_RETRIES = 5;
+
+/** A finished Job. Times are wall time in milliseconds. */
+export interface FinishedRun {
+  readonly job: string;
+  readonly createdMs: number;
+  readonly endMs: number;
+  readonly hasFailed: boolean;
+  /** Any run that was created from then on is a later one. Jobs that overlap may be parts of one run, unless a CronJob created them. */
+  readonly laterFromMs: number;
+  /** Its finding outlasts the Job, because of a TTL, or because no owner keeps a history of it. */
+  readonly isRemembered: boolean;
+  /** Another failed Job has had the same name. The name is then fixed, however random it looks, and only its own success counts. */
+  readonly isRepeat?: boolean;
+}
+
+/** Failed runs in a row. Jobs that ran concurrently count as one run. */
+export interface RecordedStreak {
+  readonly first: FinishedRun;
+  readonly count: number;
+  /** The record has dropped some runs from the middle of the streak. */
+  readonly isLonger: boolean;
+}
+
+/** The fields of a `RecordOfRuns`, as the state file has them. */
+export interface SavedRuns {
+  /** A `key` or `provenKey` of the workload. */
+  readonly key: string;
+  readonly recent: readonly FinishedRun[];
+  readonly failures: readonly FinishedRun[];
+  readonly lastSuccess?: FinishedRun | undefined;
+  readonly retriesMs: readonly number[];
+}
+
+/** Returns undefined if the Job hasn't finished, or if a dump has invalid times for it. */
+export function toFinishedRun(job: DeepReadonly<Job>): FinishedRun | undefined {
+  const endMs = finishedSince(job)?.sinceMs;
+  const startMs = createdMs(job);
+  if (endMs === undefined || Number.isNaN(startMs)) return undefined;
+  return {
+    job: job.metadata.name,
+    createdMs: startMs,
+    endMs,
+    hasFailed: conditionOf(job, "Failed") !== undefined,
+    laterFromMs: isRunOfCronJob(job) ? startMs + 1 : Math.max(startMs + 1, endMs),
+    isRemembered: job.spec.ttlSecondsAfterFinished !== undefined || !controllerOf(job),
+  };
+}
+
+/** What we have seen of one workload's runs. Jobs may be added in any order, and more than once. A later success ends each failure. */
+export class RecordOfRuns implements SavedRuns {
+  readonly key: string;
+  /** The runs that ended last, the oldest first. */
+  recent: readonly FinishedRun[] = [];
+  /** The failures that no success has followed, the oldest first. */
+  failures: readonly FinishedRun[] = [];
+  /** The successful run that was created last. */
+  lastSuccess: FinishedRun | undefined;
+  /** For each of the last streaks that a success has ended, the time from its first failure to the next result. */
+  retriesMs: readonly number[] = [];
+
+  /** The last Job that has started since a success, and whether it has taken the name of another such Job. */
+  #started: { readonly job: string; readonly uid: string; readonly hasTakenName: boolean } | undefined;
+
+  constructor(key: string) {
+    this.key = key;
+  }
+
+  /** Takes over what an earlier process has saved. Call it before any Job is added. */
+  restore({ recent, failures, lastSuccess, retriesMs }: SavedRuns): void {
+    this.recent = recent;
+    this.failures = failures;
+    this.lastSuccess = lastSuccess;
+    this.retriesMs = retriesMs;
+  }
+
+  /** Call this for a Job that hasn't finished. It may be deleted before it does, and then leaves no other trace. */
+  noteStart({ metadata: { name, uid } }: DeepReadonly<Job>): void {
+    if (this.#started?.uid !== uid) this.#started = { job: name, uid, hasTakenName: this.#started?.job === name };
+  }
+
+  /** Whether an earlier Job with the same name has ended without a success. */
+  isRecreated({ metadata }: DeepReadonly<Job>): boolean {
+    return this.#started?.job === metadata.name && this.#started.hasTakenName;
+  }
+
+  /**
+   * `sync-1000` fails, `sync-1001` succeeds, and `sync-1000` fails again. The number then names a customer and not a run, so that success
+   * made up for nothing. Call this before the Job is added here or to `own`, the record of its `provenKey`.
+   */
+  reopenFailures(job: DeepReadonly<Job>, own: RecordOfRuns): void {
+    const run = toFinishedRun(job);
+    if (!run?.hasFailed || own.failures.some((other) => isSameRun(other, run))) return;
+    const earlier = own.failures.filter((other) => other.job === run.job && isLater(run, other));
+    const open = this.failures.filter(({ isRepeat }) => !isRepeat);
+    // A hook that is merely retried may still be fixed by its next version.
+    if (earlier.every((failure) => open.some((other) => isSameRun(other, failure)))) return;
+    const repeats = [...earlier, run].map((failure) => ({ ...failure, isRepeat: true }));
+    this.failures = this.failures.filter((other) => other.job !== run.job);
+    for (const failure of repeats) this.#addFailure(failure, false);
+  }
+
+  /** Does nothing unless the Job has finished. */
+  add(job: DeepReadonly<Job>): void {
+    const run = toFinishedRun(job);
+    if (!run || this.recent.some((other) => isSameRun(other, run))) return;
+    if (run.hasFailed && hasFixedName(job)) this.noteStart(job);
+    if (run.hasFailed) this.#addFailure(run, mayHideFixedName(job));
+    else this.#addSuccess(run);
+    this.recent = [...this.recent, run].sort(byEnd).slice(-MAX_RECENT);
+  }
+
+  #addFailure(run: FinishedRun, mayBeFixed: boolean): void {
+    const firstTie = countLeading(this.failures, (other) => byEnd(other, run) < 0);
+    const position = countLeading(this.failures, (other) => byEnd(other, run) <= 0);
+    if (this.failures.slice(firstTie, position).some((other) => isSameRun(other, run))) return;
+    const isRepeat =
+      mayBeFixed && [...this.recent, ...this.failures].some((one) => one.hasFailed && one.job === run.job);
+    const failure = isRepeat ? { ...run, isRepeat } : run;
+    if (this.lastSuccess && makesUpFor(this.lastSuccess, failure)) return;
+    const earlier = isRepeat
+      ? this.failures.map((other) => (other.job === run.job ? { ...other, isRepeat } : other))
+      : this.failures;
+    const failures = earlier.toSpliced(position, 0, failure);
+    // The first failure dates the streak, so the second one makes room.
+    this.failures = failures.length > MAX_FAILURES ? failures.toSpliced(1, 1) : failures;
+  }
+
+  #addSuccess(run: FinishedRun): void {
+    if (run.job === this.#started?.job) this.#started = undefined;
+    if (run.createdMs >= (this.lastSuccess?.createdMs ?? run.createdMs)) this.lastSuccess = run;
+    const first = this.failures.find((failure) => makesUpFor(run, failure));
+    if (!first) return;
+    const retry = this.failures.find((failure) => isLater(failure, first)) ?? run;
+    this.retriesMs = [...this.retriesMs, retry.endMs - first.endMs].slice(-MAX_RETRIES);
+    this.failures = this.failures.filter((failure) => !makesUpFor(run, failure));
+  }
+
+  /** Returns the success that makes up for a failed run, if there is one. */
+  successAfter(failure: FinishedRun): FinishedRun | undefined {
+    if (!this.lastSuccess || this.failures.some((other) => isSameRun(other, failure))) return undefined;
+    return isLater(this.lastSuccess, failure) ? this.lastSuccess : undefined;
+  }
+
+  /** Whether a later failure has taken this one's place, even if its Job has been deleted. */
+  hasRememberedFailureAfter(failure: FinishedRun): boolean {
+    return this.failures.some((other) => other.isRemembered && isLater(other, failure));
+  }
+
+  /** Leaves out the repeated failures of other names that have outlasted a success, because those are other work. */
+  #failuresLike(run: FinishedRun): readonly FinishedRun[] {
+    const { lastSuccess } = this;
+    return this.failures.filter((other) => other.job === run.job || !lastSuccess || !isLater(lastSuccess, other));
+  }
+
+  /** Returns when the work first failed since its last success, given one of those failures. */
+  failingSinceMs(failure: FinishedRun): number {
+    return Math.min(failure.endMs, this.#failuresLike(failure)[0]?.endMs ?? failure.endMs);
+  }
+
+  /** Returns the streak that ends with a failed run. */
+  streakUntil(last: FinishedRun): RecordedStreak {
+    let first = last;
+    let count = 1;
+    for (const run of this.#failuresLike(last).toReversed()) {
+      if (!isLater(first, run)) continue;
+      first = run;
+      count += 1;
+    }
+    return { first, count, isLonger: count >= MAX_FAILURES };
+  }
+
+  /**
+   * Returns how long it usually takes from the end of a run to the next result, going by the retries or by all runs, whichever is sooner.
+   * Infinity if that isn't known. Runs after the first current failure don't count, or quick retries would excuse themselves.
+   */
+  usualIntervalMs(): number {
+    const last = this.failures.at(-1);
+    const untilMs = last ? this.failingSinceMs(last) : Number.POSITIVE_INFINITY;
+    const runs = this.recent.filter(({ endMs }) => endMs <= untilMs);
+    const intervals = runs.flatMap((run) => {
+      const next = runs.find((other) => isLater(other, run));
+      return next ? next.endMs - run.endMs : [];
+    });
+    return Math.min(median(intervals), median(this.retriesMs));
+  }
+}
+
+/** An operator's Job for the node `md-x7k2p` looks like any run with a random suffix, and shares a workload with those for other nodes. */
+function mayHideFixedName(job: DeepReadonly<Job>): boolean {
+  return controllerOf(job) !== undefined && hasFixedName(job) && !annotatedWorkload(job);
+}
+
+function isSameRun(a: FinishedRun, b: FinishedRun): boolean {
+  return a.createdMs === b.createdMs && a.endMs === b.endMs && a.job === b.job && a.hasFailed === b.hasFailed;
+}
+
+function isLater(run: FinishedRun, earlier: FinishedRun): boolean {
+  return run.createdMs >= earlier.laterFromMs;
+}
+
+function makesUpFor(success: FinishedRun, failure: FinishedRun): boolean {
+  return isLater(success, failure) && (!failure.isRepeat || success.job === failure.job);
+}
+
+function byEnd(a: FinishedRun, b: FinishedRun): number {
+  return a.endMs - b.endMs || a.createdMs - b.createdMs;
+}
+
+function median(values: readonly number[]): number {
+  return values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.POSITIVE_INFINITY;
+}

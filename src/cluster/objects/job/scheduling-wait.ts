@@ -1,0 +1,66 @@
+import type { Condition, DeepReadonly, Job, Pod } from "../../../library/kube/index.ts";
+import type { RawFinding } from "../../findings/index.ts";
+import type { ClusterView } from "../cluster/cluster-view.ts";
+import { byOldest, createdMs, hasStarted } from "./job.ts";
+import { ListMemo } from "./list-memo.ts";
+import { durationsOf, historyOfSiblings, siblingsOf } from "./run-history.ts";
+
+/** Only a pod that lacks room gets its turn when another one ends. */
+const LACKS_ROOM = /Insufficient |Too many pods/;
+
+/** How many earlier Jobs give the usual wait. Few, because the finding then depends on the pods of each. */
+const MAX_AHEAD = 10;
+
+/** A pod that was scheduled sooner has not waited for room. */
+const MIN_WAIT_MS = 60_000;
+
+/** A pod may wait this many times as long as usual. */
+const FACTOR = 2;
+
+/** The longest wait that is excused, unless runs take longer. A long wait during an outage must not excuse the next one. */
+const MAX_STANDSTILL_MS = 60 * 60_000;
+
+/**
+ * Keeps the finding of an unschedulable pod pending while it only waits for its turn: its earlier siblings have waited too, and got
+ * a node. Later Jobs do not count, because they may forever overtake a pod that fits no node. `other` has the finding's times so far.
+ */
+export function allowForQueue(
+  job: DeepReadonly<Job>,
+  { condition, sinceMs }: { readonly condition: DeepReadonly<Condition>; readonly sinceMs: number },
+  cluster: ClusterView,
+  other: Pick<RawFinding, "pendingUntilMs" | "untilMs">,
+): Pick<RawFinding, "pendingUntilMs" | "untilMs"> {
+  if (!LACKS_ROOM.test(condition.message ?? "")) return other;
+  const waits = startedBefore(job, cluster)
+    .flatMap(({ metadata }) => cluster.podsOf(metadata.uid))
+    .filter(hasWaitedForRoom)
+    .map(schedulingWait);
+  const usual = durationsOf(waits.map(({ ms }) => ms));
+  if (!usual) return other;
+  const movedMs = waits.reduce((latest, { endMs }) => Math.max(latest, endMs), sinceMs);
+  const limitMs = Math.max(MAX_STANDSTILL_MS, historyOfSiblings(job, cluster).durations?.p95Ms ?? 0);
+  const turnMs = movedMs + Math.min(FACTOR * usual.usualMs, limitMs);
+  return { ...other, pendingUntilMs: Math.max(turnMs, other.pendingUntilMs ?? turnMs) };
+}
+
+/** The started siblings, the oldest first. All its waiting Jobs need the same list. */
+const started: ListMemo<DeepReadonly<Job>, readonly DeepReadonly<Job>[]> = new ListMemo();
+
+function startedBefore(job: DeepReadonly<Job>, cluster: ClusterView): readonly DeepReadonly<Job>[] {
+  const siblings = siblingsOf(job, cluster);
+  const sorted = started.get(siblings, () => siblings.filter(hasStarted).sort(byOldest));
+  const own = createdMs(job);
+  const end = sorted.findLastIndex((other) => createdMs(other) <= own) + 1;
+  return sorted.slice(Math.max(0, end - MAX_AHEAD), end).filter(({ metadata }) => metadata.uid !== job.metadata.uid);
+}
+
+export function hasWaitedForRoom(pod: DeepReadonly<Pod>): boolean {
+  return schedulingWait(pod).ms >= MIN_WAIT_MS;
+}
+
+/** How long the pod waited for a node, and until when. NaN unless it has one. */
+function schedulingWait({ metadata, status }: DeepReadonly<Pod>): { readonly ms: number; readonly endMs: number } {
+  const scheduled = status.conditions?.find((one) => one.type === "PodScheduled" && one.status === "True");
+  const endMs = Date.parse(scheduled?.lastTransitionTime ?? "");
+  return { ms: endMs - Date.parse(metadata.creationTimestamp ?? ""), endMs };
+}

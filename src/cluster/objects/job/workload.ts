@@ -1,0 +1,177 @@
+// Defines which Jobs do the same work. History, records, alerts, the status page and the dashboard all use this one definition.
+//
+// A CephCluster has a Job for each node, and Velero has a new Job for each maintenance of each repository. The success of one node or
+// repository says nothing about another, while the next maintenance of the same repository does make up for a failed one. So a workload
+// is the owner or the namespace, the Job's name and its labels, each without the parts that change from run to run.
+import { hash } from "node:crypto";
+import { compareText, getOrCreate, oneLine } from "../../../library/base/index.ts";
+import { controllerOf, type DeepReadonly, type Job, type KubeObject } from "../../../library/kube/index.ts";
+import { type RawFinding, shortened } from "../../findings/index.ts";
+import { annotationNames, findAnnotation } from "../cluster/annotations.ts";
+import { findPatterns, type NameHints, SUBJECT } from "./generated-names.ts";
+import { createdMs, isRunOfCronJob } from "./job.ts";
+
+export interface JobWorkload {
+  /** `NAMESPACE/KIND/NAME`, followed by `/WORK` if the owner or the name has several works. Alerts have these parts as labels. */
+  readonly key: string;
+  /**
+   * The same as `key`, unless that rests on a guess, such as a suffix that only looks random. Only a later run with the same `provenKey`
+   * clears a failed Job's finding. One with the same `key` just ends its alert.
+   */
+  readonly provenKey: string;
+  /** The owner's name, or else the Job's, with `*` for each generated part. */
+  readonly name: string;
+}
+
+/** Labels that name a run, an attempt or a version, such as `controller-uid`, `run_id`, `try_number` or `helm.sh/chart`. */
+const PER_RUN_LABEL =
+  /(?:^|[-/._])(?:uid|job[-_]?(?:name|id|uuid)|(?:pipeline|request|trace|workflow)[-_]?(?:id|uuid)|(?:attempt|build|chart|checksum|commit|digest|execution|generation|hash|retry|revision|run|sha|tag|timestamp|try|version)(?:[-_]?(?:count|date|id|name|num|number|uuid))?)$/i;
+
+/** Labels that are the same for all Jobs of a tool, and would only clutter the name of the work. */
+const BOILERPLATE_LABEL = /(?:^|\/)(?:managed-by|heritage)$/;
+
+/** Keeps the name of the work readable in a notification. */
+const MAX_WORK_LENGTH = 100;
+
+/** The form of a label's value in Kubernetes, so that the name is safe in an alert, a link and a command. */
+const VALID_ANNOTATION = /^[a-z\d](?:[-\w.]{0,61}[a-z\d])?$/i;
+
+const workloads: WeakMap<DeepReadonly<KubeObject>["metadata"], JobWorkload> = new WeakMap();
+
+export function workloadOf(job: DeepReadonly<Job>): JobWorkload {
+  const { namespace = "" } = job.metadata;
+  const annotated = annotatedWorkload(job);
+  if (annotated) return annotated;
+  // Most Jobs are runs of CronJobs, and need no entry in the map. A run that a user starts by hand counts too, whatever its name.
+  if (isRunOfCronJob(job)) return fixedWorkload(namespace, "CronJob", controllerOf(job)?.name ?? "");
+  return getOrCreate(workloads, job.metadata, () => identify(job));
+}
+
+/** Returns the workload that the annotation of a Job, or of a CronJob's Job template, names. Undefined without a valid one. */
+export function annotatedWorkload(object: DeepReadonly<KubeObject>): JobWorkload | undefined {
+  const found = findAnnotation(object, annotationNames.workload);
+  const reachesJobs =
+    "jobTemplate" in ((object as Partial<DeepReadonly<Job>>).spec ?? {})
+      ? found?.path === ".spec.jobTemplate.metadata.annotations"
+      : true;
+  if (!found || !reachesJobs || !VALID_ANNOTATION.test(found.text)) return undefined;
+  return fixedWorkload(object.metadata.namespace ?? "", "Job", found.text);
+}
+
+/** Returns a warning if the Job's annotation is invalid, and therefore ignored. */
+export function checkWorkloadAnnotation({ metadata }: DeepReadonly<Job>): string | undefined {
+  const text = metadata.annotations?.[annotationNames.workload];
+  if (text === undefined || VALID_ANNOTATION.test(text)) return undefined;
+  const job = oneLine(`${metadata.namespace ?? ""}/${metadata.name}`);
+  return `ignoring the invalid ${annotationNames.workload} annotation of Job ${job}: use up to 63 letters, digits, "-", "_" or ".", starting and ending with a letter or digit`;
+}
+
+function fixedWorkload(namespace: string, kind: string, name: string): JobWorkload {
+  const key = `${namespace}/${kind}/${name}`;
+  return { key, provenKey: key, name };
+}
+
+function identify(job: DeepReadonly<Job>): JobWorkload {
+  const { namespace = "", name, generateName, labels = {} } = job.metadata;
+  const owner = controllerOf(job);
+  const hints: NameHints = {
+    createdMs: createdMs(job),
+    generateName,
+    hasOwner: owner !== undefined,
+    isFromHelm: !owner && labels["app.kubernetes.io/managed-by"] === "Helm",
+    runValues: Object.entries(labels).flatMap(([key, value]) => (namesRun(key) ? value : [])),
+  };
+  if (owner) return identifyOwned(job, owner, hints);
+  const { proven, guessed } = findPatterns(name, hints);
+  const keyFor = (pattern: string): string =>
+    joinKey(`${namespace}/Job/${pattern}`, lastingLabels(job, pattern, pattern));
+  return { key: keyFor(guessed), provenKey: keyFor(proven), name: guessed };
+}
+
+/** Kubernetes adds the Job's UID and name as labels, which say nothing about how the name came about. */
+function namesRun(key: string): boolean {
+  return PER_RUN_LABEL.test(key) && !/(?:controller-uid|job-name)$/.test(key);
+}
+
+/**
+ * An owner's Jobs with the same pattern are one work, even if the pattern is a guess. K8up goes further, and creates an owner for each
+ * run. But a machine with a random name is an owner that lasts, so an owner only counts as generated if its Jobs' names add nothing that is.
+ */
+function identifyOwned(job: DeepReadonly<Job>, owner: { kind: string; name: string }, hints: NameHints): JobWorkload {
+  const { namespace = "", name, generateName } = job.metadata;
+  // The placeholder keeps the owner's name from being read as a part of the Job's.
+  const hide = (text: string): string => `-${text}-`.replace(`-${owner.name}-`, "-@-").slice(1, -1);
+  const pattern = findPatterns(hide(name), { ...hints, generateName: generateName && hide(generateName) }).guessed;
+  const byOwner = findPatterns(owner.name, { createdMs: hints.createdMs, hasOwner: true });
+  const guessedOwner = pattern.includes("*") && byOwner.proven === owner.name ? owner.name : byOwner.guessed;
+  const keyFor = (ownerName: string): string => {
+    const jobName = pattern.replace("@", () => ownerName);
+    const isNamedAfterOwner = pattern === "@" || pattern === "@-*";
+    const parts = [...(isNamedAfterOwner ? [] : [jobName]), ...lastingLabels(job, jobName, owner.name)];
+    return joinKey(`${namespace}/${owner.kind}/${ownerName}`, parts);
+  };
+  return { key: keyFor(guessedOwner), provenKey: keyFor(owner.name), name: guessedOwner };
+}
+
+/**
+ * Returns the labels that tell this work from others with the same pattern, as `name=value`. A fixed name needs none, because two Jobs
+ * can't share it. Labels that only repeat `shownName` or the generated part of the Job's name are left out.
+ */
+function lastingLabels({ metadata }: DeepReadonly<Job>, pattern: string, shownName: string): readonly string[] {
+  if (!pattern.includes("*")) return [];
+  const fixedWords = new Set(pattern.split(/[-.]/));
+  // Shorter words turn up in other values by chance.
+  const generated = new Set(metadata.name.split(/[-.]/).filter((word) => word.length >= 3 && !fixedWords.has(word)));
+  return Object.entries(metadata.labels ?? {})
+    .flatMap(([key, value]) => {
+      if (PER_RUN_LABEL.test(key) || BOILERPLATE_LABEL.test(key)) return [];
+      if (value === shownName || `${value}-*` === shownName) return [];
+      const shortKey = key.slice(key.indexOf("/") + 1);
+      const namesSubject = shortKey.split(/[-._]/).some((word) => SUBJECT.test(word));
+      const repeatsName = value.split(/[-._]/).some((word) => generated.has(word));
+      return repeatsName && !namesSubject ? [] : `${shortKey}=${value}`;
+    })
+    .toSorted(compareText);
+}
+
+function joinKey(owner: string, parts: readonly string[]): string {
+  if (parts.length === 0) return owner;
+  const work = parts.join(", ");
+  if (work.length <= MAX_WORK_LENGTH) return `${owner}/${work}`;
+  // Two works may differ only in what is cut off.
+  return `${owner}/${shortened(work, MAX_WORK_LENGTH)} ${hash("sha256", work).slice(0, 6)}`;
+}
+
+/** Whether only a guess links the Job to the others of its workload. */
+export function isGuessedWorkload(job: DeepReadonly<Job>): boolean {
+  const { key, provenKey } = workloadOf(job);
+  return key !== provenKey;
+}
+
+/** Returns the pattern of a Job's name, such as `backup-*`, if the Job has no owner and a part of its name is generated. */
+export function namePatternOf(job: DeepReadonly<Job>): string | undefined {
+  const name = controllerOf(job) ? "" : workloadOf(job).name;
+  return name.includes("*") ? name : undefined;
+}
+
+/** A failure is reported for the owner, so Jobs without one use the pattern of their names. */
+export function ownerByPattern(job: DeepReadonly<Job>): Pick<RawFinding, "owner"> {
+  const name = namePatternOf(job);
+  return name === undefined ? {} : { owner: { kind: "Job", name } };
+}
+
+/**
+ * Returns the key under which `jobsOf` lists the Job: its owner's UID, or else its workload's key. Undefined for a fixed name, which no
+ * other Job can have at the same time.
+ */
+export function listKeyOf(job: DeepReadonly<Job>): string | undefined {
+  const owner = controllerOf(job);
+  if (owner) return owner.uid;
+  const { key, name } = workloadOf(job);
+  return name === job.metadata.name && !annotatedWorkload(job) ? undefined : key;
+}
+
+/** Whether this result of `listKeyOf` is that of Jobs without an owner. */
+export function isOwnerless(listKey: string): boolean {
+  return listKey.includes("/Job/");
+}

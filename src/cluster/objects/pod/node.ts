@@ -1,0 +1,82 @@
+// Finds out whether the node of a pod is alive: from the Node, or else from its Lease, or else from the pod's own status.
+import { oneLine } from "../../../library/base/index.ts";
+import { type Condition, type DeepReadonly, type Pod, resources } from "../../../library/kube/index.ts";
+import { type NextStep, type RawFinding, rfc3339, shell, type Since, sinceOf } from "../../findings/index.ts";
+import { type ClusterView, lookupResources } from "../cluster/cluster-view.ts";
+import { NODE_LEASES } from "../cluster/lease.ts";
+import { isEvictedByTaint, isMarkedNotReady } from "./pod.ts";
+
+export interface NodeState {
+  /** Safe to print. */
+  readonly name: string;
+  /** Completes "node worker-3 …", such as "does not exist". Undefined if the node is ready. */
+  readonly problem: string | undefined;
+  /** Its last heartbeat, or else since when it has had the problem. */
+  readonly since?: Since | undefined;
+}
+
+/** A kubelet renews its Lease every ten seconds, and the node controller gives up on it after less than this. */
+export const NODE_SILENT_MS: number = 60_000;
+
+/** Looks up the state of the pod's node. Undefined if it has none, or if that is unknown. The pod has looked wrong since `signMs`. */
+export function nodeOf(
+  pod: DeepReadonly<Pod>,
+  cluster: ClusterView,
+  signMs: number,
+  now: number,
+): NodeState | undefined {
+  const { nodeName } = pod.spec;
+  if (!nodeName) return undefined;
+  const name = oneLine(nodeName);
+  const node = cluster.find(lookupResources.nodes, { name: nodeName });
+  if (node === null) return { name, problem: "does not exist" };
+  const ready = node?.status.conditions?.find(({ type }) => type === "Ready");
+  if (ready?.status === "True") return { name, problem: undefined };
+  const renewed = renewalOf(nodeName, cluster);
+  const heartbeat = renewed && renewed.sinceMs < Math.min(signMs, now - NODE_SILENT_MS) ? renewed : undefined;
+  if (node) return notReady(name, ready, heartbeat);
+  if (heartbeat) {
+    const problem = `is unreachable: it has not renewed its Lease since ${rfc3339(heartbeat.sinceMs)}`;
+    return { name, problem, since: heartbeat };
+  }
+  const problem = renewed ? undefined : problemInPod(pod);
+  return problem === undefined ? undefined : { name, problem };
+}
+
+function renewalOf(name: string, cluster: ClusterView): Since | undefined {
+  const lease = cluster.find(resources.leases, { namespace: NODE_LEASES, name });
+  return sinceOf(lease?.spec.renewTime, "Lease of the node, spec.renewTime");
+}
+
+function notReady(name: string, ready: DeepReadonly<Condition> | undefined, heartbeat: Since | undefined): NodeState {
+  const since = heartbeat ?? sinceOf(ready?.lastTransitionTime, "node condition Ready");
+  return { name, problem: `has Ready=${oneLine(ready?.status ?? "absent")}`, since };
+}
+
+function problemInPod(pod: DeepReadonly<Pod>): string | undefined {
+  if (hasLostNode(pod)) return "does not respond";
+  // A user may set such a taint too. But only the node controller makes a pod unready while its containers are ready.
+  return isEvictedByTaint(pod) && isMarkedNotReady(pod)
+    ? "is not ready: the taint manager has deleted the pod"
+    : undefined;
+}
+
+/** Whether the node controller has marked the pod, because its kubelet does not respond. */
+export function hasLostNode({ status }: DeepReadonly<Pod>): boolean {
+  return status.phase === "Unknown" || status.reason === "NodeLost";
+}
+
+/** Ends a sentence about a pod with the state of its node. Empty if the node is not known. */
+export function nodeClause(node: NodeState | undefined): string {
+  return node ? `, and node ${node.name} ${node.problem ?? "is ready"}` : "";
+}
+
+/** Names the pod's node as a possible cause, for a finding that nothing about the pod itself explains. */
+export function suspectNode({ spec }: DeepReadonly<Pod>): Pick<RawFinding, "node"> {
+  return spec.nodeName ? { node: oneLine(spec.nodeName) } : {};
+}
+
+/** A step that shows whether the node is ready. */
+export function checkNode({ spec: { nodeName } }: DeepReadonly<Pod>, text: string): readonly NextStep[] {
+  return nodeName ? [{ text, command: shell`kubectl get node ${nodeName}` }] : [];
+}

@@ -1,0 +1,97 @@
+import { type Json, omitUndefined, recordsIn } from "../../library/base/index.ts";
+import { isOfKubernetes } from "../../library/kube/index.ts";
+import { scalarText, timestampMs } from "../expressions/index.ts";
+import {
+  failureIn,
+  hasInactivePauseSwitch,
+  isFinishedIn,
+  mapIn,
+  namedControllerIn,
+  reportedErrorIn,
+} from "./conventions.ts";
+import { copiesIn } from "./copies.ts";
+import type { ReplicaCounts, Digest } from "./digest.ts";
+import { lastRunIn } from "./last-run.ts";
+import { isErrorType } from "./meanings.ts";
+import type { Profile } from "./profile.ts";
+import { type DatedRefusal, refusalIn } from "./refusal.ts";
+
+type RareFields = Pick<
+  Digest,
+  | "refusal"
+  | "lastRun"
+  | "copies"
+  | "isUnfinished"
+  | "mayBeResumed"
+  | "namedController"
+  | "counts"
+  | "error"
+  | "failure"
+  | "failureHashes"
+  | "failedAt"
+  | "mayHaveEnded"
+  | "isFinished"
+>;
+
+/** Reads the fields of a digest that most objects lack, and omits the unset ones to save memory. `isAssumed`: the conventions apply. */
+export function rareFieldsIn(json: Json, digest: Digest, { group }: Profile, isAssumed: boolean): RareFields {
+  const { state, handled, isReconciled, wanted } = digest;
+  const isActive = state === "active";
+  const copies = isActive && isAssumed && handled === undefined ? copiesIn(json) : undefined;
+  if (isOfKubernetes(group)) return omitUndefined({ copies, counts: digest.workload?.owner && countsIn(json) });
+  return omitUndefined({
+    copies,
+    ...errorsIn(json, digest),
+    isFinished: isFinishedIn(json) || undefined,
+    isUnfinished: (isActive && isUnfinishedIn(json, digest)) || undefined,
+    mayBeResumed: (!isReconciled && wanted !== 1 && hasInactivePauseSwitch(json)) || undefined,
+    ...(isAssumed && assumedFieldsIn(json, digest)),
+  });
+}
+
+function errorsIn(json: Json, digest: Digest): RareFields {
+  const { state } = digest;
+  if (state !== "active" && state !== "failing") return {};
+  return omitUndefined({
+    refusal: refusalOfConditions(json),
+    ...(state === "failing" && failureIn(json, digest)),
+  });
+}
+
+/** Reads the fields that are guessed only for a type that follows the conventions. A profile would name its own. */
+function assumedFieldsIn(json: Json, { state, run }: Digest): RareFields {
+  return omitUndefined({
+    lastRun: state === "active" && run === undefined ? lastRunIn(json) : undefined,
+    namedController: namedControllerIn(json),
+    counts: countsIn(json),
+    error: Object.keys(mapIn(json, "spec")).length === 0 ? reportedErrorIn(json) : undefined,
+  });
+}
+
+function countsIn(json: Json): ReplicaCounts | undefined {
+  const { replicas: wanted } = mapIn(json, "spec");
+  const { replicas: current, readyReplicas } = mapIn(json, "status");
+  if (typeof wanted !== "number" || typeof current !== "number") return undefined;
+  return { wanted, current, ready: typeof readyReplicas === "number" ? readyReplicas : 0 };
+}
+
+/** The refusal that a condition of an object quotes, if that condition is bad. */
+function refusalOfConditions(json: Json): DatedRefusal | undefined {
+  for (const { type, status, message, lastTransitionTime } of recordsIn(mapIn(json, "status")["conditions"])) {
+    if (typeof message !== "string" || (status === "True" && !isErrorType(scalarText(type) ?? ""))) continue;
+    const refusal = refusalIn(message);
+    // The copy does not keep the message in memory.
+    if (refusal) return structuredClone({ ...refusal, at: timestampMs(lastTransitionTime) });
+  }
+  return undefined;
+}
+
+/** Many controllers set `status.observedGeneration` only at the end of a successful reconcile. `handled` is that of the conditions. */
+function isUnfinishedIn(json: Json, { handled, statusWrite }: Digest): boolean {
+  // Without the subresource, `status.observedGeneration` is always behind.
+  if (statusWrite && !statusWrite.isToStatus) return false;
+  const { generation } = mapIn(json, "metadata");
+  const { observedGeneration } = mapIn(json, "status");
+  if (typeof observedGeneration !== "number" || typeof generation !== "number") return false;
+  return handled === generation && observedGeneration > 0 && observedGeneration < generation;
+}

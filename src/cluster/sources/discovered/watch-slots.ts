@@ -1,0 +1,278 @@
+import { Deadline, type Env, pauseUntilTick } from "../../../library/base/index.ts";
+import {
+  type KubeObject,
+  type ListerWatcher,
+  type ListPage,
+  metadataOf,
+  resourceName,
+} from "../../../library/kube/index.ts";
+import { profiledType, type ProfiledType, refusalIn, type ServedApiType } from "../../profiles/index.ts";
+import { eachNamespace, type QuietListOptions } from "../scopes.ts";
+import type { Unchecked, UnreadableType } from "../unchecked.ts";
+import { pluralOf } from "../unread.ts";
+import { GuardedClient, MAX_FAILING_MS } from "./guarded-client.ts";
+import {
+  failedRequest,
+  MAX_WATCHED_TYPES,
+  noResponse,
+  NOT_LISTED_YET,
+  type ObjectLimit,
+  type Exclusion,
+  whyExcluded,
+  TOO_MANY_TYPES,
+} from "./exclusions.ts";
+import { runInParallel } from "./parallel.ts";
+
+/** The mean time until a type without a slot is counted again. */
+const ASK_AGAIN_MS = 3_600_000;
+/** The same for an unreadable type. It doubles with each failure that has cost a whole list, unless a webhook is the cause. */
+const FIRST_RETRY_MS = 35_000;
+/** The mean time between two retries, however many types are unreadable. */
+const RETRY_GAP_MS = 2_000;
+const ASK_TIMEOUT_MS = 10_000;
+const INTERVAL_MS = 5_000;
+/** While requests are in progress, so that a slow one does not block other types for longer. */
+const BUSY_INTERVAL_MS = 1_000;
+
+export interface WatchSlotsOptions extends QuietListOptions, ObjectLimit {
+  readonly env: Pick<Env, "clock" | "random">;
+}
+
+/** The admission of one discovered type to the limited number of watches. */
+export interface WatchSlot {
+  readonly type: ProfiledType;
+  /** The client for all requests of this type. */
+  readonly client: GuardedClient;
+  /** Aborts when the type loses its slot. */
+  readonly signal: AbortSignal;
+  exclude(exclusion: Exclusion): void;
+}
+
+/** A discovered type, with or without a slot. Times are monotonic. */
+interface SlotCandidate {
+  readonly type: ServedApiType;
+  /** Why it has no slot. */
+  exclusion: Exclusion;
+  askAt: number;
+  /** The number of its objects. Only set if its last list allows a watch. */
+  objects: number | undefined;
+  retryMs: number;
+  /** Why it is unreadable. Retries do not clear it. `since` is wall time. */
+  failure?: { readonly message: string; readonly since: number } | undefined;
+  watch: { readonly slot: WatchSlot; readonly stop: AbortController; readonly since: number } | undefined;
+}
+
+/**
+ * Decides which discovered types are watched: at most 200, those with objects first. It counts the objects of each type with a list of
+ * limit 1. A type that is forbidden, too large or beyond the limit is tried again about hourly, and an unreadable one sooner.
+ */
+export class WatchSlots {
+  readonly #options: WatchSlotsOptions;
+  /** By `resourceName`. */
+  readonly #candidates: Map<string, SlotCandidate> = new Map();
+  readonly #asking: Set<SlotCandidate> = new Set();
+  #quiet: ListerWatcher | undefined;
+  #wake: AbortController = new AbortController();
+  #lastSent: Promise<void> | undefined;
+  #isSettled = true;
+
+  constructor(options: WatchSlotsOptions) {
+    this.#options = options;
+  }
+
+  /** Sets the discovered types, and immediately ends the slots of all others. */
+  setCandidates(types: readonly ServedApiType[]): void {
+    const names = new Set(types.map(resourceName));
+    for (const [name, { watch }] of this.#candidates) {
+      if (names.has(name)) continue;
+      this.#candidates.delete(name);
+      watch?.stop.abort();
+    }
+    for (const type of types.filter((other) => !this.#candidates.has(resourceName(other)))) {
+      const unknown = { exclusion: NOT_LISTED_YET, objects: undefined, watch: undefined };
+      this.#candidates.set(resourceName(type), { type, askAt: -Infinity, retryMs: FIRST_RETRY_MS, ...unknown });
+      this.#isSettled = false;
+    }
+    this.wake();
+  }
+
+  /** Makes `run` call `apply` now. */
+  wake(): void {
+    this.#wake.abort();
+  }
+
+  /** Calls `apply` after changes, and every few seconds. Resolves after the abort, and rejects only like `apply`. */
+  async run(signal: AbortSignal, apply: () => Promise<void> | void): Promise<void> {
+    const { clock } = this.#options.env;
+    let round: Promise<void> | undefined;
+    while (!signal.aborted) {
+      this.#wake = new AbortController();
+      round ??= this.#askDue(signal)?.then(() => {
+        round = undefined;
+        this.#wake.abort();
+      });
+      this.#admit();
+      this.#isSettled ||= this.#all().every(
+        ({ exclusion, watch }) => watch !== undefined || exclusion !== NOT_LISTED_YET,
+      );
+      await apply();
+      await pauseUntilTick(clock, round ? BUSY_INTERVAL_MS : INTERVAL_MS, AbortSignal.any([signal, this.#wake.signal]));
+    }
+    for (const { watch } of this.#all()) watch?.stop.abort();
+    await round;
+  }
+
+  /** Whether each type has a slot, or a reason why not. */
+  get isSettled(): boolean {
+    return this.#isSettled;
+  }
+
+  admitted(): readonly WatchSlot[] {
+    return this.#all().flatMap(({ watch }) => watch?.slot ?? []);
+  }
+
+  unchecked(): readonly Unchecked[] {
+    return this.#all().flatMap(({ type, exclusion, watch }) => (watch ? [] : { type: pluralOf(type), ...exclusion }));
+  }
+
+  unreadable(): readonly UnreadableType[] {
+    return this.#all().flatMap(({ type, failure, watch }) =>
+      failure && watch?.slot.client.objects === undefined ? { type, ...failure } : [],
+    );
+  }
+
+  #all(): readonly SlotCandidate[] {
+    return [...this.#candidates.values()];
+  }
+
+  #client(): ListerWatcher {
+    return (this.#quiet ??= this.#options.client.quiet());
+  }
+
+  #askDue(signal: AbortSignal): Promise<void> | undefined {
+    const { clock } = this.#options.env;
+    const due = this.#all().filter(({ watch, askAt }) => !watch && askAt <= clock.monotonic());
+    if (due.length === 0) return undefined;
+    for (const candidate of due) {
+      candidate.objects = undefined;
+      this.#asking.add(candidate);
+    }
+    return runInParallel(due, clock, async (candidate) => {
+      const result = await this.#count(candidate.type, signal);
+      this.#asking.delete(candidate);
+      if (typeof result !== "number") return this.#exclude(candidate, result);
+      candidate.objects = result;
+      candidate.askAt = this.#after(ASK_AGAIN_MS);
+      return undefined;
+    });
+  }
+
+  async #count(type: ServedApiType, signal: AbortSignal): Promise<number | Exclusion> {
+    let count = 0;
+    for (const namespace of eachNamespace(this.#options.namespaces, type)) {
+      try {
+        const page = await this.#firstPage(type, namespace, signal);
+        const exclusion = page && whyExcluded(type, page, count, this.#options);
+        if (exclusion) return exclusion;
+        count += (page?.items.length ?? 0) + (page?.remainingItemCount ?? 0);
+      } catch (error) {
+        return failedRequest(error, "list", namespace);
+      }
+    }
+    return count;
+  }
+
+  /** Only one of these requests waits for the rate limit at a time, so that hundreds of them do not delay any other. */
+  async #firstPage(
+    type: ServedApiType,
+    namespace: string | undefined,
+    stop: AbortSignal,
+  ): Promise<ListPage<KubeObject> | undefined> {
+    const before = this.#lastSent;
+    const sent = Promise.withResolvers<void>();
+    this.#lastSent = sent.promise;
+    await before;
+    using deadline = new Deadline(this.#options.env.clock, stop);
+    // The time starts after the rate limit, and includes the retries.
+    let isSent = false;
+    const beforeSend = (): void => {
+      sent.resolve();
+      if (!isSent) deadline.set(ASK_TIMEOUT_MS, () => noResponse(ASK_TIMEOUT_MS));
+      isSent = true;
+    };
+    const options = { ...(namespace && { namespace }), limit: 1, beforeSend, signal: deadline.signal };
+    try {
+      for await (const page of this.#client().list(metadataOf(type), options)) return page;
+      return undefined;
+    } finally {
+      sent.resolve();
+    }
+  }
+
+  /** Types with objects come first, and take the place of empty ones. */
+  #admit(): void {
+    const waiting = this.#all().filter(({ watch, objects }) => !watch && objects !== undefined);
+    if (waiting.length === 0) return;
+    const watched = this.#all().filter(({ watch }) => watch);
+    const empty = watched.filter(({ watch, objects }) => (watch?.slot.client.objects ?? objects) === 0);
+    let room = MAX_WATCHED_TYPES - watched.length;
+    for (const candidate of waiting.toSorted((a, b) => Number(a.objects === 0) - Number(b.objects === 0))) {
+      const displaced = room === 0 && candidate.objects !== 0 ? empty.pop() : undefined;
+      if (displaced) {
+        this.#exclude(displaced, TOO_MANY_TYPES);
+        displaced.objects = 0;
+        room += 1;
+      }
+      // An empty type leaves a slot for each type whose list is still on its way, because that one may have objects.
+      const reserved = candidate.objects === 0 ? this.#asking.size : 0;
+      if (room > reserved) {
+        this.#start(candidate);
+        room -= 1;
+      } else if (room === 0) {
+        candidate.exclusion = TOO_MANY_TYPES;
+        candidate.failure = undefined;
+      }
+    }
+  }
+
+  #start(candidate: SlotCandidate): void {
+    const { clock } = this.#options.env;
+    const stop = new AbortController();
+    const endSlot = (exclusion: Exclusion): void => {
+      if (stop.signal.aborted) return;
+      this.#exclude(candidate, exclusion);
+      this.#wake.abort();
+    };
+    const type = profiledType(candidate.type, undefined, "discovered");
+    const { maxObjects } = this.#options;
+    const client = new GuardedClient({ client: this.#client(), type, maxObjects, clock, onExclude: endSlot });
+    candidate.watch = { slot: { type, client, signal: stop.signal, exclude: endSlot }, stop, since: clock.monotonic() };
+  }
+
+  #exclude(candidate: SlotCandidate, exclusion: Exclusion): void {
+    const { clock } = this.#options.env;
+    const { watch } = candidate;
+    const watchedMs = watch?.slot.client.objects === undefined ? 0 : clock.monotonic() - watch.since;
+    if (watchedMs > ASK_AGAIN_MS) candidate.retryMs = FIRST_RETRY_MS;
+    const isUnreadable = exclusion.reason === "unreadable";
+    const since = watchedMs < MAX_FAILING_MS ? candidate.failure?.since : undefined;
+    candidate.failure = isUnreadable ? { message: exclusion.message, since: since ?? clock.now() } : undefined;
+    candidate.askAt = this.#after(isUnreadable ? this.#nextRetryMs(candidate, exclusion) : ASK_AGAIN_MS);
+    candidate.exclusion = exclusion;
+    candidate.objects = candidate.watch = undefined;
+    watch?.stop.abort();
+  }
+
+  #nextRetryMs(candidate: SlotCandidate, { message }: Exclusion): number {
+    const { watch, retryMs } = candidate;
+    const isCostly = watch !== undefined && refusalIn(message)?.cause !== "webhook-failed";
+    if (isCostly) candidate.retryMs = Math.min(2 * retryMs, ASK_AGAIN_MS);
+    return Math.max(isCostly ? retryMs : FIRST_RETRY_MS, RETRY_GAP_MS * this.unreadable().length);
+  }
+
+  /** Returns a due time with jitter, which spreads the requests of types that were excluded together. */
+  #after(meanMs: number): number {
+    const { clock, random } = this.#options.env;
+    return clock.monotonic() + meanMs * (0.5 + random());
+  }
+}

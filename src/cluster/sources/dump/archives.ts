@@ -1,0 +1,99 @@
+import { pipeline, Readable } from "node:stream";
+import { crc32 } from "node:zlib";
+import { StalewatchError } from "../../../library/base/index.ts";
+import type { Bytes } from "./bytes.ts";
+
+/** A regular file or a symbolic link in an archive. It can be read until the next one is requested. Nothing is written to disk. */
+export interface ArchivedFile {
+  /** The path in the archive. It is untrusted: it may be absolute, or contain "..". */
+  readonly path: string;
+  /** The modification time. Undefined if it is invalid or was left out. */
+  readonly modifiedMs: number | undefined;
+  /** The target of a symbolic link, which is untrusted too. */
+  readonly link?: string;
+  open(): Bytes;
+}
+
+/** Returns the format of an archive that starts with these bytes. */
+export function archiveFormat(start: string): "tar" | "zip" | undefined {
+  if (start.startsWith("PK\u0003\u0004")) return "zip";
+  return start.startsWith("ustar", 257) && start.includes("\0") ? "tar" : undefined;
+}
+
+/** Two blocks of zeros end a tar archive. Some programs write only one. */
+const TAR_END: Buffer = Buffer.alloc(512);
+
+/** Yields the files of a tar archive. Throws where it is damaged, after the files before that. */
+export async function* tarFiles(bytes: Bytes): AsyncGenerator<ArchivedFile, void, void> {
+  const { extract } = await import("tar-stream");
+  const entries = extract();
+  // A failed stream drops what it has buffered, so the error has to wait.
+  let failure: Error | undefined;
+  async function* untilFailure(): Bytes {
+    try {
+      let last = Buffer.alloc(0);
+      for await (const chunk of bytes) {
+        last = Buffer.concat([last, chunk.subarray(-TAR_END.length)]).subarray(-TAR_END.length);
+        yield chunk;
+      }
+      if (!last.equals(TAR_END)) failure = new Error("unexpected end of file");
+    } catch (error) {
+      failure = error as Error;
+    }
+  }
+  // The iteration throws the errors of the archive.
+  pipeline(Readable.from(untilFailure()), entries as unknown as NodeJS.WritableStream, () => {});
+  for await (const entry of entries) {
+    const { name, type, mtime, linkname } = entry.header;
+    if (type === "directory") continue; // has no content, whatever its size says
+    const chunks = entry[Symbol.asyncIterator]() as AsyncIterator<Uint8Array>;
+    // Without `return`: a reader that stops early would destroy the whole archive.
+    const content: Bytes = { [Symbol.asyncIterator]: () => ({ next: () => chunks.next() }) };
+    if (type === "file") yield { path: name, modifiedMs: mtime.getTime() || undefined, open: () => content };
+    if (type === "symlink") yield { path: name, modifiedMs: undefined, link: linkname ?? "", open: () => content };
+    for await (const _ of content); // the next file comes after the rest of this one
+  }
+  if (failure) throw failure;
+}
+
+/** The list of contents is at the end of a zip archive, so one that is not a file on disk is held in memory. */
+const MAX_ZIP_BYTES = 128 << 20;
+
+async function wholeZip(bytes: Bytes): Promise<Buffer> {
+  const chunks: Uint8Array[] = [];
+  let size = 0;
+  for await (const chunk of bytes) {
+    size += chunk.length;
+    if (size > MAX_ZIP_BYTES) {
+      const message = `is a zip archive larger than ${MAX_ZIP_BYTES >> 20} MiB`;
+      throw new StalewatchError("FILE_UNREADABLE", message, "save it as a separate file, and pass that with -f");
+    }
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
+}
+
+/** Yields the files of a zip archive, given its path or its bytes. Reading a file throws if its checksum is wrong. */
+export async function* zipFiles(source: string | Bytes): AsyncGenerator<ArchivedFile, void, void> {
+  const { fromBufferPromise, openPromise } = await import("yauzl");
+  // With decoded names, one path outside the root would end the whole archive.
+  const options = { decodeStrings: false };
+  const zip =
+    typeof source === "string"
+      ? await openPromise(source, options)
+      : await fromBufferPromise(await wholeZip(source), options);
+  for await (const entry of zip.eachEntry()) {
+    yield {
+      path: entry.fileNameRaw.toString(),
+      modifiedMs: entry.getLastModDate().getTime(),
+      async *open() {
+        let checksum = 0;
+        for await (const chunk of (await zip.openReadStreamPromise(entry)) as Bytes) {
+          checksum = crc32(chunk, checksum);
+          yield chunk;
+        }
+        if (checksum !== entry.crc32) throw new Error("wrong checksum");
+      },
+    };
+  }
+}

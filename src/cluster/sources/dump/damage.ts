@@ -1,0 +1,168 @@
+// Repairs or recognizes what people and tools remove from an object before they hand it over.
+import { isRecord, type Json, recordsIn } from "../../../library/base/index.ts";
+import {
+  asUndecodable,
+  type DeepReadonly,
+  type KubeObject,
+  type Pod,
+  type Resource,
+  resources,
+  type UndecodableObject,
+} from "../../../library/kube/index.ts";
+import type { ObjectName } from "../../findings/page/index.ts";
+import { scalarText } from "../../expressions/index.ts";
+import { isDeleting, isTracked } from "../../objects/index.ts";
+import { type Digest, mapIn } from "../../profiles/index.ts";
+import type { ItemType } from "./item-types.ts";
+
+/** Matches a UUID, except a placeholder, which has the same digits in each group. */
+const REAL_UID = /^[\da-f]{8}-([\da-f]{4})-(?!\1-\1-)[\da-f]{4}-[\da-f]{4}-[\da-f]{12}$/;
+
+/** Replaces a removed or redacted UID with one made of the kind, namespace and name, in the object and in all references to it. */
+export class UidRepairer {
+  /** The usable UID of each object, by `nameKey`. */
+  readonly #uids: Map<string, string> = new Map();
+  /** The objects that have got their key as their UID. */
+  readonly #lost: Set<string> = new Set();
+  /** The first object with each UID that does not look real, and the UIDs that several have. */
+  readonly #holders: Map<string, ObjectName> = new Map();
+  readonly #shared: Set<string> = new Set();
+
+  /** Repairs the UIDs in the JSON in place. Returns true if the object's own UID was not usable. */
+  repair(kind: string, json: Json): boolean {
+    const { metadata, involvedObject } = json;
+    if (!isRecord(metadata) || typeof metadata["name"] !== "string" || isManifest(json)) return false;
+    const own = { ...objectNameIn(metadata, ""), kind };
+    const isLost = this.#repairObject(metadata, own);
+    const runs = kind === "CronJob" ? recordsIn(mapIn(json, "status")["active"]) : [];
+    for (const reference of [...recordsIn(metadata["ownerReferences"]), ...runs])
+      this.#repairReference(reference, objectNameIn(reference, own.namespace));
+    if (isRecord(involvedObject)) this.#repairReference(involvedObject, objectNameIn(involvedObject, ""));
+    return isLost;
+  }
+
+  #repairObject(metadata: Json, name: ObjectName): boolean {
+    const key = nameKey(name);
+    const usable = this.#usable(metadata, name);
+    // Nothing refers to an Event.
+    if (usable !== undefined && name.kind !== "Event") this.#uids.set(structuredClone(key), structuredClone(usable));
+    if (usable !== undefined) return false;
+    const uid = this.#uids.get(key) ?? key;
+    if (uid === key && name.kind !== "Event") this.#lost.add(structuredClone(key));
+    Object.assign(metadata, { uid });
+    return true;
+  }
+
+  #repairReference(reference: Json, name: ObjectName): void {
+    const key = nameKey(name);
+    const usable = this.#lost.has(key) ? undefined : this.#usable(reference, name);
+    if (usable === undefined) Object.assign(reference, { uid: this.#uids.get(key) ?? key });
+    else if (!this.#uids.has(key)) this.#uids.set(structuredClone(key), structuredClone(usable));
+  }
+
+  #usable({ uid }: Json, name: ObjectName): string | undefined {
+    if (typeof uid !== "string" || uid === "") return undefined;
+    if (REAL_UID.test(uid)) return uid;
+    const holder = this.#holders.get(uid);
+    if (!holder) this.#holders.set(structuredClone(uid), structuredClone(name));
+    if (!holder || nameKey(holder) === nameKey(name)) return uid;
+    // The reference to an owner does not say whether that has a namespace.
+    if (!this.#shared.has(uid) && holder.kind === name.kind && holder.name === name.name && holder.namespace === "")
+      return uid;
+    this.#shared.add(structuredClone(uid));
+    return undefined;
+  }
+}
+
+function objectNameIn({ kind, namespace, name }: Json, defaultNamespace: string): ObjectName {
+  return {
+    kind: scalarText(kind) ?? "",
+    namespace: scalarText(namespace) ?? defaultNamespace,
+    name: scalarText(name) ?? "",
+  };
+}
+
+function nameKey({ kind, namespace, name }: ObjectName): string {
+  return `${kind}/${namespace}/${name}`;
+}
+
+/** Whether the object was never in a cluster. */
+function isManifest(json: Json): boolean {
+  const { uid, creationTimestamp, resourceVersion } = mapIn(json, "metadata");
+  return !uid && !creationTimestamp && !resourceVersion && Object.keys(mapIn(json, "status")).length === 0;
+}
+
+/** The API server prints a status for these, at least an empty one. */
+const WITH_STATUS: ReadonlySet<string> = new Set([
+  "Job",
+  "CronJob",
+  "Pod",
+  "Deployment",
+  "ReplicaSet",
+  "StatefulSet",
+  "DaemonSet",
+]);
+
+export const NO_STATUS = "it has no status, so it was truncated or edited, and its state is unknown";
+
+/** Whether the object had a status that the file lacks. */
+export function lacksStatus({ apiVersion, kind }: ItemType, json: Json): boolean {
+  if (isRecord(json["status"]) || isManifest(json)) return false;
+  const { uid, resourceVersion, managedFields } = mapIn(json, "metadata");
+  if (!apiVersion.includes(".") && WITH_STATUS.has(kind)) {
+    // An example that someone has written has a UID, and nothing else that the API server adds.
+    return !uid || resourceVersion !== undefined || managedFields !== undefined;
+  }
+  return recordsIn(managedFields).some(
+    ({ subresource, fieldsV1 }) => subresource === "status" && isRecord(fieldsV1) && "f:status" in fieldsV1,
+  );
+}
+
+/** Returns what the checks may see of an object that has lost its status: only its metadata, unless they will not miss the status. */
+export function usablePart<T extends KubeObject>(resource: Resource, object: DeepReadonly<T>): DeepReadonly<T> {
+  const { metadata } = object as DeepReadonly<KubeObject>;
+  return isEvaluatedByDeletion(resource, object) ? object : (asUndecodable({ metadata }) as DeepReadonly<T>);
+}
+
+/** Whether only the checks of a deletion apply, which need only metadata. CronJobs have no such checks. */
+function isEvaluatedByDeletion(resource: Resource, object: DeepReadonly<KubeObject>): boolean {
+  if (!isDeleting(object) || resource === resources.cronJobs) return false;
+  // With another finalizer, only the status tells a pod that has ended from one that does not terminate.
+  return resource !== resources.pods || isTracked(object as DeepReadonly<Pod>) || !object.metadata.finalizers?.length;
+}
+
+/** Like `usablePart`, for a digest. Keeps only a deletion that a finalizer blocks: anything else needs the status to show a reaction. */
+export function usableDigest(digest: Digest): Digest | undefined {
+  const { metadata, controller, state, createdAt, deletedAt, finalizer, specWrite, otherWrite, statusWrite } = digest;
+  if (finalizer === undefined) return undefined;
+  return {
+    metadata,
+    controller,
+    state: state === "failing" ? "active" : state,
+    createdAt,
+    deletedAt,
+    finalizer,
+    specWrite,
+    otherWrite,
+    statusWrite,
+    // With its finalizer, the deletion would count as unreconciled.
+    hasFinalizer: false,
+    isReconciled: false,
+    wanted: undefined,
+    handled: undefined,
+    run: undefined,
+    progress: undefined,
+    replicas: undefined,
+    problem: undefined,
+  };
+}
+
+export type DecodeResult<T> = { readonly object: DeepReadonly<T> } | UndecodableObject;
+
+/** Turns a decoded object into an undecodable one if it has a `damage`. */
+export function withDamage<T extends KubeObject>(
+  decoded: DecodeResult<T>,
+  damage: string | undefined,
+): DecodeResult<T> {
+  return damage === undefined || "why" in decoded ? decoded : { object: decoded.object, why: damage };
+}

@@ -1,0 +1,215 @@
+import { Assembler } from "stream-json/core/assembler.js";
+import { jsonParser, type Token } from "stream-json/core/parser.js";
+import { messageOf } from "../../../library/base/index.ts";
+import { MAX_DEPTH } from "../../expressions/index.ts";
+import { isEllipsisLine, SHORTENED, withQuotedEllipsis } from "./ellipsis.ts";
+import {
+  MAX_OBJECT_LENGTH,
+  MAX_VALUES,
+  type ObjectParser,
+  type Parsed,
+  TOO_DEEP,
+  TOO_LONG,
+  TOO_MANY_VALUES,
+} from "./format.ts";
+
+/** To skip an object, the tokenizer still needs memory for each open bracket, and for the current string. */
+const MAX_SKIPPED_DEPTH = 100_000;
+const MAX_TOKEN_LENGTH = 2 * MAX_OBJECT_LENGTH;
+const MAX_TOKEN_ESCAPES = 2 * MAX_VALUES;
+/** A redactor has replaced a value with its quotes. */
+const BARE_REDACTION = /(?<=^\s*(?:"[^"]*": )?)\*{3}\w*\**(?=,?\s*$)/;
+const MAY_HAVE_ELLIPSIS = /\.\.\.|…|snip/;
+
+/**
+ * Parses JSON: single objects, consecutive objects, and the items of lists. Never holds a whole list. An object beyond a limit loses only
+ * itself. After invalid JSON, the rest of the section is lost.
+ *
+ * Parses line by line, so that a problem has its line, and does not affect the objects before it.
+ */
+export class JsonParser implements ObjectParser {
+  readonly #onParsed: (parsed: Parsed) => void;
+  readonly #objects: ObjectAssembler;
+  /** Undefined after invalid JSON. */
+  #tokenize: ReturnType<typeof jsonParser> | undefined = jsonParser({ streamValues: false, jsonStreaming: true });
+  /** Size of the text since the last token. */
+  #tokenLength = 0;
+  #tokenEscapes = 0;
+  /** The last piece that is not whitespace or an ellipsis. */
+  #previous = "";
+  #isAfterEllipsis = false;
+
+  constructor(firstLine: number, onParsed: (parsed: Parsed) => void) {
+    this.#onParsed = onParsed;
+    this.#objects = new ObjectAssembler(firstLine, onParsed);
+  }
+
+  endsBefore(line: string): boolean {
+    return this.#objects.depth === 0 && this.#tokenize !== undefined && /^[A-Za-z-]/.test(line);
+  }
+
+  add(piece: string): void {
+    const mayBeShortened = this.#tokenLength === 0 && MAY_HAVE_ELLIPSIS.test(piece);
+    if (mayBeShortened && isEllipsisLine(piece)) {
+      this.#onParsed({ line: this.#objects.line, problem: SHORTENED });
+      this.#isAfterEllipsis = true;
+      return this.#addJson("\n");
+    }
+    if (piece === "\n") return this.#addJson(piece);
+    const filler = this.#isAfterEllipsis && this.#objects.depth > 0 ? fillerBetween(this.#previous, piece) : "";
+    this.#isAfterEllipsis = false;
+    this.#previous = piece;
+    return this.#addJson(filler + (mayBeShortened ? withQuotedEllipsis(piece) : piece));
+  }
+
+  #addJson(piece: string): void {
+    const tokens = this.#tokensIn(piece.includes("***") ? piece.replace(BARE_REDACTION, '"REDACTED"') : piece);
+    if (!this.#tokenize) return;
+    const escapes = escapesIn(piece);
+    this.#objects.add(piece, escapes, tokens);
+    const isInToken = tokens.length === 0 && !piece.endsWith("\n");
+    this.#tokenLength = isInToken ? this.#tokenLength + piece.length : 0;
+    this.#tokenEscapes = isInToken ? this.#tokenEscapes + escapes : 0;
+    if (this.#objects.depth > MAX_SKIPPED_DEPTH) {
+      this.#fail(`is skipped from here on: it is nested deeper than ${MAX_DEPTH} levels`);
+    } else if (this.#tokenLength > MAX_TOKEN_LENGTH || this.#tokenEscapes > MAX_TOKEN_ESCAPES) {
+      this.#fail("is skipped from here on: it contains a string that is far too long for an object");
+    }
+  }
+
+  end(): void {
+    if (this.#tokenize && this.#objects.depth > 0)
+      this.#fail("is truncated: it ends in the middle of an object or list");
+  }
+
+  #tokensIn(piece: string): readonly Token[] {
+    try {
+      const tokens = this.#tokenize?.(piece);
+      return typeof tokens === "object" ? tokens.values : [];
+    } catch (error) {
+      this.#fail(`is not valid JSON from here on: ${messageOf(error)}`);
+      return [];
+    }
+  }
+
+  #fail(problem: string): void {
+    this.#tokenize = undefined;
+    this.#onParsed({ line: this.#objects.line, problem });
+  }
+}
+
+/** Returns what makes the commas right again where an ellipsis was between these lines. */
+function fillerBetween(before: string, after: string): string {
+  const last = before.trimEnd().at(-1) ?? "";
+  const next = after.trimStart()[0] ?? "";
+  if (last === "," && next === "}") return '"": null';
+  if (last === "," && next === "]") return '"..."';
+  return ",[{".includes(last) || ",]}".includes(next) ? "" : ",";
+}
+
+/** Counts the backslash escapes. The tokenizer joins a string at each, which needs as much memory as a value. */
+function escapesIn(piece: string): number {
+  let count = 0;
+  for (let at = piece.indexOf("\\"); at >= 0; at = piece.indexOf("\\", at + 2)) count += 1;
+  return count;
+}
+
+/** Rancher has its objects in `data`. */
+const ITEM_KEYS: ReadonlySet<string> = new Set(["items", "data"]);
+/** Fields of a list that its items may need. */
+const LIST_FIELDS: ReadonlySet<string> = new Set(["apiVersion", "api_version", "kind"]);
+
+/** Assembles objects from tokens. Of a list, it assembles only the items. */
+class ObjectAssembler {
+  depth = 0;
+  line: number;
+  readonly #onParsed: (parsed: Parsed) => void;
+  /** Depth of the current list's items. Infinity outside of a list. */
+  #itemDepth = Number.POSITIVE_INFINITY;
+  #key = "";
+  /** The value at the top level, unless it is a list, or the current item. */
+  #value: LimitedValue | undefined;
+  /** Fields of the list so far. */
+  #list: Record<string, unknown> = {};
+
+  constructor(line: number, onParsed: (parsed: Parsed) => void) {
+    this.line = line;
+    this.#onParsed = onParsed;
+  }
+
+  /** Adds the tokens that end in this piece of text. */
+  add(piece: string, escapes: number, tokens: readonly Token[]): void {
+    this.#value?.addText(piece.length, escapes);
+    for (const token of tokens) this.#add(token);
+    if (piece.endsWith("\n")) this.line += 1;
+  }
+
+  #add(token: Token): void {
+    const { name } = token;
+    if (name === "endObject" || name === "endArray") this.depth -= 1;
+    else this.#start(token);
+    if (this.depth < this.#itemDepth) this.#itemDepth = Number.POSITIVE_INFINITY;
+    // A list shows that its type was collected, even without items.
+    if (this.depth === 0 && name === "endObject" && !this.#value)
+      this.#onParsed({ line: this.line, json: { ...this.#list, items: [] } });
+    this.#value?.add(token, this.depth);
+    if (this.#value?.depth !== this.depth) return;
+    const parsed = this.#value.parsed();
+    this.#value = undefined;
+    this.#onParsed(this.depth === 0 ? parsed : { ...parsed, list: this.#list });
+  }
+
+  #start(token: Token): void {
+    const { name } = token;
+    if (this.depth === 0) [this.#list, this.#key] = [{}, ""];
+    if (this.depth === 0 || this.depth === this.#itemDepth) this.#value = new LimitedValue(this.line, this.depth);
+    if (this.depth === 1) this.#addListField(token);
+    if (name === "startArray" && (this.depth === 0 || (this.depth === 1 && ITEM_KEYS.has(this.#key)))) {
+      this.#value = undefined;
+      this.#itemDepth = this.depth + 1;
+    }
+    if (name === "startObject" || name === "startArray") this.depth += 1;
+  }
+
+  #addListField(token: Token): void {
+    if (token.name === "keyValue") this.#key = token.value;
+    if (token.name !== "stringValue" || !LIST_FIELDS.has(this.#key)) return;
+    this.#list[this.#key] = token.value;
+  }
+}
+
+/** One value, which is dropped as soon as it exceeds a limit. */
+class LimitedValue {
+  /** Number of brackets around it. */
+  readonly depth: number;
+  readonly #line: number;
+  /** The assembler, or the problem if the value exceeds a limit. */
+  #assembler: Assembler | string = new Assembler();
+  #length = 0;
+  #tokens = 0;
+
+  constructor(line: number, depth: number) {
+    this.#line = line;
+    this.depth = depth;
+  }
+
+  addText(length: number, escapes: number): void {
+    this.#tokens += escapes;
+    this.#length += length;
+    if (this.#length > MAX_OBJECT_LENGTH && typeof this.#assembler !== "string") this.#assembler = TOO_LONG;
+  }
+
+  /** `depth` is the number of open brackets after the token. */
+  add(token: Token, depth: number): void {
+    if (typeof this.#assembler === "string") return;
+    this.#assembler.consume(token);
+    this.#tokens += 1;
+    if (depth - this.depth > MAX_DEPTH) this.#assembler = TOO_DEEP;
+    else if (this.#tokens > MAX_VALUES) this.#assembler = TOO_MANY_VALUES;
+  }
+
+  parsed(): Parsed {
+    const [line, assembler] = [this.#line, this.#assembler];
+    return typeof assembler === "string" ? { line, problem: assembler } : { line, json: assembler.current };
+  }
+}

@@ -1,0 +1,288 @@
+import { isRecord } from "../../../library/base/index.ts";
+import { isEllipsisLine, SHORTENED, withoutEllipsisLines } from "./ellipsis.ts";
+import { MAX_OBJECT_LENGTH, MAX_VALUES, type ObjectParser, type Parsed, TOO_LONG, TOO_MANY_VALUES } from "./format.ts";
+import { ItemParser, parseYaml } from "./yaml-parse.ts";
+
+/** `items:` of a List in block style, as kubectl writes it. */
+const ITEMS = /^items:\s*(?:#.*)?\n?$/;
+/** The lines around the items of a List, as `kubectl get -o kyaml` writes them. It indents their contents further. */
+const FLOW_ITEMS = /^ {2}items: \[\{\s*$/;
+const NEXT_FLOW_ITEM = /^ {2}\}, \{\s*$/;
+const FLOW_ITEMS_END = /^ {2}(\}?\]),?\s*$/;
+const DASH = /^( *)-(?:\s|$)/;
+const EMPTY = /^\s*(?:#.*)?\n?$/;
+/** Every object has these keys once. */
+const OWN_KEY = /^(apiVersion|kind|metadata):/;
+const SEPARATOR = /^(?:---|\.\.\.)\s*(?:#.*)?\n?$/;
+/** The keys with which an object or a List continues after "...". */
+const LATER_KEY = /^(?:kind|metadata|spec|status):/;
+/** At the top level, a word starts a key. */
+const PROSE = /^\p{L}(?![^\n]*:(?:\s|$))/u;
+/** Each of these starts a value, unless it is in a text. */
+const VALUE_START = /[\n,[{]|[-?:] /g;
+
+/**
+ * Parses YAML: documents, and the items of Lists and arrays one by one. A problem affects only its item or document.
+ *
+ * No YAML parser can parse a List of 250 MB, or only one item of it. Therefore the text is split first, where that is safe: below a
+ * top-level `items:`, each line with a dash at the indentation of the first one starts an item, because YAML indents the contents of an
+ * item further (https://yaml.org/spec/1.2.2/#821-block-sequences). Each item is then parsed on its own.
+ */
+export class YamlParser implements ObjectParser {
+  readonly #onParsed: (parsed: Parsed) => void;
+  #line: number;
+  #incomplete = "";
+  /** The current document without its items. */
+  #document: YamlChunk;
+  #item: YamlChunk | undefined;
+  #items: ItemParser = new ItemParser();
+  /** Column of the items' dashes. Undefined outside of `items:`, "first" before the first item. */
+  #dashColumn: number | "first" | undefined;
+  #isInFlowItems = false;
+  #isList = false;
+  /** The document consists of its items. */
+  #isArray = false;
+  /** Fields of the List so far. */
+  #list: object = {};
+  /** The line of a "..." that ends the document, unless the next line continues that. */
+  #dotsLine: number | undefined;
+
+  constructor(firstLine: number, onParsed: (parsed: Parsed) => void) {
+    this.#onParsed = onParsed;
+    this.#line = firstLine - 1;
+    this.#document = this.#chunkAt(firstLine);
+  }
+
+  /** Whether the line starts prose or JSON. A brace may instead start a document in flow style, as `kubectl get -o kyaml` writes it. */
+  endsBefore(line: string): boolean {
+    if (this.#document.hasKind() && PROSE.test(line)) return true;
+    return line.startsWith("{") && (this.#isArray || this.#document.isBlock);
+  }
+
+  add(piece: string): void {
+    if (!piece.endsWith("\n")) {
+      // Beyond this length, the object is rejected anyway.
+      if (this.#incomplete.length <= MAX_OBJECT_LENGTH) this.#incomplete += piece;
+      return;
+    }
+    const line = this.#incomplete + piece;
+    this.#incomplete = "";
+    this.#line += 1;
+    this.#addLine(line);
+  }
+
+  end(): void {
+    if (this.#incomplete !== "") this.add("\n");
+    if (this.#dotsLine === undefined) this.#dropTruncatedItem();
+    this.#endDocument();
+  }
+
+  /**
+   * kubectl writes `kind: List` after the items. If it is missing, the last item may be valid YAML but incomplete: a Job without its status
+   * would look stuck.
+   */
+  #dropTruncatedItem(): void {
+    if (!this.#item || this.#isArray || this.#document.hasKind()) return;
+    this.#item = undefined;
+    this.#onParsed({
+      line: this.#line,
+      problem: "is truncated: it ends in the middle of a List, whose last object is skipped",
+    });
+  }
+
+  #addLine(line: string): void {
+    if (this.#dotsLine !== undefined && !EMPTY.test(line)) this.#resolveDots(this.#dotsLine, line);
+    if (line.trimEnd() === "..." && (this.#item || this.#document.isBlock)) {
+      this.#dotsLine = this.#line;
+      return (this.#item ?? this.#document).add("\n");
+    }
+    if (SEPARATOR.test(line)) return this.#endDocument();
+    if (this.#isInFlowItems) return this.#addFlowLine(line);
+    if (this.#document.isEmpty || this.#document.isBlock || !FLOW_ITEMS.test(line)) return this.#addBlockLine(line);
+    this.#list = {};
+    this.#isList = true;
+    return this.#startFlowItem();
+  }
+
+  #resolveDots(dotsLine: number, next: string): void {
+    this.#dotsLine = undefined;
+    const key = LATER_KEY.exec(next)?.[0];
+    const isInner = /^ +(?!apiVersion:)|^- /.test(next);
+    const continues = !this.#isArray && (key === undefined ? isInner : !this.#document.hasLine(key));
+    if (continues) this.#onParsed({ line: dotsLine, problem: SHORTENED });
+    else this.#endDocument(this.#line);
+  }
+
+  #addBlockLine(line: string): void {
+    if (!this.#isList && !this.#isArray && this.#document.isEmpty && DASH.test(line)) {
+      this.#isArray = true;
+      this.#dashColumn = "first";
+    }
+    if (this.#dashColumn !== undefined && this.#addItemLine(line)) return;
+    // `kubectl get -o yaml >> FILE` writes no separator.
+    if (this.#isArray || this.#document.endsBefore(line)) this.#endDocument(this.#line);
+    if (ITEMS.test(line)) {
+      if (!this.#isList) this.#list = typeIn(this.#document.parse());
+      this.#isList = true;
+      this.#dashColumn = "first";
+      return;
+    }
+    this.#document.add(line);
+  }
+
+  /** An item is parsed as an array, which has several items if they are separated in another way. */
+  #startFlowItem(): void {
+    this.#isInFlowItems = true;
+    this.#item = this.#chunkAt(this.#line);
+    this.#item.add("[{\n");
+  }
+
+  #addFlowLine(line: string): void {
+    const isNext = NEXT_FLOW_ITEM.test(line);
+    const end = isNext ? "}]" : FLOW_ITEMS_END.exec(line)?.[1];
+    this.#item?.add(end ?? line);
+    if (end === undefined) return;
+    const parsed = this.#item?.parse();
+    this.#item = undefined;
+    this.#isInFlowItems = false;
+    if (!parsed || "problem" in parsed) this.#push(parsed);
+    else for (const json of [parsed.json].flat()) this.#push({ json, line: parsed.line, list: this.#list });
+    if (isNext) this.#startFlowItem();
+  }
+
+  /** Returns false if the items end before this line. */
+  #addItemLine(line: string): boolean {
+    if (EMPTY.test(line)) {
+      this.#item?.add(line);
+      return true;
+    }
+    const column = DASH.exec(line)?.[1]?.length;
+    if (this.#dashColumn === "first") this.#dashColumn = column;
+    if (this.#dashColumn === undefined) return false;
+    if (column === this.#dashColumn) {
+      this.#endItem();
+      this.#item = this.#chunkAt(this.#line);
+      this.#item.add(`${line.slice(0, column)} ${line.slice(column + 1)}`);
+      return true;
+    }
+    if (line.search(/\S/) > this.#dashColumn) {
+      this.#item?.add(line);
+      return true;
+    }
+    if (isEllipsisLine(line)) {
+      this.#onParsed({ line: this.#line, problem: SHORTENED });
+      this.#item?.add("\n");
+      return true;
+    }
+    this.#endItem();
+    this.#dashColumn = undefined;
+    return false;
+  }
+
+  #endItem(): void {
+    const item = this.#item?.parse((text, line) => this.#items.parse(text, line, Number(this.#dashColumn)));
+    this.#push(item && "json" in item && this.#isList ? { ...item, list: this.#list } : item);
+    this.#item = undefined;
+  }
+
+  #endDocument(nextLine: number = this.#line + 1): void {
+    this.#endItem();
+    const document = this.#document.parse();
+    if (this.#isList) Object.assign(this.#list, typeIn(document));
+    // The rest of a List is not an object.
+    if (!this.#isList || (document && "problem" in document)) this.#push(document);
+    this.#document = this.#chunkAt(nextLine);
+    this.#dashColumn = undefined;
+    this.#isInFlowItems = false;
+    this.#isList = false;
+    this.#isArray = false;
+    this.#items = new ItemParser();
+  }
+
+  #chunkAt(firstLine: number): YamlChunk {
+    return new YamlChunk(firstLine, (line) => this.#onParsed({ line, problem: SHORTENED }));
+  }
+
+  #push(parsed: Parsed | undefined): void {
+    if (parsed) this.#onParsed(parsed);
+  }
+}
+
+function typeIn(parsed: Parsed | undefined): object {
+  const json = parsed && "json" in parsed ? parsed.json : undefined;
+  return isRecord(json) ? { apiVersion: json["apiVersion"] ?? json["api_version"], kind: json["kind"] } : {};
+}
+
+/** The lines of one document or one item of a list, which are parsed together. */
+class YamlChunk {
+  readonly #firstLine: number;
+  readonly #onShortened: (line: number) => void;
+  #text = "";
+  /** The first character that is not in a comment. */
+  #start: string | undefined;
+  #lines = 0;
+  /** The limit that the text exceeds. */
+  #excess: string | undefined;
+  readonly #ownKeys: string[] = [];
+
+  constructor(firstLine: number, onShortened: (line: number) => void) {
+    this.#onShortened = onShortened;
+    this.#firstLine = firstLine;
+  }
+
+  /** Whether there are only comments. */
+  get isEmpty(): boolean {
+    return this.#start === undefined;
+  }
+
+  get isBlock(): boolean {
+    return !this.isEmpty && this.#start !== "{" && this.#start !== "[";
+  }
+
+  add(line: string): void {
+    if (this.isEmpty && !EMPTY.test(line)) this.#start = line.trimStart()[0];
+    const key = OWN_KEY.exec(line)?.[1];
+    if (key !== undefined && !this.#ownKeys.includes(key)) this.#ownKeys.push(key);
+    this.#lines += 1;
+    if (this.#text.length + line.length > MAX_OBJECT_LENGTH) this.#excess ??= TOO_LONG;
+    if (this.#lines > MAX_VALUES) this.#excess ??= TOO_MANY_VALUES;
+    this.#text = this.#excess === undefined ? this.#text + line : "";
+  }
+
+  hasKind(): boolean {
+    return this.#ownKeys.includes("kind");
+  }
+
+  hasLine(start: string): boolean {
+    return this.#text.startsWith(start) || this.#text.includes(`\n${start}`);
+  }
+
+  /** Whether the line starts an object: after another one, or after text that is not part of any. */
+  endsBefore(line: string): boolean {
+    const key = OWN_KEY.exec(line)?.[1];
+    if (key === undefined) return false;
+    if (this.#ownKeys.length > 0) return this.#ownKeys.includes(key);
+    const parsed = key === "apiVersion" && this.isBlock ? this.parse() : undefined;
+    return parsed !== undefined && "json" in parsed && !isRecord(parsed.json);
+  }
+
+  /** Returns undefined if there are only comments. */
+  parse(parser: typeof parseYaml = parseYaml): Parsed | undefined {
+    if (this.isEmpty) return undefined;
+    const problem = this.#excess ?? (hasTooManyValues(this.#text) ? TOO_MANY_VALUES : undefined);
+    if (problem !== undefined) return { line: this.#firstLine, problem };
+    const parsed = parser(this.#text, this.#firstLine);
+    // In valid YAML, an ellipsis is part of a text.
+    const rest = "problem" in parsed ? withoutEllipsisLines(this.#text) : undefined;
+    if (!rest) return parsed;
+    this.#onShortened(this.#firstLine + rest.first);
+    return parser(rest.text, this.#firstLine);
+  }
+}
+
+function hasTooManyValues(text: string): boolean {
+  if (text.length <= MAX_VALUES) return false;
+  const starts = text.matchAll(VALUE_START);
+  for (let count = 0; count <= MAX_VALUES; count += 1) if (starts.next().done) return false;
+  return true;
+}

@@ -1,0 +1,34 @@
+// Raises a finding for a program that marks every new object as failed. A user's mistakes look the same, so its log must confirm it.
+import { keyOf } from "../../library/kube/index.ts";
+import type { Digest } from "../../cluster/profiles/index.ts";
+import type { ControllerObjects } from "../row.ts";
+import type { StandaloneFinding, CauseEvidence } from "./evidence.ts";
+import type { ProgramFacts } from "./program.ts";
+import { MIN_OBJECTS } from "./shared-failure.ts";
+
+/** Lets a missing permission in the log raise a finding if it names at least three objects that have all failed since the last success. */
+export function withFailingObjects(all: readonly CauseEvidence[], { byType }: ProgramFacts): readonly CauseEvidence[] {
+  return all.map((evidence) => {
+    const { about, alone, line, report } = evidence;
+    // A webhook also fails for a moment in a healthy cluster.
+    if (alone || !line || report?.refusal.cause !== "forbidden" || typeof about === "string") return evidence;
+    return { ...evidence, alone: byType.map((objects) => findingAbout(objects, about)).find(Boolean) };
+  });
+}
+
+function findingAbout({ waits }: ControllerObjects, named: readonly string[]): StandaloneFinding | undefined {
+  const newestFirst = [...waits.objects()]
+    .filter(({ isReconciled, state }) => isReconciled && (state === "active" || state === "failing"))
+    .toSorted((a, b) => createdAt(b) - createdAt(a));
+  const lastSuccess = newestFirst.findIndex(({ state }) => state === "active");
+  const failing = newestFirst.slice(0, Math.max(0, lastSuccess));
+  const confirmed = failing.filter(({ metadata }) => named.includes(keyOf(metadata)));
+  const oldest = confirmed.at(-1);
+  if (!oldest || confirmed.length < MIN_OBJECTS) return undefined;
+  const message = `Every new ${waits.type.kind} fails, although earlier ones succeeded`;
+  return { reason: "RequestRefused", message, since: createdAt(oldest) };
+}
+
+function createdAt(object: Digest): number {
+  return object.createdAt ?? 0;
+}

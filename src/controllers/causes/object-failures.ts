@@ -1,0 +1,67 @@
+// Reads what a program says about an object that it cannot reconcile. Some programs say it only in a Warning Event.
+import { oneLine } from "../../library/base/index.ts";
+import { type DeepReadonly, type Event, keyOf } from "../../library/kube/index.ts";
+import { firstMs, lastMs } from "../../cluster/objects/index.ts";
+import {
+  type Digest,
+  type FailureMessage,
+  failureMessage,
+  type ProfiledType,
+  type Wait,
+} from "../../cluster/profiles/index.ts";
+import { objectText } from "../followed/object-text.ts";
+import { distinctWords } from "../process/names.ts";
+import type { AppsWorkload } from "../process/workloads.ts";
+import type { QueryContext } from "../row.ts";
+import { SLACK_MS } from "./evidence.ts";
+import { keyOfSubject } from "./refusals.ts";
+
+export interface ObjectFailure extends FailureMessage {
+  readonly object: Digest;
+  /** Wall time in milliseconds. Undefined if the failure must not raise a finding. */
+  readonly since: number | undefined;
+}
+
+export function quoteFailure(kind: string, { object, text }: ObjectFailure): string {
+  return oneLine(`${object.failure === text ? "" : "An Event of "}${objectText(kind, object)} says: ${text}`);
+}
+
+/** Returns the latest Warning Event that the program emitted for each waiting change. */
+export function failuresInEvents(
+  waits: readonly Wait[],
+  type: ProfiledType,
+  workload: AppsWorkload | undefined,
+  context: QueryContext,
+): ReadonlyMap<Digest, ObjectFailure> {
+  const failures = new Map<Digest, ObjectFailure>();
+  if (!workload || waits.length === 0) return failures;
+  const warnings = eventsOfProgram(waits, type, workload, context).filter((event) => event.type === "Warning");
+  const byObject = Map.groupBy(warnings, keyOfSubject);
+  for (const { object, reason, sinceMs } of waits) {
+    const event = byObject.get(keyOf(object.metadata))?.toSorted((a, b) => lastMs(b) - lastMs(a))[0];
+    const isChange = reason === "NeverReconciled" || reason === "ChangeNotAcknowledged";
+    if (isChange && event && lastMs(event) >= sinceMs - SLACK_MS) {
+      const since = Math.max(sinceMs, firstMs(event));
+      failures.set(object, { object, ...failureMessage(event.message ?? "", object), since });
+    }
+  }
+  return failures;
+}
+
+/** Returns the Events that this program may have written. Policy engines and others also write Events about an object that has changed. */
+export function eventsOfProgram(
+  waits: readonly Wait[],
+  type: ProfiledType,
+  workload: AppsWorkload,
+  { details }: QueryContext,
+): readonly DeepReadonly<Event>[] {
+  const managers = new Set(waits.map(({ object }) => object.statusWrite?.managers ?? ""));
+  const names = [workload.object.metadata.name, type.kind, type.group, ...managers].join(" ").toLowerCase();
+  return details.events(type).items.filter((event) => {
+    // The API server accepts an Event about an object of another namespace.
+    const namespace = event.involvedObject?.namespace;
+    if (namespace && event.metadata.namespace !== namespace) return false;
+    const words = distinctWords(event.reportingComponent || event.source?.component || "");
+    return words.length === 0 || words.some((word) => names.includes(word));
+  });
+}

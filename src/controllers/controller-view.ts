@@ -1,0 +1,240 @@
+import { oneLine } from "../library/base/index.ts";
+import { isOfKubernetes } from "../library/kube/index.ts";
+import { writeLoop } from "../checks/index.ts";
+import { rfc3339 } from "../cluster/findings/index.ts";
+import { type Digest, domainOf, type ProfiledType } from "../cluster/profiles/index.ts";
+import { pluralOf } from "../cluster/sources/index.ts";
+import type { ControllerView, StatusAndWhy } from "./report.ts";
+import { PENDING_AFTER_MS } from "./causes/gather.ts";
+import type { KeptCauses } from "./causes/kept-causes.ts";
+import { type ExaminedType, investigate, withStartOfLoop } from "./investigate.ts";
+import { assess, findingAt, rateLoop } from "./followed/assess.ts";
+import { conventionOf, followsConvention, isUndated } from "./coverage.ts";
+import type { ResponseTimes } from "./delays/response-times.ts";
+import { controllerFinding, silencedUntil, timeText, worstOf } from "./problems/problem.ts";
+import { conversionProblem } from "./problems/unreadable-type.ts";
+import { noAnswerProblem } from "./problems/no-answer.ts";
+import { loopProblem } from "./problems/write-loop.ts";
+import { describeStop, processFacts, objectsOf } from "./process/diagnosis.ts";
+import { distinctWords } from "./process/names.ts";
+import { isTested, isUninstalled, missingAcknowledgement } from "./problems/severity.ts";
+import type { QueryContext, ControllerRow, ControllerObjects } from "./row.ts";
+import { aliasesOf } from "./rows.ts";
+import { baseStatus, loopView, responseView, timeOrNull, waitingObject, workloadView } from "./views.ts";
+import { withObservations } from "./observations.ts";
+
+interface ViewContext extends QueryContext {
+  readonly times: ResponseTimes;
+  readonly keptCauses: KeptCauses;
+  /** Returns the stopped controller on which an object depends. */
+  readonly stoppedDependencyOf: (type: ProfiledType, object: Digest) => ControllerRow | undefined;
+}
+
+/** Builds the JSON of each row, with its status and worst finding. Omits rows without a profile, a convention, a process and a finding. */
+export function controllerViews(
+  rows: readonly ControllerRow[],
+  query: QueryContext,
+  history: Pick<ViewContext, "times" | "keptCauses">,
+): readonly ControllerView[] {
+  const stopped = rows.filter(({ process }) => process.stoppedAt !== undefined);
+  const stoppedDependencyOf = ({ group }: ProfiledType, { refersTo }: Digest): ControllerRow | undefined =>
+    stopped.find(({ byType }) =>
+      byType.some(({ waits: { type } }) => type.kind === refersTo && domainOf(type.group) === domainOf(group)),
+    );
+  const context = { ...query, ...history, stoppedDependencyOf };
+  return rows.flatMap((row) => {
+    const view = controllerView(row, context);
+    if (row.isWithoutObjects) return view.finding || isLeaderUnknown(row) ? view : [];
+    if (row.unreadable) return view;
+    const isKnown = row.byType.some(
+      (objects) => objects.waits.type.policy.isRequested || followsConvention(objects) || hasNamedWriter(objects),
+    );
+    return isKnown || row.process.state !== "unknown" || view.finding !== null || view.status === "pending" ? view : [];
+  });
+}
+
+/** Whether the field manager of a custom type's status has a name that identifies a program. */
+function hasNamedWriter({ waits: { type, stats } }: ControllerObjects): boolean {
+  return !isOfKubernetes(type.group) && distinctWords(stats.manager ?? "").length > 0;
+}
+
+/** Each type is assessed alone, because the watch of one can be dead while the controller reconciles the others. */
+function controllerView(given: ControllerRow, context: ViewContext): ControllerView {
+  const { now, limit, isOnce, times } = context;
+  const row = withStartOfLoop(given, context);
+  const { name, program, byType, process, unreadable = [], unchecked } = row;
+  const examined = byType.map((objects) => examine(objects, row, context));
+  const { problem, why, pending, facts, observations, ...log } = investigate(
+    row,
+    examined,
+    context,
+    context.keptCauses,
+  );
+  const worst = worstOf([problem, ...unreadable.map((one) => conversionProblem(one, row, context))]);
+  const waiting = examined
+    .flatMap(({ objects, waits }) => waits.map((wait) => ({ kind: objects.waits.type.kind, wait })))
+    .toSorted((a, b) => Number(a.wait.isRemark) - Number(b.wait.isRemark) || a.wait.sinceMs - b.wait.sinceMs);
+  const lastReconcileAt = Math.max(...byType.map(({ waits }) => waits.lastTraceAt));
+  const calm = withEarlyError(statusWithoutFinding(row, examined, lastReconcileAt, context), pending);
+  // The status `unknown` matters more than a finding of severity info.
+  const isShown = worst && (worst.severity !== "info" || calm.status !== "unknown");
+  const profiled = byType.filter(({ waits }) => waits.type.policy.isRequested);
+  return {
+    name,
+    program,
+    aliases: aliasesOf(row),
+    workload: workloadView(process),
+    ...(observations.length > 0 && { observations }),
+    ...(isShown
+      ? { status: worst.severity, why: (worst === problem && why) || worst.message }
+      : withObservations(withDeadline(calm, row, examined, context), observations, byType, context)),
+    tested: profiled.length > 0 && profiled.every(isTested),
+    resources: [...new Set([...byType.map(({ waits }) => waits), ...unreadable].map(({ type }) => pluralOf(type)))],
+    ...(unchecked && { uncheckedTypes: unchecked.map(({ type }) => type) }),
+    objects: countObjects(byType, context),
+    waiting: waiting.length,
+    waitingObjects: waiting.slice(0, limit).map(({ kind, wait }) => waitingObject(kind, wait, now, isOnce)),
+    loops: examined
+      .flatMap(({ objects, loops }) => loops.map((loop) => loopView(objects.waits.type.kind, loop, now)))
+      .slice(0, limit),
+    lastAnswerAt: timeOrNull(lastReconcileAt),
+    response: responseView(times.responsesOf(name)),
+    lateness: [...times.latenessOf(name)].flatMap(([interval, account]) => {
+      const durations = account.view();
+      return durations ? { interval, ...durations } : [];
+    }),
+    finding: isShown ? controllerFinding(name, program, worst) : null,
+    ...log,
+    evidence: [
+      ...processFacts(process),
+      ...facts,
+      ...guessedTypes(row),
+      ...missingRoles(row, context),
+      ...byType.map(conventionOf),
+    ],
+  };
+}
+
+function withEarlyError(calm: StatusAndWhy, why: string | undefined): StatusAndWhy {
+  return why === undefined || calm.status === "unknown" ? calm : { status: "pending", why };
+}
+
+function guessedTypes({ guessed = [], process }: ControllerRow): readonly string[] {
+  const isShown = guessed.length > 0 && !process.link?.isGuess;
+  return isShown ? [`Judging by its name alone, it also reconciles ${guessed.join(", ")}`] : [];
+}
+
+function missingRoles({ byType, process }: ControllerRow, { links }: ViewContext): readonly string[] {
+  const needsRoles = process.link !== undefined && byType.some(({ waits }) => !isOfKubernetes(waits.type.group));
+  return needsRoles && links.problem !== undefined ? [oneLine(`Roles were not read: ${links.problem}`)] : [];
+}
+
+function examine(objects: ControllerObjects, row: ControllerRow, context: ViewContext): ExaminedType {
+  const { now, isSelected, thresholds } = context;
+  const { type } = objects.waits;
+  objects.waits.isUninstalled = isUninstalled(row.process, type, now);
+  const waits = objects.waits.at(now).filter(({ object }) => isSelected(object));
+  const loops = objects.loops
+    .at(now)
+    .filter(({ object }) => isSelected(object))
+    .toSorted((a, b) => a.sinceMs - b.sinceMs);
+  const assessment = assess(waits, thresholds, Math.min(now, context.coverageOf(type).knownUntil));
+  const dependency = assessment.due
+    .values()
+    .map(({ object }) => context.stoppedDependencyOf(type, object))
+    .find((other) => other !== undefined && other !== row);
+  const problems = [
+    noAnswerProblem({ objects, row, assessment, dependency }, context),
+    ...loops.map((loop) => {
+      const severity = rateLoop(loop, thresholds, now);
+      const until = silencedUntil([loop.object, ...objectsOf(row.process)], writeLoop.id, now);
+      return severity && loopProblem(type, loop, severity, until);
+    }),
+  ];
+  return { objects, waits, loops, problems: problems.filter((problem) => problem !== undefined) };
+}
+
+function statusWithoutFinding(
+  row: ControllerRow,
+  examined: readonly ExaminedType[],
+  lastReconcileAt: number,
+  context: ViewContext,
+): StatusAndWhy {
+  const { process } = row;
+  const { now } = context;
+  const waits = examined.flatMap((one) => one.waits).filter(({ isRemark }) => !isRemark);
+  const isUnknown = waits.some((wait) => isUndated(wait, context));
+  const problem =
+    whyUnread(row, context) ??
+    (isUnknown ? "objects are waiting, but their managedFields do not show how long" : undefined);
+  if (problem === undefined && process.stoppedAt !== undefined)
+    return { status: "pending", why: describeStop(process) };
+  const isPending =
+    examined.some(({ loops }) => loops.length > 0) ||
+    waits.some(({ sinceMs, graceMs }) => now - sinceMs - graceMs >= PENDING_AFTER_MS);
+  const calm = baseStatus({ problem, isPending, lastReconcileAt, now });
+  if (calm.status !== "idle") return calm;
+  if (waits.length > 0) return baseStatus({ problem, isPending: true, lastReconcileAt, now });
+  return { ...calm, why: whyIdle(row) ?? calm.why };
+}
+
+/** Returns a more exact reason for the status `idle`. Undefined if the usual sentence says enough. */
+function whyIdle({ byType, unchecked: [unread] = [] }: ControllerRow): string | undefined {
+  if (unread) return `Only its process is checked, not its ${unread.type}: ${unread.message}`;
+  const types = byType.map(({ waits }) => waits);
+  const unproven = types.find(({ type, hasReconciled, size }) => type.isAssumed && !hasReconciled && size > 0);
+  if (unproven?.type.policy.isRequested) return `Nothing is known: ${missingAcknowledgement(unproven.type)}`;
+  // The name of a program does not say what was checked.
+  const [only, other] = types.map(({ type }) => type);
+  /** Such a row is named after its program, so the sentence must name the type. */
+  const isUnnamed = only?.policy.isRequested === false && only.profile.controller === undefined && !other;
+  return isUnnamed ? `No ${only.kind} has needed reconciling in the last hour` : undefined;
+}
+
+function isLeaderUnknown({ process }: ControllerRow): boolean {
+  return "isLeaderUnknown" in process && process.isLeaderUnknown;
+}
+
+function whyUnread(row: ControllerRow, { coverageOf }: ViewContext): string | undefined {
+  const { byType, unreadable = [] } = row;
+  return [
+    ...byType.map(({ waits }) => coverageOf(waits.type).problem),
+    ...unreadable.map(({ type, message }) => `cannot read ${pluralOf(type)}: ${message}`),
+    isLeaderUnknown(row) ? "it had no leader when its Lease was last read, and Leases can't be listed now" : undefined,
+  ].find(Boolean);
+}
+
+/** Adds the time at which the waits, or the stop of the process, become a finding. */
+function withDeadline(
+  calm: StatusAndWhy,
+  { process }: ControllerRow,
+  examined: readonly ExaminedType[],
+  context: ViewContext,
+): StatusAndWhy & Pick<ControllerView, "findingAt"> {
+  const { now, thresholds } = context;
+  const waits = examined
+    .flatMap((one) => one.waits)
+    .filter(({ isRemark, sinceMs }) => !isRemark && now - sinceMs >= PENDING_AFTER_MS);
+  const [stopped] = process.stoppedAt === undefined || process.leaseFinding ? [] : objectsOf(process).toReversed();
+  const stopDueAt = stopped ? findingAt(stopped, process.stoppedAt ?? now, thresholds) : Number.POSITIVE_INFINITY;
+  const at = waits.reduce(
+    (first, { object, sinceMs, graceMs }) => Math.min(first, findingAt(object, sinceMs + graceMs, thresholds)),
+    stopDueAt,
+  );
+  if (calm.status === "unknown" || !Number.isFinite(at) || at < now) return calm;
+  const why = `${calm.why || "Objects are waiting, which is normal so far"}. This will become a finding at ${timeText(at, now)}`;
+  return { ...calm, why, findingAt: rfc3339(at) };
+}
+
+function countObjects(byType: readonly ControllerObjects[], { isSelected }: ViewContext): ControllerView["objects"] {
+  const counts = { total: 0, failing: 0, paused: 0 };
+  for (const { waits } of byType) {
+    for (const object of waits.objects()) {
+      if (object.state === "foreign" || !isSelected(object)) continue;
+      counts.total += 1;
+      if (waits.isPaused(object)) counts.paused += 1;
+      else if (object.state === "failing") counts.failing += 1;
+    }
+  }
+  return counts;
+}

@@ -1,0 +1,81 @@
+// What stands out about the objects of a controller that has no finding. Users' mistakes look the same, so it raises no alert.
+import { controllerOf, type DeepReadonly, isFinishedPod, isOfKubernetes, type Pod } from "../library/kube/index.ts";
+import { endOf } from "../cluster/objects/index.ts";
+import type { Digest } from "../cluster/profiles/index.ts";
+import type { ControllerView, StatusAndWhy } from "./report.ts";
+import { objectText } from "./followed/object-text.ts";
+import type { ControllerObjects, QueryContext } from "./row.ts";
+
+/** A controller notes the end of a pod within seconds. */
+const UNFINISHED_MS = 5 * 60_000;
+/** What has not changed for longer is left over, and not worth a list of pods. */
+const RECENT_MS = 3 * 3_600_000;
+/** A failure that has lasted this long is too old for a finding, because it may be a run that has ended. */
+const OLD_FAILURE_MS = 24 * 3_600_000;
+const MAX_NAMESPACES = 3;
+const SHOWN_OWNERS = 3;
+
+/** Adds `known` and its own observations to a row that is `ok` or `idle`, and makes the first one its `why`. */
+export function withObservations<S extends StatusAndWhy>(
+  calm: S,
+  known: readonly string[],
+  byType: readonly ControllerObjects[],
+  context: QueryContext,
+): S & Pick<ControllerView, "observations"> {
+  if (calm.status !== "ok" && calm.status !== "idle") return calm;
+  const ownerNotes = byType.flatMap(({ waits }) => {
+    const { kind } = waits.type;
+    const objects = [...waits.objects()].filter((object) => object.isReconciled && context.isSelected(object));
+    return unfinishedOwners(kind, objects, context) ?? [];
+  });
+  // What is known already quotes the objects that fail.
+  const failureNotes = known.length > 0 ? [] : byType.flatMap((objects) => oldFailures(objects, context) ?? []);
+  const observations = [...known, ...ownerNotes, ...failureNotes];
+  const [why] = observations;
+  return why === undefined ? calm : { ...calm, why, observations };
+}
+
+/** Mentions the objects that have been failed for days, which would otherwise make their controller look idle. */
+function oldFailures({ waits }: ControllerObjects, { isSelected, now }: QueryContext): string | undefined {
+  const { group, kind } = waits.type;
+  if (isOfKubernetes(group)) return undefined;
+  const failed = [...waits.objects()]
+    .filter((object) => isSelected(object) && now - (object.failedAt ?? now) >= OLD_FAILURE_MS)
+    .toSorted((a, b) => (b.failedAt ?? 0) - (a.failedAt ?? 0));
+  const [newest] = failed;
+  if (!newest) return undefined;
+  const days = Math.floor((now - (newest.failedAt ?? now)) / OLD_FAILURE_MS);
+  const which =
+    failed.length > 1
+      ? `${objectText(kind, newest)} and ${failed.length - 1} more have`
+      : `${objectText(kind, newest)} has`;
+  return `${which} been in a failed state for at least ${days > 1 ? `${days} days` : "a day"}`;
+}
+
+/** Names the objects that are not finished although their pods have ended, if objects of this type do finish. */
+function unfinishedOwners(
+  kind: string,
+  objects: readonly Digest[],
+  { details, now }: QueryContext,
+): string | undefined {
+  if (!objects.some(({ isFinished }) => isFinished)) return undefined;
+  const silent = objects.filter(({ isFinished, state, deletedAt, statusWrite }) => {
+    const silentMs = now - (statusWrite?.at ?? 0);
+    const isOpen = !isFinished && state === "active" && deletedAt === undefined;
+    return isOpen && silentMs >= UNFINISHED_MS && silentMs < RECENT_MS;
+  });
+  const namespaces = new Set(silent.flatMap(({ metadata }) => metadata.namespace ?? []));
+  const pods = [...namespaces].slice(0, MAX_NAMESPACES).flatMap((namespace) => details.pods(namespace, "", true).items);
+  const byOwner = Map.groupBy(pods, (pod) => controllerOf(pod)?.uid);
+  const owners = silent.filter((object) => haveEndedUnseen(byOwner.get(object.metadata.uid) ?? [], object, now));
+  if (owners.length === 0) return undefined;
+  const names = owners.slice(0, SHOWN_OWNERS).map((object) => objectText(kind, object));
+  const more = owners.length > SHOWN_OWNERS ? ` and ${owners.length - SHOWN_OWNERS} more` : "";
+  return `The pods of ${names.join(", ")}${more} have finished, but no status reflects that. The controller may have missed the events`;
+}
+
+function haveEndedUnseen(pods: readonly DeepReadonly<Pod>[], { statusWrite }: Digest, now: number): boolean {
+  if (pods.length === 0 || !pods.every(isFinishedPod)) return false;
+  const endMs = Math.max(...pods.map((pod) => endOf(pod)?.sinceMs ?? now));
+  return (statusWrite?.at ?? 0) <= endMs && now - endMs >= UNFINISHED_MS;
+}

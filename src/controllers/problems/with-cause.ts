@@ -1,0 +1,69 @@
+// Picks the best evidence for a controller's problem, and adds its text to the message. Its steps replace those of the problem.
+import { omitUndefined, oneLine } from "../../library/base/index.ts";
+import { noAnswer } from "../../checks/index.ts";
+import type { QuotedLogLine } from "../../cluster/findings/index.ts";
+import { explainCause } from "../causes/cause.ts";
+import { selectCauses, type CauseEvidence, problemScope } from "../causes/evidence.ts";
+import type { CauseText } from "../causes/cause-text.ts";
+import { logStep } from "../causes/pods.ts";
+import type { ProgramFacts } from "../causes/program.ts";
+import { restartStep } from "../process/workloads.ts";
+import type { ControllerProblem } from "./problem.ts";
+
+/** A problem with the evidence of its cause. */
+export interface ExplainedProblem {
+  readonly problem: ControllerProblem;
+  readonly cause?: CauseEvidence;
+  /** The line of the log that shows the cause. */
+  readonly line?: QuotedLogLine | undefined;
+}
+
+export function needsCause({ check, severity, cause, dependsOnOther }: ControllerProblem): boolean {
+  if (check !== noAnswer.id || dependsOnOther || cause === "scaled-to-zero" || cause === "not-installed") return false;
+  return severity !== "info";
+}
+
+export function withCause(
+  problem: ControllerProblem,
+  all: readonly CauseEvidence[],
+  program: ProgramFacts,
+): ExplainedProblem {
+  const trouble = problemScope(
+    Date.parse(problem.since ?? "") || 0,
+    problem.waiting?.assessment.due ?? [],
+    program.byType,
+  );
+  const fitting = selectCauses(trouble, all);
+  const [cause] = fitting;
+  if (!cause) return { problem: withLogStep(problem, program) };
+  const { line, ...explanation } = explainCause(cause, fitting, program.process);
+  const { cause: name = problem.cause, next, ruledOut, notChecked, isRemark } = explanation;
+  const severity = isRemark ? "info" : problem.severity;
+  const rest = { next, severity, ...omitUndefined({ ruledOut, notChecked }) };
+  return {
+    problem: { ...problem, ...rest, ...causeMessages(problem.message, explanation), cause: name },
+    cause,
+    line,
+  };
+}
+
+export function causeMessages(
+  start: string,
+  { text, textWithoutLog }: CauseText,
+): Pick<ControllerProblem, "message" | "messageWithoutLog"> {
+  return {
+    message: oneLine(`${start}: ${text}`),
+    ...(textWithoutLog !== undefined && { messageWithoutLog: oneLine(`${start}: ${textWithoutLog}`) }),
+  };
+}
+
+/** Without a cause, the first step reads the log. */
+function withLogStep(
+  problem: ControllerProblem,
+  { process: { workload, stoppedAt }, pods }: ProgramFacts,
+): ControllerProblem {
+  if (!workload || !pods.log) return problem;
+  const read = logStep(workload, pods, "Read its log.");
+  if (stoppedAt === undefined) return problem.next.length === 0 ? { ...problem, next: [read] } : problem;
+  return { ...problem, next: [read, restartStep(workload, "If it does nothing")] };
+}

@@ -1,0 +1,57 @@
+import { identifier, shell } from "../../cluster/findings/index.ts";
+import type { Profile } from "../../cluster/profiles/index.ts";
+import type { ScrapedProcess } from "../../cluster/sources/index.ts";
+import type { ProcessDiagnosis } from "./diagnosis.ts";
+
+interface QueueNames extends Pick<Profile, "group" | "resource"> {
+  readonly program: string;
+  readonly queue: string;
+}
+
+export const HUNG_SECONDS = 60;
+export const DEEP_QUEUE = 10;
+
+/** Finds in the scraped `/metrics` of a program why its controller does not respond: a stale cache, a hung worker, a deep or empty queue. */
+export function causeInTarget(
+  { program, queue: queueName, group, resource }: QueueNames,
+  processes: readonly ScrapedProcess[],
+): ProcessDiagnosis | undefined {
+  for (const { name, queues, caches, isThrottled } of processes) {
+    const queue = queues.find((other) => other.name === queueName);
+    const cache = caches.find((other) => other.group === group && other.resource === resource);
+    if (!queue && name !== program && cache?.name !== program) continue;
+    if (cache?.state === "lagging" || cache?.state === "stalled") {
+      const next = [{ text: "Read how to fix a stale cache.", command: "stalewatch explain StalewatchCacheStalled" }];
+      return { cause: "stale-cache", remark: `: its ${resource} cache is ${cache.state}`, next };
+    }
+    if (queue) return causeOfQueue(queue, isThrottled);
+  }
+  return undefined;
+}
+
+function causeOfQueue(
+  { name, depth, longestRunningSeconds }: ScrapedProcess["queues"][number],
+  isThrottled: boolean,
+): ProcessDiagnosis | undefined {
+  if (longestRunningSeconds >= HUNG_SECONDS) {
+    return {
+      cause: "hung-worker",
+      remark: ": one of its workers is stuck",
+      next: [{ text: "Save its log, and restart it." }],
+    };
+  }
+  if (depth >= DEEP_QUEUE) {
+    const command = shell`stalewatch tune ${identifier(name)} --prometheus URL`;
+    const text = isThrottled
+      ? "Raise the client's rate limit, because more workers would just wait too. Find out how much it needs."
+      : "Find out what is limiting its workers.";
+    const reason = isThrottled ? ", and it is waiting on the client's rate limiter" : "";
+    return { cause: "deep-queue", remark: `: its work queue is deep${reason}`, next: [{ text, command }] };
+  }
+  if (depth > 0) return undefined;
+  return {
+    cause: "empty-queue",
+    remark: ": its work queue is empty, so it is not receiving events",
+    next: [{ text: "Restart it to open new watches." }],
+  };
+}

@@ -1,0 +1,59 @@
+import type { LabelValues, Meter, MetricDefinition } from "../library/base/index.ts";
+import { causeLabel, messageLabel } from "../cluster/findings/index.ts";
+import { CONTROLLER_STATUSES, type ControllerView } from "./report.ts";
+import { controllerStatus, findingInfo, findingSince, oldestWait, waitingObjects } from "./metrics.ts";
+
+type GaugeSample = readonly [metric: MetricDefinition, labels: LabelValues<string>, value: number];
+
+/** Updates the gauges of the controllers before each scrape. Returns a function that ends this. */
+export function publishControllers(meter: Meter, read: () => readonly ControllerView[]): () => void {
+  let views: readonly ControllerView[] = [];
+  let published: ReadonlyMap<string, GaugeSample> = new Map();
+  const publish = (): void => {
+    const samples = new Map(views.flatMap(samplesOf).map((sample) => [idOf(sample), sample]));
+    for (const [id, [metric, labels]] of published) if (!samples.has(id)) meter.gauge(metric).remove(labels);
+    for (const [metric, labels, value] of samples.values()) meter.gauge(metric).labels(labels).set(value);
+    published = samples;
+  };
+  return meter.onCollect(() => {
+    try {
+      views = read();
+    } catch (error) {
+      // A finding ends only with evidence, and good health needs evidence too.
+      views = views.map((view) => (view.finding ? view : { ...view, status: "unknown" }));
+      throw error;
+    } finally {
+      publish();
+    }
+  }, "controllers");
+}
+
+function idOf([metric, labels]: GaugeSample): string {
+  return [metric.name, ...Object.values(labels)].join("\u0000");
+}
+
+function samplesOf(view: ControllerView): readonly GaugeSample[] {
+  const { finding } = view;
+  const [oldest] = view.waitingObjects;
+  const controller = causeLabel(view.name);
+  const program = causeLabel(view.program);
+  const samples = CONTROLLER_STATUSES.map((status): GaugeSample => [
+    controllerStatus,
+    { controller, program, status },
+    Number(status === view.status),
+  ]);
+  samples.push([waitingObjects, { controller }, view.waiting]);
+  if (oldest?.since) samples.push([oldestWait, { controller }, Date.parse(oldest.since) / 1_000]);
+  if (!finding?.since || finding.silencedUntil !== undefined) return samples;
+  const { check, severity, cause, causedBy, since } = finding;
+  const labels = { controller, program, check };
+  return [
+    ...samples,
+    [
+      findingSince,
+      { ...labels, severity, cause: cause ?? "", caused_by: causedBy?.check ?? "" },
+      Date.parse(since) / 1_000,
+    ],
+    [findingInfo, { ...labels, message: messageLabel(finding.messageWithoutLog ?? finding.message) }, 1],
+  ];
+}

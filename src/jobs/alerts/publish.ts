@@ -1,0 +1,50 @@
+import type { Env } from "../../library/base/index.ts";
+import type { Findings } from "../evaluation/open-findings.ts";
+import type { SavedStates } from "../evaluation/saved-states.ts";
+import type { JobFinder } from "../evaluation/workloads.ts";
+import { installed } from "../metrics.ts";
+import { AlertSeries, type AlertSeriesOptions } from "./alert-series.ts";
+import { AlertDecider } from "./decide.ts";
+import type { WorkloadAlert } from "./workload-alert.ts";
+import { publishRecentRuns } from "./recent-runs.ts";
+
+export interface PublishOptions extends Omit<AlertSeriesOptions, "meter"> {
+  readonly findings: Findings;
+  readonly findJob: JobFinder;
+  readonly savedStates: SavedStates | undefined;
+  readonly env: Pick<Env, "clock" | "meter">;
+}
+
+/**
+ * Exports the alerts of all workloads at each scrape, and keeps their records in the state file. Returns a function that lists the alerts
+ * as a scrape would have them now.
+ */
+export function publishAlerts(options: PublishOptions): () => readonly WorkloadAlert[] {
+  const { findings, findJob, savedStates, env } = options;
+  const { workloads } = findings;
+  const saved = savedStates?.earlierHistory;
+  for (const record of saved?.workloads ?? []) workloads.set(record);
+  for (const runs of saved?.runs ?? []) workloads.runsOf(runs.key).restore(runs);
+  // The timestamps of the API have whole seconds.
+  const installedMs = saved?.installedMs ?? Math.floor(env.clock.now() / 1_000) * 1_000;
+  env.meter
+    .gauge(installed)
+    .labels({})
+    .set(installedMs / 1_000);
+  savedStates?.followHistory(() => ({
+    installedMs,
+    workloads: workloads.all().filter(({ alerts, latest, inherited }) => alerts.length > 0 || latest || inherited),
+    runs: workloads.allRuns(),
+  }));
+  const sinceMsOf = findings.sinceMsOf.bind(findings);
+  const decider = new AlertDecider({ workloads, findJob, sinceMsOf, installedMs });
+  const series = new AlertSeries({ ...options, meter: env.meter });
+  const current = (): readonly WorkloadAlert[] =>
+    decider.decide(
+      findings.filter(() => true, undefined),
+      env.clock.now(),
+    );
+  env.meter.onCollect(() => series.publish(current()), "job_alerts");
+  publishRecentRuns(workloads, env);
+  return current;
+}

@@ -1,0 +1,28 @@
+import type { Env } from "../../library/base/index.ts";
+import { isFrequent, type RecordOfRuns } from "../../cluster/objects/index.ts";
+import type { WorkloadRecords } from "../evaluation/workloads.ts";
+import { recentRuns } from "../metrics.ts";
+import { ReplacedSeries } from "../replaced-series.ts";
+import { workloadLabels } from "./alert-series.ts";
+
+/** Work whose last failure is older has no series, so those of deleted workloads end too. */
+const SHOWN_FOR_MS = 24 * 60 * 60_000;
+
+/** A single failure of frequent work raises no alert, so this exports how many of its recent runs have failed, for the dashboard. */
+export function publishRecentRuns(workloads: WorkloadRecords, env: Pick<Env, "clock" | "meter">): void {
+  const series = new ReplacedSeries(env.meter.gauge(recentRuns));
+  env.meter.onCollect(() => {
+    const fromMs = env.clock.now() - SHOWN_FOR_MS;
+    const hasFailed = ({ recent }: RecordOfRuns): boolean => recent.some((run) => run.hasFailed && run.endMs >= fromMs);
+    const shown = workloads.allRuns().filter((record) => hasFailed(record) && record.lastSuccess && isFrequent(record));
+    series.replace(
+      shown.flatMap(({ key, recent }) => {
+        const failed = recent.filter((run) => run.hasFailed).length;
+        return [
+          [{ ...workloadLabels(key), result: "failed" }, failed],
+          [{ ...workloadLabels(key), result: "succeeded" }, recent.length - failed],
+        ] as const;
+      }),
+    );
+  }, "job_runs");
+}

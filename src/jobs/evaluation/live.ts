@@ -1,0 +1,136 @@
+import { type Env, pauseUntilTick, Supervisor } from "../../library/base/index.ts";
+import type { ControllerStatus } from "../../library/controller/index.ts";
+import type { DeepReadonly, Job, KubeObject } from "../../library/kube/index.ts";
+import type { OwnerDiscovery, SourceTask, UnreadParts, WatchedSource } from "../../cluster/sources/index.ts";
+import { jobFailed, silenceOf } from "../../checks/index.ts";
+import { isDeleting } from "../../cluster/objects/index.ts";
+import type { WorkloadAlert } from "../alerts/workload-alert.ts";
+import { publishAlerts } from "../alerts/publish.ts";
+import type { JobsEvaluation } from "./evaluation.ts";
+import type { Evaluator } from "./evaluator.ts";
+import { FindingLog } from "./finding-log.ts";
+import {
+  hasEvaluatedFirstLists,
+  isEvaluatingFirstLists,
+  type NamespaceEvaluator,
+  namespaceEvaluators,
+  type LiveOptions,
+  readOnlyMeter,
+} from "./namespace-evaluators.ts";
+import { LookupReader } from "./lookups.ts";
+import { NamespaceReader } from "./namespace-reader.ts";
+import { Findings } from "./open-findings.ts";
+import { OwnerLabels, type OwnerLabelsOptions } from "./owner-labels.ts";
+import { SavedStates } from "./saved-states.ts";
+import type { JobFinder } from "./workloads.ts";
+
+/** How often to check whether the namespaces of deleted Jobs still exist. */
+const NAMESPACE_CHECK_MS = 30_000;
+
+/** Evaluates the objects of a watched cluster when they change or are due. */
+export class LiveEvaluation implements JobsEvaluation {
+  readonly findings: Findings;
+  readonly tasks: readonly SourceTask[];
+  readonly alerts: () => readonly WorkloadAlert[];
+  readonly #source: WatchedSource;
+  readonly #lookups: LookupReader;
+  readonly #savedStates: SavedStates | undefined;
+  /** One per namespace, or one for all. */
+  readonly #evaluators: readonly NamespaceEvaluator[];
+
+  /** Throws `BAD_FEATURE_GATE`. */
+  constructor(source: WatchedSource, options: LiveOptions, env: Env) {
+    const { client, namespaces } = source;
+    const { stateDir: dir, ownerLabels: keys = [] } = options;
+    this.#source = source;
+    const findings = (this.findings = new Findings(env, options.thresholds, env.clock.now()));
+    const lookups = (this.#lookups = new LookupReader({ client, env, namespaces }));
+    const findingLog = new FindingLog(env);
+    const savedStates = dir === undefined ? undefined : new SavedStates({ dir, env });
+    this.#savedStates = savedStates;
+    const lineages: OwnerLabelsOptions["lineages"] = (matches) =>
+      this.#evaluators.flatMap(({ evaluation }) => [...evaluation.lineages(matches)]);
+    const namespaceReader = new NamespaceReader({ client, namespaces, env });
+    const ownerLabels =
+      keys.length > 0 ? new OwnerLabels({ keys, lineages, namespaces: namespaceReader, env }) : undefined;
+    const parts = { findings, findingLog, lookups, ownerLabels, savedStates, env };
+    this.#evaluators = namespaceEvaluators(source, options, parts);
+    const readOnly = { ...env, meter: readOnlyMeter(env.meter) };
+    const evaluate: SourceTask["run"] = async ({ signal }) => {
+      const groups = new Supervisor(signal);
+      for (const { group } of this.#evaluators)
+        groups.start((stop) => group.run({ signal: stop, client, env: readOnly }));
+      await groups.ended().finally(() => {
+        for (const { evaluation } of this.#evaluators) evaluation.stop();
+        findingLog.end();
+      });
+    };
+    const findJob: JobFinder = (ref) => this.#evaluators.flatMap(({ evaluation }) => evaluation.findJob(ref) ?? [])[0];
+    this.alerts = publishAlerts({ findings, findJob, ownerLabels, savedStates, logLineOf: options.logLineOf, env });
+    const followNamespaces: SourceTask["run"] = async ({ signal }) => {
+      while (await pauseUntilTick(env.clock, NAMESPACE_CHECK_MS, signal))
+        this.#forgetDeleted(namespaceReader, env.clock.now());
+    };
+    const readers = [...this.#discoveries(), lookups, namespaceReader];
+    this.tasks = [{ run: evaluate }, ...readers, { run: followNamespaces }, ...(savedStates ? [savedStates] : [])];
+  }
+
+  /** A deleted Job has no object to delete or to annotate, so deleting or silencing its namespace ends its failure. */
+  #forgetDeleted(reader: NamespaceReader, now: number): void {
+    const deleted = this.findings.filter((finding) => finding.deleted === true, undefined);
+    for (const name of new Set(deleted.map(({ object }) => object.namespace))) {
+      const found = reader.read(name);
+      if (typeof found === "string") continue;
+      if (found && !isDeleting(found) && silenceOf(found, jobFailed.id, now).untilMs === undefined) continue;
+      for (const { evaluation } of this.#evaluators) evaluation.forgetNamespace(name);
+    }
+  }
+
+  /** Its own work queues. */
+  controllers(): readonly ControllerStatus[] {
+    return this.#evaluators.flatMap(({ group }) => group.status().controllers);
+  }
+
+  /** See `EvaluationControllers.catchUp`. */
+  catchUp(maxHeld: number): void {
+    for (const { evaluation } of this.#evaluators) evaluation.catchUp(maxHeld);
+  }
+
+  keptJobs(): readonly DeepReadonly<Job>[] {
+    return this.#jobEvaluators().flatMap(({ runs }) => Array.from(runs.kept(), ({ job }) => job));
+  }
+
+  addUnread(unread: UnreadParts): void {
+    this.#lookups.addUnread(unread);
+    for (const note of this.#discoveries().flatMap((discovery) => discovery.notes())) unread.addOwners(note);
+    for (const job of this.#jobEvaluators().flatMap((evaluator) => evaluator.withoutResult()))
+      unread.addHeldBack(job.metadata);
+  }
+
+  heldBack(): readonly DeepReadonly<KubeObject>[] {
+    return this.#jobEvaluators().flatMap((evaluator) => evaluator.heldBack());
+  }
+
+  notes(): readonly string[] {
+    const ownerNotes = this.#discoveries().flatMap((discovery) => discovery.notes());
+    return [...this.#lookups.notes(), ...ownerNotes, ...(this.#savedStates?.notes() ?? [])];
+  }
+
+  get isStarting(): boolean {
+    return this.#evaluators.some(isEvaluatingFirstLists);
+  }
+
+  /** Each cache has its first list or has failed, and the listed objects are evaluated. */
+  get isSettled(): boolean {
+    const isDiscovering = !this.#source.discovery.latest || this.#discoveries().some(({ isBusy }) => isBusy);
+    return this.#lookups.isIdle && !isDiscovering && this.#evaluators.every(hasEvaluatedFirstLists);
+  }
+
+  #jobEvaluators(): readonly Pick<Evaluator, "heldBack" | "withoutResult" | "runs">[] {
+    return this.#evaluators.flatMap(({ evaluation }) => evaluation.jobs ?? []);
+  }
+
+  #discoveries(): readonly OwnerDiscovery[] {
+    return this.#evaluators.flatMap(({ owners }) => owners ?? []);
+  }
+}

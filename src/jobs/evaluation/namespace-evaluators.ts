@@ -1,0 +1,167 @@
+import { type Env, type Meter, type MetricDefinition, noopMeter, omitUndefined } from "../../library/base/index.ts";
+import type { Informer } from "../../library/cache/index.ts";
+import {
+  ControllerGroup,
+  type ControllerStatus,
+  workMetrics,
+  writeMetrics,
+} from "../../library/controller/index.ts";
+import { type Resource, resources, whenServed } from "../../library/kube/index.ts";
+import type { Finding } from "../../cluster/findings/index.ts";
+import type { OwnerOptions, OwnerRules } from "../../cluster/objects/index.ts";
+import {
+  cacheName,
+  cacheTransformOf,
+  eachNamespace,
+  isExpected,
+  optionalTypes,
+  OwnerDiscovery,
+  type WatchedResource,
+  type WatchedSource,
+} from "../../cluster/sources/index.ts";
+import type { CheckOptions, EvaluatorOptions } from "./evaluator.ts";
+import type { FindingLog } from "./finding-log.ts";
+import type { LookupReader } from "./lookups.ts";
+import type { Findings } from "./open-findings.ts";
+import type { OwnerLabels } from "./owner-labels.ts";
+import { EvaluationControllers } from "./reconcilers.ts";
+import type { SavedStates } from "./saved-states.ts";
+
+export interface LiveOptions
+  extends Partial<OwnerOptions>, CheckOptions, Pick<EvaluatorOptions, "keepsDeletedFailures"> {
+  /** Routine events wait for some seconds, unless a report is due. Defaults to false. */
+  readonly holdsRoutine?: boolean;
+  readonly syncPeriodMs?: number;
+  /** Number of Jobs that are evaluated concurrently. */
+  readonly concurrency?: number;
+  readonly featureGates?: string;
+  /** A folder that survives a restart of the process. Keeps ages for which the API has no timestamp. Defaults to none. */
+  readonly stateDir?: string;
+  /** Keys of the labels that alerts take from an object, its owner or its namespace. Defaults to none. */
+  readonly ownerLabels?: readonly string[];
+  /** Returns the log line that the alert of a finding quotes. Defaults to none. */
+  readonly logLineOf?: ((finding: Finding) => string | undefined) | undefined;
+}
+
+export interface EvaluatorParts {
+  readonly findings: Findings;
+  readonly findingLog: FindingLog;
+  readonly lookups: LookupReader;
+  readonly ownerLabels: OwnerLabels | undefined;
+  readonly savedStates: SavedStates | undefined;
+  readonly env: Env;
+}
+
+/** Evaluates one namespace, or all. */
+export interface NamespaceEvaluator {
+  readonly group: ControllerGroup;
+  readonly evaluation: EvaluationControllers;
+  /** Undefined if only given types are evaluated. */
+  readonly owners: OwnerDiscovery | undefined;
+}
+
+/** One evaluator per namespace, so that a forbidden namespace does not stop the others. Without namespaces, one for the cluster. */
+export function namespaceEvaluators(
+  source: WatchedSource,
+  options: LiveOptions,
+  parts: EvaluatorParts,
+): readonly NamespaceEvaluator[] {
+  const { client, discovery, namespaces } = source;
+  const { concurrency, thresholds, ownerRules = [], discoverOwners = false } = options;
+  const { syncPeriodMs, featureGates } = options;
+  const { findings, findingLog, lookups, ownerLabels, savedStates, env } = parts;
+  const startWhen = whenServed(discovery, optionalTypes(ownerRules));
+  const everywhere = eachNamespace(namespaces);
+  const isCacheNameTaken = (type: WatchedResource): boolean => source.watchedResources.takesCacheName(type);
+  return everywhere.map((namespace, index) => {
+    const evaluation = new EvaluationControllers({
+      findings,
+      lookups,
+      informers: () => group.informers(),
+      lateMsOf: source.caches.lateMsOf,
+      nameOf: (plural) => (everywhere.length > 1 ? controllerName(plural, namespace ?? "", index) : plural),
+      ownerRules,
+      cronTimeZone: options.cronTimeZone,
+      keepsDeletedFailures: options.keepsDeletedFailures,
+      onJob: (job) => owners?.observe(job),
+      onEvaluated(before, after) {
+        findingLog.evaluated(before, after);
+        ownerLabels?.prepare(after);
+      },
+      env,
+      ...omitUndefined({ namespace, concurrency, thresholds, savedStates }),
+    });
+    const group = new ControllerGroup({
+      controllers: evaluation.controllers,
+      cacheName: cacheName(namespaces, namespace),
+      independent: true,
+      supervisesCaches: false,
+      startWhen,
+      transformOf: cacheTransformOf,
+      onCache(informer) {
+        if (options.holdsRoutine) evaluation.hold(informer);
+        source.caches.add(informer);
+      },
+      ...omitUndefined({ syncPeriod: syncPeriodMs, featureGates }),
+    });
+    const onFound = (rules: OwnerRules): void => group.add(evaluation.forOwners(rules));
+    const owners = discoverOwners
+      ? new OwnerDiscovery({ client, discovery, namespace, known: ownerRules, isCacheNameTaken, onFound, env })
+      : undefined;
+    return { group, evaluation, owners };
+  });
+}
+
+/** Evaluation never writes, so series about writes could never have a value. It is also too short to account for by cause. */
+export function readOnlyMeter(meter: Meter): Meter {
+  const names = new Set([...writeMetrics, ...workMetrics].map(({ name }) => name));
+  const meterOf = ({ name }: MetricDefinition): Meter => (names.has(name) ? noopMeter : meter);
+  return {
+    counter: (definition) => meterOf(definition).counter(definition),
+    gauge: (definition) => meterOf(definition).gauge(definition),
+    histogram: (definition) => meterOf(definition).histogram(definition),
+    onCollect: (update, name) => meter.onCollect(update, name),
+  };
+}
+
+/** Controller names are unique and have at most 63 characters. */
+function controllerName(plural: string, namespace: string, index: number): string {
+  const name = `${plural}-${namespace}`;
+  return name.length <= 63 ? name : `${plural}-${index + 1}`;
+}
+
+/** Whether each cache has its first list or has failed, and each listed object that can be evaluated has been. */
+export function hasEvaluatedFirstLists({ group, evaluation }: Omit<NamespaceEvaluator, "owners">): boolean {
+  const informers = [...group.informers()];
+  if (informers.length === 0 || informers.some(awaitsFirstList)) return false;
+  const cacheOf = (type: Resource): Informer | undefined => informers.find(({ resource }) => resource === type);
+  // Without these caches, the controllers never start.
+  if (![resources.jobs, resources.pods].every((type) => cacheOf(type)?.hasSynced())) return true;
+  return group.status().controllers.every(({ resource, queue, reconciles, load }) => {
+    const cache = cacheOf(resource);
+    if (!cache?.hasSynced()) return true;
+    const done = totalOf(reconciles);
+    // A queue is also empty before the first list has reached it. Only some pods and leases are evaluated.
+    const isWhole = resource !== resources.pods && resource !== resources.leases;
+    const listed = cache.status().objects - evaluation.growthOf(resource);
+    const expected = isWhole ? listed - (cache.lister.listUndecodable?.().length ?? 0) : 0;
+    return load.runningMs > 0 && done >= expected && queue.depth + queue.running === 0;
+  });
+}
+
+/** Whether the work queues still hold objects of the first lists. */
+export function isEvaluatingFirstLists({ group, evaluation }: Omit<NamespaceEvaluator, "owners">): boolean {
+  return group.status().controllers.some(({ resource, queue, reconciles, load }) => {
+    const done = totalOf(reconciles);
+    return queue.depth > 0 && done < load.objects - evaluation.growthOf(resource);
+  });
+}
+
+function totalOf(reconciles: ControllerStatus["reconciles"]): number {
+  return Object.values(reconciles).reduce((sum, count) => sum + count);
+}
+
+function awaitsFirstList(informer: Informer): boolean {
+  const { synced, lastError } = informer.status();
+  return !synced && lastError === undefined && isExpected(informer);
+}

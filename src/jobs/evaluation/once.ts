@@ -1,0 +1,104 @@
+import { Deadline } from "../../library/base/index.ts";
+import { resources } from "../../library/kube/index.ts";
+import type { Finding } from "../../cluster/findings/index.ts";
+import { isDeleting, ClusterSnapshot } from "../../cluster/objects/index.ts";
+import type { DumpSource, KnownLeases, ListedSource } from "../../cluster/sources/index.ts";
+import type { Dependency } from "./dependencies.ts";
+import { type EvaluatedType, evaluatedTypes } from "./evaluated-types.ts";
+import type { JobsEvaluation } from "./evaluation.ts";
+import { type CheckOptions, Evaluator } from "./evaluator.ts";
+import { LookupReader, ObjectsWithLookups } from "./lookups.ts";
+import { OfflineEvaluation } from "./offline.ts";
+import { ownersInEvents } from "./owners-in-events.ts";
+import { namedPods, podsWithoutJob } from "./single-pods.ts";
+
+// Runs the checks on objects that were read once, from a dump or a list. States without an API timestamp then have an unknown age.
+
+export interface OnceOptions extends CheckOptions {
+  /** Evaluates the pods with this name, instead of those that have lost their Job. */
+  readonly pod?: string | undefined;
+}
+
+/** Evaluates each object of a dump as of the time of its files. */
+export function evaluateDump(source: DumpSource, checks: OnceOptions): JobsEvaluation {
+  const { snapshot, objects, ownerRules } = source;
+  const types = withoutPods(evaluatedTypes(ownerRules));
+  const evaluation = new OfflineEvaluation(snapshot, {
+    ...checksOf(checks),
+    types: [...types, checks.pod === undefined ? podsWithoutJob(snapshot) : namedPods(checks.pod)],
+    objects,
+    // The metadata of a Job shows that its deletion is blocked.
+    hasUnreadPods: (job) =>
+      !isDeleting(job) && source.unread().hides(job, () => snapshot.podsOf(job.metadata.uid).length),
+    once: true,
+  });
+  evaluation.evaluateEach((object, evaluate) => objects.evaluate(object, evaluate));
+  for (const { type, object } of ownersInEvents(snapshot, ownerRules)) {
+    const options = {
+      ...checksOf(checks),
+      objects,
+      findings: evaluation.findings,
+      hasUnreadPods: () => false,
+      once: true,
+    };
+    new Evaluator(type, options).evaluate(object, source.now());
+  }
+  return evaluation;
+}
+
+/** Evaluates what was listed, and reads more about objects that look wrong until the monotonic time `lookUpUntil`. */
+export async function evaluateList(
+  source: ListedSource,
+  options: OnceOptions & { readonly lookUpUntil: number },
+  signal: AbortSignal,
+): Promise<JobsEvaluation> {
+  const { snapshot, client, env, namespaces, ownerRules } = source;
+  const lookups = new LookupReader({ client, env, namespaces, once: true });
+  const types = evaluatedTypes(ownerRules).filter(
+    ({ resource, reads }) => resource === resources.jobs || reads.every((type) => snapshot.knows(type)),
+  );
+  const evaluation = new OfflineEvaluation(snapshot, {
+    ...checksOf(options),
+    types: options.pod === undefined ? types : [...withoutPods(types), namedPods(options.pod)],
+    // Even without pods, a Job that has failed is reported.
+    hasUnreadPods: () => !snapshot.knows(resources.pods),
+    objects: new ObjectsWithLookups(snapshot, lookups),
+    once: true,
+  });
+  const now = source.now();
+  const changed = (dependency: Dependency): void => evaluation.evaluateDependents(dependency, now);
+  lookups.addUser({ hasSuspect: () => true, changed });
+  const done = new AbortController();
+  using deadline = new Deadline(env.clock, signal).set(options.lookUpUntil - env.clock.monotonic());
+  const running = lookups.run({ signal: AbortSignal.any([deadline.signal, done.signal]) });
+  try {
+    evaluation.evaluateAll(now);
+    await lookups.whenIdle();
+    signal.throwIfAborted();
+  } finally {
+    done.abort();
+    await running;
+  }
+  lookups.giveUp("ran out of time: increase --request-timeout, or select fewer objects with --namespace");
+  lookups.addUnread(source.unread());
+  source.addNotes(lookups.notes());
+  return evaluation;
+}
+
+/** Evaluates Leases without any other object. Only those of the control plane, which always needs a leader, can have findings then. */
+export function evaluateLeases(leases: KnownLeases["items"], checks: CheckOptions, now: number): readonly Finding[] {
+  const snapshot = new ClusterSnapshot();
+  for (const lease of leases) snapshot.set(resources.leases, lease);
+  const types = evaluatedTypes([]).filter(({ resource }) => resource === resources.leases);
+  const evaluation = new OfflineEvaluation(snapshot, { ...checksOf(checks), types, once: true });
+  evaluation.evaluateAll(now);
+  return evaluation.findings.list(now, { all: true });
+}
+
+function withoutPods(types: readonly EvaluatedType[]): readonly EvaluatedType[] {
+  return types.filter(({ resource }) => resource !== resources.pods);
+}
+
+function checksOf({ thresholds = [], cronTimeZone }: CheckOptions): CheckOptions {
+  return { thresholds, cronTimeZone };
+}

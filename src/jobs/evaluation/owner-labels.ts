@@ -1,0 +1,103 @@
+import type { Env, LabelValues } from "../../library/base/index.ts";
+import type { DeepReadonly, KubeObject } from "../../library/kube/index.ts";
+import { exportedLabelName, type Finding, ownerLabelValue, raisesAlert, workloadKeyOf } from "../../cluster/findings/index.ts";
+import { findingLabelsWith } from "../metrics.ts";
+import { ReplacedSeries } from "../replaced-series.ts";
+import type { NamespaceReader } from "./namespace-reader.ts";
+
+/** A finding, with its object and then the cached owners above that, the nearest first. */
+export type OwnerChain = readonly [Finding, readonly DeepReadonly<KubeObject>[]];
+
+export interface OwnerLabelsOptions {
+  readonly keys: readonly string[];
+  readonly lineages: (matches: (finding: Finding) => boolean) => Iterable<OwnerChain>;
+  readonly namespaces: NamespaceReader;
+  readonly env: Pick<Env, "meter">;
+}
+
+/**
+ * Exports the labels that `--owner-labels` names, such as a team, for each finding that raises an alert. A value comes from the object, or
+ * else its owners, or else its namespace. Reads them at each scrape, so they are never outdated.
+ */
+export class OwnerLabels {
+  readonly keys: readonly string[];
+  readonly #options: OwnerLabelsOptions;
+
+  constructor(options: OwnerLabelsOptions) {
+    const { env, keys } = options;
+    this.keys = keys;
+    this.#options = options;
+    const series = new ReplacedSeries(env.meter.gauge(findingLabelsWith(keys.map(exportedLabelName))));
+    env.meter.onCollect(() => series.replace(this.#byCheck().map((labels) => [labels, 1])), "owner_labels");
+  }
+
+  /** Starts to read the namespace, so that the first scrape with the finding has its labels. */
+  prepare(finding: Finding | undefined): void {
+    if (finding && raisesAlert(finding)) this.#readNamespace(finding.object.namespace);
+  }
+
+  /** Returns the labels of the workloads with such a finding, except those whose namespace is being read. */
+  byWorkload(): ReadonlyMap<string, LabelValues<string>> {
+    const groups = Map.groupBy(this.#options.lineages(raisesAlert), ([finding]) => workloadKeyOf(finding));
+    const labelled = new Map<string, LabelValues<string>>();
+    for (const [key, lineages] of groups) {
+      const labels = this.#sharedBy(lineages);
+      if (labels) labelled.set(key, labels);
+    }
+    return labelled;
+  }
+
+  #byCheck(): readonly LabelValues<string>[] {
+    const groups = Map.groupBy(this.#options.lineages(raisesAlert), ([finding]) => JSON.stringify(ownerOf(finding)));
+    return [...groups.values()].flatMap((lineages) => {
+      const [first] = lineages;
+      const labels = this.#sharedBy(lineages);
+      return first && labels ? [{ ...ownerOf(first[0]), ...labels }] : [];
+    });
+  }
+
+  /** The findings share one alert, so a label in which they differ is empty. Returns undefined while a namespace is being read. */
+  #sharedBy(lineages: readonly OwnerChain[]): LabelValues<string> | undefined {
+    const shared: Record<string, string> = {};
+    for (const [finding, objects] of lineages) {
+      for (const key of this.#options.keys) {
+        const value = firstValue(objects, key) ?? this.#inNamespace(finding.object.namespace, key);
+        if (value === undefined) return undefined;
+        const name = exportedLabelName(key);
+        shared[name] = (shared[name] ?? value) === value ? value : "";
+      }
+    }
+    return shared;
+  }
+
+  #inNamespace(name: string, key: string): string | undefined {
+    const found = this.#readNamespace(name);
+    return found && (firstValue(found, key) ?? "");
+  }
+
+  /** Returns undefined until the API server has responded, and no object if the namespace cannot be read. */
+  #readNamespace(name: string): readonly DeepReadonly<KubeObject>[] | undefined {
+    if (name === "") return [];
+    const found = this.#options.namespaces.read(name);
+    if (found === "pending") return undefined;
+    return found === null || found === "unreadable" ? [] : [found];
+  }
+}
+
+function ownerOf({ check, object, owner }: Finding): LabelValues<string> {
+  return {
+    check,
+    namespace: object.namespace,
+    owner_kind: owner.kind,
+    owner_name: owner.name,
+  };
+}
+
+/** An empty value counts as none, as in Prometheus. */
+function firstValue(objects: readonly DeepReadonly<KubeObject>[], key: string): string | undefined {
+  for (const { labels = {} } of objects.map(({ metadata }) => metadata)) {
+    const value = Object.hasOwn(labels, key) ? labels[key] : undefined;
+    if (value) return ownerLabelValue(value);
+  }
+  return undefined;
+}

@@ -1,0 +1,56 @@
+import { isRecord } from "../../library/base/index.ts";
+import { JsonObjects, resources } from "../../library/kube/index.ts";
+import { withMaskedMessages } from "../../formats/mask/index.ts";
+import { annotationNames, type FailureEvent, type PodFailure } from "../../cluster/objects/index.ts";
+import type { KeptFailure } from "./run-memory.ts";
+
+const READ_AFTER_FAILURE: ReadonlySet<string> = new Set([
+  annotationNames.silence,
+  annotationNames.workload,
+  annotationNames.helmHook,
+  annotationNames.argoHook,
+]);
+
+/**
+ * Prepares a failed Job for the state file, which lets its finding survive a restart. Leaves out what may contain a secret: the termination
+ * message, and annotations that no check reads. Masks secrets in other messages.
+ */
+export function withoutSecrets({ job, failure, ...others }: KeptFailure): KeptFailure {
+  const read = Object.entries(job.metadata.annotations ?? {}).filter(([name]) => READ_AFTER_FAILURE.has(name));
+  const annotations = Object.fromEntries(read);
+  const container = failure?.container && { ...failure.container, terminationMessage: "" };
+  return withMaskedMessages({
+    job: { ...job, metadata: { ...job.metadata, annotations } },
+    failure: failure && { ...failure, container },
+    ...others,
+  });
+}
+
+/** Decodes the failed Jobs of the state file, and throws if they are invalid. Masks them again, because earlier releases did not. */
+export function failuresIn(saved: unknown): readonly KeptFailure[] {
+  const objects = new JsonObjects();
+  return (Array.isArray(saved) ? saved : [saved]).map((entry: unknown) => {
+    const { job, failure, words, sawOwner } = isRecord(entry) ? withMaskedMessages(entry) : {};
+    const decoded = objects.read(resources.jobs, job);
+    const isValid = (failure === undefined || isFailure(failure)) && (words === undefined || isWords(words));
+    if ("why" in decoded || !isValid) throw new Error("it contains an invalid failed Job");
+    return { job: decoded.object, failure, words, sawOwner: sawOwner === true };
+  });
+}
+
+function isFailure(value: unknown): value is PodFailure {
+  if (!isRecord(value) || !hasFields(value, { pod: "string", atMs: "number" })) return false;
+  const { stopped, container } = value;
+  return (
+    (stopped === undefined || hasFields(stopped, { reason: "string", message: "string" })) &&
+    (container === undefined || hasFields(container, { name: "string", exitCode: "number", reason: "string" }))
+  );
+}
+
+function isWords(value: unknown): value is FailureEvent {
+  return hasFields(value, { fate: "string", about: "string", reason: "string", message: "string" });
+}
+
+export function hasFields(value: unknown, types: Readonly<Record<string, "string" | "number">>): boolean {
+  return isRecord(value) && Object.entries(types).every(([name, type]) => typeof value[name] === type);
+}

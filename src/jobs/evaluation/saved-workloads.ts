@@ -1,0 +1,88 @@
+import { isRecord } from "../../library/base/index.ts";
+import { withMaskedMessages } from "../../formats/mask/index.ts";
+import { alertedCheckOf } from "../../checks/index.ts";
+import type { SavedRuns } from "../../cluster/objects/index.ts";
+import { hasFields } from "./saved-failures.ts";
+import type { RaisedAlert, WorkloadRecord } from "./workloads.ts";
+
+const TROUBLE = { job: "string", uid: "string", check: "string", sinceMs: "number" } as const;
+const ALERT = { name: "string", check: "string", sinceMs: "number", message: "string" } as const;
+const RUN = { job: "string", createdMs: "number", endMs: "number", laterFromMs: "number" } as const;
+
+/** With this many records of this many runs each, the file stays at about 2 MB. Six runs still show a rhythm. */
+const MAX_SAVED_RECORDS = 2_000;
+const MAX_SAVED_RUNS = 6;
+
+/** Prepares a record for the state file. Leaves out the times that change with every evaluation. */
+export function savedWorkload({ alerts, latest, ...others }: WorkloadRecord): object {
+  return withMaskedMessages({
+    ...others,
+    alerts: alerts.map((alert) => ({ ...alert, seenMs: undefined })),
+    latest: latest && { ...latest, seenMs: undefined },
+  });
+}
+
+/** Prepares the most recently used records for the state file. A single success shows neither a failure nor a rhythm. */
+export function savedRuns(records: readonly SavedRuns[]): readonly SavedRuns[] {
+  return records
+    .filter(({ recent, failures }) => recent.length > 1 || failures.length > 0)
+    .slice(-MAX_SAVED_RECORDS)
+    .map(({ key, recent, failures, lastSuccess, retriesMs }) => {
+      return { key, recent: recent.slice(-MAX_SAVED_RUNS), failures, lastSuccess, retriesMs };
+    });
+}
+
+/** Decodes the records of the state file as if their trouble had lasted until `now`, and throws if they are invalid. */
+export function workloadsIn(saved: unknown, now: number): readonly WorkloadRecord[] {
+  return (Array.isArray(saved) ? saved : [saved]).map((entry: unknown) => {
+    if (!isWorkload(entry)) throw new Error("it contains an invalid workload");
+    return {
+      ...entry,
+      alerts: restoreAlerts(entry.alerts, now),
+      latest: entry.latest && { ...entry.latest, seenMs: now },
+    };
+  });
+}
+
+type SavedAlert = Omit<RaisedAlert, "cause" | "standIns"> & Partial<RaisedAlert>;
+
+/** 0.8.0 saved no causes, because its first alert covered all later ones. It also listed stand-ins as alerts of their own. */
+function restoreAlerts(saved: readonly SavedAlert[], now: number): readonly RaisedAlert[] {
+  const own = saved.filter((alert) => alertedCheckOf(alert) === alert.check);
+  return own.map((alert) => {
+    const standIns = saved.filter((other) => other !== alert && alertedCheckOf(other) === alert.check);
+    return { cause: own[0]?.check ?? alert.check, standIns, ...alert, seenMs: now };
+  });
+}
+
+/** Decodes the records of runs, and throws if they are invalid. */
+export function runsIn(saved: unknown): readonly SavedRuns[] {
+  if (!Array.isArray(saved) || !saved.every(isRuns)) throw new Error("it contains an invalid record of runs");
+  return saved;
+}
+
+function isRuns(value: unknown): value is SavedRuns {
+  if (!isRecord(value) || typeof value["key"] !== "string") return false;
+  const { recent, failures, lastSuccess, retriesMs } = value;
+  return (
+    [recent, failures, lastSuccess === undefined ? [] : [lastSuccess]].every((runs) => isListOf(runs, RUN)) &&
+    Array.isArray(retriesMs) &&
+    retriesMs.every((ms) => typeof ms === "number")
+  );
+}
+
+function isWorkload(value: unknown): value is WorkloadRecord {
+  if (!isRecord(value) || typeof value["key"] !== "string") return false;
+  const { alerts, latest, inherited, deadlines = [], lastSuccessMs = 0 } = value;
+  return (
+    isListOf(alerts, ALERT) &&
+    alerts.every(({ standIns = [] }) => isListOf(standIns, { name: "string", check: "string" })) &&
+    isListOf(deadlines, { uid: "string", check: "string" }) &&
+    [latest, inherited].every((trouble) => trouble === undefined || hasFields(trouble, TROUBLE)) &&
+    typeof lastSuccessMs === "number"
+  );
+}
+
+function isListOf(value: unknown, types: Parameters<typeof hasFields>[1]): value is Record<string, unknown>[] {
+  return Array.isArray(value) && value.every((item) => hasFields(item, types));
+}

@@ -1,0 +1,276 @@
+// Jobs get deleted and replaced all the time, so what is known about a workload is kept here, and not with any of its Jobs. For example, an
+// operator replaces a Job that can't pull its image every eight minutes. No Job reaches the threshold of ten, but each inherits the
+// trouble of the one before it, so the second one does. objects/job/workload.ts defines which Jobs are the same workload.
+//
+// A record of runs ends only when it's the least recently used one. Trouble ends with a success, with a pod that runs if it was a wait,
+// or when AlertDecider finds that nothing has continued it.
+import { BoundedMap } from "../../library/base/index.ts";
+import { type DeepReadonly, isFinishedJob, type Job, type ObjectRef } from "../../library/kube/index.ts";
+import { alertedCheckOf, isAboutRun, jobFailed } from "../../checks/index.ts";
+import { type CheckId, type Finding, workloadKeyOf } from "../../cluster/findings/index.ts";
+import {
+  conditionOf,
+  createdMs,
+  finishedSince,
+  hasFixedName,
+  isDeleting,
+  isRunOfCronJob,
+  RecordOfRuns,
+  workloadOf,
+} from "../../cluster/objects/index.ts";
+
+/** A few megabytes for each kind of record. The one that was used longest ago is forgotten first. */
+const MAX_RECORDS = 10_000;
+
+/** A Job that is created this soon after the end of a troubled one replaces it. After a longer pause, a person has cleaned up. */
+export const REPLACED_WITHIN_MS: number = 5 * 60_000;
+
+/** A healthy Job passes through shorter findings. */
+export const MIN_CAUSE_MS = 20_000;
+
+/** A replacement counts as repaired once it has run twice as long as the Job that failed, and at least this long, as for `crash-loop`. */
+const MIN_REPAIRED_MS = 10 * 60_000;
+
+/** Only Jobs with guessed names keep their findings after a later failure, and a few of them are enough to keep an alert going. */
+const MAX_DEADLINES = 10;
+
+/** A Job passes through these findings while its deadline ends it, so they don't replace what was wrong before. */
+const WHILE_ENDING: ReadonlySet<CheckId> = new Set<CheckId>([
+  "deadline-ignored",
+  "failure-not-recorded",
+  "pod-not-terminating",
+  "pod-replacement",
+  "stale-status",
+  "uncounted-pods",
+]);
+
+/** A problem of one Job, which a replacement may have too. */
+export interface JobTrouble {
+  readonly job: string;
+  readonly uid: string;
+  /** The cause, as an alert names it. So retries and the failure that ends them are the same trouble. */
+  readonly check: CheckId;
+  readonly sinceMs: number;
+  /** Only set for a replacement: when it will have run long enough to count as repaired. */
+  readonly repairedMs?: number | undefined;
+}
+
+/** An alert that a workload has raised. */
+export interface RaisedAlert {
+  readonly name: string;
+  readonly check: CheckId;
+  /** The check that explains it. That differs from `check` for a later phase, such as the deadline that a stuck run hits. */
+  readonly cause: CheckId;
+  readonly sinceMs: number;
+  /** The message of the latest finding from its own check. */
+  message: string;
+  /** When a finding last showed its cause. */
+  seenMs: number;
+  /** A finding that alerts as another check, such as `crash-loop`, also has an alert of its own, for users who have muted this one. */
+  standIns: readonly Pick<RaisedAlert, "name" | "check">[];
+}
+
+/** The current trouble of a workload. All times are wall time in milliseconds. */
+export interface WorkloadRecord {
+  readonly key: string;
+  /** In the order in which they were raised. */
+  alerts: readonly RaisedAlert[];
+  /** The latest trouble, when it was last seen, and when its Job was created. */
+  latest?: (JobTrouble & { readonly seenMs: number; readonly createdMs?: number }) | undefined;
+  /** The trouble that a replacement has taken over. `job` and `uid` are those of the replacement. */
+  inherited?: JobTrouble | undefined;
+  /** The last Jobs that were stuck until their deadline, and on what. */
+  deadlines?: readonly Pick<JobTrouble, "uid" | "check">[];
+  lastSuccessMs?: number | undefined;
+}
+
+/** Returns the Job that has this name now. */
+export type JobFinder = (ref: ObjectRef) => DeepReadonly<Job> | null | undefined;
+
+/** Keeps the runs of each workload, and its trouble while it has any. The two are limited separately, so healthy work evicts no trouble. */
+export class WorkloadRecords {
+  readonly #records: BoundedMap<string, WorkloadRecord> = new BoundedMap(MAX_RECORDS);
+  readonly #runs: BoundedMap<string, RecordOfRuns> = new BoundedMap(MAX_RECORDS);
+  readonly #completed: WeakSet<RecordOfRuns> = new WeakSet();
+
+  get(key: string): WorkloadRecord | undefined {
+    return this.#records.get(key);
+  }
+
+  /** Adds or replaces a record. */
+  set(record: WorkloadRecord): WorkloadRecord {
+    this.#records.set(record.key, record);
+    return record;
+  }
+
+  delete(key: string): void {
+    this.#records.delete(key);
+  }
+
+  all(): readonly WorkloadRecord[] {
+    return [...this.#records.values()];
+  }
+
+  /** Returns the record of the runs with this `key` or `provenKey`, and creates it if there is none. */
+  runsOf(key: string): RecordOfRuns {
+    const known = this.#runs.get(key);
+    if (known) return known;
+    const record = new RecordOfRuns(key);
+    this.#runs.set(key, record);
+    return record;
+  }
+
+  /** Like `runsOf`, and adds the workload's Jobs that exist, in case the record began after them. Reads those only once per record. */
+  completeRunsOf(key: string, existing: () => readonly DeepReadonly<Job>[]): RecordOfRuns {
+    const record = this.runsOf(key);
+    if (this.#completed.has(record)) return record;
+    this.#completed.add(record);
+    for (const job of existing()) record.add(job);
+    return record;
+  }
+
+  /** See `ClusterView.mayBeRecreated`. */
+  isRecreated(job: DeepReadonly<Job>): boolean {
+    return this.#runs.peek(workloadOf(job).provenKey)?.isRecreated(job) === true;
+  }
+
+  /** The most recently used come last. */
+  allRuns(): readonly RecordOfRuns[] {
+    return [...this.#runs.values()];
+  }
+
+  /** Call this for each state of a Job, because a TTL may delete it before it is evaluated. */
+  observe(job: DeepReadonly<Job>): void {
+    const { key, provenKey } = workloadOf(job);
+    if (!isFinishedJob(job)) {
+      if (!job.status.ready && hasFixedName(job)) this.runsOf(provenKey).noteStart(job);
+      return;
+    }
+    const hasSucceeded = conditionOf(job, "Complete") !== undefined;
+    const own = provenKey === key ? undefined : this.#runs.peek(provenKey);
+    if (own) this.runsOf(key).reopenFailures(job, own);
+    // A CronJob's schedule and status say as much as its successes would, so thousands of healthy CronJobs need no records.
+    if (hasSucceeded && isRunOfCronJob(job) && key.includes("/CronJob/")) this.#runs.get(key)?.add(job);
+    else this.runsOf(key).add(job);
+    if (hasSucceeded) this.#noteSuccess(job);
+    if (provenKey === key) return;
+    // Most Jobs with a guessed name are the only ones with it, so their records would crowd out the others.
+    if (hasSucceeded && !provenKey.includes("*")) this.#runs.delete(provenKey);
+    else this.runsOf(provenKey).add(job);
+  }
+
+  #noteSuccess(job: DeepReadonly<Job>): void {
+    const record = this.#recordOf(job);
+    const successMs = finishedSince(job)?.sinceMs;
+    if (!record || successMs === undefined || successMs < (record.lastSuccessMs ?? successMs)) return;
+    record.lastSuccessMs = successMs;
+    if (successMs >= (record.latest?.sinceMs ?? 0)) record.latest = undefined;
+    if (successMs >= (record.inherited?.sinceMs ?? 0)) record.inherited = undefined;
+  }
+
+  /** Call this with a finding that has held until now. A failure counts at once, because a program may replace the Job within seconds. */
+  noteFinding(finding: Finding, now: number): void {
+    if (!isTrouble(finding, now)) return;
+    const key = workloadKeyOf(finding);
+    const { name: job, uid } = finding.object;
+    const record = this.get(key) ?? this.#adopt(key, uid) ?? this.set({ key, alerts: [] });
+    if (!isNews(finding, record)) return;
+    const { latest, deadlines = [] } = record;
+    const isRecent = latest !== undefined && (latest.uid === uid || now - latest.seenMs <= REPLACED_WITHIN_MS);
+    const own = { check: alertedCheckOf(finding), sinceMs: Date.parse(finding.since ?? "") };
+    const { check, sinceMs } = isRecent && isOutcome(finding) ? latest : own;
+    record.latest = { job, uid, check, sinceMs, seenMs: now, createdMs: createdAtOf(finding) };
+    if (hasHitDeadline(finding) && !deadlines.some((other) => other.uid === uid))
+      record.deadlines = [...deadlines, { uid, check }].slice(-MAX_DEADLINES);
+  }
+
+  /** 0.8.0 saved one record for all the work of an owner or a prefix. The work whose Job it names takes it over. */
+  #adopt(key: string, uid: string): WorkloadRecord | undefined {
+    const saved = this.#records.peek(key.split("/", 3).join("/"));
+    if (!saved || (saved.latest?.uid !== uid && saved.inherited?.uid !== uid)) return undefined;
+    this.delete(saved.key);
+    return this.set({ ...saved, key });
+  }
+
+  /** Call this for a Job without a finding. A pod that runs ends a wait, but does not show that the failures of earlier Jobs are over. */
+  noteHealthy(job: DeepReadonly<Job>): void {
+    const record = job.status.ready && !isDeleting(job) ? this.#recordOf(job) : undefined;
+    if (!record) return;
+    const { uid } = job.metadata;
+    if (record.latest?.uid === uid) record.latest = undefined;
+    if (record.inherited?.uid === uid && record.inherited.check !== jobFailed.id) record.inherited = undefined;
+  }
+
+  /** Ends the trouble that a Job has taken over. */
+  dropInherited(job: DeepReadonly<Job>): void {
+    const record = this.#recordOf(job);
+    if (!record) return;
+    record.inherited = undefined;
+    record.latest = undefined;
+  }
+
+  /** Returns the trouble that a Job has taken over from the one that it replaces. */
+  inherit(job: DeepReadonly<Job>, find: JobFinder): JobTrouble | undefined {
+    const record = this.#recordOf(job);
+    const { namespace = "", name, uid } = job.metadata;
+    if (!record || record.inherited?.uid === uid) return record?.inherited;
+    const { latest } = record;
+    if (!latest || latest.uid === uid || isFinishedJob(job)) return undefined;
+    const isReplacement = Math.abs(createdMs(job) - latest.seenMs) <= REPLACED_WITHIN_MS;
+    if (!isReplacement || exists(latest, find({ namespace, name: latest.job }))) return undefined;
+    const repairedMs = latest.check === jobFailed.id ? createdMs(job) + this.#timeToProveRepair(record) : undefined;
+    record.inherited = { job: name, uid, check: latest.check, sinceMs: latest.sinceMs, repairedMs };
+    return record.inherited;
+  }
+
+  /** Returns how long a replacement must run before its predecessor's failure stops counting. See `MIN_REPAIRED_MS`. */
+  #timeToProveRepair({ key, latest }: WorkloadRecord): number {
+    const failed = this.#runs.peek(key)?.failures.findLast(({ job }) => job === latest?.job);
+    return Math.max(MIN_REPAIRED_MS, failed ? 2 * (failed.endMs - failed.createdMs) : 0);
+  }
+
+  #recordOf(job: DeepReadonly<Job>): WorkloadRecord | undefined {
+    // In a healthy cluster, no Job needs a key.
+    if (this.#records.values().next().done) return undefined;
+    const { key } = workloadOf(job);
+    return this.get(key) ?? this.#adopt(key, job.metadata.uid);
+  }
+}
+
+function isTrouble(finding: Finding, now: number): boolean {
+  const { check, severity, since, silencedUntil, laterSuccess } = finding;
+  if (!isAboutRun(finding) || severity === "info" || silencedUntil !== undefined || laterSuccess !== undefined)
+    return false;
+  return now - Date.parse(since ?? "") >= (check === jobFailed.id ? 0 : MIN_CAUSE_MS);
+}
+
+/**
+ * Whether a finding should replace the record's latest trouble. It shouldn't if it predates the last success, is just a
+ * step on the way to a deadline, or is an older run's failure.
+ */
+function isNews(finding: Finding, { latest, lastSuccessMs }: WorkloadRecord): boolean {
+  if (Date.parse(finding.since ?? "") < (lastSuccessMs ?? Number.NEGATIVE_INFINITY)) return false;
+  if (latest?.uid === finding.object.uid) return finding.state !== "pending" || !WHILE_ENDING.has(finding.check);
+  // The last run's failure is evaluated again while the next run is under way.
+  return finding.state !== "failed" || !(createdAtOf(finding) < (latest?.createdMs ?? Number.NEGATIVE_INFINITY));
+}
+
+/** Returns when the object of a finding was created, or NaN. */
+export function createdAtOf({ timeline }: Finding): number {
+  return Date.parse(timeline.find(({ step }) => step === "created")?.at ?? "");
+}
+
+/** The deadline may also be the pod's own. */
+export function hasHitDeadline({ check, reason, hitDeadline }: Finding): boolean {
+  return check === jobFailed.id && (hitDeadline === true || reason === "DeadlineExceeded");
+}
+
+/** Whether a finding only says how runs end, which follows from whatever was wrong with them before. */
+export function isOutcome(finding: Finding): boolean {
+  return hasHitDeadline(finding) || finding.check === "no-success" || finding.check === "job-recreated";
+}
+
+/** Whether the Job with the name of a trouble is still the one that has it. */
+export function exists({ uid }: JobTrouble, job: ReturnType<JobFinder>): boolean {
+  return job?.metadata.uid === uid && !isDeleting(job);
+}

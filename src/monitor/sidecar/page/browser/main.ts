@@ -1,4 +1,0 @@
-import { startPage } from "../../../../runtime/status/page/browser/index.ts";
-import { monitorLayout } from "../layout.ts";
-
-startPage(monitorLayout);

@@ -1,0 +1,117 @@
+// Measures the calls of a controller: to a cloud API if something counts them, and to the API server.
+import { messageOf, oneLine, StalewatchError } from "../library/base/index.ts";
+import type { MeasuredCalls, Pressure, Program } from "../library/tuning/index.ts";
+import type { PromSeries } from "../lag/targets/index.ts";
+import { around, type SeriesReader } from "./reader.ts";
+import { intervalOf, lastHour, presentSteps, type QueueScrape, type QueueStep, stepsOf, total } from "./steps.ts";
+
+interface CloudCounter {
+  readonly metric: string;
+  /** The labels whose series add up. Prometheus renames `service` if the target has that label too. */
+  readonly parts: string;
+  /** For programs whose queues are named after kinds that any operator could have. */
+  readonly program?: Program;
+}
+
+const CLOUD_COUNTERS: readonly CloudCounter[] = [
+  { metric: "ack_outbound_api_requests_total", parts: "service, exported_service, op_type, op_id", program: "ack" },
+  // Despite its name, this counts every request that got a response, including a 429.
+  { metric: "azure_successful_requests_total", parts: "requestType, responseCode", program: "azure-service-operator" },
+  { metric: "upjet_resource_external_api_calls_total", parts: "service, exported_service" },
+  { metric: "externalsecret_provider_api_calls_count", parts: "provider, call, status" },
+];
+
+export interface CloudCalls {
+  /** The metric or the user's expression. */
+  readonly source: string;
+  /** A counter for each replica. */
+  readonly series: readonly PromSeries[];
+  /** Whether it counts the calls of the process's other controllers too. */
+  readonly isOfProcess: boolean;
+  readonly program: Program | undefined;
+}
+
+/** Evaluates the user's `expression`, or else looks for a well-known counter. Rejects with `PROMETHEUS_RESPONSE` if the former is unusable. */
+export async function readCloudCalls(
+  reader: SeriesReader,
+  points: number,
+  expression: string | undefined,
+): Promise<CloudCalls | undefined> {
+  const names = `__name__=~"${CLOUD_COUNTERS.map(({ metric }) => metric).join("|")}"`;
+  const grouping = [...reader.identity, "__name__"].join(", ");
+  const present = await reader.instant(
+    around(reader.processMetric("", names), (all) => `count by (${grouping}) (${all})`),
+  );
+  const known = CLOUD_COUNTERS.find(({ metric }) => present.some(({ labels }) => labels["__name__"] === metric));
+  if (expression !== undefined) {
+    const samples = await readExpression(reader, points, expression);
+    const series = reader.replicas.map(({ labels }) => ({ labels, samples }));
+    return { source: oneLine(expression), series, isOfProcess: false, program: known?.program };
+  }
+  if (!known) return undefined;
+  const series = await reader.history({ ...reader.processMetric(known.metric), parts: known.parts }, points);
+  return { source: known.metric, series, isOfProcess: true, program: known.program };
+}
+
+/** Adds up the series of an expression into one counter. They are counters, which may restart, unless the expression takes their rate. */
+async function readExpression(
+  reader: SeriesReader,
+  points: number,
+  expression: string,
+): Promise<PromSeries["samples"]> {
+  const failure = (problem: string, cause?: unknown): Error =>
+    new StalewatchError(
+      "PROMETHEUS_RESPONSE",
+      `--calls-query '${oneLine(expression)}' ${problem}`,
+      `use an expression that returns counters, such as 'cloud_requests_total{job="orders"}'`,
+      { cause },
+    );
+  const series = await reader.foreign(`(${expression})${reader.window(points)}`).catch((error: unknown) => {
+    const reason = /rejected a query: (.*): check /.exec(messageOf(error))?.[1];
+    throw reason === undefined ? error : failure(`is invalid (${reason})`, error);
+  });
+  if (series.every(({ samples }) => samples.length === 0)) throw failure("returns nothing");
+  const isRate = /\bi?rate\s*\(/i.test(expression);
+  const increases = new Map<number, number>();
+  for (const { samples } of series) {
+    for (const [at, [atSeconds, value]] of samples.entries()) {
+      const before = samples[at - 1]?.[1] ?? value;
+      const increase = isRate ? value * reader.interval : value - (value < before ? 0 : before);
+      increases.set(atSeconds, (increases.get(atSeconds) ?? 0) + increase);
+    }
+  }
+  let sum = 0;
+  return [...increases].toSorted(([a], [b]) => a - b).map(([atSeconds, increase]) => [atSeconds, (sum += increase)]);
+}
+
+/** Covers the last hour of the process, or only its overload. Leaves out the first list, and is undefined for three minutes after it. */
+export function measureCalls(
+  life: readonly QueueScrape[],
+  pressure: Pressure | undefined,
+  cloud: CloudCalls | undefined,
+): MeasuredCalls | undefined {
+  const hour = lastHour(stepsOf(life));
+  const stepSeconds = intervalOf(hour);
+  const steps = pressure?.isOverloaded ? hour.slice(-Math.round(pressure.seconds / stepSeconds)) : hour;
+  if (steps.length < presentSteps(stepSeconds)) return undefined;
+  const counts = (name: keyof QueueStep): readonly number[] => steps.flatMap((step) => step[name] ?? []);
+  const counted = steps.filter(({ cloudCalls }) => cloudCalls !== undefined);
+  const reconciles = Math.max(
+    total(counted, "reconciles"),
+    cloud?.isOfProcess ? total(counted, "processReconciles") : 0,
+  );
+  return {
+    stepSeconds,
+    reconciles: counts("reconciles"),
+    processReconciles: counts("processReconciles"),
+    apiServer: counts("requests"),
+    cloud:
+      cloud && counted.length > 0
+        ? {
+            source: cloud.source,
+            counts: counts("cloudCalls"),
+            perReconcile: reconciles > 0 ? total(counted, "cloudCalls") / reconciles : undefined,
+          }
+        : undefined,
+  };
+}

@@ -1,0 +1,403 @@
+// Derives the inputs of the tuning model (objects, reconcile time, changes per second) from a controller's metrics at each scrape. PromQL
+// cannot do this well: increase() stretches the jump of a resync, and offsets break at every restart.
+import { roundedDuration } from "../library/base/index.ts";
+import {
+  type Inputs,
+  inputsFrom,
+  type Measurement,
+  missingHistory,
+  ROUND_OF_REQUEUES,
+  SHORTEST_SHARE,
+  type Values,
+  valuesOf,
+} from "../library/tuning/index.ts";
+import { lacksResyncs, PERIODS_UNTIL_RESYNC } from "./dropped-resyncs.ts";
+import { measureLoad } from "./load.ts";
+import { busiestLife, measureCacheWaits, measurePressure, sinceRelief } from "./pressure.ts";
+import type { KeyBatch } from "./resyncs.ts";
+import { contradictions, findRhythm, type Rhythm } from "./rhythm.ts";
+import {
+  allStepsOf,
+  endOf,
+  intervalOf,
+  isAlwaysDeep,
+  type LifeSteps,
+  splitIntoLives,
+  MIN_BATCH,
+  MIN_SCRAPES,
+  OVERLOAD_SCRAPES,
+  presentSteps,
+  quantile,
+  type QueueScrape,
+  type QueueStep,
+  sinceWorkerChange,
+  stepsOf,
+  total,
+  workersOf,
+} from "./steps.ts";
+import { measureWait } from "./waits.ts";
+import { lastWorkerIncrease } from "./worker-increase.ts";
+
+const ADDS = "workqueue_adds_total";
+const WORK = "workqueue_work_duration_seconds";
+const STILL_LISTING =
+  "A full pass over all objects. The controller is still working through its first list, so try again when it has finished.";
+/** Another replica takes over within this time. */
+const FAILOVER_SECONDS = 300;
+
+/**
+ * Returns the inputs and the load, or in `missing` why they are unknown. `instances` has the scrapes of each replica, oldest first.
+ * `estimate` has the objects and the duration of their reconciles. It counts until resyncs can be measured.
+ * A scrape up to `fromSeconds` is the first that was asked for, so there may be older ones.
+ */
+export function measureHistory(
+  instances: readonly (readonly QueueScrape[])[],
+  known: Partial<Values>,
+  estimate?: Inputs,
+  fromSeconds: number = -Infinity,
+): Measurement {
+  const scrapes = instances.flat();
+  const idleSeconds = endOf(scrapes) - endOf(scrapes.filter(({ adds }) => adds > 0));
+  if (Number.isFinite(idleSeconds) && idleSeconds > FAILOVER_SECONDS) {
+    return lacking(
+      `An active replica. The last one was scraped ${roundedDuration(idleSeconds)} ago, and the others have never enqueued anything. If there are objects, check that a leader is running, and that its target is up.`,
+    );
+  }
+  const all = instances.flatMap(splitIntoLives);
+  const pressure = measurePressure(all, known);
+  const isOverloaded = pressure?.isOverloaded ?? false;
+  const least = isOverloaded ? OVERLOAD_SCRAPES : MIN_SCRAPES;
+  const measure = (some: History["processes"]): MeasuredHistory => {
+    const history = historyOf(sinceRelief(some, pressure), known, estimate, fromSeconds);
+    return { ...history, measurement: measureInputs(history, known, least, estimate) };
+  };
+  const sinceChange = sinceWorkerChange(all);
+  const current = measure(sinceChange);
+  const { processes, lives, pattern } = current;
+  const needsEarlier = !estimate && sinceChange.length < all.length && !hasResyncs(current);
+  const { rhythm, measurement } = needsEarlier ? withEarlierResyncs(current, measure(all)) : current;
+  const { resyncs, requeues } = rhythm;
+  const life = busiestLife(all);
+  return {
+    ...measurement,
+    inputs: {
+      ...inputsFrom(ADDS, { syncPeriodSeconds: resyncs.syncPeriodSeconds }),
+      ...inputsFrom("controller_runtime_reconcile_total", {
+        requeueAfterSeconds: requeues?.coversAll ? requeues.seconds : undefined,
+      }),
+      ...measurement.inputs,
+      // Earlier processes may have had another number.
+      ...(pressure?.isOverloaded && inputsFrom(WORK, { workers: Math.max(1, Math.round(pressure.busyWorkers)) })),
+    },
+    load: measureLoad(lives, processes, { ...pattern, resyncs }, known, isOverloaded),
+    pressure,
+    wait: measureWait(life, known, resyncs),
+    dropsResyncs: lacksResyncs(life, { ...valuesOf(estimate ?? {}), ...known }, resyncs),
+    workerIncrease: lastWorkerIncrease(all),
+    cacheWaits: measureCacheWaits(processes),
+    notes: [...recentWorkerChange(all), ...contradictions(rhythm, known, intervalOf(lives.flat()))],
+  };
+}
+
+function historyOf(
+  processes: History["processes"],
+  known: Partial<Values>,
+  estimate: Inputs | undefined,
+  fromSeconds: number,
+): History {
+  const lives = processes
+    .map(stepsOf)
+    .filter(({ length }) => length > 0)
+    .toSorted(([a], [b]) => (a?.atSeconds ?? 0) - (b?.atSeconds ?? 0));
+  const pattern = findRhythm(lives, processes, known);
+  // The Go package exports its period, objects and intervals.
+  const rhythm = estimate
+    ? { ...pattern, requeues: undefined, isUnclear: false, seenPeriodSeconds: undefined }
+    : pattern;
+  const isCutOff = processes.some(([first]) => first !== undefined && first.atSeconds <= fromSeconds);
+  return { processes, lives, pattern, rhythm, isCutOff };
+}
+
+interface MeasuredHistory extends History {
+  readonly measurement: Measurement;
+}
+
+function hasResyncs({ measurement, rhythm }: MeasuredHistory): boolean {
+  return measurement.missing.length === 0 && rhythm.resyncs.batches.length > 0;
+}
+
+/** Resyncs with other workers still show the period and the objects, but not how long one takes today. */
+function withEarlierResyncs(current: MeasuredHistory, whole: MeasuredHistory): MeasuredHistory {
+  return hasResyncs(whole) ? { ...whole, measurement: { ...whole.measurement, drainSeconds: undefined } } : current;
+}
+
+/** Says when to ask again, if today's workers have had too few scrapes. */
+function recentWorkerChange(all: History["processes"]): readonly string[] {
+  const processes = sinceWorkerChange(all);
+  const { interval } = scrapeCount({ processes: all });
+  const scrapesLeft = presentSteps(interval) + 1 - scrapeCount({ processes }).scrapes;
+  if (processes.length === all.length || scrapesLeft <= 0) return [];
+  const when = interval > 0 ? `in ${roundedDuration(scrapesLeft * interval)}` : "later";
+  return [
+    `The number of workers has changed, and only the load since then counts. To see whether that is enough, ask again ${when}.`,
+  ];
+}
+
+interface History {
+  /** The scrapes behind `lives`, including their first lists. */
+  readonly processes: readonly (readonly QueueScrape[])[];
+  readonly lives: readonly LifeSteps[];
+  /** What the scrapes show. `rhythm` leaves out what the program exports itself. */
+  readonly pattern: Rhythm;
+  readonly rhythm: Rhythm;
+  /** A longer --history may have more scrapes that count. */
+  readonly isCutOff: boolean;
+}
+
+function scrapeCount({ processes }: Pick<History, "processes">): {
+  readonly scrapes: number;
+  readonly interval: number;
+} {
+  return {
+    scrapes: new Set(processes.flat().map(({ atSeconds }) => atSeconds)).size,
+    interval: intervalOf(processes.flatMap((life) => allStepsOf(life.slice(0, 2)))),
+  };
+}
+
+function measureInputs(
+  history: History,
+  given: Partial<Values>,
+  leastScrapes: number,
+  estimate: Inputs | undefined,
+): Measurement {
+  const { requeues } = history.rhythm;
+  const known = { ...(requeues?.coversAll && { requeueAfterSeconds: requeues.seconds }), ...given };
+  const working = history.lives.flat().filter((step) => step.reconciles > 0);
+  if (new Set(working.map(({ atSeconds }) => atSeconds)).size < 0.8 * working.length) {
+    return lacking(
+      `A single controller. Several processes use this name. Select one with --prometheus-selector 'instance="ADDRESS"'.`,
+    );
+  }
+  const measured = measureResyncs(history, known, leastScrapes, estimate === undefined);
+  if (measured.missing.length === 0 || !estimate) return measured;
+  const expected = { ...valuesOf(estimate), ...known };
+  return contradictsEstimate(history, expected) ? measured : estimateResyncs(history, expected, estimate);
+}
+
+function measureResyncs(
+  history: History,
+  known: Partial<Values>,
+  leastScrapes: number,
+  lacksEstimate: boolean,
+): Measurement {
+  const { processes, lives, rhythm } = history;
+  const { requeues } = rhythm;
+  const steps = lives.flat();
+  const { scrapes, interval } = scrapeCount(history);
+  const reconciles = total(steps, "reconciles");
+  if (restartsBeforeResync(processes, known)) {
+    return lacking(
+      "At least one resync. No process has been observed for a full sync period. Each restart reconciles all objects, so the period may not matter. To check a shorter one, use --objects and --reconcile-time without --prometheus.",
+    );
+  }
+  const period = reconciles > 0 && needsResyncs(requeues, known, lacksEstimate) ? known.syncPeriodSeconds : 0;
+  // Reconciles of the first list don't count, but there are some.
+  const isListing = steps.length === 0 && processes.some((life) => life.at(-1)?.reconciles);
+  const tooShort = isListing ? lacking(STILL_LISTING) : missingHistory(scrapes * interval, reconciles, period);
+  if (scrapes < leastScrapes) {
+    const mayBeOverloaded = scrapes < OVERLOAD_SCRAPES && isAlwaysDeep(steps);
+    return tooFewScrapes(history, mayBeOverloaded ? OVERLOAD_SCRAPES : MIN_SCRAPES, tooShort);
+  }
+  if (tooShort.missing.length > 0) return { inputs: {}, ...tooShort };
+
+  const resyncs = known.resync === "spread" ? spreadResyncs(steps, known) : batchResyncs(lives, rhythm, known);
+  return withTotals(resyncs, history, known);
+}
+
+/** Requeues show the objects and their reconciles, as a resync does. So does --objects, unless the Go package has a better estimate. */
+function needsResyncs(requeues: Rhythm["requeues"], known: Partial<Values>, lacksEstimate: boolean): boolean {
+  if (requeues?.coversAll) return false;
+  if (known.objects === undefined) return true;
+  return !pollsWithinPeriod(known) && (!lacksEstimate || known.resync === "spread");
+}
+
+/** Whether requeues come so much more often that resyncs hardly matter. */
+function pollsWithinPeriod({ requeueAfterSeconds = Infinity, syncPeriodSeconds = 0 }: Partial<Values>): boolean {
+  return 5 * requeueAfterSeconds <= syncPeriodSeconds;
+}
+
+function isResyncDue({ lives }: History, { syncPeriodSeconds }: Partial<Values>): boolean {
+  return lives.some((life) => total(life, "seconds") > PERIODS_UNTIL_RESYNC * (syncPeriodSeconds || Infinity));
+}
+
+/** Whether one resync per period would have shown by now, and has not: a predicate drops them, or several types bring their own. */
+function contradictsEstimate(history: History, expected: Partial<Values>): boolean {
+  const { objects = 0, syncPeriodSeconds = 0 } = expected;
+  if (pollsWithinPeriod(expected)) return false;
+  const steps = history.lives.flat();
+  const canShow = objects > 2 * MIN_BATCH && syncPeriodSeconds >= 3 * intervalOf(steps) && !isAlwaysDeep(steps);
+  return canShow && isResyncDue(history, expected) && history.rhythm.resyncs.perPeriod !== 1;
+}
+
+/** Takes the resync from the estimate, and only the changes from the history. */
+function estimateResyncs(history: History, expected: Partial<Values>, estimate: Inputs): Measurement {
+  const { processes, lives, rhythm } = history;
+  if (scrapeCount(history).scrapes < OVERLOAD_SCRAPES) return tooFewScrapes(history, OVERLOAD_SCRAPES, { missing: [] });
+  // The estimate has only the objects that the current process has reconciled.
+  if (endOf(lives.flat()) < endOf(processes.flat().filter(({ adds }) => adds > 0))) return lacking(STILL_LISTING);
+  // Until a resync is due, none is hidden among the changes.
+  const syncPeriodSeconds = isResyncDue(history, expected) ? expected.syncPeriodSeconds : undefined;
+  const { inputs } = batchResyncs(lives, { ...rhythm, resyncs: { ...rhythm.resyncs, syncPeriodSeconds } }, expected);
+  return { ...withTotals({ inputs: { ...inputs, ...estimate }, missing: [] }, history, expected), isEstimate: true };
+}
+
+/** Adds the inputs that do not depend on resyncs. */
+function withTotals(
+  { inputs, missing, drainSeconds }: Measurement,
+  history: History,
+  known: Partial<Values>,
+): Measurement {
+  const steps = history.lives.flat();
+  const { scrapes, interval } = scrapeCount(history);
+  const errorShare = total(steps, "errors") / total(steps, "reconciles");
+  const workers = workersOf(steps);
+  return {
+    inputs: {
+      ...inputs,
+      ...inputsFrom(WORK, { workers }),
+      ...inputsFrom("controller_runtime_reconcile_errors_total", { errorShare }),
+      ...inputsFrom(ADDS, { historySeconds: scrapes * interval }),
+    },
+    missing:
+      (known.workers ?? workers)
+        ? missing
+        : [...missing, "controller_runtime_max_concurrent_reconciles. Set --workers."],
+    drainSeconds,
+  };
+}
+
+/** `other` is what else the history lacks. */
+function tooFewScrapes(history: History, needed: number, other: Omit<Measurement, "inputs">): Measurement {
+  const { scrapes, interval } = scrapeCount(history);
+  const seconds = (needed - scrapes) * interval;
+  const when = interval > 0 ? `in ${roundedDuration(seconds)}` : "later";
+  const text = `${needed} scrapes of ${ADDS}; there are ${scrapes}. Try again ${when}${history.isCutOff ? ", or increase --history" : ""}.`;
+  return { ...lacking(text, ...other.missing), waitSeconds: Math.max(seconds, other.waitSeconds ?? 0) || undefined };
+}
+
+function lacking(...missing: readonly string[]): Measurement {
+  return { inputs: {}, missing };
+}
+
+function restartsBeforeResync(
+  lives: readonly (readonly QueueScrape[])[],
+  { syncPeriodSeconds = 0, resync }: Partial<Values>,
+): boolean {
+  // Missed scrapes also end a life, but the counters continue.
+  const restarts = lives.filter(([first], at) => (first?.adds ?? 0) <= (lives[at - 1]?.at(-1)?.adds ?? -1));
+  const isShort = (life: readonly QueueScrape[]): boolean =>
+    (life.at(-1)?.atSeconds ?? 0) - (life[0]?.atSeconds ?? 0) < SHORTEST_SHARE * syncPeriodSeconds;
+  return resync !== "spread" && restarts.length > lives.length / 2 && lives.every(isShort);
+}
+
+/** Measures a controller of the library. It exports its objects and the duration of their resyncs, and counts reconciles by trigger. */
+function spreadResyncs(steps: readonly QueueStep[], known: Partial<Values>): Measurement {
+  const [work, reconciles] = [total(steps, "workSeconds"), total(steps, "reconciles")];
+  const changes = Math.min(total(steps, "changes"), reconciles);
+  const { reconcileSeconds = work / reconciles } = known;
+  const changeSeconds =
+    changes > 0.05 * reconciles ? Math.max(0, work - (reconciles - changes) * reconcileSeconds) / changes : undefined;
+  const inputs = {
+    ...inputsFrom(WORK, { reconcileSeconds, changeSeconds }),
+    ...inputsFrom("stalewatch_reconcile_triggers_total", {
+      changesPerSecond: withoutRequeues(changes / total(steps, "seconds"), known),
+    }),
+    ...inputsFrom("stalewatch_recovered_triggers_total", { recoveredTriggers: total(steps, "recoveredTriggers") }),
+  };
+  return { inputs, missing: [] };
+}
+
+/** How many resyncs are measured. Earlier ones may be from when there were fewer objects or workers. */
+const RECENT_BATCHES = 5;
+
+function batchResyncs(lives: readonly LifeSteps[], { resyncs, requeues }: Rhythm, known: Partial<Values>): Measurement {
+  const steps = lives.flat();
+  const { batches, syncPeriodSeconds, perPeriod } = resyncs;
+  const recent = perPeriod === 1 ? batches.slice(-RECENT_BATCHES) : [];
+  const sizes = recent.map(({ keys }) => keys);
+  const round = sizes.length === 0 && requeues?.coversAll ? Math.round(requeues.keys) : undefined;
+  const { objects = round ?? Math.round(quantile(sizes, 0.5)) } = known;
+  if (Number.isNaN(objects)) return lacking(whyNoObjects(steps, known.syncPeriodSeconds, perPeriod));
+
+  const during = batches.flatMap((batch) => batch.steps);
+  // The history of a process may begin within its first list or a resync.
+  const busy = new Set(perPeriod > 0 ? [...during, ...lives.flatMap(untilEmpty)] : []);
+  const between = steps.filter((step) => !busy.has(step));
+  const unseenResyncs = perPeriod === 0 && syncPeriodSeconds && !requeues ? objects / syncPeriodSeconds : 0;
+  const adds = between.length > 0 ? addsPerSecond(between) - unseenResyncs : addsDuring(batches, objects);
+  const changesPerSecond = withoutRequeues(adds, { ...known, objects });
+  const drains = recent.flatMap((batch) => batch.drainSeconds ?? []);
+  const drainSeconds = quantile(drains, 0.5);
+  return {
+    inputs: {
+      ...inputsFrom(ADDS, { objects, changesPerSecond }),
+      ...inputsFrom(ROUND_OF_REQUEUES, { objects: round }),
+      ...durations(during, between),
+    },
+    missing: [],
+    // Scrapes cannot time a shorter resync.
+    drainSeconds: drainSeconds >= 2 * intervalOf(steps) ? drainSeconds : undefined,
+  };
+}
+
+function addsPerSecond(steps: readonly QueueStep[]): number {
+  return (total(steps, "adds") - total(steps, "errors")) / total(steps, "seconds");
+}
+
+/** Estimates the changes per second if the queue is never empty. Only changes of objects that are not waiting add a key. */
+function addsDuring(batches: readonly KeyBatch[], objects: number): number {
+  const steps = batches.flatMap((batch) => batch.steps.slice(2));
+  return addsPerSecond(steps) / Math.max(0.1, 1 - total(steps, "depth") / steps.length / objects);
+}
+
+function untilEmpty(steps: readonly QueueStep[]): readonly QueueStep[] {
+  const empty = steps.findIndex(({ depthBefore }) => depthBefore <= MIN_BATCH);
+  return empty < 0 ? steps : steps.slice(0, empty);
+}
+
+function mean(steps: readonly QueueStep[]): number {
+  return total(steps, "workSeconds") / total(steps, "reconciles");
+}
+
+/** Times the reconciles of resyncs and of changes separately. Their mean misleads: at a long period, nearly all are changes. */
+function durations(during: readonly QueueStep[], between: readonly QueueStep[]): Inputs {
+  // Changes continue during a resync.
+  const share = total(during, "seconds") / total(between, "seconds");
+  const extra = (name: keyof QueueStep): number => total(during, name) - share * total(between, name);
+  const alone =
+    Math.min(extra("workSeconds"), extra("reconciles")) > 0 ? extra("workSeconds") / extra("reconciles") : 0;
+  return inputsFrom(WORK, { reconcileSeconds: alone || mean(during) || mean(between), changeSeconds: mean(between) });
+}
+
+/** Subtracts the requeues whose interval is known, because the model adds them itself. */
+function withoutRequeues(
+  addsPerSecond: number,
+  { objects = 0, requeueAfterSeconds = Infinity }: Partial<Values>,
+): number {
+  return Math.max(0, addsPerSecond - objects / requeueAfterSeconds);
+}
+
+function whyNoObjects(steps: readonly QueueStep[], periodSeconds: number | undefined, perPeriod: number): string {
+  if (perPeriod > 1) {
+    return `The number of objects. ${ADDS} jumps ${perPeriod} times per period. If you changed the period, set --history to the time since then. Otherwise set --objects, counted once for each watched type that enqueues them, and --requeue-after if reconciles requeue.`;
+  }
+  if (periodSeconds === 0) return "The number of objects, which can only be measured during a resync. Set --objects.";
+  if (isAlwaysDeep(steps)) {
+    return `The number of objects. The queue is always full, so resyncs are not visible in ${ADDS}. Set --objects, --sync-period and, if reconciles requeue, --requeue-after.`;
+  }
+  if (periodSeconds === undefined && perPeriod === 1)
+    return `The sync period. The bursts in ${ADDS} could be either resyncs or requeues. Set --sync-period, --objects and --requeue-after.`;
+  if (periodSeconds === undefined)
+    return `Regular resyncs. There are none in ${roundedDuration(total(steps, "seconds"))} of ${ADDS}. It takes four periods after startup to detect them (40h with controller-runtime's default), or two if you set --sync-period. For an answer now, set --objects.`;
+  return `Resyncs in ${ADDS}. The first one comes two periods after startup. A predicate such as GenerationChangedPredicate may drop them, in which case the period has no effect. If there are few objects, or fewer than three scrapes per period, set --objects.`;
+}

@@ -1,0 +1,199 @@
+// Reads everything about one controller, and assembles the measurement that runtime/tuning judges.
+import { exactDuration, roundedDuration } from "../library/base/index.ts";
+import {
+  type CountedWork,
+  type Inputs,
+  type Measurement,
+  type Pressure,
+  valuesOf,
+} from "../library/tuning/index.ts";
+import type { PromSeries } from "../lag/targets/index.ts";
+import { measureCalls, readCloudCalls } from "./calls.ts";
+import { measureHistory } from "./history.ts";
+import { findAmbiguity, notesOnReplicas } from "./identity.ts";
+import { hangingWorkersOf, partsOfWork } from "./load.ts";
+import { busiestLife, presentOf } from "./pressure.ts";
+import { around, type SeriesReader } from "./reader.ts";
+import {
+  absentMetric,
+  LONGEST_RUNNING,
+  readCpu,
+  readEstimate,
+  readGauges,
+  readKubernetesMinor,
+  readProcess,
+  readSeries,
+  readSkips,
+  readWaits,
+  scrapesOf,
+} from "./series.ts";
+import { withStaleCaches } from "./stale-caches.ts";
+import { HOUR, MIN_SCRAPES, OVERLOAD_SCRAPES, presentSteps, type QueueScrape, splitIntoLives } from "./steps.ts";
+import { inputsOfWork, readWork } from "./work.ts";
+
+export const CHECK_TARGET = "Check that the controller is running, and that its target is up.";
+
+interface MeasurementScope {
+  /** How many scrapes to read. */
+  readonly points: number;
+  /** Undefined if the controller is still scraped. */
+  readonly endedSecondsAgo?: number | undefined;
+  readonly callsQuery?: string | undefined;
+}
+
+export async function measureController(
+  reader: SeriesReader,
+  given: Inputs,
+  scope: MeasurementScope,
+): Promise<Measurement> {
+  const { points, endedSecondsAgo } = scope;
+  const { interval, now } = reader;
+  const isLibrary = (await readGauges(reader)).resync !== undefined;
+  const series = await readSeries(reader, points, isLibrary);
+  const refusal = await whyUnmeasurable(reader, series);
+  if (refusal) return { inputs: given, missing: [refusal] };
+
+  const recentPoints = Math.min(points, Math.max(MIN_SCRAPES, Math.ceil(HOUR / interval) + 1));
+  const cloud = await readCloudCalls(reader, recentPoints, scope.callsQuery);
+  const recent = {
+    ...(await readProcess(reader, recentPoints)),
+    ...(await readSkips(reader, recentPoints)),
+    ...(await readWaits(reader, recentPoints)),
+    cloudCalls: cloud?.series ?? [],
+  };
+  const replicas = new Map(series.adds.map((adds) => [adds, scrapesOf(adds, series, recent)]));
+  const life = busiestLife([...replicas.values()].flatMap(splitIntoLives));
+  const instance = instanceWith(life.at(-1), replicas);
+  const gauges = await readGauges(reader, instance);
+  const estimate = await readEstimate(reader);
+  const { work, ...recentWork } = await readRecentWork(reader, life, instance, gauges);
+  const actual = valuesOf({ ...estimate, ...gauges });
+  const exported = { ...inputsOfWork(work, actual), ...gauges };
+  const known = { ...exported, ...given };
+  const fromSeconds = now === undefined ? undefined : now - (points - 1) * interval;
+  const measured = measureHistory([...replicas.values()], valuesOf(known), estimate, fromSeconds);
+  const parts = partsOfWork(work);
+  const longestRunning = reader.queueMetric(LONGEST_RUNNING);
+  // A counter that does not exist has measured nothing.
+  const unmeasured = { errorShare: series.errors, recoveredTriggers: series.recoveredTriggers } as Readonly<
+    Record<string, readonly PromSeries[]>
+  >;
+  const inputs = Object.entries(measured.inputs).filter(([name]) => unmeasured[name]?.length !== 0);
+  return {
+    ...measured,
+    ...recentWork,
+    loopingObjects: await reader.gauge(reader.controllerMetric("stalewatch_write_loop_objects")),
+    slowestSeconds: await reader.gauge(
+      around(longestRunning, (promql) => `max_over_time(${promql}[${OVERLOAD_SCRAPES * interval}s])`),
+    ),
+    exportedObjects: actual.objects,
+    inputs: { ...Object.fromEntries(inputs), ...known },
+    cacheWaits: await withStaleCaches(measured.cacheWaits, reader),
+    ...(await completePressure(reader, measured, isLibrary, parts.length > 0)),
+    calls: measureCalls(life, measured.pressure, cloud),
+    program: cloud?.program,
+    load: measured.load && {
+      ...measured.load,
+      ...(parts.length > 0 && { parts }),
+      hangingWorkers: hangingWorkersOf(
+        measured.load,
+        await reader.gauge(longestRunning),
+        await reader.gauge(reader.queueMetric("workqueue_unfinished_work_seconds")),
+      ),
+      // --workers can be a plan.
+      ...(exported.workers && { workers: exported.workers.value }),
+      endedSecondsAgo: endedSecondsAgo === undefined ? null : Math.round(endedSecondsAgo),
+      ...(series.errors.length === 0 && { errorShare: null }),
+    },
+    kubernetesMinor: await readKubernetesMinor(reader),
+    notes: [
+      ...notesOn(endedSecondsAgo, exported, given),
+      ...notesOnReplicas(reader.replicas),
+      ...shortHistory(points, interval),
+      ...(measured.notes ?? []),
+    ],
+  };
+}
+
+async function whyUnmeasurable(
+  reader: SeriesReader,
+  series: Parameters<typeof absentMetric>[0],
+): Promise<string | false> {
+  const ambiguity = findAmbiguity(reader.replicas);
+  if (ambiguity) return ambiguity;
+  const hasWorked = series.reconciles.some(
+    ({ samples }) => new Set(samples.slice(-MIN_SCRAPES).map(([, count]) => count)).size > 1,
+  );
+  if (!hasWorked && (await reader.gauge(reader.processMetric("leader_election_master_status"))) === 0)
+    return "Metrics from the leader. Only a standby is being scraped. Check that a leader is running, and that its target is up.";
+  const absent = absentMetric(series);
+  return (
+    absent &&
+    `${absent}. Check that the controller has reconciled something, and that no metric_relabel_configs drop the metric. To size it without that metric, use --objects and --reconcile-time instead of --prometheus.`
+  );
+}
+
+async function readRecentWork(
+  reader: SeriesReader,
+  life: readonly QueueScrape[],
+  instance: string | undefined,
+  gauges: Inputs,
+): Promise<Pick<Measurement, "counted" | "latest"> & Pick<CountedWork, "work">> {
+  const present = presentOf(life, valuesOf(gauges));
+  if (!present) return { work: [] };
+  const counted = await readWork(reader, instance, present.atSeconds, present.seconds);
+  return {
+    work: counted.work,
+    counted,
+    latest: await readWork(reader, instance, present.atSeconds, present.latestSeconds),
+  };
+}
+
+function instanceWith(
+  scrape: QueueScrape | undefined,
+  replicas: ReadonlyMap<PromSeries, readonly QueueScrape[]>,
+): string | undefined {
+  return [...replicas].find(([, scrapes]) => scrape && scrapes.includes(scrape))?.[0].labels["instance"];
+}
+
+/** Adds the limits of the CPU. If a library has counted the causes, there is no need to wait and see whether bursts are resyncs. */
+async function completePressure(
+  reader: SeriesReader,
+  { pressure, wait }: Measurement,
+  isLibrary: boolean,
+  isCounted: boolean,
+): Promise<Pick<Measurement, "pressure" | "wait">> {
+  if (!pressure) return { wait };
+  const cpu = await readCpu(reader, pressure, isLibrary);
+  const withCpu = (some: Pressure): Pressure => ({ ...some, process: { ...some.process, ...cpu } });
+  return {
+    pressure: { ...withCpu(pressure), awaitsResyncs: pressure.awaitsResyncs && !isCounted },
+    wait: wait?.worst ? { ...wait, worst: { ...wait.worst, pressure: withCpu(wait.worst.pressure) } } : wait,
+  };
+}
+
+/** Waiting doesn't help if --history itself is too short. */
+function shortHistory(points: number, interval: number): readonly string[] {
+  const needed = presentSteps(interval) + 1;
+  return points < needed
+    ? [`--history is too short for a verdict. Set it to at least ${exactDuration(needed * interval)}.`]
+    : [];
+}
+
+const EXPORTED_INPUTS = [
+  ["--sync-period", "syncPeriodSeconds", roundedDuration],
+  ["--requeue-after", "requeueAfterSeconds", roundedDuration],
+  ["--workers", "workers", String],
+] as const;
+
+function notesOn(endedSecondsAgo: number | undefined, exported: Inputs, given: Inputs): readonly string[] {
+  const notes = EXPORTED_INPUTS.flatMap(([flag, name, format]) => {
+    const actual = exported[name]?.value;
+    const flagged = given[name]?.value;
+    if (actual === undefined || flagged === undefined || actual === flagged) return [];
+    return `${flag} is ${format(flagged)}, but the controller exports ${format(actual)}. The advice is based on the flag.`;
+  });
+  if (endedSecondsAgo === undefined) return notes;
+  const ended = `The last scrape was ${roundedDuration(endedSecondsAgo)} ago, so this result only covers the time up to then.`;
+  return [`${ended} ${CHECK_TARGET}`, ...notes];
+}

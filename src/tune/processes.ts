@@ -1,0 +1,93 @@
+// Finds the queues in Prometheus, and which of them run in one process. A scrape job can cover several programs, so only the instance
+// shows that.
+import { oneLine, roundedDuration } from "../library/base/index.ts";
+import type { PromSeries } from "../lag/targets/index.ts";
+import { identityLabels, identityNames, matchersOf } from "./identity.ts";
+import type { PromQuery } from "./reader.ts";
+
+export interface QueryOptions {
+  readonly query: PromQuery;
+  /** Label matchers without braces, or "". */
+  readonly selector: string;
+  readonly historySeconds: number;
+  /** Defaults to `cluster`. */
+  readonly clusterLabel?: string | undefined;
+  /** PromQL for the controller's calls to an external API. */
+  readonly callsQuery?: string | undefined;
+}
+
+export interface ScrapedQueue {
+  readonly name: string;
+  /** The labels that distinguish it from other controllers of this name. */
+  readonly labels: Readonly<Record<string, string>>;
+  /** Label matchers that select no other controller of this name. */
+  readonly selector: string;
+}
+
+export function keyOf({ name, labels }: Pick<ScrapedQueue, "name" | "labels">): string {
+  return JSON.stringify([name, labels]);
+}
+
+/** One queue for all the replicas of each controller. */
+function queuesIn(series: readonly PromSeries[], { selector, clusterLabel }: QueryOptions): readonly ScrapedQueue[] {
+  const identity = identityNames(series, clusterLabel);
+  const queues = series.flatMap((one) => {
+    const { name } = one.labels;
+    const labels = identityLabels(one, clusterLabel);
+    return name ? { name, labels, selector: [matchersOf(identity, labels), selector].filter(Boolean).join(",") } : [];
+  });
+  return [...new Map(queues.map((queue) => [keyOf(queue), queue])).values()];
+}
+
+/** The queues that Prometheus has scraped within the history. With `marker`, only those of processes that export this metric. */
+export async function findQueues(options: QueryOptions, marker?: string): Promise<readonly ScrapedQueue[]> {
+  const { query, selector, historySeconds, clusterLabel } = options;
+  const ever = (metric: string): string => `last_over_time(${metric}{${selector}}[${Math.ceil(historySeconds)}s])`;
+  const marked = marker ? ` and on (${identityNames([], clusterLabel).join(", ")}, instance) ${ever(marker)}` : "";
+  return queuesIn(await query(`${ever("workqueue_adds_total")}${marked}`), options);
+}
+
+/** Names of the controllers whose queues Prometheus scrapes. If `wanted` is not among them, also of those in the history. */
+export async function controllerNames(wanted: string, options: QueryOptions): Promise<readonly string[]> {
+  const series = await options.query(`count by (name) (workqueue_adds_total{${options.selector}})`);
+  const names = series.flatMap(({ labels }) => labels["name"] ?? []);
+  const earlier = names.includes(wanted) ? [] : await findQueues(options);
+  return [...new Set([...names, ...earlier.map(({ name }) => name)])].toSorted();
+}
+
+/** Returns the text for `missing` if Prometheus has no queue at all. */
+export function missingQueues({ selector, historySeconds }: QueryOptions): string {
+  const within = `in the last ${roundedDuration(historySeconds)}`;
+  return selector === ""
+    ? `workqueue_adds_total. Have Prometheus scrape the /metrics endpoint of a controller with a work queue. It hasn't seen one ${within}.`
+    : `workqueue_adds_total{${oneLine(selector)}}: nothing matches ${within}. Check --prometheus-selector.`;
+}
+
+/** Returns the queues of each program that is scraped now. A queue with replicas belongs to the one with the most queues: the leader. */
+export async function findProcesses(options: QueryOptions): Promise<readonly (readonly ScrapedQueue[])[]> {
+  const series = await options.query(`timestamp(workqueue_adds_total{${options.selector}})`);
+  const target = [...identityNames(series, options.clusterLabel), "instance"];
+  const byTarget = Map.groupBy(series, ({ labels }) => matchersOf(target, labels));
+  const processes: ScrapedQueue[][] = [];
+  const taken = new Set<string>();
+  for (const targetControllers of [...byTarget.values()].toSorted((a, b) => b.length - a.length)) {
+    const queues = queuesIn(targetControllers, options).filter((queue) => !taken.has(keyOf(queue)));
+    for (const queue of queues) taken.add(keyOf(queue));
+    processes.push(queues);
+  }
+  return processes;
+}
+
+/** Resyncs are worth at least 1 % of a worker, so a controller below half of that asks for no longer period. */
+const QUIET_WORKERS = 0.005;
+
+/** Returns the names of the queues that hardly work, and whose resyncs have found no missed change. */
+export async function quietQueues({ query, selector }: QueryOptions): Promise<ReadonlySet<string | undefined>> {
+  // A long range dilutes the work of a recently started process, and a short one misses a rare resync.
+  const quiet = ["5m", "1h", "1d"].map(
+    (range) => `max by (name) (rate(workqueue_work_duration_seconds_sum{${selector}}[${range}])) < ${QUIET_WORKERS}`,
+  );
+  const recovered = `label_replace(stalewatch_recovered_triggers_total{${selector}} > 0, "name", "$1", "controller", "(.+)")`;
+  const series = await query(`${quiet.join(" and ")} unless on (name) ${recovered}`);
+  return new Set(series.map(({ labels }) => labels["name"]));
+}

@@ -1,0 +1,126 @@
+// Finds the scrapes of one controller or of many, and hands each controller to measurement.ts.
+import { oneLine } from "../library/base/index.ts";
+import type { Inputs, Measurement } from "../library/tuning/index.ts";
+import type { PromSeries } from "../lag/targets/index.ts";
+import { identityLabels, identityNames, matchersOf } from "./identity.ts";
+import { CHECK_TARGET, measureController } from "./measurement.ts";
+import { findQueues, keyOf, missingQueues, type QueryOptions, type ScrapedQueue } from "./processes.ts";
+import { MAX_POINTS, MAX_SCRAPES, memoized, SeriesReader } from "./reader.ts";
+import { sameInstance } from "./series.ts";
+import { MIN_SCRAPES } from "./steps.ts";
+
+/**
+ * Measures one controller from Prometheus. `given` inputs replace measured ones. If it cannot, for example because several controllers have
+ * the name, `missing` says why. Every window is a multiple of the scrape interval.
+ */
+export async function measureWithPrometheus(
+  controller: string,
+  given: Inputs,
+  options: QueryOptions,
+): Promise<Measurement> {
+  const query = memoized(options.query);
+  const adds = `workqueue_adds_total{${joinMatchers(`name=${JSON.stringify(controller)}`, options.selector)}}`;
+  const timestamps = `timestamp(${adds})`;
+  const current = await query(timestamps);
+  const ended = current.length > 0 ? undefined : await lastScrape(timestamps, options);
+  const replicas = ended ? await query(timestamps, ended.atSeconds + 0.001) : current;
+  const [first] = replicas;
+  if (!first) return { inputs: given, missing: [await whyNoScrapes(controller, options)] };
+  const identity = identityNames(replicas, options.clusterLabel);
+  const count = new Set(replicas.map(({ labels }) => matchersOf(identity, labels))).size;
+  if (count > 1) {
+    // A selector without a label also matches the controllers that have it.
+    const names = identity.filter((name) => replicas.some(({ labels }) => name in labels));
+    const choices = [...new Set(replicas.map(({ labels }) => matchersOf(names, labels)))].slice(0, 5);
+    const quoted = choices.map((choice) => `'${oneLine(choice)}'`).join(" or ");
+    return {
+      inputs: given,
+      missing: [`A single controller. There are ${count} with this name. Set --prometheus-selector to ${quoted}.`],
+      selectors: choices.map((choice) => joinMatchers(choice, options.selector)),
+    };
+  }
+  const interval = scrapeInterval(sameInstance(await query(`${adds}${LAST_SCRAPES}`, first.samples[0]?.[0]), first));
+  if (interval === undefined) return { inputs: given, missing: [ONE_SCRAPE] };
+  const selector = joinMatchers(matchersOf(identity, first.labels), options.selector);
+  const reader = new SeriesReader({ query, controller, replicas, identity, selector, interval, isShared: false });
+  const points = pointsWithin(options.historySeconds, interval);
+  return await measureController(reader, given, { ...options, points, endedSecondsAgo: ended?.agoSeconds });
+}
+
+/** The most samples that one metric may return for all controllers together, which is about 10 MB. More controllers get less history. */
+const MAX_SHARED_SAMPLES = 500_000;
+
+/**
+ * Measures the queues with one set of queries per scrape interval. A controller that is no longer scraped needs its own, because its
+ * history ends at another time.
+ */
+export async function measureTogether(
+  queues: readonly ScrapedQueue[],
+  given: Inputs,
+  options: QueryOptions,
+): Promise<ReadonlyMap<ScrapedQueue, Measurement>> {
+  const measurements = new Map<ScrapedQueue, Measurement>();
+  if (queues.length === 0) return measurements;
+  const { selector, clusterLabel, historySeconds } = options;
+  const query = memoized(options.query);
+  const adds = `workqueue_adds_total{${selector}}`;
+  const current = await query(`timestamp(${adds})`);
+  const identity = identityNames(current, clusterLabel);
+  const byQueue = (series: readonly PromSeries[]): ReadonlyMap<string, readonly PromSeries[]> =>
+    Map.groupBy(series, (one) => keyOf({ name: one.labels["name"] ?? "", labels: identityLabels(one, clusterLabel) }));
+  const replicasByQueue = byQueue(current);
+  const scrapesByQueue = byQueue(await query(`${adds}${LAST_SCRAPES}`, current[0]?.samples[0]?.[0]));
+  const mostPoints = Math.max(2 * MIN_SCRAPES, Math.floor(MAX_SHARED_SAMPLES / current.length));
+  const measure = async (queue: ScrapedQueue): Promise<Measurement> => {
+    const { name: controller } = queue;
+    const replicas = replicasByQueue.get(keyOf(queue));
+    if (!replicas) return await measureWithPrometheus(controller, given, { ...options, selector: queue.selector });
+    const interval = scrapeInterval(sameInstance(scrapesByQueue.get(keyOf(queue)) ?? [], replicas[0]));
+    if (interval === undefined) return { inputs: given, missing: [ONE_SCRAPE] };
+    const reader = new SeriesReader({ query, controller, replicas, identity, selector, interval, isShared: true });
+    return await measureController(reader, given, {
+      points: Math.min(mostPoints, pointsWithin(historySeconds, interval)),
+    });
+  };
+  for (const queue of queues) measurements.set(queue, await measure(queue));
+  return measurements;
+}
+
+function joinMatchers(...matchers: readonly string[]): string {
+  return matchers.filter(Boolean).join(",");
+}
+
+function pointsWithin(historySeconds: number, interval: number): number {
+  return Math.max(1, Math.min(Math.ceil(historySeconds / interval), MAX_SCRAPES));
+}
+
+async function whyNoScrapes(controller: string, options: QueryOptions): Promise<string> {
+  const isKnown = (await findQueues(options)).some(({ name }) => name === controller);
+  return isKnown
+    ? `More scrapes. Prometheus has only a few, and they have stopped. ${CHECK_TARGET}`
+    : missingQueues(options);
+}
+
+/** Finds the last scrape of a controller that is not scraped now. Searches the recent past closely, and the rest more coarsely. */
+async function lastScrape(
+  timestamps: string,
+  { query, historySeconds }: QueryOptions,
+): Promise<{ readonly atSeconds: number; readonly agoSeconds: number } | undefined> {
+  for (const seconds of new Set([3_600, 86_400, Infinity].map((most) => Math.ceil(Math.min(most, historySeconds))))) {
+    const step = Math.max(Math.min(Math.ceil(seconds / 3_600), 60), Math.ceil(seconds / MAX_POINTS));
+    const [last] = (await query(`max(max_over_time(${timestamps}[${seconds}s:${step}s]))`))[0]?.samples ?? [];
+    if (last) return { atSeconds: last[1], agoSeconds: last[0] - last[1] };
+  }
+  return undefined;
+}
+
+/** Holds four scrapes at the longest interval that Prometheus can work with. */
+const LAST_SCRAPES = "[1200s]";
+const ONE_SCRAPE = "Two consecutive scrapes of workqueue_adds_total. Try again after the next scrape.";
+
+/** Returns the scrape interval in whole seconds: the median of up to three gaps before the last scrape. */
+function scrapeInterval(scrapes: PromSeries | undefined): number | undefined {
+  const times = (scrapes?.samples ?? []).slice(-4).map(([atSeconds]) => atSeconds);
+  const gaps = times.slice(1).map((atSeconds, at) => Math.max(1, Math.round(atSeconds - (times[at] ?? 0))));
+  return gaps.toSorted((a, b) => a - b)[Math.floor((gaps.length - 1) / 2)];
+}

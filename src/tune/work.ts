@@ -1,0 +1,203 @@
+// Reads where the workers' time goes, from the counters by cause and by requeue interval that both libraries export.
+import { oneLine } from "../library/base/index.ts";
+import {
+  cacheName,
+  type ChangeWork,
+  type CountedWork,
+  type Inputs,
+  inputsFrom,
+  type Values,
+  type Work,
+} from "../library/tuning/index.ts";
+import type { PromSeries } from "../lag/targets/index.ts";
+import { around, type SeriesReader } from "./reader.ts";
+import { MIN_SCRAPES } from "./steps.ts";
+
+const RECONCILES = "stalewatch_work_reconciles_total";
+const SECONDS = "stalewatch_work_seconds_total";
+const WAIT = "stalewatch_work_wait_seconds_total";
+const CHANGES = "stalewatch_change_reconciles_total";
+const CHANGE_SECONDS = "stalewatch_change_seconds_total";
+const REQUEUES = "requeues_total";
+const LENGTH = "requeue_interval_seconds";
+const DELAY = "requeue_delay_seconds";
+const LATENESS = "requeue_lateness_seconds";
+const QUEUE_WAIT = "workqueue_queue_duration_seconds";
+
+const CAUSES: Readonly<Record<string, Work["cause"]>> = {
+  change: "changes",
+  retry: "retries",
+  resync: "resyncs",
+  first_list: "first list",
+};
+
+/** Returns the value of the series with these labels, or 0. */
+type CounterReading = (metric: string, labels?: PromSeries["labels"]) => number;
+
+interface WorkCounters {
+  readonly exists: (metric: string) => boolean;
+  readonly total: CounterReading;
+  readonly increase: CounterReading;
+  readonly seconds: number;
+}
+
+/** Compares the counters of one process at both ends of a time in which it has not restarted. */
+export async function readWork(
+  reader: SeriesReader,
+  instance: string | undefined,
+  atSeconds: number,
+  seconds: number,
+): Promise<CountedWork> {
+  const names = [
+    RECONCILES,
+    SECONDS,
+    WAIT,
+    CHANGES,
+    CHANGE_SECONDS,
+    REQUEUES,
+    LENGTH,
+    `(${DELAY}|${LATENESS})_(sum|count)`,
+  ];
+  // One window covers every time that can be asked for, so that all controllers can share the query.
+  const recent = (promql: string): string => `${promql}${reader.window(MIN_SCRAPES + 3)}`;
+  const histories = [
+    ...(await reader.instant(around(reader.controllerMetric("", `__name__=~"${names.join("|")}"`), recent))),
+    ...(await reader.instant(around(reader.queueMetric("", `__name__=~"${QUEUE_WAIT}_(sum|count)"`), recent))),
+  ].filter(({ labels }) => labels["instance"] === instance);
+  const seriesAt = (time: number): readonly PromSeries[] =>
+    histories
+      .map(({ labels, samples }) => ({ labels, samples: samples.filter(([at]) => Math.abs(at - time) < 0.5) }))
+      .filter(({ samples }) => samples.length > 0);
+  const series = seriesAt(atSeconds);
+  const total = readingOf(series);
+  const before = readingOf(seriesAt(atSeconds - seconds));
+  const increase: CounterReading = (metric, labels) => Math.max(0, total(metric, labels) - before(metric, labels));
+  const exists = (metric: string): boolean => series.some(({ labels }) => labels["__name__"] === metric);
+  const counters = { exists, total, increase, seconds };
+  const intervals = new Set(series.flatMap(({ labels }) => labels["interval"] || []));
+  const work = [
+    ...Object.entries(CAUSES).flatMap(([label, cause]) => workOfCause(counters, label, cause)),
+    ...[...intervals].flatMap((name) => workOfInterval(counters, name)),
+  ];
+  return {
+    seconds,
+    changes: changesOf(series, counters),
+    work: work.toSorted((a, b) => (b.busyWorkers ?? 0) - (a.busyWorkers ?? 0)),
+    queueWaitSeconds: meanOf(increase, QUEUE_WAIT) ?? undefined,
+  };
+}
+
+/** Series that match together are copies, as from two replicas of Prometheus. */
+function readingOf(series: readonly PromSeries[]): CounterReading {
+  return (metric, wanted) => {
+    const matchers = Object.entries({ __name__: metric, ...wanted });
+    const copies = series.filter(({ labels }) => matchers.every(([name, value]) => (labels[name] ?? "") === value));
+    return Math.max(0, ...copies.map(({ samples }) => samples[0]?.[1] ?? 0));
+  };
+}
+
+function ratio(sum: number, count: number): number | null {
+  return count > 0 ? Number((sum / count).toPrecision(3)) : null;
+}
+
+function meanOf(reading: CounterReading, histogram: string, labels?: PromSeries["labels"]): number | null {
+  return ratio(reading(`${histogram}_sum`, labels), reading(`${histogram}_count`, labels));
+}
+
+function workOfCause(
+  { exists, increase, seconds }: WorkCounters,
+  label: string,
+  cause: Work["cause"],
+): readonly Work[] {
+  const labels = { cause: label };
+  const reconciles = increase(RECONCILES, labels);
+  if (reconciles === 0 || !exists(SECONDS)) return [];
+  return [
+    {
+      cause,
+      interval: null,
+      reconcilesPerSecond: ratio(reconciles, seconds) ?? 0,
+      busyWorkers: ratio(increase(SECONDS, labels), seconds),
+      reconcileSeconds: ratio(increase(SECONDS, labels), reconciles),
+      waitSeconds: exists(WAIT) ? ratio(increase(WAIT, labels), reconciles) : null,
+    },
+  ];
+}
+
+function changesOf(series: readonly PromSeries[], { increase, exists, seconds }: WorkCounters): readonly ChangeWork[] {
+  const found = new Map<string, ChangeWork>();
+  for (const { labels } of exists(CHANGE_SECONDS) ? series : []) {
+    const { origin, group = "", resource } = labels;
+    if (!resource || (origin !== "own_write" && origin !== "spec" && origin !== "event")) continue;
+    const wanted = { origin, group, resource };
+    const reconcilesPerSecond = ratio(increase(CHANGES, wanted), seconds) ?? 0;
+    const busyWorkers = ratio(increase(CHANGE_SECONDS, wanted), seconds) ?? 0;
+    const type = oneLine(cacheName(wanted));
+    if (reconcilesPerSecond > 0) found.set(`${origin} ${type}`, { origin, type, reconcilesPerSecond, busyWorkers });
+  }
+  return [...found.values()];
+}
+
+/** A delay includes up to a tenth of jitter. If it differs by more, objects have lengths of their own. */
+const JITTER = 0.11;
+
+function workOfInterval({ exists, total, increase, seconds }: WorkCounters, name: string): readonly Work[] {
+  const labels = { interval: name };
+  const ended = (reading: CounterReading, ...outcomes: string[]): number =>
+    outcomes.reduce((sum, outcome) => sum + reading(REQUEUES, { ...labels, outcome }), 0);
+  const objects = Math.max(0, total(`${DELAY}_count`, labels) - ended(total, "fired", "superseded", "dropped"));
+  const fired = ended(increase, "fired");
+  // Objects differ, so a mean needs a whole round of them.
+  const round = fired >= objects ? increase : total;
+  const delay = meanOf(increase, DELAY, labels) ?? meanOf(total, DELAY, labels);
+  const firedShare = ratio(ended(round, "fired"), ended(round, "fired", "superseded"));
+  // If Prometheus drops the counter of those that have ended, all requests would seem to wait still.
+  if (!delay || objects + fired === 0 || !exists(REQUEUES)) return [];
+  const length = total(LENGTH, labels);
+  const isDeclared = Math.abs(delay - length) <= JITTER * length;
+  const isTimed = exists(SECONDS) && exists(RECONCILES);
+  return [
+    {
+      cause: "requeues",
+      interval: {
+        name: oneLine(name),
+        seconds: isDeclared ? length : delay,
+        isOverridden: length > 0 && !isDeclared,
+        objects,
+        firedShare: firedShare ?? 1,
+      },
+      reconcilesPerSecond: ratio(fired, seconds) ?? 0,
+      busyWorkers: isTimed ? ratio(increase(SECONDS, labels), seconds) : null,
+      reconcileSeconds: isTimed ? durationOf(round, increase, labels) : null,
+      waitSeconds: meanOf(increase, LATENESS, labels),
+    },
+  ];
+}
+
+/** The mean over a whole round, unless reconciles have clearly become slower since. */
+function durationOf(round: CounterReading, increase: CounterReading, labels: PromSeries["labels"]): number | null {
+  const usual = ratio(round(SECONDS, labels), round(RECONCILES, labels));
+  const recent = ratio(increase(SECONDS, labels), increase(RECONCILES, labels));
+  return increase(RECONCILES, labels) >= 30 && (recent ?? 0) > 2 * (usual ?? 0) ? recent : usual;
+}
+
+/** The model has one interval for all objects, whose reconciles are like those of a resync. It takes any others for changes. */
+export function inputsOfWork(work: readonly Work[], { objects = Infinity, ...values }: Partial<Values>): Inputs {
+  const requeues = work.filter(({ interval }) => interval !== null);
+  const [main] = requeues.toSorted((a, b) => b.reconcilesPerSecond - a.reconcilesPerSecond);
+  if (!main?.interval) return {};
+  const { interval, reconcileSeconds } = main;
+  const isOfAll = interval.objects + (main.busyWorkers ?? values.workers ?? 0) >= 0.9 * objects;
+  const likeness = reconcileSeconds && values.reconcileSeconds ? reconcileSeconds / values.reconcileSeconds : 1;
+  if (!isOfAll || interval.firedShare < 0.4 || likeness < 0.5 || likeness > 2) return {};
+  const length = inputsFrom(DELAY, { requeueAfterSeconds: interval.seconds });
+  if (main.busyWorkers === null) return length;
+  const others = work.filter((one) => one !== main && (one.cause === "changes" || one.cause === "requeues"));
+  const changesPerSecond = others.reduce((sum, one) => sum + one.reconcilesPerSecond, 0);
+  const busyWorkers = others.reduce((sum, one) => sum + (one.busyWorkers ?? 0), 0);
+  return {
+    ...length,
+    ...inputsFrom(RECONCILES, { changesPerSecond }),
+    ...inputsFrom(SECONDS, { changeSeconds: busyWorkers / changesPerSecond }),
+  };
+}
