@@ -13,11 +13,11 @@ export const compileCache: string = join(tmpdir(), "node-compile-cache");
 
 /** They depend on the heap, the steps, the signals or the modules of the process, so each needs its own. The others share workers, which halves the total time. */
 const ISOLATED = [
-  "test/monitor/sources/linear-cost.test.ts",
-  "test/monitor/lag/head-table.test.ts",
-  "test/runtime/client-node/recorded-writes.test.ts",
-  "test/runtime/client-node/unrecorded-writes.test.ts",
-  "test/runtime/controller/stop-on-signals.test.ts",
+  "test/cluster/sources/recording/linear-cost.test.ts",
+  "test/lag/head-table.test.ts",
+  "test/library/client-node/recorded-writes.test.ts",
+  "test/library/client-node/unrecorded-writes.test.ts",
+  "test/library/controller/stop-on-signals.test.ts",
 ];
 
 type Selection = "quick" | "slow" | "all";

@@ -1,13 +1,13 @@
-// Breaks each number, comparison and matcher in the expression of every rule, and fails unless a case of test/monitor/mixin/cases/ detects it:
+// Breaks each number, comparison and matcher in the expression of every rule, and fails unless a case of test/alerting/cases/ detects it:
 // npm run rules:mutate [-- PATTERN]. Requires promtool. If a mutant survives, add a variant or simplify the rule.
 import { parser } from "@prometheus-io/lezer-promql";
 import { isDeepStrictEqual } from "node:util";
 import { renderTable } from "../src/cli/output.ts";
 import { type PrometheusRule, ruleFile } from "../src/alerting/index.ts";
-import { renderedAlerts } from "../test/monitor/mixin/evaluate.ts";
-import type { RuleCase } from "../test/monitor/mixin/rule-case.ts";
-import { alertsIn, cases, seriesOf, timedVariantsOf, variantsOf } from "../test/monitor/mixin/scenarios.ts";
-import { UNDETECTABLE_MUTANTS } from "../test/monitor/mixin/undetectable-mutants.ts";
+import { renderedAlerts } from "../test/alerting/evaluate.ts";
+import type { RuleCase } from "../test/alerting/rule-case.ts";
+import { alertsIn, cases, seriesOf, timedVariantsOf, variantsOf } from "../test/alerting/scenarios.ts";
+import { UNDETECTABLE_MUTANTS } from "../test/alerting/undetectable-mutants.ts";
 
 const COMPARISONS: Readonly<Record<string, readonly string[]>> = {
   Gtr: [">=", "<"],
@@ -105,7 +105,7 @@ if (selected.length === 0) throw new Error(`unknown rule ${process.argv[2]}`);
 const concerned = cases.filter((ruleCase) => rulesOf(ruleCase).some((rule) => selected.includes(rule)));
 const failing = concerned.find((ruleCase) => !passes(ruleCase, rulesOf(ruleCase)));
 if (failing)
-  throw new Error(`the case of ${failing.alert} fails without a mutation: run npm test -- test/monitor/mixin`);
+  throw new Error(`the case of ${failing.alert} fails without a mutation: run npm test -- test/alerting`);
 
 const unused = UNDETECTABLE_MUTANTS.find(({ rule, change }) => {
   const { expr = "" } = rules.find((one) => nameOf(one) === rule) ?? {};

@@ -1,7 +1,7 @@
 // Prints the sync-period model next to a simulation of the real queue: npm run tune:check [-- COUNT SEED].
 import { renderTable } from "../src/cli/output.ts";
 import type { Behavior } from "../src/library/tuning/index.ts";
-import { compare, errorOf, summaryOf } from "../test/runtime/tuning/comparison.ts";
+import { compare, errorOf, summaryOf } from "../test/library/tuning/comparison.ts";
 
 const [count = 200, seed = 1] = process.argv.slice(2).map(Number);
 const comparisons = compare(count, seed);

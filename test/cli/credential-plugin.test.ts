@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { kubeconfigText } from "../runtime/kube/temporary-files.ts";
+import { kubeconfigText } from "../library/kube/temporary-files.ts";
 import { stalewatch } from "./run-command.ts";
-import { fileOf } from "../monitor/sources/files.ts";
+import { fileOf } from "../cluster/sources/files.ts";
 
 /** Runs a command with a credential plugin that is a shell script. */
 function run(script: string, ...argv: string[]) {

@@ -8,7 +8,7 @@ import type { CachesReport } from "../../src/library/status/index.ts";
 import type { JobsReport } from "../../src/jobs/index.ts";
 import { resources } from "../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
-import { folderOf } from "../monitor/sources/files.ts";
+import { folderOf } from "../cluster/sources/files.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 import { stalewatch } from "./run-command.ts";
 

@@ -4,10 +4,10 @@ import { main } from "../../src/cli/index.ts";
 import { systemClock } from "../../src/library/base/index.ts";
 import { apiVersionOf, type Resource, resources } from "../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
-import { fileOf } from "../monitor/sources/files.ts";
-import { startSidecar } from "../monitor/sidecar/rig.ts";
+import { fileOf } from "../cluster/sources/files.ts";
+import { startSidecar } from "../sidecar/rig.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
-import { kubeconfigText } from "../runtime/kube/temporary-files.ts";
+import { kubeconfigText } from "../library/kube/temporary-files.ts";
 import { runCommand } from "./run-command.ts";
 import { forward, serve } from "./serve.ts";
 

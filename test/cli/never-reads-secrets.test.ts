@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { main } from "../../src/cli/index.ts";
 import { defineResource, isForbidden, KubeClient, loadClusterWithoutSecrets } from "../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
-import { fileOf, folderOf } from "../monitor/sources/files.ts";
+import { fileOf, folderOf } from "../cluster/sources/files.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 import { stalewatch } from "./run-command.ts";
 

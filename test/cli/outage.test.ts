@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { JobsReport } from "../../src/jobs/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
-import { addJob } from "../monitor/jobs/rig.ts";
-import { fileOf } from "../monitor/sources/files.ts";
-import { type Rig, startSidecar } from "../monitor/sidecar/rig.ts";
+import { addJob } from "../jobs/rig.ts";
+import { fileOf } from "../cluster/sources/files.ts";
+import { type Rig, startSidecar } from "../sidecar/rig.ts";
 import { stalewatch } from "./run-command.ts";
 
 const MINUTE = 60_000;

@@ -8,8 +8,8 @@ import { parse, stringify } from "yaml";
 import { main } from "../../src/cli/index.ts";
 import { resources } from "../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
-import { folderOf } from "../monitor/sources/files.ts";
-import { OtlpReceiver } from "../runtime/telemetry/otlp-receiver.ts";
+import { folderOf } from "../cluster/sources/files.ts";
+import { OtlpReceiver } from "../library/telemetry/otlp-receiver.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 import { forward, serve } from "./serve.ts";
 

@@ -3,8 +3,8 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { JobsReport } from "../../src/jobs/index.ts";
 import { resources } from "../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
-import { startSidecar } from "../monitor/sidecar/rig.ts";
-import { fileOf, folderOf } from "../monitor/sources/files.ts";
+import { startSidecar } from "../sidecar/rig.ts";
+import { fileOf, folderOf } from "../cluster/sources/files.ts";
 import { dump } from "./sources/sources.ts";
 import { stalewatch } from "./run-command.ts";
 

@@ -1,6 +1,6 @@
 import { type IncomingMessage, request as send, type RequestListener, type ServerResponse } from "node:http";
 import { onTestFinished } from "vitest";
-import { LoopbackServer } from "../runtime/kube/loopback-server.ts";
+import { LoopbackServer } from "../library/kube/loopback-server.ts";
 
 /** Returns the URL of a server that runs until the end of the test. */
 export async function serve(respond: RequestListener): Promise<string> {

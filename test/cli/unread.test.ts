@@ -2,13 +2,13 @@ import { describe, expect, it } from "vitest";
 import type { JobsReport } from "../../src/jobs/index.ts";
 import { type Resource, resources } from "../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
-import { breakLabelledObjects } from "../monitor/broken-watches.ts";
-import { doneJob, fileOf, folderOf, jsonList, wireJob, wirePod } from "../monitor/sources/files.ts";
-import { addJob, addPod } from "../monitor/jobs/rig.ts";
-import { startSidecar } from "../monitor/sidecar/rig.ts";
+import { breakLabelledObjects } from "../cluster/broken-watches.ts";
+import { doneJob, fileOf, folderOf, jsonList, wireJob, wirePod } from "../cluster/sources/files.ts";
+import { addJob, addPod } from "../jobs/rig.ts";
+import { startSidecar } from "../sidecar/rig.ts";
 import { type Result, stalewatch } from "./run-command.ts";
 import { serve } from "./serve.ts";
-import { kubeconfigText } from "../runtime/kube/temporary-files.ts";
+import { kubeconfigText } from "../library/kube/temporary-files.ts";
 
 function jobs(...argv: string[]): Promise<Result> {
   return stalewatch("jobs", "--exit-code", ...argv);

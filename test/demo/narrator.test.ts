@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { Narrator } from "../../src/demo/narrator.ts";
 import { VirtualClock } from "../../src/testing/index.ts";
-import { LoopbackServer } from "../runtime/kube/loopback-server.ts";
+import { LoopbackServer } from "../library/kube/loopback-server.ts";
 
 function narratorOn(clock, pauses = true) {
   return new Narrator({ write: () => {}, color: false, pauses, clock, signal: new AbortController().signal });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { TraceRecorder } from "../../src/demo/traces.ts";
 import { systemClock } from "../../src/library/base/index.ts";
-import { RecordingTracer } from "../runtime/controller/recording.ts";
+import { RecordingTracer } from "../library/controller/recording.ts";
 
 function recordTwoReconciles() {
   const exported = new RecordingTracer();

@@ -6,8 +6,8 @@ import type { CachesReport } from "../../src/library/status/index.ts";
 import { resources } from "../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { type MemoryTerminal, memoryTerminal } from "../cli/memory-terminal.ts";
-import { folderOf, jsonList, wireJob, wirePod } from "../monitor/sources/files.ts";
-import { CREATED } from "../monitor/builders.ts";
+import { folderOf, jsonList, wireJob, wirePod } from "../cluster/sources/files.ts";
+import { CREATED } from "../cluster/builders.ts";
 import { oldFile, stalewatch } from "./commands.ts";
 
 const [CONFIG, LIMITS, PARENTS] = ["config.yaml", "limits.yaml", "parents.yaml"].map(oldFile) as [

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { renderFlagsPage } from "../../scripts/generate/flags-doc.ts";
 import { commands } from "../../src/cli/main.ts";
-import { folderOf } from "../monitor/sources/files.ts";
+import { folderOf } from "../cluster/sources/files.ts";
 import { OLD_CHECKS, stalewatch } from "./commands.ts";
 
 const ROOT = join(import.meta.dirname, "../..");

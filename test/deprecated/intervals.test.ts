@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { defineInterval } from "../../src/library/controller/index.ts";
 import { statusApp } from "../../src/library/status/index.ts";
 import { Listener } from "../../src/library/server/index.ts";
-import { sourcesOf, statusOf, testEnv, waitingKey } from "../runtime/server/env.ts";
+import { sourcesOf, statusOf, testEnv, waitingKey } from "../library/server/env.ts";
 
 it("answers /api/v1/intervals with its own field names", async () => {
   const env = testEnv();

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { cacheCases } from "../monitor/mixin/cases/caches.ts";
+import { cacheCases } from "../alerting/cases/caches.ts";
 import { codeBlocks, read } from "./markdown.ts";
 import { pagesWithOutputs, withOutputs } from "./outputs.ts";
 

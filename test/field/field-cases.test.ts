@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { groupByCause } from "../../src/cluster/findings/index.ts";
-import { folderOf } from "../monitor/sources/files.ts";
-import { replayFile } from "../monitor/sources/replay-file.ts";
+import { folderOf } from "../cluster/sources/files.ts";
+import { replayFile } from "../cluster/sources/recording/replay-file.ts";
 import { fieldCases } from "./field-cases.ts";
 import { outcomeOf } from "./outcome.ts";
 import { recordingOf } from "./recordings.ts";

@@ -6,8 +6,8 @@ import { expect, it } from "vitest";
 import { parse } from "yaml";
 import { readDump } from "../../src/cluster/sources/index.ts";
 import { resources } from "../../src/library/kube/index.ts";
-import type { WireObject } from "../monitor/sources/files.ts";
-import { cronJobsInDump, jobsInDump } from "../monitor/reports.ts";
+import type { WireObject } from "../cluster/sources/files.ts";
+import { cronJobsInDump, jobsInDump } from "../reports/reports.ts";
 
 const folder = join(import.meta.dirname, "reports");
 const at = Date.parse("2026-09-15T12:00:00Z");

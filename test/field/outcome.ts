@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Finding } from "../../src/cluster/findings/index.ts";
 import type { ReplayReport } from "../../src/reports/index.ts";
-import { replayFile } from "../monitor/sources/replay-file.ts";
+import { replayFile } from "../cluster/sources/recording/replay-file.ts";
 import type { ExpectedFinding, FieldCase } from "./field-case.ts";
 import { from, RecordingBuilder, type RecordingLine, textOf } from "./recording-builder.ts";
 import { msAt } from "./time.ts";

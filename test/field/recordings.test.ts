@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { main } from "../../src/cli/index.ts";
 import { memoryTerminal } from "../cli/memory-terminal.ts";
-import { folderOf } from "../monitor/sources/files.ts";
+import { folderOf } from "../cluster/sources/files.ts";
 import type { ExpectedFinding } from "./field-case.ts";
 import { fieldCases } from "./field-cases.ts";
 import { recordingOf } from "./recordings.ts";

@@ -4,12 +4,12 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";
-import { folderOf } from "../monitor/sources/files.ts";
-import { promtoolMissing } from "../monitor/mixin/promtool.ts";
+import { folderOf } from "../cluster/sources/files.ts";
+import { promtoolMissing } from "../alerting/promtool.ts";
 import { unrecordedCases } from "./unrecorded-cases.ts";
 
 const root = join(import.meta.dirname, "../..");
-const NEEDS_PROMTOOL = "test/monitor/mixin/rules.test.ts";
+const NEEDS_PROMTOOL = "test/alerting/rules/rules.test.ts";
 
 /** Loads the files, and returns their tests with the names of their groups. Skipped tests are missing. */
 async function testsIn(files: readonly string[]): Promise<readonly { file: string; name: string }[]> {

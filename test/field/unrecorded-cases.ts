@@ -40,7 +40,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     url: "https://github.com/opensearch-project/opensearch-k8s-operator/issues/1471",
     problem: "A controller acts on a cache that does not yet show its own delete.",
     related: {
-      file: "test/runtime/controller/unconfirmed-writes.test.ts",
+      file: "test/library/controller/consistency/unconfirmed-writes.test.ts",
       name: "blocks the next reconcile until the cache no longer contains the object",
     },
   },
@@ -49,7 +49,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     url: "https://github.com/tektoncd/pipeline/issues/3557",
     problem: "A tenth of the runs have duplicate children.",
     related: {
-      file: "test/runtime/controller/read-your-writes.test.ts",
+      file: "test/library/controller/consistency/gate.test.ts",
       name: "creates exactly one, because it waits for its own writes",
     },
   },
@@ -58,7 +58,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     url: kubernetes("issues/120790"),
     problem: "A controller with a stale cache creates pods twice.",
     related: {
-      file: "test/runtime/controller/read-your-writes.test.ts",
+      file: "test/library/controller/consistency/gate.test.ts",
       name: "creates exactly one, because it waits for its own writes",
     },
   },
@@ -66,14 +66,14 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     id: "skips-need-alert",
     url: kubernetes("pull/137210"),
     problem: "Reconciles with a stale cache are skipped and counted. An alert needs a rate and a duration.",
-    related: { file: "test/monitor/mixin/rules.test.ts", name: "the skips end after 5 minutes" },
+    related: { file: "test/alerting/rules/rules.test.ts", name: "the skips end after 5 minutes" },
   },
   {
     id: "skipped-write-not-retried",
     url: "https://github.com/ai-dynamo/grove/pull/747",
     problem: "A write is skipped because the cache is stale, and nothing reconciles the object again.",
     related: {
-      file: "test/runtime/controller/read-your-writes.test.ts",
+      file: "test/library/controller/consistency/gate.test.ts",
       name: "is checked again after LagRequeue, and enqueued by a bookmark",
     },
   },
@@ -88,7 +88,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     url: javascript("issues/958"),
     problem: "An informer stops after an hour without an error.",
     related: {
-      file: "test/runtime/cache/reflector.test.ts",
+      file: "test/library/cache/reflector.test.ts",
       name: "is restarted if bookmarks stop, after a read of the current version",
     },
   },
@@ -97,7 +97,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     url: javascript("issues/596"),
     problem: "An informer stops, and users restart it with a timer.",
     related: {
-      file: "test/runtime/cache/reflector.test.ts",
+      file: "test/library/cache/reflector.test.ts",
       name: "resumes from the last version after a delay if it breaks, without a relist",
     },
   },
@@ -106,7 +106,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     url: javascript("issues/1933"),
     problem: "A client sends dozens of watch requests per second after a reconnect.",
     related: {
-      file: "test/runtime/cache/reflector.test.ts",
+      file: "test/library/cache/reflector.test.ts",
       name: "is restarted with growing delays if it keeps ending early",
     },
   },
@@ -115,7 +115,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     url: "https://github.com/kubernetes-client/java/issues/2330",
     problem: "An informer stops without an error after five minutes without a network.",
     related: {
-      file: "test/runtime/cache/reflector.test.ts",
+      file: "test/library/cache/reflector.test.ts",
       name: "is restarted if bookmarks stop, after a read of the current version",
     },
   },
@@ -124,7 +124,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     url: "https://github.com/derailed/k9s/pull/4186",
     problem: "A proxy drops the bookmark that ends a streamed list, so the cache never syncs.",
     related: {
-      file: "test/runtime/cache/reflector.test.ts",
+      file: "test/library/cache/reflector.test.ts",
       name: "stops waiting for an end bookmark that does not arrive",
     },
   },
@@ -133,7 +133,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     url: kubernetes("issues/68179"),
     problem: "Each resync of 10,000 objects delays events for minutes.",
     related: {
-      file: "test/runtime/cache/resync.test.ts",
+      file: "test/library/cache/resync.test.ts",
       name: "resyncs every object once per period, evenly spread, with one timer",
     },
   },
@@ -141,20 +141,20 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     id: "first-list-delays-events",
     url: kubernetes("issues/24375"),
     problem: "A list of 10,000 objects takes 20 s, and users wait.",
-    related: { file: "test/runtime/controller/aging.test.ts", name: "is reconciled before them" },
+    related: { file: "test/library/controller/queue/aging.test.ts", name: "is reconciled before them" },
   },
   {
     id: "low-priority-starves",
     url: runtime("issues/3496"),
     problem: "Low-priority objects of the initial list starve under load.",
-    related: { file: "test/runtime/controller/aging.test.ts", name: "105 %, are reconciled within a minute" },
+    related: { file: "test/library/controller/queue/aging.test.ts", name: "105 %, are reconciled within a minute" },
   },
   {
     id: "lock-waiters-starve",
     url: "https://github.com/ironcore-dev/network-operator/pull/285",
     problem: "Objects that did not get a lock are requeued with the same priority and starve.",
     related: {
-      file: "test/runtime/controller/aging.test.ts",
+      file: "test/library/controller/queue/aging.test.ts",
       name: "no key waits forever: once aged, it leaves within ten steps for itself and for each older key",
     },
   },
@@ -162,14 +162,14 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     id: "requeue-keeps-failures",
     url: runtime("issues/392"),
     problem: "A requeue does not reset the failure count, and the next failure waits 16 minutes.",
-    related: { file: "test/runtime/controller/reconcile.test.ts", name: "resets the number of failures" },
+    related: { file: "test/library/controller/reconcile/runner.test.ts", name: "resets the number of failures" },
   },
   {
     id: "resync-burst",
     url: "https://github.com/rabbitmq/messaging-topology-operator/issues/864",
     problem: "A resync every ten hours causes an unexpected burst of reconciles.",
     related: {
-      file: "test/runtime/cache/resync.test.ts",
+      file: "test/library/cache/resync.test.ts",
       name: "resyncs every object once per period, evenly spread, with one timer",
     },
   },
@@ -178,7 +178,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     url: "https://github.com/argoproj/argo-cd/issues/29767",
     problem: "Hundreds of clusters resync without jitter.",
     related: {
-      file: "test/runtime/cache/resync.test.ts",
+      file: "test/library/cache/resync.test.ts",
       name: "varies the length of each period by at most ten percent",
     },
   },
@@ -186,37 +186,37 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     id: "one-worker-polls",
     url: "https://github.com/crossplane/upjet/issues/116",
     problem: "With one worker and a poll interval of a minute, new objects wait longer the more objects exist.",
-    related: { file: "test/cli/tune.test.ts", name: "one-worker-polls" },
+    related: { file: "test/cli/commands/tune.test.ts", name: "one-worker-polls" },
   },
   {
     id: "client-rate-limit",
     url: "https://github.com/crossplane-contrib/provider-kubernetes/issues/32",
     problem: "A provider needs half an hour to reconcile 300 Crossplane claims.",
-    related: { file: "test/cli/tune.test.ts", name: "client-rate-limit" },
+    related: { file: "test/cli/commands/tune.test.ts", name: "client-rate-limit" },
   },
   {
     id: "resync-never-finishes",
     url: "https://github.com/open-policy-agent/kube-mgmt/pull/45",
     problem: "The sync period is too short, so the controller never finishes a resync.",
-    related: { file: "test/cli/tune.test.ts", name: "resync-never-finishes" },
+    related: { file: "test/cli/commands/tune.test.ts", name: "resync-never-finishes" },
   },
   {
     id: "resync-constant-load",
     url: "https://github.com/kubernetes-sigs/cluster-api/issues/8052",
     problem: "600 clusters with a sync period of ten minutes cause a constant load.",
-    related: { file: "test/cli/tune.test.ts", name: "resync-constant-load" },
+    related: { file: "test/cli/commands/tune.test.ts", name: "resync-constant-load" },
   },
   {
     id: "reconcile-hangs",
     url: "https://github.com/fluxcd/kustomize-controller/issues/1624",
     problem: "A reconcile hangs. Nothing makes progress, and nothing fails.",
-    related: { file: "test/monitor/mixin/rules.test.ts", name: "StalewatchControllerStopped" },
+    related: { file: "test/alerting/rules/rules.test.ts", name: "StalewatchControllerStopped" },
   },
   {
     id: "slow-reconciles-poll",
     url: "https://github.com/crossplane-contrib/provider-terraform/issues/73",
     problem: "With one worker, ten seconds per object and a poll interval of a minute, 20 objects are too many.",
-    related: { file: "test/cli/tune.test.ts", name: "slow-reconciles-poll" },
+    related: { file: "test/cli/commands/tune.test.ts", name: "slow-reconciles-poll" },
   },
   {
     id: "election-skipped",
@@ -229,7 +229,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     url: "https://github.com/cilium/cilium/issues/21482",
     problem: "A new leader acts before its cache has synced.",
     related: {
-      file: "test/runtime/controller/new-leader.test.ts",
+      file: "test/library/controller/election/new-leader.test.ts",
       name: "does not repeat the writes of the previous leader",
     },
   },
@@ -238,7 +238,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     url: kubernetes("issues/125761"),
     problem: "A clock changes, and two replicas lead for two seconds.",
     related: {
-      file: "test/runtime/controller/leader-elector.test.ts",
+      file: "test/library/controller/election/leader-elector.test.ts",
       name: "back by one hour does not extend the leadership",
     },
   },
@@ -247,7 +247,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     url: "https://github.com/kubernetes-client/csharp/issues/1599",
     problem: "An expired lease is not acquired immediately.",
     related: {
-      file: "test/runtime/controller/leader-elector.test.ts",
+      file: "test/library/controller/election/leader-elector.test.ts",
       name: "is replaced after its lease has expired, at most 24 s after the last renewal",
     },
   },
@@ -262,7 +262,7 @@ export const unrecordedCases: readonly UnrecordedCase[] = [
     url: "https://github.com/Smana/cloud-native-ref/issues/1733",
     problem: "An alert rule on a removed metric never fires.",
     related: {
-      file: "test/monitor/mixin/queries.test.ts",
+      file: "test/alerting/queries.test.ts",
       name: "only use exported metrics and labels, also in their templates",
     },
   },

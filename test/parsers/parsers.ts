@@ -6,10 +6,10 @@ import { CronSchedule } from "../../src/cluster/objects/index.ts";
 import { ExpositionParser } from "../../src/lag/targets/index.ts";
 import { parseDuration, parseTime, StalewatchError } from "../../src/library/base/index.ts";
 import { KubeClient, resources, type Shape } from "../../src/library/kube/index.ts";
-import { bytesField, encode, unknown, varint, watchFrame } from "../runtime/kube/protobuf-writer.ts";
-import { type ScriptedResponse, ScriptedTransport } from "../runtime/kube/scripted-transport.ts";
+import { bytesField, encode, unknown, varint, watchFrame } from "../library/kube/protobuf-writer.ts";
+import { type ScriptedResponse, ScriptedTransport } from "../library/kube/scripted-transport.ts";
 import type { Material } from "./inputs.ts";
-import { jobsInDump } from "../monitor/reports.ts";
+import { jobsInDump } from "../reports/reports.ts";
 
 export interface Parser extends Material {
   /** Returns what it has understood: objects, samples or times. Throws only errors with a code. */

@@ -1,7 +1,7 @@
 // Installations of the chart that need other values or have fewer permissions. test/real/chart.test.ts has the usual ones.
 // The suite has its own cluster, because the chart looks up all types and each Prometheus.
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { fileOf } from "../monitor/sources/files.ts";
+import { fileOf } from "../cluster/sources/files.ts";
 import { addType, TYPES_GROUP } from "./chart/custom-types.ts";
 import { namespaceAdmin } from "./chart/namespace-admin.ts";
 import { ShopCluster } from "./chart/shop-cluster.ts";

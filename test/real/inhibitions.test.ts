@@ -8,12 +8,12 @@ import {
   ruleFile,
   type RuleSettings,
 } from "../../src/alerting/index.ts";
-import { stuck } from "../monitor/mixin/cases/jobs.ts";
-import { withDecisions } from "../monitor/mixin/decided.ts";
-import { firedAlerts, type Labels, type Series } from "../monitor/mixin/evaluate.ts";
-import { notifiedAlerts } from "../monitor/mixin/notifications.ts";
-import { series, sidecar } from "../monitor/mixin/rule-case.ts";
-import { withLabels } from "../monitor/mixin/scenarios.ts";
+import { stuck } from "../alerting/cases/jobs.ts";
+import { withDecisions } from "../alerting/decided.ts";
+import { firedAlerts, type Labels, type Series } from "../alerting/evaluate.ts";
+import { notifiedAlerts } from "../alerting/notifications.ts";
+import { series, sidecar } from "../alerting/rule-case.ts";
+import { withLabels } from "../alerting/scenarios.ts";
 import { shortened } from "./alerts/monitoring.ts";
 import { type Receivers, startReceivers } from "./alerts/receivers.ts";
 import { describeReal, eventually, type Json } from "./harness/index.ts";

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
 import { ruleFile } from "../../src/alerting/index.ts";
 import { read } from "../docs/markdown.ts";
-import { runbookLines } from "../monitor/mixin/runbooks.ts";
+import { runbookLines } from "../alerting/runbooks.ts";
 import {
   Alertmanager,
   type ClusterAccess,

@@ -3,8 +3,8 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { InformerController, recordWrite, recordWrites } from "../../src/client-node.ts";
 import { Controller, defineResource, Manager, type ReconcileContext, resources } from "../../src/index.ts";
 import { createLog } from "../../src/library/telemetry/index.ts";
-import { startEndpoint } from "../runtime/telemetry/otlp-endpoint.ts";
-import type { OtlpReceiver } from "../runtime/telemetry/otlp-receiver.ts";
+import { startEndpoint } from "../library/telemetry/otlp-endpoint.ts";
+import type { OtlpReceiver } from "../library/telemetry/otlp-receiver.ts";
 import { clusterTools, describeReal, eventually, RealCluster } from "./harness/index.ts";
 import { PLANTED, plantSecrets, type Refusal, REFUSALS } from "./secrets/refusals.ts";
 

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { expect, it } from "vitest";
-import { pastedWords } from "../monitor/findings/pasted-words.ts";
+import { pastedWords } from "../cluster/findings/pasted-words.ts";
 
 it.each(["bash", "zsh", "fish"])("%s reads each value of a printed command as one unchanged argument", (name) => {
   const { script, expected } = pastedWords();

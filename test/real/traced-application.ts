@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import { OtlpReceiver, type ReceivedSpan } from "../runtime/telemetry/otlp-receiver.ts";
+import { OtlpReceiver, type ReceivedSpan } from "../library/telemetry/otlp-receiver.ts";
 import { type InstalledPackage, run } from "./installed-package.ts";
 
 const AT_ONCE = 20;

@@ -1,10 +1,10 @@
 // Routes, silences and inhibitions of a user match the labels of alerts.
 import { parse } from "yaml";
 import type { RuleFile } from "../../src/alerting/index.ts";
-import { stuck } from "../monitor/mixin/cases/jobs.ts";
-import { firedAlerts } from "../monitor/mixin/evaluate.ts";
-import { sidecar } from "../monitor/mixin/rule-case.ts";
-import { cases, seriesOf, withLabels } from "../monitor/mixin/scenarios.ts";
+import { stuck } from "../alerting/cases/jobs.ts";
+import { firedAlerts } from "../alerting/evaluate.ts";
+import { sidecar } from "../alerting/rule-case.ts";
+import { cases, seriesOf, withLabels } from "../alerting/scenarios.ts";
 import type { Workspace } from "./workspace.ts";
 
 /** The labels of StalewatchJobsBlocked depend on the cause. */

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { lstatSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { folderOf } from "../monitor/sources/files.ts";
+import { folderOf } from "../cluster/sources/files.ts";
 import { NAMES_FILE, readRelease, releases, RELEASES_FOLDER, writeNames } from "./releases.ts";
 import { copyFiles, linkEqualFiles } from "./stored-files.ts";
 

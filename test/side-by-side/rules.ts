@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { parse } from "yaml";
 import type { RuleFile } from "../../src/alerting/index.ts";
-import type { Labels, Series } from "../monitor/mixin/evaluate.ts";
-import { type NotifiedAlert, notifiedAlerts } from "../monitor/mixin/notifications.ts";
-import { firedIn } from "../monitor/mixin/scenarios.ts";
+import type { Labels, Series } from "../alerting/evaluate.ts";
+import { type NotifiedAlert, notifiedAlerts } from "../alerting/notifications.ts";
+import { firedIn } from "../alerting/scenarios.ts";
 
 export interface NamedSeries {
   readonly name: string;

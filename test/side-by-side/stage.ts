@@ -2,10 +2,10 @@ import { mkdirSync, mkdtempDisposableSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { addJob, troubledCluster } from "../docs/example-cluster.ts";
-import { startSidecar } from "../monitor/sidecar/rig.ts";
-import { fakePrometheus } from "../monitor/tune/fake-prometheus.ts";
-import { scrapes } from "../monitor/tune/scrapes.ts";
-import { LoopbackServer } from "../runtime/kube/loopback-server.ts";
+import { startSidecar } from "../sidecar/rig.ts";
+import { fakePrometheus } from "../tune/fake-prometheus.ts";
+import { scrapes } from "../tune/scrapes.ts";
+import { LoopbackServer } from "../library/kube/loopback-server.ts";
 
 /** All that the command lines can reach: a folder, servers whose clock does not advance, and programs that do nothing. */
 export interface Stage extends AsyncDisposable {

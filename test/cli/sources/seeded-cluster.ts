@@ -1,7 +1,7 @@
 import { seededRandom } from "../../../src/library/base/index.ts";
 import { resources } from "../../../src/library/kube/index.ts";
 import type { EmbeddedCluster } from "../../../src/testing/index.ts";
-import { addJob, addPod } from "../../monitor/jobs/rig.ts";
+import { addJob, addPod } from "../../jobs/rig.ts";
 
 type Place = {
   readonly name: string;

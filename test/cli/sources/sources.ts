@@ -6,7 +6,7 @@ import { recordCluster } from "../../../src/cluster/sources/index.ts";
 import { resolveEnv } from "../../../src/library/base/index.ts";
 import { apiVersionOf, Discovery, KubeClient, type Resource, resources } from "../../../src/library/kube/index.ts";
 import type { EmbeddedCluster } from "../../../src/testing/index.ts";
-import { folderOf, jsonList } from "../../monitor/sources/files.ts";
+import { folderOf, jsonList } from "../../cluster/sources/files.ts";
 import { memoryTerminal } from "../memory-terminal.ts";
 
 /** Starts a recorder. The returned function ends it, and resolves with the path of its file. */

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { ControllersReport } from "../../../src/controllers/index.ts";
 import { controllersFlag } from "../../../src/cli/flags/controllers.ts";
-import { controllersInFiles } from "../../monitor/reports.ts";
+import { controllersInFiles } from "../../reports/reports.ts";
 import {
   alarmsIn,
   CHANGE,

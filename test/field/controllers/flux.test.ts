@@ -4,7 +4,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { ControllersReport, ControllerView } from "../../../src/controllers/index.ts";
-import { controllersInFiles } from "../../monitor/reports.ts";
+import { controllersInFiles } from "../../reports/reports.ts";
 import { CHANGE, expectFaults, type Fault, IN_PROGRESS, named, PAGE, PROCESS, RUN, WARNING } from "./expectations.ts";
 
 const ANY_WAIT = [...CHANGE, ...IN_PROGRESS, ...RUN];

@@ -6,7 +6,7 @@ import { gunzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { fileReports } from "../../../src/reports/index.ts";
 import type { JobsReport } from "../../../src/jobs/index.ts";
-import { folderOf } from "../../monitor/sources/files.ts";
+import { folderOf } from "../../cluster/sources/files.ts";
 
 const AT = "2026-12-26T19:57:00Z";
 

@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { packedProduct } from "../../real/harness/index.ts";
 import { stringify } from "yaml";
 import { typicalJob } from "../../../bench/load/objects.ts";
-import { CREATED } from "../../monitor/builders.ts";
+import { CREATED } from "../../cluster/builders.ts";
 
 const JOBS = 50_000;
 /** Heap limit in megabytes: much less than the file, and about three times the size of the result. */

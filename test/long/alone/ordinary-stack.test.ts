@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Dashboard } from "../../../tools/grafana/dashboard.ts";
 import { type Drawing, type DrawOptions, Easel } from "../../../tools/grafana/draw.ts";
 import { flawsOf } from "../../../tools/grafana/flaws.ts";
-import { notifiedAlerts } from "../../monitor/mixin/notifications.ts";
+import { notifiedAlerts } from "../../alerting/notifications.ts";
 import { headOf, type Notification, textOf } from "../../real/alerts/monitoring.ts";
 import { describeReal, pause, type Prometheus, RealCluster, requireTool } from "../../real/harness/index.ts";
 import { FAULTS } from "./ordinary-stack/faults.ts";

@@ -9,9 +9,9 @@ import { adviceFor } from "../../../src/alerting/stale-reasons.ts";
 import { prometheusTargets } from "../../../src/lag/targets/index.ts";
 import { measureWithPrometheus } from "../../../src/tune/index.ts";
 import { systemClock } from "../../../src/library/base/index.ts";
-import { PORTABLE, shippedQueries } from "../../monitor/mixin/shipped-queries.ts";
-import { filledIn } from "../../monitor/mixin/promql.ts";
-import { panelNamed, rowsFrom } from "../../monitor/mixin/table-rows.ts";
+import { PORTABLE, shippedQueries } from "../../alerting/shipped-queries.ts";
+import { filledIn } from "../../alerting/promql.ts";
+import { panelNamed, rowsFrom } from "../../dashboards/table-rows.ts";
 import {
   Alertmanager,
   describeReal,

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { ruleFile } from "../../../src/alerting/index.ts";
-import { type FiredAlert, type Labels, withoutTimes } from "../../monitor/mixin/evaluate.ts";
+import { type FiredAlert, type Labels, withoutTimes } from "../../alerting/evaluate.ts";
 import {
   cases,
   disruptionsOf,
@@ -9,9 +9,9 @@ import {
   seriesOf,
   variantsOf,
   withLabels,
-} from "../../monitor/mixin/scenarios.ts";
-import { withRulerLabels } from "../../monitor/mixin/rulers.ts";
-import { PORTABLE } from "../../monitor/mixin/shipped-queries.ts";
+} from "../../alerting/scenarios.ts";
+import { withRulerLabels } from "../../alerting/rulers.ts";
+import { PORTABLE } from "../../alerting/shipped-queries.ts";
 import { Alertmanager, describeReal, eventually, VictoriaMetrics } from "../../real/harness/index.ts";
 import { differencesOf } from "./victoria-metrics-rules/differences.ts";
 import { firedAlerts, type Order, secondsAt } from "./victoria-metrics-rules/evaluate.ts";

@@ -6,9 +6,9 @@ import {
   distinctArrivals,
   oidcUser,
   prepare,
-} from "../../runtime/kube/connection-cases.ts";
-import { type Arrival, idToken, LoopbackNetwork } from "../../runtime/kube/loopback-network.ts";
-import { TemporaryFiles } from "../../runtime/kube/temporary-files.ts";
+} from "../../library/kube/connection-cases.ts";
+import { type Arrival, idToken, LoopbackNetwork } from "../../library/kube/loopback-network.ts";
+import { TemporaryFiles } from "../../library/kube/temporary-files.ts";
 import { describeReal, packedProduct, requireTool } from "../../real/harness/index.ts";
 
 type Client = "kubectl" | "stalewatch";

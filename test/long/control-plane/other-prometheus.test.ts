@@ -3,7 +3,7 @@ import { beforeAll, expect, test } from "vitest";
 import { parse } from "yaml";
 import { loadGrafana } from "../faults/alerts/grafana.ts";
 import { headOf, scrapeJobs, shortened, startMonitoring, textOf } from "../../real/alerts/monitoring.ts";
-import { panelsOf } from "../../monitor/mixin/dashboard-panels.ts";
+import { panelsOf } from "../../dashboards/dashboard-panels.ts";
 import { dashboards, firstRows, resultsOf } from "../faults/alerts/panels.ts";
 import {
   type ClusterAccess,

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { MetricsServer } from "../../monitor/targets/metrics-server.ts";
+import { MetricsServer } from "../../lag/targets/metrics-server.ts";
 import {
   clusterTools,
   ControllerManager,

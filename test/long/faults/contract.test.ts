@@ -4,7 +4,7 @@ import { defineResource, KubeClient } from "../../../src/library/kube/index.ts";
 import { contract } from "../../contract/contract.ts";
 import { HttpsTransport } from "../../contract/https-transport.ts";
 import type { ContractTarget } from "../../contract/target.ts";
-import { recordingEnv } from "../../runtime/kube/recording-env.ts";
+import { recordingEnv } from "../../library/kube/recording-env.ts";
 import { clusterTools, describeReal, eventually, pause, RealCluster, requireTool } from "../../real/harness/index.ts";
 
 const TICK_MS = 50;

@@ -11,7 +11,7 @@ import { Alertmanager, type Json, Prometheus } from "../../real/harness/index.ts
 import { REGISTRIES } from "../../real/harness/node/index.ts";
 import { runAsPrinted } from "../../real/node/faults/printed.ts";
 import { jobSpecOf, NodeNamespace } from "../../real/node/node-namespace.ts";
-import { LoopbackServer } from "../../runtime/kube/loopback-server.ts";
+import { LoopbackServer } from "../../library/kube/loopback-server.ts";
 import { useSharedNode } from "./shared-node.ts";
 
 const POLLING = { timeout: 8 * 60_000, interval: 2_000 };

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { Json } from "../../../src/library/base/index.ts";
-import type { FiringMinutes } from "../../monitor/mixin/evaluate.ts";
+import type { FiringMinutes } from "../../alerting/evaluate.ts";
 import { describeReal } from "../../real/harness/index.ts";
 import { root } from "../../released/workspace.ts";
 import { LAST_RELEASE } from "../../side-by-side/corrected-results.ts";

@@ -1,7 +1,7 @@
 // Each test needs an installation of its own. test/real/package.test.ts has those that share one.
 import { dirname } from "node:path";
 import { expect, test } from "vitest";
-import { folderOf } from "../../monitor/sources/files.ts";
+import { folderOf } from "../../cluster/sources/files.ts";
 import { packedProduct, requireTool } from "../../real/harness/index.ts";
 import { InstalledPackage, run } from "../../real/installed-package.ts";
 import { expectTraces, openTelemetry } from "../../real/traced-application.ts";

@@ -4,7 +4,7 @@ import { cpSync, globSync, readdirSync, readFileSync, writeFileSync } from "node
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, it } from "vitest";
-import { folderOf } from "../../monitor/sources/files.ts";
+import { folderOf } from "../../cluster/sources/files.ts";
 import { reserveDist } from "../../real/harness/locks.ts";
 import { packedProduct } from "../../real/harness/packed-product.ts";
 import { lostNames, PARTS } from "../../released/parts.ts";

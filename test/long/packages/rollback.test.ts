@@ -6,8 +6,8 @@ import { expect, it } from "vitest";
 import type { JobsReport } from "../../../src/jobs/index.ts";
 import { resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs } from "../../../src/testing/index.ts";
-import * as checkout from "../../monitor/sidecar/rig.ts";
-import { createJob, MINUTE } from "../../monitor/sidecar/stories/workloads.ts";
+import * as checkout from "../../sidecar/rig.ts";
+import { createJob, MINUTE } from "../../sidecar/stories/workloads.ts";
 import { LAST_RELEASE } from "../../side-by-side/corrected-results.ts";
 import { buildRelease } from "../../side-by-side/history.ts";
 

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { folderOf } from "../../monitor/sources/files.ts";
+import { folderOf } from "../../cluster/sources/files.ts";
 import { root, run } from "../../real/installed-package.ts";
 
 // The values depend on the machine.

@@ -12,7 +12,7 @@ import { type Stage, startStage } from "../../side-by-side/stage.ts";
 import { Version } from "../../side-by-side/version.ts";
 import { linesInShell, linesInSource } from "../../side-by-side/written-lines.ts";
 import { root } from "../../released/workspace.ts";
-import { LoopbackServer } from "../../runtime/kube/loopback-server.ts";
+import { LoopbackServer } from "../../library/kube/loopback-server.ts";
 
 /** Two versions agree on a line that both refuse, so a source that mostly has such lines would prove nothing. */
 const MIN_OUTPUT_SHARE = 0.3;

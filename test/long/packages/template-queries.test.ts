@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { ruleFile } from "../../../src/alerting/index.ts";
 import { describeReal, eventually, Prometheus } from "../../real/harness/index.ts";
-import { LoopbackServer } from "../../runtime/kube/loopback-server.ts";
+import { LoopbackServer } from "../../library/kube/loopback-server.ts";
 
 const ALERT = "StalewatchJobStuck";
 const JOBS = 200;

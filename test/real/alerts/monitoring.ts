@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { parse } from "yaml";
 import { ruleFile } from "../../../src/alerting/index.ts";
-import { withoutTimes } from "../../monitor/mixin/evaluate.ts";
+import { withoutTimes } from "../../alerting/evaluate.ts";
 import { Prometheus, type PrometheusOptions } from "../harness/index.ts";
 import { type Notification, startReceivers } from "./receivers.ts";
 

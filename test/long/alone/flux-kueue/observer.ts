@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type ControllersReport, hasProblem } from "../../../../src/controllers/index.ts";
-import { withoutTimes } from "../../../monitor/mixin/evaluate.ts";
+import { withoutTimes } from "../../../alerting/evaluate.ts";
 import { type Monitoring, scrapeJobs, startMonitoring } from "../../../real/alerts/monitoring.ts";
 import { Sidecar } from "../../../real/harness/index.ts";
 import { INADMISSIBLE } from "./kueue.ts";

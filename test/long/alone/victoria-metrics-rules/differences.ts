@@ -1,4 +1,4 @@
-import type { FiredAlert } from "../../../monitor/mixin/evaluate.ts";
+import type { FiredAlert } from "../../../alerting/evaluate.ts";
 import { keyOf } from "./evaluate.ts";
 
 /** Says how the alerts of VictoriaMetrics differ from those of Prometheus, in alphabetical order. */

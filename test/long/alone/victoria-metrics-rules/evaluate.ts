@@ -2,7 +2,7 @@
 // This asks VictoriaMetrics minute by minute instead.
 import type { PrometheusRule, RuleFile } from "../../../../src/alerting/index.ts";
 import { parseDuration } from "../../../../src/library/base/index.ts";
-import { type FiredAlert, type Labels, type Series, valuesOf } from "../../../monitor/mixin/evaluate.ts";
+import { type FiredAlert, type Labels, type Series, valuesOf } from "../../../alerting/evaluate.ts";
 import type { Point, VictoriaMetrics } from "../../../real/harness/index.ts";
 
 /** Minute 0 is noon of yesterday. The server drops old samples, and a query at midnight misses the samples of that moment. */

@@ -1,4 +1,4 @@
-import { MetricsServer } from "../../../monitor/targets/metrics-server.ts";
+import { MetricsServer } from "../../../lag/targets/metrics-server.ts";
 import { type ControllerManager, samplesOf } from "../../../real/harness/index.ts";
 
 export interface RelayedScrape {

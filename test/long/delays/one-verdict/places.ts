@@ -1,7 +1,7 @@
 // The five places where a person looks, and what each says about the caches of a program.
 import { isInhibited } from "../../../../src/cli/doctor/monitoring/routing.ts";
 import { alertmanagerFile } from "../../../../src/alerting/index.ts";
-import { panelsOf } from "../../../monitor/mixin/dashboard-panels.ts";
+import { panelsOf } from "../../../dashboards/dashboard-panels.ts";
 import { stalewatch } from "../../../real/harness/index.ts";
 import { computePanel, type Panel } from "../../faults/alerts/grafana.ts";
 import { responsesOf, dashboards, lineOf } from "../../faults/alerts/panels.ts";

@@ -1,4 +1,4 @@
-import { panelsOf } from "../../../monitor/mixin/dashboard-panels.ts";
+import { panelsOf } from "../../../dashboards/dashboard-panels.ts";
 import type { Notification } from "../../../real/alerts/monitoring.ts";
 import {
   type ClusterAccess,

@@ -1,5 +1,5 @@
 import { dashboardFiles } from "../../../../src/alerting/index.ts";
-import { panelsOf } from "../../../monitor/mixin/dashboard-panels.ts";
+import { panelsOf } from "../../../dashboards/dashboard-panels.ts";
 import type { Prometheus } from "../../../real/harness/index.ts";
 import { type Ask, type Cell, computePanel, type Panel, type Series } from "./grafana.ts";
 

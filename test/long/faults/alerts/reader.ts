@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { panelsOf } from "../../../monitor/mixin/dashboard-panels.ts";
+import { panelsOf } from "../../../dashboards/dashboard-panels.ts";
 import { eventually, type Prometheus } from "../../../real/harness/index.ts";
 import { oldJobs } from "./faults.ts";
 import type { Ask, Series } from "./grafana.ts";

@@ -1,5 +1,5 @@
 // What a person must read on the dashboards, when all is well and during each fault.
-import { panelsOf } from "../../../monitor/mixin/dashboard-panels.ts";
+import { panelsOf } from "../../../dashboards/dashboard-panels.ts";
 import { type Ask, type Cell, computePanel } from "./grafana.ts";
 import { type Dashboard, dashboards, lineOf, STATUS_URL } from "./panels.ts";
 

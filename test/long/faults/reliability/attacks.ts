@@ -2,7 +2,7 @@ import type { RequestListener } from "node:http";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { gzipSync } from "node:zlib";
-import { RawClient } from "../../../runtime/server/raw-client.ts";
+import { RawClient } from "../../../library/server/raw-client.ts";
 import { pause, type Sidecar } from "../../../real/harness/index.ts";
 import { readYamlBombs } from "./yaml-bombs.ts";
 

@@ -1,7 +1,7 @@
 // A model of when Alertmanager sends a notification about alerts that are new to its receiver. Reminders don't count.
 import { isInhibited } from "../../../../src/cli/doctor/monitoring/routing.ts";
 import { type Json, parseDuration, recordsIn } from "../../../../src/library/base/index.ts";
-import type { FiringMinutes, Labels } from "../../../monitor/mixin/evaluate.ts";
+import type { FiringMinutes, Labels } from "../../../alerting/evaluate.ts";
 
 export interface Notification {
   readonly minute: number;

@@ -1,8 +1,8 @@
 // Evaluates rules on the week, and compares the notifications with what really happened.
 import type { RuleFile } from "../../../../src/alerting/index.ts";
 import type { Json } from "../../../../src/library/base/index.ts";
-import { type FiringMinutes, firingMinutes, type Labels } from "../../../monitor/mixin/evaluate.ts";
-import { withLabels } from "../../../monitor/mixin/scenarios.ts";
+import { type FiringMinutes, firingMinutes, type Labels } from "../../../alerting/evaluate.ts";
+import { withLabels } from "../../../alerting/scenarios.ts";
 import { notificationsOf } from "./alertmanager.ts";
 import { seriesOfDay } from "./series.ts";
 import { DAY, type Happening, PROGRAMS, type Week } from "./story.ts";

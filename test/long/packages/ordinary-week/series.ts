@@ -1,5 +1,5 @@
 // What Prometheus scrapes on one day of the story, once a minute.
-import type { Labels, Series } from "../../../monitor/mixin/evaluate.ts";
+import type { Labels, Series } from "../../../alerting/evaluate.ts";
 import {
   DAY,
   type Day,

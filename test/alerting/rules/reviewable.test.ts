@@ -1,0 +1,156 @@
+// The limits that keep the rules short enough to review, and cheap enough for an engine that sends each query by HTTP.
+import { parser } from "@prometheus-io/lezer-promql";
+import { describe, expect, it } from "vitest";
+import { parse } from "yaml";
+import { yamlOf } from "../../../src/cli/rules-yaml.ts";
+import {
+  alerts,
+  dashboardFiles,
+  type RuleFile,
+  ruleFile,
+  type RuleSettings,
+} from "../../../src/alerting/index.ts";
+import { SHARED_JOBS } from "../../../src/alerting/rules/identity.ts";
+import { INSTALLED } from "../../../src/alerting/rules/jobs.ts";
+import { datedAlerts } from "../evaluate.ts";
+import { parseQuery } from "../promql.ts";
+import { promtoolMissing } from "../promtool.ts";
+import { cases, seriesOf, withLabels } from "../scenarios.ts";
+
+const SETTINGS: readonly RuleSettings[] = [{}, { ownerLabels: ["team"] }, { controllerOnly: true }];
+
+describe.each(SETTINGS)("the rules with the settings %j", (settings) => {
+  const file = ruleFile(settings);
+  const rules = file.groups.flatMap((group) => group.rules);
+  const templates = rules.map(({ alert, annotations = {} }) => ({ alert, text: Object.values(annotations).join("") }));
+
+  it("have at most 1,000 characters of templates and two queries in an alert, unless it has a step for each reason or looks up its sidecar", () => {
+    for (const { alert, text } of templates) {
+      const hasSteps = alert === "StalewatchWatchStalled";
+      const asksSidecar = text.includes("stalewatch_check_sidecar_info");
+      expect.soft(text.length, alert).toBeLessThanOrEqual(hasSteps ? 3_000 : asksSidecar ? 1_550 : 1_000);
+      expect.soft(text.match(/\bquery\b/g)?.length ?? 0, alert).toBeLessThanOrEqual(hasSteps || asksSidecar ? 3 : 2);
+    }
+  });
+
+  it("have at most 20 rules in a group, as Mimir requires", () => {
+    expect(file.groups.filter((group) => group.rules.length > 20).map(({ name }) => name)).toEqual([]);
+  });
+
+  it("empty no label of an alert, because older vmalert keeps its value", () => {
+    expect(rules.filter(({ labels = {} }) => Object.values(labels).includes(""))).toEqual([]);
+  });
+
+  it("are printed with a comment above each, and with a block as expression", () => {
+    const text = yamlOf(file);
+    const commented = text.matchAll(/# .*\.\n *- (?:alert|record): (\S+)\n *expr: \|-\n/g);
+    expect(Array.from(commented, ([, name]) => name)).toEqual(rules.map(({ alert, record }) => alert ?? record));
+    expect(parse(text)).toEqual(file);
+  });
+});
+
+describe("the rules that alerts need", () => {
+  const { groups } = ruleFile({ unusedRules: false });
+  const rules = groups.flatMap((group) => group.rules);
+
+  it("have at most 17,600 characters of PromQL without the sidecar and indentation, and 1,750 in one rule before its holds", () => {
+    const own = ruleFile({ controllerOnly: true, unusedRules: false }).groups.flatMap((group) => group.rules);
+    expect(own.map(({ expr }) => expr.replaceAll(/\s+/g, " ")).join("").length).toBeLessThanOrEqual(17_600);
+    expect(
+      [...own, ...alerts, ...rules.filter(({ record }) => record)].filter(({ expr }) => expr.length > 1_750),
+    ).toEqual([]);
+  });
+
+  it("read neither ALERTS nor their own past, except for the time of the installation and the shared jobs", () => {
+    const recorded = rules.map(({ record }) => (record === INSTALLED || record === SHARED_JOBS ? undefined : record));
+    for (const { alert, record, expr } of rules) {
+      const position = record === undefined ? recorded.length : rules.findIndex((rule) => rule.record === record);
+      const forbidden = new Set(["ALERTS", "ALERTS_FOR_STATE", ...recorded.slice(position)]);
+      const read = parseQuery(expr).selectors.map(({ metric }) => metric);
+      expect
+        .soft(
+          read.filter((metric) => forbidden.has(metric)),
+          alert ?? record,
+        )
+        .toEqual([]);
+    }
+  });
+
+  it("name the labels of each match between a scraped and a recorded series, to which a ruler may add its own", () => {
+    for (const { alert, record, expr } of rules) expect.soft(unnamedMatches(expr), alert ?? record).toEqual([]);
+    expect(unnamedMatches("a:b:c / sum(d)")).toHaveLength(1);
+    expect(unnamedMatches("a:b:c / on (job) sum by (job) (d) > 1")).toEqual([]);
+  });
+});
+
+/**
+ * Returns the operations between two vectors that lack `on`, and read both scraped and recorded series. Two sums
+ * have only the labels that they name. `or` has none, because of VictoriaMetrics.
+ */
+function unnamedMatches(query: string): string[] {
+  const found: string[] = [];
+  parser.parse(query).iterate({
+    enter({ name, node, from, to }) {
+      if (name !== "BinaryExpr" || node.getChild("Or") || node.getChild("MatchingModifierClause")?.getChild("On"))
+        return;
+      const operands = [node.firstChild, node.lastChild].map((operand) => query.slice(operand.from, operand.to));
+      const metrics = operands.map((operand) => parseQuery(operand).selectors.map(({ metric }) => metric));
+      const areVectors = metrics.every((names) => names.length > 0);
+      const kinds = new Set(metrics.flat().map((metric) => metric.includes(":")));
+      const areAggregated = operands.every((operand) => /^\(?sum by/.test(operand));
+      if (areVectors && !areAggregated && kinds.size > 1) found.push(query.slice(from, to));
+    },
+  });
+  return found;
+}
+
+it.each([{}, { controllerOnly: true }])(
+  "leaves out only the groups at the end with --unused-rules=false and %j",
+  (settings) => {
+    const all = ruleFile(settings).groups;
+    const used = ruleFile({ ...settings, unusedRules: false }).groups;
+    expect(all.slice(0, used.length)).toEqual(used);
+    const unused = all.slice(used.length).flatMap(({ rules }) => rules.map(({ record }) => record));
+    expect(unused.length).toBeGreaterThan(20);
+    const readers = JSON.stringify([used, dashboardFiles()]);
+    expect(unused.filter((record) => record === undefined || readers.includes(record))).toEqual([]);
+  },
+);
+
+/** The end of a text that lacks its last part, or a gap where a part is missing. */
+const BROKEN = /\b(?:of|by|for)(?:$|[.:])|: ?(?:$|\.)| $|^[ .]| {2}| [.,]|\(\)|<no value>|<error|%!/;
+
+it.each([
+  ["a has a stalled cache of ", true],
+  ["a has a stalled cache of", true],
+  ["By check: . They raise no alerts.", true],
+  ["a has a stalled cache", false],
+  ["By check: 1 image-pull. They raise no alerts.", false],
+])("finds out if %j breaks off", (text, isBroken) => {
+  expect(BROKEN.test(text)).toBe(isBroken);
+});
+
+/** Lets each query of a template return nothing, as in the rules that Grafana manages. */
+function withoutResults(file: RuleFile): RuleFile {
+  const json = JSON.stringify(file, (key, value: unknown) => {
+    if (typeof value !== "string" || !["summary", "description"].includes(key)) return value;
+    return value.replaceAll("vector(time())", "vector(1) < 0").replaceAll(/printf `([^`]*)`/g, "printf `($1) > Inf`");
+  });
+  return JSON.parse(json) as RuleFile;
+}
+
+it.skipIf(promtoolMissing)(
+  "has whole texts that name the object if no query returns anything",
+  { timeout: 180_000 },
+  () => {
+    const series = cases.flatMap((one) => withLabels(seriesOf(one), { cluster: one.alert }));
+    const minutes = Object.fromEntries(cases.map(({ alert, minutes: [fires] }) => [alert, fires]));
+    const rendered = datedAlerts(withoutResults(ruleFile({ ownerLabels: ["team"] })), series, minutes);
+    expect(rendered).toHaveLength(cases.length);
+    for (const { summary = "", description = "", owner_name, check, cause, target, program, job } of rendered) {
+      for (const text of [summary, description]) expect.soft(text).not.toMatch(BROKEN);
+      for (const name of [owner_name, check, cause, target, program, job]) expect.soft(summary).toContain(name ?? "");
+      expect.soft(summary).not.toMatch(/as of|(?:cache|watch) of /);
+    }
+  },
+);

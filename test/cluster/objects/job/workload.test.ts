@@ -1,0 +1,78 @@
+import { describe, expect, it } from "vitest";
+import { checkWorkloadAnnotation, workloadOf } from "../../../../src/cluster/objects/index.ts";
+import type { Job, ObjectMeta } from "../../../../src/library/kube/index.ts";
+import { at, job, meta } from "../../builders.ts";
+
+const UUID = "2cb85f3f-4a24-439a-9d99-8017f5e2fc57";
+const SECONDS = at(0) / 1_000;
+const HELM = { labels: { "app.kubernetes.io/managed-by": "Helm" } };
+const AIRFLOW = { labels: { task_id: "load", run_id: "scheduled-1", try_number: "2" } };
+
+function named(name: string, more: Partial<ObjectMeta> = {}): Job {
+  return job({ metadata: meta(name, more) });
+}
+
+function ownedBy(kind: string, name: string, apiVersion = "example.com/v1"): Partial<ObjectMeta> {
+  return { ownerReferences: [{ apiVersion, kind, name, uid: name, controller: true }] };
+}
+
+const CEPH = ownedBy("CephCluster", "ceph");
+const annotated = (value: string): Partial<ObjectMeta> => ({ annotations: { "stalewatch.dev/workload": value } });
+
+describe("the workload of a Job", () => {
+  // prettier-ignore
+  it.each<[string, Partial<ObjectMeta>, string, "proven" | "guessed"]>([
+    ["migrate", { labels: { team: "a" } }, "Job/migrate", "proven"],
+    ["build-x7k2p", { generateName: "build-", labels: { app: "build" } }, "Job/build-*", "proven"],
+    ["run-x7k2p", { generateName: "run-", labels: { task: "payroll", "build-number": "7" } }, "Job/run-*/task=payroll", "proven"],
+    [`maintain-${at(0)}`, { labels: { "velero.io/repo-name": "wiki" } }, "Job/maintain-*/repo-name=wiki", "proven"],
+    [`sync-48210-${SECONDS}`, {}, "Job/sync-48210-*", "proven"],
+    [`backup-pvc-${UUID}`, {}, `Job/backup-pvc-${UUID}`, "proven"],
+    [`shop-3fa9c01-presync-${SECONDS}`, {}, "Job/shop-*-presync-*", "guessed"],
+    [`buildkite-${UUID}`, { labels: { "buildkite.com/job-uuid": UUID } }, "Job/buildkite-*", "guessed"],
+    [`sync-${UUID}`, { labels: { message: UUID } }, "Job/sync-*", "guessed"],
+    [`sync-${UUID}`, { labels: { "tenant-id": UUID } }, `Job/sync-*/tenant-id=${UUID}`, "guessed"],
+    ["e2e-48210", {}, "Job/e2e-*", "guessed"],
+    ["app-build-7", {}, "Job/app-build-*", "guessed"],
+    ["app-17-test", { labels: { "build-id": "17" } }, "Job/app-*-test", "guessed"],
+    ["shard-1", { labels: { attempt: "1" } }, "Job/shard-1", "proven"],
+    ["shard-101", {}, "Job/shard-101", "proven"],
+    ["drain-10-0-12-145", {}, "Job/drain-10-0-12-145", "proven"],
+    ["migrate-v1-2-3", {}, "Job/migrate-*", "guessed"],
+    ["report-20260102", {}, "Job/report-*", "guessed"],
+    ["backfill-20250102", {}, "Job/backfill-20250102", "proven"],
+    ["job-load-mhhsqz30", AIRFLOW, "Job/job-load-*/task_id=load", "guessed"],
+    ["job-load-influxdb", AIRFLOW, "Job/job-load-influxdb", "proven"],
+    ["migrate-7", HELM, "Job/migrate-*", "proven"],
+    ["migrate-zoilw", HELM, "Job/migrate-*", "guessed"],
+    ["migrate-users", HELM, "Job/migrate-users", "proven"],
+    ["by-hand", ownedBy("CronJob", "backup", "batch/v1"), "CronJob/backup", "proven"],
+    ["prepare-seoul", CEPH, "CephCluster/ceph/prepare-seoul", "proven"],
+    ["prepare-gpu-101", CEPH, "CephCluster/ceph/prepare-gpu-101", "proven"],
+    [`prepare-${"3fa9".repeat(8)}`, CEPH, `CephCluster/ceph/prepare-${"3fa9".repeat(8)}`, "proven"],
+    ["ceph-x7k2p", { ...CEPH, generateName: "ceph-" }, "CephCluster/ceph", "proven"],
+    ["backup-daily-x7k2p-0", ownedBy("Backup", "daily-x7k2p"), "Backup/daily-*/backup-daily-*-0", "guessed"],
+    ["md-x7k2p-apply-b4n9q", ownedBy("Machine", "md-x7k2p"), "Machine/md-x7k2p/md-x7k2p-apply-*", "proven"],
+    ["prepare-seoul", { ...CEPH, ...annotated("etl") }, "Job/etl", "proven"],
+    ["migrate", annotated("not/valid"), "Job/migrate", "proven"],
+  ])("%s with %j is %s", (name, more, expected, certainty) => {
+    const { key, provenKey } = workloadOf(named(name, more));
+    expect([key, key === provenKey ? "proven" : "guessed"]).toEqual([`shop/${expected}`, certainty]);
+  });
+
+  it("differs for works whose labels differ only in the part that is cut off", () => {
+    const keys = ["a", "b"].map((middle) => {
+      const labels = { first: "x".repeat(60), middle, other: "x".repeat(60) };
+      return workloadOf(named("run-x7k2p", { generateName: "run-", labels })).key;
+    });
+    expect(new Set(keys).size).toBe(2);
+  });
+});
+
+it.each([
+  ["etl", undefined],
+  ["", expect.stringContaining("shop/migrate")],
+  ["<@here>", expect.stringContaining("shop/migrate")],
+])("the annotation %j gets the warning %j", (value, expected) => {
+  expect(checkWorkloadAnnotation(named("migrate", annotated(value)))).toEqual(expected);
+});

@@ -1,0 +1,138 @@
+// Which failures of objects are a warning, and how they are quoted.
+import { describe, expect, it } from "vitest";
+import { annotationNames } from "../../../src/cluster/objects/index.ts";
+import { forbidden } from "./facts.ts";
+import { commandsOf, inspected, operator, pod } from "../inspected.ts";
+import { ago, ahead, condition, type Shape, widget } from "../small-dumps.ts";
+
+const NAMES = ["a", "second", "the-third-one"];
+const rowOf = (...items: readonly object[]) => inspected([widget("old"), ...items, ...operator(), pod()]);
+const three = (status: object, shape: Shape = {}) =>
+  NAMES.map((name) => widget(name, { created: "10m", status: { observedGeneration: 1, ...status }, ...shape }));
+
+function failing(name: string, created: string, message = `pods "${name}-0" is forbidden: exceeded quota: cpu`) {
+  const conditions = [{ ...condition("Ready", "False", created, "PodRejected"), message }];
+  return widget(name, { created, status: { observedGeneration: 1, conditions } });
+}
+
+const wrapped = (cause: string) => `${"plan failed in the runner, ".repeat(5)}${cause}${", see its log".repeat(12)}`;
+const failedCondition = (since: string) => ({ ...condition("Failed", "True", since, "FailedJobs"), message: "failed" });
+const threeOld = (status: object) => three(status, { created: "15d" }).map(writtenLongAgo);
+
+function writtenLongAgo(object) {
+  const managedFields = object.metadata.managedFields.map((entry) => ({ ...entry, time: ago("15d") }));
+  return { ...object, metadata: { ...object.metadata, managedFields } };
+}
+
+const findingOf = async (status: object) => (await inspected([...threeOld(status), ...operator(), pod()])).finding;
+
+describe("objects that failed 15 days ago", () => {
+  const unready = condition("Ready", "False", "15d", "Failed");
+
+  it.each([
+    { conditions: [failedCondition("15d")] },
+    { conditions: [condition("Succeeded", "False", "15d", "Failed")] },
+    { phase: "Failed" },
+  ])("are not reported with %j, unless they can become ready", async (status) => {
+    expect(await findingOf(status)).toBeNull();
+    const conditions = [...(status.conditions ?? []), unready];
+    expect((await findingOf({ ...status, conditions }))?.reason).toBe("ObjectsFail");
+  });
+});
+
+describe("objects that fail alike", () => {
+  const others = [failing("first", "30m"), failing("second", "20m")];
+
+  it("are a warning that quotes them outside its message", async () => {
+    const { finding, why, observations } = await rowOf(...others, failing("third", "10m"));
+    const quote =
+      'The 3 newest Widget objects fail the same way. Widget shop/third says: pods "third-0" is forbidden: exceeded quota: cpu';
+    expect(finding).toMatchObject({ severity: "warning", reason: "ObjectsFail", cause: null, since: ago("10m") });
+    expect([why, observations]).toEqual([`${finding?.message}. ${quote}`, [quote]]);
+  });
+
+  it.each([
+    ["the message has the name of the newest by chance", [...others, failing("quota", "10m")]],
+    ["the message has the name of the oldest by chance", [...others, failing("quota", "40m")]],
+    ["a word starts with a name", [...others, failing("for", "10m")]],
+    ["one is hours old", [...others, failing("third", "4h")]],
+    ["the message is cut", NAMES.map((name) => failing(name, "10m", `${name} failed: ${"no route, ".repeat(30)}`))],
+    ["a long message has each name", NAMES.map((name) => failing(`x-${name}`, "10m", wrapped(`no pod x-${name}`)))],
+    [
+      "a long message has one name by chance",
+      ["plan", "b", "c"].map((name) => failing(name, "10m", wrapped("no pod"))),
+    ],
+    ["they have only just got a Failed condition", three({ conditions: [failedCondition("10m")] })],
+    ["long messages differ in a number", NAMES.map((name, at) => failing(name, "10m", wrapped(`port ${at}`)))],
+    ["they count failures", NAMES.map((name) => failing(name, "10m", "2 running, 10 failed"))],
+    ["a phase shows it", three({ phase: "Failed", message: "no license" })],
+  ])("are a warning if %s", async (_, items) => {
+    expect((await rowOf(...items)).finding?.reason).toBe("ObjectsFail");
+  });
+
+  it.each([
+    ["the third has only just failed", [...others, failing("third", "1m")]],
+    ["they report no error", NAMES.map((name) => failing(name, "10m", "waiting for the volume"))],
+    ["only a name has a word for an error", NAMES.map((name) => failing(name, "10m", "waiting for shop/error-pages"))],
+    ["they count no failure", NAMES.map((name) => failing(name, "10m", "2 running, 0 failed"))],
+    ["they have a completionTimestamp", three({ phase: "Failed", completionTimestamp: ago("10m") })],
+    ["they have a stoppedAt", three({ phase: "failed", stoppedAt: ago("10m") })],
+    ["they have a terminalState", three({ phase: "Failed", terminalState: "Failed" })],
+    ["they have ended", three({ phase: "Failed", message: "no license", finishedAt: ago("10m") })],
+  ])("are only quoted if %s", async (_, items) => {
+    expect(await rowOf(...items)).toMatchObject({ finding: null, why: expect.stringMatching(/^The 3 newest/) });
+  });
+
+  it.each([
+    ["there are only two", []],
+    ["one has another message", [failing("third", "10m", "the image is missing")]],
+    ["one has its name in place of a word", [failing("gpu", "10m", 'pods "gpu-0" is forbidden: exceeded quota: gpu')]],
+    ["a newer one is ready", [failing("third", "10m"), widget("fourth", { created: "5m" })]],
+    ["one of the same age is ready", [failing("third", "10m"), widget("fourth", { created: "30m" })]],
+  ])("are not quoted if %s", async (_, more) => {
+    const { finding, observations } = await rowOf(...others, ...more);
+    expect([finding, observations]).toEqual([null, undefined]);
+  });
+
+  it("are not quoted if long messages differ only in the part that is cut", async () => {
+    const causes = ["no region", "bad login", "no module"];
+    const { finding, observations } = await rowOf(
+      ...NAMES.map((name, at) => failing(name, "10m", wrapped(causes[at]))),
+    );
+    expect([finding, observations]).toEqual([null, undefined]);
+  });
+
+  it("are quoted without a credential, and choose no grant", async () => {
+    const row = await rowOf(...three({ status: `ERROR, ${forbidden()} password=secret` }));
+    expect(row.why).toMatch(/cannot create .* password=\*\*\*$/);
+    expect(commandsOf(row)).toEqual(["kubectl -n shop describe widgets.example.com a"]);
+  });
+
+  it("can be silenced", async () => {
+    const metadata = { annotations: { [annotationNames.silence]: `no-answer=${ahead("1h")}` } };
+    expect((await rowOf(...three({ phase: "Failed" }, { metadata }))).finding?.silencedUntil).toBe(ahead("1h"));
+  });
+
+  it.each([
+    [3, "warning"],
+    [2, "info"],
+  ])("in %i Warning Events are quoted as %s", async (count, severity) => {
+    const items = NAMES.slice(0, count).flatMap((name) => [
+      widget(name, { created: "20m", status: undefined }),
+      {
+        apiVersion: "v1",
+        kind: "Event",
+        metadata: { namespace: "shop", name, uid: name },
+        involvedObject: { kind: "Widget", namespace: "shop", name },
+        type: "Warning",
+        message: "login: password=secret",
+        firstTimestamp: ago("20m"),
+        lastTimestamp: ago("1m"),
+      },
+    ]);
+    const { status, why, finding } = await rowOf(...items);
+    expect(status).toBe(severity);
+    expect(why).toMatch(/An Event of Widget shop\/a says: login: password=\*\*\*$/);
+    expect(finding?.message).not.toContain("login");
+  });
+});

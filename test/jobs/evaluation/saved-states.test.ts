@@ -1,0 +1,248 @@
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import type { JobsReport } from "../../../src/jobs/index.ts";
+import { captfOwners } from "../../../src/cluster/objects/index.ts";
+import { resources } from "../../../src/library/kube/index.ts";
+import { EmbeddedCluster } from "../../../src/testing/index.ts";
+import { addJob } from "../rig.ts";
+import { type Rig, startSidecar } from "../../sidecar/rig.ts";
+import { folderOf } from "../../cluster/sources/files.ts";
+
+const MINUTE = 60_000;
+const STARTED = "2026-01-01T00:00:00Z";
+const workloads = { group: "kueue.x-k8s.io", version: "v1beta1", kind: "Workload", resource: "workloads" };
+const [{ resource: terraformClusters }] = captfOwners as [(typeof captfOwners)[number]];
+
+let cluster: EmbeddedCluster;
+let dir: string;
+
+beforeEach(async () => {
+  dir = folderOf({});
+  // It would delete the Workload of the missing Job.
+  cluster = await EmbeddedCluster.start({ garbageCollector: false });
+});
+afterEach(() => cluster[Symbol.asyncDispose]());
+
+/** A state without a timestamp in the API. */
+interface Incident {
+  readonly check: string;
+  begin(): void;
+  /** Ends the state, and starts another one that looks the same. */
+  repeat(): void;
+}
+
+const reserved = (): object => ({
+  conditions: [
+    { type: "QuotaReserved", status: "True", lastTransitionTime: new Date(cluster.clock.now()).toISOString() },
+  ],
+});
+
+const incidents: readonly Incident[] = [
+  {
+    check: "stale-status",
+    begin: () => void addJob(cluster, "export-1", { status: { startTime: STARTED, active: 1 } }),
+    repeat() {
+      for (const active of [0, 1]) cluster.objects.patch(resources.jobs, "export-1", { status: { active } });
+    },
+  },
+  {
+    check: "uncounted-pods",
+    begin() {
+      const status = { startTime: STARTED, uncountedTerminatedPods: { succeeded: ["uid-1"] } };
+      addJob(cluster, "export-1", { status });
+    },
+    repeat() {
+      const status = { uncountedTerminatedPods: { succeeded: ["uid-2"] } };
+      cluster.objects.patch(resources.jobs, "export-1", { status });
+    },
+  },
+  {
+    check: "stale-active-jobs",
+    begin() {
+      const spec = { schedule: "0 0 1 1 *", jobTemplate: { spec: {} } };
+      const status = { lastScheduleTime: STARTED, active: [{ name: "export-1", uid: "uid-1" }] };
+      cluster.objects.create(resources.cronJobs, { metadata: { name: "export" }, spec, status });
+    },
+    repeat() {
+      const status = { active: [{ name: "export-1", uid: "uid-2" }] };
+      cluster.objects.patch(resources.cronJobs, "export", { status });
+    },
+  },
+  {
+    check: "kueue-quota-leak",
+    begin() {
+      cluster.register(workloads);
+      const owner = { apiVersion: "batch/v1", kind: "Job", name: "export-1", uid: "uid-1", controller: true };
+      const metadata = { name: "job-export-1", ownerReferences: [owner] };
+      cluster.objects.create(workloads, { metadata, status: reserved() });
+    },
+    repeat: () => void cluster.objects.patch(workloads, "job-export-1", { status: reserved() }),
+  },
+  {
+    check: "missing-job",
+    begin() {
+      cluster.register(terraformClusters);
+      const status = { activeJob: { name: "export-1" } };
+      cluster.objects.create(terraformClusters, { metadata: { name: "network" }, status });
+    },
+    repeat() {
+      for (const name of ["export-2", "export-1"]) {
+        cluster.objects.patch(terraformClusters, "network", { status: { activeJob: { name } } });
+      }
+    },
+  },
+];
+
+function start(stateDir: string = dir): Promise<Rig> {
+  const thresholds = incidents.map(({ check }) => ({ check, ages: { criticalMs: 10 * MINUTE } }));
+  return startSidecar(cluster, { stateDir, ownerRules: captfOwners, thresholds });
+}
+
+async function findingsOf(sidecar: Rig): Promise<readonly string[]> {
+  const { findings } = await sidecar.json<JobsReport>("/api/v1/jobs?all");
+  return findings.map(({ check, state, severity, since, sinceSource }) =>
+    [check, state, severity, since, sinceSource].join(" "),
+  );
+}
+
+async function seriesOf(sidecar: Rig): Promise<readonly string[]> {
+  const { body } = await sidecar.get("metrics", "/metrics");
+  return body.split("\n").filter((line) => line.startsWith("stalewatch_stuck_since_timestamp_seconds{"));
+}
+
+function now(): string {
+  return `${new Date(cluster.clock.now()).toISOString().slice(0, 19)}Z`;
+}
+
+describe.each(incidents)("the age of $check", ({ check, begin, repeat }) => {
+  let since: string;
+  let before: readonly string[];
+
+  /** Runs a sidecar until the object is critical. */
+  beforeEach(async () => {
+    begin();
+    const sidecar = await start();
+    since = now();
+    await cluster.settle({ advance: 11 * MINUTE });
+    expect(await findingsOf(sidecar)).toEqual([`${check} stuck critical ${since} observed`]);
+    before = await seriesOf(sidecar);
+    expect(before).toHaveLength(1);
+    await sidecar.stop();
+    await cluster.settle({ advance: 2 * MINUTE });
+  });
+
+  it("continues after a restart, so the alert does too", async () => {
+    await using sidecar = await start();
+    expect(await findingsOf(sidecar)).toEqual([`${check} stuck critical ${since} observed`]);
+    expect(await seriesOf(sidecar)).toEqual(before);
+  });
+
+  it("starts at zero if the state has ended and begun again in the meantime", async () => {
+    repeat();
+    await using sidecar = await start();
+    expect(await findingsOf(sidecar)).toEqual([`${check} pending warning ${now()} observed`]);
+    expect(await seriesOf(sidecar)).toEqual([]);
+  });
+});
+
+async function secondsAfterStart(sidecar: Rig): Promise<number> {
+  await cluster.settle({ advance: 11 * MINUTE });
+  const { body } = await sidecar.get("metrics", "/metrics");
+  const valueOf = (name: string): number =>
+    Number(new RegExp(`^stalewatch_${name}_timestamp_seconds.* (\\S+)$`, "m").exec(body)?.[1]);
+  return valueOf("stuck_since") - valueOf("check_start");
+}
+
+describe.each(incidents)("the metric of $check", ({ begin }) => {
+  it("is older than a sidecar that finds the problem when it starts", async () => {
+    begin();
+    await cluster.settle({ advance: 10_000 });
+    await using sidecar = await start();
+    expect(await secondsAfterStart(sidecar)).toBe(-1);
+  });
+
+  it("is newer than a sidecar that has started ten seconds before the problem", async () => {
+    await using sidecar = await start();
+    await cluster.settle({ advance: 10_000 });
+    begin();
+    expect(await secondsAfterStart(sidecar)).toBeGreaterThanOrEqual(10);
+  });
+});
+
+function path(): string {
+  return join(dir, "observed-states.json");
+}
+
+function saved(): unknown {
+  return JSON.parse(readFileSync(path(), "utf8"));
+}
+
+/** Returns the warnings about the file. */
+function warningsOf({ lines }: Rig): readonly string[] {
+  const about = lines.filter(({ fields }) => "file" in fields);
+  return about.map(({ message, fields }) => `${message}: ${String(fields["error"])}`);
+}
+
+describe("the file with saved ages", () => {
+  const [incident] = incidents as [Incident];
+
+  it("is also written while the process runs, because it may crash", async () => {
+    incident.begin();
+    await using crashed = await start();
+    const [before = ""] = await findingsOf(crashed);
+    await cluster.settle({ advance: MINUTE });
+    while (!readFileSync(path(), "utf8").includes('"states":[[')) await nextTurn();
+    await using sidecar = await start();
+    expect(await findingsOf(sidecar)).toEqual([before.replace("pending", "stuck")]);
+  });
+
+  it("contains only UIDs, hashes and times, and nothing of healthy objects", async () => {
+    incident.begin();
+    await (await start()).stop();
+    const { uid } = cluster.objects.get(resources.jobs, "export-1")?.metadata ?? {};
+    const installedMs = Date.parse(STARTED);
+    const hash = expect.stringMatching(/^[\w-]{16}$/) as string;
+    expect(saved()).toEqual({ version: 1, installedMs, states: [[uid, hash, hash, expect.any(Number)]] });
+    cluster.objects.patch(resources.jobs, "export-1", { status: { active: 0 } });
+    await (await start()).stop();
+    expect(saved()).toEqual({ version: 1, installedMs, states: [] });
+    expect(readdirSync(dir)).toEqual(["observed-states.json"]);
+  });
+
+  it("contains at most 20,000 states", async () => {
+    const active = Array.from({ length: 20_001 }, (_, at) => ({ name: `export-${at}`, uid: `uid-${at}` }));
+    const spec = { schedule: "0 0 1 1 *", jobTemplate: { spec: {} } };
+    cluster.objects.create(resources.cronJobs, { metadata: { name: "export" }, spec, status: { active } });
+    await (await start()).stop();
+    expect((saved() as { states: unknown[] }).states).toHaveLength(20_000);
+  });
+
+  it.each([
+    ["truncated", '{"version":1,"sta', "Unterminated string in JSON"],
+    ["of a newer version", '{"version":2,"states":[]}', "it does not have format version 1"],
+    ["damaged", '{"version":1,"states":[["uid-1"]]}', "it contains an invalid state"],
+  ])("is ignored and left as it is if it is %s", async (_what, text, error) => {
+    incident.begin();
+    writeFileSync(path(), text);
+    const sidecar = await start();
+    await cluster.settle({ advance: MINUTE });
+    expect(await findingsOf(sidecar)).toHaveLength(1);
+    await sidecar.stop();
+    expect(warningsOf(sidecar)).toEqual([expect.stringContaining(`Ignoring saved ages: ${error}`)]);
+    expect(readFileSync(path(), "utf8")).toBe(text);
+    // The ages survive in the spare file.
+    await using next = await start();
+    expect(await findingsOf(next)).toHaveLength(1);
+  });
+
+  it("causes one warning if its folder is missing", async () => {
+    incident.begin();
+    const sidecar = await start(join(dir, "missing"));
+    await cluster.settle({ advance: MINUTE });
+    expect(await findingsOf(sidecar)).toHaveLength(1);
+    await sidecar.stop();
+    expect(warningsOf(sidecar)).toEqual(["Cannot save ages: ENOENT: no such file or directory"]);
+  });
+});
