@@ -3,24 +3,31 @@ import { defineConfig, type OxlintOverride } from "oxlint";
 
 interface Layer {
   folder: string;
-  is: string;
   /** Features do not import each other. */
   isFeature?: boolean;
 }
 
-/** Top layer first: a folder imports only folders below it, and of another folder only its index.ts. The library is below the monitor. */
+/** Top layer first. A folder may import only the folders below it, and only through an index.ts. */
 const layers = JSON.parse(readFileSync(new URL("layers.json", import.meta.url), "utf8")) as Layer[];
 
 const folders = layers.map(({ folder }) => folder);
+
+/** The only folders that the race detector shares with the sidecar. */
+const SHARED_WITH_RACE = /^(race|formats|library)\//;
+
+/** Everything but the library, as the first part of a path. */
+const outsideFolders = [...new Set(folders.map((folder) => folder.replace(/\/.*/, "")))].filter(
+  (folder) => folder !== "library",
+);
 
 /** Any file but an index.ts. The linter's regular expressions have no lookahead. */
 const NOT_INDEX = ".*([^x]|[^e]x|[^d]ex|[^n]dex|[^i]ndex|[^/]index)\\.ts$";
 const THROUGH_INDEX = "import another folder through its index.ts";
 
-/** Matches an import of one of the `others` in `folder`. Within a wing, the path does not name the wing. */
+/** Matches an import of one of the `others` in `folder`. Between siblings, as in library/, the path does not name their parent. */
 function importOf(folder: string, others: readonly string[], file = ""): string {
-  const wing = folder.replace(/[^/]*$/, "");
-  const paths = others.map((other) => (other.startsWith(wing) ? other.slice(wing.length) : other));
+  const parent = folder.replace(/[^/]*$/, "");
+  const paths = others.map((other) => (other.startsWith(parent) ? other.slice(parent.length) : other));
   return `^(\\.\\./)+(${paths.join("|")})/${file}`;
 }
 
@@ -29,12 +36,12 @@ function layerRule(folder: string, allowed: readonly string[]): OxlintOverride {
   const upwards = { regex: importOf(folder, forbidden), message: "import only from lower layers (layers.json)" };
   const inside = { regex: importOf(folder, allowed, NOT_INDEX), message: THROUGH_INDEX };
   const secrets = {
-    regex: importOf(folder, ["runtime/kube"]),
+    regex: importOf(folder, ["library/kube"]),
     importNames: ["loadCluster"],
     message: "use loadClusterWithoutSecrets, which never reads Secrets",
   };
   // Deprecated exports name things that their folders no longer offer to others.
-  const throughIndex = allowed.length > 0 && folder !== "runtime/deprecated";
+  const throughIndex = allowed.length > 0 && folder !== "library/deprecated";
   const patterns = [upwards, ...(throughIndex ? [inside] : []), ...(folder === "cli" ? [secrets] : [])];
   return { files: [`src/${folder}/**`], rules: { "no-restricted-imports": ["error", { patterns }] } };
 }
@@ -44,16 +51,17 @@ const TRIAL_PARTS = ["report", "judge", "play", "simulation", "cluster"];
 
 /** An override replaces the earlier ones of its rule, so this one repeats what the whole layer may import. */
 function trialPartRule(part: string, level: number): OxlintOverride {
-  const above = [...TRIAL_PARTS.slice(0, level), "suite", "local", "cli", "demo", "monitor", "testing"];
+  const unshared = folders.filter((folder) => !SHARED_WITH_RACE.test(folder));
+  const above = [...TRIAL_PARTS.slice(0, level), "suite", "local", "testing", ...unshared];
   const upwards = { regex: `^(\\.\\./)+(${above.join("|")})/`, message: "import only from lower folders" };
-  const inside = { regex: `^(\\.\\./)+(runtime|formats)/${NOT_INDEX}`, message: THROUGH_INDEX };
+  const inside = { regex: `^(\\.\\./)+(library|formats)/${NOT_INDEX}`, message: THROUGH_INDEX };
   const patterns = [upwards, inside];
   return { files: [`src/race/trial/${part}/**`], rules: { "no-restricted-imports": ["error", { patterns }] } };
 }
 
 const outsideLibrary = {
-  regex: "^\\.\\.?/(cli|demo|race|monitor|formats|testing|examples)/",
-  message: "the entry points of the library import only from runtime/",
+  regex: `^\\.\\.?/(${outsideFolders.join("|")}|testing|examples)/`,
+  message: "the entry points of the library import only from library/",
 };
 
 const layerRules: OxlintOverride[] = [
@@ -61,8 +69,7 @@ const layerRules: OxlintOverride[] = [
     const below = layers
       .slice(level + 1)
       .filter((other) => !(isFeature && other.isFeature))
-      // The race detector and the monitor share only what is below both.
-      .filter((other) => !(folder.startsWith("race/") && other.folder.startsWith("monitor/")));
+      .filter((other) => !folder.startsWith("race/") || SHARED_WITH_RACE.test(other.folder));
     return layerRule(folder, [
       ...below.map((other) => other.folder),
       ...(["demo", "race/local"].includes(folder) ? ["testing"] : []),
@@ -70,7 +77,7 @@ const layerRules: OxlintOverride[] = [
   }),
   ...TRIAL_PARTS.map(trialPartRule),
   // The embedded API server stands beside the stack.
-  layerRule("testing", ["race/trial", "runtime/kube", "runtime/base"]),
+  layerRule("testing", ["race/trial", "library/kube", "library/base"]),
   { files: ["src/*.ts"], rules: { "no-restricted-imports": ["error", { patterns: [outsideLibrary] }] } },
 ];
 

@@ -30,7 +30,7 @@ async function builtPageAssets(file: string): Promise<string> {
 }
 
 async function writePageAssets(): Promise<void> {
-  const folder = "runtime/status";
+  const folder = "library/status";
   writeFileSync(
     join(dist, folder, "page-assets.js"),
     await builtPageAssets(join(root, "src", folder, "page-assets.ts")),
@@ -41,7 +41,7 @@ async function writePageAssets(): Promise<void> {
 /** Makes each entry point check the version of Node before it runs anything else. */
 async function guardEntryPoints(): Promise<void> {
   // Node parses all imported files before it runs the check, and versions before 20.10 cannot parse an import of JSON.
-  writeFileSync(join(dist, "runtime/base/version.js"), `export const version = ${JSON.stringify(manifest.version)};\n`);
+  writeFileSync(join(dist, "library/base/version.js"), `export const version = ${JSON.stringify(manifest.version)};\n`);
   await build({
     root,
     configFile: false,
@@ -78,7 +78,7 @@ async function bundleCommands(): Promise<void> {
   const pageAssets: Plugin = {
     name: "page-assets",
     load: {
-      filter: { id: /\/src\/(runtime\/status|monitor\/sidecar\/page)\/page-assets\.ts$/ },
+      filter: { id: /\/src\/(library\/status|sidecar\/page)\/page-assets\.ts$/ },
       handler: builtPageAssets,
     },
   };
@@ -104,7 +104,7 @@ async function bundleCommands(): Promise<void> {
           // As deep as the sources of the commands, which find other files relative to themselves.
           chunkFileNames: "chunks/[name].cjs",
           // Every command needs these, and one file loads faster than several.
-          codeSplitting: { groups: [{ name: "base", test: /src\/runtime\/base\/(?:duration|errors|text|time)\.ts$/ }] },
+          codeSplitting: { groups: [{ name: "base", test: /src\/library\/base\/(?:duration|errors|text|time)\.ts$/ }] },
           // Node needs twice the memory for a file with other characters.
           charset: "ascii",
           comments: false,

@@ -3,12 +3,12 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { stringify } from "yaml";
 import { renderFlagsPage } from "./generate/flags-doc.ts";
-import { alertmanagerFile, alertmanagerNotes, dashboardFiles, inhibitionsFile } from "../src/alerting/index.ts";
+import { alertmanagerFile, alertmanagerNotes, inhibitionsFile } from "../src/alerting/index.ts";
+import { dashboardFiles } from "../src/dashboards/index.ts";
 import { LAGGING_REASONS, STALLED_REASONS } from "../src/alerting/stale-reasons.ts";
 import { pagesWithOutputs, withOutputs } from "../test/docs/outputs.ts";
 import { DOCUMENTED, recordingFiles } from "../test/field/recordings.ts";
 import { allAlertsDoc } from "./generate/all-alerts-doc.ts";
-import { architectureDoc } from "./generate/architecture-doc.ts";
 import { chartFiles } from "./generate/chart.ts";
 import { controllersDoc, profilesDoc } from "./generate/controllers-doc.ts";
 import { fieldCasesDoc } from "./generate/field-cases-doc.ts";
@@ -47,7 +47,6 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
   "docs/reference/profiles.md": () => profilesDoc(read("docs/reference/profiles.md") ?? ""),
   ...Object.fromEntries(Object.entries(referencePages()).map(([name, page]) => [`docs/reference/${name}`, page])),
   ...Object.fromEntries(Object.entries(recordingFiles(DOCUMENTED)).map(([path, text]) => [path, () => text])),
-  "docs/architecture.md": () => architectureDoc(read("docs/architecture.md") ?? ""),
   ...Object.fromEntries(
     Object.entries(traceSearches).map(([alert, search]) => {
       const path = `docs/runbooks/${alert}.md`;

@@ -104,8 +104,7 @@ const selected = rules.filter((rule) => deciding.has(rule) && new RegExp(process
 if (selected.length === 0) throw new Error(`unknown rule ${process.argv[2]}`);
 const concerned = cases.filter((ruleCase) => rulesOf(ruleCase).some((rule) => selected.includes(rule)));
 const failing = concerned.find((ruleCase) => !passes(ruleCase, rulesOf(ruleCase)));
-if (failing)
-  throw new Error(`the case of ${failing.alert} fails without a mutation: run npm test -- test/alerting`);
+if (failing) throw new Error(`the case of ${failing.alert} fails without a mutation: run npm test -- test/alerting`);
 
 const unused = UNDETECTABLE_MUTANTS.find(({ rule, change }) => {
   const { expr = "" } = rules.find((one) => nameOf(one) === rule) ?? {};

@@ -139,9 +139,9 @@ describe.each(RULES.map(([rule, matches, ...pairs]) => ({ rule: rule.name, match
 /** The files that read names word by word. */
 const OF_WORDS = {
   "controllers/process/names.ts": names,
-  "profiles/last-run.ts": lastRun,
-  "profiles/meanings.ts": meanings,
-  "profiles/namespace-scope.ts": scope,
+  "cluster/profiles/last-run.ts": lastRun,
+  "cluster/profiles/meanings.ts": meanings,
+  "cluster/profiles/namespace-scope.ts": scope,
 };
 
 it.each(Object.entries(OF_WORDS))("each function of %s has an innocent name", (_, exported) => {
@@ -150,9 +150,9 @@ it.each(Object.entries(OF_WORDS))("each function of %s has an innocent name", (_
 });
 
 it("no other file reads a name word by word", () => {
-  const cwd = join(import.meta.dirname, "../../src/monitor");
+  const cwd = join(import.meta.dirname, "../src");
   const readers = globSync("**/*.ts", { cwd }).filter((file) =>
     /(?<!function )\b(?:splitWords|wordSet)\(/.test(readFileSync(join(cwd, file), "utf8")),
   );
-  expect(readers.toSorted()).toEqual(Object.keys(OF_WORDS));
+  expect(readers.toSorted()).toEqual(Object.keys(OF_WORDS).toSorted());
 });

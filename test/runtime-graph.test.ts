@@ -42,12 +42,12 @@ const outsideLibrary = (loaded: string[]): string[] =>
   loaded.filter(
     (url) =>
       url.startsWith(new URL("src/", root).href) &&
-      !/\/src\/(runtime\/|testing\/|race\/trial\/|formats\/(?:mask|log-lines)\/|index\.ts|client-node\.ts|patterns\.ts)/.test(
+      !/\/src\/(library\/|testing\/|race\/trial\/|formats\/(?:mask|log-lines)\/|index\.ts|client-node\.ts|patterns\.ts)/.test(
         url,
       ),
   );
 
-test("a Manager that reconciles and serves all its routes loads nothing of the monitor", async () => {
+test("a Manager that reconciles and serves all its routes loads nothing of the sidecar", async () => {
   const code = `
     const { Controller, Manager, resources } = exports;
     const { EmbeddedCluster } = await import("stalewatch/testing");
@@ -72,7 +72,7 @@ test("a Manager that reconciles and serves all its routes loads nothing of the m
   expect(outsideLibrary(loaded)).toEqual([]);
 });
 
-test("the same check finds a module of the monitor", async () => {
+test("the same check finds a module of the sidecar", async () => {
   expect(outsideLibrary(await graphOf("./src/lag/bounds.ts"))).not.toEqual([]);
 });
 

@@ -37,7 +37,7 @@ export interface ApiModel {
   readonly items: readonly ApiItem[];
 }
 
-const DEPRECATED_EXPORTS = /^export \* from "\.\/(?:runtime\/)?deprecated\b.*$/m;
+const DEPRECATED_EXPORTS = /^export \* from "\.\/(?:library\/)?deprecated\b.*$/m;
 
 let models: ReadonlyMap<EntryPoint, ApiModel> | undefined;
 

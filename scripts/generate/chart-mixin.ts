@@ -2,15 +2,13 @@
 // for the texts, and merges the results into one template. test/real/chart.test.ts compares the chart with the commands.
 import { isDeepStrictEqual } from "node:util";
 import {
-  dashboardFiles,
   operatorAlertmanagerConfig,
   ruleComments,
   ruleFile,
   type RuleSettings,
-  SELECTOR_VARIABLES,
   testAlertGroup,
-  USES_VARIABLE,
 } from "../../src/alerting/index.ts";
+import { dashboardFiles, SELECTOR_VARIABLES, USES_VARIABLE } from "../../src/dashboards/index.ts";
 
 /** Stands for this key of the template `stalewatch.mixinSettings`, and is also a valid name of a label. */
 const placeholder = (key: string): string => `HELM_${key}_VALUE`;

@@ -6,10 +6,13 @@
 // - A cache's "lag" is how long it has been missing a change, and the "budget" is the tolerated lag. A controller "skips" a reconcile while
 //   its cache lacks its own writes. A "sync period" is the time between two reconciles of all objects ("resyncs").
 export * from "./alertmanager/config.ts";
-export type { AlertRule } from "./rules/definition.ts";
-export { dashboardFiles, SELECTOR_VARIABLES, USES_VARIABLE } from "../dashboards/files.ts";
 export * from "./rules/rule-file.ts";
 export { templateProblem } from "./rules/template.ts";
 export { selectorProblem } from "./selector.ts";
-export type { MixinSettings } from "./settings.ts";
 export { TEST_ALERT, testAlertGroup } from "./rules/test-alert.ts";
+export * from "./definitions.ts";
+export { LATE_WRITE, LONGEST_WAIT, MISSING_WRITE, OWN_STATE, STALE_INFO } from "./own-staleness.ts";
+export { copyLabel, relabel, type Relabeling, withLabel } from "./promql.ts";
+export { type AlertRule, type DashboardName } from "./rules/definition.ts";
+export { adaptQuery, type MixinSettings, renameLabels } from "./settings.ts";
+export { adviceFor } from "./stale-reasons.ts";

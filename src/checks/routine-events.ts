@@ -1,6 +1,6 @@
 // Which watch events are routine: the steps of a healthy run, and the renewal of a Lease. The sidecar evaluates them up to ten seconds late
 // (jobs/evaluation/holding.ts), so a check that must react to one of these states immediately needs a rule here that rejects it.
-// The rules scan protobuf bytes without decoding them. Their keys are the field numbers of the shapes in runtime/kube/built-in/.
+// The rules scan protobuf bytes without decoding them. Their keys are the field numbers of the shapes in library/kube/built-in/.
 import {
   absent,
   type CronJob,

@@ -1,5 +1,5 @@
 import * as grafana from "@grafana/grafana-foundation-sdk/dashboard";
-import { adaptQuery, type MixinSettings, renameLabels } from "../alerting/settings.ts";
+import { adaptQuery, type MixinSettings, renameLabels } from "../alerting/index.ts";
 import { controllersDashboard } from "./controllers.ts";
 import { jobsDashboard } from "./jobs.ts";
 import { countPanel, DATASOURCE, panelOf } from "./panel-json.ts";

@@ -1,6 +1,6 @@
 // The tables of what is stuck or has failed.
 import { JOB_ALERTS } from "../cluster/findings/index.ts";
-import { relabel, withLabel } from "../alerting/promql.ts";
+import { relabel, withLabel } from "../alerting/index.ts";
 import { CLUSTER, type ColumnSpec, type Link, type PanelQuery, type PanelSpec, SIDECAR } from "./panels.ts";
 
 /** Matchers for the objects that the user has selected. */

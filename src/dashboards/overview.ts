@@ -1,6 +1,6 @@
 // The panels around the table of programs. The graphs work for any controller. The libraries' three metrics get small panels, because
 // Grafana can't hide the ones that are empty for other controllers.
-import { INSTANCE, PROGRAM, PROGRAM_INFO, RECONCILES } from "../alerting/definitions.ts";
+import { INSTANCE, PROGRAM, PROGRAM_INFO, RECONCILES } from "../alerting/index.ts";
 import { CONTROLLER, type PanelSpec, PER_MINUTE, PROCESS, SCRAPE_JOB } from "./panels.ts";
 import { identify, withProgramName } from "./program-names.ts";
 import { CERTIFICATE_QUEUES, exceptForeign, labeled, meanOf, rateOf } from "./programs.ts";

@@ -4,7 +4,7 @@ import { DataqueryBuilder, PromQueryFormat } from "@grafana/grafana-foundation-s
 import { PanelBuilder as StatBuilder } from "@grafana/grafana-foundation-sdk/stat";
 import type { PanelBuilder as TableBuilder } from "@grafana/grafana-foundation-sdk/table";
 import { PanelBuilder as TimeseriesBuilder } from "@grafana/grafana-foundation-sdk/timeseries";
-import { adaptQuery, type MixinSettings, renameLabels } from "../alerting/settings.ts";
+import { adaptQuery, type MixinSettings, renameLabels } from "../alerting/index.ts";
 import { MAX_LINES, type PanelQuery, type PanelSpec } from "./panels.ts";
 import { groupingLabels, rankedRows, refIdOf, tablePanel, thresholds } from "./table-json.ts";
 

@@ -1,4 +1,4 @@
-import type { DashboardName } from "../alerting/rules/definition.ts";
+import type { DashboardName } from "../alerting/index.ts";
 
 /** A dashboard that answers one question. */
 export interface DashboardSpec {

@@ -1,6 +1,6 @@
 // The texts of the table of programs. Its queries return only keys, so that they stay short.
 import { STALE_REASONS } from "../library/cache/index.ts";
-import { adviceFor } from "../alerting/stale-reasons.ts";
+import { adviceFor } from "../alerting/index.ts";
 import type { Color, ColumnSpec } from "./panels.ts";
 
 type Wording = readonly [status: string, why: string];

@@ -3,8 +3,16 @@
 // Flux's six controllers share one scrape job, so each is named after its workload, while an operator with a job of its own keeps the
 // job's name. That decision is expensive, so only one query of the table makes it. The others identify a row by `program_id`, which
 // always prefers the workload.
-import { INSTANCE, JOB, LEADER, PROGRAM_INFO, withExportedName, WORKLOAD_OF_POD } from "../alerting/definitions.ts";
-import { copyLabel, relabel } from "../alerting/promql.ts";
+import {
+  copyLabel,
+  INSTANCE,
+  JOB,
+  LEADER,
+  PROGRAM_INFO,
+  relabel,
+  withExportedName,
+  WORKLOAD_OF_POD,
+} from "../alerting/index.ts";
 import { PROCESS } from "./panels.ts";
 
 /** The labels that identify a row of the table. */

@@ -3,7 +3,7 @@
 // When a watch dies, the library reports a stalled cache, its reconciles start to skip, and two alerts fire. All of these are about one
 // row, and the stalled cache has the highest rank, because it is the cause. The alerts are one source among four, so the row is there
 // without any rules.
-import { copyLabel, relabel, withLabel } from "../alerting/promql.ts";
+import { copyLabel, relabel, withLabel } from "../alerting/index.ts";
 import { FILLER, REASON_FILLER, type Severity } from "./problem-words.ts";
 import { ROW } from "./program-names.ts";
 

@@ -1,7 +1,14 @@
 // The first table of the Controllers dashboard, with one row for each program, and the counts above it.
-import { INSTANCE, JOB, LEADER, PROGRAM_INFO, WORKLOAD_OF_POD } from "../alerting/definitions.ts";
-import { OWN_STATE } from "../alerting/own-staleness.ts";
-import { copyLabel, relabel } from "../alerting/promql.ts";
+import {
+  copyLabel,
+  INSTANCE,
+  JOB,
+  LEADER,
+  OWN_STATE,
+  PROGRAM_INFO,
+  relabel,
+  WORKLOAD_OF_POD,
+} from "../alerting/index.ts";
 import { CONTROLLER, type PanelSpec, PER_MINUTE, PROCESS, SCRAPE_JOB } from "./panels.ts";
 import { EXPLANATIONS, STATUS_WORDS, UP_WORDS } from "./problem-words.ts";
 import { MEMORY, programIds, ROW, seenWithin, withProgramId, withProgramName } from "./program-names.ts";

@@ -1,6 +1,14 @@
 // Queries that turn the series of processes into one value per program, however often each process is scraped.
-import { INSTANCE, jobAsName, PROGRAM, PROGRAM_INFO, scraped, standbys, withExportedName } from "../alerting/definitions.ts";
-import { withLabel } from "../alerting/promql.ts";
+import {
+  INSTANCE,
+  jobAsName,
+  PROGRAM,
+  PROGRAM_INFO,
+  scraped,
+  standbys,
+  withExportedName,
+  withLabel,
+} from "../alerting/index.ts";
 import { CLUSTER, histogramQuantile, type PanelQuery, type PanelSpec, PROCESS, SIDECAR } from "./panels.ts";
 
 const NAMES = `${PROGRAM_INFO}{${PROCESS}}`;

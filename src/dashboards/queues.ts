@@ -1,4 +1,4 @@
-import { queueAsController } from "../alerting/definitions.ts";
+import { queueAsController } from "../alerting/index.ts";
 import { CLUSTER, CONTROLLER, type PanelSpec, PER_MINUTE, PROCESS, SIDECAR } from "./panels.ts";
 import {
   durationGraph,

@@ -1,4 +1,4 @@
-import { withLabel } from "../alerting/promql.ts";
+import { withLabel } from "../alerting/index.ts";
 import { recentMedian } from "./response-times.ts";
 import { CLUSTER, CONTROLLER, type PanelSpec, PER_MINUTE } from "./panels.ts";
 import { durationGraph, highestOf, meanOf, perMinute, rateOf } from "./programs.ts";

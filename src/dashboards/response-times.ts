@@ -1,4 +1,4 @@
-import { withLabel } from "../alerting/promql.ts";
+import { withLabel } from "../alerting/index.ts";
 import { CLUSTER, histogramQuantile, type PanelSpec } from "./panels.ts";
 
 const ROW = "cluster, controller";

@@ -1,6 +1,5 @@
 import { SKIPPING_CONTROLLERS } from "../lag/targets/index.ts";
-import { jobAsName } from "../alerting/definitions.ts";
-import { withLabel } from "../alerting/promql.ts";
+import { jobAsName, withLabel } from "../alerting/index.ts";
 import { CLUSTER, CONTROLLER, type PanelQuery, type PanelSpec, PER_MINUTE, PROCESS } from "./panels.ts";
 import { rateOf } from "./programs.ts";
 import { staleFirst } from "./stale-caches.ts";

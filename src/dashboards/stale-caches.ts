@@ -1,7 +1,5 @@
 // Queries and graphs about stale caches. The state of a cache comes from the sidecar, or else from its own program.
-import { INSTANCE } from "../alerting/definitions.ts";
-import { LATE_WRITE, LONGEST_WAIT, MISSING_WRITE, OWN_STATE } from "../alerting/own-staleness.ts";
-import { withLabel } from "../alerting/promql.ts";
+import { INSTANCE, LATE_WRITE, LONGEST_WAIT, MISSING_WRITE, OWN_STATE, withLabel } from "../alerting/index.ts";
 import { CLUSTER, CONTROLLER, needsSidecar, type PanelQuery, type PanelSpec, PER_MINUTE, PROCESS } from "./panels.ts";
 import { STATE_WORDS } from "./problem-words.ts";
 import { exceptForeign, highestOf, peakOf, quantileOf, withProgram } from "./programs.ts";

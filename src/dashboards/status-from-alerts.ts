@@ -1,5 +1,5 @@
 // Turns the pending and firing alerts into statuses. They add the problems that take more than one query to see.
-import { copyLabel, relabel } from "../alerting/promql.ts";
+import { copyLabel, relabel } from "../alerting/index.ts";
 import { CLUSTER, CONTROLLER } from "./panels.ts";
 import { ALERT_NAMES } from "./problem-words.ts";
 import { MEMORY, programIds, ROW } from "./program-names.ts";

@@ -1,7 +1,15 @@
 // What a program's own metrics say about it: whether it's running, and whether its controllers and caches work.
-import { INSTANCE, JOB, LEADER, PROGRAM_INFO, queueAsController, RECONCILES } from "../alerting/definitions.ts";
-import { OWN_STATE, STALE_INFO } from "../alerting/own-staleness.ts";
-import { relabel } from "../alerting/promql.ts";
+import {
+  INSTANCE,
+  JOB,
+  LEADER,
+  OWN_STATE,
+  PROGRAM_INFO,
+  queueAsController,
+  RECONCILES,
+  relabel,
+  STALE_INFO,
+} from "../alerting/index.ts";
 import { CONTROLLER, PROCESS } from "./panels.ts";
 import type { Severity } from "./problem-words.ts";
 import { MEMORY, programIds, seenWithin, withProgramId, withWorkload } from "./program-names.ts";

@@ -1,5 +1,5 @@
 // What the sidecar says about its targets, the controllers that it watches, and the cluster.
-import { copyLabel, relabel, type Relabeling } from "../alerting/promql.ts";
+import { copyLabel, relabel, type Relabeling } from "../alerting/index.ts";
 import { CLUSTER, CONTROLLER } from "./panels.ts";
 import { withIdOfName } from "./program-names.ts";
 import { API_SERVER, candidate, highest, STALEWATCH } from "./program-status.ts";

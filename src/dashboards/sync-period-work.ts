@@ -1,7 +1,6 @@
 // Where the time of the workers goes, and how long a change waits for them.
 import { DEFAULT_MAX_WAIT_SECONDS } from "../library/tuning/index.ts";
-import { INSTANCE, queueAsController } from "../alerting/definitions.ts";
-import { withLabel } from "../alerting/promql.ts";
+import { INSTANCE, queueAsController, withLabel } from "../alerting/index.ts";
 import { CLUSTER, CONTROLLER, type PanelSpec, PER_MINUTE, PROCESS } from "./panels.ts";
 import { highestOf, labeled, meanOf, rateOf, WITH_CONTROLLERS } from "./programs.ts";
 import { QUEUE } from "./queues.ts";

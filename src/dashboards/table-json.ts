@@ -2,7 +2,7 @@
 import * as common from "@grafana/grafana-foundation-sdk/common";
 import * as grafana from "@grafana/grafana-foundation-sdk/dashboard";
 import { PanelBuilder as TableBuilder } from "@grafana/grafana-foundation-sdk/table";
-import { type MixinSettings, renameLabels } from "../alerting/settings.ts";
+import { type MixinSettings, renameLabels } from "../alerting/index.ts";
 import type { Color, ColumnSpec, Link, PanelQuery, PanelSpec } from "./panels.ts";
 
 /** Grafana shows this column only if the series have the label. It is wider if the others leave room, so that names do not wrap. */

@@ -1,6 +1,6 @@
 // The graphs that must stay cheap and readable in a fleet. Prometheus chooses ten lines and looks up the names of
 // programs once for the whole time range, because `@ end()` makes both the same at every step.
-import { INSTANCE, JOB, jobAsName, PROGRAM, PROGRAM_INFO, withExportedName } from "../alerting/definitions.ts";
+import { INSTANCE, JOB, jobAsName, PROGRAM, PROGRAM_INFO, withExportedName } from "../alerting/index.ts";
 import { CLUSTER, MAX_LINES, type PanelQuery, SIDECAR } from "./panels.ts";
 
 /** Selects every series that existed in the time range. */

@@ -1,6 +1,13 @@
 import { oneLine, similarName } from "../library/base/index.ts";
 import { resources } from "../library/kube/index.ts";
-import { captfOwners, inOtherCase, ownerResource, type OwnerRules, ownerTypesOf, typeKey } from "../cluster/objects/index.ts";
+import {
+  captfOwners,
+  inOtherCase,
+  ownerResource,
+  type OwnerRules,
+  ownerTypesOf,
+  typeKey,
+} from "../cluster/objects/index.ts";
 import { type Profile, profileFor } from "../cluster/profiles/index.ts";
 import { type ReportBase, type Dump, type DumpedDigests, pluralOf, type Unread } from "../cluster/sources/index.ts";
 import type { Reports } from "./reports.ts";

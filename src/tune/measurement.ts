@@ -1,12 +1,6 @@
-// Reads everything about one controller, and assembles the measurement that runtime/tuning judges.
+// Reads everything about one controller, and assembles the measurement that library/tuning judges.
 import { exactDuration, roundedDuration } from "../library/base/index.ts";
-import {
-  type CountedWork,
-  type Inputs,
-  type Measurement,
-  type Pressure,
-  valuesOf,
-} from "../library/tuning/index.ts";
+import { type CountedWork, type Inputs, type Measurement, type Pressure, valuesOf } from "../library/tuning/index.ts";
 import type { PromSeries } from "../lag/targets/index.ts";
 import { measureCalls, readCloudCalls } from "./calls.ts";
 import { measureHistory } from "./history.ts";

@@ -2,7 +2,8 @@ import type { Dashboard, Panel, RowPanel } from "@grafana/grafana-foundation-sdk
 import { beforeAll, describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import type { MetricDefinition } from "../../src/library/base/index.ts";
-import { dashboardFiles, ruleFile } from "../../src/alerting/index.ts";
+import { ruleFile } from "../../src/alerting/index.ts";
+import { dashboardFiles } from "../../src/dashboards/index.ts";
 import { panelsOf } from "../dashboards/dashboard-panels.ts";
 import { exportedFamilies, filledIn, foreignFamilies, parseQuery, unknownIn, variableQuery } from "./promql.ts";
 import { promtoolMissing, promtoolOn } from "./promtool.ts";

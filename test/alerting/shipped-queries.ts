@@ -1,5 +1,6 @@
 import type { Dashboard, Panel } from "@grafana/grafana-foundation-sdk/dashboard";
-import { dashboardFiles, ruleFile, type RuleSettings } from "../../src/alerting/index.ts";
+import { ruleFile, type RuleSettings } from "../../src/alerting/index.ts";
+import { dashboardFiles } from "../../src/dashboards/index.ts";
 import { panelsOf } from "../dashboards/dashboard-panels.ts";
 import { filledIn, variableQuery } from "./promql.ts";
 

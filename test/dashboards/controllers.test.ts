@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { dashboardFiles } from "../../src/alerting/index.ts";
+import { dashboardFiles } from "../../src/dashboards/index.ts";
 import { OWN_CACHE_STATES, requeueDelaySeconds } from "../../src/library/controller/metrics.ts";
 import { panelsOf, tidied } from "./dashboard-panels.ts";
 import { type Labels, labelledResults, type Series } from "../alerting/evaluate.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { dashboardFiles } from "../../src/alerting/index.ts";
+import { dashboardFiles } from "../../src/dashboards/index.ts";
 import { type Labels, queryResults, type Series } from "../alerting/evaluate.ts";
 import { filledIn } from "../alerting/promql.ts";
 import { promtoolMissing } from "../alerting/promtool.ts";

@@ -1,6 +1,6 @@
 // What keeps every dashboard readable on a laptop, and editable.
 import { describe, expect, it } from "vitest";
-import { dashboardFiles } from "../../src/alerting/index.ts";
+import { dashboardFiles } from "../../src/dashboards/index.ts";
 import { panelsOf, tidied } from "./dashboard-panels.ts";
 import { filledIn, parseQuery } from "../alerting/promql.ts";
 

@@ -1,4 +1,5 @@
-import { dashboardFiles, type RuleFile } from "../../src/alerting/index.ts";
+import { type RuleFile } from "../../src/alerting/index.ts";
+import { dashboardFiles } from "../../src/dashboards/index.ts";
 import { panelsOf } from "./dashboard-panels.ts";
 import { labelledResults, type Series } from "../alerting/evaluate.ts";
 import { filledIn } from "../alerting/promql.ts";

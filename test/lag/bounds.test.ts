@@ -1,12 +1,6 @@
 // Includes counterexamples to simpler rules. Times are seconds.
 import { describe, expect, it } from "vitest";
-import {
-  type CacheObservation,
-  HeadTable,
-  lagBounds,
-  type LagBounds,
-  type ReadSource,
-} from "../../src/lag/index.ts";
+import { type CacheObservation, HeadTable, lagBounds, type LagBounds, type ReadSource } from "../../src/lag/index.ts";
 
 function head(options?: ConstructorParameters<typeof HeadTable>[0]) {
   const table = new HeadTable(options);

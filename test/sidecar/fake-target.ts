@@ -1,10 +1,5 @@
 import { type Clock, sleep } from "../../src/library/base/index.ts";
-import {
-  ExpositionParser,
-  type ScrapeSource,
-  type ScrapeResult,
-  type Target,
-} from "../../src/lag/targets/index.ts";
+import { ExpositionParser, type ScrapeSource, type ScrapeResult, type Target } from "../../src/lag/targets/index.ts";
 import type { CacheScope } from "../../src/lag/index.ts";
 
 /** A cache in the metrics of the target. */

@@ -1,5 +1,13 @@
 import type { CronJob } from "../../library/kube/index.ts";
-import { changes, CRONJOB_SUSPENDED, infoAfter, kubectl, nameOf, quoted, rfc3339 } from "../../cluster/findings/index.ts";
+import {
+  changes,
+  CRONJOB_SUSPENDED,
+  infoAfter,
+  kubectl,
+  nameOf,
+  quoted,
+  rfc3339,
+} from "../../cluster/findings/index.ts";
 import { annotationNames, isTemplate, lastRun } from "../../cluster/objects/index.ts";
 import type { Check } from "../definition.ts";
 

@@ -11,7 +11,14 @@ import {
   pickSince,
   warningAfter,
 } from "../../cluster/findings/index.ts";
-import { type CronJobFacts, eventLine, isBlocked, lastMs, missedFrom, observedFacts } from "../../cluster/objects/index.ts";
+import {
+  type CronJobFacts,
+  eventLine,
+  isBlocked,
+  lastMs,
+  missedFrom,
+  observedFacts,
+} from "../../cluster/objects/index.ts";
 import type { Check } from "../definition.ts";
 
 /** The reasons of the event about too many missed runs: since Kubernetes 1.21, and before. */

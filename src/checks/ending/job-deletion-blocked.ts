@@ -2,7 +2,14 @@ import { oneLine, pluralize } from "../../library/base/index.ts";
 import { type DeepReadonly, type Job, type Pod } from "../../library/kube/index.ts";
 import type { Check } from "../definition.ts";
 import { firstLines, latestOf, nameOf, printObject, sinceOf, warningAfter } from "../../cluster/findings/index.ts";
-import { byPodName, graceEndOf, inGraceUntil, isTerminating, listPods, suspectNode } from "../../cluster/objects/index.ts";
+import {
+  byPodName,
+  graceEndOf,
+  inGraceUntil,
+  isTerminating,
+  listPods,
+  suspectNode,
+} from "../../cluster/objects/index.ts";
 
 /** Keeps an object that was deleted with propagationPolicy Foreground until the garbage collector has deleted its dependents. */
 const FOREGROUND = "foregroundDeletion";

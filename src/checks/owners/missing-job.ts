@@ -1,6 +1,13 @@
 import { keyOf, resources } from "../../library/kube/index.ts";
 import type { Check } from "../definition.ts";
-import { isBehind, isPaused, ownerEvents, type OwnerObject, type OwnerRules, ownerText } from "../../cluster/objects/index.ts";
+import {
+  isBehind,
+  isPaused,
+  ownerEvents,
+  type OwnerObject,
+  type OwnerRules,
+  ownerText,
+} from "../../cluster/objects/index.ts";
 import { kubectl, nameOf, quoted, warningAfter } from "../../cluster/findings/index.ts";
 
 export function missingJob(rules: OwnerRules): Check<OwnerObject> {

@@ -1,5 +1,13 @@
 import { type DeepReadonly, type Event, isFinishedPod, type Job } from "../../library/kube/index.ts";
-import { changes, firstLines, identifier, infoAfter, kubectl, type NextStep, quoted } from "../../cluster/findings/index.ts";
+import {
+  changes,
+  firstLines,
+  identifier,
+  infoAfter,
+  kubectl,
+  type NextStep,
+  quoted,
+} from "../../cluster/findings/index.ts";
 import {
   type ClusterView,
   eventLine,

@@ -1,7 +1,13 @@
 import { oneLine } from "../../library/base/index.ts";
 import type { Condition, DeepReadonly, Job } from "../../library/kube/index.ts";
 import type { Check } from "../definition.ts";
-import { conditionOf, isUnadmitted, kueueWaitOf, type KueueWorkload, workloadFrom } from "../../cluster/objects/index.ts";
+import {
+  conditionOf,
+  isUnadmitted,
+  kueueWaitOf,
+  type KueueWorkload,
+  workloadFrom,
+} from "../../cluster/objects/index.ts";
 import {
   changes,
   describeObject,

@@ -9,7 +9,15 @@ import {
   suspendedSince,
   workloadFrom,
 } from "../../cluster/objects/index.ts";
-import { changes, infoAfter, kubectl, nameOf, quoted, type RawFinding, warningAfter } from "../../cluster/findings/index.ts";
+import {
+  changes,
+  infoAfter,
+  kubectl,
+  nameOf,
+  quoted,
+  type RawFinding,
+  warningAfter,
+} from "../../cluster/findings/index.ts";
 
 export const suspended: Check<Job> = {
   id: "suspended",

@@ -1,7 +1,15 @@
 import type { DeepReadonly, Job } from "../../library/kube/index.ts";
 import type { Check } from "../definition.ts";
 import { type ClusterView, countIndexes, endOf, startedSince } from "../../cluster/objects/index.ts";
-import { latestOf, nameOf, printObject, quoted, readEvents, type Since, warningAfter } from "../../cluster/findings/index.ts";
+import {
+  latestOf,
+  nameOf,
+  printObject,
+  quoted,
+  readEvents,
+  type Since,
+  warningAfter,
+} from "../../cluster/findings/index.ts";
 
 export const indexesBlocked: Check<Job> = {
   id: "indexes-blocked",

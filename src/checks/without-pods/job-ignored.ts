@@ -1,7 +1,13 @@
 import type { Job } from "../../library/kube/index.ts";
 import type { Check } from "../definition.ts";
 import { controllerCause, controllerSteps, criticalAfter, nameOf, readEvents } from "../../cluster/findings/index.ts";
-import { createdSince, hasEmptyStatus, isManagedElsewhere, isSuspended, lastRejectionOf } from "../../cluster/objects/index.ts";
+import {
+  createdSince,
+  hasEmptyStatus,
+  isManagedElsewhere,
+  isSuspended,
+  lastRejectionOf,
+} from "../../cluster/objects/index.ts";
 
 export const jobIgnored: Check<Job> = {
   id: "job-ignored",

@@ -1,5 +1,6 @@
 import { stringify } from "yaml";
-import { dashboardFiles, type MixinSettings } from "../../alerting/index.ts";
+import { type MixinSettings } from "../../alerting/index.ts";
+import { dashboardFiles } from "../../dashboards/index.ts";
 import type { Command } from "./definition.ts";
 import { EXIT, unknownName } from "../errors.ts";
 import { mixinFlags, ruleFlags } from "../flags/mixin.ts";

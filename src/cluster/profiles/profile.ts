@@ -1,6 +1,6 @@
 /**
  * Says how the objects of a resource type show that their controller has reconciled them. An entry of `--controllers` has the same fields
- * and docs/reference/profiles.md prints their comments. Paths and tests are those of language/. A list of tests is true if one is.
+ * and docs/reference/profiles.md prints their comments. Paths and tests are those of expressions/. A list of tests is true if one is.
  */
 export interface Profile {
   /** The name of the controller. The profiles of several types can name the same controller. Defaults to the lower-case kind. */

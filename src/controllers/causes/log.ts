@@ -5,7 +5,13 @@
 // ignored. If it has been retried, it may explain why objects are waiting. Once it has repeated for two minutes and is
 // still going on, it's a finding even if nothing waits. If the pod is down, we only look for the error that ended it.
 import { keyOf } from "../../library/kube/index.ts";
-import { type ClientError, isOfOneObject, longestRetryOf, nextRetryWithin, type ProgramLog } from "../../cluster/logs/index.ts";
+import {
+  type ClientError,
+  isOfOneObject,
+  longestRetryOf,
+  nextRetryWithin,
+  type ProgramLog,
+} from "../../cluster/logs/index.ts";
 import { countedFrom } from "../../cluster/profiles/index.ts";
 import type { AppsWorkload } from "../process/workloads.ts";
 import type { QueryContext } from "../row.ts";

@@ -15,7 +15,15 @@ import {
   type Pod,
   parseQuantity,
 } from "../../library/kube/index.ts";
-import { changes, type ContainerLog, kubectl, type NextStep, quoted, readEvents, shell } from "../../cluster/findings/index.ts";
+import {
+  changes,
+  type ContainerLog,
+  kubectl,
+  type NextStep,
+  quoted,
+  readEvents,
+  shell,
+} from "../../cluster/findings/index.ts";
 import {
   describeExit,
   describeStep,

@@ -1,6 +1,12 @@
 // Writes the text and next steps of a finding for a missing permission, a failing webhook, or a type that the API server does not serve.
 import { identifier, type NextStep, shell } from "../../cluster/findings/index.ts";
-import type { AdmissionDenial, FailedWebhook, RbacDenial, UnservedType, ApiRefusal } from "../../cluster/profiles/index.ts";
+import type {
+  AdmissionDenial,
+  FailedWebhook,
+  RbacDenial,
+  UnservedType,
+  ApiRefusal,
+} from "../../cluster/profiles/index.ts";
 import type { ControllerProcess } from "../process/processes.ts";
 import { restartStep } from "../process/workloads.ts";
 import type { CauseText } from "./cause-text.ts";

@@ -1,5 +1,11 @@
 import { noAnswer } from "../../checks/index.ts";
-import { BURST_MS, type Digest, MIN_GRACE_MS, awaitedReconcile, type ProfiledType } from "../../cluster/profiles/index.ts";
+import {
+  BURST_MS,
+  type Digest,
+  MIN_GRACE_MS,
+  awaitedReconcile,
+  type ProfiledType,
+} from "../../cluster/profiles/index.ts";
 
 /** Only this many recent samples count, so the usual time follows a controller that gets faster or slower. */
 const MAX_SAMPLES = 15;

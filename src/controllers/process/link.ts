@@ -8,7 +8,13 @@
 import { getOrCreate } from "../../library/base/index.ts";
 import { type DeepReadonly, isOfKubernetes, type Lease } from "../../library/kube/index.ts";
 import { domainOf, type ServedApiType } from "../../cluster/profiles/index.ts";
-import { lacksAllStatusRights, lacksStatusRight, linkKey, type RbacLinks, pluralOf } from "../../cluster/sources/index.ts";
+import {
+  lacksAllStatusRights,
+  lacksStatusRight,
+  linkKey,
+  type RbacLinks,
+  pluralOf,
+} from "../../cluster/sources/index.ts";
 import type { Election } from "./elections.ts";
 import { hasPart, namedAfter, type NameTest, parseLeaseName, spellsGroup, spellsKind, distinctWords } from "./names.ts";
 import { accountOf } from "./proof.ts";

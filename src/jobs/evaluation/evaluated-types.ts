@@ -8,7 +8,13 @@ import {
   type CheckStage,
   workloadOrder,
 } from "../../checks/index.ts";
-import { isDeleting, lookupResources, NODE_LEASES, ownerResource, type OwnerRules } from "../../cluster/objects/index.ts";
+import {
+  isDeleting,
+  lookupResources,
+  NODE_LEASES,
+  ownerResource,
+  type OwnerRules,
+} from "../../cluster/objects/index.ts";
 
 const { jobs, pods, cronJobs, leases } = resources;
 const { workloads } = lookupResources;

@@ -39,7 +39,13 @@ import {
   stemOfEvent,
   typeKey,
 } from "../../cluster/objects/index.ts";
-import { cachedScope, type CacheReader, describeUndecodable, pluralOf, type UnreadParts } from "../../cluster/sources/index.ts";
+import {
+  cachedScope,
+  type CacheReader,
+  describeUndecodable,
+  pluralOf,
+  type UnreadParts,
+} from "../../cluster/sources/index.ts";
 import { lookupsTotal } from "../metrics.ts";
 import { byLabel, nameDependency, byType, type Dependency, eventsAbout, eventsByStem } from "./dependencies.ts";
 import { type LookupBatch, type Lookup, LookupQueue } from "./lookup-queue.ts";

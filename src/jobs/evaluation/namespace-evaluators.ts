@@ -1,11 +1,6 @@
 import { type Env, type Meter, type MetricDefinition, noopMeter, omitUndefined } from "../../library/base/index.ts";
 import type { Informer } from "../../library/cache/index.ts";
-import {
-  ControllerGroup,
-  type ControllerStatus,
-  workMetrics,
-  writeMetrics,
-} from "../../library/controller/index.ts";
+import { ControllerGroup, type ControllerStatus, workMetrics, writeMetrics } from "../../library/controller/index.ts";
 import { type Resource, resources, whenServed } from "../../library/kube/index.ts";
 import type { Finding } from "../../cluster/findings/index.ts";
 import type { OwnerOptions, OwnerRules } from "../../cluster/objects/index.ts";

@@ -1,6 +1,12 @@
 import type { Env, LabelValues } from "../../library/base/index.ts";
 import type { DeepReadonly, KubeObject } from "../../library/kube/index.ts";
-import { exportedLabelName, type Finding, ownerLabelValue, raisesAlert, workloadKeyOf } from "../../cluster/findings/index.ts";
+import {
+  exportedLabelName,
+  type Finding,
+  ownerLabelValue,
+  raisesAlert,
+  workloadKeyOf,
+} from "../../cluster/findings/index.ts";
 import { findingLabelsWith } from "../metrics.ts";
 import { ReplacedSeries } from "../replaced-series.ts";
 import type { NamespaceReader } from "./namespace-reader.ts";

@@ -6,7 +6,13 @@ import {
   resources,
 } from "../../library/kube/index.ts";
 import { jobNotCreated, rejectedJobName } from "../../checks/index.ts";
-import { genericOwner, ownerResource, type OwnerRules, type ClusterSnapshot, typeKey } from "../../cluster/objects/index.ts";
+import {
+  genericOwner,
+  ownerResource,
+  type OwnerRules,
+  type ClusterSnapshot,
+  typeKey,
+} from "../../cluster/objects/index.ts";
 import type { EvaluatedType } from "./evaluated-types.ts";
 
 export interface OwnerInEvent {

@@ -3,13 +3,8 @@ import { parser } from "@prometheus-io/lezer-promql";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { yamlOf } from "../../../src/cli/rules-yaml.ts";
-import {
-  alerts,
-  dashboardFiles,
-  type RuleFile,
-  ruleFile,
-  type RuleSettings,
-} from "../../../src/alerting/index.ts";
+import { alerts, type RuleFile, ruleFile, type RuleSettings } from "../../../src/alerting/index.ts";
+import { dashboardFiles } from "../../../src/dashboards/index.ts";
 import { SHARED_JOBS } from "../../../src/alerting/rules/identity.ts";
 import { INSTALLED } from "../../../src/alerting/rules/jobs.ts";
 import { datedAlerts } from "../evaluate.ts";

@@ -8,13 +8,7 @@ import {
   type OwnerRules,
 } from "../../../src/cluster/objects/index.ts";
 import { ownerOrder } from "../../../src/checks/index.ts";
-import {
-  type Condition,
-  type Event,
-  type Job,
-  type ObjectMeta,
-  resources,
-} from "../../../src/library/kube/index.ts";
+import { type Condition, type Event, type Job, type ObjectMeta, resources } from "../../../src/library/kube/index.ts";
 import { at, CREATED, meta } from "../../cluster/builders.ts";
 import { TestCluster } from "../../cluster/test-cluster.ts";
 

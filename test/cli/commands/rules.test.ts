@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { alertmanagerFile, dashboardFiles, type RuleFile, ruleFile } from "../../../src/alerting/index.ts";
+import { alertmanagerFile, type RuleFile, ruleFile } from "../../../src/alerting/index.ts";
+import { dashboardFiles } from "../../../src/dashboards/index.ts";
 import { promtoolMissing, promtoolOn } from "../../alerting/promtool.ts";
 import { stalewatch } from "../run-command.ts";
 import { fileOf } from "../../cluster/sources/files.ts";

@@ -16,7 +16,7 @@ import { stalewatch } from "../run-command.ts";
 const freePorts = ["--metrics-bind-address", "--health-probe-bind-address", "--status-bind-address"].map(
   (flag) => `${flag}=127.0.0.1:0`,
 );
-const tls = join(import.meta.dirname, "tls");
+const tls = join(import.meta.dirname, "../tls");
 
 let folder: string;
 beforeAll(() => {

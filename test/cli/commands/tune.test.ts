@@ -36,7 +36,10 @@ const add = (workers: number, requeueAfterSeconds: number): object => ({
 
 describe("stalewatch tune with flags", () => {
   it("finds an overload by polling with the command of the runbook", async () => {
-    const runbook = readFileSync(new URL("../../../docs/runbooks/StalewatchQueueNotDraining.md", import.meta.url), "utf8");
+    const runbook = readFileSync(
+      new URL("../../../docs/runbooks/StalewatchQueueNotDraining.md", import.meta.url),
+      "utf8",
+    );
     const values: Record<string, string> = {
       COUNT: "350",
       WORKERS: "2",

@@ -1,5 +1,7 @@
 import { Session } from "node:inspector/promises";
 
+const MEASURED = /\/src\/(?:sidecar|reports|jobs|controllers|checks|cluster|lag)\//;
+
 /**
  * Counts with V8's block coverage how often each piece of the source runs, which unlike time is the same on every machine. V8 counts blocks
  * only in functions that first run after the start, so a test file that uses this needs a process of its own.
@@ -15,12 +17,12 @@ export class StepCounter implements Disposable {
     return counter;
   }
 
-  /** Returns how often the busiest block of the monitor ran during the action. */
+  /** Returns how often the busiest block of the measured folders ran during the action. */
   async busiestDuring(action: () => Promise<void>): Promise<number> {
     await this.#session.post("Profiler.takePreciseCoverage");
     await action();
     const { result } = await this.#session.post("Profiler.takePreciseCoverage");
-    const functions = result.filter(({ url }) => url.includes("/src/monitor/")).flatMap((script) => script.functions);
+    const functions = result.filter(({ url }) => MEASURED.test(url)).flatMap((script) => script.functions);
     return functions.flatMap(({ ranges }) => ranges).reduce((most, { count }) => Math.max(most, count), 0);
   }
 

@@ -1,9 +1,6 @@
 import { type Arbitrary, array, assert, asyncProperty, constantFrom, integer, oneof, record } from "fast-check";
 import { expect, test } from "vitest";
-import {
-  hasEvaluatedFirstLists,
-  isEvaluatingFirstLists,
-} from "../../../src/jobs/evaluation/namespace-evaluators.ts";
+import { hasEvaluatedFirstLists, isEvaluatingFirstLists } from "../../../src/jobs/evaluation/namespace-evaluators.ts";
 import { lookupResources } from "../../../src/cluster/objects/index.ts";
 import { resources } from "../../../src/library/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";

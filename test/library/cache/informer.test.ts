@@ -154,7 +154,7 @@ test("does not call a removed handler, even if it removed itself", async () => {
   expect(rig.events).toHaveLength(2);
 });
 
-const thrownAt: unknown = expect.stringMatching(/^test\/runtime\/cache\/informer\.test\.ts:\d+:\d+$/);
+const thrownAt: unknown = expect.stringMatching(/^test\/library\/cache\/informer\.test\.ts:\d+:\d+$/);
 
 test("counts and logs exceptions of a handler, and calls the others", async () => {
   const throwing = rig.informer.addHandler(() => {

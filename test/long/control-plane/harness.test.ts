@@ -19,7 +19,7 @@ import {
 import { createJob } from "../../real/jobs.ts";
 
 test("an import from src/ loads the installed package", () => {
-  const frame = `${packedProduct().project}/node_modules/stalewatch/dist/runtime/controller/`;
+  const frame = `${packedProduct().project}/node_modules/stalewatch/dist/library/controller/`;
   expect(() => new Controller("", {} as never)).toThrow(
     expect.objectContaining({ stack: expect.stringContaining(frame) }),
   );

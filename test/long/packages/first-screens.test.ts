@@ -2,7 +2,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { dashboardFiles, ruleFile } from "../../../src/alerting/index.ts";
+import { ruleFile } from "../../../src/alerting/index.ts";
+import { dashboardFiles } from "../../../src/dashboards/index.ts";
 import type { Dashboard, Reading } from "../../../tools/grafana/dashboard.ts";
 import { Easel } from "../../../tools/grafana/draw.ts";
 import { emptyShareOf, flawsOf } from "../../../tools/grafana/flaws.ts";

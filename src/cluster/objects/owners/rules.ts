@@ -14,7 +14,7 @@ export interface OwnerSchedule {
 
 /**
  * How to read the status of one type of owner: a custom resource that controls Jobs. Paths are those of
- * language/paths.ts. Checks report nothing about fields that an object does not have.
+ * expressions/paths.ts. Checks report nothing about fields that an object does not have.
  */
 export interface OwnerRules {
   readonly resource: {

@@ -1,6 +1,11 @@
 import { setImmediate } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
-import { LOW_PRIORITY, PriorityQueue, type Trigger, type TriggerType } from "../../../../src/library/controller/index.ts";
+import {
+  LOW_PRIORITY,
+  PriorityQueue,
+  type Trigger,
+  type TriggerType,
+} from "../../../../src/library/controller/index.ts";
 import { type DelayedAdd, MAX_TRIGGERS } from "../../../../src/library/controller/queue/triggers.ts";
 import { ManualClock } from "../../telemetry/manual-clock.ts";
 import { RecordingMeter } from "../recording.ts";

@@ -148,7 +148,7 @@ describe("a failed reconcile", () => {
         ...names,
         ...own,
         error: "x is undefined",
-        thrownAt: expect.stringMatching(/^test\/runtime\/controller\/reconcile\.test\.ts:\d+:\d+$/) as unknown,
+        thrownAt: expect.stringMatching(/^test\/library\/controller\/reconcile\/runner\.test\.ts:\d+:\d+$/) as unknown,
         attempt: 2,
         retryIn: "10ms",
       },

@@ -1,4 +1,4 @@
-import { dashboardFiles } from "../../../../src/alerting/index.ts";
+import { dashboardFiles } from "../../../../src/dashboards/index.ts";
 import { panelsOf } from "../../../dashboards/dashboard-panels.ts";
 import type { Prometheus } from "../../../real/harness/index.ts";
 import { type Ask, type Cell, computePanel, type Panel, type Series } from "./grafana.ts";

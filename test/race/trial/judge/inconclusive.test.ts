@@ -1,6 +1,10 @@
 // When the runs of a scene prove nothing, and what the error then says.
 import { describe, expect, it } from "vitest";
-import { MissingFeatureError, noProofError, nothingToDelayError } from "../../../../src/race/trial/judge/inconclusive.ts";
+import {
+  MissingFeatureError,
+  noProofError,
+  nothingToDelayError,
+} from "../../../../src/race/trial/judge/inconclusive.ts";
 import { created, FAILED_START, record, write } from "../../recorded-runs.ts";
 
 const DELAYED = { plan: { purpose: "delayed" } };

@@ -1,6 +1,11 @@
 // Which fields and values of an object are compared between runs.
 import { describe, expect, it } from "vitest";
-import { hasCountedUp, leavesOf, metadataKeysOf, regeneratedFields } from "../../../../../src/race/trial/play/facts/contents.ts";
+import {
+  hasCountedUp,
+  leavesOf,
+  metadataKeysOf,
+  regeneratedFields,
+} from "../../../../../src/race/trial/play/facts/contents.ts";
 
 const compared = (all) => all.filter(({ isExcused }) => !isExcused);
 const leaves = (object) =>

@@ -1,0 +1,2 @@
+// dashboards/
+export { dashboardFiles, SELECTOR_VARIABLES, USES_VARIABLE } from "./files.ts";
