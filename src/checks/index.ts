@@ -1,11 +1,16 @@
-// checks/: one file per reason why an object is stuck. A check has its docs as strings, and a pure `evaluate` that returns a finding: what
-// is wrong, since when, and the next steps. A finding is "pending", and raises no alert, until its age reaches a threshold. Start with any
-// check. definition.ts says what a check is, order.ts which runs first. Subfolders follow a Job (suspended/, without-pods/, starting/,
-// running/, ending/); cronjobs/ checks CronJobs, and owners/ custom resources that create Jobs ("owners") and Leases.
-// `cluster` reads other objects. Undefined means "not known", null "does not exist". Reading an uncached one, such as an event, is a
-// "lookup", which checks avoid for young problems. Without an API timestamp, `cluster.unchangedSince` returns when a state was first seen.
-// A "run" is a Job of a CronJob or owner, and a "workload" all runs of the same work. A "dump" is `kubectl get` output in a file.
-// Times are wall time in milliseconds. `quoted` masks and shortens text from the cluster. `changes` are suggested commands: none is run.
+// One file for each reason why a Job is stuck or has failed. A check consists of its documentation and a pure
+// `evaluate` function, which returns a finding: what is wrong, since when, and what to do next.
+//
+// Start with without-pods/manager-inactive.ts. definition.ts says what a check is, and order.ts which one runs first.
+// The subfolders follow a Job's life: suspended/, without-pods/, starting/, running/ and ending/. cronjobs/ checks
+// CronJobs, and owners/ checks Leases and the custom resources that create Jobs.
+//
+// A check reads other objects through `cluster`, where undefined means "not known" and null means "doesn't exist".
+// Reading something that isn't cached, such as an Event, is a "lookup". That costs a request, so checks avoid it until
+// a problem has lasted a while. If a state has no timestamp, `cluster.unchangedSince` says when it was first seen.
+//
+// Times are wall time in milliseconds. Pass text from the cluster through `quoted`, which masks and shortens it.
+// `changes` are commands that we suggest, and never run.
 export { podNotTerminating } from "./ending/pod-not-terminating.ts";
 export { jobNotCreated, rejectedJobName } from "./owners/job-not-created.ts";
 export { containerConfig } from "./starting/container-config.ts";

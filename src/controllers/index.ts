@@ -1,11 +1,16 @@
-// controllers/: finds the controllers that have stopped working, says why, and measures how fast the others are (docs/controllers.md).
-// A controller "answers" a change by reacting to it, as with a new observedGeneration. Until then the object "waits"; a wait is "due" past
-// its threshold. A "digest" is what is kept of an object, and a "profile" says how a type shows an answer. A "row" is one controller in the
-// output, and its "program" is the process that runs it. A "problem" is a candidate for the row's one finding, and a "remark" has severity
-// info. A "refusal" is an API server error that names a permission, a webhook or a type. A "silence" is an annotation that mutes a finding.
-// Start with controllers.ts. followed/ tracks the waits, process/ finds the workload and Lease of a controller, problems/ rates what is
-// wrong, causes/ explains that from "evidence" (pods, logs, Events, RBAC, metrics), delays/ measures, and page/ renders the status page.
-// The "sidecar" (`stalewatch run`) watches the cluster, whereas a "command" usually reads it once (`isOnce`).
+// Finds the controllers that have stopped working, says why, and measures how fast the others are
+// (docs/controllers.md).
+//
+// Suppose that someone edits a Certificate, and its observedGeneration doesn't follow. The object is now "waiting", and
+// its wait is "due" once it passes a threshold. Each controller is one "row" in the report. Its "problems" are the
+// candidates for the row's single finding, and a "remark" is one with severity info. A "refusal" is an API server error
+// that names a permission, a webhook or a type.
+//
+// Start with controllers.ts. followed/ tracks the waits, process/ finds a controller's workload and Lease, problems/
+// rates what is wrong, and causes/ explains it from pods, logs, Events, RBAC and metrics. delays/ measures response
+// times, and page/ renders the status page.
+//
+// The sidecar keeps watching the cluster, whereas a command usually reads it once (`isOnce`).
 export { CONTROLLER_STATUSES, type ControllersReport, type ControllerView, hasProblem } from "./report.ts";
 export { Controllers, type ControllersOptions, type ControllersQuery } from "./controllers.ts";
 export { Delays } from "./delays/delays.ts";

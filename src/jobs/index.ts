@@ -1,11 +1,14 @@
-// jobs/: reports which Jobs, CronJobs, pods, Leases and owners (CronJobs or custom resources that create Jobs) are stuck or have failed.
-// Start with jobs.ts, which builds the report (answer). evaluation/ runs the checks: start with evaluate-object.ts, then evaluator.ts.
-// alerts/ decides which alert each workload raises, from the records in evaluation/workloads.ts.
-// page/ renders the status page. A source supplies the objects: a cluster, a dump (`kubectl get -o yaml`) or a recording of watch events.
-// - finding: what a check reports about an object. It is pending (young), and raises no alert, until its age reaches a threshold.
-// - lookup: an uncached list that a check needs, such as of Events. A gap says why its result is missing. Unread: could not be read.
-// - run: a Job of an owner. A workload is the Jobs that do the same work. A stem is what a Job's name shares with those of its pods.
-// - observed state: a state without an API timestamp. Its age counts from when Stalewatch first saw it.
+// Reports which Jobs, CronJobs, pods, Leases and Job-creating custom resources ("owners") are stuck or have failed. The
+// reasons themselves are in src/checks. This folder decides when to run the checks, what to remember, and which alert
+// to raise.
+//
+// Start with jobs.ts, which builds the report. In evaluation/, read evaluate-object.ts and then evaluator.ts. live.ts
+// drives the evaluator from watches, once.ts from a list or a dump, and offline.ts from a recording. alerts/ decides
+// which alert each workload raises, cronjobs/ summarizes CronJobs, and page/ renders the status page.
+// - A "workload" is all the Jobs that do the same work, and each of them is a "run". A "stem" is what a Job's name
+//   shares with its pods' names.
+// - A "lookup" is an uncached list that a check needs, such as a Job's Events. A "gap" says why its result is missing.
+// - An "observed state" has no timestamp in the API, so its age counts from when Stalewatch first saw it.
 export { CachedCounts } from "./cached-counts.ts";
 export type { CronJobView, JobsReport, JobsQuery, JobView, PodView, PendingProblem } from "./report.ts";
 export { evaluatedTypes } from "./evaluation/evaluated-types.ts";

@@ -1,11 +1,17 @@
-// lag/: measures how long an informer's cache has been missing a change (its lag), as a lower and an upper bound (docs/lag.md).
-// Start with cache-lag.ts and bounds.ts. A "version" is a resourceVersion, and the "head" is the latest one of a type on the API server.
-// - A "head watch" is Stalewatch's own watch of a type. Its "head table" records when each version arrived, to compare caches with it.
-// - A "read" or "probe" is a small consistent list that returns the head. It is "confirmed" when the head watch reaches that version.
-//   Probes have a fixed --probe-interval, or are sent "on demand": often while a type changes or has a problem, and otherwise rarely.
-// - The "budget" is --lag-budget, the lag up to which a cache is fresh. A "rewind" is a decrease of the head, after a restore of etcd.
+// Measures a cache's lag, which is how long it has been missing a change, as a lower and an upper bound (docs/lag.md).
+// targets/ does that for other processes, from their metrics.
+//
+// Start with cache-lag.ts and bounds.ts. A "version" is a resourceVersion, and the "head" is a type's latest version on
+// the API server.
+// - A "head watch" is Stalewatch's own watch of a type. Its "head table" records when each version arrived, so that
+//   caches can be compared with it.
+// - A "read" or "probe" is a small consistent list that returns the head. It's "confirmed" once the head watch reaches
+//   that version. Probes are sent every --probe-interval, or else "on demand": often while a type changes or has a
+//   problem, and otherwise rarely.
+// - The "budget" is --lag-budget, the lag up to which a cache counts as fresh. A "rewind" is a drop of the head, after
+//   an etcd restore.
 // - A "polled" cache is listed periodically instead of watched, and has no head watch (cache-poller.ts).
-// - The "scope" of a cache is its namespace and selectors. A "target" is another process, whose metrics show the versions of its caches.
+// - A cache's "scope" is its namespace and selectors.
 export { BookmarkEvidence } from "./bookmarks.ts";
 export { type CacheObservation, type CacheScope, lagBounds, type LagBounds } from "./bounds.ts";
 export { CacheLag, withWrites } from "./cache-lag.ts";

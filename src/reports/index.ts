@@ -1,8 +1,11 @@
-// answers/: builds the reports (answers) of `stalewatch jobs`, `cronjobs` and `controllers`. The code behind each of these three is a
-// feature. A source supplies the objects: a cluster, a dump (`kubectl get -o yaml` files) or a recording of watch events.
-// Start with reports.ts, which joins the features. cluster.ts and files.ts read a source once, and replay.ts plays a recording.
-// A finding is a problem that a check reports. It is pending while it is younger than its threshold. An answer's `unread` lists what could
-// not be read. A profile describes how a controller shows its work, and digests are the few fields of its objects that are kept for that.
+// Builds the reports that `stalewatch jobs`, `cronjobs` and `controllers` print and the sidecar serves. The code behind
+// each of these three is called a feature. Features don't import each other, so this folder also passes findings
+// between them.
+//
+// Start with reports.ts. cluster.ts and files.ts read a cluster or a dump once, and replay.ts plays a recording.
+//
+// A report's `unread` field lists what couldn't be read, so that an incomplete result is never mistaken for an
+// all-clear.
 export { type Reports, type Feature, type FeatureOptions, Features, type InspectOptions } from "./reports.ts";
 export { askCluster, type AskClusterOptions } from "./cluster.ts";
 export { fileReports, type FilesOptions } from "./files.ts";

@@ -1,7 +1,11 @@
-// sidecar/: the process behind `stalewatch run`. It watches a cluster, and serves metrics, health checks, a JSON API and a status page.
-// Start with sidecar.ts (the process), then monitor.ts (watches and checks) and routes.ts (what is served). page/ lays out the page.
-// The features are the reports about Jobs, CronJobs and controllers. A finding is a problem that a check reports. A cache's lag is how long
-// it has been missing a change, known as a lower and an upper bound. A target is another process whose metrics show its caches.
+// The process behind `stalewatch run`. It watches a cluster, and serves metrics, health checks, a JSON API and a status
+// page.
+//
+// Start with sidecar.ts for the process, monitor.ts for its watches and checks, and routes.ts for what it serves. page/
+// lays out the status page.
+//
+// To add a feature, give it a folder in layers.json, a method in src/reports/reports.ts, a route in routes.ts, and a
+// section in page/layout.ts.
 export { catalog, ClusterMonitor } from "./monitor.ts";
 export { defaults, type MonitorOptions } from "./options.ts";
 export { examineSelectors, type SelectedObject, type TitledReader } from "./service-monitors.ts";

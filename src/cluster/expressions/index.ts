@@ -1,6 +1,10 @@
-// language/: the small language in which users describe a resource type in the files of `--controllers` (a "profile") and `--owners`. A
-// "path" selects values, as `status.conditions[type=Ready].status` does; its parts are "steps". A "test" is a condition on a path, a
-// "pattern" a name with `*`, and an "interval" a duration or the path of one. `onWarning` receives warnings about probable typos.
+// The small language in which users describe a resource type, in the files that they pass to `--controllers` and
+// `--owners`.
+//
+// A "path" such as `status.conditions[type=Ready].status` selects values, and its parts are "steps". A "test" is a
+// condition on a path, a "pattern" is a name with `*`, and an "interval" is a duration or a path to one. `onWarning` is
+// told about probable typos.
+//
 // Start with paths.ts.
 export { MAX_DEPTH, checkDepth } from "./nesting.ts";
 export { enclosingField, literalPath, parsePath, parseTest, type Path, type FieldTest } from "./paths.ts";

@@ -1,7 +1,9 @@
-// findings/: a finding is what a check (../../checks/) reports about one object: what is wrong, since when, and the next steps for the user.
-// It is "pending", and raises no alert, until its age reaches a threshold. A "silence" is an annotation that mutes it. Its "cause" names a
-// fault that several findings may share, such as `node worker-3`. Its "owner" is the object's controller, such as the CronJob of a "run".
-// Start with finding.ts. page/ has what the status page needs in the browser.
+// A finding is what a check reports about one object: what is wrong, since when, and what to do next. It's "pending",
+// and raises no alert, until its age reaches a threshold, and a "silence" annotation can mute it. Its "cause" names a
+// fault that several findings may share, such as `node worker-3`. Its "owner" is the object's controller, such as a
+// Job's CronJob.
+//
+// Start with finding.ts. page/ has the parts that the status page needs in the browser.
 export * as changes from "./changes.ts";
 export type { CheckId } from "./check-ids.ts";
 export * from "./finding.ts";

@@ -1,9 +1,9 @@
-// logs/: reads the end of a container's log, and picks the lines that say why it has failed. A log may hold secrets: keep it out of
-// metrics, alerts, traces, files and the log of this process. "Masked" text has its credentials replaced, and `NoLog` says why a log is
-// missing. A "run" is one start of a container, a "program" is the process of a controller, and a "dump" is a cluster saved in files. A
-// "command" reads logs once, whereas the "sidecar" (`stalewatch run`) keeps reading.
-// reading/ turns bytes into lines, excerpt/ picks the lines that say why a container has ended, and client-errors/ finds the errors of a
-// running controller. Start with finding-logs.ts for Jobs, and with client-errors/controller-logs.ts for controllers.
+// Reads the end of a container's log, and picks the lines that say why it failed. A log may hold secrets, so keep it
+// out of metrics, alerts, traces, files and this process's own log. "Masked" text has had its credentials replaced, and
+// `NoLog` says why a log is missing. Here, a "run" is one start of a container.
+//
+// Start with finding-logs.ts for Jobs, and with client-errors/controller-logs.ts for controllers. reading/ turns bytes
+// into lines, excerpt/ picks the lines that explain an exit, and client-errors/ finds a running controller's errors.
 export { type LogSubject, withLogs, withoutLogLines } from "./finding-logs.ts";
 export { KeptLogs } from "./kept-logs.ts";
 export {

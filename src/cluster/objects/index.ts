@@ -1,10 +1,11 @@
-// objects/: reads the state of Jobs, pods, CronJobs, Leases and owners (custom resources that control Jobs) for the checks in checks/.
-// Start with cluster/cluster-view.ts, which is all that a check can read. job/, pod/, cronjob/ and owners/ each interpret such objects,
-// and causes/ turns a message of Kubernetes into next steps: advice for the user, mostly with a kubectl command.
-// A check reports a finding. Its age counts from a `Since`: a time, and the field that shows it. Before `pendingUntilMs` it raises no
-// alert, and at `untilMs` the object is evaluated again. A lookup is an uncached API read, made only for objects that look wrong.
-// A series is the Jobs of one owner or with one generated name, and each is a run. A dump is a file of `kubectl get -o yaml`.
-// `words` are the message of an event or a status. Such text is safe to print only after `quoted` has masked and shortened it.
+// Interprets the state of Jobs, pods, CronJobs, Leases and owners (custom resources that control Jobs) for the checks.
+//
+// Start with cluster/cluster-view.ts, which is everything that a check can read. job/, pod/, cronjob/ and owners/ each
+// cover one kind of object, and causes/ turns a Kubernetes message into next steps, usually with a kubectl command.
+//
+// A finding's age counts from a `Since`, which is a time and the field that shows it. The finding raises no alert
+// before `pendingUntilMs`, and its object is evaluated again at `untilMs`. Messages from Events and statuses are only
+// safe to print after `quoted` has masked and shortened them.
 export { isNodeBusy, memoryClause } from "./causes/containers.ts";
 export { annotationNames, findAnnotation, type PlacedAnnotation } from "./cluster/annotations.ts";
 export { PULL_REASONS, pullDetail, pullProblem } from "./causes/images.ts";

@@ -1,9 +1,13 @@
-// profiles/: decides which objects wait for their controller. A controller answers an object when it reacts to it, such as with a new
-// `observedGeneration`, and until then the object waits. A profile (profile.ts) names the fields that show an answer for one type.
-// Without one, the conventions apply: the fields that most operators use. Each object is reduced to a digest (digest.ts), and each rule
-// in rules/ finds one kind of wait in digests (start with rules/rule.ts). A wait becomes a finding after its grace period and a threshold.
-// A workload is a Deployment, StatefulSet or DaemonSet. A program is the process that runs controllers. A run is work that a controller
-// repeats without a change, such as a refresh. Work is what a status reports as in progress.
+// Decides which objects are waiting for their controller. An object waits from a change until the controller shows that
+// it has reconciled it, for example with a new `observedGeneration`. A "profile" (profile.ts) names the fields that
+// show this for one type. Types without a profile are judged by the "conventions", which are the fields that most
+// operators use.
+//
+// Each object is reduced to a "digest" (digest.ts), and each rule in rules/ finds one kind of wait in digests. Start
+// with rules/rule.ts. A wait becomes a finding after its grace period and a threshold.
+//
+// Here, a "workload" is a Deployment, StatefulSet or DaemonSet. A "run" is something that a controller repeats without
+// a change, such as a refresh, and "work" is whatever a status reports as in progress.
 export {
   type AdmissionDenial,
   type FailedWebhook,

@@ -1,13 +1,16 @@
-// sources/: reads Kubernetes objects for the checks. Start with source.ts, the one interface of four sources: listed/ (lists a cluster
-// once), watched/ (informers), dump/ (files such as `kubectl get -o yaml` output) and recording/ (watch events from `stalewatch record`).
-// discovered/ limits which discovered types are read, links/ finds controllers by RBAC, and details/ reads their Events and pods.
-// Jobs are checked from whole objects. Other controllers are checked from digests: the few fields that show whether an object still waits
-// for its controller to react ("answer"). A profile names those fields for a type, and conventions such as observedGeneration replace a
-// missing one. A requested type has a profile, or the user named it; if it cannot be read, it is "unread" and the result is incomplete.
-// A discovered type is any other with a status; if it cannot be read, it is excluded and merely "unchecked".
-// An answer is also the result of a command, and a note is a line in it about the input. An owner controls Jobs. A program is the process
-// of a controller, and a target is one whose /metrics are scraped. The sidecar is `stalewatch run`.
-// An empty list of namespaces means all, and times are wall time in milliseconds unless they are called monotonic.
+// Reads Kubernetes objects for the checks. Start with source.ts, the interface that all four sources implement: listed/
+// lists a cluster once, watched/ uses informers, dump/ reads files such as `kubectl get -o yaml` output, and recording/
+// reads the watch events that `stalewatch record` saved. discovered/ limits which types are read, links/ finds
+// controllers by their RBAC rules, and details/ reads their Events and pods.
+//
+// Jobs are checked from whole objects. Other controllers are checked from "digests", which hold the few fields that
+// show whether an object is waiting to be reconciled (see ../profiles/).
+//
+// A "requested" type has a profile, or was named by the user. If it can't be read, it's "unread", and the result is
+// incomplete. A "discovered" type is any other one with a status, and is merely "unchecked" in that case. A "note" is a
+// line in a report about its input.
+//
+// An empty list of namespaces means all of them. Times are wall time in milliseconds, unless they're called monotonic.
 export { type ReportBase, reportFrom, type ObjectFilter } from "./report.ts";
 export { lookupTypes, optionalTypes, recordedTypes, requiredTypes } from "./checked-types.ts";
 export type { DetailReader } from "./details/details.ts";

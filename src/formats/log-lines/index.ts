@@ -1,3 +1,3 @@
-// log-lines/: reads one line of a log, in the usual formats of loggers.
+// Reads the level and the message from a log line, in the formats of the common loggers. Start with log-record.ts.
 export { jsonRecordOf, type LineFields, type LogRecord, parseLogLine, traceIn } from "./log-record.ts";
 export { summarizeLine } from "./summary.ts";

@@ -1,2 +1,2 @@
-// manifests/: reads YAML and JSON as kubectl does.
+// Reads YAML and JSON the way kubectl does. Start with manifests.ts.
 export { itemsOfList, parseManifests } from "./manifests.ts";

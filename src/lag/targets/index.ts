@@ -1,9 +1,10 @@
-// targets/: scrapes the /metrics of other processes ("targets"), such as kube-controller-manager, for the resourceVersions of their
-// informer caches, and determines how long each cache has been missing a change (its "lag", see ../lag/). Start with targets.ts.
-// scrape/ fetches and parses one response, and page/ is the section of the status page.
-// - A "head watch" is Stalewatch's own watch of a type, with which caches are compared. A cache's "scope" is its namespace and selectors.
-// - A "standby" is a replica that is not the leader. A "remedy" tells the user how to fix an error. "Notes" say what was ignored.
-// - "The library" is Stalewatch's own controller library, whose programs export more metrics than client-go.
+// Scrapes other processes ("targets"), such as kube-controller-manager, for the resourceVersions of their caches, and
+// works out each cache's lag with the code in the parent folder.
+//
+// Start with targets.ts. scrape/ fetches and parses one response, and page/ renders the status page's section.
+//
+// A "standby" is a replica that isn't the leader. A "remedy" tells the user how to fix an error, and "notes" say what
+// was ignored.
 export { isMeasured, leaderOf } from "./coverage.ts";
 export { currentTargets, type TargetGroup } from "./groups.ts";
 export { HttpClient, type HttpGetRequest, readCredentials } from "./http-client.ts";

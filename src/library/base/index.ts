@@ -1,5 +1,7 @@
-// base/: clock, errors, text, and the interfaces for telemetry and HTTP. Does not know Kubernetes.
-// Start with env.ts: all code gets time, randomness and telemetry from an Env.
+// What all other code builds on: the clock, errors, text helpers, and the interfaces for telemetry and HTTP. It knows
+// nothing about Kubernetes.
+//
+// Start with env.ts, because all code gets its time, randomness and telemetry from an `Env`.
 export { Backoff, type BackoffOptions } from "./backoff.ts";
 export { Burst } from "./burst.ts";
 export { BoundedMap, countLeading, getOrCreate, omitUndefined, oncePerKey, recordOf } from "./collections.ts";

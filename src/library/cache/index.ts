@@ -1,6 +1,8 @@
-// cache/: informers. Each keeps a local copy of one resource type.
-// Follow a watch event: reflector.ts, sink.ts, delta-queue.ts, store.ts, event-handlers.ts. informer.ts connects them.
-// A watch's states and transitions are in reflector-states.ts.
+// Informers, each of which keeps a local copy of one resource type, and notices when that copy is stale.
+//
+// Start by following a watch event through reflector.ts, sink.ts, delta-queue.ts, store.ts and event-handlers.ts, which
+// informer.ts connects. reflector-states.ts has a watch's states and transitions. watch-renewals.ts replaces a silent
+// watch, and audit.ts finds lost events.
 export type {
   HandlerRegistration,
   InformerEvent,

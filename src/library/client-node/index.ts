@@ -1,4 +1,4 @@
-// client-node/: runs a reconcile function that reads the informers of @kubernetes/client-node and writes with its API clients.
+// Runs a reconcile function that reads the informers of @kubernetes/client-node and writes with its API clients.
 // Start with informer-controller.ts. No file here imports that package, so the application's own version of it does the work.
 export type {
   BuiltSource,

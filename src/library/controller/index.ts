@@ -1,5 +1,8 @@
-// controller/: Controller and groups of them, with the work queue, consistency, requeues and leader election that they use.
-// Start with api.ts (the types that authors use), then controller.ts, running-controller.ts and reconcile/runner.ts.
+// `Controller` and groups of controllers, with their work queue (queue/), their protection from stale reads
+// (consistency/), requeues (requeue/) and leader election (election/).
+//
+// Start with api.ts, which has the types that authors use. Then read controller.ts, running-controller.ts and
+// reconcile/runner.ts.
 export {
   type ControllerOptions,
   type ApplyOptions,

@@ -1,4 +1,5 @@
-// The deprecated exports of `stalewatch`. The other files of this folder translate those whose shape has changed.
+// The deprecated exports of `stalewatch`, which have to keep working. Start here: the other files translate the exports
+// whose shape has changed.
 export * from "./lag-guard.ts";
 export * from "./next-look.ts";
 export * from "./run-lease.ts";

@@ -1,5 +1,7 @@
-// kube/: the API client, resource types and wire formats.
-// Start with built-in/resources.ts (types), api.ts (what a client can do) and client.ts.
+// The Kubernetes API client, with its resource types (built-in/), credentials (auth/), connections (transport/) and
+// encodings (wire/).
+//
+// Start with api.ts for what a client can do, and then read client.ts.
 export * from "./api.ts";
 export { requireArguments, requireSelection } from "./arguments.ts";
 export { type ClientOptions, KubeClient, minorOf, type ServerVersion } from "./client.ts";

@@ -1,4 +1,4 @@
-// patterns/: building blocks for controllers that run Jobs, published as `stalewatch/patterns`.
+// Building blocks for controllers that run Jobs, published as `stalewatch/patterns`.
 // Start with lag-guard.ts.
 export { Expectations, type ExpectationsOptions } from "./expectations.ts";
 export { GuardedCleanup } from "./guarded-cleanup.ts";

@@ -1,2 +1,3 @@
-// process/: what a Manager and the sidecar share: telemetry and listeners around their parts.
+// What a `Manager` and the sidecar have in common: run-process.ts starts telemetry and the listeners around either of
+// them.
 export { type Part, runProcess, type Workload } from "./run-process.ts";

@@ -1,4 +1,4 @@
-// server/: HTTP listeners with TLS and access control, for metrics and health checks.
+// HTTP listeners with TLS and access control, for metrics and health checks.
 // Start with endpoints.ts.
 export { reviewLimits, reviewTypes } from "./authorizer.ts";
 export * from "./endpoints.ts";

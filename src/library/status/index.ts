@@ -1,5 +1,6 @@
-// status/: the HTTP API and the status page.
-// Start with status-app.ts, then page/layout.ts.
+// The JSON API and the status page, which a `Manager` and the sidecar both fill with their own routes and sections.
+//
+// Start with status-app.ts, and then read page/layout.ts.
 export type { CachesReport, CacheView, DelayView, QueuesReport, RequeuesReport, SyncPeriodReport } from "./reports.ts";
 export { type ControllerSources, controllerStatus } from "./controller-status.ts";
 export { managerStatus } from "./manager-status.ts";

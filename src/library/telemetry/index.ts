@@ -1,4 +1,4 @@
-// telemetry/: the metric catalog, and adapters for Prometheus, OpenTelemetry and logs.
+// The metric catalog, and adapters for Prometheus, OpenTelemetry and logs.
 // Start with catalog.ts.
 export { ApplicationMeter, type ApplicationRegistry } from "./application-meter.ts";
 export type { AttachedRegistry } from "./attached-registries.ts";

@@ -1,6 +1,8 @@
-// tuning/: why a controller is busy, what helps, and what its sync period should be (docs/sync-period.md).
-// wait.ts and calls.ts judge the two outcomes, and situation.ts collects the ledger of worker time and the rated period that explain them.
-// plan.ts decides, and recommendation.ts puts that into words.
+// Decides why a controller is busy, what would help, and what its sync period should be (docs/sync-period.md). Both
+// `stalewatch tune` and a `Manager` use it.
+//
+// Start with plan.ts, which decides. wait.ts and calls.ts judge the two measured outcomes, and situation.ts collects
+// what explains them: the ledger of worker time and the rated period. recommendation.ts puts the plan into words.
 export type { CallCost, Calls, Goal, Recommendation, SettingChange, ReportedWait } from "./report.ts";
 export type { Backlog, MeasuredCalls, MeasuredWait } from "./outcomes.ts";
 export { asChange } from "./settings.ts";

@@ -1,4 +1,4 @@
-// local/: runs `stalewatch race` on this machine. A trial (../trial) runs a controller, the program, several times, with and without
+// Runs `stalewatch race` on this machine. A trial (../trial) runs a controller, the program, several times, with and without
 // delayed watches. Each run applies the user's manifests (the samples), and may run the user's script (the scenario). This folder provides
 // the processes, their proxy to the API server, and a clean cluster for each run: the embedded (in-process) API server, a local etcd and
 // kube-apiserver, or a namespace of an existing cluster. install/ applies the operator's own manifests (the installation, from --install),

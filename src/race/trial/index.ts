@@ -1,4 +1,4 @@
-// trial/: finds the races of a controller (the program): bugs that show only while its cache is stale. Knows no processes or sockets.
+// Finds the races of a controller (the program): bugs that show only while its cache is stale. Knows no processes or sockets.
 // A trial is a series of runs. Each run starts the program in a clean cluster and plays the scenario: it applies, changes and deletes the
 // user's manifests (the samples), one step at a time. A scene is a variant of the scenario. A delay makes one resource type slow for the
 // program, in one of three ways (the lateness). Runs without a delay are the baseline. A control is a further one, to test a suspect.

@@ -1,4 +1,4 @@
-// What sections of the page need. Unlike the index of status/, it also works in a browser.
+// What the page's sections need. Unlike the parent folder's index, this one also works in a browser.
 export { pluralize, spacedDuration } from "../../base/index.ts";
 export {
   age,
