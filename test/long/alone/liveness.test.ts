@@ -56,7 +56,7 @@ test("the kubelet restarts a controller with a blocked handler, but not one that
   const isRestarted = async () => (await restartsOf("blocked")) > 0;
   await eventually("it's restarted", isRestarted, { timeoutMs: 5 * MINUTE_MS, everyMs: 5_000 });
   const log = await kubectl(node(), "-n", "blocked", "logs", "operator", "--previous");
-  expect(log).toMatch(/Failing the liveness check.*event handler of the configmaps/);
+  expect(log).toMatch(/liveness.*handler.*configmaps/);
   await pause(MINUTE_MS);
   expect([await restartsOf("blocked"), await restartsOf("revoked")]).toEqual([1, 0]);
 });

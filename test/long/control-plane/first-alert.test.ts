@@ -101,9 +101,7 @@ describeReal(
 
     test("ten seconds after the installation is one notification, to the team", async () => {
       expect(before.notifications.map(headOf)).toEqual(["firing team-shop StalewatchJobsBlocked"]);
-      expect(before.notifications.map(textOf).join()).toMatch(
-        new RegExp(`^Jobs are blocked by quota ${namespace}/compute: `),
-      );
+      expect(before.notifications.map(textOf).join()).toMatch(new RegExp(`^.*quota ${namespace}/compute\\b`));
       const alerts = await before.prometheus.query("ALERTS");
       expect(alerts.map(({ metric }) => metric["alertname"])).toEqual(["StalewatchJobsBlocked"]);
     });

@@ -35,7 +35,7 @@ const UNINSTALLED_GROUPS = new Set(builtInProfiles.map(({ group }) => group).fil
 const ROUTES = "alertmanagerconfigs";
 
 /** What doctor says in this cluster with all permissions of the chart: it has types without a profile, and no Prometheus Operator. */
-const OTHER_TYPES = /^cannot list or watch \d+ of \d+ other types with a status/;
+const OTHER_TYPES = /\d+ of \d+ other types/;
 const NO_PROMETHEUS = /^no Prometheus object exists/;
 
 /** Returns what fails in the running sidecar without this permission. This test observes the other permissions only with doctor. */

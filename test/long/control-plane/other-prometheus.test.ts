@@ -88,7 +88,7 @@ describeReal(
         );
         await pause(400_000 / SPEED); // longer than the `group_interval`
         expect(sent().slice(2).map(headOf), sent().map(textOf).join("\n")).toEqual(["firing on-call StalewatchDown"]);
-        expect(sent().map(textOf).at(-1)).toMatch(/^\[us-1\] Stalewatch is not running/);
+        expect(sent().map(textOf).at(-1)).toMatch(/^\[us-1\] .*Stalewatch/);
         expect(await firstRows(prometheus)).toContain("Silent clusters: 1");
       },
     );

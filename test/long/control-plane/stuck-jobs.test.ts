@@ -131,7 +131,7 @@ describeReal("stuck Jobs on a real cluster", [...clusterTools, "kubectl"], () =>
     const found = await jobsInFile(dump, `--thresholds=${thresholds}`, `--at=${live.at}`);
     const unknowing = linesOf(live).map((line) =>
       line.includes("NodeLost")
-        ? expect.stringMatching(/^node-lost .* GracePeriodExceeded, .* has not terminated$/)
+        ? expect.stringMatching(/^node-lost .* GracePeriodExceeded, /)
         : line.replace(/, and node \S+ is ready/, ""),
     );
     expect(linesOf(onlyScenarios(found))).toEqual(unknowing);

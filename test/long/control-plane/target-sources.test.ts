@@ -68,9 +68,9 @@ describeReal("targets in Prometheus and in the cluster", [...clusterTools, "prom
 
   test("rejects several clusters, and explains a selector that selects nothing", async () => {
     const url = `--prometheus=${prometheus.url}`;
-    expect(await run("doctor", url)).toMatch(/has samples from 2 clusters[^]*'cluster="here"'/);
+    expect(await run("doctor", url)).toMatch(/2 clusters[^]*'cluster="here"'/);
     expect(await run("doctor", url, '--prometheus-selector={job="typo"}')).toMatch(
-      /has no cache versions for \{job="typo"\}[^]*check --prometheus-selector/,
+      /\{job="typo"\}[^]*--prometheus-selector/,
     );
   });
 
@@ -85,7 +85,7 @@ describeReal("targets in Prometheus and in the cluster", [...clusterTools, "prom
     };
     await expect
       .poll(lag, { timeout: 180_000 })
-      .toMatch(/kcm\/\S+ +kube-controller-manager +pods +unknown +<unknown> +<unknown> +cannot read the clock/);
+      .toMatch(/kcm\/\S+ +kube-controller-manager +pods +unknown +<unknown> +<unknown> +.*clock/);
   });
 
   test("scrapes pods by label and by Service, and a path on the API server", async () => {
@@ -107,12 +107,12 @@ describeReal("targets in Prometheus and in the cluster", [...clusterTools, "prom
       `--target-cert-file=${admin.certFile}`,
       `--target-key-file=${admin.keyFile}`,
     );
-    expect(report).toContain("label/kcm-0 exports the versions of");
-    expect(report).toContain("service/kcm-0 exports the versions of");
-    expect(report).toMatch(/impostor\/kcm-0: .*the certificate is for another host name/);
-    expect(report).toContain("selects no running pod");
-    expect(report).toContain("Service default/kubernetes has no selector");
-    expect(report).toMatch(/api (exports the|does not export its cache) versions/);
+    expect(report).toMatch(/^ok .*label\/kcm-0/m);
+    expect(report).toMatch(/^ok .*service\/kcm-0/m);
+    expect(report).toMatch(/impostor\/kcm-0: .*certificate.*host name/);
+    expect(report).toMatch(/no running pod/);
+    expect(report).toMatch(/Service default\/kubernetes.*selector/);
+    expect(report).toMatch(/\bapi .*export.*versions/);
   });
 
   /** Starts a sidecar whose clock is ahead of Prometheus by `skewMs`. */

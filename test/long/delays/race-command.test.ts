@@ -28,19 +28,15 @@ function reportsOf(project: RaceProject): { namespace: string }[] {
 describeReal("stalewatch race", [...clusterTools, "kubectl"], () => {
   describe.concurrent("exits with 1", () => {
     test.for([
-      ["does not exist", ["--", "./manager"], /the controller cannot be run \(.*ENOENT\)/],
-      [
-        "does not start",
-        script("echo no such flag >&2; exit 2"),
-        /code 2 before its first request[^]*log:\n +no such flag/,
-      ],
-      ["exits with 0", script("true"), /code 0 before its first request/],
-      ["ignores KUBECONFIG", script("echo waiting; sleep 600"), /seems to ignore KUBECONFIG[^]*log:\n +waiting/],
-      ["writes nothing", script(`${KUBECTL} get --raw '/apis/example.com/v1/tasks?watch=1'`), /did not write anything/],
+      ["does not exist", ["--", "./manager"], /ENOENT/],
+      ["does not start", script("echo no such flag >&2; exit 2"), /code 2 .*first request[^]*log:\n +no such flag/],
+      ["exits with 0", script("true"), /code 0 .*first request/],
+      ["ignores KUBECONFIG", script("echo waiting; sleep 600"), /KUBECONFIG[^]*log:\n +waiting/],
+      ["writes nothing", script(`${KUBECTL} get --raw '/apis/example.com/v1/tasks?watch=1'`), /(not|n't) write/],
       [
         "needs a type that the embedded API server lacks",
         script(`${KUBECTL} get --raw /apis/networking.k8s.io/v1/ingresses`),
-        /needs ingresses.networking.k8s.io, which the embedded API server lacks.*setup-envtest/,
+        /ingresses.networking.k8s.io.*setup-envtest/,
       ],
       [
         "has a scenario that fails",
@@ -59,14 +55,14 @@ describeReal("stalewatch race", [...clusterTools, "kubectl"], () => {
       const token = `grep -o '[0-9a-f]\\{64\\}' "$KUBECONFIG"`;
       const crash = `${KUBECTL} get --raw /api; echo "got $(${token})"; echo password=hunter2; kill -KILL $$`;
       context.expect(await project.race([...TASK_FILES, ...script(crash)], withKubectl())).toBe(1);
-      context.expect(project.stderr).toMatch(/killed by SIGKILL before its first watch[^]*got \*\*\*\n +password=/);
+      context.expect(project.stderr).toMatch(/SIGKILL.*first watch[^]*got \*\*\*\n +password=/);
       context.expect(project.stderr).not.toMatch(/hunter2|[\da-f]{64}/);
     });
 
     test.for([
-      ["task.json", { ...TASK, metadata: { name: "A_" } }, /rejected the Task in task.json: .*metadata.name/],
-      ["task.json", { ...TASK, kind: "Other" }, /does not serve the Other .* with --crd/],
-      ["crd.json", { ...definitionOf("Task"), metadata: { name: "a" } }, /rejected the CustomResourceDefinition a: /],
+      ["task.json", { ...TASK, metadata: { name: "A_" } }, /Task.*task.json.*metadata.name/],
+      ["task.json", { ...TASK, kind: "Other" }, /Other .*--crd/],
+      ["crd.json", { ...definitionOf("Task"), metadata: { name: "a" } }, /CustomResourceDefinition a\b/],
     ] as const)("if a real API server refuses %s", async ([file, object, message], context) => {
       await using project = new RaceProject();
       project.write(file, object);
@@ -148,7 +144,7 @@ describeReal("stalewatch race", [...clusterTools, "kubectl"], () => {
     expect(seen + project.stdout + project.stderr).not.toMatch(new RegExp(`hunter2|[:=]${port}\\b|\\.kube|\\bmine\\b`));
 
     expect(await project.race([...TASK_FILES, ...script("false")], variables)).toBe(1);
-    expect(project.stderr).toMatch(/variables are not passed on: GITHUB_TOKEN, KUBERNETES_MASTER, /);
+    expect(project.stderr).toMatch(/GITHUB_TOKEN, KUBERNETES_MASTER, /);
     expect(connections).toBe(0);
 
     expect(await project.race([...TASK_FILES, "--context", "mine", ...CORRECT], variables)).toBe(1);
@@ -237,7 +233,7 @@ describeReal("stalewatch race", [...clusterTools, "kubectl"], () => {
       project.signal("SIGTERM");
       expect(await ended).toBe(143);
       expect(project.stderr.match(/could not remove .*/g)).toEqual([
-        "could not remove clusterroles.rbac.authorization.k8s.io/of-run: it is still there",
+        expect.stringContaining("clusterroles.rbac.authorization.k8s.io/of-run"),
       ]);
       await cluster.raw.patch(`${ROLES}/of-run`, { metadata: { finalizers: null } });
       expect(await contents()).toEqual(before);

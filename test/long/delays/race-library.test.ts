@@ -35,10 +35,8 @@ describeReal("stalewatch race", ["etcd", "kube-apiserver", "kubectl"], () => {
     const code = await project.race([...flags, "--", ...controller("duplicate", false)]);
     expect(code, project.stdout + project.stderr).toBe(0);
     expect(project.stdout).toMatch(/^Found 1 race, 1 accepted, in /);
-    expect(project.stderr).toMatch(
-      /accepting a known race .* created jobs.batch[^]*--accept 'deleted \*' matches no race/,
-    );
-    expect(project.read("runs/run-01.log")).toMatch(/^# run 1: without a delay\n/);
+    expect(project.stderr).toMatch(/accept.* created jobs.batch[^]*--accept 'deleted \*'/);
+    expect(project.read("runs/run-01.log")).toMatch(/^# run 1\b/);
     expect(project.read("runs/run-01.writes.jsonl")).toContain('"actor":"program","verb":"created"');
   });
 

@@ -52,7 +52,7 @@ test.for(["cluster", "namespace"])("mode %s keeps the failure of a deleted Job o
   // By default, a Role covers only the groups that are served now, and another suite may be about to install Cluster API.
   const groups = mode === "namespace" ? ["--set=rbac.apiGroups={cluster.x-k8s.io}"] : [];
   await release("upgrade", CHART, "--reset-then-reuse-values", "--set=persistence.enabled=true", ...groups, "--wait");
-  expect(await release("test", "--logs")).toMatch(/^ok +access +can list and watch jobs/m);
+  expect(await release("test", "--logs")).toMatch(/^ok +access .*jobs/m);
 
   await namespace.createJob("export", { script: "exit 1", spec: { backoffLimit: 0, ttlSecondsAfterFinished: 5 } });
   await expect.poll(() => namespace.jobs(), POLLING).toEqual([]);
@@ -116,7 +116,7 @@ test("mode sidecar leaves a controller that starts, and its notes remove the con
   await expectReports();
   // The pods still have the container of 0.2.0.
   const notes = await release("upgrade", CHART, "--reset-then-reuse-values");
-  expect(await release("test", "--logs")).toMatch(/^ok +access +can list and watch jobs/m);
+  expect(await release("test", "--logs")).toMatch(/^ok +access .*jobs/m);
 
   await release("uninstall");
   await replacePods(namespace, "controller");

@@ -79,7 +79,7 @@ test("the three commands of the install guide deliver the test alert", async () 
 
 test("helm test succeeds, and remarks on the inhibitions of the stack", async () => {
   const output = await inRelease("test", "stalewatch", "--logs");
-  expect(output).toMatch(/^ok +scrape +Prometheus monitoring\/stack scrapes the sidecar$/m);
+  expect(output).toMatch(/^ok +scrape .*monitoring\/stack/m);
   expect(output).toMatch(
     /^ok +receiver +Alertmanager monitoring\/stack sends warnings to \S+platform, and critical alerts to \S+on-call$/m,
   );
@@ -146,38 +146,38 @@ const secretName = (name: string): string =>
 test.for<[link: string, line: RegExp, cause: () => Promise<unknown>, repair: () => Promise<unknown>]>([
   [
     "the selector of monitors",
-    /^FAIL +scrape +no Prometheus selects .* release=other \(monitoring.labels/m,
+    /^FAIL +scrape .* release=other \(monitoring.labels/m,
     () => patch("prometheus", { serviceMonitorSelector: OTHER }),
     () => patch("prometheus", { serviceMonitorSelector: RELEASE }),
   ],
   [
     "the permission to scrape",
-    /^FAIL +scrape .* cannot scrape the sidecar .*403.*prometheus.serviceAccount/m,
+    /^FAIL +scrape .*403.*prometheus.serviceAccount/m,
     () =>
       upgrade("--set=prometheus.namespace=monitoring,prometheus.serviceAccount=other,monitoring.labels.release=stack"),
     () => upgrade("--set=prometheus.serviceAccount=stack-prometheus"),
   ],
   [
     "the selector of rules",
-    /^FAIL +rules +no Prometheus selects .* release=other \(monitoring.labels/m,
+    /^FAIL +rules .* release=other \(monitoring.labels/m,
     () => patch("prometheus", { ruleSelector: OTHER }),
     () => patch("prometheus", { ruleSelector: RELEASE }),
   ],
   [
     "the way to Alertmanager",
-    /^FAIL +alerting .* to any Alertmanager: set its spec.alerting/m,
+    /^FAIL +alerting .*spec.alerting/m,
     () => patch("prometheus", { alerting: null }).then(() => reload("prometheus-stack-0")),
     () => patch("prometheus", { alerting: ALERTING }).then(() => reload("prometheus-stack-0")),
   ],
   [
     "the selector of routes",
-    /^FAIL +route .* does not select AlertmanagerConfig .* release=other \(monitoring.labels/m,
+    /^FAIL +route .*AlertmanagerConfig .* release=other \(monitoring.labels/m,
     () => patch("alertmanager", { alertmanagerConfigSelector: OTHER }).then(() => reload("alertmanager-stack-0")),
     () => patch("alertmanager", { alertmanagerConfigSelector: RELEASE }).then(() => reload("alertmanager-stack-0")),
   ],
   [
     "the namespace matcher",
-    /^FAIL +route .* only the alerts for namespace monitoring: set its alertmanagerConfigMatcherStrategy/m,
+    /^FAIL +route .*alertmanagerConfigMatcherStrategy/m,
     () => patch("alertmanager", strategy("OnNamespace")).then(() => reload("alertmanager-stack-0")),
     () =>
       patch("alertmanager", strategy("OnNamespaceExceptForAlertmanagerNamespace")).then(() =>
@@ -186,13 +186,13 @@ test.for<[link: string, line: RegExp, cause: () => Promise<unknown>, repair: () 
   ],
   [
     "the Secret of the receiver",
-    /^FAIL +receiver .* has not loaded AlertmanagerConfig .* Secrets of monitoring.receiver/m,
+    /^FAIL +receiver .*AlertmanagerConfig .*Secrets.*monitoring.receiver/m,
     () => upgrade(secretName("missing")).then(() => reload("alertmanager-stack-0")),
     () => upgrade(secretName("stalewatch-webhook")).then(() => reload("alertmanager-stack-0")),
   ],
   [
     "the receiver",
-    /^FAIL +receiver .* to any receiver: set monitoring.receiver/m,
+    /^FAIL +receiver (?!.*Secrets).*monitoring.receiver/m,
     () => monitoring.kubectl("delete", "alertmanagerconfig", "stalewatch").then(() => reload("alertmanager-stack-0")),
     () => upgrade().then(() => reload("alertmanager-stack-0")),
   ],

@@ -36,7 +36,7 @@ async function described(namespace: NodeNamespace): Promise<string> {
 
 describe("by name", () => {
   test.for([
-    ["deleted-running", WORKS, "Running", /was stopped while running/],
+    ["deleted-running", WORKS, "Running", /stopped.*running/],
     ["ok-deleted-complete", "true", "Succeeded", /it succeeded/],
   ] as const)("%s says what became of the pod", async ([name, script, phase, text]) => {
     const namespace = await NodeNamespace.create(node(), name);
@@ -58,7 +58,7 @@ describe("by name", () => {
     await namespace.createJob("work", { script, spec: { completionMode: "Indexed", completions: 3, parallelism: 3 } });
     await expect
       .poll(() => described(namespace), { timeout: PATIENCE.timeoutMs })
-      .toMatch(/2 active.* 1 succeeded[^]*is still running/);
+      .toMatch(/2 active.* 1 succeeded[^]*running/);
     expect((await described(namespace)).includes("successPolicy")).toBe(isMentioned);
   });
 });

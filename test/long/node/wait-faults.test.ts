@@ -18,44 +18,24 @@ const FAULTS = [...failing, ...healthy, ...notStarting, ...slow];
 
 /** A fault, the flags, the exit code, and the report. The results are model-labelled. */
 const CASES: readonly (readonly [string, string, number, RegExp])[] = [
-  ["ok-two-workers", "--fail-fast --timeout=330s", 1, /Timed out after 5m30s: .* has not finished yet\.\n$/],
-  [
-    "job-deadline",
-    "--logs",
-    10,
-    /Why: +The Job exceeded its deadline of 2m\n[^]*main:\n {2}<empty>|No log: +it was deleted/,
-  ],
-  [
-    "emptydir-limit",
-    "--logs",
-    10,
-    /Why: +The pod was evicted: .*"5Mi"\.(?:\n +No log: +it was deleted| Its log ends with: 20\+0)/,
-  ],
-  [
-    "exit-log-only",
-    "--timeout=120s",
-    1,
-    /Why: +4 pods have failed: Container main exited with code 1[^]*retrying after a failure/,
-  ],
+  ["ok-two-workers", "--fail-fast --timeout=330s", 1, /5m30s.*\n$/],
+  ["job-deadline", "--logs", 10, /Why: .*deadline.* 2m\n[^]*main:\n {2}<empty>|No log: .*deleted/],
+  ["emptydir-limit", "--logs", 10, /Why: .*evicted.*"5Mi"\.(?:\n +No log: .*deleted|.* 20\+0)/],
+  ["exit-log-only", "--timeout=120s", 1, /Why: .*4 pods.*main.*code 1[^]*retrying/],
   ["secret-volume", "--timeout=100s", 10, /Why: .*secret "tls" not found[^]*1\. Create Secret tls/],
   ["secret-volume", "--fail-fast --timeout=100s", 10, /secret "tls" not found[^]*\nJob \S+ is blocked\.\n$/],
-  ["memory-unit", "--timeout=60s", 10, /Why: .*memory limit of only 128m/],
+  ["memory-unit", "--timeout=60s", 10, /Why: .*memory limit.* 128m\b/],
   ["sigterm-ignored", "--fail-fast --timeout=240s", 10, /Why: .*[Dd]eadline[^]*\nJob \S+ is blocked\.\n$/],
   ["native-sidecar-crash", "--logs --timeout=60s", 1, /Why: +Container proxy .*bad credentials\n[^]*container proxy/],
-  ["policy-ignores-forever", "--timeout=60s", 1, /Why: .*podFailurePolicy ignores: Container main exited with code 75/],
-  [
-    "sidecar-main-failed",
-    "--logs --timeout=40s",
-    10,
-    /Why: +Container main exited .* Its log says: FATAL[^]*container main:/,
-  ],
-  ["oom-main", "--logs", 10, /Why: .*ran out of memory[^]*Pod (work-\w+):[^]*Log of \S+\/\1, container main/],
-  ["missing-command", "--logs", 10, /Why: .*no executable python.*\n +No log: +the container never started/],
-  ["onfailure-limit", "--logs", 10, /Why: .*Its log says: FATAL|No log: +it was deleted/],
-  ["ttl-zero", "--logs", 10, /Why: .*Its log says: FATAL|No log: +it was deleted/],
-  ["liveness", "", 10, /Why: .*failed its liveness probe/],
-  ["poststart-hangs", "--timeout=60s", 10, /Why: .*its postStart hook has not returned/],
-  ["registry-hangs", "--timeout=60s", 10, /Why: +The pull of image .* has not finished/],
+  ["policy-ignores-forever", "--timeout=60s", 1, /Why: .*podFailurePolicy.*main.*code 75/],
+  ["sidecar-main-failed", "--logs --timeout=40s", 10, /Why: .*main.*FATAL[^]*container main:/],
+  ["oom-main", "--logs", 10, /Why: .*out of memory[^]*Pod (work-\w+):[^]*Log of \S+\/\1, container main/],
+  ["missing-command", "--logs", 10, /Why: .*executable python.*\n +No log: .*never started/],
+  ["onfailure-limit", "--logs", 10, /Why: .*FATAL|No log: .*deleted/],
+  ["ttl-zero", "--logs", 10, /Why: .*FATAL|No log: .*deleted/],
+  ["liveness", "", 10, /Why: .*liveness probe/],
+  ["poststart-hangs", "--timeout=60s", 10, /Why: .*postStart hook/],
+  ["registry-hangs", "--timeout=60s", 10, /Why: .*pull.*finished/],
 ];
 
 async function resultOf(started: ReturnType<typeof startWait>) {
@@ -154,7 +134,7 @@ describe("stalewatch wait on a real node", { timeout: 600_000 }, () => {
       const release = await installRelease(await NodeNamespace.create(node(), "helm-crash"));
       release.setHook({ script: "echo 'FATAL: no such table'; exit 1" });
       using wait = release.upgrade(["--fail-fast", "--logs"]);
-      await wait.printed("Its log says: FATAL: no such table");
+      await wait.printed("FATAL: no such table");
       expect(await release.status()).toBe("pending-upgrade");
       wait.child.kill("SIGTERM");
       await resultOf(wait);

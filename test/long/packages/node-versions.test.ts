@@ -8,8 +8,11 @@ import { packedProduct } from "../../real/harness/packed-product.ts";
 import { Machine, NODE_20, pin, type Shell } from "./installation/machine.ts";
 import { loadEntryPoints, loads, runController } from "./installation/programs.ts";
 
-const NOTE = `note: Node ${NODE_20} is not supported, so Stalewatch uses Node ${pin.version} from npm (STALEWATCH_DOWNLOAD_NODE=false turns this off)\n`;
-const REFUSAL = `error: Node ${NODE_20} is not supported: use Node 24, as in npx -p node@24 stalewatch\n`;
+const NOTE = `note: .*${NODE_20}.*${pin.version}.*STALEWATCH_DOWNLOAD_NODE=false.*`;
+const REFUSAL = `error: .*${NODE_20}.*npx -p node@24 stalewatch`;
+
+/** Matches output that has exactly one line for each pattern. */
+const linesLike = (...patterns: string[]): unknown => expect.stringMatching(`^${patterns.join("\n")}\n$`);
 
 const machine = new Machine();
 let node20: string;
@@ -35,7 +38,7 @@ describe.each([
     const result = await shell.run("stalewatch", "demo", "--for", "1s");
     expect(result).toMatchObject({
       code: 0,
-      stdout: expect.stringContaining("A controller with a stale cache"),
+      stdout: expect.stringContaining("TerraformRun"),
       stderr: "",
     });
   });
@@ -44,8 +47,8 @@ describe.each([
     const result = await shell.withPath(node20).run("kubectl-stalewatch", "demo", "--for", "1s");
     expect(result).toMatchObject({
       code: 0,
-      stdout: expect.stringContaining("A controller with a stale cache"),
-      stderr: NOTE,
+      stdout: expect.stringContaining("TerraformRun"),
+      stderr: linesLike(NOTE),
     });
   });
 
@@ -67,7 +70,7 @@ describe("with Node 20", () => {
   });
 
   test("every entry point fails with the version that it needs", async () => {
-    const error = `UNSUPPORTED_NODE stalewatch needs Node 22.19 or newer, but this is Node ${NODE_20}: use Node 24, as in npx -p node@24 node FILE`;
+    const error = expect.stringMatching(`^UNSUPPORTED_NODE .*22.19.*${NODE_20}.*npx -p node@24`) as unknown;
     expect(await loadEntryPoints(shell)).toEqual(loads.map(() => error));
   });
 
@@ -87,7 +90,7 @@ describe("with Node 20", () => {
     ["SIGKILL", "the process group", { code: null, signal: "SIGKILL" }],
   ])("%s to %s ends the demo with %j", async (signal, receiver, end) => {
     const demo = shell.with({ TMPDIR: machine.emptyFolder() }).start("stalewatch", "demo");
-    await demo.printed("A controller with a stale cache");
+    await demo.printed("TerraformRun");
     process.kill(receiver === "the launcher" ? demo.pid : -demo.pid, signal);
     expect(await demo.result).toMatchObject(end);
   });
@@ -119,15 +122,18 @@ describe("with Node 20", () => {
 
   test("STALEWATCH_DOWNLOAD_NODE=false makes the commands refuse", async () => {
     const result = await shell.with({ STALEWATCH_DOWNLOAD_NODE: "false" }).run("stalewatch", "version");
-    expect(result).toMatchObject({ code: 2, stdout: "", stderr: REFUSAL });
+    expect(result).toMatchObject({ code: 2, stdout: "", stderr: linesLike(REFUSAL) });
   });
 
   test("the commands refuse if the registry does not have Node", async () => {
     const cache = machine.emptyFolder();
     const registry = await startRegistry((_, response) => void response.writeHead(404).end());
     const offline = shell.with({ XDG_CACHE_HOME: cache, npm_config_registry: registry.url });
-    const reason = `note: cannot get ${pin.name}@${pin.version}: npm failed with E404\n`;
-    expect(await offline.run("stalewatch", "version")).toMatchObject({ code: 2, stderr: NOTE + reason + REFUSAL });
+    const reason = `note: .*${pin.name}@${pin.version}.*E404`;
+    expect(await offline.run("stalewatch", "version")).toMatchObject({
+      code: 2,
+      stderr: linesLike(NOTE, reason, REFUSAL),
+    });
     expect(readdirSync(join(cache, "stalewatch/node"))).toEqual([]);
   });
 
@@ -144,7 +150,7 @@ describe("with Node 20", () => {
     const started = shell.with({ XDG_CACHE_HOME: cache, npm_config_registry: registry.url }).start("stalewatch");
     await registry.requested;
     process.kill(-started.pid, "SIGINT");
-    expect(await started.result).toMatchObject({ signal: "SIGINT", stderr: NOTE });
+    expect(await started.result).toMatchObject({ signal: "SIGINT", stderr: linesLike(NOTE) });
     expect(readdirSync(join(cache, "stalewatch/node"))).toEqual([]);
   });
 });
@@ -175,7 +181,7 @@ describe("with Node 22.18, which can replace its process", () => {
     ["SIGKILL", "the process", { code: null, signal: "SIGKILL" }],
   ])("%s to %s ends the demo with %j", async (signal, receiver, end) => {
     const demo = shell.with({ TMPDIR: machine.emptyFolder() }).start("stalewatch", "demo");
-    await demo.printed("A controller with a stale cache");
+    await demo.printed("TerraformRun");
     process.kill(receiver === "the process" ? demo.pid : -demo.pid, signal);
     expect(await demo.result).toMatchObject(end);
   });

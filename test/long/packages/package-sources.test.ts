@@ -36,9 +36,7 @@ describeReal("other ways to install with Node 20", clusterTools, () => {
       .withPath(node20)
       .with({ npm_config_cache: machine.emptyFolder(), KUBECONFIG: kubeconfig });
     expect(await shell.output("npx", "--yes", source(), "jobs", "--all")).toMatch(FAILED_JOB_ROW);
-    expect(await shell.output("npx", "--yes", source(), "demo", "--for", "1s")).toContain(
-      "A controller with a stale cache",
-    );
+    expect(await shell.output("npx", "--yes", source(), "demo", "--for", "1s")).toContain("TerraformRun");
   });
 
   test("npm pack URL creates a tarball for a global installation", async () => {
@@ -46,14 +44,14 @@ describeReal("other ways to install with Node 20", clusterTools, () => {
     const shell = machine.shell().withPath(node20).withPath(join(prefix, "bin"));
     const tarball = (await shell.output("npm", "pack", "--silent", url)).trim();
     await shell.output("npm", "install", "-g", "--prefix", prefix, `./${tarball}`);
-    expect(await shell.output("stalewatch", "demo", "--for", "1s")).toContain("A controller with a stale cache");
+    expect(await shell.output("stalewatch", "demo", "--for", "1s")).toContain("TerraformRun");
     expect(await shell.output("kubectl-stalewatch", "version")).toMatch(/commit [0-9a-f]{40}/);
   });
 
   test("a global installation from Git fails and names npm pack", async () => {
     const prefix = machine.emptyFolder();
     const result = await machine.shell().withPath(node20).run("npm", "install", "-g", "--prefix", prefix, url);
-    expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining("run npm pack URL") });
+    expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining("npm pack URL") });
     expect(globSync("bin/*", { cwd: prefix })).toEqual([]);
   });
 

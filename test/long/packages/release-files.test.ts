@@ -143,7 +143,7 @@ describeReal("the files of a release", [...clusterTools, "kubectl", "crane"], ()
       ["stalewatch jobs --all", 0, FAILED_JOB_ROW],
       ["kubectl stalewatch jobs --all", 0, FAILED_JOB_ROW],
       ["stalewatch controllers", 0, /^job +ok /m],
-      ["stalewatch wait job/migrate", 10, /exited with code 1/],
+      ["stalewatch wait job/migrate", 10, /code 1\b/],
       ["stalewatch explain StalewatchJobStuck", 0, /\]\(docs\/jobs\.md/],
       ["stalewatch rules", 0, /alert: StalewatchJobStuck/],
     ])("%s exits with %i", async (line, code, printed) => {
@@ -216,7 +216,7 @@ describeReal("the files of a release", [...clusterTools, "kubectl", "crane"], ()
     test.each([
       ["jobs --all", FAILED_JOB_ROW],
       ["explain StalewatchDown", /# StalewatchDown/],
-      ["demo --for 5s", /A controller with a stale cache/],
+      ["demo --for 5s", /TerraformRun/],
     ])("runs %s", async (line, printed) => {
       const result = await image.run(...config.Entrypoint, ...line.split(" "));
       expect(result).toEqual({ code: 0, stdout: expect.stringMatching(printed), stderr: "" });

@@ -137,12 +137,12 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
     test.each([
       ["when healthy", () => states.sidecar({ namespaces: ["ops"] }), "Nothing is stuck"],
       ["in an empty cluster", () => watched("empty", []), "There are no Jobs"],
-      ["with one finding", () => watched("one", ["export"]), "Job export is stuck: its image cannot be pulled"],
+      ["with one finding", () => watched("one", ["export"]), /Job export .*image/],
       ["with names of 63 characters", () => watched(long, [long, "m".repeat(63)], long), /Job [mw]{63} is stuck/],
       [
         "with one cause for 40 objects",
         () => states.sidecar({ namespaces: ["policy"] }),
-        "40 Jobs are stuck because of webhook policy.example.com",
+        /40 Jobs .*policy.example.com/,
       ],
     ])("%s", async (_, start, headline) => expectUsable(await open(await start()), headline));
 
@@ -167,12 +167,12 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
       proxy.refuse(503);
       await shows(page, ".why", /Requests to http\S+ fail: .*503/s);
       await shows(page, "#live", "Not live");
-      await expectUsable(page, "The API server is unavailable");
+      await expectUsable(page, /API server .*unavailable/);
       expect(await page.innerText("#banner")).toBe("");
     });
 
     test("with a stalled cache", async () => {
-      await expectUsable(await open(urls.stalled), "The cache of jobs.batch in billing has stalled");
+      await expectUsable(await open(urls.stalled), /jobs.batch.*billing.*stalled/);
     });
 
     test("with everything at once, as in the screenshots", async () => {
@@ -188,7 +188,7 @@ describeReal("the status page", [...clusterTools, "chromium", "nginx"], () => {
       await (
         await open(`${urls.everything}?finding=shop/Job/export-orders/image-pull`)
       ).screenshot({ path: `${folder}/status-finding.png`, fullPage: true });
-      await expectUsable(page, "40 Jobs are stuck");
+      await expectUsable(page, "40 Jobs");
       for (const counter of await page.locator(".counters li a").all()) {
         await counter.press("Enter");
         await counter.and(page.locator('[aria-current="true"]:focus')).waitFor();

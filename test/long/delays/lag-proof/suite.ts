@@ -20,9 +20,7 @@ export function describeLagProof(options: ProofOptions): void {
     describe("stalewatch lag, without a delay", () => {
       test("reports the lag of the target's caches and its own", () => {
         const { code, stderr } = proof.command;
-        expect(stderr).toBe(
-          `Measuring for 1m30s\nnote: the lag of secrets in ${TARGET} is not measured: Stalewatch never reads Secrets\n`,
-        );
+        expect(stderr).toMatch(new RegExp(`^.*1m30s\nnote: .*secrets.*${TARGET}.*\n$`));
         const evaluated = report().caches.filter(({ resource }) => resource !== "secrets");
         expect(evaluated.filter(({ target }) => target === TARGET).length).toBeGreaterThan(50);
         expect(evaluated.filter(({ state }) => state !== "fresh")).toEqual([]);

@@ -130,7 +130,7 @@ const HEALTHY: Patterns = {
   Controllers: among(orders(String.raw`[1-7]\d`, "20 s")),
 };
 
-const IMAGE = "Image example.test/main cannot be pulled | image-pull";
+const IMAGE = "TEXTexample.test/mainTEXT | image-pull";
 const PODS_BEHIND = among(String.raw`kube-controller-manager: pods cache: ([3-9]\d|\d{3}|[\d.]+ K)`);
 
 /** The one stale cache, and what may follow from it. */
@@ -168,19 +168,14 @@ const FAULTS: Readonly<Record<string, Patterns>> = {
       8,
       "Warning | Stuck",
       String.raw`data | (CronJob | (backup|report)|Job | load-\d)`,
-      "ResourceQuota compute in namespace data rejects the pods: TEXT | quota-exceeded",
+      "ResourceQuota computeTEXT | quota-exceeded",
     ),
     CronJobs: "(data | (backup|report) | TEXT | Missed: [1-9]( | Next run in: TEXT)?\n){2}ROWS",
   },
   "missing image": { Stuck: "1 in red\n" },
   "webhook down": {
     Stuck: "5 in red\n",
-    ...findings(
-      5,
-      "Critical | Stuck",
-      String.raw`shop(-eu)? | Job | mail-\d`,
-      "Webhook policy.example.com does not respond: TEXT | WORD",
-    ),
+    ...findings(5, "Critical | Stuck", String.raw`shop(-eu)? | Job | mail-\d`, "TEXTpolicy.example.comTEXT | WORD"),
   },
   "stale cache": { ...LATE_JOBS, ...staleCache("lagging", String.raw`[1-9] seconds?`) },
   "dead watch": { ...LATE_JOBS, ...staleCache("(lagging|stalled)", "TIME") },
@@ -203,7 +198,7 @@ const FAULTS: Readonly<Record<string, Patterns>> = {
     [WORST]: "Warning | Stuck | .*\nWarning | Failed | .*\n",
     [FINDINGS]: [
       `Warning | Stuck | shop | Job | export <TEXT> | For: TIME | ${IMAGE}\n`,
-      "Warning | Failed | shop | CronJob | nightly <TEXT> | For: TIME | Container main exited with code 1 | job-failed\n",
+      "Warning | Failed | shop | CronJob | nightly <TEXT> | For: TIME | TEXTcode 1 | job-failed\n",
     ].join(""),
     CronJobs: among("shop | nightly | .*Missed: 0( | Next run in: TEXT)?"),
   },

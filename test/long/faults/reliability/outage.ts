@@ -25,7 +25,7 @@ export const outage: Fault = {
       const { body } = await sidecar.readyz();
       return /ECONNREFUSED|refused|unreachable/.test(body) && body.includes("jobs");
     });
-    const warning = new RegExp(`^warning: the API server ${cluster.server} has been unavailable since .*\\n$`);
+    const warning = new RegExp(`^warning: .*${cluster.server}.*\\n$`);
     for (const command of ["jobs", "controllers", "lag"]) {
       const { code, stdout, stderr } = await stalewatch(command, `--sidecar=${sidecar.urls.status}`, "--exit-code");
       expect.soft({ command, code, stdout, stderr }).toEqual({

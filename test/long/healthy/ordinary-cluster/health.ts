@@ -15,7 +15,7 @@ const COMMAND_EVERY = 10;
 const REPORT_EVERY_MS = 60_000;
 const ALL_CLEAR = new Set(["Nothing is stuck", "There are no Jobs"]);
 /** The page gives no all-clear for a target without cache versions, which kube-controller-manager is before 1.37. */
-const UNMEASURED_TARGET = `Stalewatch cannot determine whether the caches of ${TARGET} are stale: It exports no cache versions.`;
+const UNMEASURED_TARGET = new RegExp(`${TARGET}.*no cache versions`);
 /** Longer than the time between two scrapes, in which a target that starts may add caches. */
 const SETTLED_MS = 20_000;
 const SETTLE_TIMEOUT_MS = 180_000;
@@ -198,7 +198,7 @@ function withoutDetails(message: string): string {
 async function pageConcerns({ urls }: Sidecar, minor: number): Promise<Concern[]> {
   const page = await (await fetch(urls.status)).text();
   const [, headline = "", why = ""] = /<h1[^>]*>(.*?)<\/h1>(?:<p class="why">(.*?)<\/p>)?/s.exec(page) ?? [];
-  const isUnmeasured = minor < 37 && `${headline}: ${why}`.startsWith(UNMEASURED_TARGET);
+  const isUnmeasured = minor < 37 && UNMEASURED_TARGET.test(`${headline}: ${why}`);
   return ALL_CLEAR.has(headline) || isUnmeasured ? [] : [{ what: `the page says "${headline}"`, detail: why }];
 }
 

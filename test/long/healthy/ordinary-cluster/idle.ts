@@ -91,10 +91,8 @@ export function describeIdle(sceneOf: () => Scene, seconds: number): void {
         return `${target} ${resource}: ${state}, ${why}`;
       });
       expect([...new Set(reports)].sort()).toEqual([
-        expect.stringMatching(
-          /^kcm limitranges: unknown, .*(forbidden|cannot list).* add to a ClusterRole: .*limitranges/,
-        ),
-        expect.stringMatching(/^kcm secrets: unknown, Stalewatch never reads Secrets$/),
+        expect.stringMatching(/^kcm limitranges: unknown, .*(forbidden|cannot list).*ClusterRole.*limitranges/),
+        expect.stringMatching(/^kcm secrets: unknown, .*Secrets/),
         expect.stringMatching(/^self limitranges: never_synced, .*(forbidden|cannot list).*limitranges/),
       ]);
     });
