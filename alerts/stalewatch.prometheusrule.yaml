@@ -1,6 +1,6 @@
 # Generated from src/alerting: npm run generate. Changes made here are lost.
-# Load inhibitions.yaml into Alertmanager too. It hides the symptoms of an alert, and keep_firing_for makes each cause
-# outlast its symptoms. Gauges are read with last_over_time, so that a lost scrape doesn't restart "for".
+# These rules work with any Alertmanager. If you load inhibitions.yaml too, a cause also hides its symptoms.
+# Gauges are read with last_over_time, so that a lost scrape doesn't restart "for".
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
