@@ -1,3 +1,8 @@
+// Tells what a Lease is used for and, if it's a lock, whether its holder can still release it.
+//
+// Suppose that a Terraform pod takes a state lock and is then OOM-killed. Nobody renews or releases that Lease, so
+// every later run is blocked. A lock's age proves nothing, because the work may take hours. Instead we look for the Job
+// or pod that holds it, and report it as missing only if it has finished, restarted or disappeared.
 import { oneLine, parseJson } from "../../../library/base/index.ts";
 import {
   type DeepReadonly,
@@ -35,7 +40,7 @@ const STATE_LOCK_PREFIX = "lock-tfstate-";
 const STATE_LOCK_NAME = /^lock-tfstate-[^-]+-(.+)$/;
 const STATE_LABEL = "tfstate";
 
-/** Leaders renew every few seconds. A longer lease that is never renewed is a lock. */
+/** Leaders renew every few seconds, so a Lease that lasts longer than this and was never renewed counts as a lock. */
 const MAX_ELECTION_SECONDS = 300;
 
 export function leaseClassOf(lease: DeepReadonly<Lease>): LeaseClass {
@@ -46,7 +51,10 @@ export function leaseClassOf(lease: DeepReadonly<Lease>): LeaseClass {
   return isRenewed(spec) ? "election" : "lock";
 }
 
-/** Whether name, labels or owners show that a Job or pod of this cluster holds it. Only then does a missing holder mean a stale lock. */
+/**
+ * Whether the name, labels or owners show that the holder is a Job or pod in this cluster. Only then does failing to
+ * find the holder mean that the lock is stale.
+ */
 function isDeclaredLock({ metadata }: DeepReadonly<Lease>): boolean {
   const { name, labels = {}, ownerReferences = [] } = metadata;
   return (
@@ -73,7 +81,7 @@ export function acquiredSince(lease: DeepReadonly<Lease>): Since | undefined {
   );
 }
 
-/** For how long the holder of a lock may be missing: its Job or pod may be created after the lock was acquired. */
+/** How long a lock's holder may be missing, because its Job or pod may be created after the lock is acquired. */
 export const HOLDER_GRACE_MS = 60_000;
 
 /** A holder that will never release its lock. */
@@ -94,12 +102,12 @@ export function holderOf(lease: DeepReadonly<Lease>, cluster: ClusterView, now: 
   if (holder === "" || !acquired) return "none";
   const job = cluster.find(resources.jobs, { namespace, name: holder });
   if (job === undefined) return undefined;
-  const state = jobState(lease, job, cluster, now);
-  return job || state !== undefined ? state : podState(lease, acquired, cluster, now);
+  const state = assessJobHolder(lease, job, cluster, now);
+  return job || state !== undefined ? state : assessPodHolder(lease, acquired, cluster, now);
 }
 
 /** Returns undefined if the holder is not a Job, or if its state is not known. */
-function jobState(
+function assessJobHolder(
   lease: DeepReadonly<Lease>,
   job: DeepReadonly<Job> | null,
   cluster: ClusterView,
@@ -127,7 +135,7 @@ function jobState(
   );
 }
 
-function podState(lease: DeepReadonly<Lease>, acquired: Since, cluster: ClusterView, now: number): HolderState {
+function assessPodHolder(lease: DeepReadonly<Lease>, acquired: Since, cluster: ClusterView, now: number): HolderState {
   const state = holderPodState(holderPodNames(lease), lease.metadata.namespace ?? "", acquired, cluster);
   if (state !== "none") return state;
   // The holder of any other lease may run outside this cluster.
@@ -147,7 +155,7 @@ export function holderPodState(
   const found = names.map((name) => cluster.find(resources.pods, { namespace, name }));
   const pods = found.filter((pod) => pod !== undefined && pod !== null);
   const alive = pods.find((pod) => !isFinishedPod(pod));
-  if (alive) return startedAfter(alive, acquired) ?? "alive";
+  if (alive) return detectRestart(alive, acquired) ?? "alive";
   // A pod that is not known may be the holder.
   if (pods.length < found.filter((pod) => pod !== null).length) return undefined;
   const [finished] = pods;
@@ -158,7 +166,7 @@ export function holderPodState(
 }
 
 /** A pod that started after the lock was acquired is not its holder, but a successor with the same name. */
-function startedAfter(pod: DeepReadonly<Pod>, acquired: Since): MissingHolder | undefined {
+function detectRestart(pod: DeepReadonly<Pod>, acquired: Since): MissingHolder | undefined {
   const started = sinceOf(pod.status.startTime, "pod status.startTime");
   if (!started || started.sinceMs <= acquired.sinceMs) return undefined;
   const message = `The lock holder, ${nameOf("Pod", pod)}, has restarted since it acquired the lock`;

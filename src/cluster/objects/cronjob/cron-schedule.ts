@@ -30,16 +30,20 @@ const LAST_MS = 253_402_300_799_000;
 /** kube-controller-manager reports more missed start times as "too many". */
 const MAX_MISSED = 100;
 
-/** Clusters have many CronJobs but few different schedules, and parsing takes longer than an evaluation. */
+/**
+ * Caches parsed schedules, because many CronJobs share a few, and parsing takes longer than an evaluation. It's emptied
+ * when it reaches `MAX_PARSED` entries.
+ */
 const parsedSchedules: Map<string, ParsedSchedule> = new Map();
 const MAX_PARSED = 1_000;
-/** The API server does not limit the length of a schedule, so this bounds the memory of the map. */
+/** Longer schedules aren't cached. The API server doesn't limit their length, so this bounds the cache's memory. */
 const MAX_PARSED_LENGTH = 1_000;
 
 /**
- * Computes the start times of a CronJob as kube-controller-manager does. When clocks are set forward, start times in the gap are skipped.
- * When clocks are set back, start times in the repeated hour happen twice. So it searches each period with a constant offset
- * separately.
+ * Computes a CronJob's start times the way kube-controller-manager does, including around daylight saving time.
+ *
+ * In Berlin, `30 2 * * *` doesn't run on the night the clocks go forward, because 02:30 doesn't exist. On the night
+ * they go back, it runs twice. To get both right, we search each period with a constant UTC offset separately.
  */
 export class CronSchedule {
   readonly #expression: CronExpression;
@@ -47,10 +51,13 @@ export class CronSchedule {
   /** Added to each offset of the zone. */
   readonly #shiftMs: number;
   readonly #shifted: Map<number, CronSchedule> = new Map();
-  /** The last call of `next`. An evaluation repeats the same call, and CronJobs with the same schedule have the same last run. */
+  /**
+   * Memoizes the last call of `next`. An evaluation repeats the same call, and CronJobs that share a schedule usually
+   * share their last run too.
+   */
   #lastAfter: number | undefined;
   #lastResult: number | undefined;
-  /** The last result of `missed`. The next call mostly asks for the same start times. */
+  /** The start times from an earlier call of `missed`, because the next call usually needs most of them again. */
   #lastTimes: readonly number[] = [];
 
   private constructor(expression: CronExpression, zone: TimeZone, shiftMs = 0) {
@@ -144,7 +151,7 @@ export class CronSchedule {
     return undefined;
   }
 
-  /** Returns the start times after `from` and until `to`. */
+  /** Returns the start times after `from`, up to and including `to`. */
   missed(from: number, to: number): MissedStarts {
     const times: number[] = [];
     let at = this.next(from);

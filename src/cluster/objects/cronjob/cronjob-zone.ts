@@ -1,3 +1,8 @@
+// Infers the time zone in which the CronJob controller reads a schedule.
+//
+// Without `spec.timeZone`, a schedule is in kube-controller-manager's local time, which the API doesn't expose. If `0 2
+// * * *` last ran at 07:00 UTC, the controller may be in New York, and we mustn't report the run as overdue at 02:05
+// UTC. So we keep the zones that explain the past runs, and wait until the next run is due in all of them.
 import { BoundedMap, getOrCreate } from "../../../library/base/index.ts";
 import type { CronSchedule } from "./cron-schedule.ts";
 import { UTC } from "./time-zone.ts";
@@ -14,21 +19,25 @@ const ZONES: readonly string[] = Object.entries({
   Atlantic: "Azores",
 }).flatMap(([area, cities]) => cities.split(" ").map((city) => `${area}/${city}`));
 
-/** Comparing all zones takes milliseconds, and many CronJobs have the same schedule and the same last runs. */
+/**
+ * Caches the guesses, because comparing all zones takes milliseconds, and many CronJobs share a schedule and their last
+ * start times. Each schedule keeps up to `MAX_RESULTS` guesses, which are garbage collected with it.
+ */
 const results: WeakMap<CronSchedule, BoundedMap<string, ZoneGuess>> = new WeakMap();
 const MAX_RESULTS = 20;
 
 /** What the runs of a CronJob without a time zone say about the zone of kube-controller-manager. */
 export interface ZoneGuess {
-  /** In UTC if that fits the runs as well as any zone. Otherwise, in the fitting zone in which the next run is due last. */
+  /** The schedule in UTC if that fits the runs. Otherwise, in the fitting zone where the next run is due last. */
   readonly schedule: CronSchedule;
   /** When the next run is due in UTC and in every zone that fits, wall time in milliseconds. */
   readonly dueEverywhereMs: number;
 }
 
 /**
- * Finds the zones in which a schedule has these start times, the newest first, and compares their next run after `fromMs`. A time that no
- * zone explains ends the search, because the schedule has changed since. UTC stays possible for the same reason.
+ * Narrows down the zones by past start times (newest first), and compares their next run after `fromMs`. We stop at a
+ * start time that no zone explains, because the schedule must have changed since. An edit could also be why UTC doesn't
+ * fit, so `dueEverywhereMs` always includes UTC.
  */
 export function guessZone(inUtc: CronSchedule, startTimes: readonly number[], fromMs: number): ZoneGuess {
   const known = getOrCreate(results, inUtc, () => new BoundedMap(MAX_RESULTS));
@@ -48,13 +57,15 @@ function compareZones(inUtc: CronSchedule, startTimes: readonly number[], fromMs
   return { schedule: fitting.includes(inUtc) ? inUtc : latest, dueEverywhereMs: Math.max(dueMs(latest), dueMs(inUtc)) };
 }
 
-/** How far a change of the rules of a zone moves its clocks. */
+/** The offsets to try when two versions of the time zone database disagree, as they may about daylight saving time. */
 const SHIFTS_MS: readonly number[] = [-3_600_000, 3_600_000];
 
 /** A schedule as a controller with other rules for its zone runs it. */
 export interface ShiftedSchedule {
   readonly schedule: CronSchedule;
-  /** Returns when the first run after this time is due with the rules of both sides, which may agree again by then. */
+  /**
+   * Returns when the next run is due under both the controller's rules and ours, since they may agree again by then.
+   */
   readonly dueEverywhere: (fromMs: number) => number;
 }
 

@@ -1,4 +1,8 @@
-// Decides whether runs whose Jobs do not exist may be counted from the schedule of their CronJob.
+// Decides whether we may count runs from a CronJob's schedule when their Jobs don't exist.
+//
+// Suppose that an hourly CronJob last succeeded on Monday, and has one failed Job from Friday. It may have failed all
+// week, with the history limit deleting the evidence. But it may also have been suspended, or on a weekly schedule
+// until Friday, and then "failing since Monday" would be wrong.
 import { CONTROLLER_GRACE_MS, type CronJobFacts, DEFAULT_HISTORY_LIMITS, isUnchanged } from "./cronjob.ts";
 import { type CronJobRun, latestMs, scheduledMs } from "./cronjob-run.ts";
 import { ttlOf } from "./unsuccessful-runs.ts";
@@ -27,7 +31,10 @@ function mayFollowSuspension({ job, createdAt, manual }: CronJobRun, { cronJob }
   return latestMs([createdAt]) > scheduledMs(job, cronJob) + 60_000 + CONTROLLER_GRACE_MS;
 }
 
-/** Whether the schedule has a start in each gap between the remaining successes. One such gap among others may be a deleted failure. */
+/**
+ * Whether the schedule seems to have changed: today's schedule would have started a run in every gap between the
+ * remaining successes. If only some gaps are like that, they may just be deleted failures.
+ */
 function showsOtherSchedule({ schedule, runs }: CronJobFacts): boolean {
   const starts = runs()
     .filter(({ result, manual }) => result === "succeeded" && !manual)

@@ -1,3 +1,8 @@
+// Counts how many runs in a row have failed, and since when.
+//
+// By default, a CronJob keeps only one failed Job. If an hourly one last succeeded seven runs ago, we want to say "7
+// runs" although six of the Jobs are gone. `failureStreak` infers those from the schedule, when deleted-runs.ts finds
+// that plausible. `recordedStreak` counts only the runs that we saw ourselves.
 import { type Since, sinceOf } from "../../findings/index.ts";
 import { type CronJobFacts, forbidsOverlap } from "./cronjob.ts";
 import { type CronJobRun, latestMs, scheduledMs } from "./cronjob-run.ts";
@@ -47,7 +52,7 @@ export function failureStreak(own: CronJobRun, facts: CronJobFacts): FailureStre
   return { since, count, runs: `${more ? `over ${times.length}` : count} runs`, lastSuccessMs };
 }
 
-/** If runs take that long, fewer have started than were due. */
+/** Whether a run was still active, under Forbid, when the next was due. If so, the schedule overcounts the runs. */
 function hasBlockedNextRun(
   { createdAt, finishedAt, manual }: CronJobRun,
   { cronJob, schedule }: CronJobFacts,

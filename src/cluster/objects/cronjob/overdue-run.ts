@@ -1,3 +1,14 @@
+// Works out which run of a CronJob is overdue, and how long to wait before saying so.
+//
+// Suppose that a CronJob is scheduled for 02:00, and at 02:05 its last run is still yesterday's. The CronJob controller
+// may have stopped, but there are innocent explanations too:
+// - The CronJob was suspended at the time (`missedFrom`, `assumeUnseenResume`).
+// - Someone set this schedule after 02:00, before we were watching (`findUnseenEdit`).
+// - The controller runs in a time zone where it isn't 02:00 yet (`assessUncertainty`).
+// - The previous run is still active, and `concurrencyPolicy` is Forbid (`allowForActiveRun`).
+//
+// Each one either moves the start of the missed period or delays the warning. This file keeps no state: what we've
+// observed over time arrives in `CronJobFacts`.
 import { latestOf, observedAt, type Since } from "../../findings/index.ts";
 import {
   CONTROLLER_GRACE_MS,
@@ -24,9 +35,11 @@ const DAY_MS = 24 * 60 * 60_000;
 const MAX_GRACE_MS = DAY_MS;
 
 /**
- * Returns the time from which runs count as missed: the last run, or else when the CronJob was created, resumed or given another
- * schedule. Undefined while it is suspended. With a starting deadline, the controller never starts old runs, so those that were skipped
- * for a good reason do not count.
+ * Returns the time after which runs count as missed: the last run, or when the CronJob was created, resumed or
+ * rescheduled. Undefined while it's suspended.
+ *
+ * With a starting deadline, the controller never catches up on old runs. So we also move past any that it skipped for a
+ * good reason, or they would stay overdue until the next run.
  */
 export function missedFrom(facts: CronJobFacts, now: number): Since | undefined {
   const { cronJob, resumedMs, unblockedMs } = facts;
@@ -44,11 +57,14 @@ export function missedFrom(facts: CronJobFacts, now: number): Since | undefined 
     { sinceMs: endMs - deadlineMs, sinceSource: "end of the last run" },
     unblockedMs === undefined ? undefined : observedAt(unblockedMs - deadlineMs),
   );
-  return explained && (resumedUnseen(facts, explained, deadlineMs, now) ?? explained);
+  return explained && (assumeUnseenResume(facts, explained, deadlineMs, now) ?? explained);
 }
 
-/** Ignores runs skipped before this process saw the CronJob, which may have been suspended then, if the next run is due soon. */
-function resumedUnseen(facts: CronJobFacts, from: Since, deadlineMs: number, now: number): Since | undefined {
+/**
+ * Excuses runs that were skipped before we first saw the CronJob, because it may have been suspended then. This only
+ * applies if the next run is due soon enough to settle the question, and ends once that run is late too.
+ */
+function assumeUnseenResume(facts: CronJobFacts, from: Since, deadlineMs: number, now: number): Since | undefined {
   const { cronJob, schedule, firstSeenMs } = facts;
   if (deadlineMs === 0) return undefined; // no run can start
   const seenMs = firstSeenMs - CONTROLLER_GRACE_MS;
@@ -72,9 +88,9 @@ export interface OverdueRun {
   readonly since: Since;
   /** How late it may be without a warning. */
   readonly graceMs: number;
-  /** Until this time it may not be overdue: the controller may run in a zone in which it is due later, or see `editedByMs`. */
+  /** The run may not be overdue until this time, because of the controller's time zone or an edit (`editedByMs`). */
   readonly uncertainUntilMs: number | undefined;
-  /** Set while the run may never have been due, because the schedule may have changed as late as this. */
+  /** The latest time at which the schedule may have been edited. Set while that could mean the run was never due. */
   readonly editedByMs: number | undefined;
   /** Whether it is due later in another zone in which the controller may run. */
   readonly isZoneUncertain: boolean;
@@ -89,10 +105,10 @@ export function overdueRun(facts: CronJobFacts, now: number): OverdueRun | undef
   const from = missedFrom(facts, now);
   const dueMs = from && schedule?.next(from.sinceMs);
   if (!from || dueMs === undefined || dueMs > now) return undefined;
-  const { graceMs, skippedMs } = graceOf(facts, dueMs);
+  const { graceMs, skippedMs } = chooseGrace(facts, dueMs);
   return {
     since: { sinceMs: dueMs, sinceSource: `${from.sinceSource} + spec.schedule` },
-    graceMs: isBlocked(cronJob) ? blockedGraceMs(facts, dueMs) : graceMs,
+    graceMs: isBlocked(cronJob) ? allowForActiveRun(facts, dueMs) : graceMs,
     ...assessUncertainty(facts, from.sinceMs, dueMs, now),
     skippedMs,
   };
@@ -102,7 +118,7 @@ type Uncertainty = Pick<OverdueRun, "uncertainUntilMs" | "editedByMs" | "isZoneU
 
 /** Returns what makes it uncertain that a run was due: an edit that we didn't see, and the controller's time zone. */
 function assessUncertainty(facts: CronJobFacts, fromMs: number, dueMs: number, now: number): Uncertainty {
-  const edit = unseenEdit(facts, dueMs);
+  const edit = findUnseenEdit(facts, dueMs);
   const editedByMs = edit && now < edit.plausibleUntilMs ? edit.byMs : undefined;
   const sureFromMs = editedByMs ?? fromMs;
   const sureDueMs = facts.schedule?.next(sureFromMs) ?? dueMs;
@@ -126,10 +142,10 @@ interface UnseenEdit {
 }
 
 /**
- * Returns the edit that may have come after the run was due, and before this process saw the CronJob. After an edit, the controller waits
- * for the next time of the new schedule, so only that run proves anything.
+ * Looks for a schedule edit that may have happened after the run was due, but before we first saw the CronJob. After an
+ * edit, the controller waits for the new schedule's next start time, so only missing that run proves anything.
  */
-function unseenEdit(facts: CronJobFacts, dueMs: number): UnseenEdit | undefined {
+function findUnseenEdit(facts: CronJobFacts, dueMs: number): UnseenEdit | undefined {
   const { cronJob, schedule, firstSeenMs } = facts;
   if (dueMs > firstSeenMs || !wasEdited(cronJob) || isBlocked(cronJob) || isUsualRun(facts, dueMs)) return undefined;
   // If the last run fits the schedule, the edit was most likely to another field, as with each deployment.
@@ -155,8 +171,11 @@ function isUsualRun({ cronJob, schedule, runs }: CronJobFacts, dueMs: number): b
   return followsSchedule && times.some((ms) => (dueMs - ms) % DAY_MS === 0);
 }
 
-/** If the next run follows soon after the starting deadline, only that one is evidence of a problem. */
-function graceOf({ cronJob, schedule }: CronJobFacts, dueMs: number): Pick<OverdueRun, "graceMs" | "skippedMs"> {
+/**
+ * Returns how late a run may be. If it has a starting deadline and the next run follows soon after that, one skipped
+ * run is tolerated, and we warn only when the next one is late too.
+ */
+function chooseGrace({ cronJob, schedule }: CronJobFacts, dueMs: number): Pick<OverdueRun, "graceMs" | "skippedMs"> {
   const { startingDeadlineSeconds } = cronJob.spec;
   if (startingDeadlineSeconds === undefined) return { graceMs: OVERDUE_AFTER_MS, skippedMs: undefined };
   const skippedMs = dueMs + startingDeadlineSeconds * 1_000;
@@ -165,12 +184,17 @@ function graceOf({ cronJob, schedule }: CronJobFacts, dueMs: number): Pick<Overd
   return { graceMs: Math.min(secondMs - dueMs + OVERDUE_AFTER_MS, MAX_GRACE_MS), skippedMs: undefined };
 }
 
-/** No two runs take the same time, and the CronJob controller sees the end of one a moment later. */
+/**
+ * An active run may exceed the longest earlier one by `MARGIN`, and at least by this much. Durations vary, and the
+ * CronJob controller takes a moment to notice that a run has ended.
+ */
 const MIN_MARGIN_MS = 30_000;
 const MARGIN = 0.1;
 
-/** Returns how late a run may be that concurrencyPolicy Forbid blocks: the active run may take a bit longer than any before. */
-function blockedGraceMs(facts: CronJobFacts, dueMs: number): number {
+/**
+ * Returns how late a run may be while Forbid blocks it: until the active run has clearly outlasted all earlier ones.
+ */
+function allowForActiveRun(facts: CronJobFacts, dueMs: number): number {
   const active = new Set(facts.cronJob.status.active?.map(({ name }) => name));
   const starts = facts
     .runs()

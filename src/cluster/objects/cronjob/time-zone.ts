@@ -5,18 +5,22 @@ export const UTC = "UTC";
 /** kube-apiserver validates each part of spec.timeZone with this pattern. */
 const ZONE_PART = /^(?!-)[A-Za-z._\-0-9+]{1,14}$/;
 
-/** No time zone changes its offset back and forth within a week. */
+/**
+ * How far apart we sample a zone's offset. No zone changes it and back within a week, so if two neighboring samples
+ * agree, the offset is constant in between.
+ */
 const STEP_MS = 7 * 24 * 3_600_000;
 
-/** More than the five years in which a schedule is searched. */
+/** How many samples a zone keeps. It's enough for the five years over which a schedule is searched. */
 const MAX_STEPS = 300;
 
+/** Every valid zone that was asked for. Never emptied, since there's only a limited number of zones. */
 const zones: Map<string, TimeZone> = new Map();
 
 /** A time zone of the IANA database, with its offsets from UTC. Accepts only names that a CronJob's `spec.timeZone` may have. */
 export class TimeZone {
   readonly name: string;
-  /** Undefined for UTC: most schedules use it, and the first format costs 5 MB. */
+  /** Undefined for UTC, because most schedules use it and creating the first formatter costs 5 MB. */
   readonly #format: Intl.DateTimeFormat | undefined;
   /** Offsets at multiples of `STEP_MS`, because formatting a time takes microseconds, and a guess compares dozens of zones. */
   readonly #steps: BoundedMap<number, number> = new BoundedMap(MAX_STEPS);

@@ -1,3 +1,8 @@
+// Infers failed runs that left no Job behind.
+//
+// An hourly CronJob with `failedJobsHistoryLimit: 0` has been failing since midnight. There's no failed Job to look at,
+// but `lastScheduleTime` keeps advancing while `lastSuccessfulTime` doesn't, so we count the start times in between.
+// The hard part is to leave out runs that never started, for example because the CronJob was suspended.
 import type { CronJob, DeepReadonly } from "../../../library/kube/index.ts";
 import type { Since } from "../../findings/index.ts";
 import { CONTROLLER_GRACE_MS, type CronJobFacts, forbidsOverlap, isUnchanged } from "./cronjob.ts";
@@ -17,8 +22,10 @@ export interface UnsuccessfulRuns {
 }
 
 /**
- * Finds runs that were due after the last success and the last failure whose Job exists, and before the active ones. One is enough if the
- * CronJob deletes failed Jobs. Otherwise it takes two, because a user may have deleted one, and `Replace` is meant to end one now and then.
+ * Finds the runs that were due after the last known result, and before the oldest active run.
+ *
+ * One such run is enough if the CronJob is configured to delete failed Jobs. Otherwise it takes two, because a user may
+ * have deleted one, and `Replace` is expected to cut a run short now and then.
  */
 export function unsuccessfulRuns(facts: CronJobFacts): UnsuccessfulRuns | undefined {
   const { cronJob, schedule } = facts;
@@ -28,16 +35,17 @@ export function unsuccessfulRuns(facts: CronJobFacts): UnsuccessfulRuns | undefi
   const runs = facts.runs();
   const successMs = historyOf(runs, cronJob).lastSuccessMs;
   const hasSucceeded = Number.isFinite(successMs);
-  const deletedBy = deletingSetting(cronJob);
-  const oldest = oldestActive(cronJob, runs, lastMs);
+  const deletedBy = findDeletingSetting(cronJob);
+  const oldest = findOldestActive(cronJob, runs, lastMs);
   // A failed Job that is about to be deleted must not interrupt the finding.
   const failures = spec.failedJobsHistoryLimit === 0 ? [] : failureTimes(runs);
   const knownMs = Math.max(successMs, latestMs([metadata.creationTimestamp, ...failures]));
-  // Without a success or such a setting, nothing shows that earlier runs have existed.
+  // Without a past success or a setting that deletes Jobs, there's no evidence that any run started before we first saw
+  // the CronJob.
   const seenMs = hasSucceeded || deletedBy ? knownMs : facts.firstSeenMs;
-  const fromMs = Math.max(knownMs, seenMs, oldest ? startedSince(facts, oldest) : knownMs);
+  const fromMs = Math.max(knownMs, seenMs, oldest ? inferStartedSince(facts, oldest) : knownMs);
   const untilMs = oldest ? oldest.dueMs - 1 : lastMs;
-  const firstMs = firstOfEnough(facts, fromMs, untilMs);
+  const firstMs = findFirstIfEnough(facts, fromMs, untilMs);
   if (firstMs === undefined) return undefined;
   const { times, more } = schedule.missed(fromMs, untilMs);
   const source = fromMs > knownMs ? "observed" : "end of the last known run";
@@ -49,11 +57,11 @@ export function unsuccessfulRuns(facts: CronJobFacts): UnsuccessfulRuns | undefi
   };
 }
 
-/** Returns the first start time in this interval, if it has enough of them for a finding. */
-function firstOfEnough({ cronJob, schedule }: CronJobFacts, fromMs: number, untilMs: number): number | undefined {
+/** Returns the first start time in the interval, provided that the interval has enough of them for a finding. */
+function findFirstIfEnough({ cronJob, schedule }: CronJobFacts, fromMs: number, untilMs: number): number | undefined {
   const firstMs = fromMs < untilMs ? schedule?.next(fromMs) : undefined;
   if (firstMs === undefined) return undefined;
-  const deletedBy = deletingSetting(cronJob);
+  const deletedBy = findDeletingSetting(cronJob);
   // A TTL of zero may delete a successful Job before the CronJob controller has seen it.
   const isOneEnough = deletedBy === "historyLimit" || (deletedBy === "ttl" && ttlOf(cronJob) !== 0);
   const neededMs = isOneEnough ? firstMs : schedule?.next(firstMs);
@@ -65,7 +73,7 @@ export function ttlOf({ spec }: DeepReadonly<CronJob>): number | undefined {
 }
 
 /** Returns the setting that deletes unsuccessful Jobs. While a run is active, `Replace` is the likeliest, and needs the most evidence. */
-function deletingSetting(cronJob: DeepReadonly<CronJob>): UnsuccessfulRuns["deletedBy"] {
+function findDeletingSetting(cronJob: DeepReadonly<CronJob>): UnsuccessfulRuns["deletedBy"] {
   const { concurrencyPolicy, failedJobsHistoryLimit } = cronJob.spec;
   const replaces = concurrencyPolicy === "Replace";
   if (replaces && (cronJob.status.active ?? []).length > 0) return "replace";
@@ -81,7 +89,7 @@ interface RunStart {
 }
 
 /** The status and the Jobs are read separately, so a run counts as active if either says so. */
-function oldestActive(
+function findOldestActive(
   cronJob: DeepReadonly<CronJob>,
   runs: readonly CronJobRun[],
   lastMs: number,
@@ -100,10 +108,13 @@ function oldestActive(
 }
 
 /**
- * Returns since when the runs before an active one are known to have started. After a suspension or an outage, the controller starts the
- * last missed run, unless it has a starting deadline. So without a deadline, a run that started on time follows one that has started too.
+ * Returns the time since which the runs before an active one are known to have started: -Infinity if all did, and
+ * Infinity if we can't vouch for any.
+ *
+ * After a suspension or an outage, the controller starts the last missed run late, unless a starting deadline prevents
+ * it. So if there's no deadline and the active run started on time, the one before it must have started too.
  */
-function startedSince(facts: CronJobFacts, { isLate }: RunStart): number {
+function inferStartedSince(facts: CronJobFacts, { isLate }: RunStart): number {
   const { cronJob, firstSeenMs, resumedMs } = facts;
   if (isLate && !forbidsOverlap(cronJob)) return Number.POSITIVE_INFINITY;
   const isProven = isUnchanged(cronJob) || (!isLate && cronJob.spec.startingDeadlineSeconds === undefined);

@@ -1,3 +1,8 @@
+// Works out why the API server rejects a Job's pods.
+//
+// When a namespace is over its quota, a new Job simply has no pods, and its status doesn't say why. The only trace is
+// the Job controller's `FailedCreate` events, so we classify their messages. Nothing is remembered here: a rejection
+// ends when a pod is created, or when its events are gone.
 import { type DeepReadonly, type Event, isFinishedPod, type Job } from "../../../library/kube/index.ts";
 import type { ClusterView } from "../cluster/cluster-view.ts";
 import {
@@ -27,7 +32,7 @@ type RejectedBy =
   | "limitRange"
   | "serviceAccount"
   | "forbidden"
-  /** No rule, but a failure such as a timeout. */
+  /** No rule rejected the pod. The request failed for another reason, such as a timeout. */
   | "other";
 
 /** Why the API server rejects the pods of a Job, according to the Job's `FailedCreate` events. */
@@ -57,7 +62,10 @@ export function rejectionLine({ text, times }: PodRejection): string {
   return `Event FailedCreate (${times} times): ${quoted(text)}`;
 }
 
-/** Returns why the Job's pods are rejected. A denial counts until a pod is created, but an error only while new events repeat it. */
+/**
+ * Returns why the Job's pods are being rejected now. A denial, as by a quota, holds until a pod is created. An error,
+ * such as a webhook timeout, may be transient, so it only holds while new events keep repeating it.
+ */
 export function rejectionOf(job: DeepReadonly<Job>, cluster: ClusterView, now: number): PodRejection | undefined {
   const rejection = lastRejectionOf(job, cluster, now);
   if (!rejection || rejection.untilMs !== undefined) return rejection;
@@ -94,12 +102,12 @@ export function lastRejectionOf(job: DeepReadonly<Job>, cluster: ClusterView, no
 }
 
 /**
- * The Job controller retries at least once a minute. After 25 events about an object, client-go's event recorder drops all but one event
- * in five minutes.
+ * After this long without an event, we no longer assume that attempts are still failing. The Job controller retries at
+ * least once a minute, but after 25 events about an object, client-go only records one every five minutes.
  */
 const MAX_EVENT_GAP_MS = 15 * 60_000;
 
-/** The pattern that matches earliest in the message decides, because what follows may be any text of a webhook. */
+/** The earliest match in the message wins, because the rest may be arbitrary text from a webhook. */
 const PATTERNS: Readonly<Record<Exclude<RejectedBy, "forbidden" | "other">, RegExp>> = {
   quota: /(?:exceeded|failed|status unknown for) quota: ([^\s,:]+)|insufficient quota/,
   webhookFailed: /failed calling webhook "([^"]+)"/,
@@ -155,7 +163,7 @@ export function requiredResources(words: string): string | undefined {
     .join(", ");
 }
 
-/** A healthy Job has pods within a second or two, so its events are not worth a lookup before. */
+/** A healthy Job has its pods within a second or two, so we wait this long before looking up its events. */
 const LOOKUP_AFTER_MS = 30_000;
 
 /** Whether some pods run or may still start, and the Job wants more. */

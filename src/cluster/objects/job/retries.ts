@@ -1,3 +1,8 @@
+// Summarizes the failed pods of a Job that is still retrying, and says when those failures stop mattering.
+//
+// Suppose that two pods failed after a minute each, and the third has now run for a quarter of an hour. The failed pods
+// still exist, but the Job has recovered. So each summary has an `untilMs`: when the replacement will have run long
+// enough (see `recoveredAt`) or, if there is none, when it should have been created.
 import { type DeepReadonly, isFinishedPod, type Job, type Pod } from "../../../library/kube/index.ts";
 import type { PodFailure } from "../cluster/cluster-view.ts";
 import { failureOf, lastFailureIn } from "../pod/failure.ts";
@@ -8,7 +13,7 @@ import { conditionOf, isDeleting, MAX_BACKOFF_MS } from "./job.ts";
 
 /** The pods of an unfinished Job that have failed since one last succeeded. */
 export interface PodRetries {
-  /** Set if they are only those of this index. */
+  /** Set if the summary covers only this index. */
   readonly index?: string;
   readonly failed: number;
   /** How many of them ran out of memory. */
@@ -46,11 +51,11 @@ export function retriesOf(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Po
     areIgnored:
       job.spec.podFailurePolicy !== undefined &&
       counted > (job.status.failed ?? 0) + (job.status.uncountedTerminatedPods?.failed?.length ?? 0),
-    untilMs: explainsUntil(pods, failure, latestEndOf(failed)),
+    untilMs: computeExpiry(pods, failure, latestEndOf(failed)),
   };
 }
 
-/** The retries of each open index that has more than `count` failures, whatever the other indexes do. The most failures first. */
+/** Returns the retries of each unfinished index with more than `count` failures, the worst first. */
 export function retriesByIndex(
   job: DeepReadonly<Job>,
   pods: readonly DeepReadonly<Pod>[],
@@ -69,7 +74,7 @@ function latestEndOf(pods: readonly DeepReadonly<Pod>[]): number {
   return pods.reduce((ms, pod) => Math.max(ms, endOf(pod)?.sinceMs ?? 0), 0);
 }
 
-function explainsUntil(pods: readonly DeepReadonly<Pod>[], failure: PodFailure, lastMs: number): number {
+function computeExpiry(pods: readonly DeepReadonly<Pod>[], failure: PodFailure, lastMs: number): number {
   const starts = pods.filter((pod) => !isFinishedPod(pod)).map((pod) => podStart(pod)?.sinceMs ?? 0);
   const replacedMs = starts.reduce((a, b) => Math.max(a, b), 0);
   return replacedMs < lastMs

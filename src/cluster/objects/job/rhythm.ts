@@ -1,12 +1,15 @@
-// One of the 288 daily runs of a five-minute CronJob fails, and the next one succeeds. By the time someone reads an alert about that, there
-// is nothing left to do. So work that gets another chance soon only alerts once it has gone without a success for a while.
+// Decides how long a frequent workload may fail before it alerts.
+//
+// One of a five-minute CronJob's 288 daily runs fails, and the next one succeeds. By the time someone reads an alert
+// about that, there's nothing left to do. So work that will soon get another chance only alerts once it has gone
+// without a success for a while.
 import type { DeepReadonly, Job } from "../../../library/kube/index.ts";
 import { isHook } from "../causes/hooks.ts";
 import type { CronJobFacts } from "../cronjob/cronjob.ts";
 import { latestMs } from "../cronjob/cronjob-run.ts";
 import type { RecordOfRuns } from "./run-record.ts";
 
-/** Half an hour, and a minute for runs that differ in length. */
+/** Work counts as frequent if it runs at least every half hour. The extra minute allows for varying durations. */
 const MAX_FREQUENT_INTERVAL_MS = 31 * 60_000;
 
 /**
@@ -19,7 +22,7 @@ const GRACE_MS = 25 * 60_000;
 const LONGEST_GRACE_MS = 29 * 60_000;
 
 /** Returns how long work may go without a success before it alerts. Undefined if it alerts at once. */
-function graceFor(intervalMs: number): number | undefined {
+function chooseGrace(intervalMs: number): number | undefined {
   if (!(intervalMs <= MAX_FREQUENT_INTERVAL_MS)) return undefined;
   return intervalMs < GRACE_MS ? GRACE_MS : LONGEST_GRACE_MS;
 }
@@ -31,15 +34,15 @@ export function graceBySchedule({ cronJob, schedule }: CronJobFacts, startMs: nu
   if (nextMs === undefined) return undefined;
   // A run that started late, or by hand, may be close to the next one even on a daily schedule.
   const afterNextMs = schedule?.next(nextMs) ?? Number.POSITIVE_INFINITY;
-  return graceFor(Math.max(nextMs - startMs, afterNextMs - nextMs));
+  return chooseGrace(Math.max(nextMs - startMs, afterNextMs - nextMs));
 }
 
 /** Returns the grace of a Job without a schedule. A hook gets none, because a deployment has failed with it. */
 export function graceByRecord(job: DeepReadonly<Job>, record: RecordOfRuns): number | undefined {
-  return record.lastSuccess && !isHook(job) ? graceFor(record.usualIntervalMs()) : undefined;
+  return record.lastSuccess && !isHook(job) ? chooseGrace(record.usualIntervalMs()) : undefined;
 }
 
 /** Whether the runs in a record are frequent enough that a single failure may raise no alert. */
 export function isFrequent(record: RecordOfRuns): boolean {
-  return graceFor(record.usualIntervalMs()) !== undefined;
+  return chooseGrace(record.usualIntervalMs()) !== undefined;
 }

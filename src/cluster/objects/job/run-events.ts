@@ -1,4 +1,8 @@
-// Finds the events about a Job and its pods by name, because a deleted pod leaves nothing else, and reads why the Job failed.
+// Finds the events about a Job and its pods, and reads from them why the Job failed.
+//
+// When a Job hits its deadline while its pod can't mount a volume, the Job controller deletes the pod, and only the
+// pod's events still say what went wrong. They don't refer to the Job, so we match them by name: the pods of `backup`
+// are called `backup-x7k2p`, or `backup-3-x7k2p` if the Job is indexed.
 import { getOrCreate } from "../../../library/base/index.ts";
 import type { DeepReadonly, Event, Job } from "../../../library/kube/index.ts";
 import { quoted } from "../../findings/index.ts";
@@ -19,7 +23,7 @@ export const ROUTINE_REASONS: readonly string[] = ["Scheduled", "Pulling", "Pull
 const SUFFIX_LENGTH = 5;
 const MAX_PREFIX_LENGTH = 58;
 
-/** The name of each pod begins with at least this much of its Job's name. */
+/** Every pod's name starts with at least this many characters of its Job's name, even after truncation. */
 const STEM_LENGTH = 48;
 
 /** Returns the stem: the prefix that a Job's name shares with those of its pods. Other Jobs may have the same stem. */
@@ -46,7 +50,7 @@ function indexOf({ metadata: { name }, spec }: DeepReadonly<Job>, pod: string): 
 /** Thousands of Jobs may have the same stem, and so read the same list. An entry lives only as long as its list. */
 const groupedEvents: WeakMap<EventList, ReadonlyMap<string, EventList>> = new WeakMap();
 
-/** The longest index has ten digits, and a dash on each side. */
+/** The possible lengths of the `-INDEX-` part of a pod's name: one to ten digits, plus two dashes. */
 const INDEX_LENGTHS: readonly number[] = Array.from({ length: 10 }, (_, digits) => digits + 3);
 
 function groupEvents(events: EventList): ReadonlyMap<string, EventList> {
@@ -59,7 +63,7 @@ function groupEvents(events: EventList): ReadonlyMap<string, EventList> {
 }
 
 /** Returns those of the events that may be about the Job or its pods. */
-function candidatesOf({ metadata: { name, uid }, spec }: DeepReadonly<Job>, events: EventList): EventList {
+function findCandidates({ metadata: { name, uid }, spec }: DeepReadonly<Job>, events: EventList): EventList {
   const groups = groupEvents(events);
   const prefixes =
     spec.completionMode === "Indexed"
@@ -75,10 +79,10 @@ function groupKeys({ involvedObject: about }: DeepReadonly<Event>): Iterable<str
   return new Set([prefix, prefix.replace(/-\d+-$/, "-*-")]);
 }
 
-/** Returns the events about the pods of a Job, the latest first. Times tell them from those of another Job with the same name. */
+/** Returns the events about a Job's pods, newest first. Timestamps rule out those of another Job with the same name. */
 function podEventsOf(job: DeepReadonly<Job>, events: EventList): EventList {
   const untilMs = (finishedSince(job)?.sinceMs ?? Number.POSITIVE_INFINITY) + EVENTS_SETTLE_MS;
-  return candidatesOf(job, events)
+  return findCandidates(job, events)
     .filter(({ involvedObject: about }) => about?.kind === "Pod" && indexOf(job, about.name ?? "") !== undefined)
     .filter((event) => firstMs(event) >= createdMs(job) && firstMs(event) <= untilMs)
     .toSorted(latestFirst);
@@ -112,7 +116,7 @@ export function findFailureEvent(job: DeepReadonly<Job>, events: EventList): Fai
   const podEvents = podEventsOf(job, events);
   const [latest] = podEvents;
   if (!latest) {
-    const rejections = candidatesOf(job, events).filter(({ involvedObject, reason }) => {
+    const rejections = findCandidates(job, events).filter(({ involvedObject, reason }) => {
       return involvedObject?.uid === job.metadata.uid && reason === "FailedCreate";
     });
     return toFailureEvent("notCreated", rejections.toSorted(latestFirst)[0]);
@@ -128,7 +132,7 @@ export function findFailureEvent(job: DeepReadonly<Job>, events: EventList): Fai
     toFailureEvent("evicted", onePodEvents.find(isEviction)) ??
     toFailureEvent("notStarted", obstacle?.event) ??
     toFailureEvent("killed", whyKilled(timeline, "")?.event) ??
-    unfinishedInit(onePodEvents) ??
+    findUnfinishedInit(onePodEvents) ??
     toFailureEvent(
       "deleted",
       onePodEvents.find((event) => isDeletionByOthers(event, job, events)),
@@ -144,8 +148,11 @@ function isDeletionByOthers(event: DeepReadonly<Event>, job: DeepReadonly<Job>, 
   );
 }
 
-/** The kubelet stops what runs. If that is only one init container, the work has never begun. */
-function unfinishedInit(events: EventList): FailureEvent | undefined {
+/**
+ * Detects a pod that was killed during initialization. The kubelet only reports `Killing` for running containers, so if
+ * the only one is an init container, the real work never began.
+ */
+function findUnfinishedInit(events: EventList): FailureEvent | undefined {
   const stopped = events.filter(({ reason }) => reason === "Killing");
   const paths = events.map(({ involvedObject }) => involvedObject?.fieldPath ?? "");
   const [, name] = /^spec\.initContainers\{(.+)\}$/.exec(stopped[0]?.involvedObject?.fieldPath ?? "") ?? [];

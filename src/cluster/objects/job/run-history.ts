@@ -1,3 +1,6 @@
+// Summarizes a workload's runs from the Jobs that still exist: how long a success usually takes, and which runs have
+// failed in a row. That's how a check knows that an hour is unusual for a backup that normally takes five minutes. For
+// runs whose Jobs have been deleted, see run-record.ts.
 import { compareText } from "../../../library/base/index.ts";
 import { controllerOf, type CronJob, type DeepReadonly, isFinishedJob, type Job } from "../../../library/kube/index.ts";
 import type { ClusterView } from "../cluster/cluster-view.ts";
@@ -15,7 +18,7 @@ interface RunDurations {
   readonly longestMs: number;
 }
 
-/** The results and durations of the runs whose Jobs exist. Times are wall time in milliseconds, and -Infinity if there is none. */
+/** Results and durations of the runs whose Jobs exist. Times are wall time in milliseconds, or -Infinity for never. */
 export interface RunHistory {
   /** Undefined if no run has succeeded. */
   readonly durations: RunDurations | undefined;
@@ -27,7 +30,7 @@ export interface RunHistory {
   readonly failures: readonly CronJobRun[];
 }
 
-/** Each sibling is evaluated with the same list of Jobs, as long as the `ClusterView` does not change. */
+/** Siblings are all evaluated with the same list of Jobs until the `ClusterView` changes, so compute once per list. */
 const knownRuns: ListMemo<DeepReadonly<Job>, readonly CronJobRun[]> = new ListMemo();
 const histories: ListMemo<CronJobRun | DeepReadonly<Job>, RunHistory> = new ListMemo();
 
@@ -35,7 +38,10 @@ export function runsOf(jobs: readonly DeepReadonly<Job>[]): readonly CronJobRun[
   return knownRuns.get(jobs, () => jobs.map(toRun));
 }
 
-/** The Jobs of the same owner, or without one, of the same workload. Includes this Job if it exists. Empty for a single Job. */
+/**
+ * Returns the Jobs with the same owner or, if there's no owner, the same workload. Includes this Job if it still
+ * exists. Empty for a one-off Job.
+ */
 export function siblingsOf(job: DeepReadonly<Job>, cluster: Pick<ClusterView, "jobsOf">): readonly DeepReadonly<Job>[] {
   const key = listKeyOf(job);
   return key === undefined ? [] : cluster.jobsOf(key);
@@ -43,7 +49,7 @@ export function siblingsOf(job: DeepReadonly<Job>, cluster: Pick<ClusterView, "j
 
 const byWorkload: ListMemo<DeepReadonly<Job>, Map<string, readonly DeepReadonly<Job>[]>> = new ListMemo();
 
-/** Those of the siblings that do the same work. */
+/** Returns the siblings that do the same work as this Job. An operator may own Jobs for several workloads. */
 export function jobsOfWorkload(
   job: DeepReadonly<Job>,
   cluster: Pick<ClusterView, "jobsOf">,
@@ -68,8 +74,9 @@ function historyOfJobs(jobs: readonly DeepReadonly<Job>[]): RunHistory {
 }
 
 /**
- * Durations of the runs that did the same work. If only a guess links Jobs without an owner, their images must match too. An owner that
- * replaces its Jobs keeps no earlier run, so its other Jobs, such as those for other nodes, are the best comparison there is.
+ * Returns the durations to compare a Job with, normally those of its own workload. If the Job has no owner and we only
+ * guessed its workload, the images must match too. An owner that replaces its Jobs keeps no earlier runs, so we fall
+ * back on its other Jobs, such as those for other nodes.
  */
 export function comparableDurations(
   job: DeepReadonly<Job>,
@@ -96,7 +103,7 @@ export function historyOf(runs: readonly CronJobRun[], cronJob?: DeepReadonly<Cr
   return { ...history, lastSuccessMs: successMs, failures };
 }
 
-/** The success of an earlier run does not make up for a failure, even if it finished later. */
+/** Orders runs by creation, so that an earlier run's success doesn't clear a failure just by finishing later. */
 function summarize(runs: readonly CronJobRun[]): RunHistory {
   const finished = runs
     .filter(({ result }) => result === "succeeded" || result === "failed")

@@ -1,6 +1,9 @@
-// Velero keeps only its three newest Jobs. After a day of failures five minutes apart, the Jobs that exist suggest a quarter of an hour,
-// and a threshold of 30 minutes would never be reached. So the age of a failure, its count and the last success come from a record of the
-// runs that we have seen. A command that reads the cluster once builds the same record from the Jobs that exist.
+// Remembers how a workload's runs ended, even after their Jobs are deleted.
+//
+// Velero keeps only its three newest Jobs. After a day of failures five minutes apart, the remaining Jobs suggest that
+// it has been failing for a quarter of an hour, so a 30-minute threshold would never be reached. A failure's age, the
+// number of failures and the last success therefore come from this record. A command that reads the cluster only once
+// builds the same record from the Jobs that still exist.
 import { countLeading } from "../../../library/base/index.ts";
 import { controllerOf, type DeepReadonly, type Job } from "../../../library/kube/index.ts";
 import { conditionOf, createdMs, finishedSince, hasFixedName, isRunOfCronJob } from "./job.ts";
@@ -12,7 +15,7 @@ const MAX_RECENT = 20;
 /** A longer streak is reported as "over 100 runs". */
 const MAX_FAILURES = 101;
 
-/** Failures are rare, so how soon they were retried is remembered longer than the runs themselves. */
+/** How many retry delays we keep. Failures are rare, so these are kept separately and outlive the recent runs. */
 const MAX_RETRIES = 5;
 
 /** A finished Job. Times are wall time in milliseconds. */
@@ -21,11 +24,17 @@ export interface FinishedRun {
   readonly createdMs: number;
   readonly endMs: number;
   readonly hasFailed: boolean;
-  /** Any run that was created from then on is a later one. Jobs that overlap may be parts of one run, unless a CronJob created them. */
+  /**
+   * A run counts as later than this one if it was created at or after this time. Overlapping Jobs may be parts of one
+   * run, so this is normally the end of the Job. Each Job of a CronJob is a run in itself, even if they overlap.
+   */
   readonly laterFromMs: number;
-  /** Its finding outlasts the Job, because of a TTL, or because no owner keeps a history of it. */
+  /** Whether its finding outlives the Job. True if the Job has a TTL, or no owner that keeps a history. */
   readonly isRemembered: boolean;
-  /** Another failed Job has had the same name. The name is then fixed, however random it looks, and only its own success counts. */
+  /**
+   * Whether another failed Job had the same name. If so, the name is fixed, however random it looks, and only a success
+   * with that name clears the failure.
+   */
   readonly isRepeat?: boolean;
 }
 
@@ -37,7 +46,7 @@ export interface RecordedStreak {
   readonly isLonger: boolean;
 }
 
-/** The fields of a `RecordOfRuns`, as the state file has them. */
+/** The fields of a `RecordOfRuns`, as stored in the state file. */
 export interface SavedRuns {
   /** A `key` or `provenKey` of the workload. */
   readonly key: string;
@@ -62,7 +71,12 @@ export function toFinishedRun(job: DeepReadonly<Job>): FinishedRun | undefined {
   };
 }
 
-/** What we have seen of one workload's runs. Jobs may be added in any order, and more than once. A later success ends each failure. */
+/**
+ * What we have seen of one workload's runs. Jobs may be added in any order, and more than once.
+ *
+ * A failure is forgotten when a later run succeeds (see `makesUpFor`). Nothing here expires with time: the lists are
+ * only capped in length, and whoever holds the record decides when to drop it.
+ */
 export class RecordOfRuns implements SavedRuns {
   readonly key: string;
   /** The runs that ended last, the oldest first. */
@@ -74,7 +88,10 @@ export class RecordOfRuns implements SavedRuns {
   /** For each of the last streaks that a success has ended, the time from its first failure to the next result. */
   retriesMs: readonly number[] = [];
 
-  /** The last Job that has started since a success, and whether it has taken the name of another such Job. */
+  /**
+   * The last Job that we saw start, and whether it reused the name of the one before it. Cleared when a Job with that
+   * name succeeds.
+   */
   #started: { readonly job: string; readonly uid: string; readonly hasTakenName: boolean } | undefined;
 
   constructor(key: string) {
@@ -100,8 +117,11 @@ export class RecordOfRuns implements SavedRuns {
   }
 
   /**
-   * `sync-1000` fails, `sync-1001` succeeds, and `sync-1000` fails again. The number then names a customer and not a run, so that success
-   * made up for nothing. Call this before the Job is added here or to `own`, the record of its `provenKey`.
+   * Brings back failures that a success wrongly cleared. Suppose that `sync-1000` fails, `sync-1001` succeeds, and
+   * `sync-1000` fails again. The number evidently identifies a customer rather than a run, so that success fixed
+   * nothing.
+   *
+   * Call this before adding the Job here or to `own`, which is the record for its `provenKey`.
    */
   reopenFailures(job: DeepReadonly<Job>, own: RecordOfRuns): void {
     const run = toFinishedRun(job);
@@ -137,7 +157,7 @@ export class RecordOfRuns implements SavedRuns {
       ? this.failures.map((other) => (other.job === run.job ? { ...other, isRepeat } : other))
       : this.failures;
     const failures = earlier.toSpliced(position, 0, failure);
-    // The first failure dates the streak, so the second one makes room.
+    // When the list is full, drop the second failure, because the first one tells us when the streak began.
     this.failures = failures.length > MAX_FAILURES ? failures.toSpliced(1, 1) : failures;
   }
 
@@ -162,7 +182,10 @@ export class RecordOfRuns implements SavedRuns {
     return this.failures.some((other) => other.isRemembered && isLater(other, failure));
   }
 
-  /** Leaves out the repeated failures of other names that have outlasted a success, because those are other work. */
+  /**
+   * Returns the failures of the same work as `run`. A failure with another name that survived a later success is
+   * different work, so it's left out.
+   */
   #failuresLike(run: FinishedRun): readonly FinishedRun[] {
     const { lastSuccess } = this;
     return this.failures.filter((other) => other.job === run.job || !lastSuccess || !isLater(lastSuccess, other));
@@ -201,7 +224,10 @@ export class RecordOfRuns implements SavedRuns {
   }
 }
 
-/** An operator's Job for the node `md-x7k2p` looks like any run with a random suffix, and shares a workload with those for other nodes. */
+/**
+ * Whether a name that looks generated may really be fixed. An operator's Job for the node `md-x7k2p` looks like a run
+ * with a random suffix, so it ends up in the same workload as the Jobs for other nodes.
+ */
 function mayHideFixedName(job: DeepReadonly<Job>): boolean {
   return controllerOf(job) !== undefined && hasFixedName(job) && !annotatedWorkload(job);
 }

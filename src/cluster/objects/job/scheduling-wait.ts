@@ -1,3 +1,8 @@
+// Tells a pod that is waiting its turn from one that will never be scheduled.
+//
+// An operator starts 50 Jobs on a cluster with room for five. Most of their pods are unschedulable for a long time, but
+// the queue is moving. If earlier Jobs also waited and then got a node, we keep the finding pending until the queue has
+// stood still for twice the usual wait.
 import type { Condition, DeepReadonly, Job, Pod } from "../../../library/kube/index.ts";
 import type { RawFinding } from "../../findings/index.ts";
 import type { ClusterView } from "../cluster/cluster-view.ts";
@@ -5,10 +10,10 @@ import { byOldest, createdMs, hasStarted } from "./job.ts";
 import { ListMemo } from "./list-memo.ts";
 import { durationsOf, historyOfSiblings, siblingsOf } from "./run-history.ts";
 
-/** Only a pod that lacks room gets its turn when another one ends. */
+/** Scheduler messages that mean a lack of room. Only then will another pod's end free up a place. */
 const LACKS_ROOM = /Insufficient |Too many pods/;
 
-/** How many earlier Jobs give the usual wait. Few, because the finding then depends on the pods of each. */
+/** How many earlier Jobs we take the usual wait from. It's small because the finding then depends on all their pods. */
 const MAX_AHEAD = 10;
 
 /** A pod that was scheduled sooner has not waited for room. */
@@ -21,8 +26,9 @@ const FACTOR = 2;
 const MAX_STANDSTILL_MS = 60 * 60_000;
 
 /**
- * Keeps the finding of an unschedulable pod pending while it only waits for its turn: its earlier siblings have waited too, and got
- * a node. Later Jobs do not count, because they may forever overtake a pod that fits no node. `other` has the finding's times so far.
+ * Extends how long an unschedulable pod's finding stays pending, if its earlier siblings also waited and got a node.
+ * Later Jobs don't count, because they could keep overtaking a pod that fits on no node. `other` has the finding's
+ * times so far.
  */
 export function allowForQueue(
   job: DeepReadonly<Job>,
@@ -43,7 +49,7 @@ export function allowForQueue(
   return { ...other, pendingUntilMs: Math.max(turnMs, other.pendingUntilMs ?? turnMs) };
 }
 
-/** The started siblings, the oldest first. All its waiting Jobs need the same list. */
+/** The siblings that have started, oldest first. Memoized because every waiting sibling needs the same list. */
 const started: ListMemo<DeepReadonly<Job>, readonly DeepReadonly<Job>[]> = new ListMemo();
 
 function startedBefore(job: DeepReadonly<Job>, cluster: ClusterView): readonly DeepReadonly<Job>[] {

@@ -84,18 +84,24 @@ function identify(job: DeepReadonly<Job>): JobWorkload {
   if (owner) return identifyOwned(job, owner, hints);
   const { proven, guessed } = findPatterns(name, hints);
   const keyFor = (pattern: string): string =>
-    joinKey(`${namespace}/Job/${pattern}`, lastingLabels(job, pattern, pattern));
+    joinKey(`${namespace}/Job/${pattern}`, selectLastingLabels(job, pattern, pattern));
   return { key: keyFor(guessed), provenKey: keyFor(proven), name: guessed };
 }
 
-/** Kubernetes adds the Job's UID and name as labels, which say nothing about how the name came about. */
+/**
+ * Whether a label identifies a run. The UID and name labels that Kubernetes adds don't count, because they say nothing
+ * about how the name was chosen.
+ */
 function namesRun(key: string): boolean {
   return PER_RUN_LABEL.test(key) && !/(?:controller-uid|job-name)$/.test(key);
 }
 
 /**
- * An owner's Jobs with the same pattern are one work, even if the pattern is a guess. K8up goes further, and creates an owner for each
- * run. But a machine with a random name is an owner that lasts, so an owner only counts as generated if its Jobs' names add nothing that is.
+ * Identifies the workload of a Job with an owner. An owner's Jobs with the same name pattern are the same work, even if
+ * the pattern is a guess.
+ *
+ * The owner's name may be generated too, since K8up creates an owner for each run. But a machine with a random name is
+ * a lasting owner. So we only guess that the owner is generated if the rest of the Job's name has no generated part.
  */
 function identifyOwned(job: DeepReadonly<Job>, owner: { kind: string; name: string }, hints: NameHints): JobWorkload {
   const { namespace = "", name, generateName } = job.metadata;
@@ -107,7 +113,7 @@ function identifyOwned(job: DeepReadonly<Job>, owner: { kind: string; name: stri
   const keyFor = (ownerName: string): string => {
     const jobName = pattern.replace("@", () => ownerName);
     const isNamedAfterOwner = pattern === "@" || pattern === "@-*";
-    const parts = [...(isNamedAfterOwner ? [] : [jobName]), ...lastingLabels(job, jobName, owner.name)];
+    const parts = [...(isNamedAfterOwner ? [] : [jobName]), ...selectLastingLabels(job, jobName, owner.name)];
     return joinKey(`${namespace}/${owner.kind}/${ownerName}`, parts);
   };
   return { key: keyFor(guessedOwner), provenKey: keyFor(owner.name), name: guessedOwner };
@@ -117,7 +123,7 @@ function identifyOwned(job: DeepReadonly<Job>, owner: { kind: string; name: stri
  * Returns the labels that tell this work from others with the same pattern, as `name=value`. A fixed name needs none, because two Jobs
  * can't share it. Labels that only repeat `shownName` or the generated part of the Job's name are left out.
  */
-function lastingLabels({ metadata }: DeepReadonly<Job>, pattern: string, shownName: string): readonly string[] {
+function selectLastingLabels({ metadata }: DeepReadonly<Job>, pattern: string, shownName: string): readonly string[] {
   if (!pattern.includes("*")) return [];
   const fixedWords = new Set(pattern.split(/[-.]/));
   // Shorter words turn up in other values by chance.
@@ -171,7 +177,7 @@ export function listKeyOf(job: DeepReadonly<Job>): string | undefined {
   return name === job.metadata.name && !annotatedWorkload(job) ? undefined : key;
 }
 
-/** Whether this result of `listKeyOf` is that of Jobs without an owner. */
+/** Whether a key from `listKeyOf` belongs to Jobs without an owner. */
 export function isOwnerless(listKey: string): boolean {
   return listKey.includes("/Job/");
 }

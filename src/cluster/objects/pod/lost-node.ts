@@ -1,3 +1,8 @@
+// Recognizes pods that can't finish because their node is gone.
+//
+// When a node loses power, its pods first turn unready, then are evicted by a taint, and then stay Terminating. Those
+// are all one problem, so any of these signs makes us look up the node, and the finding is dated by the earliest
+// evidence instead of starting over at each stage.
 import { type DeepReadonly, isFinishedPod, type Pod } from "../../../library/kube/index.ts";
 import {
   bySince,
@@ -27,7 +32,7 @@ export function lostNodeOf(
 ): LostNode | undefined {
   const lost = pods
     .flatMap((pod) => {
-      const sign = signOfLoss(pod, now);
+      const sign = findSignOfLoss(pod, now);
       const node = sign && nodeOf(pod, cluster, sign.sinceMs, now);
       if (!sign || !node?.problem) return [];
       return { pod, node, ...(node.since && node.since.sinceMs < sign.sinceMs ? node.since : sign) };
@@ -53,8 +58,8 @@ export function lostNodeOf(
   };
 }
 
-/** Since when the pod has shown that its node may be lost. Other pods are not worth a lookup. */
-function signOfLoss(pod: DeepReadonly<Pod>, now: number): Since | undefined {
+/** Returns since when the pod has shown signs of a lost node. Without any, the node isn't worth looking up. */
+function findSignOfLoss(pod: DeepReadonly<Pod>, now: number): Since | undefined {
   if (isFinishedPod(pod)) return undefined;
   const graceEnd = isTerminating(pod) ? graceEndOf(pod) : undefined;
   const signs = [
@@ -67,6 +72,6 @@ function signOfLoss(pod: DeepReadonly<Pod>, now: number): Since | undefined {
 
 /** Returns when to evaluate these pods again. No watch event marks the end of a grace period, or a minute without a heartbeat. */
 export function nextNodeCheck(pods: readonly DeepReadonly<Pod>[], now: number): number | undefined {
-  const proofs = pods.map((pod) => (signOfLoss(pod, now)?.sinceMs ?? Number.NEGATIVE_INFINITY) + NODE_SILENT_MS);
+  const proofs = pods.map((pod) => (findSignOfLoss(pod, now)?.sinceMs ?? Number.NEGATIVE_INFINITY) + NODE_SILENT_MS);
   return nextAfter(now, [nextGraceEnd(pods, now), ...proofs]);
 }

@@ -1,3 +1,8 @@
+// Merges a pod's events and status into one timeline, to find out what is blocking it now.
+//
+// Events are never retracted. If a pod had `FailedScheduling` at 09:00 and `FailedMount` at 09:05, both still exist,
+// but the mount failure shows that it was scheduled in the end. So an obstacle stays open only until a later entry ends
+// it (see `ends`). Many timestamps have only whole seconds, so ties go by the order of the startup stages.
 import { compareText } from "../../../library/base/index.ts";
 import type { DeepReadonly, Event, Pod } from "../../../library/kube/index.ts";
 import { entriesOfStatus, entryOfEvent, POD_STAGES, type TimelineEntry } from "./timeline-entries.ts";
@@ -6,7 +11,10 @@ import { entriesOfStatus, entryOfEvent, POD_STAGES, type TimelineEntry } from ".
 export interface PodTimeline {
   /** The oldest first. */
   readonly entries: readonly TimelineEntry[];
-  /** What still blocks the start: it has begun or failed, and nothing later has ended it. The most specific first, then the latest. */
+  /**
+   * The obstacles to starting: steps that began or failed, and that nothing has ended. Most specific first, then newest
+   * first.
+   */
   readonly open: readonly TimelineEntry[];
 }
 
@@ -17,10 +25,10 @@ export function podTimeline(
 ): PodTimeline {
   const eventEntries = events.flatMap((event) => entryOfEvent(event) ?? []);
   const entries = [...eventEntries, ...(pod ? entriesOfStatus(pod) : [])].sort(inOrder);
-  // Only the latest of its kind can end another entry.
+  // Of several entries of the same kind, only the latest needs to be compared.
   const progress = [...new Map(entries.filter(isProgress).map((entry) => [entryKey(entry), entry])).values()];
   const open = entries.filter((entry) => isObstacle(entry) && !progress.some((later) => ends(later, entry)));
-  return { entries, open: open.toReversed().sort((a, b) => vaguenessOf(a) - vaguenessOf(b)) };
+  return { entries, open: open.toReversed().sort((a, b) => rankVagueness(a) - rankVagueness(b)) };
 }
 
 function stage({ step }: Pick<TimelineEntry, "step">): number {
@@ -48,7 +56,9 @@ function isObstacle(entry: TimelineEntry): boolean {
   return entry.outcome !== "done" && isBeforeRunning(entry);
 }
 
-/** Whether an entry can end others. Even a failure shows that the stages before it are done, but a stop shows nothing. */
+/**
+ * Whether an entry can end others. Even a failure proves that the earlier stages are done, but a stop proves nothing.
+ */
 function isProgress(entry: TimelineEntry): boolean {
   return entry.step !== undefined && entry.outcome !== "echo" && isBeforeRunning(entry);
 }
@@ -76,7 +86,7 @@ function differ(a: string, b: string): boolean {
   return a !== "" && b !== "" && a !== b;
 }
 
-function vaguenessOf({ step, outcome }: TimelineEntry): number {
+function rankVagueness({ step, outcome }: TimelineEntry): number {
   if (outcome === "echo") return 2;
   return step === undefined ? 1 : 0;
 }
@@ -95,7 +105,10 @@ function isFatal({ message }: TimelineEntry): boolean {
   return fatalCheckIn(message) !== undefined;
 }
 
-/** The kubelet kills a container as soon as its probe has failed often enough. */
+/**
+ * A `Killing` event this close to a failed probe is attributed to it, because the kubelet kills the container as soon
+ * as the probe has failed often enough.
+ */
 const KILL_FOLLOWS_MS = 5_000;
 
 /** Returns the failure of a probe or a hook for which the kubelet has killed a container, or any container if `container` is empty. */
