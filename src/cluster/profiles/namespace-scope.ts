@@ -1,4 +1,11 @@
-// Finds the flag or variable that limits a controller to some namespaces. Keeps its name and the namespaces, and no other value.
+// Finds the flag or environment variable that limits a controller to certain namespaces.
+//
+// An operator with `WATCH_NAMESPACE=shop` ignores objects in other namespaces, which would otherwise look like a
+// stopped controller. There's no standard for such settings, so we try the well-known names first (`findKnownLimits`).
+// Failing that, any setting with a name like `--target-namespace` may be a limit, and the result is marked as
+// ambiguous.
+//
+// Arguments and variables can hold secrets, so we keep only the setting's name and the namespaces.
 import { type Json, recordsIn } from "../../library/base/index.ts";
 import { scalarText, wordSet, splitWords } from "../expressions/index.ts";
 import { mapIn } from "./conventions.ts";
@@ -13,11 +20,11 @@ interface FlagOrVariable {
 const LIST_FLAG = /^--?(?:(?:watch(?:ed)?|managed)-?namespaces?|namespaces?-?to-?watch|namespaces)$/i;
 const LIST_VARIABLE = /^(?:[A-Z\d]{1,30}_){0,4}(?:WATCH(?:ED)?_NAMESPACES?|NAMESPACES?_TO_WATCH)$|^STRIMZI_NAMESPACE$/;
 const NEGATION = /(?:^|_)(?:NO|NOT|EXCLUDED?|IGNORED?|SKIP|DENY|DISABLED?)_/;
-/** Its namespaces group metrics, and are not those of Kubernetes. */
+/** CloudWatch namespaces group metrics, and have nothing to do with Kubernetes. */
 const CLOUD_WATCH = /cloud[_.-]?watch/i;
 /** Programs use this flag both for a limit and for the namespace in which they run. */
 const AMBIGUOUS_FLAG = /^--?namespace$/;
-/** Any other setting whose value is named as namespaces may be a limit, unless its name gives it another purpose. */
+/** Any other setting whose name ends like this may be a limit, unless a word in it suggests another purpose. */
 const ANY_SETTING = /namespaces?(?:[_.-]?(?:list|scope|names?))?$/i;
 const OTHER_PURPOSE: ReadonlySet<string> =
   wordSet(`no not exclude excluded ignore ignored skip deny denylist blacklist blocklist
@@ -29,21 +36,25 @@ const SWITCH_VALUE = /^(?:true|false|yes|no|on|off|all|\d+)$/;
 const OWN_SWITCH = /^--?namespaced$/;
 const ALL_SWITCH = /^--?(?:watch-)?all-namespaces$/;
 const NAMESPACE = /^[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?$/;
+/** A setting that lists more namespaces than this is ignored. */
 const MAX_NAMESPACES = 200;
 
-/** Returns the limit in a pod template. `own` is its namespace. Undefined without one, for all namespaces, or for an unknown value. */
+/**
+ * Returns the namespaces that a pod template is limited to. `own` is the namespace that it runs in. Undefined if
+ * there's no limit, or if we can't tell its value.
+ */
 export function namespaceScopeIn(template: Json, own: string): NamespaceScope | undefined {
   const containers = recordsIn(mapIn(template, "spec")["containers"]).filter(mayHaveScope);
-  const limits = containers.flatMap((container) => limitsOf(container, template, own));
+  const limits = containers.flatMap((container) => findKnownLimits(container, template, own));
   const [first] = limits;
-  if (!first) return containers.map((container) => possibleLimitOf(container, template, own)).find(Boolean);
-  return scopeOf(first.name, limits);
+  if (!first) return containers.map((container) => guessLimit(container, template, own)).find(Boolean);
+  return buildScope(first.name, limits);
 }
 
-function scopeOf(setting: string, limits: readonly FlagOrVariable[]): NamespaceScope | undefined {
+function buildScope(setting: string, limits: readonly FlagOrVariable[]): NamespaceScope | undefined {
   const namespaces = [...new Set(limits.flatMap(({ value = "" }) => value.trim().split(/\s*,\s*/)))];
   const isKnown = namespaces.every((name) => NAMESPACE.test(name) && name !== "all");
-  // The copy does not keep the arguments in memory.
+  // Clone the strings, because a substring would keep the whole argument in memory.
   return isKnown && namespaces.length <= MAX_NAMESPACES ? structuredClone({ setting, namespaces }) : undefined;
 }
 
@@ -53,7 +64,7 @@ export function namesSelection(setting: string): boolean {
   return /^namespaces$/i.test(setting) || words.some((word) => SELECTION.has(word));
 }
 
-function possibleLimitOf(container: Json, template: Json, own: string): NamespaceScope | undefined {
+function guessLimit(container: Json, template: Json, own: string): NamespaceScope | undefined {
   const variables = variablesOf(container, template, own);
   const flags = flagsIn(argumentsOf(container).flatMap((text) => splitArgument(expand(text, variables))));
   // Most programs are given their own namespace in a variable.
@@ -64,7 +75,7 @@ function possibleLimitOf(container: Json, template: Json, own: string): Namespac
     ({ name, value = "" }) => ANY_SETTING.test(name) && !hasOtherPurpose(name) && !SWITCH_VALUE.test(value),
   );
   const setting = settings.find(({ name }) => namesSelection(name)) ?? settings[0];
-  const scope = setting && scopeOf(setting.name, [setting]);
+  const scope = setting && buildScope(setting.name, [setting]);
   return scope && { ...scope, isAmbiguous: true };
 }
 
@@ -81,12 +92,12 @@ function mayHaveScope(container: Json): boolean {
 }
 
 /** Returns the settings that are known to be limits. The value of each is a list of namespaces. */
-function limitsOf(container: Json, template: Json, own: string): readonly FlagOrVariable[] {
+function findKnownLimits(container: Json, template: Json, own: string): readonly FlagOrVariable[] {
   const variables = variablesOf(container, template, own);
   const words = argumentsOf(container).flatMap((text) => splitArgument(expand(text, variables)));
   const flags = flagsIn(words);
   const isKopf = words.some((word) => /(?:^|\/)kopf$/.test(word));
-  const switches = flags.flatMap((flag) => limitOfSwitch(flag, own) ?? []);
+  const switches = flags.flatMap((flag) => interpretSwitch(flag, own) ?? []);
   const isList = ({ name, value }: FlagOrVariable): boolean => {
     if (AMBIGUOUS_FLAG.test(name)) return isKopf || value !== own;
     return LIST_FLAG.test(name) || (isKopf && name === "-n");
@@ -101,7 +112,7 @@ function limitsOf(container: Json, template: Json, own: string): readonly FlagOr
   return lists.length > 0 ? [...lists, ...switches.filter(({ value }) => value !== own)] : switches;
 }
 
-function limitOfSwitch({ name, value = "" }: FlagOrVariable, own: string): FlagOrVariable | undefined {
+function interpretSwitch({ name, value = "" }: FlagOrVariable, own: string): FlagOrVariable | undefined {
   const isOff = /^(?:false|f|0)$/i.test(value);
   if (ALL_SWITCH.test(name)) return isOff ? { name: `${name}=false`, value: own } : { name, value: "*" };
   if (!OWN_SWITCH.test(name)) return undefined;
@@ -112,7 +123,7 @@ function argumentsOf({ command, args }: Json): readonly string[] {
   return [command, args].flat().filter((text) => typeof text === "string");
 }
 
-/** One argument can be a script for a shell. */
+/** Splits an argument into words, because it may be a whole shell script. */
 function splitArgument(text: string): readonly string[] {
   const words = text.startsWith("-") ? [text] : text.trim().split(/(?<!,)\s+/);
   return words.map((word) => word.replaceAll(/["']/g, ""));
@@ -148,7 +159,7 @@ function fieldValueOf(source: Json, template: Json, own: string): string | undef
   return field === undefined ? undefined : scalarText(mapIn(mapIn(template, "metadata"), field)[key]);
 }
 
-/** Variables can refer to each other, so their length could double with each one. */
+/** Limits expansion. Variables can refer to each other, so their length could double with each one. */
 const MAX_VALUE_LENGTH = 4_000;
 
 /** Expands `$(NAME)`. Leaves an unknown reference as it is, like the kubelet. */

@@ -1,9 +1,15 @@
+// Works out what an object is waiting for from its controller, and since when.
+//
+// Suppose that an object has generation 5 and `observedGeneration` 4. If our watch delivered that change, the wait
+// began when the event arrived. If we found the object like that in a list, we fall back on the timestamps in
+// `managedFields`. Some changes leave none, such as `kubectl scale`, and then all we know is when we first saw it. So a
+// `WaitStart` is a range, and `sinceMs` is its late end, which avoids overstating the wait.
 import type { Digest } from "./digest.ts";
 
 /** When and how this process received an object. */
 export interface ObjectArrival {
   readonly at: number;
-  /** Whether a watch delivered it, so it was written just before. An object of a list can have any age. */
+  /** Whether a watch delivered it, which means that it was just written. A listed object can be of any age. */
   readonly isLive: boolean;
 }
 
@@ -62,16 +68,16 @@ export function waitStartOf(
   { at, isLive }: ObjectArrival,
   known: PriorKnowledge,
 ): WaitStart {
-  const [stampMs, source] = stampOf(object, need, known, isLive);
+  const [stampMs, source] = chooseTimestamp(object, need, known, isLive);
   if (isLive)
     return { sinceMs: at, earliestMs: stampMs === undefined ? undefined : Math.min(stampMs, at), source: "watch" };
   if (stampMs === undefined) return { sinceMs: at, earliestMs: undefined, source: FIRST_SEEN };
-  // Earlier changes may wait too, and a manager has one time for all its fields.
+  // This is only the latest change. `managedFields` has one time per manager, so earlier ones may be waiting too.
   const earliestMs = need === "ChangeNotAcknowledged" ? undefined : Math.min(stampMs, at);
   return { sinceMs: Math.min(stampMs + PRECISION_MS, at), earliestMs, source };
 }
 
-function stampOf(
+function chooseTimestamp(
   object: Digest,
   need: AwaitedReconcile,
   { isKnown, mayWriteFirst }: PriorKnowledge,
@@ -80,13 +86,17 @@ function stampOf(
   const { createdAt, deletedAt, specWrite, otherWrite, wanted } = object;
   if (need === "DeletionWaiting") return [deletedAt, "metadata.deletionTimestamp"];
   if (need === "NeverReconciled" && !isKnown && !object.mayBeResumed) return [createdAt, "metadata.creationTimestamp"];
-  // Removing a field leaves no time. Then the spec looks older than the status that acknowledged its previous generation.
+  // Removing a field doesn't update any timestamp. The spec then looks older than the status that acknowledged the
+  // previous generation, and its time is of no use.
   const isOutdated =
     !isLive && !mayWriteFirst && typeof wanted === "number" && (specWrite?.at ?? 0) < (otherWrite?.at ?? 0);
   return [isOutdated ? undefined : specWrite?.at, "metadata.managedFields"];
 }
 
-/** Dates a change without a time, as after `kubectl scale`: it came before the last write of a workload with a higher resourceVersion. */
+/**
+ * Narrows down when an undated change, such as `kubectl scale`, happened. If one of the object's workloads has a higher
+ * resourceVersion, the change came before that workload's last write.
+ */
 export function datedByWorkloads(start: WaitStart, object: Digest, workloads: readonly Digest[]): WaitStart {
   if (start.source !== FIRST_SEEN) return start;
   const writtenAt = object.statusWrite?.at ?? Number.POSITIVE_INFINITY;
@@ -103,18 +113,22 @@ export function datedByWorkloads(start: WaitStart, object: Digest, workloads: re
 export function reconciledChangeAt(object: Digest, isKnownProgram: boolean): number | undefined {
   const { createdAt, specWrite, otherWrite, statusWrite, isReconciled } = object;
   if (!isReconciled) return undefined;
-  // A controller that fills in defaults makes no change that it must reconcile. A known program may have one controller for each side.
+  // If the same manager wrote the spec and the status, it's probably the controller filling in defaults, which needs no
+  // reconcile. A known operator is exempt, because it may run one controller for each.
   if (!isKnownProgram && specWrite !== undefined && specWrite.managers === statusWrite?.managers) return createdAt;
   const hasReacted = specWrite?.at !== undefined && specWrite.at <= (otherWrite?.at ?? 0);
   return hasReacted ? specWrite.at : createdAt;
 }
 
-/** Whether the controller has added its finalizer to a new object, and so has seen it. A finalizer from the author does not count. */
+/**
+ * Whether the controller has added its finalizer to a new object, which shows that it has seen it. A finalizer that the
+ * object was created with doesn't count.
+ */
 export function isSeen({ hasFinalizer, isReconciled, specWrite, otherWrite }: Digest): boolean {
   return hasFinalizer && !isReconciled && (otherWrite !== undefined || specWrite === undefined);
 }
 
-/** The time of a change that has no acknowledgement, but a finalizer or a failure in response. */
+/** Returns the time of a change that the controller hasn't acknowledged, but met with a finalizer or a failure. */
 export function seenChangeAt(object: Digest): number | undefined {
   const { state, createdAt, specWrite, statusWrite } = object;
   if (isSeen(object)) return createdAt;

@@ -1,10 +1,14 @@
-// Extends the grace period of a wait while the controller's worker may be busy. Each export returns until when, as wall time.
+// Extends a wait's grace period while the controller may simply be busy.
+//
+// Suppose that a controller with one worker spends ten minutes upgrading a release. A change to that object has to
+// wait, and so does a change to any other, although nothing is wrong. Each export covers one such excuse, and returns
+// the wall time at which it runs out, or -Infinity if it doesn't apply.
 import { saysWorkerRuns } from "../meanings.ts";
 import { PRECISION_MS, type WaitStart } from "../starts.ts";
 import { workUntil } from "./overdue-work.ts";
 import { EXCUSE_MS, type ObjectHistory, type RuleContext, type SiblingFacts, startAt } from "./rule.ts";
 
-/** For how long a write of the status shows that a worker is busy. */
+/** How long a status write counts as evidence that a worker is busy. */
 const SEEN_BUSY_MS = 8 * 60_000;
 const NEVER = Number.NEGATIVE_INFINITY;
 
@@ -36,7 +40,10 @@ export function queueUntil({ sinceMs }: WaitStart, context: RuleContext): number
   return Math.min(lastReconcileAt + graceMs, sinceMs + EXCUSE_MS);
 }
 
-/** Whether the work occupies a worker. `Progressing` or `Pending` usually waits for something else, forever after a user's mistake. */
+/**
+ * Whether the work occupies a worker. `Progressing` or `Pending` usually means waiting for something else, which can
+ * last forever after a user's mistake.
+ */
 function holdsWorker({ object: { work } }: ObjectHistory): boolean {
   return work !== undefined && (work.timeoutMs !== undefined || saysWorkerRuns(work.name));
 }

@@ -1,3 +1,8 @@
+// The rule for a new object that its controller has never reconciled.
+//
+// Someone creates a Certificate, and it never gets a status. The controller may have stopped, or the object may be
+// meant for another instance. We assume the latter, and only remark on it, if the controller has reconciled newer
+// objects, or if the spec names a controller that we haven't seen at work.
 import { isOfKubernetes } from "../../../library/kube/index.ts";
 import { isSeen, awaitedReconcile, type WaitStart } from "../starts.ts";
 import { ownWorkUntil, queueUntil } from "./busy.ts";
@@ -29,7 +34,7 @@ export const newObject: WaitRule = {
     const { namedController } = object;
     const isForOther = namedController !== undefined && !context.stats.activeControllers.has(namedController);
     if (isForOther) return { ...wait, graceMs, isHeld: true, isRemark: true };
-    // An operator may leave objects to another instance. The controllers of the control plane have none.
+    // An operator may leave objects to another instance, but the control plane's controllers don't.
     const mayIgnore = !type.policy.isBuiltIn || !isOfKubernetes(type.group);
     const isRemark = (wait.isOvertaken && mayIgnore) || (isSeen(object) && !hasReconciled);
     return { ...wait, graceMs, isRemark };
@@ -37,7 +42,9 @@ export const newObject: WaitRule = {
   describe: (_, objects, since) => `No response to the creation of ${objects} since ${since}`,
 };
 
-/** Whether the controller still works through the objects that were created with this one, so it has not skipped it. */
+/**
+ * Whether the controller is still working through the objects created along with this one, and so hasn't skipped it.
+ */
 function isInBacklog(
   { sinceMs }: WaitStart,
   { areMany, reconciledUpTo, lastReconcileAt, graceMs, now }: RuleContext,

@@ -1,3 +1,9 @@
+// What the rules in this folder have in common: their interface, their input, and the `Wait` that they return.
+//
+// A controller owes two kinds of reaction. After someone edits a Certificate, it should react to the watch event
+// (`eventWait`). When the Certificate is due for renewal, it should act on its own timer (`timerWait`). Either way, the
+// other objects of the type tell us what a missing reaction means. If the controller has since handled something newer,
+// it's running and has skipped this object (`isOvertaken`). If not, it may have stopped.
 import type { Digest, ReportedError } from "../digest.ts";
 import type { ProfiledType } from "../profiled-type.ts";
 import { FIRST_SEEN, isSeen, type AwaitedReconcile, PRECISION_MS, type WaitStart } from "../starts.ts";
@@ -7,7 +13,7 @@ export interface WaitRule {
   readonly name: string;
   /** What an object shows when the rule applies. The manual prints this and the next two. */
   readonly evidence: string;
-  /** What looks alike, and is fine. */
+  /** A situation that looks the same, but is fine. */
   readonly healthyCase: string;
   /** When the threshold starts. */
   readonly deadline: string;
@@ -29,9 +35,12 @@ export interface Wait extends WaitStart {
   readonly detail?: string | undefined;
   /** This much of its age is normal. With `missedChanges` it can be negative, because the first change came before `sinceMs`. */
   readonly graceMs: number;
-  /** Whether the controller has handled something newer, so it has forgotten or ignores this one. */
+  /** Whether the controller has handled something newer, which means that it has forgotten or is ignoring this one. */
   readonly isOvertaken: boolean;
-  /** Whether something else may block it, or the controller has reacted in some way. Then it is not evidence of a stopped controller. */
+  /**
+   * Whether something else may be blocking it, or the controller has reacted in some way. If so, the wait isn't
+   * evidence of a stopped controller.
+   */
   readonly isHeld: boolean;
   /** Whether the object is probably left alone on purpose, so the wait is only information. */
   readonly isRemark: boolean;
@@ -118,10 +127,13 @@ export interface RuleContext extends SiblingFacts {
   readonly areMany: boolean;
 }
 
-/** The deadline of work without a timeout, of a change of a failing object, and of a deletion that something else blocks. */
+/**
+ * The deadline for waits with a plausible excuse: work without a timeout, a change to a failing object, and a deletion
+ * that something else blocks.
+ */
 export const EXCUSE_MS = 3_600_000;
 
-/** Changes within this time are one occasion, and may be reconciled in any order. */
+/** Changes this close together count as one burst, and may be reconciled in any order. */
 export const BURST_MS = 60_000;
 
 /** The shortest grace period of a controller that need not react at once. */

@@ -1,3 +1,8 @@
+// The rule for a change that the controller hasn't acknowledged.
+//
+// Someone edits an object, its generation goes to 5, and `observedGeneration` stays at 4. The wait starts at the edit,
+// and its deadline is extended while the controller may just be busy (see busy.ts). If the controller has visibly
+// reacted, by writing the status or one of the object's workloads, the wait is marked `isHeld`.
 import { datedByWorkloads, awaitedReconcile, OF_WORKLOAD, PRECISION_MS, type WaitStart } from "../starts.ts";
 import { ownWorkUntil, queueUntil } from "./busy.ts";
 import { eventWait, type ObjectHistory, type WaitRule, type RuleContext } from "./rule.ts";
@@ -22,7 +27,7 @@ export const unreconciledChange: WaitRule = {
     const wait = eventWait(object, "ChangeNotAcknowledged", change, context);
     const busyUntil = Math.max(ownWorkUntil(history, context), queueUntil(change, context));
     const hasReacted = isWrittenAfter(change, history, context) || hasChangedWorkload(change, history, context);
-    const bound = hasReacted ? undefined : boundOfFirstChange(change, history, context);
+    const bound = hasReacted ? undefined : backdateRepeatedChanges(change, history, context);
     const deadline = Math.max((bound?.earliestMs ?? change.sinceMs) + wait.graceMs, busyUntil);
     return { ...wait, ...bound, graceMs: deadline - change.sinceMs, isHeld: wait.isHeld || hasReacted };
   },
@@ -32,14 +37,20 @@ export const unreconciledChange: WaitRule = {
       : `No response to ${missedChanges} changes to ${objects}, counting from its last response at ${since}`,
 };
 
-/** Two generations may be only one change, if an operator fills in defaults. */
+/** How many missed generations show repeated edits. Two may be a single edit, if an operator fills in defaults. */
 const MIN_REPEATED_CHANGES = 3;
-/** A burst of changes may still be on its way to the controller. An old answer says less about when the first came. */
+/**
+ * How old the last change must be before we backdate the wait, because a burst of edits may still be on its way to the
+ * controller. An old reconcile says less about when the first edit came, so we wait longer then.
+ */
 const MIN_LAST_WAIT_MS = { afterRecentReconcile: 20_000, otherwise: 90_000 };
 const RECENT_RECONCILE_MS = 3_600_000;
 
-/** Dates several unreconciled changes by the last reconcile. Users retry when nothing happens, and managedFields date only the last change. */
-function boundOfFirstChange(
+/**
+ * Backdates a series of unreconciled changes to the last reconcile, when the cluster is read only once. Users edit
+ * again when nothing happens, and `managedFields` only dates the last edit, so the wait would always look new.
+ */
+function backdateRepeatedChanges(
   { sinceMs, source }: WaitStart,
   { object: { wanted, handled, statusWrite } }: ObjectHistory,
   { isOnce, now, stats }: RuleContext,
