@@ -16,16 +16,24 @@ import { noResponse } from "../discovered/exclusions.ts";
 import { eachNamespace, type QuietListOptions } from "../scopes.ts";
 import { type DetailList, type DetailReader, type EventSubject, isEventAbout } from "./details.ts";
 
-/** A list is repeated at most this often, because a list of Events is a scan in etcd. */
+/** A list is repeated at most this often, because listing Events scans etcd. */
 const FRESH_MS = 60_000;
+/** The budget for lists that a problem needs. */
 const MAX_LISTS_PER_MINUTE = 20;
-/** Lists of the pods of healthy controllers have their own budget, so that they delay no other. */
+/** Routine lists of healthy controllers' pods have their own budget, so that they don't delay the others. */
 const MAX_ROUTINE_LISTS_PER_MINUTE = 60;
-/** How long a steady routine list is kept. The end of a pod's log shows earlier that the pod is gone or has restarted. */
+/**
+ * How long a routine list of steady pods stays fresh. It can be long, because following a pod's log tells us sooner
+ * when the pod is gone or has restarted (see `invalidatePod`).
+ */
 const ROUTINE_FRESH_MS = 10 * 60_000;
+/** A list that nobody has asked for in this long is dropped. */
 const FORGET_AFTER_MS = 5 * 60_000;
 const TIMEOUT_MS = 10_000;
-/** No further page is read after this many items. Each namespace still adds its first page, so that a busy one does not hide the others. */
+/**
+ * We stop paging after this many items. Each namespace still gets its first page, so that a busy one doesn't hide the
+ * others.
+ */
 const MAX_ITEMS = 2_000;
 
 /** A requested list and its last result. Times are monotonic. */
@@ -42,7 +50,13 @@ interface CachedList {
   isSteady: boolean;
 }
 
-/** Caches lists of Events and pods. `events` and `pods` return the last result and request the list; `refresh` sends it within a budget. */
+/**
+ * Looks up the Events and pods that explain a controller's problem, without watching them.
+ *
+ * Evaluation is synchronous, so it can't wait for a list. When an operator stops responding, the first call of `pods`
+ * returns "not listed yet" and notes the request. `refresh` then sends it within a budget, and a later evaluation gets
+ * the result. A list is only repeated while someone keeps asking, and is dropped after `FORGET_AFTER_MS`.
+ */
 export class ListedDetails implements DetailReader {
   readonly #options: QuietListOptions;
   readonly #lists: Map<string, CachedList> = new Map();
@@ -143,7 +157,8 @@ export class ListedDetails implements DetailReader {
         }
       }
       list.detail = { items };
-      // All pods of a namespace are many, and always change.
+      // A list of all pods in a namespace is large and always changing, so don't repeat it just because one is
+      // starting.
       const hasAllPods = list.scopes.every(({ labelSelector }) => labelSelector === "");
       list.isSteady = list.resource === resources.pods && (hasAllPods || areSteady(items));
     } catch (error) {

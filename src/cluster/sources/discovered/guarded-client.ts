@@ -21,7 +21,10 @@ import {
   undecodableIn,
 } from "./exclusions.ts";
 
-/** How long requests may fail until the type is excluded. A restart of the API server takes less, and should not relist each type. */
+/**
+ * How long requests may fail before the type is excluded. An API server restart takes less than this, and shouldn't
+ * make us relist every type.
+ */
 export const MAX_FAILING_MS = 60_000;
 
 interface GuardOptions extends ObjectLimit {
@@ -32,12 +35,18 @@ interface GuardOptions extends ObjectLimit {
   readonly onExclude: (exclusion: Exclusion) => void;
 }
 
-/** Wraps the lists and watches of one discovered type. Excludes it if it has too many objects or an undecodable one, or keeps failing. */
+/**
+ * Wraps the lists and watches of one discovered type, and gives up on the type before it can do harm.
+ *
+ * Nobody asked us to watch it, so if a runaway operator creates more objects than we allow, we exclude the type instead
+ * of caching them all. The same goes for an object that we can't decode, and for requests that keep failing. Each slot
+ * gets a new client, so the counts last as long as the slot does.
+ */
 export class GuardedClient implements ListerWatcher {
   readonly #options: GuardOptions;
   /** The number of objects, by namespace. */
   readonly #counts: Map<string | undefined, number> = new Map();
-  /** When the requests began to fail, by namespace and on the monotonic clock. */
+  /** When requests began to fail, by namespace, on the monotonic clock. Cleared by a full list's page or an event. */
   readonly #failingSince: Map<string | undefined, number> = new Map();
 
   constructor(options: GuardOptions) {
@@ -52,7 +61,7 @@ export class GuardedClient implements ListerWatcher {
   async *list<T extends KubeObject>(resource: Resource<T>, options: ListOptions = {}): AsyncIterable<ListPage<T>> {
     const { client, type } = this.#options;
     const { namespace, limit, signal } = options;
-    // A cache sets a limit only to read a version or one object.
+    // The cache only sets a limit to read a resourceVersion or a single object, which says nothing about the count.
     const isWhole = limit === undefined;
     const isFirst = isWhole && !this.#counts.has(namespace);
     let listed = 0;

@@ -23,22 +23,27 @@ import {
 } from "./exclusions.ts";
 import { runInParallel } from "./parallel.ts";
 
-/** The mean time until a type without a slot is counted again. */
+/** The average time until we count an unwatched type's objects again. */
 const ASK_AGAIN_MS = 3_600_000;
-/** The same for an unreadable type. It doubles with each failure that has cost a whole list, unless a webhook is the cause. */
+/**
+ * The first retry delay for an unreadable type. It doubles, up to `ASK_AGAIN_MS`, with each failure that cost a full
+ * list, unless a webhook was to blame. It resets once the type has been watched for that long.
+ */
 const FIRST_RETRY_MS = 35_000;
-/** The mean time between two retries, however many types are unreadable. */
+/** The average gap between any two retries, so that many unreadable types don't add up to a flood of requests. */
 const RETRY_GAP_MS = 2_000;
+/** The time limit for one counting request, starting when it's first sent. */
 const ASK_TIMEOUT_MS = 10_000;
+/** How often `run` reconsiders the slots if nothing wakes it. */
 const INTERVAL_MS = 5_000;
-/** While requests are in progress, so that a slow one does not block other types for longer. */
+/** The shorter interval while counts are in flight, so that one slow request doesn't hold up the other types. */
 const BUSY_INTERVAL_MS = 1_000;
 
 export interface WatchSlotsOptions extends QuietListOptions, ObjectLimit {
   readonly env: Pick<Env, "clock" | "random">;
 }
 
-/** The admission of one discovered type to the limited number of watches. */
+/** One discovered type's claim on the limited number of watches. */
 export interface WatchSlot {
   readonly type: ProfiledType;
   /** The client for all requests of this type. */
@@ -54,17 +59,21 @@ interface SlotCandidate {
   /** Why it has no slot. */
   exclusion: Exclusion;
   askAt: number;
-  /** The number of its objects. Only set if its last list allows a watch. */
+  /** How many objects it has. Only set if the last count found that it may be watched. */
   objects: number | undefined;
   retryMs: number;
-  /** Why it is unreadable. Retries do not clear it. `since` is wall time. */
+  /** Why it's unreadable, and since when in wall time. This survives retries, so that the failure keeps its age. */
   failure?: { readonly message: string; readonly since: number } | undefined;
   watch: { readonly slot: WatchSlot; readonly stop: AbortController; readonly since: number } | undefined;
 }
 
 /**
- * Decides which discovered types are watched: at most 200, those with objects first. It counts the objects of each type with a list of
- * limit 1. A type that is forbidden, too large or beyond the limit is tried again about hourly, and an unreadable one sooner.
+ * Decides which discovered types are watched: at most 200, preferring those that have objects.
+ *
+ * Suppose that a cloud provider's operator installs 900 CRDs, of which a dozen are in use. We count each type's objects
+ * with a `limit=1` list, and give the slots to that dozen first. Empty types get the rest, and give way when another
+ * type turns out to have objects. A type that is forbidden, too large or left without a slot is counted again about
+ * hourly, and an unreadable one sooner. A type is forgotten when `setCandidates` omits it.
  */
 export class WatchSlots {
   readonly #options: WatchSlotsOptions;
@@ -182,7 +191,10 @@ export class WatchSlots {
     return count;
   }
 
-  /** Only one of these requests waits for the rate limit at a time, so that hundreds of them do not delay any other. */
+  /**
+   * Lists one object. Only one of these requests queues at the rate limiter at a time, so that hundreds of them can't
+   * delay the client's other requests.
+   */
   async #firstPage(
     type: ServedApiType,
     namespace: string | undefined,
@@ -193,7 +205,7 @@ export class WatchSlots {
     this.#lastSent = sent.promise;
     await before;
     using deadline = new Deadline(this.#options.env.clock, stop);
-    // The time starts after the rate limit, and includes the retries.
+    // The timeout starts once the rate limiter lets the request through, and covers its retries.
     let isSent = false;
     const beforeSend = (): void => {
       sent.resolve();
@@ -209,7 +221,7 @@ export class WatchSlots {
     }
   }
 
-  /** Types with objects come first, and take the place of empty ones. */
+  /** Hands out the slots. Types with objects go first, and evict empty ones if there's no room. */
   #admit(): void {
     const waiting = this.#all().filter(({ watch, objects }) => !watch && objects !== undefined);
     if (waiting.length === 0) return;
@@ -223,7 +235,7 @@ export class WatchSlots {
         displaced.objects = 0;
         room += 1;
       }
-      // An empty type leaves a slot for each type whose list is still on its way, because that one may have objects.
+      // An empty type must leave a slot for each type that is still being counted, since that one may have objects.
       const reserved = candidate.objects === 0 ? this.#asking.size : 0;
       if (room > reserved) {
         this.#start(candidate);

@@ -14,8 +14,11 @@ import { type TimeBound, MAX_PAUSE_MS } from "./dump-times.ts";
 import type { Dump } from "./dump.ts";
 
 /**
- * Reads the objects of a dump for the checks. Its files may be hours apart, so each object is evaluated as of the oldest file that its
- * checks read. Otherwise a newer file would make it look stuck for longer.
+ * Serves a dump's objects to the checks, and picks the time at which to evaluate each one.
+ *
+ * Suppose that the pods were dumped at 09:00 and the Jobs at 11:00. A pod that had just been created at 09:00 would
+ * look stuck for two hours by its Job's time. So we track the oldest file that the checks read, and evaluate the object
+ * again as of that file. The tracking starts over with each call of `evaluate`.
  */
 export class DatedObjects implements ObjectReader {
   readonly lacksPods: boolean;
@@ -45,8 +48,9 @@ export class DatedObjects implements ObjectReader {
   }
 
   /**
-   * A Job that cannot start no longer changes, so its file may have no recent time. A warning that began by the time of the file shows for
-   * how long the Job stayed as it is there. Returns -Infinity without one.
+   * Returns how long a Job is known to have stayed as the dump shows it, or -Infinity if there's no evidence. A Job
+   * that can't start stops changing, so its file may have no recent timestamp. But a warning event that had begun by
+   * then, and kept repeating, shows that the Job was still stuck at its last occurrence.
    */
   #unchangedUntil(object: DeepReadonly<KubeObject>): number {
     const { snapshot, times } = this.#dump;

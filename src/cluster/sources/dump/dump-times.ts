@@ -12,13 +12,13 @@ import type { Unread } from "../unread.ts";
 
 type TimeSource = "timestamp file" | "newest time in the dump";
 
-/** One end of the period in which a file may have been made. Findings are those of the earliest time. */
+/** One end of the period in which a file may have been written. Findings are reported as of the earliest time. */
 export type TimeBound = "earliest" | "latest";
 
 interface FileTimes extends Record<TimeBound, number> {
-  /** After this, the file did not change. Copying a file may change its modification time. Undefined for standard input. */
+  /** The file's modification time, which a copy may have moved forward. Undefined for standard input. */
   readonly modifiedMs: number | undefined;
-  /** Newest time in the objects. They were read after it. */
+  /** The newest timestamp in the file's objects, which must have been read after it. */
   newestMs: number;
   /** When the last Lease in the file was renewed. */
   renewedMs: number;
@@ -27,16 +27,23 @@ interface FileTimes extends Record<TimeBound, number> {
 
 const NEVER = Number.NEGATIVE_INFINITY;
 
-/** Leaders and kubelets renew their leases more often, and kubectl writes one file in less time. */
+/**
+ * Times this close together count as the same moment. Leaders and kubelets renew their leases more often than this, and
+ * kubectl takes less time to write a file.
+ */
 export const MAX_PAUSE_MS: number = 5 * 60_000;
 
 /**
- * When each file of a dump was made, wall time in milliseconds. Objects are evaluated as of then: a dump may be old, and collecting it may
- * take hours.
+ * Works out when each file of a dump was written, as wall time in milliseconds.
  *
- * A file is not older than the newest time in it. That is its time if it has a current lease. Otherwise it may be as new as the last lease
- * or event in the dump or, without those, as its modification time. The timestamp file of a collector settles it, and so do
- * modification times that agree with all leases and events.
+ * Suppose that a dump from last week has a pod that had been Pending for ten seconds. By today's clock it would look
+ * stuck for a week, so we evaluate objects as of their file's time. Each file has its own, because collecting a dump
+ * can take hours.
+ *
+ * A file can't be older than the newest timestamp in it. If it has a lease that was still being renewed, that timestamp
+ * is its time. Otherwise we only get a range, which ends at the dump's last lease or event or, without those, at the
+ * file's modification time. The range collapses to its end if a collector left a timestamp file, or if the files with
+ * leases or events still have their original modification times.
  */
 export class DumpTimes {
   readonly #now: number;
@@ -113,7 +120,7 @@ export class DumpTimes {
     const updatedMs = clocks.length > 0 ? clocks.reduce((ms, file) => Math.max(ms, file.newestMs), NEVER) : this.#now;
     const isDated = this.#startedMs !== undefined || (clocks.length > 0 && clocks.every(hasOriginalTime));
     for (const file of files) {
-      file.latest = this.#at ?? latestTimeOf(file, this.#startedMs ?? updatedMs);
+      file.latest = this.#at ?? estimateLatestTime(file, this.#startedMs ?? updatedMs);
       file.earliest = this.#at !== undefined || isDated || file.newestMs === NEVER ? file.latest : file.newestMs;
     }
     for (const [type, typeTimes] of this.#byType) {
@@ -137,7 +144,10 @@ export class DumpTimes {
     return read?.[bound] ?? Number.POSITIVE_INFINITY;
   }
 
-  /** Returns an unread part saying that the result for these objects, if any, depends on the time. `problem` follows their names. */
+  /**
+   * Returns a caveat that the result for these objects depends on when the dump was made, or nothing if there are no
+   * `names`. In the message, `problem` follows the names.
+   */
   timeCaveatFor(names: readonly string[], problem: string, required: boolean = true): readonly Unread[] {
     const [first] = names;
     if (first === undefined) return [];
@@ -154,7 +164,7 @@ function keyIn(resource: Resource, namespace = ""): string {
 }
 
 /** Returns the latest time at which a file may have been made. `madeMs` is the time of the whole dump. */
-function latestTimeOf(file: FileTimes, madeMs: number): number {
+function estimateLatestTime(file: FileTimes, madeMs: number): number {
   if (hasCurrentLease(file)) return file.newestMs;
   const { newestMs, modifiedMs = madeMs } = file;
   // Some archivers set all modification times to a fixed date.
@@ -162,12 +172,12 @@ function latestTimeOf(file: FileTimes, madeMs: number): number {
   return Math.max(newestMs, isPossible ? Math.min(modifiedMs, madeMs) : madeMs);
 }
 
-/** A lease that is much older than another time in its file was no longer renewed when the file was made. */
+/** Whether a lease was still being renewed when the file was written. If it's much older than the rest, it wasn't. */
 function hasCurrentLease({ newestMs, renewedMs }: FileTimes): boolean {
   return newestMs - renewedMs < MAX_PAUSE_MS;
 }
 
-/** Whether the modification time agrees with the content, which it does not after a copy. */
+/** Whether the modification time agrees with the content. After a copy, it usually doesn't. */
 function hasOriginalTime({ newestMs, modifiedMs = NEVER }: FileTimes): boolean {
   return Math.abs(modifiedMs - newestMs) < MAX_PAUSE_MS;
 }
@@ -178,7 +188,10 @@ function renewedMs(lease: DeepReadonly<Lease>): number {
   return (isRenewed ? sinceOf(lease.spec.renewTime, "")?.sinceMs : undefined) ?? NEVER;
 }
 
-/** Returns the times at which any object was written. Its other times may be plans, such as the expiry of a certificate. */
+/**
+ * Returns the times at which an object of any type was written. Other timestamps are ignored, because they may lie in
+ * the future, like a certificate's expiry.
+ */
 function writesOf({ metadata, status }: Json): readonly number[] {
   if (!isRecord(metadata)) return [];
   const { creationTimestamp, deletionTimestamp, deletionGracePeriodSeconds: grace, managedFields } = metadata;

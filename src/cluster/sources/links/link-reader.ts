@@ -21,10 +21,13 @@ import { type LinkedType, linkKey, type RbacLinks, noLinks, type StatusRights } 
 import { RBAC_GROUP, RoleIndex } from "./roles.ts";
 import { withRevoked } from "./status-rights.ts";
 
+/** The shortest time between two reads of the roles. */
 const MIN_INTERVAL_MS = 10 * 60_000;
+/** The same while a controller is in trouble, so that we soon notice a revoked or restored permission. */
 const TROUBLE_INTERVAL_MS = 90_000;
+/** The time limit for all the lists of one read together. */
 const TIMEOUT_MS = 60_000;
-/** Roles can be large, and a page is in memory as a whole. */
+/** Kept small because roles can be large, and a whole page is in memory at once. */
 const PAGE_SIZE = 200;
 
 const ROLE_TYPES: readonly ServedApiType[] = ["ClusterRoleBinding", "ClusterRole", "RoleBinding", "Role"].map(
@@ -43,9 +46,12 @@ const DEFINITIONS: Resource = metadataOf(DEFINITION_TYPE);
 export const linkTypes: readonly Pick<Resource, "group" | "resource" | "namespaced">[] = [...ROLE_TYPES, DEFINITIONS];
 
 /**
- * Lists RBAC roles, bindings and CRDs, and keeps only the links: which ServiceAccounts may write the status of each custom type. It lists
- * again after the custom types or the workloads have changed, at most every ten minutes, or every 90 seconds while a controller is in
- * trouble.
+ * Finds out from RBAC which ServiceAccounts may write each custom type's status. That links a type to its controller:
+ * whichever workload may update `certificates/status` is probably the one that reconciles Certificates.
+ *
+ * We list roles, bindings and CRDs instead of watching them, and keep only the links. A change to the custom types or
+ * the workloads triggers another read, at most every ten minutes, or every 90 seconds while a controller is in trouble.
+ * Each read replaces the links, except that a transient error leaves good links in place.
  */
 export class LinkReader {
   readonly #options: QuietListOptions;
@@ -91,7 +97,10 @@ export class LinkReader {
     this.#isOutdated = true;
   }
 
-  /** Shortens the interval. Call it while the controller of a custom type is in trouble, which a change of its roles may cause or end. */
+  /**
+   * Shortens the interval. Call it while a custom type's controller is in trouble, because a change to its roles may be
+   * the cause or the fix.
+   */
   noteTrouble(): void {
     // A list that was forbidden would be forbidden again.
     if (this.#links.problem === undefined) this.#troubleAt = this.#options.env.clock.monotonic();
@@ -125,7 +134,7 @@ export class LinkReader {
     // CRDs only add the weakest evidence, so a failed list is ignored.
     await this.#list(DEFINITIONS, deadline.signal, (object) => roles.add(DEFINITIONS, { ...object })).catch(() => {});
     this.#isOutdated ||= errors.length > 0;
-    // An outage must not change which program a type has.
+    // Keep the old links, so that an outage doesn't change which operator a type is attributed to.
     const keepsOld = this.#links.problem === undefined && errors.some((error) => !isForbidden(error));
     if (keepsOld) return;
     // A role that was not read may name a type that is served.

@@ -18,8 +18,12 @@ interface WaitConfirmerOptions {
 }
 
 /**
- * Compares waiting objects of one type with a live read. If our own watch missed a controller's reaction, the controller would look stuck,
- * so a wait counts only up to `confirmedAt`. Relists the cache if it keeps differing.
+ * Makes sure that our own cache isn't the stale one before we blame a controller.
+ *
+ * Suppose that an operator updates an object's status, but our watch drops the event. The object would seem to wait
+ * forever. So we compare the waiting objects with a live read, and a wait only counts up to `confirmedAt`, the last
+ * time they all matched. If they keep differing, we relist the cache. The count of failures resets after any round
+ * without a difference.
  */
 export class WaitConfirmer {
   readonly #options: WaitConfirmerOptions;
@@ -34,7 +38,7 @@ export class WaitConfirmer {
     return this.#confirmedAt;
   }
 
-  /** Returns why the last confirmation has failed, if at least this many have failed in a row. */
+  /** Returns why the last confirmation failed, provided that at least this many have failed in a row. */
   problemAfter(failures: number): string | undefined {
     return this.#failure && this.#failure.times >= failures ? this.#failure.problem : undefined;
   }
@@ -67,7 +71,7 @@ export class WaitConfirmer {
   }
 }
 
-/** A status that is written all the time is always a little newer than its cache. */
+/** How far a cached status may trail the live one. A status that's written constantly is always slightly ahead. */
 const BUSY_STATUS_MS = 2_000;
 
 function waitsAlike(live: Digest, cached: Digest): boolean {
@@ -75,7 +79,10 @@ function waitsAlike(live: Digest, cached: Digest): boolean {
   return missedMs <= BUSY_STATUS_MS && isDeepStrictEqual(reactionFields(live), reactionFields(cached));
 }
 
-/** Blanks the fields that cannot end a wait, such as a new change of the spec. A field that is added to `Digest` later thus counts. */
+/**
+ * Blanks out the fields that can't end a wait, such as another spec change. Listing those, rather than the ones to
+ * compare, means that any field added to `Digest` is compared by default.
+ */
 function reactionFields(digest: Digest): object {
   const { metadata, otherWrite } = digest;
   const others = { wanted: 0, specWrite: 0, statusWrite: 0, progress: 0, replicas: 0, downSince: 0 };

@@ -39,11 +39,11 @@ export interface DigestCacheOptions {
   /** If set, the scheduler's built-in profile gets the pods of Jobs from here, and its own watches leave them out. */
   readonly jobPods?: JobPods;
   /**
-   * Set for a discovered type. Its cache has no metrics and logs, and the observer has all its objects or none. A problem ends the slot,
-   * where a requested type would be unread.
+   * Set for a discovered type. Its cache emits no metrics or logs, and the observer gets all of its objects or none.
+   * When something goes wrong, it loses its slot, whereas a requested type is reported as unread.
    */
   readonly slot?: WatchSlot;
-  /** Called when a watch delivers a workload that is new, or has another ServiceAccount. */
+  /** Called when a watch delivers a workload that is new, or whose ServiceAccount has changed. */
   readonly onNewAccount?: () => void;
   readonly env: Env;
 }
@@ -51,25 +51,35 @@ export interface DigestCacheOptions {
 /** The caches of one scope. No object belongs in both. */
 interface ScopeCaches {
   readonly own: Informer<Digest>;
-  /** The pod cache that the checks of Jobs run, and our handler on it. */
+  /** The pod cache that the Job checks already run, and our handler on it. */
   readonly borrowed: { readonly cache: Informer<Pod>; readonly handler: HandlerRegistration } | undefined;
 }
 
-/** The label `name` of the metrics of these caches. */
+/** The `name` label on these caches' metrics. */
 const CACHE_NAME = "stalewatch-profiles";
 
+/** How long to wait before repeating a failed trial list. A forbidden one doesn't schedule a retry. */
 const RETRY_MS = 45_000;
+/** The time limit for one round of live reads of a discovered type. */
 const CONFIRM_TIMEOUT_MS = 10_000;
-/** The failures in a row after which a discovered type loses its slot: about a minute, with two relists. */
+/** A discovered type loses its slot after this many failed confirmations in a row: about a minute, with two relists. */
 const MAX_FAILED_CONFIRMATIONS = 12;
 
-/** Runs the informers of one type, one per namespace or one for all, and passes the digests of its objects to the observer. */
+/**
+ * Runs the informers for one type, one per namespace or one for the cluster, and passes each object's digest to the
+ * observer.
+ *
+ * There are two lifecycles. A type that the user asked for, such as Certificates, uses `open`, `recover` and `close`.
+ * If we can't list it, it stays and is reported as unread, because the user expects it to be checked. A type that we
+ * merely discovered uses `runInSlot`, and is dropped when it causes trouble (see watch-slots.ts). Either way, `close`
+ * removes the type from the observer.
+ */
 export class DigestCache {
   readonly type: ProfiledType;
   readonly #options: DigestCacheOptions;
   readonly #resource: Resource<Digest>;
   readonly #caches: Map<string | undefined, ScopeCaches> = new Map();
-  /** Why a scope has no cache, by its namespace. */
+  /** Why a namespace has no cache. An entry is removed when its trial list succeeds. */
   readonly #denied: Map<string | undefined, string> = new Map();
   readonly #stop: AbortController = new AbortController();
   readonly #tasks: Supervisor;
@@ -79,7 +89,7 @@ export class DigestCache {
   #isDelivered = false;
   /** When to repeat a first list that has failed, on the monotonic clock. */
   #retryAt: number = Number.POSITIVE_INFINITY;
-  /** Since when the type is unread, in wall time. */
+  /** The wall time since which the type has been unreadable. `recover` clears it once the type can be read again. */
   #failingSince: number | undefined;
 
   constructor(type: ProfiledType, options: DigestCacheOptions) {
@@ -121,7 +131,10 @@ export class DigestCache {
       for (const object of own.lister.list()) this.#set(object as Digest, false);
   }
 
-  /** Starts the informer of each scope whose trial list succeeds. An informer would retry a forbidden list forever, and raise an alert. */
+  /**
+   * Starts an informer for each scope where a trial list succeeds. We try first because an informer would retry a
+   * forbidden list forever, and raise an alert.
+   */
   async open(signal: AbortSignal): Promise<void> {
     const { client, namespaces, env } = this.#options;
     this.#retryAt = Number.POSITIVE_INFINITY;
@@ -170,7 +183,10 @@ export class DigestCache {
     return { own, borrowed };
   }
 
-  /** Follows the cached pods of Jobs. Only for the scheduler's profile, because another may read fields that these pods lack. */
+  /**
+   * Reuses the cached Job pods instead of watching them twice. Only the scheduler's profile does this, because others
+   * may read fields that the cached pods lack.
+   */
   #borrow(namespace: string | undefined): ScopeCaches["borrowed"] {
     const { jobPods, keptLabels } = this.#options;
     const cache = this.type.profile === scheduler ? jobPods?.cacheOf(namespace) : undefined;
@@ -226,7 +242,7 @@ export class DigestCache {
     }));
   }
 
-  /** Compares the objects on which a finding depends with a live read, in case the watch has missed a change. Never rejects. */
+  /** Checks the objects behind a finding against a live read, in case our watch missed a change. Never rejects. */
   async confirm(signal: AbortSignal): Promise<void> {
     const { slot } = this.#options;
     if (!slot) return await this.#confirmations.confirm(signal);
@@ -285,7 +301,7 @@ function hasError(cache: ScopeInformer): boolean {
   return cache.status().lastError !== undefined;
 }
 
-/** Continues "the cache of TYPE". */
+/** Returns the rest of a sentence that starts with "the cache of TYPE", or undefined if the cache is fine. */
 function whyUnread(cache: ScopeInformer, hasSynced: boolean): string | undefined {
   const { lastError } = cache.status();
   if (lastError !== undefined) return `is not up to date: ${lastError}`;
@@ -294,7 +310,10 @@ function whyUnread(cache: ScopeInformer, hasSynced: boolean): string | undefined
   return undecodable && `cannot decode ${undecodable.object.metadata.name}: ${undecodable.why}`;
 }
 
-/** Returns a cheap list that fails if the informer's would. Before Kubernetes 1.31, a consistent read with a selector scans etcd. */
+/**
+ * Returns options for a cheap list that fails if the informer's would. It avoids a consistent read with a selector,
+ * which scans etcd before Kubernetes 1.31.
+ */
 function trialListOptions(scope: Scope): ListOptions {
   if (!scope.fieldSelector) return scope;
   return { ...scope, fieldSelector: `${NO_OBJECTS},${scope.fieldSelector}`, resourceVersion: "0" };

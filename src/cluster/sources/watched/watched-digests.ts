@@ -38,10 +38,18 @@ interface WatchedDigestsOptions
   readonly others?: () => WantedTypes["others"];
 }
 
+/**
+ * How often we confirm waits, follow API discovery, and check whether any roles, Events or pods are due to be listed.
+ */
 const CONFIRM_INTERVAL_MS = 5_000;
 const SYNC_POLL_MS = 10;
 
-/** Runs a `DigestCache` for each requested type that the cluster serves, and follows API discovery. A type that fails affects no other. */
+/**
+ * Runs a `DigestCache` for each requested type that the cluster serves, and follows API discovery.
+ *
+ * If cert-manager is installed after the sidecar starts, the next discovery starts a cache for Certificates. If its CRD
+ * is deleted later, that cache is closed. A type that fails doesn't affect the others.
+ */
 export class WatchedDigests implements DigestSource {
   readonly details: ListedDetails;
   readonly #options: WatchedDigestsOptions;
@@ -53,7 +61,7 @@ export class WatchedDigests implements DigestSource {
     { what: "profiles", namespace: null, required: true, message: "the resource types have not been discovered yet" },
   ];
   #unchecked: readonly Unchecked[] = [];
-  /** Types whose definition was deleted while they were watched. */
+  /** Types whose CRD was deleted while we watched them. A type is removed from here when it's served again. */
   readonly #removed: Set<string> = new Set();
   #observer: DigestObserver | undefined;
   #hasStarted = false;
@@ -69,7 +77,10 @@ export class WatchedDigests implements DigestSource {
     this.#observer = observer;
   }
 
-  /** Keeps the caches in line with API discovery, and confirms waits every five seconds. The state of the cluster never makes it reject. */
+  /**
+   * Keeps the caches in line with API discovery, and confirms waits every five seconds. Nothing that happens in the
+   * cluster makes it reject.
+   */
   async run({ signal }: { signal: AbortSignal }): Promise<void> {
     const { discovery, env } = this.#options;
     let applied: ServedTypes | undefined;
@@ -115,8 +126,8 @@ export class WatchedDigests implements DigestSource {
   }
 
   /**
-   * Starts and stops caches, as the served types require, and tries those again that were forbidden. A caller without `run` calls this,
-   * `confirm` and `close` itself.
+   * Starts and stops caches to match the served types, and retries those that were forbidden. A caller that doesn't use
+   * `run` calls this, `confirm` and `close` itself.
    */
   async update(served: ServedTypes, signal: AbortSignal): Promise<void> {
     const observer = this.#observer;
